@@ -7,7 +7,7 @@ import { cpus, loadavg } from "node:os";
 import { join } from "node:path";
 import type { BrokerKind } from "@samsa/interop-tests/targets";
 import type { Measurements } from "./broker-turn.ts";
-import { compareWithLimits, markdown } from "./report.ts";
+import { compareWithLimits, formatMarkdownReport } from "./report.ts";
 
 const root = join(import.meta.dirname, "..", "..");
 
@@ -30,7 +30,7 @@ export async function compareWithKafka(
     rounds.push(figures);
   }
   const results = compareWithLimits(rounds, {}, run.rows);
-  console.log(`\n${markdown(results)}\n`);
+  console.log(`\n${formatMarkdownReport(results)}\n`);
   console.log(
     `${run.name} run, ${run.rounds} rounds, ${cpus().length} cores (${cpus()[0]?.model ?? "?"}), Node ${process.version}`,
   );

@@ -41,7 +41,7 @@ export interface WorkloadSizes {
 
 export type Measurements = Map<string, number>;
 
-export interface Transferred {
+export interface TransferResult {
   readonly seconds: number;
   readonly bytes: number;
   readonly records: number;
@@ -53,14 +53,14 @@ export async function runLoad<T>(verb: string, ...args: readonly (string | numbe
 }
 
 /** Kafka's own tool, with the producer's default settings except for acks: records of 1,000 bytes without keys. */
-export function producerPerformance(broker: Broker, topic: string, records: number): Promise<RunResult> {
+export function runProducerPerformance(broker: Broker, topic: string, records: number): Promise<RunResult> {
   return kafkaTool("org.apache.kafka.tools.ProducerPerformance", [
     ...["--topic", topic, "--num-records", String(records), "--record-size", "1000", "--throughput", "-1"],
     ...["--producer-props", `bootstrap.servers=${broker.setup.bootstrap}`, "acks=all"],
   ]);
 }
 
-export async function onOneBroker(
+export async function measureOnOneBroker(
   kind: BrokerKind,
   work: (broker: Broker, figures: Measurements) => Promise<void>,
 ): Promise<Measurements> {
@@ -84,7 +84,7 @@ export async function onOneBroker(
   return figures;
 }
 
-export async function topic(
+export async function createBenchTopic(
   broker: Broker,
   name: string,
   configs: Record<string, string> = {},
@@ -94,7 +94,7 @@ export async function topic(
 }
 
 export async function warmUpBroker(broker: Broker, scale: WorkloadSizes): Promise<void> {
-  await topic(broker, "warm", { "retention.bytes": "200000000", "segment.bytes": "100000000" });
+  await createBenchTopic(broker, "warm", { "retention.bytes": "200000000", "segment.bytes": "100000000" });
   const bytes = broker.kind === "samsa" ? scale.warmBytes / 10 : scale.warmBytes;
   await runLoad("produce", broker.setup.bootstrap, "warm", Math.floor(bytes), 1024);
 }
@@ -103,9 +103,9 @@ export async function warmUpBroker(broker: Broker, scale: WorkloadSizes): Promis
  * Measures the CPU per GB of a plain produce, for groups of workloads without one. It decides whether a round is void.
  */
 export async function measureBaselineCpu(broker: Broker, scale: WorkloadSizes, figures: Measurements): Promise<void> {
-  await topic(broker, "plain");
+  await createBenchTopic(broker, "plain");
   const [plain, cpu] = await broker.cpuOf(() =>
-    runLoad<Transferred>("produce", broker.setup.bootstrap, "plain", scale.produceBytes / 2, 1024),
+    runLoad<TransferResult>("produce", broker.setup.bootstrap, "plain", scale.produceBytes / 2, 1024),
   );
   figures.set("plainCpu", cpu / (plain.bytes / 1e9));
 }

@@ -6,7 +6,7 @@ import { cpus } from "node:os";
 import { join } from "node:path";
 import { install, paths } from "@samsa/interop-tests/install";
 import { run } from "@samsa/interop-tests/processes";
-import { onOneBroker, topic } from "./broker-turn.ts";
+import { createBenchTopic, measureOnOneBroker } from "./broker-turn.ts";
 import { median } from "./report.ts";
 
 const clientNames = ["samsa", "librdkafka", "@platformatic/kafka", "kafkajs", "@samsa/kafkajs"] as const;
@@ -28,12 +28,12 @@ export async function runClientBench(name: keyof typeof sizes): Promise<void> {
   const { rounds, records, idleSeconds } = sizes[name];
   install(["kafka", "python"]);
   const measured = new Map<string, number[]>();
-  await onOneBroker("apache-kafka", async (broker) => {
+  await measureOnOneBroker("apache-kafka", async (broker) => {
     const { bootstrap } = broker.setup;
     for (let round = 1; round <= rounds; round++) {
       for (const client of round % 2 === 1 ? clientNames : clientNames.toReversed()) {
         const records100 = `records-${round}-${clientNames.indexOf(client)}`;
-        await topic(broker, records100);
+        await createBenchTopic(broker, records100);
         for (const verb of verbs) {
           const cpuSeconds = await cpuOf(client, verb, [bootstrap, records100, String(records)]);
           const each = (cpuSeconds * 1e6) / records;

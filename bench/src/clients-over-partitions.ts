@@ -11,20 +11,20 @@ import { kafkaTool } from "@samsa/interop-tests/targets";
 import {
   addCpuCost,
   type CpuCost,
+  createBenchTopic,
   type Measurements,
   measureBaselineCpu,
-  onOneBroker,
-  producerPerformance,
+  measureOnOneBroker,
   recordCostIncrease,
   recordCpuCosts,
   runLoad,
-  topic,
+  runProducerPerformance,
   type WorkloadSizes,
   warmUpBroker,
 } from "./broker-turn.ts";
 import type { Broker } from "./brokers.ts";
 import { partitionCountSequence, partitionsPerRequestMax } from "./over-partitions.ts";
-import { fillPartitions, recordsIn } from "./raw-load.ts";
+import { countRecords, fillPartitions } from "./raw-load.ts";
 
 interface Client {
   readonly produce: (broker: Broker, topic: string, records: number) => Promise<unknown>;
@@ -34,7 +34,7 @@ interface Client {
 
 /** The clients by the names of their rows. */
 const clients: Readonly<Record<string, Client>> = {
-  javaOver: { produce: producerPerformance, shares: 1 },
+  javaOver: { produce: runProducerPerformance, shares: 1 },
   librdkafkaOver: {
     produce: (broker, topic, records) => runLoad("keyless", broker.setup.bootstrap, topic, records, 1000),
     shares: 5,
@@ -42,7 +42,7 @@ const clients: Readonly<Record<string, Client>> = {
 };
 
 export function measureClients(kind: Broker["kind"], scale: WorkloadSizes): Promise<Measurements> {
-  return onOneBroker(kind, async (broker, figures) => {
+  return measureOnOneBroker(kind, async (broker, figures) => {
     await warmUpBroker(broker, scale);
     await measureBaselineCpu(broker, scale, figures);
     for (const count of scale.spreadPartitions) await filledTopic(broker, `over-${count}`, count);
@@ -61,7 +61,7 @@ export function measureClients(kind: Broker["kind"], scale: WorkloadSizes): Prom
 /** Creates one topic with a record in each partition. */
 async function filledTopic(broker: Broker, name: string, count: number): Promise<void> {
   const { bootstrap } = broker.setup;
-  await topic(broker, name, {}, Math.min(count, partitionsPerRequestMax));
+  await createBenchTopic(broker, name, {}, Math.min(count, partitionsPerRequestMax));
   if (count > partitionsPerRequestMax) {
     // Creating a topic of this size is acknowledged before its partitions can be used.
     await fillPartitions(bootstrap, [name], partitionsPerRequestMax);
@@ -79,7 +79,7 @@ async function clientCost(
   partitions: number,
 ): Promise<CpuCost> {
   const name = `over-${partitions}`;
-  const written = () => recordsIn(broker.setup.bootstrap, [{ name, partitions }]);
+  const written = () => countRecords(broker.setup.bootstrap, [{ name, partitions }]);
   const share = scale.clientRecords * (broker.kind === "samsa" ? 3 : 1);
   const records = share * shares;
   await produce(broker, name, Math.ceil(share / 5));

@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { install } from "@samsa/interop-tests/install";
 import type { BrokerKind } from "@samsa/interop-tests/targets";
 import { compareWithKafka } from "./beside-kafka.ts";
-import { type Measurements, runLoad, sumOf, type Transferred } from "./broker-turn.ts";
+import { type Measurements, runLoad, sumOf, type TransferResult } from "./broker-turn.ts";
 import { NodeCluster, nodeIds } from "./node-cluster.ts";
 import { PageCacheBallast } from "./page-cache-ballast.ts";
 import { median } from "./report.ts";
@@ -74,10 +74,10 @@ async function measureLoad(cluster: NodeCluster, size: Size, figures: Measuremen
   const produce = (topics: readonly string[], total: number) =>
     Promise.all(
       topics.map((topic) =>
-        runLoad<Transferred>("produce", cluster.bootstrap, topic, Math.floor(total / topics.length), recordBytes),
+        runLoad<TransferResult>("produce", cluster.bootstrap, topic, Math.floor(total / topics.length), recordBytes),
       ),
     );
-  const consume = (topics: readonly string[], produced: readonly Transferred[]) =>
+  const consume = (topics: readonly string[], produced: readonly TransferResult[]) =>
     Promise.all(topics.map((topic, at) => runLoad("consume", cluster.bootstrap, topic, produced[at]?.records ?? 0)));
 
   const warm = await topicsLed("warm");

@@ -11,10 +11,10 @@ import { kafkajs } from "./codec/kafkajs.ts";
 import { platformatic } from "./codec/platformatic.ts";
 import { batchCount, partitionCount, recordsPerBatch } from "./codec/samples.ts";
 import { samsa } from "./codec/samsa.ts";
-import { Sink } from "./codec/sink.ts";
-import type { FrameName, RowName, Subject } from "./codec/subject.ts";
+import { DecodedValueSink } from "./codec/sink.ts";
+import type { CodecUnderTest, FrameName, RowName } from "./codec/subject.ts";
 
-const subjects: readonly Subject[] = [samsa, kafkajs, platformatic];
+const subjects: readonly CodecUnderTest[] = [samsa, kafkajs, platformatic];
 const rounds = 15;
 const roundMs = 80;
 const warmUpMs = 400;
@@ -43,7 +43,7 @@ async function agreedFrame(name: FrameName): Promise<Buffer> {
 async function checkContents(name: FrameName, frame: Buffer): Promise<number> {
   const contents: string[][] = [];
   for (const subject of subjects) {
-    const sink = new Sink(true);
+    const sink = new DecodedValueSink(true);
     await subject.decode[name](frame, sink);
     contents.push(sink.collected ?? []);
   }
@@ -106,7 +106,7 @@ export async function runCodecBench(): Promise<void> {
     const frame = await agreedFrame(name);
     const values = await checkContents(name, frame);
     console.log(`${title}: ${frame.length} bytes, ${values} values read alike by all, encoded alike by all`);
-    const sink = new Sink(false);
+    const sink = new DecodedValueSink(false);
     const decode = await measureRow(subjects.map((subject) => () => subject.decode[name](frame, sink)));
     const encode = await measureRow(subjects.map((subject) => () => subject.encode[name]()));
     assert(sink.touched !== 0 || sink.last !== undefined);

@@ -15,7 +15,7 @@ const root = join(import.meta.dirname, "..", "..");
 const readBytesMin = 10_000_000;
 
 /** Removes the broker's program from the page cache; returns the Node for Samsa, which is copied to `directory`. */
-export async function makeProgramCold(kind: BrokerKind, directory: string): Promise<string> {
+export async function evictProgramFromPageCache(kind: BrokerKind, directory: string): Promise<string> {
   const node = join(directory, "node");
   if (kind === "samsa") {
     copyFileSync(process.execPath, node);

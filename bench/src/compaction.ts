@@ -11,13 +11,13 @@ import { cpus } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { alterTopics, createTopics } from "@samsa/interop-tests/admin";
-import { type ComparedLogs, cleanedOffsets, compareCleaned } from "@samsa/interop-tests/cleaned-logs";
+import { type ComparedLogs, cleanedOffsets, compareCompactedLogs } from "@samsa/interop-tests/cleaned-logs";
 import { install } from "@samsa/interop-tests/install";
 import { fillingProperties, KeyedLoad, type KeyedLoadSize, keyedTopics } from "@samsa/interop-tests/keyed-load";
 import { type BrokerKind, type NodeSetup, removeSetup, setUpNode, startBroker } from "@samsa/interop-tests/targets";
 import type { Measurements } from "./broker-turn.ts";
 import { Broker } from "./brokers.ts";
-import { compareWithLimits, markdown } from "./report.ts";
+import { compareWithLimits, formatMarkdownReport } from "./report.ts";
 import { compactionRows } from "./rows.ts";
 
 const root = join(import.meta.dirname, "..", "..");
@@ -160,7 +160,7 @@ function compareAll(kafka: NodeSetup, samsa: NodeSetup): ComparedLogs {
   assert.deepEqual(cleanedOffsets(samsa.logDirectory), cleanedOffsets(kafka.logDirectory));
   const sum: ComparedLogs = { batches: 0, exact: 0, empty: 0, horizons: 0, sizeInBytes: 0 };
   for (const topic of keyedTopics) {
-    const compared = compareCleaned(kafka.logDirectory, samsa.logDirectory, topic);
+    const compared = compareCompactedLogs(kafka.logDirectory, samsa.logDirectory, topic);
     for (const key of Object.keys(sum) as (keyof ComparedLogs)[]) sum[key] += compared[key];
   }
   return sum;
@@ -172,7 +172,7 @@ function report(
   compared: ComparedLogs,
 ): void {
   const results = compareWithLimits(rounds, {}, compactionRows);
-  const table = markdown(results);
+  const table = formatMarkdownReport(results);
   const { batches, exact, horizons, empty, sizeInBytes } = compared;
   const same =
     `Both leave the same ${batches.toLocaleString("en")} batches (${(sizeInBytes / 1e6).toFixed(0)} MB, ${empty} of them empty): ${exact.toLocaleString("en")} byte for byte, ` +

@@ -6,11 +6,11 @@ import { cpus } from "node:os";
 import { Kafka } from "@samsa/client";
 import { type ConnectWorker, startKafkaWorker, startSamsaWorker } from "@samsa/interop-tests/connect-workers";
 import { install } from "@samsa/interop-tests/install";
-import { onOneBroker } from "./broker-turn.ts";
+import { measureOnOneBroker } from "./broker-turn.ts";
 import { type OrdersTable, type SourceDatabase, startMysql, startPostgres } from "./connect-databases.ts";
 import { cpuSecondsOf } from "./cpu.ts";
-import { useTemporaryDirectory } from "./own-directory.ts";
 import { median } from "./report.ts";
+import { useTemporaryDirectory } from "./temporary-directory.ts";
 
 const sizes = {
   full: { rounds: 5, rows: 200_000 },
@@ -50,7 +50,7 @@ export async function runConnectBench(name: keyof typeof sizes): Promise<void> {
 async function measure(server: SourceDatabase, name: keyof typeof sizes): Promise<[number, number]> {
   const { rounds, rows } = sizes[name];
   const measured: Record<Side, number[]> = { samsa: [], debezium: [] };
-  await onOneBroker("apache-kafka", async ({ setup }) => {
+  await measureOnOneBroker("apache-kafka", async ({ setup }) => {
     await using kafka = new Kafka({ brokers: setup.bootstrap });
     for (const side of sides) {
       const worker =

@@ -4,7 +4,7 @@
  */
 import { install } from "@samsa/interop-tests/install";
 import { compareWithKafka } from "./beside-kafka.ts";
-import { type Measurements, onOneBroker, topic } from "./broker-turn.ts";
+import { createBenchTopic, type Measurements, measureOnOneBroker } from "./broker-turn.ts";
 import type { Broker } from "./brokers.ts";
 import { commitLoad, consumerHeartbeatLoad, groupTopic, heartbeatLoad, runTransactions } from "./group-load.ts";
 import { groupRows } from "./rows.ts";
@@ -24,13 +24,13 @@ export async function runGroupsBench(name: "quick" | "full"): Promise<void> {
   const size = name === "quick" ? quick : full;
   install(["kafka"]);
   await compareWithKafka({ name, rounds: size.rounds, rows: groupRows }, (kind) =>
-    onOneBroker(kind, (broker, noted) => coordinate(broker, size, noted)),
+    measureOnOneBroker(kind, (broker, noted) => coordinate(broker, size, noted)),
   );
 }
 
 async function coordinate(broker: Broker, size: Size, figures: Measurements): Promise<void> {
   const { bootstrap } = broker.setup;
-  await topic(broker, groupTopic);
+  await createBenchTopic(broker, groupTopic);
   const { groups, requests, producers, transactions } = size;
   await note(broker, "commits", requests, await commitLoad(bootstrap, groups), figures);
   await note(broker, "heartbeats", requests, await heartbeatLoad(bootstrap, groups), figures);

@@ -1,7 +1,7 @@
 /** Which attempt of a run counts if the machine stalls. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { attemptsMax, runWithoutStalls, stallMs } from "./host-stalls.ts";
+import { attemptsMax, runWithoutStalls, stallThresholdMs } from "./host-stalls.ts";
 
 /** Runs the work with the given stall during each attempt. */
 async function takes(seenMs: readonly number[]) {
@@ -20,12 +20,16 @@ test("a benchmark run is kept if the machine did not stall during it", async () 
 });
 
 test("a benchmark run with a host stall is repeated", async () => {
-  assert.deepEqual(await takes([stallMs, 40, 0.3]), { result: 2, retaken: 2, longestMs: 0.3 });
+  assert.deepEqual(await takes([stallThresholdMs, 40, 0.3]), { result: 2, retaken: 2, longestMs: 0.3 });
 });
 
 test("the last benchmark run counts if the host stalls in every attempt", async () => {
-  const seen = new Array(attemptsMax).fill(stallMs + 1);
-  assert.deepEqual(await takes(seen), { result: attemptsMax - 1, retaken: attemptsMax - 1, longestMs: stallMs + 1 });
+  const seen = new Array(attemptsMax).fill(stallThresholdMs + 1);
+  assert.deepEqual(await takes(seen), {
+    result: attemptsMax - 1,
+    retaken: attemptsMax - 1,
+    longestMs: stallThresholdMs + 1,
+  });
 });
 
 test("the stall detector samples while the benchmark runs", async () => {

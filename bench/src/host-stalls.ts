@@ -12,7 +12,7 @@ const memoryBytes = 64 * 1024 * 1024;
 const pageBytes = 4096;
 const touches = 256;
 /** Several times the longest access in a run without stalls. */
-export const stallMs = 2;
+export const stallThresholdMs = 2;
 export const attemptsMax = 4;
 
 /** Runs the work and returns the CPU milliseconds of the longest access during it. */
@@ -23,7 +23,7 @@ export interface BenchmarkAttempt<T> {
   /** The number of discarded attempts before it. */
   readonly retaken: number;
   /**
-   * The longest access of the witness during the attempt that counts. It is at least `stallMs` only if no attempt was
+   * The longest access of the witness during the attempt that counts. It is at least `stallThresholdMs` only if no attempt was
    * better.
    */
   readonly longestMs: number;
@@ -40,7 +40,7 @@ export async function runWithoutStalls<T>(
   for (let retaken = 0; ; retaken++) {
     before();
     const { result, longestMs } = await witness(work);
-    if (longestMs < stallMs || retaken === attemptsMax - 1) return { result, retaken, longestMs };
+    if (longestMs < stallThresholdMs || retaken === attemptsMax - 1) return { result, retaken, longestMs };
   }
 }
 

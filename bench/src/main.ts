@@ -22,7 +22,7 @@
  *   npm run bench -- codec            our codecs against other npm clients'
  *   npm run bench -- import           what importing `samsa` and startNode() cost
  */
-import { useTemporaryDirectory } from "./own-directory.ts";
+import { useTemporaryDirectory } from "./temporary-directory.ts";
 
 const [name = "side-by-side", ...words] = process.argv.slice(2);
 

@@ -3,15 +3,15 @@ import assert from "node:assert/strict";
 import {
   addCpuCost,
   type CpuCost,
+  createBenchTopic,
   type Measurements,
   recordCostSpread,
   recordCpuCosts,
   sumOf,
-  topic,
   type WorkloadSizes,
 } from "./broker-turn.ts";
 import type { Broker } from "./brokers.ts";
-import { fillPartitions, produceSpread, recordsIn, type SpreadTopic } from "./raw-load.ts";
+import { countRecords, fillPartitions, produceSpread, type SpreadTopic } from "./raw-load.ts";
 import { producePaced, SessionConsumer } from "./session-load.ts";
 
 /** The controller accepts less than 10,000 records per request. */
@@ -81,7 +81,7 @@ async function filledTopics(broker: Broker, name: string, count: number): Promis
     partitions: Math.min(count, partitionsPerRequestMax),
   }));
   for (const { name, partitions } of topics) {
-    await topic(broker, name, {}, partitions);
+    await createBenchTopic(broker, name, {}, partitions);
     await fillPartitions(broker.setup.bootstrap, [name], partitions);
   }
   return topics;
@@ -99,10 +99,10 @@ async function spreadCost(
   const requests = Math.round((scale.spreadRequests * share) / spreadPasses);
   // Warms the files and caches of each partition, and the code for this many of them.
   await produceSpread(bootstrap, topics, { requests: Math.max(count, Math.ceil(requests / 5)), recordsPerBatch });
-  const before = await recordsIn(bootstrap, topics);
+  const before = await countRecords(bootstrap, topics);
   const counted = { requests: requests * (broker.kind === "samsa" ? 3 : 1), recordsPerBatch };
   const [records, cpuSeconds] = await broker.cpuOf(() => produceSpread(bootstrap, topics, counted));
-  assert.equal((await recordsIn(bootstrap, topics)) - before, records, "what was answered is in the logs");
+  assert.equal((await countRecords(bootstrap, topics)) - before, records, "what was answered is in the logs");
   return { records, cpuSeconds };
 }
 
@@ -120,7 +120,7 @@ export async function measureConsumeOverPartitions(
   const { bootstrap } = broker.setup;
   for (const partitions of scale.consumedPartitions) {
     const name = `consumed-${partitions}`;
-    await topic(broker, name, {}, partitions);
+    await createBenchTopic(broker, name, {}, partitions);
     await fillPartitions(bootstrap, [name], partitions);
     const consumer = await SessionConsumer.open(bootstrap, name, partitions);
     const running = consumer.run();

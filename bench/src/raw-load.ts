@@ -188,7 +188,7 @@ export async function fillPartitions(bootstrap: string, topics: readonly string[
 }
 
 /** Returns the number of records in the topics, because the responses to prepared frames are not checked. */
-export async function recordsIn(bootstrap: string, topics: readonly SpreadTopic[]): Promise<number> {
+export async function countRecords(bootstrap: string, topics: readonly SpreadTopic[]): Promise<number> {
   const connection = await openRawConnection(bootstrap);
   let count = 0;
   for (const { name, partitions } of topics) {
@@ -224,12 +224,12 @@ export function fetchFrame(
   session: FetchSessionPosition = sessionless,
   partitionMaxBytes?: number,
 ): Buffer {
-  const message = fetchOf(topic, [[0, offset]], { ...session, maxWaitMs: 30_000 }, partitionMaxBytes);
+  const message = buildFetchRequest(topic, [[0, offset]], { ...session, maxWaitMs: 30_000 }, partitionMaxBytes);
   return Buffer.concat(encodeRequestFrame(fetchRequest, fetchVersion, 1, "bench", message));
 }
 
 /** A request for each partition, by its offset. */
-export function fetchOf(
+export function buildFetchRequest(
   topic: string,
   offsets: Iterable<readonly [partition: number, fetchOffset: number]>,
   options: FetchSessionPosition & { readonly maxWaitMs: number },
@@ -260,7 +260,7 @@ export async function fetchFrom(bootstrap: string, topic: string, offset: number
   let next = offset;
   let got = 0;
   while (got < bytes) {
-    const request = fetchOf(topic, [[0, next]], { ...sessionless, maxWaitMs: 500 });
+    const request = buildFetchRequest(topic, [[0, next]], { ...sessionless, maxWaitMs: 500 });
     const body = await connection.request(fetchRequest, fetchVersion, request);
     const data = decodeMessage(fetchResponse, fetchVersion, body).responses[0]?.partitions[0];
     assert.equal(data?.errorCode, 0);
@@ -274,7 +274,7 @@ export async function fetchFrom(bootstrap: string, topic: string, offset: number
 }
 
 /** Returns the milliseconds until the last byte of a Metadata response for all topics, the best of nine. */
-export async function metadataMs(bootstrap: string): Promise<number> {
+export async function measureMetadataMs(bootstrap: string): Promise<number> {
   const sender = await FrameSender.open(bootstrap);
   const frame = Buffer.concat(encodeRequestFrame(metadataRequest, metadataVersion, 1, "bench", { topics: null }));
   const times: number[] = [];
@@ -287,14 +287,14 @@ export async function metadataMs(bootstrap: string): Promise<number> {
   return Math.min(...times);
 }
 
-/** The topics for `checkRefusals`, which checks that invalid requests are refused with the right error under load. */
+/** The topics for `checkInvalidRequestsFail`, which checks that invalid requests are refused with the right error under load. */
 export const invalidRequestTopics = [
   { name: "refuse-plain" },
   { name: "refuse-compacted", configs: { "cleanup.policy": "compact" } },
   { name: "refuse-late", configs: { "message.timestamp.after.max.ms": "60000" } },
 ];
 
-export async function checkRefusals(bootstrap: string): Promise<void> {
+export async function checkInvalidRequestsFail(bootstrap: string): Promise<void> {
   const connection = await openRawConnection(bootstrap);
   const recordOf = (timestamp: number, key: Buffer | null) => ({
     timestamp,

@@ -1,7 +1,7 @@
 /**
  * Formats the results of the rounds: medians, ratios with their spread, and missed limits, as Markdown and as a chart.
  */
-import { type Row, rows } from "./rows.ts";
+import { type BenchmarkRow, rows } from "./rows.ts";
 
 /** The results by round, then by broker, then by row. */
 export type Rounds = readonly ReadonlyMap<string, ReadonlyMap<string, number>>[];
@@ -15,9 +15,9 @@ export interface Baseline {
 export const apacheKafka: Baseline = { key: "apache-kafka", title: "Apache Kafka 4.3.1" };
 export const bareLoop: Baseline = { key: "bare-loop", title: "a bare Node loop" };
 
-export interface Result {
+export interface BenchmarkResult {
   readonly name: string;
-  readonly row: Row;
+  readonly row: BenchmarkRow;
   readonly work: string;
   readonly samsa: number;
   readonly kafka: number;
@@ -46,10 +46,10 @@ function measured(values: readonly number[]): number[] {
 export function compareWithLimits(
   rounds: Rounds,
   words: Readonly<Record<string, string>>,
-  judged: Readonly<Record<string, Row>> = rows,
+  judged: Readonly<Record<string, BenchmarkRow>> = rows,
   rival: Baseline = apacheKafka,
-): Result[] {
-  const results: Result[] = [];
+): BenchmarkResult[] {
+  const results: BenchmarkResult[] = [];
   for (const [name, row] of Object.entries(judged)) {
     const of = (kind: string) => rounds.map((round) => round.get(kind)?.get(name) ?? Number.NaN);
     const own = of("samsa");
@@ -67,7 +67,7 @@ export function compareWithLimits(
   return results;
 }
 
-function verdictOf(row: Row, { samsa, ratio }: { samsa: number; ratio: number }): Result["verdict"] {
+function verdictOf(row: BenchmarkRow, { samsa, ratio }: { samsa: number; ratio: number }): BenchmarkResult["verdict"] {
   const bound = row.own ?? row.ratio;
   if (bound === undefined) return "";
   const value = row.own === undefined ? ratio : samsa;
@@ -78,7 +78,7 @@ function verdictOf(row: Row, { samsa, ratio }: { samsa: number; ratio: number })
 const shown = (value: number): string =>
   Number.isFinite(value) ? (value >= 100 ? value.toFixed(0) : value >= 10 ? value.toFixed(1) : value.toFixed(2)) : "–";
 
-function boundText({ row }: Result): string {
+function boundText({ row }: BenchmarkResult): string {
   const bound = row.own ?? row.ratio;
   if (bound === undefined) return "| |";
   const sign = row.higherIsBetter ? "≥" : "≤";
@@ -86,7 +86,7 @@ function boundText({ row }: Result): string {
   return `| ${sign} ${bound.needed} ${unit} | ${bound.aim} ${unit} |`;
 }
 
-export function markdown(results: readonly Result[], rival: Baseline = apacheKafka): string {
+export function formatMarkdownReport(results: readonly BenchmarkResult[], rival: Baseline = apacheKafka): string {
   const verdictText = { aim: "aim reached", needed: "reached", missed: "**missed**", "": "" };
   const lines = results.map((result) => {
     const { row, work, samsa, kafka, ratio, ratioMin, ratioMax, verdict } = result;
@@ -108,7 +108,7 @@ const escaped = (text: string) => text.replaceAll("&", "&amp;").replaceAll("<", 
  * A bar for each ratio (inverted for throughput, so that shorter is always better), a mark for the required limit, and
  * a line at 1.
  */
-export function svg(results: readonly Result[], caption: string): string {
+export function drawSvgReport(results: readonly BenchmarkResult[], caption: string): string {
   const { rowHeight, labelWidth, barWidth, ratioMax, top, font } = drawing;
   const drawn = results.filter(({ ratio, row }) => Number.isFinite(ratio) && row.unit !== "×");
   const at = (ratio: number) => labelWidth + (Math.min(ratio, ratioMax) / ratioMax) * barWidth;

@@ -4,7 +4,15 @@
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { apacheKafka, type Baseline, bareLoop, compareWithLimits, markdown, type Result, svg } from "./report.ts";
+import {
+  apacheKafka,
+  type Baseline,
+  type BenchmarkResult,
+  bareLoop,
+  compareWithLimits,
+  drawSvgReport,
+  formatMarkdownReport,
+} from "./report.ts";
 import { limitRows, rows } from "./rows.ts";
 
 const directory = join(import.meta.dirname, "..", "results");
@@ -27,7 +35,7 @@ export type Results = Readonly<Record<string, GroupResults>>;
 
 export const baselineOf = ({ rival }: GroupResults): Baseline => (rival === bareLoop.key ? bareLoop : apacheKafka);
 
-export function compareGroupWithLimits(group: GroupResults): Result[] {
+export function compareGroupWithLimits(group: GroupResults): BenchmarkResult[] {
   const { rounds, words } = group;
   const figuresOf = (round: GroupResults["rounds"][number]) =>
     new Map(Object.entries(round).map(([kind, figures]) => [kind, new Map(Object.entries(figures))]));
@@ -46,15 +54,17 @@ export function writeResults(results: Results, order: readonly string[]): void {
     const group = results[name];
     return group === undefined ? [] : [{ name, group, judged: compareGroupWithLimits(group) }];
   });
-  const all: Result[] = groups.flatMap(({ group, judged }) => (baselineOf(group) === apacheKafka ? judged : []));
-  writeFileSync(join(directory, "side-by-side.svg"), svg(all, groups[0]?.group.caption ?? ""));
+  const all: BenchmarkResult[] = groups.flatMap(({ group, judged }) =>
+    baselineOf(group) === apacheKafka ? judged : [],
+  );
+  writeFileSync(join(directory, "side-by-side.svg"), drawSvgReport(all, groups[0]?.group.caption ?? ""));
   const sections = groups.flatMap(({ name, group, judged }) => [
     "",
     `## ${name}`,
     "",
     group.caption,
     "",
-    markdown(judged, baselineOf(group)),
+    formatMarkdownReport(judged, baselineOf(group)),
   ]);
   const head = [
     "# Side by side with Apache Kafka 4.3.1",

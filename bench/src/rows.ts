@@ -8,7 +8,7 @@ interface Bound {
   readonly aim: number;
 }
 
-export interface Row {
+export interface BenchmarkRow {
   readonly work: string;
   readonly unit: string;
   /** The limit for the ratio to Kafka. Lower is better, except for throughput. */
@@ -41,7 +41,7 @@ const machineRows = {
     isOfMachine: true,
     over: "most",
   },
-} satisfies Readonly<Record<string, Row>>;
+} satisfies Readonly<Record<string, BenchmarkRow>>;
 
 export const rows = {
   ...machineRows,
@@ -118,10 +118,10 @@ export const rows = {
   ...Object.fromEntries([1, 100, 1000].map((count) => [`consumed${count}`, consumedRow(count)])),
   ...Object.fromEntries([10, 50, 90].map((depth) => [`depth${depth}`, depthRow(depth)])),
   depthFlat: { work: "most over least of these", unit: "×", own: { needed: 1.2, aim: 1.05 } },
-} satisfies Readonly<Record<string, Row>> as Readonly<Record<string, Row>>;
+} satisfies Readonly<Record<string, BenchmarkRow>> as Readonly<Record<string, BenchmarkRow>>;
 
 /** Compared with a minimal Node loop instead of Apache Kafka: a limit that only improves with Node. */
-export const limitRows: Readonly<Record<string, Row>> = {
+export const limitRows: Readonly<Record<string, BenchmarkRow>> = {
   ...machineRows,
   limitReceive: { work: "128 KB requests received, checked, written", unit: cpuPerGb },
   limitSend: { work: "1 MB answers sent out of the page cache", unit: cpuPerGb },
@@ -132,7 +132,7 @@ export const limitRows: Readonly<Record<string, Row>> = {
 };
 
 /** The rows of `npm run bench -- compaction`. */
-export const compactionRows: Readonly<Record<string, Row>> = {
+export const compactionRows: Readonly<Record<string, BenchmarkRow>> = {
   compactionSeconds: { work: "1 GB of 100,000 keys cleaned", unit: "s", ratio: { needed: 1, aim: 1 } },
   compactionCpu: { work: "the same: CPU of all threads", unit: "CPU-s" },
   compactionMemory: {
@@ -144,7 +144,7 @@ export const compactionRows: Readonly<Record<string, Row>> = {
 };
 
 /** The rows of `npm run bench -- groups`. */
-export const groupRows: Readonly<Record<string, Row>> = {
+export const groupRows: Readonly<Record<string, BenchmarkRow>> = {
   ...coordinatorRows("commits", "offset commits of one partition"),
   ...coordinatorRows("heartbeats", "heartbeats, classic groups"),
   ...coordinatorRows("consumerHeartbeats", "heartbeats, consumer groups"),
@@ -152,13 +152,13 @@ export const groupRows: Readonly<Record<string, Row>> = {
 };
 
 /** The rows of `npm run bench -- share`. */
-export const shareRows: Readonly<Record<string, Row>> = {
+export const shareRows: Readonly<Record<string, BenchmarkRow>> = {
   shareRate: { work: "100-byte records taken and accepted by a share group", unit: "1/s", higherIsBetter: true },
   shareCpu: { work: "the same: CPU for each", unit: "CPU-µs", ratio: { needed: 1, aim: 0.5 } },
 };
 
 /** The rows of `npm run bench -- tiered`. */
-export const tieredRows: Readonly<Record<string, Row>> = {
+export const tieredRows: Readonly<Record<string, BenchmarkRow>> = {
   tieredCopyCpu: { work: "copy segments to the object store", unit: cpuPerGb, ratio: { needed: 0.5, aim: 0.4 } },
   tieredReadCpu: { work: "fetch them from there", unit: cpuPerGb, ratio: { needed: 0.5, aim: 0.4 } },
   readersOfDisk: { work: "produce to consume at 200 records/s, beside 100 readers of the disk: p99", unit: "ms" },
@@ -167,7 +167,7 @@ export const tieredRows: Readonly<Record<string, Row>> = {
 };
 
 /** The rows of `npm run bench -- cluster`, for all nodes together. */
-export const clusterRows: Readonly<Record<string, Row>> = {
+export const clusterRows: Readonly<Record<string, BenchmarkRow>> = {
   clusterProduceCpu: { work: "three nodes: 1 KB records, large batches, acks=all", unit: cpuPerGb },
   clusterCpu: { work: "the same, and read once", unit: cpuPerGb, ratio: { needed: 0.7, aim: 0.5 } },
   clusterMemory: { work: "resident memory after it", unit: "MB" },
@@ -180,7 +180,7 @@ export const clusterRows: Readonly<Record<string, Row>> = {
 };
 
 /** The rows of `npm run bench -- security`. */
-export const securityRows: Readonly<Record<string, Row>> = {
+export const securityRows: Readonly<Record<string, BenchmarkRow>> = {
   encryptedProduceCpu: {
     work: "over TLS: produce 1 KB records, large batches, acks=all",
     unit: cpuPerGb,
@@ -189,14 +189,14 @@ export const securityRows: Readonly<Record<string, Row>> = {
   encryptedFetchCpu: { work: "over TLS: fetch out of the page cache", unit: cpuPerGb, ratio: { needed: 1, aim: 0.8 } },
 };
 
-function coordinatorRows(name: string, work: string): Record<string, Row> {
+function coordinatorRows(name: string, work: string): Record<string, BenchmarkRow> {
   return {
     [`${name}Rate`]: { work, unit: "1/s", higherIsBetter: true, ratio: { needed: 1, aim: 1.5 } },
     [`${name}Cpu`]: { work: "the same: CPU for each", unit: "CPU-µs", ratio: { needed: 1, aim: 0.5 } },
   };
 }
 
-function preparedRows(size: string, batch: string): Record<string, Row> {
+function preparedRows(size: string, batch: string): Record<string, BenchmarkRow> {
   return {
     [`produce${size}Rate`]: {
       work: `produce 100-byte records, prepared batches of ${batch}`,
@@ -212,7 +212,7 @@ function preparedRows(size: string, batch: string): Record<string, Row> {
   };
 }
 
-function latencyRows(name: string, work: string): Record<string, Row> {
+function latencyRows(name: string, work: string): Record<string, BenchmarkRow> {
   const bound = { ratio: { needed: 0.7, aim: 0.4 } };
   return {
     [`latency${name}P50`]: { work: `${work}: p50`, unit: "ms", ...bound },
@@ -222,7 +222,7 @@ function latencyRows(name: string, work: string): Record<string, Row> {
 }
 
 /** Row names contain "many"; the report replaces it by the number of partitions. */
-function partitionRows(size: string, memory: Bound | undefined): Record<string, Row> {
+function partitionRows(size: string, memory: Bound | undefined): Record<string, BenchmarkRow> {
   const ratio = { needed: 0.2, aim: 0.1 };
   const work = `{${size}} partitions`;
   return {
@@ -235,7 +235,7 @@ function partitionRows(size: string, memory: Bound | undefined): Record<string, 
   };
 }
 
-function spreadRows(name: string, work: string): Record<string, Row> {
+function spreadRows(name: string, work: string): Record<string, BenchmarkRow> {
   return Object.fromEntries(
     [1, 10, 100, 1000, 10_000].map((count) => [
       `${name}${count}`,
@@ -244,11 +244,11 @@ function spreadRows(name: string, work: string): Record<string, Row> {
   );
 }
 
-function consumedRow(count: number): Row {
+function consumedRow(count: number): BenchmarkRow {
   const work = `produced and consumed at the tail of ${count.toLocaleString("en")} partitions by one session, at 1,000/s, per record`;
   return { work, unit: "CPU-µs" };
 }
 
-function depthRow(depth: number): Row {
+function depthRow(depth: number): BenchmarkRow {
   return { work: `fetch at ${depth} % of a long log`, unit: cpuPerGb };
 }

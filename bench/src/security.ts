@@ -9,7 +9,7 @@ import { install } from "@samsa/interop-tests/install";
 import { type BrokerKind, freePorts, removeSetup, setUpNode } from "@samsa/interop-tests/targets";
 import { makeCertificate } from "../../packages/samsa/src/security/make-certificate.ts";
 import { compareWithKafka } from "./beside-kafka.ts";
-import { type Measurements, runLoad, type Transferred, topic } from "./broker-turn.ts";
+import { createBenchTopic, type Measurements, runLoad, type TransferResult } from "./broker-turn.ts";
 import { Broker } from "./brokers.ts";
 import { securityRows } from "./rows.ts";
 
@@ -61,12 +61,12 @@ async function measure(
   const broker = new Broker(kind, setup);
   const settings = ["security.protocol=ssl", `ssl.ca.location=${certificate.authority}`];
   const moveAll = async (name: string, size: number): Promise<Measurements> => {
-    await topic(broker, name);
+    await createBenchTopic(broker, name);
     const [produced, produceCpu] = await broker.cpuOf(() =>
-      runLoad<Transferred>("produce", String(encrypted), name, size, recordBytes, ...settings),
+      runLoad<TransferResult>("produce", String(encrypted), name, size, recordBytes, ...settings),
     );
     const [fetched, fetchCpu] = await broker.cpuOf(() =>
-      runLoad<Transferred>("consume", String(encrypted), name, produced.records, ...settings),
+      runLoad<TransferResult>("consume", String(encrypted), name, produced.records, ...settings),
     );
     return new Map([
       ["encryptedProduceCpu", produceCpu / (produced.bytes / 1e9)],

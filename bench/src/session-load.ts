@@ -8,7 +8,14 @@ import { openRawConnection, type RawConnection } from "@samsa/interop-tests/raw-
 import { decodeMessage, errorCode } from "@samsa/protocol";
 import { fetchRequest } from "@samsa/protocol/messages/fetch-request";
 import { fetchResponse } from "@samsa/protocol/messages/fetch-response";
-import { endOffsetOf, FrameSender, fetchOf, fetchVersion, type SpreadTopic, singleRecordFrame } from "./raw-load.ts";
+import {
+  buildFetchRequest,
+  endOffsetOf,
+  FrameSender,
+  fetchVersion,
+  type SpreadTopic,
+  singleRecordFrame,
+} from "./raw-load.ts";
 
 export class SessionConsumer {
   /** The number of records so far. */
@@ -49,7 +56,7 @@ export class SessionConsumer {
   async #fetch(moved: Iterable<readonly [number, number]>, maxWaitMs: number): Promise<[number, number][]> {
     const { sessionId } = this;
     const topic = this.#topic;
-    const request = fetchOf(topic, moved, { sessionId, sessionEpoch: this.#sessionEpoch++, maxWaitMs });
+    const request = buildFetchRequest(topic, moved, { sessionId, sessionEpoch: this.#sessionEpoch++, maxWaitMs });
     const body = await this.#connection.request(fetchRequest, fetchVersion, request);
     const answer = decodeMessage(fetchResponse, fetchVersion, body);
     assert.equal(answer.errorCode, errorCode.NONE);

@@ -6,7 +6,7 @@ import { alterGroup } from "@samsa/interop-tests/admin";
 import { install } from "@samsa/interop-tests/install";
 import { kafkaTool } from "@samsa/interop-tests/targets";
 import { compareWithKafka } from "./beside-kafka.ts";
-import { type Measurements, onOneBroker, runLoad, topic } from "./broker-turn.ts";
+import { createBenchTopic, type Measurements, measureOnOneBroker, runLoad } from "./broker-turn.ts";
 import type { Broker } from "./brokers.ts";
 import { shareRows } from "./rows.ts";
 
@@ -18,12 +18,12 @@ export async function runShareBench(name: keyof typeof sizes): Promise<void> {
   const { rounds, records } = sizes[name];
   install(["kafka", "python"]);
   await compareWithKafka({ name, rounds, rows: shareRows }, (kind) =>
-    onOneBroker(kind, (broker, noted) => share(broker, records, noted)),
+    measureOnOneBroker(kind, (broker, noted) => share(broker, records, noted)),
   );
 }
 
 async function share(broker: Broker, records: number, figures: Measurements): Promise<void> {
-  await topic(broker, "shared");
+  await createBenchTopic(broker, "shared");
   await runLoad("produce", broker.setup.bootstrap, "shared", records * recordBytes, recordBytes);
   await consume(broker, "warm", Math.ceil(records / 3));
   const startedMs = performance.now();

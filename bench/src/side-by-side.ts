@@ -17,7 +17,7 @@ import { measureClients } from "./clients-over-partitions.ts";
 import { type LimitsScale, measureLimitsOfBareLoop, measureLimitsOfSamsa } from "./limits.ts";
 import { cacheLineReadNs, coreTimes, stolenCpuFraction } from "./neighbours.ts";
 import { PageCacheBallast } from "./page-cache-ballast.ts";
-import { apacheKafka, bareLoop, markdown } from "./report.ts";
+import { apacheKafka, bareLoop, formatMarkdownReport } from "./report.ts";
 import { baselineOf, compareGroupWithLimits, type GroupResults, readResults, writeResults } from "./results.ts";
 import { runRounds } from "./rounds.ts";
 import { measureThroughput } from "./throughput.ts";
@@ -28,7 +28,7 @@ import {
   measureLongLog,
   measurePartitions,
   measureTopics,
-} from "./works.ts";
+} from "./workloads.ts";
 
 const root = join(import.meta.dirname, "..", "..");
 const noisyCpuPerGb = 3.5;
@@ -141,7 +141,9 @@ export async function runSideBySide(options: SideBySideOptions): Promise<void> {
     if (size === "full") writeResults({ ...readResults(), ...measured }, groupNames);
   }
   for (const [name, group] of Object.entries(measured)) {
-    console.log(`\n${name}: ${group.caption}\n\n${markdown(compareGroupWithLimits(group), baselineOf(group))}`);
+    console.log(
+      `\n${name}: ${group.caption}\n\n${formatMarkdownReport(compareGroupWithLimits(group), baselineOf(group))}`,
+    );
   }
   const results = Object.values(measured).flatMap(compareGroupWithLimits);
   const missed = results.filter(({ verdict }) => verdict === "missed");

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { Kafka } from "@samsa/client";
 import { install, paths } from "@samsa/interop-tests/install";
 import { run } from "@samsa/interop-tests/processes";
-import { onOneBroker, topic } from "./broker-turn.ts";
+import { createBenchTopic, measureOnOneBroker } from "./broker-turn.ts";
 import { median } from "./report.ts";
 
 interface Comparison {
@@ -53,15 +53,15 @@ export async function runStreamsBench(what: keyof typeof comparisons, name: keyo
   const { rounds, records } = sizes[name];
   install(["kafka", "java-clients"]);
   const measured = new Map<string, number[]>();
-  await onOneBroker("apache-kafka", async (broker) => {
+  await measureOnOneBroker("apache-kafka", async (broker) => {
     const { bootstrap } = broker.setup;
-    await topic(broker, input);
+    await createBenchTopic(broker, input);
     await fill(bootstrap, records, comparison);
     for (let round = 1; round <= rounds; round++) {
       for (const work of Object.keys(comparison.works)) {
         for (const side of round % 2 === 1 ? sides : sides.toReversed()) {
           const output = `${work}-${side}-${round}`;
-          await topic(broker, output);
+          await createBenchTopic(broker, output);
           const each =
             ((await cpuOf(side, comparison, [work, bootstrap, input, output, String(records)])) * 1e6) / records;
           const key = `${side} ${work}`;

@@ -6,19 +6,19 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import type { BrokerKind } from "@samsa/interop-tests/targets";
 import {
+  createBenchTopic,
   type Measurements,
-  onOneBroker,
+  measureOnOneBroker,
   runLoad,
-  type Transferred,
-  topic,
+  type TransferResult,
   type WorkloadSizes,
   warmUpBroker,
 } from "./broker-turn.ts";
 import type { Broker } from "./brokers.ts";
 import { evictDirectory } from "./cold-files.ts";
 import type { PageCacheBallast } from "./page-cache-ballast.ts";
-import { batchesFrame, FrameSender, fetchFrame, recordsIn } from "./raw-load.ts";
-import type { Latency } from "./works.ts";
+import { batchesFrame, countRecords, FrameSender, fetchFrame } from "./raw-load.ts";
+import type { Latency } from "./workloads.ts";
 
 const valueBytes = 100;
 const fetchBytes = 1024 * 1024;
@@ -42,7 +42,7 @@ export function measureThroughput(
   scale: WorkloadSizes,
   ballast: PageCacheBallast,
 ): Promise<Measurements> {
-  return onOneBroker(kind, async (broker, figures) => {
+  return measureOnOneBroker(kind, async (broker, figures) => {
     await warmUpBroker(broker, scale);
     let last: PreparedTopic | undefined;
     for (const [size, records] of Object.entries(batchRecords)) {
@@ -64,7 +64,7 @@ export function measureThroughput(
 }
 
 async function prepare(broker: Broker, name: string, records: number, bytes: number): Promise<PreparedTopic> {
-  await topic(broker, name, { "segment.bytes": String(2 ** 31 - 1) });
+  await createBenchTopic(broker, name, { "segment.bytes": String(2 ** 31 - 1) });
   const batchBytes = batchesFrame(name, { records, valueBytes }).length;
   return { name, batches: Math.ceil(bytes / batchBytes), batchBytes, batchRecords: records };
 }
@@ -79,7 +79,7 @@ async function produce(broker: Broker, { name, batches, batchRecords }: Prepared
   await sender.sendAll(batches, producesInFlight, () => frame);
   const seconds = (performance.now() - startedMs) / 1000;
   sender.socket.destroy();
-  assert.equal(await recordsIn(bootstrap, [{ name, partitions: 1 }]), 1 + batches * batchRecords);
+  assert.equal(await countRecords(bootstrap, [{ name, partitions: 1 }]), 1 + batches * batchRecords);
   return seconds;
 }
 
@@ -109,12 +109,12 @@ async function readingCost(broker: Broker, count: number, read: () => Promise<nu
 
 async function librdkafkaWork(broker: Broker, scale: WorkloadSizes, figures: Measurements): Promise<void> {
   const { bootstrap } = broker.setup;
-  await topic(broker, "six", {}, consumedPartitions);
+  await createBenchTopic(broker, "six", {}, consumedPartitions);
   const records = scale.produceBytes / 2000;
   const [, cpu] = await broker.cpuOf(() => runLoad("keyless", bootstrap, "six", records, 1000));
   figures.set("produceSixCpu", cpu / (records / 1e6));
   const read = async () =>
-    (await runLoad<Transferred>("consume_partitions", bootstrap, "six", consumedPartitions, records)).bytes;
+    (await runLoad<TransferResult>("consume_partitions", bootstrap, "six", consumedPartitions, records)).bytes;
   figures.set("fetchSixCpu", await readingCost(broker, readings.librdkafka, read));
 }
 
@@ -124,7 +124,7 @@ async function coldReaderWork(
   scale: WorkloadSizes,
   figures: Measurements,
 ): Promise<void> {
-  await topic(broker, "latency");
+  await createBenchTopic(broker, "latency");
   const latency = () => runLoad<Latency>("latency", broker.setup.bootstrap, "latency", 1000, scale.tailSeconds);
   await latency();
   const directory = join(broker.setup.logDirectory, `${cold.name}-0`);

@@ -13,10 +13,10 @@ import { install } from "@samsa/interop-tests/install";
 import { type BrokerKind, removeSetup, setUpNode } from "@samsa/interop-tests/targets";
 import { tieredProperties } from "@samsa/interop-tests/tiered-properties";
 import { compareWithKafka } from "./beside-kafka.ts";
-import { type Measurements, runLoad, type Transferred, topic } from "./broker-turn.ts";
+import { createBenchTopic, type Measurements, runLoad, type TransferResult } from "./broker-turn.ts";
 import { Broker } from "./brokers.ts";
 import { tieredRows } from "./rows.ts";
-import type { Latency } from "./works.ts";
+import type { Latency } from "./workloads.ts";
 
 const recordBytes = 1000;
 const segmentBytes = 32 * 1024 * 1024;
@@ -49,7 +49,7 @@ async function measure(kind: BrokerKind, { bytes, seconds }: Size): Promise<Meas
     await copyAndRead(broker, kafka, "warm", bytes / 3);
     const { copied, read, copyCpu, readCpu } = await copyAndRead(broker, kafka, "counted", bytes);
     const records = copied / recordBytes;
-    await topic(broker, "local", { "segment.bytes": String(segmentBytes) });
+    await createBenchTopic(broker, "local", { "segment.bytes": String(segmentBytes) });
     await runLoad("produce", setup.bootstrap, "local", copied, recordBytes);
     const readersOfDisk = await latencyBesideReaders(broker, "local", records, seconds);
     const readersOfStore = await latencyBesideReaders(broker, "counted", records, seconds);
@@ -74,12 +74,12 @@ async function copyAndRead(broker: Broker, kafka: Kafka, name: string, bytes: nu
     const [found] = await kafka.admin().records.offsets([{ topic: name, partition: 0 }], at);
     return found?.offset ?? -1;
   };
-  await topic(broker, name, {
+  await createBenchTopic(broker, name, {
     "remote.storage.enable": "true",
     "remote.log.copy.disable": "true",
     "segment.bytes": String(segmentBytes),
   });
-  const produced = await runLoad<Transferred>("produce", bootstrap, name, Math.floor(bytes), recordBytes);
+  const produced = await runLoad<TransferResult>("produce", bootstrap, name, Math.floor(bytes), recordBytes);
   // The active segment is never copied, and a record may be up to a batch away from its end.
   const toCopy = produced.records - Math.ceil((2 * segmentBytes) / recordBytes);
   const [, copyCpu] = await broker.cpuOf(async () => {
@@ -89,14 +89,14 @@ async function copyAndRead(broker: Broker, kafka: Kafka, name: string, bytes: nu
   const copied = (await offset("latest-tiered")) + 1;
   await alterTopics(bootstrap, [name], { "local.retention.bytes": "1" });
   while ((await offset("earliest-local")) < copied) await sleep(pollMs);
-  const [read, readCpu] = await broker.cpuOf(() => runLoad<Transferred>("consume", bootstrap, name, copied));
+  const [read, readCpu] = await broker.cpuOf(() => runLoad<TransferResult>("consume", bootstrap, name, copied));
   return { copied: copied * recordBytes, read: read.bytes, copyCpu, readCpu };
 }
 
 async function latencyBesideReaders(broker: Broker, read: string, records: number, seconds: number): Promise<number> {
   const { bootstrap } = broker.setup;
   const newest = `newest-beside-${read}`;
-  await topic(broker, newest);
+  await createBenchTopic(broker, newest);
   const { count, megabytesPerSecond } = readers;
   const reading = runLoad<{ readonly least: number }>(
     "readers",

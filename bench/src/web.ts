@@ -16,9 +16,9 @@ import { encodeRequestFrame } from "@samsa/protocol";
 import { fetchRequest } from "@samsa/protocol/messages/fetch-request";
 import WebSocket from "ws";
 import { makeCertificate } from "../../packages/samsa/src/security/make-certificate.ts";
-import { onOneBroker, topic } from "./broker-turn.ts";
+import { createBenchTopic, measureOnOneBroker } from "./broker-turn.ts";
 import { cpuSecondsOf } from "./cpu.ts";
-import { fetchOf, fetchVersion } from "./raw-load.ts";
+import { buildFetchRequest, fetchVersion } from "./raw-load.ts";
 
 const root = join(import.meta.dirname, "..", "..");
 const sizes = {
@@ -38,7 +38,7 @@ export async function runWebBench(name: keyof typeof sizes): Promise<void> {
   execFileSync(process.execPath, [join(root, "packages/samsa/tools/bundle.ts")], { stdio: "inherit" });
   const { cert, key } = await makeCertificate({ name: "gateway", days: 1, hosts: ["127.0.0.1"], isAuthority: true });
   const [port = 0] = await freePorts(1);
-  await onOneBroker("samsa", async (broker) => {
+  await measureOnOneBroker("samsa", async (broker) => {
     const { directory, bootstrap } = broker.setup;
     writeFileSync(join(directory, "gateway.pem"), key + cert);
     const config = join(directory, "gateway.properties");
@@ -49,7 +49,7 @@ export async function runWebBench(name: keyof typeof sizes): Promise<void> {
       await gateway.said(/Web pages can connect/);
       return gateway;
     };
-    await topic(broker, quiet);
+    await createBenchTopic(broker, quiet);
     let gateway = await start();
     const emptyMb = memoryMb(gateway);
     const secureContext = createSecureContext({ ca: cert });
@@ -161,5 +161,5 @@ class Page {
   }
 }
 
-const message = fetchOf(quiet, [[0, 0]], { sessionId: 0, sessionEpoch: -1, maxWaitMs: fetchWaitMs });
+const message = buildFetchRequest(quiet, [[0, 0]], { sessionId: 0, sessionEpoch: -1, maxWaitMs: fetchWaitMs });
 const fetchFrame = Buffer.concat(encodeRequestFrame(fetchRequest, fetchVersion, 1, "page", message));

@@ -39,7 +39,7 @@ export const functionsWithManualChecks: ReadonlySet<string> = new Set([
 /**
  * Classes whose methods are called for each record or row, by the steps of a topology or by the loop over a consumer.
  */
-export const ofRecords: ReadonlySet<string> = new Set([
+export const perRecordClasses: ReadonlySet<string> = new Set([
   "Delivery",
   "Deliveries",
   "ReceivedRecord",
@@ -52,7 +52,7 @@ export const ofRecords: ReadonlySet<string> = new Set([
   "Reader",
 ]);
 
-export async function readAll(): Promise<ReadonlyMap<Entry, Declared>> {
+export async function readAllDeclarations(): Promise<ReadonlyMap<Entry, Declared>> {
   const client = new Declarations(await declarationsOf("client"));
   const { functions, classes } = client.read();
   const { alter, ...configs } = classes.ConfigsAdmin ?? {};
@@ -69,11 +69,11 @@ export async function readAll(): Promise<ReadonlyMap<Entry, Declared>> {
 /** Returns the contents by path from the root. */
 export async function generate(): Promise<Map<string, string>> {
   const files = new Map<string, string>();
-  for (const [entry, { functions, classes }] of await readAll()) {
+  for (const [entry, { functions, classes }] of await readAllDeclarations()) {
     const packageFolder = `packages/${packageFolders[entry]}/src`;
     const shapes = inOrder(functions).filter(([name, shape]) => !functionsWithManualChecks.has(name) && says(shape));
     const methods = inOrder(classes)
-      .filter(([name]) => !ofRecords.has(name))
+      .filter(([name]) => !perRecordClasses.has(name))
       .map(([name, all]) => {
         const checked = Object.entries(all).filter(
           ([method, shape]) => !functionsWithManualChecks.has(`${name}.${method}`) && says(shape),

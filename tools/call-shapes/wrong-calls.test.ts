@@ -9,9 +9,9 @@ import type { FunctionShape, Shape } from "../../packages/client/src/internals.t
 import {
   type Entry,
   functionsWithManualChecks,
-  ofRecords,
   packageFolders,
-  readAll,
+  perRecordClasses,
+  readAllDeclarations,
   root,
   sourceOf,
 } from "./generate.ts";
@@ -130,7 +130,7 @@ async function refuses(shape: FunctionShape, call: (given: readonly unknown[]) =
   return count;
 }
 
-const declared = await readAll();
+const declared = await readAllDeclarations();
 const modules: Readonly<Record<Entry, Readonly<Record<string, unknown>>>> = {
   client: await import("../../packages/client/src/index.ts"),
   streams: await import("../../packages/streams/src/index.ts"),
@@ -151,7 +151,7 @@ for (const [entry, { functions, classes }] of declared) {
 
   test(`methods of ${entry} reject invalid arguments with a clear error`, async () => {
     for (const [name, methods] of Object.entries(classes)) {
-      if (ofRecords.has(name)) continue;
+      if (perRecordClasses.has(name)) continue;
       const packageFolder = `packages/${packageFolders[entry]}/src`;
       const { [name]: type } = await import(join(root, packageFolder, sourceOf(name, packageFolder)));
       for (const [method, shape] of Object.entries(methods)) {

@@ -1,11 +1,16 @@
 /** The reference of Samsa's own settings: those of a node, of its servers and of topics. */
 import { samsaTopicKeys } from "../../packages/metadata/src/configuration/keys/samsa-topic-keys.ts";
-import { renamedKeys } from "../../packages/samsa/src/settings/renamed-keys.ts";
-import { nodeKeys } from "../../packages/samsa/src/settings/samsa-keys.ts";
-import { commonServerKeys, keysOfServer, type SettingKey, serverTable } from "../../packages/servers/src/index.ts";
+import { renamedConfigKeys } from "../../packages/samsa/src/settings/renamed-keys.ts";
+import { samsaNodeSettingKeys } from "../../packages/samsa/src/settings/samsa-keys.ts";
+import {
+  commonServerSettingKeys,
+  type SettingDefinition,
+  serverDefinitions,
+  settingKeysOfServer,
+} from "../../packages/servers/src/index.ts";
 import { code, description, page, table } from "./markdown.ts";
 
-function keyTable(keys: readonly SettingKey[]): string {
+function keyTable(keys: readonly SettingDefinition[]): string {
   return table(
     ["setting", "default", "meaning"],
     keys.map(({ key, defaultValue, description: text }) => [
@@ -21,11 +26,14 @@ export function settingsPage(): string {
     "Nodes and topics have Apache Kafka's settings, with [some gaps](../gaps.md#configuration-keys-that-stop-the-start). This page lists those that Samsa adds. Apache Kafka ignores them with a warning, so both can use the same `server.properties`.",
     "A node reads its settings at the start only: from [its configuration file](../running.md#with-a-configuration-file), from `--override KEY=VALUE`, or [in a container](../docker.md) from variables such as `KAFKA_SAMSA_SERVERS`.",
     "## Node",
-    keyTable(nodeKeys),
+    keyTable(samsaNodeSettingKeys),
     "## Servers",
     "[Running a node](../running.md#the-servers) describes the servers and their flags.",
-    keyTable(commonServerKeys),
-    ...serverTable.flatMap((server) => [`### \`${server.name}\`: ${server.title}`, keyTable(keysOfServer(server))]),
+    keyTable(commonServerSettingKeys),
+    ...serverDefinitions.flatMap((server) => [
+      `### \`${server.name}\`: ${server.title}`,
+      keyTable(settingKeysOfServer(server)),
+    ]),
     "## Topics",
     "`npx samsa configs alter topic orders KEY=VALUE` changes one at any time. Nodes of Apache Kafka ignore them. If such a node is the active controller, it refuses to set them.",
     keyTable(
@@ -35,7 +43,7 @@ export function settingsPage(): string {
     "These names keep working.",
     table(
       ["deprecated", "current"],
-      [...renamedKeys].map((names) => names.map(code)),
+      [...renamedConfigKeys].map((names) => names.map(code)),
     ),
   ]);
 }

@@ -5,8 +5,8 @@
 import { createRequire } from "node:module";
 import * as samples from "./samples.ts";
 import { builtBatches } from "./samsa.ts";
-import type { Sink } from "./sink.ts";
-import { clientId, correlationId, type Subject } from "./subject.ts";
+import type { DecodedValueSink } from "./sink.ts";
+import { type CodecUnderTest, clientId, correlationId } from "./subject.ts";
 
 interface KafkaJsDecoder {
   readInt16(): number;
@@ -93,7 +93,7 @@ const encodeRequest: (request: object) => Promise<KafkaJsEncoder> = require("kaf
 
 const correlationIdBytes = 4;
 
-function recordsInto(records: readonly KafkaJsRecord[], sink: Sink): void {
+function recordsInto(records: readonly KafkaJsRecord[], sink: DecodedValueSink): void {
   for (const record of records) {
     sink.int64(record.offset);
     sink.int64(record.timestamp);
@@ -106,7 +106,7 @@ function recordsInto(records: readonly KafkaJsRecord[], sink: Sink): void {
   }
 }
 
-async function decodeMetadata(frame: Buffer, sink: Sink): Promise<void> {
+async function decodeMetadata(frame: Buffer, sink: DecodedValueSink): Promise<void> {
   const message = await metadataResponse.decode(frame.subarray(correlationIdBytes));
   sink.number(message.clientSideThrottleTime);
   for (const { nodeId, host, port, rack } of message.brokers) {
@@ -132,7 +132,7 @@ async function decodeMetadata(frame: Buffer, sink: Sink): Promise<void> {
   }
 }
 
-async function decodeFetch(frame: Buffer, sink: Sink): Promise<void> {
+async function decodeFetch(frame: Buffer, sink: DecodedValueSink): Promise<void> {
   const message = await fetchResponse.decode(frame.subarray(correlationIdBytes));
   sink.number(message.clientSideThrottleTime);
   sink.number(message.errorCode);
@@ -155,7 +155,7 @@ async function decodeFetch(frame: Buffer, sink: Sink): Promise<void> {
   }
 }
 
-async function decodeProduce(frame: Buffer, sink: Sink): Promise<void> {
+async function decodeProduce(frame: Buffer, sink: DecodedValueSink): Promise<void> {
   const decoder = new Decoder(frame);
   decoder.readInt16();
   decoder.readInt16();
@@ -238,7 +238,7 @@ async function encodeProduce(): Promise<Buffer[]> {
   return [frame.buffer];
 }
 
-export const kafkajs: Subject = {
+export const kafkajs: CodecUnderTest = {
   name: "kafkajs",
   assembled: ["encode metadataResponse", "encode fetchResponse", "decode produceRequest"],
   decode: { metadataResponse: decodeMetadata, fetchResponse: decodeFetch, produceRequest: decodeProduce },

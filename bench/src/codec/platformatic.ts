@@ -5,8 +5,8 @@
 import { Reader, readRecordsBatches, Writer } from "@platformatic/kafka";
 import * as samples from "./samples.ts";
 import { builtBatches } from "./samsa.ts";
-import type { Sink } from "./sink.ts";
-import { clientId, correlationId, type Subject, versions } from "./subject.ts";
+import type { DecodedValueSink } from "./sink.ts";
+import { type CodecUnderTest, clientId, correlationId, versions } from "./subject.ts";
 
 type Batches = ReturnType<typeof readRecordsBatches>;
 
@@ -64,7 +64,7 @@ const produceApi = await load<{ createRequest(acks: number, timeout: number, mes
   "./apis/producer/produce-v7.js",
 );
 
-function recordsInto(batches: Batches, sink: Sink): void {
+function recordsInto(batches: Batches, sink: DecodedValueSink): void {
   for (const batch of batches) {
     for (const record of batch.records) {
       sink.int64(batch.firstOffset + BigInt(record.offsetDelta));
@@ -85,7 +85,7 @@ function answerReader(frame: Buffer): Reader {
   return reader;
 }
 
-function decodeMetadata(frame: Buffer, sink: Sink): void {
+function decodeMetadata(frame: Buffer, sink: DecodedValueSink): void {
   const message = metadataApi.parseResponse(correlationId, 3, versions.metadataResponse, answerReader(frame));
   sink.number(message.throttleTimeMs);
   for (const { nodeId, host, port, rack } of message.brokers) {
@@ -111,7 +111,7 @@ function decodeMetadata(frame: Buffer, sink: Sink): void {
   }
 }
 
-function decodeFetch(frame: Buffer, sink: Sink): void {
+function decodeFetch(frame: Buffer, sink: DecodedValueSink): void {
   const message = fetchApi.parseResponse(correlationId, 1, versions.fetchResponse, answerReader(frame));
   sink.number(message.throttleTimeMs);
   sink.number(message.errorCode);
@@ -134,7 +134,7 @@ function decodeFetch(frame: Buffer, sink: Sink): void {
   }
 }
 
-function decodeProduce(frame: Buffer, sink: Sink): void {
+function decodeProduce(frame: Buffer, sink: DecodedValueSink): void {
   const reader = Reader.from(frame);
   reader.readInt16();
   reader.readInt16();
@@ -267,7 +267,7 @@ function encodeProduce(): Buffer[] {
   return writer.prependLength().buffers;
 }
 
-export const platformatic: Subject = {
+export const platformatic: CodecUnderTest = {
   name: "@platformatic/kafka",
   assembled: ["encode metadataResponse", "encode fetchResponse", "decode produceRequest"],
   decode: { metadataResponse: decodeMetadata, fetchResponse: decodeFetch, produceRequest: decodeProduce },

@@ -12,8 +12,8 @@ import { metadataResponse } from "@samsa/protocol/messages/metadata-response";
 import { produceRequest } from "@samsa/protocol/messages/produce-request";
 import { buildRecordBatch, endOfBatch, forEachRecord } from "@samsa/protocol/records";
 import * as samples from "./samples.ts";
-import type { Sink } from "./sink.ts";
-import { clientId, correlationId, type Subject, versions } from "./subject.ts";
+import type { DecodedValueSink } from "./sink.ts";
+import { type CodecUnderTest, clientId, correlationId, versions } from "./subject.ts";
 
 const decompressedBytesMax = 16 * 1024 * 1024;
 
@@ -62,7 +62,7 @@ const fetched = {
   ],
 };
 
-function readRecordsInto(batch: Buffer | null, sink: Sink): void {
+function readRecordsInto(batch: Buffer | null, sink: DecodedValueSink): void {
   assert(batch !== null);
   for (let at = 0; at < batch.length; at = endOfBatch(batch, at)) {
     forEachRecord(batch, at, { decompressedBytesMax }, (record) => {
@@ -79,7 +79,7 @@ function readRecordsInto(batch: Buffer | null, sink: Sink): void {
   }
 }
 
-function decodeMetadata(frame: Buffer, sink: Sink): void {
+function decodeMetadata(frame: Buffer, sink: DecodedValueSink): void {
   const { bodyStart } = decodeResponseHeader(metadataResponse, versions.metadataResponse, frame);
   const message = decodeMessage(metadataResponse, versions.metadataResponse, frame.subarray(bodyStart));
   sink.number(message.throttleTimeMs);
@@ -106,7 +106,7 @@ function decodeMetadata(frame: Buffer, sink: Sink): void {
   }
 }
 
-function decodeFetch(frame: Buffer, sink: Sink): void {
+function decodeFetch(frame: Buffer, sink: DecodedValueSink): void {
   const { bodyStart } = decodeResponseHeader(fetchResponse, versions.fetchResponse, frame);
   const message = decodeMessage(fetchResponse, versions.fetchResponse, frame.subarray(bodyStart));
   sink.number(message.throttleTimeMs);
@@ -130,7 +130,7 @@ function decodeFetch(frame: Buffer, sink: Sink): void {
   }
 }
 
-function decodeProduce(frame: Buffer, sink: Sink): void {
+function decodeProduce(frame: Buffer, sink: DecodedValueSink): void {
   const header = decodeRequestHeader(frame);
   sink.text(header.clientId);
   const message = decodeMessage(produceRequest, header.apiVersion, frame.subarray(header.bodyStart));
@@ -152,7 +152,7 @@ function encodeProduce(): Buffer[] {
   return encodeRequestFrame(produceRequest, versions.produceRequest, correlationId, clientId, message);
 }
 
-export const samsa: Subject = {
+export const samsa: CodecUnderTest = {
   name: "samsa",
   assembled: [],
   decode: { metadataResponse: decodeMetadata, fetchResponse: decodeFetch, produceRequest: decodeProduce },

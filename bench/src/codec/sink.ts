@@ -5,7 +5,7 @@
  * 64-bit integers, buffers or strings for names), so that the lists can be compared. While measuring, each value is
  * only touched as cheaply as possible (a 32-bit sum), so that the libraries' own time dominates.
  */
-export class Sink {
+export class DecodedValueSink {
   readonly collected: string[] | undefined;
   touched = 0;
   #last: unknown;

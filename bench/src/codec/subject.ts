@@ -2,14 +2,14 @@
  * The operations of each library in the codec benchmark. Frames have no length prefix when decoded, and have one when
  * encoded.
  */
-import type { Sink } from "./sink.ts";
+import type { DecodedValueSink } from "./sink.ts";
 
-export interface Subject {
+export interface CodecUnderTest {
   readonly name: string;
   /** Rows for which the library has no code of its own: composed from its reader and writer. */
   readonly assembled: readonly RowName[];
   /** Decodes the frame and passes every field to the sink. */
-  readonly decode: { readonly [Row in FrameName]: (frame: Buffer, sink: Sink) => void | Promise<void> };
+  readonly decode: { readonly [Row in FrameName]: (frame: Buffer, sink: DecodedValueSink) => void | Promise<void> };
   /** Returns the complete frame of the sample, ready to be sent. */
   readonly encode: { readonly [Row in FrameName]: () => readonly Buffer[] | Promise<readonly Buffer[]> };
 }

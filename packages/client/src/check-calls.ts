@@ -8,8 +8,8 @@
  * programs may pass objects that have more fields.
  */
 import type { Logger } from "@samsa/env";
-import { abortSignal, closestName, formatOptionValue, isObject } from "./check-options.ts";
-import { loggerOf } from "./console-logger.ts";
+import { abortSignalRule, findClosestName, formatOptionValue, isObject } from "./check-options.ts";
+import { loggerFromOptions } from "./console-logger.ts";
 import { KafkaError } from "./kafka-error.ts";
 
 /**
@@ -63,7 +63,7 @@ const kinds = {
     says: "a type such as `text`",
   },
   bytes: { admits: ArrayBuffer.isView, says: "a Buffer" },
-  signal: abortSignal,
+  signal: abortSignalRule,
 } as const satisfies Readonly<Record<string, Kind>>;
 
 /** The values of these fields never appear in error messages. */
@@ -80,7 +80,7 @@ export function setCallWarningLogger(logger: Logger, part: object): void {
 export function checkCall(
   { place: caller, parameters }: FunctionShape,
   given: readonly unknown[],
-  logger = loggerOf({}),
+  logger = loggerFromOptions({}),
 ): void {
   for (const [index, { name, shape, isOptional }] of parameters.entries()) {
     const value = given[index];
@@ -139,7 +139,7 @@ function errorIn(shape: Shape, value: unknown, name: string): string | undefined
     const given = (value as Readonly<Record<string, unknown>>)[own];
     if (given !== undefined && given !== null) return errorIn(each, given, `${name}.${own}`);
     const missing = own === field ? errorIn(each, given, `${name}.${own}`) : undefined;
-    const meant = Object.keys(value).find((key) => !hasField(shape, key) && closestName(key, [own]) !== "");
+    const meant = Object.keys(value).find((key) => !hasField(shape, key) && findClosestName(key, [own]) !== "");
     return missing === undefined || meant === undefined ? missing : `${missing}; ${meant} is unknown`;
   });
 }
@@ -158,7 +158,7 @@ function unknownFields(shape: Shape, value: unknown, name: string): readonly str
   const isOptions = fields.every((field) => field.endsWith("?"));
   return Object.keys(value)
     .filter((key) => !hasField(shape, key))
-    .map((key) => ({ key, meant: closestName(key, missing) }))
+    .map((key) => ({ key, meant: findClosestName(key, missing) }))
     .filter(({ meant }) => isOptions || meant !== "")
     .map(({ key, meant }) => `${name} has no field ${key}${meant}`);
 }

@@ -4,7 +4,7 @@
  * interface and one in its table; the compiler demands both.
  *
  * ```ts
- * const rules: OptionRules<PauseOptions> = { delayMs: atLeast(0), signal: abortSignal };
+ * const rules: OptionRules<PauseOptions> = { delayMs: atLeast(0), signal: abortSignalRule };
  * checkOptions("pause", options, rules, logger);
  * ```
  *
@@ -15,7 +15,7 @@ import type { Logger } from "@samsa/env";
 import { editDistance } from "./edit-distance.ts";
 import { KafkaError } from "./kafka-error.ts";
 
-export interface Rule {
+export interface OptionRule {
   readonly admits: (value: unknown) => boolean;
   /** The end of the sentence "it has to be …". */
   readonly says: string;
@@ -25,52 +25,52 @@ export interface Rule {
   readonly isRequired?: boolean;
 }
 
-export type OptionRules<Options> = { readonly [Name in keyof Options]-?: Rule };
+export type OptionRules<Options> = { readonly [Name in keyof Options]-?: OptionRule };
 
 /** The largest whole number that fits into a 32-bit field of a request. */
 export const int32Max: number = 2 ** 31 - 1;
 
 /** Allows fractions and Infinity too. */
-export function atLeast(min: number): Rule {
+export function minimumRule(min: number): OptionRule {
   return { admits: (value) => typeof value === "number" && value >= min, says: `a number of at least ${min}` };
 }
 
-export function wholeNumber(min: number, max: number = int32Max): Rule {
+export function wholeNumberRule(min: number, max: number = int32Max): OptionRule {
   return {
     admits: (value) => Number.isInteger(value) && Number(value) >= min && Number(value) <= max,
     says: `a whole number from ${min} to ${max}`,
   };
 }
 
-export function oneOf(...values: readonly (string | number | boolean)[]): Rule {
+export function oneOfRule(...values: readonly (string | number | boolean)[]): OptionRule {
   const names = values.map((value) => JSON.stringify(value));
   return { admits: (value) => values.some((each) => each === value), says: `one of ${names.join(", ")}` };
 }
 
 /** `says` ends the sentence "it has to be …". */
-export function anyOfRules(says: string, ...rules: readonly Rule[]): Rule {
+export function unionRule(says: string, ...rules: readonly OptionRule[]): OptionRule {
   return { admits: (value) => rules.some(({ admits }) => admits(value)), says };
 }
 
-export function listOf({ admits, says }: Rule): Rule {
+export function listRule({ admits, says }: OptionRule): OptionRule {
   return {
     admits: (value) => Array.isArray(value) && value.every((item) => admits(item)),
     says: `a list whose items are ${says}`,
   };
 }
 
-export const text: Rule = { admits: (value) => typeof value === "string", says: "a string" };
-export const secretText: Rule = { ...text, isSecret: true };
-export const flag: Rule = { admits: (value) => typeof value === "boolean", says: "true or false" };
-export const callback: Rule = { admits: (value) => typeof value === "function", says: "a function" };
-export const object: Rule = { admits: isObject, says: "an object" };
+export const stringRule: OptionRule = { admits: (value) => typeof value === "string", says: "a string" };
+export const secretStringRule: OptionRule = { ...stringRule, isSecret: true };
+export const booleanRule: OptionRule = { admits: (value) => typeof value === "boolean", says: "true or false" };
+export const functionRule: OptionRule = { admits: (value) => typeof value === "function", says: "a function" };
+export const objectRule: OptionRule = { admits: isObject, says: "an object" };
 /** Signals of another realm are valid too, so this checks the fields and not the class. */
-export const abortSignal: Rule = {
+export const abortSignalRule: OptionRule = {
   admits: (value) => isObject(value) && "aborted" in value && "addEventListener" in value,
   says: "an AbortSignal",
 };
 
-export function required(rule: Rule): Rule {
+export function requiredRule(rule: OptionRule): OptionRule {
   return { ...rule, isRequired: true };
 }
 
@@ -85,15 +85,15 @@ export function checkOptions<Options extends object>(
     throw new KafkaError("BAD_OPTION", `${caller} expects an object with options, not ${formatOptionValue(options)}`);
   for (const name of Object.keys(options)) {
     if (!Object.hasOwn(rules, name))
-      logger.warn(`${caller} has no option ${name}${closestName(name, Object.keys(rules))}`);
+      logger.warn(`${caller} has no option ${name}${findClosestName(name, Object.keys(rules))}`);
   }
-  for (const [name, rule] of Object.entries<Rule>(rules)) {
+  for (const [name, rule] of Object.entries<OptionRule>(rules)) {
     checkOption(caller, name, (options as Readonly<Record<string, unknown>>)[name], rule);
   }
 }
 
 /** Checks a value that is passed by itself and not in an object of options. */
-export function checkOption(caller: string, name: string, value: unknown, rule: Rule): void {
+export function checkOption(caller: string, name: string, value: unknown, rule: OptionRule): void {
   const isAbsent = value === undefined || value === null;
   if (isAbsent ? rule.isRequired !== true : rule.admits(value)) return;
   const shown = isAbsent ? "missing" : rule.isSecret === true ? `a ${typeof value}` : formatOptionValue(value);
@@ -115,7 +115,7 @@ export function formatOptionValue(value: unknown): string {
 }
 
 /** Returns the known name that is most like the wrong one, if one is close enough. */
-export function closestName(name: string, known: readonly string[]): string {
+export function findClosestName(name: string, known: readonly string[]): string {
   const distances = known.map((each) => ({ each, distance: editDistance(name.toLowerCase(), each.toLowerCase()) }));
   const [nearest] = distances.toSorted((a, b) => a.distance - b.distance);
   const isNear = nearest !== undefined && nearest.distance <= Math.ceil(nearest.each.length / 3);

@@ -2,7 +2,7 @@
 import type { Logger } from "@samsa/env";
 import type { KafkaOptions } from "./kafka-options.ts";
 
-export function loggerOf(options: Pick<KafkaOptions, "logger" | "world">): Logger {
+export function loggerFromOptions(options: Pick<KafkaOptions, "logger" | "world">): Logger {
   return options?.logger ?? options?.world?.logger ?? consoleLogger;
 }
 

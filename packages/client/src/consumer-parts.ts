@@ -4,6 +4,6 @@ export { groupMembership } from "./consumer/group/group-membership.ts";
 export type { Membership } from "./consumer/group/membership.ts";
 export { SubscribedTopics } from "./consumer/group/subscribed-topics.ts";
 export { Fetcher } from "./consumer/reading/fetcher.ts";
-export { NewPartitions } from "./consumer/reading/new-partitions.ts";
+export { NewPartitionDetector } from "./consumer/reading/new-partitions.ts";
 export { PartitionState } from "./consumer/reading/partition-state.ts";
-export { Positions } from "./consumer/reading/positions.ts";
+export { StartPositionResolver } from "./consumer/reading/positions.ts";

@@ -16,22 +16,22 @@ export {
   type Shape,
 } from "./check-calls.ts";
 export {
-  anyOfRules,
-  atLeast,
-  callback,
   checkOptions,
-  listOf,
+  functionRule,
+  listRule,
+  minimumRule,
   type OptionRules,
-  object,
-  required,
-  secretText,
-  text,
+  objectRule,
+  requiredRule,
+  secretStringRule,
+  stringRule,
+  unionRule,
 } from "./check-options.ts";
-export type { Cluster, Target } from "./cluster/cluster.ts";
+export type { Cluster, RequestTarget } from "./cluster/cluster.ts";
 export type { TopicInfo } from "./cluster/cluster-metadata.ts";
 export { Deadline } from "./cluster/deadline.ts";
 export { describeTlsError } from "./connections/connection-errors.ts";
-export { loggerOf } from "./console-logger.ts";
+export { loggerFromOptions } from "./console-logger.ts";
 export { FetchedRecords } from "./consumer/fetched-records.ts";
 export type { GroupMember, GroupMemberOptions, GroupProtocol } from "./consumer/group/classic/group-member.ts";
 export {
@@ -39,25 +39,25 @@ export {
   type HeartbeatProtocol,
   type MemberState,
 } from "./consumer/group/epochs/heartbeat-membership.ts";
-export type { AssignmentOwner } from "./consumer/group/membership.ts";
-export { endOfRecords } from "./consumer/reading/batches/batch-bounds.ts";
-export { type BatchLocation, batchesOf } from "./consumer/reading/batches/batches-of.ts";
+export type { AssignmentListener } from "./consumer/group/membership.ts";
+export { nextFetchOffset } from "./consumer/reading/batches/batch-bounds.ts";
+export { type BatchLocation, iterateCompleteBatches } from "./consumer/reading/batches/complete-batches.ts";
 export { copyHeaderBytes, type RawRecord } from "./consumer/reading/batches/raw-record.ts";
-export { fetchOnce, type ReadResult } from "./consumer/reading/fetch-once.ts";
+export { type FetchOnceResult, fetchOnce } from "./consumer/reading/fetch-once.ts";
 export type { PartitionReader, PartitionReaderOptions } from "./consumer/reading/partition-reader.ts";
 export type { PartitionState } from "./consumer/reading/partition-state.ts";
-export { processTracing } from "./diagnostics/tracing.ts";
-export { kafkaOptionsOf } from "./kafka-options.ts";
+export { processTracingChannel } from "./diagnostics/tracing.ts";
+export { pickKafkaOptions } from "./kafka-options.ts";
 export { fetchEpochEndOffsets } from "./offsets/fetch-epoch-end-offsets.ts";
-export type { Commit, OffsetToCommit } from "./offsets/group-identity.ts";
-export { type CommittedOffset, commitOffsets, committedOffsets } from "./offsets/group-offsets.ts";
-export { offsetsForTimestamp, specialTimestamp } from "./offsets/list-offsets.ts";
+export type { GroupOffsetCommit, OffsetToCommit } from "./offsets/group-identity.ts";
+export { type CommittedOffset, commitOffsets, fetchCommittedOffsets } from "./offsets/group-offsets.ts";
+export { listOffsetsForTimestamp, listOffsetsTimestamps } from "./offsets/list-offsets.ts";
 export { isRetriableGroupError } from "./offsets/retriable-errors.ts";
 export type { FencedWriter, FencedWriterOptions, RecordToAppend } from "./producer/fenced-writer.ts";
 export { kafkajsLegacyHash } from "./producer/partitioners/kafkajs-legacy-hash.ts";
-export type { UnitRecord } from "./producer/placing/encoded-record.ts";
+export type { AtomicUnitRecord } from "./producer/placing/encoded-record.ts";
 export type { BatchSettings } from "./producer/sending/producer-batch.ts";
-export { kafkaReplaySource } from "./replay/kafka-replay-source.ts";
+export { createKafkaReplaySource } from "./replay/kafka-replay-source.ts";
 export { type ReplayedRecord, ReplayedTopic, type ReplaySource } from "./replay/replayed-topic.ts";
-export { prepareRecord, recordOriginOf } from "./values/prepare-record.ts";
-export { typeHeaderAppender } from "./values/type-headers.ts";
+export { prepareDeserialization, recordOriginOf } from "./values/prepare-record.ts";
+export { createTypeHeaderAppender } from "./values/type-headers.ts";

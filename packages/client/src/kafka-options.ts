@@ -1,21 +1,21 @@
 /** The options of a client: how it reaches its cluster. */
 import { type Logger, type SocketFactory, silentLogger, type TlsOptions, type World } from "@samsa/env";
 import {
-  anyOfRules,
-  atLeast,
-  callback,
+  booleanRule,
   checkOptions,
-  flag,
+  functionRule,
   int32Max,
   isObject,
-  listOf,
+  listRule,
+  minimumRule,
+  type OptionRule,
   type OptionRules,
-  object,
-  oneOf,
-  type Rule,
-  required,
-  secretText,
-  text,
+  objectRule,
+  oneOfRule,
+  requiredRule,
+  secretStringRule,
+  stringRule,
+  unionRule,
 } from "./check-options.ts";
 import type {
   CustomLogin,
@@ -72,57 +72,62 @@ export interface KafkaOptions {
 }
 
 const rules: OptionRules<KafkaOptions> = {
-  brokers: required(anyOfRules('a broker address such as "localhost:9092", or a list of them', text, listOf(text))),
-  resolveBrokers: callback,
-  clientId: text,
-  tls: anyOfRules("true, false, or { ca, cert, key, servername }", flag, object),
-  sasl: object,
-  createSocket: callback,
-  onRequest: callback,
-  timeoutMs: atLeast(0),
-  requestTimeoutMs: atLeast(1),
-  connectTimeoutMs: atLeast(1),
-  metadataAgeMsMax: atLeast(0),
-  allowAutoTopicCreation: flag,
-  logger: object,
-  world: object,
+  brokers: requiredRule(
+    unionRule('a broker address such as "localhost:9092", or a list of them', stringRule, listRule(stringRule)),
+  ),
+  resolveBrokers: functionRule,
+  clientId: stringRule,
+  tls: unionRule("true, false, or { ca, cert, key, servername }", booleanRule, objectRule),
+  sasl: objectRule,
+  createSocket: functionRule,
+  onRequest: functionRule,
+  timeoutMs: minimumRule(0),
+  requestTimeoutMs: minimumRule(1),
+  connectTimeoutMs: minimumRule(1),
+  metadataAgeMsMax: minimumRule(0),
+  allowAutoTopicCreation: booleanRule,
+  logger: objectRule,
+  world: objectRule,
 };
 
-const certificate: Rule = { ...anyOfRules("a string or a Buffer", text, object), isSecret: true };
+const certificate: OptionRule = { ...unionRule("a string or a Buffer", stringRule, objectRule), isSecret: true };
 
 const tlsRules: OptionRules<TlsOptions> = {
   ca: certificate,
   cert: certificate,
   key: certificate,
-  passphrase: secretText,
-  servername: text,
-  rejectUnauthorized: flag,
-  checksHost: flag,
-  ciphers: text,
-  minVersion: oneOf("TLSv1.2", "TLSv1.3"),
-  maxVersion: oneOf("TLSv1.2", "TLSv1.3"),
+  passphrase: secretStringRule,
+  servername: stringRule,
+  rejectUnauthorized: booleanRule,
+  checksHost: booleanRule,
+  ciphers: stringRule,
+  minVersion: oneOfRule("TLSv1.2", "TLSv1.3"),
+  maxVersion: oneOfRule("TLSv1.2", "TLSv1.3"),
 };
 
 const passwordRules: OptionRules<PasswordLogin> = {
-  mechanism: required(oneOf("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARER")),
-  username: required(text),
-  password: required(secretText),
-  tokenAuth: flag,
-  forwardedFor: text,
+  mechanism: requiredRule(oneOfRule("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARER")),
+  username: requiredRule(stringRule),
+  password: requiredRule(secretStringRule),
+  tokenAuth: booleanRule,
+  forwardedFor: stringRule,
 };
 
 const renewedRules: OptionRules<RenewedLogin> = {
   mechanism: passwordRules.mechanism,
-  credentials: required(callback),
+  credentials: requiredRule(functionRule),
 };
 
 const tokenRules: OptionRules<TokenLogin> = {
-  mechanism: required(oneOf("OAUTHBEARER")),
-  token: required(callback),
-  extensions: object,
+  mechanism: requiredRule(oneOfRule("OAUTHBEARER")),
+  token: requiredRule(functionRule),
+  extensions: objectRule,
 };
 
-const customRules: OptionRules<CustomLogin> = { mechanism: required(text), authenticate: required(callback) };
+const customRules: OptionRules<CustomLogin> = {
+  mechanism: requiredRule(stringRule),
+  authenticate: requiredRule(functionRule),
+};
 
 const defaults = { timeoutMs: 30_000, requestTimeoutMs: 30_000, connectTimeoutMs: 10_000, metadataAgeMsMax: 300_000 };
 
@@ -139,7 +144,7 @@ export interface KafkaSettings {
 }
 
 /** Throws KafkaError BAD_OPTION. */
-export function kafkaSettings(options: KafkaOptions, logger: Logger): KafkaSettings {
+export function resolveKafkaSettings(options: KafkaOptions, logger: Logger): KafkaSettings {
   refuseSsl(options);
   checkOptions("new Kafka", options, rules, logger);
   const { tls, sasl } = options;
@@ -173,7 +178,7 @@ function refuseSsl(options: KafkaOptions): void {
 }
 
 /** Takes the options of `new Kafka` out of an object that has others too. Throws KafkaError BAD_OPTION. */
-export function kafkaOptionsOf(options: KafkaOptions): KafkaOptions {
+export function pickKafkaOptions(options: KafkaOptions): KafkaOptions {
   refuseSsl(options);
   const own = Object.entries(options).filter(([name]) => Object.hasOwn(rules, name));
   return Object.fromEntries(own) as unknown as KafkaOptions;

@@ -12,24 +12,24 @@ import type { AdminOptions } from "./admin/admin.ts";
 import { setCallWarningLogger } from "./check-calls.ts";
 import { Cluster } from "./cluster/cluster.ts";
 import { type CallOptions, Deadline } from "./cluster/deadline.ts";
-import { bootstrapResolver, parseBrokers } from "./connections/broker-address.ts";
-import { Connections } from "./connections/connections.ts";
-import { authenticator } from "./connections/sasl/authenticator.ts";
-import { loggerOf } from "./console-logger.ts";
+import { createBootstrapResolver, parseBrokerAddresses } from "./connections/broker-address.ts";
+import { ConnectionPool } from "./connections/connections.ts";
+import { createSaslAuthenticator } from "./connections/sasl/authenticator.ts";
+import { loggerFromOptions } from "./console-logger.ts";
 import { Consumer } from "./consumer/consumer.ts";
-import { checkedConsumerOptions } from "./consumer/consumer-option-rules.ts";
+import { validateConsumerOptions } from "./consumer/consumer-option-rules.ts";
 import type { BadRecord, ConsumerOptions, ConsumerSettings } from "./consumer/consumer-options.ts";
-import { consumerSettings } from "./consumer/consumer-options.ts";
-import { DeadLetters, deadLetterProducerOptions } from "./consumer/dead-letters.ts";
+import { resolveConsumerSettings } from "./consumer/consumer-options.ts";
+import { DeadLetterWriter, deadLetterProducerOptions } from "./consumer/dead-letters.ts";
 import type { GroupMemberOptions } from "./consumer/group/classic/group-member.ts";
 import { PartitionReader, type PartitionReaderOptions } from "./consumer/reading/partition-reader.ts";
-import { ClientActivity } from "./diagnostics/activity.ts";
+import { ClientActivityRecorder } from "./diagnostics/activity.ts";
 import { KafkaError } from "./kafka-error.ts";
-import { type KafkaOptions, type KafkaSettings, kafkaSettings } from "./kafka-options.ts";
+import { type KafkaOptions, type KafkaSettings, resolveKafkaSettings } from "./kafka-options.ts";
 import type { FencedWriterOptions } from "./producer/fenced-writer.ts";
 import type { ProducerOptions, SendingLimits } from "./producer/producer-options.ts";
-import { type ShareConsumerOptions, shareConsumerSettings } from "./share-consumer/share-consumer-options.ts";
-import { either, type ValueType } from "./values/value-type.ts";
+import { resolveShareConsumerSettings, type ShareConsumerOptions } from "./share-consumer/share-consumer-options.ts";
+import { textOrBytes, type ValueType } from "./values/value-type.ts";
 
 /** Some firewalls and load balancers drop connections that were idle for four minutes. */
 const connectionIdleMsMax = 180_000;
@@ -67,28 +67,28 @@ export interface ClientStatistics {
 export class Kafka {
   readonly #settings: KafkaSettings;
   readonly #logger: Logger;
-  readonly #connections: Connections;
+  readonly #connections: ConnectionPool;
   readonly #cluster: Cluster;
-  readonly #activity: ClientActivity;
+  readonly #activity: ClientActivityRecorder;
   readonly #parts = new Set<Part>();
   /** The number of producers and consumers so far. */
   #numbers = 0;
-  #deadLetters: DeadLetters | undefined;
+  #deadLetters: DeadLetterWriter | undefined;
 
   /** Does not connect yet. Throws KafkaError if an option or an address is invalid. */
   constructor(options: KafkaOptions) {
-    this.#logger = loggerOf(options);
+    this.#logger = loggerFromOptions(options);
     setCallWarningLogger(this.#logger, this);
-    this.#settings = kafkaSettings(options, this.#logger);
+    this.#settings = resolveKafkaSettings(options, this.#logger);
     const { sasl, metadataAgeMsMax, allowAutoTopicCreation } = this.#settings;
     const world = options.world ?? createRealWorld({ logger: this.#logger, createSocket: options.createSocket });
-    const bootstrap = parseBrokers(options.brokers, this.#settings.tls);
-    this.#activity = new ClientActivity(this.#settings.clientId, world.clock, this.#logger, options.onRequest);
-    this.#connections = new Connections(world, {
+    const bootstrap = parseBrokerAddresses(options.brokers, this.#settings.tls);
+    this.#activity = new ClientActivityRecorder(this.#settings.clientId, world.clock, this.#logger, options.onRequest);
+    this.#connections = new ConnectionPool(world, {
       ...this.#settings,
       activity: this.#activity,
       idleMsMax: bootstrap[0]?.url === undefined ? connectionIdleMsMax : gatewayIdleMsMax,
-      authenticate: sasl === undefined ? undefined : authenticator(sasl),
+      authenticate: sasl === undefined ? undefined : createSaslAuthenticator(sasl),
     });
     this.#cluster = new Cluster({
       world,
@@ -96,7 +96,7 @@ export class Kafka {
       activity: this.#activity,
       connections: this.#connections,
       bootstrap,
-      resolveBootstrap: bootstrapResolver(options, bootstrap, this.#settings.tls),
+      resolveBootstrap: createBootstrapResolver(options, bootstrap, this.#settings.tls),
       metadataAgeMsMax,
       allowAutoTopicCreation,
     });
@@ -151,8 +151,8 @@ export class Kafka {
     };
     // Without a type of their own, `Key` and `Value` are the default types, which `either` handles.
     const types = {
-      key: options.key ?? (either as unknown as ValueType<Key>),
-      value: options.value ?? (either as unknown as ValueType<Value>),
+      key: options.key ?? (textOrBytes as unknown as ValueType<Key>),
+      value: options.value ?? (textOrBytes as unknown as ValueType<Value>),
     };
     const producer = new Producer<Key, Value>(context, types, options);
     setCallWarningLogger(this.#logger, producer);
@@ -163,8 +163,8 @@ export class Kafka {
   /** Creates a consumer. Without the options `key` and `value`, keys and values are bytes. */
   consumer<Key = Buffer | null, Value = Buffer | null>(given: ConsumerOptions<Key, Value>): Consumer<Key, Value> {
     const { timeoutMs } = this.#settings;
-    const options = checkedConsumerOptions(given, this.#logger);
-    const settings = consumerSettings(
+    const options = validateConsumerOptions(given, this.#logger);
+    const settings = resolveConsumerSettings(
       options as ConsumerOptions<never, never>,
       ++this.#numbers,
       this.#cluster.isBehindGateway,
@@ -183,8 +183,8 @@ export class Kafka {
       },
     };
     const types = {
-      key: options.key ?? (either as unknown as ValueType<Key>),
-      value: options.value ?? (either as unknown as ValueType<Value>),
+      key: options.key ?? (textOrBytes as unknown as ValueType<Key>),
+      value: options.value ?? (textOrBytes as unknown as ValueType<Value>),
     };
     const consumer = new Consumer<Key, Value>(context, types, options);
     setCallWarningLogger(this.#logger, consumer);
@@ -201,7 +201,7 @@ export class Kafka {
   ): ShareConsumer<Key, Value> {
     const cluster = this.#cluster;
     const logger = this.#logger;
-    const settings = shareConsumerSettings(options as ShareConsumerOptions<never, never>, {
+    const settings = resolveShareConsumerSettings(options as ShareConsumerOptions<never, never>, {
       number: ++this.#numbers,
       isBehindGateway: cluster.isBehindGateway,
       logger,
@@ -211,8 +211,8 @@ export class Kafka {
       this.#connections.endOf(`consumer ${settings.number}`);
     };
     const types = {
-      key: options.key ?? (either as unknown as ValueType<Key>),
-      value: options.value ?? (either as unknown as ValueType<Value>),
+      key: options.key ?? (textOrBytes as unknown as ValueType<Key>),
+      value: options.value ?? (textOrBytes as unknown as ValueType<Value>),
     };
     const context = { cluster, logger, settings, timeoutMs: this.#settings.timeoutMs, closed };
     const consumer = new ShareConsumer<Key, Value>(context, types, options);
@@ -258,7 +258,7 @@ export class Kafka {
     options: Pick<ConsumerOptions<never, never>, "isolation" | "bufferBytes" | "partitionBytes" | "maxWaitMs" | "rack">,
     owner: Pick<PartitionReaderOptions, "arrived" | "outOfRange" | "truncated" | "failed">,
   ): PartitionReader {
-    const settings = consumerSettings(options, ++this.#numbers, this.#cluster.isBehindGateway);
+    const settings = resolveConsumerSettings(options, ++this.#numbers, this.#cluster.isBehindGateway);
     const closed = () => this.#connections.endOf(`consumer ${settings.number}`);
     return new PartitionReader({ cluster: this.#cluster, logger: this.#logger, settings, ...owner, closed });
   }
@@ -274,7 +274,7 @@ export class Kafka {
     readonly timeoutMs: number;
     readonly closed: () => void;
   } {
-    const settings = consumerSettings(checkedConsumerOptions(options, this.#logger), ++this.#numbers);
+    const settings = resolveConsumerSettings(validateConsumerOptions(options, this.#logger), ++this.#numbers);
     const closed = () => this.#connections.endOf(`consumer ${settings.number}`);
     return { cluster: this.#cluster, logger: this.#logger, settings, timeoutMs: this.#settings.timeoutMs, closed };
   }
@@ -293,7 +293,7 @@ export class Kafka {
   }
 
   #deadLetter(topic: string, record: BadRecord): Promise<void> {
-    this.#deadLetters ??= new DeadLetters(this.#cluster, this.#logger, this.producer(deadLetterProducerOptions));
+    this.#deadLetters ??= new DeadLetterWriter(this.#cluster, this.#logger, this.producer(deadLetterProducerOptions));
     return this.#deadLetters.write(topic, record);
   }
 

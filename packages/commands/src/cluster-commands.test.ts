@@ -15,7 +15,7 @@ import { streamsGroupHeartbeatRequest } from "@samsa/protocol/messages/streams-g
 import { streamsGroupHeartbeatResponse } from "@samsa/protocol/messages/streams-group-heartbeat-response";
 import { connectForFrames } from "@samsa/transport";
 import { type RunningNode, startNode } from "samsa";
-import { type CallOptions, callCommand } from "./testing/call-command.ts";
+import { type CallCommandOptions, callCommand } from "./testing/call-command.ts";
 
 let node: RunningNode;
 const directory = mkdtempSync(join(tmpdir(), "samsa-commands-"));
@@ -29,7 +29,7 @@ after(async () => {
   rmSync(directory, { recursive: true });
 });
 
-const call = (options: Partial<CallOptions>, args: readonly string[]) =>
+const call = (options: Partial<CallCommandOptions>, args: readonly string[]) =>
   callCommand({ brokers: node.bootstrapServers, ...options }, args);
 
 async function samsa(...args: string[]) {

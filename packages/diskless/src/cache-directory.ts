@@ -3,7 +3,7 @@
  *
  * Invariant: only the content of a marked directory is ever deleted.
  */
-import { disklessCacheMarkName, type FileLock, type FileSystem } from "@samsa/env";
+import { disklessCacheMarkerFile, type FileLock, type FileSystem } from "@samsa/env";
 import { FileTree } from "./file-tree.ts";
 import { DisklessError } from "./stored-format.ts";
 
@@ -15,7 +15,7 @@ export const lockName = ".lock";
  */
 const previousName = ".samsa_previous_cache";
 /** These are not journaled. */
-const localNames: ReadonlySet<string> = new Set([lockName, disklessCacheMarkName, previousName, "lost+found"]);
+const localNames: ReadonlySet<string> = new Set([lockName, disklessCacheMarkerFile, previousName, "lost+found"]);
 
 /** `data`: it has files and is not marked. */
 export type DirectoryState = "empty" | "cache" | "data";
@@ -44,7 +44,7 @@ export class CacheDirectory {
   }
 
   get #markPath(): string {
-    return `${this.path}/${disklessCacheMarkName}`;
+    return `${this.path}/${disklessCacheMarkerFile}`;
   }
 
   get previousPath(): string {

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { crc32 } from "node:zlib";
-import { contentOf, disklessCacheMarkName, type File, FileSystemError, sleep } from "@samsa/env";
+import { disklessCacheMarkerFile, type File, FileSystemError, objectContentFromBytes, sleep } from "@samsa/env";
 import { packBytesMax } from "./checkpoint.ts";
 import type { DisklessDirectory } from "./diskless-directory.ts";
 import { fenceObject } from "./stored-format.ts";
@@ -129,9 +129,9 @@ simulated("packs take at most twice the directory's size, although small files o
 simulated("an idle node notices its successor, and changes no object of tiered storage any more", async (cluster) => {
   const old = await cluster.open("a");
   await appendText(old, "log", "a");
-  await old.store.put("shop/lease", contentOf(Buffer.from("a")));
+  await old.store.put("shop/lease", objectContentFromBytes(Buffer.from("a")));
   cluster.bucket.faultOf = ({ key }) => (key.endsWith(".log") ? "late" : undefined);
-  const copy = old.store.put("shop/orders/0.log", contentOf(Buffer.from("segment")));
+  const copy = old.store.put("shop/orders/0.log", objectContentFromBytes(Buffer.from("segment")));
   await cluster.open("b");
   assert.match((await old.world.journal.ended).message, /Another node has taken over/);
   assert(old.isFenced);
@@ -219,7 +219,10 @@ simulated("a start waits for an unavailable store, and stops at one that refuses
 });
 
 simulated("a store that ignores the condition of a write is refused", async (cluster) => {
-  cluster.wrap = (store) => ({ ...store, putNew: (key, bytes) => store.put(key, contentOf(bytes)).then(() => true) });
+  cluster.wrap = (store) => ({
+    ...store,
+    putNew: (key, bytes) => store.put(key, objectContentFromBytes(bytes)).then(() => true),
+  });
   await assert.rejects(cluster.open("a"), /has no atomic conditional writes: 8 of 8/);
   assert.deepEqual(cluster.keys(""), []);
 });
@@ -323,7 +326,7 @@ simulated("a cache whose download has failed is not uploaded", async (cluster) =
   for (const host of ["a", "b"]) await assert.rejects(cluster.open(host), /is missing/);
   cluster.bucket.objects.clear();
   for (const host of ["a", "b"]) {
-    await cluster.simulation.world(host).files.remove(`${testPath}/${disklessCacheMarkName}`);
+    await cluster.simulation.world(host).files.remove(`${testPath}/${disklessCacheMarkerFile}`);
     await assert.rejects(cluster.open(host), /has an unfinished download/);
   }
   assert.deepEqual(cluster.keys(""), []);

@@ -3,7 +3,7 @@
  *
  * The download comes before the fence, so that the predecessor serves meanwhile, and survives a start that fails.
  */
-import { disklessCacheMarkName, type World } from "@samsa/env";
+import { disklessCacheMarkerFile, type World } from "@samsa/env";
 import type { CacheDirectory } from "./cache-directory.ts";
 import { Download, emptyPosition, type JournalPosition, newestChanges } from "./download.ts";
 import { FileTree } from "./file-tree.ts";
@@ -134,7 +134,7 @@ async function checkDirectory(
   }
   if (state === "cache" && entries.length === 0)
     throw new DisklessError(
-      `${directory.path} is a cache of a journal, but ${location} has none. Check the location of the store. To begin a new cluster, delete the directory. To upload it, delete only ${disklessCacheMarkName} in it.`,
+      `${directory.path} is a cache of a journal, but ${location} has none. Check the location of the store. To begin a new cluster, delete the directory. To upload it, delete only ${disklessCacheMarkerFile} in it.`,
     );
   if (state !== "cache" && (await directory.hasUnfinishedDownload()))
     throw new DisklessError(

@@ -4,7 +4,7 @@
  */
 
 /** The file that marks a log directory as a cache. */
-export const disklessCacheMarkName = ".samsa_diskless_cache";
+export const disklessCacheMarkerFile = ".samsa_diskless_cache";
 
 export interface JournalStatus {
   readonly location: string;

@@ -19,7 +19,7 @@ interface FillingDisk {
   readonly secondsLeft: number;
 }
 
-export interface DiskTimeLeftOptions {
+export interface DiskFullForecastOptions {
   readonly world: Pick<World, "clock" | "files">;
   readonly logger: Logger;
   /** The log directories. */
@@ -30,14 +30,14 @@ export interface DiskTimeLeftOptions {
   readonly recovery?: string;
 }
 
-export class DiskTimeLeft {
-  readonly #options: DiskTimeLeftOptions;
+export class DiskFullForecast {
+  readonly #options: DiskFullForecastOptions;
   /** By directory, oldest first. */
   readonly #samples = new Map<string, Sample[]>();
   /** The estimate in the last warning; undefined if there is no problem. */
   #warnedSecondsLeft: number | undefined;
 
-  constructor(options: DiskTimeLeftOptions) {
+  constructor(options: DiskFullForecastOptions) {
     this.#options = options;
   }
 
@@ -105,7 +105,7 @@ export interface DiskUsage {
  * Whether somebody should make room. The shares refer to the space that the node can use, its logs and the free space,
  * because a large disk that is mostly filled by other programs has enough room for a small node.
  */
-export function isDiskLow({ totalBytes, usableBytes, logBytes, secondsLeft }: DiskUsage): boolean {
+export function isDiskSpaceLow({ totalBytes, usableBytes, logBytes, secondsLeft }: DiskUsage): boolean {
   const freeShare = usableBytes / (usableBytes + logBytes);
   if (freeShare < 0.15 || usableBytes < Math.min(2 ** 30, totalBytes / 10)) return true;
   return freeShare < 0.5 && secondsLeft !== null && secondsLeft < 86_400;

@@ -85,7 +85,7 @@ export interface FileStatus {
   readonly createdMs?: number | undefined;
 }
 
-export interface ReplaceOptions {
+export interface ReplaceFileOptions {
   /**
    * Writes the new content synchronously, for a disk that is known to be fast. Syncs and the rename, which may wait for
    * the disk, never are synchronous.
@@ -138,7 +138,7 @@ export interface FileSystem {
   /** Synchronous `readWhole`. */
   readWholeNow(path: string): Buffer;
   /** Replaces the file atomically: writes and syncs `<path>.tmp`, renames it, and syncs the directory. */
-  replace(path: string, content: Buffer | string, options?: ReplaceOptions): Promise<void>;
+  replace(path: string, content: Buffer | string, options?: ReplaceFileOptions): Promise<void>;
   /** Makes file creations, renames and removals in this directory durable. */
   syncDirectory(path: string): Promise<void>;
   /**

@@ -8,7 +8,7 @@ import type { Clock } from "./clock.ts";
 import type { TlsOptions } from "./network.ts";
 
 /** Requests with the same object share their connections. Further requests wait for a free one. */
-export interface HttpPool {
+export interface HttpConnectionPool {
   readonly connectionsMax: number;
 }
 
@@ -30,7 +30,7 @@ export interface HttpStreamRequest {
    * Without a pool the request has its own connection. `process` is Node's global agent, which also has the proxy of
    * `NODE_USE_ENV_PROXY`.
    */
-  readonly pool?: HttpPool | "process" | undefined;
+  readonly pool?: HttpConnectionPool | "process" | undefined;
 }
 
 export interface HttpRequest extends HttpStreamRequest {
@@ -47,38 +47,38 @@ export interface HttpResponse extends HttpHead {
   readonly body: Buffer;
 }
 
-export interface HttpStream extends HttpHead {
+export interface HttpStreamResponse extends HttpHead {
   /** The caller must iterate it or abort the request. Ending the iteration early closes the connection. */
   readonly body: AsyncIterable<Buffer>;
 }
 
 /** Resolves when the headers have arrived. The request and its body fail as soon as `signal` is aborted. */
-export type HttpTransport = (request: HttpStreamRequest, signal: AbortSignal) => Promise<HttpStream>;
+export type HttpTransport = (request: HttpStreamRequest, signal: AbortSignal) => Promise<HttpStreamResponse>;
 
 /** Both functions reject with the platform's error and its `code`, or with an error named `TimeoutError`. */
 export interface Http {
   request(request: HttpRequest): Promise<HttpResponse>;
   /** Resolves when the headers have arrived. The caller limits what it keeps of the body. */
-  stream(request: HttpStreamRequest): Promise<HttpStream>;
+  stream(request: HttpStreamRequest): Promise<HttpStreamResponse>;
 }
 
 export function createHttp(clock: Clock, transport: HttpTransport): Http {
-  const stream = (request: HttpStreamRequest): Promise<HttpStream> => send(clock, transport, request);
-  return { stream, request: async (request) => readResponse(await stream(request), request.responseBytesMax) };
+  const stream = (request: HttpStreamRequest): Promise<HttpStreamResponse> => send(clock, transport, request);
+  return { stream, request: async (request) => readHttpResponse(await stream(request), request.responseBytesMax) };
 }
 
-export function timeoutError(timeoutMs: number): Error {
+export function httpTimeoutError(timeoutMs: number): Error {
   return Object.assign(new Error(`no response within ${timeoutMs} ms`), { name: "TimeoutError" });
 }
 
-async function send(clock: Clock, transport: HttpTransport, request: HttpStreamRequest): Promise<HttpStream> {
+async function send(clock: Clock, transport: HttpTransport, request: HttpStreamRequest): Promise<HttpStreamResponse> {
   const { signal, timeoutMs } = request;
   signal?.throwIfAborted();
   const ending = new AbortController();
   const abort = (): void => ending.abort(signal?.reason);
   signal?.addEventListener("abort", abort, { once: true });
   const timer =
-    timeoutMs === undefined ? undefined : clock.setTimer(timeoutMs, () => ending.abort(timeoutError(timeoutMs)));
+    timeoutMs === undefined ? undefined : clock.setTimer(timeoutMs, () => ending.abort(httpTimeoutError(timeoutMs)));
   const release = (): void => {
     timer?.cancel();
     signal?.removeEventListener("abort", abort);
@@ -103,7 +103,10 @@ async function send(clock: Clock, transport: HttpTransport, request: HttpStreamR
 }
 
 /** Reads the whole body. Rejects if it has more than `bytesMax` bytes. */
-export async function readResponse({ status, headers, body }: HttpStream, bytesMax: number): Promise<HttpResponse> {
+export async function readHttpResponse(
+  { status, headers, body }: HttpStreamResponse,
+  bytesMax: number,
+): Promise<HttpResponse> {
   // With a known length, large objects are in memory only once.
   const declared = Number(headers["content-length"]);
   const target = Number.isSafeInteger(declared) && declared <= bytesMax ? Buffer.allocUnsafe(declared) : undefined;

@@ -20,13 +20,13 @@ export const loggerLevels = ["TRACE", "DEBUG", "INFO", "WARN", "ERROR", "FATAL"]
 export type LoggerLevel = (typeof loggerLevels)[number];
 
 /** The name for all loggers without a level of their own. */
-export const rootLogger = "root";
+export const rootLoggerName = "root";
 
 export interface LoggerLevels {
-  /** The loggers that exist so far, and `rootLogger`. */
+  /** The loggers that exist so far, and `rootLoggerName`. */
   readonly names: Iterable<string>;
   levelOf(name: string): LoggerLevel;
-  /** If `level` is undefined, the logger uses the level of `rootLogger` again. */
+  /** If `level` is undefined, the logger uses the level of `rootLoggerName` again. */
   set(name: string, level: LoggerLevel | undefined): void;
 }
 

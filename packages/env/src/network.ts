@@ -9,7 +9,7 @@
  */
 import type { FileRange } from "./file-system.ts";
 
-export type WritePart = Buffer | FileRange;
+export type BufferOrFileRange = Buffer | FileRange;
 
 export interface ConnectionOwner {
   /** Connected (client side) or accepted (server side). */
@@ -46,7 +46,7 @@ export interface Connection {
    * Sends the parts in order. They must not change until `done` is called, which happens once: after sending, or if the
    * connection fails.
    */
-  write(parts: readonly WritePart[], done?: (error: Error | undefined) => void): void;
+  write(parts: readonly BufferOrFileRange[], done?: (error: Error | undefined) => void): void;
   pause(): void;
   resume(): void;
   /** Sends what is queued, then closes the connection. */
@@ -102,7 +102,7 @@ export interface Listener {
 }
 
 /** Where a client connects to. */
-export interface Destination {
+export interface ConnectDestination {
   readonly host: string;
   readonly port: number;
   readonly tls?: TlsOptions | undefined;
@@ -129,7 +129,7 @@ export interface Network {
     address: { host: string; port: number; tls?: TlsListenerOptions | undefined },
     accept: (connection: Connection) => ConnectionOwner,
   ): Promise<Listener>;
-  connect(address: Destination, owner: ConnectionOwner): Connection;
+  connect(address: ConnectDestination, owner: ConnectionOwner): Connection;
   /**
    * Calls `listener` whenever connections may have ended without notice, because the device was asleep or has changed
    * its network, and the user is back. Returns a function that ends this. Undefined if nothing reports it.

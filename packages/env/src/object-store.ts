@@ -28,7 +28,7 @@ export interface ObjectContent {
 }
 
 /** Returns the content of an object that is in memory. */
-export function contentOf(bytes: Buffer): ObjectContent {
+export function objectContentFromBytes(bytes: Buffer): ObjectContent {
   return {
     sizeInBytes: bytes.length,
     async read(target, position) {

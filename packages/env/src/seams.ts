@@ -6,11 +6,11 @@ export { type BufferPoolOptions, createBufferPool } from "./buffer-pool.ts";
 export type { Clock, Timer } from "./clock.ts";
 export { Backoff, type BackoffBounds, backoffMs } from "./common/backoff.ts";
 export { BoundedMap } from "./common/bounded-map.ts";
-export { errorOf, messageOf } from "./common/errors.ts";
+export { messageOf, toError } from "./common/errors.ts";
 export { readableDuration, readableSize } from "./common/readable-units.ts";
 export { sleep } from "./common/sleep.ts";
-export { type DirectoryJournal, disklessCacheMarkName, type JournalStatus } from "./directory-journal.ts";
-export { DiskTimeLeft, type DiskUsage, isDiskLow } from "./disk-time-left.ts";
+export { type DirectoryJournal, disklessCacheMarkerFile, type JournalStatus } from "./directory-journal.ts";
+export { DiskFullForecast, type DiskUsage, isDiskSpaceLow } from "./disk-time-left.ts";
 export {
   type File,
   type FileLock,
@@ -18,47 +18,47 @@ export {
   type FileStatus,
   type FileSystem,
   FileSystemError,
-  type ReplaceOptions,
+  type ReplaceFileOptions,
 } from "./file-system.ts";
 export {
   type Http,
-  type HttpPool,
+  type HttpConnectionPool,
   type HttpRequest,
   type HttpResponse,
-  type HttpStream,
-  readResponse,
+  type HttpStreamResponse,
+  readHttpResponse,
 } from "./http.ts";
 export {
   type Logger,
   type LoggerLevel,
   type LoggerLevels,
   loggerLevels,
-  rootLogger,
+  rootLoggerName,
   silentLogger,
 } from "./logger.ts";
 export type {
+  BufferOrFileRange,
+  ConnectDestination,
   Connection,
   ConnectionOwner,
-  Destination,
   Listener,
   Network,
   SocketFactory,
   TlsListenerOptions,
   TlsOptions,
   TlsVersion,
-  WritePart,
 } from "./network.ts";
 export {
   checkObjectKey,
-  contentOf,
   hasParentSegment,
   type ObjectContent,
   type ObjectStore,
   ObjectStoreError,
   type ObjectStoreErrorKind,
+  objectContentFromBytes,
   type StoredObject,
 } from "./object-store.ts";
 export type { Random } from "./random.ts";
 export type { BufferPool, SharedBuffer } from "./shared-buffer.ts";
-export type { PoolCallback, ThreadPool, ThreadPoolTask } from "./thread-pool.ts";
+export type { ThreadPool, ThreadPoolCallback, ThreadPoolTask } from "./thread-pool.ts";
 export type { World } from "./world.ts";

@@ -6,12 +6,12 @@
  */
 
 /** Either `error` or `result` is set. */
-export type PoolCallback<T> = (error: Error | undefined, result: T | undefined) => void;
+export type ThreadPoolCallback<T> = (error: Error | undefined, result: T | undefined) => void;
 
 /** A computation in two forms with the same result. */
 export interface ThreadPoolTask<T> {
   /** Starts it in a pool thread. Calls back once, never synchronously. */
-  start(done: PoolCallback<T>): void;
+  start(done: ThreadPoolCallback<T>): void;
   /**
    * Computes the result synchronously. For simulations, which must not depend on other threads. Throws the error that
    * `start` would pass to its callback.
@@ -20,5 +20,5 @@ export interface ThreadPoolTask<T> {
 }
 
 export interface ThreadPool {
-  run<T>(work: ThreadPoolTask<T>, done: PoolCallback<T>): void;
+  run<T>(work: ThreadPoolTask<T>, done: ThreadPoolCallback<T>): void;
 }

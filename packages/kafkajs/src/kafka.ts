@@ -6,12 +6,12 @@ import type { KafkaConfig } from "./api/configuration.ts";
 import type { Consumer, ConsumerConfig } from "./api/consumer.ts";
 import type { EventsOfConsumer } from "./api/events.ts";
 import type { Producer, ProducerConfig } from "./api/producer.ts";
-import { connectionEventKeys, Emitter } from "./common/events.ts";
-import type { TransactionalCommits } from "./common/offsets.ts";
-import { retryPolicy } from "./common/retries.ts";
-import { clusterViewOf } from "./connection/cluster-view.ts";
-import { type ConnectionSettings, connectionSettings } from "./connection/connection-settings.ts";
-import { Session, type SessionOptions } from "./connection/session.ts";
+import { connectionEventKeys, InstrumentationEmitter } from "./common/events.ts";
+import type { TransactionalCommitListeners } from "./common/offsets.ts";
+import { resolveRetryPolicy } from "./common/retries.ts";
+import { type ConnectionSettings, resolveConnectionSettings } from "./connection/connection-settings.ts";
+import { createKafkaJSCluster } from "./connection/kafkajs-cluster.ts";
+import { ClientSession, type ClientSessionOptions } from "./connection/session.ts";
 import { consumerEventKeys, createConsumer } from "./consumer/consumer.ts";
 import { createProducer } from "./producer/producer.ts";
 
@@ -24,34 +24,38 @@ const consumerRetry: RetryOptions = { retries: 5 };
 export class Kafka {
   readonly #settings: ConnectionSettings;
   readonly #factories: typeof factories;
-  readonly #commits: TransactionalCommits = new Set();
+  readonly #commits: TransactionalCommitListeners = new Set();
 
   constructor(config: KafkaConfig, own: typeof factories = factories) {
-    this.#settings = connectionSettings(config);
+    this.#settings = resolveConnectionSettings(config);
     this.#factories = own;
   }
 
   producer(config: ProducerConfig = {}): Producer {
-    const events = new Emitter("producer", connectionEventKeys, this.logger().namespace("Producer"));
+    const events = new InstrumentationEmitter("producer", connectionEventKeys, this.logger().namespace("Producer"));
     const session = this.#session(config, events);
     return this.#factories.createProducer({
       config: { ...config },
       session,
-      cluster: clusterViewOf(session),
+      cluster: createKafkaJSCluster(session),
       events,
       commits: this.#commits,
     });
   }
 
   consumer(config: ConsumerConfig = {} as ConsumerConfig): Consumer {
-    const events = new Emitter<EventsOfConsumer>("consumer", consumerEventKeys, this.logger().namespace("Consumer"));
+    const events = new InstrumentationEmitter<EventsOfConsumer>(
+      "consumer",
+      consumerEventKeys,
+      this.logger().namespace("Consumer"),
+    );
     const { retry = consumerRetry } = config;
     const session = this.#session({ ...config, retry }, events);
     const restartOnFailure = retry?.restartOnFailure ?? this.#settings.config.retry?.restartOnFailure;
     return this.#factories.createConsumer({
       config,
       session,
-      cluster: clusterViewOf(session),
+      cluster: createKafkaJSCluster(session),
       events,
       commits: this.#commits,
       restartOnFailure,
@@ -59,7 +63,7 @@ export class Kafka {
   }
 
   admin(config: AdminConfig = {}): Admin {
-    const events = new Emitter("admin", connectionEventKeys, this.logger().namespace("Admin"));
+    const events = new InstrumentationEmitter("admin", connectionEventKeys, this.logger().namespace("Admin"));
     return createAdmin(this.#session({ ...config, allowAutoTopicCreation: false }, events), events);
   }
 
@@ -69,12 +73,12 @@ export class Kafka {
 
   #session(
     config: Pick<ProducerConfig, "retry" | "metadataMaxAge" | "allowAutoTopicCreation">,
-    events: SessionOptions["events"],
-  ): Session {
-    return new Session(this.#settings, {
+    events: ClientSessionOptions["events"],
+  ): ClientSession {
+    return new ClientSession(this.#settings, {
       ...config,
       events,
-      retry: retryPolicy({ ...this.#settings.config.retry, ...config.retry }),
+      retry: resolveRetryPolicy({ ...this.#settings.config.retry, ...config.retry }),
     });
   }
 }

@@ -8,7 +8,7 @@ import { dirname, join } from "node:path";
 import { buildSync } from "esbuild";
 import { bundling, root } from "../../samsa/tools/bundling.mjs";
 import { bundledDeclarations } from "../../samsa/tools/declarations.mjs";
-import { packStaged } from "../../samsa/tools/pack-staged.ts";
+import { stageAndPackNpmPackage } from "../../samsa/tools/pack-staged.ts";
 import * as exported from "../src/index.ts";
 
 /** Tracers accept versions from 2.0.0 to below 3, without a suffix. */
@@ -77,7 +77,7 @@ const published = {
 const declarations = await bundledDeclarations(join(sources, "declarations.ts"));
 const manual = readFileSync(join(root, "docs/moving.md"), "utf8");
 
-packStaged(published, process.argv[2] ?? ".", (staged) => {
+stageAndPackNpmPackage(published, process.argv[2] ?? ".", (staged) => {
   const write = (path: string, text: string): void => {
     mkdirSync(dirname(join(staged, path)), { recursive: true });
     writeFileSync(join(staged, path), `${text}\n`);

@@ -7,7 +7,7 @@
  * ```
  */
 import type { ValueType } from "@samsa/client";
-import { loggerOf } from "@samsa/client/internals";
+import { loggerFromOptions } from "@samsa/client/internals";
 import { type Clock, createRealWorld } from "@samsa/env";
 import { RegistryApi } from "./client/registry-api.ts";
 import { type RegistryOptions, registrySettings } from "./client/registry-options.ts";
@@ -49,7 +49,7 @@ export class Registry {
 
   /** Does not connect yet. Throws KafkaError if an option is invalid. */
   constructor(options: RegistryOptions) {
-    const logger = loggerOf(options);
+    const logger = loggerFromOptions(options);
     const settings = registrySettings(options, logger);
     const world = options.world ?? createRealWorld({ logger });
     this.#api = new RegistryApi(world, logger, settings);

@@ -4,11 +4,11 @@
  */
 
 import { addClusterCommands } from "@samsa/commands";
-import { firstFailure, isUserFacingError, resolveFromCallerDirectory } from "@samsa/commands/calling";
-import { linesWithoutControls, processTerminal } from "@samsa/commands/terminal";
+import { isUserFacingError, resolveFromCallerDirectory, unwrapSuppressedError } from "@samsa/commands/calling";
+import { escapeControlsKeepingLines, processTerminal } from "@samsa/commands/terminal";
 import { logLevels } from "@samsa/servers/log-lines";
 import { addLogOptions } from "@samsa/servers/log-options";
-import { addServerOptions } from "@samsa/servers/start-options";
+import { addServerStartOptions } from "@samsa/servers/start-options";
 import { Argument, Command, InvalidArgumentError, Option } from "commander";
 import packageJson from "../package.json" with { type: "json" };
 import { allClusterCommands } from "./cluster-commands.ts";
@@ -17,18 +17,18 @@ import { allClusterCommands } from "./cluster-commands.ts";
 export async function runCommandLine(args: readonly string[]): Promise<void> {
   const isOfAll = args[0] === "completion";
   // The name may follow `help`.
-  const program = await commandLine((name) => isOfAll || args.slice(0, 2).includes(name));
+  const program = await buildCommandLine((name) => isOfAll || args.slice(0, 2).includes(name));
   try {
     await program.parseAsync(args, { from: "user" });
   } catch (thrown) {
-    const error = firstFailure(thrown);
-    console.error(isUserFacingError(error) ? linesWithoutControls(error.message) : error);
+    const error = unwrapSuppressedError(thrown);
+    console.error(isUserFacingError(error) ? escapeControlsKeepingLines(error.message) : error);
     process.exit(1);
   }
 }
 
 /** All commands. Of those that talk to a cluster, only the called ones get their options. */
-export async function commandLine(isCalled: (name: string) => boolean): Promise<Command> {
+export async function buildCommandLine(isCalled: (name: string) => boolean): Promise<Command> {
   const program = new Command("samsa")
     .description("The Kafka platform in TypeScript: broker, controller and tools in one process.")
     .version(packageJson.version)
@@ -105,12 +105,12 @@ function addStart(program: Command): void {
       "--from-environment",
       "read settings from variables, as Apache Kafka's Docker image does: KAFKA_NUM_PARTITIONS=3 sets num.partitions",
     );
-  addServerOptions(start);
+  addServerStartOptions(start);
   addLogOptions(start);
   start
     .addOption(new Option("--audit-level <level>", "the minimum level of the audit log").choices(logLevels))
     .action(async (file: string | undefined, options) => {
-      const { start: run } = await import("./commands/start.ts");
+      const { runStartCommand: run } = await import("./commands/start.ts");
       process.exit(await run(file, options));
     });
 }
@@ -176,7 +176,7 @@ function addSecurity(program: Command): void {
     .option("--directory <path>", "the directory of security init", "secure")
     .option("--host <name>", "an additional host name or address of the node; may be repeated", collect)
     .action(async (name: string, options) => {
-      const { securityCertificate } = await import("./commands/security-certificate.ts");
+      const { runSecurityCertificate: securityCertificate } = await import("./commands/security-certificate.ts");
       await securityCertificate(name, options);
     });
   security
@@ -186,7 +186,7 @@ function addSecurity(program: Command): void {
     .option("--host <name>", "a host name or address under which clients reach the node; may be repeated", collect)
     .option("--port <number>", "the port for clients", count, 9092)
     .action(async (directory: string, options) => {
-      const { securityInit } = await import("./commands/security-init.ts");
+      const { runSecurityInit: securityInit } = await import("./commands/security-init.ts");
       await securityInit(directory, options);
     });
 }
@@ -196,13 +196,13 @@ function addStorage(program: Command): void {
   storage
     .command("random-uuid")
     .description("print a random cluster id")
-    .action(async () => (await import("./commands/storage-random-uuid.ts")).storageRandomUuid());
+    .action(async () => (await import("./commands/storage-random-uuid.ts")).runStorageRandomUuid());
   storage
     .command("info")
     .description("show the log directories of this node")
     .requiredOption("-c, --config <file>", "Kafka's configuration file", path)
     .action(async (options) => {
-      const { storageInfo } = await import("./commands/storage-info.ts");
+      const { runStorageInfo: storageInfo } = await import("./commands/storage-info.ts");
       process.exitCode = await storageInfo(options);
     });
   storage
@@ -210,7 +210,7 @@ function addStorage(program: Command): void {
     .description("show the feature levels of a Kafka release")
     .option("-r, --release-version <version>", "a release such as 4.3; by default the newest")
     .action(async ({ releaseVersion }) => {
-      (await import("@samsa/commands/features-known")).showRelease(processTerminal, releaseVersion);
+      (await import("@samsa/commands/features-known")).showReleaseFeatureLevels(processTerminal, releaseVersion);
     });
   storage
     .command("feature-dependencies")
@@ -245,7 +245,7 @@ function addStorage(program: Command): void {
       collect,
     )
     .action(async (options) => {
-      const { storageFormat } = await import("./commands/storage-format.ts");
+      const { runStorageFormat: storageFormat } = await import("./commands/storage-format.ts");
       await storageFormat(options);
     });
 }

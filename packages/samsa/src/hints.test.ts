@@ -4,11 +4,11 @@ import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import type { Command } from "commander";
-import { commandLine } from "./command-line.ts";
+import { buildCommandLine } from "./command-line.ts";
 import { samsaKeyNames } from "./settings/samsa-keys.ts";
 
 const packages = join(import.meta.dirname, "../..");
-const program = await commandLine(() => true);
+const program = await buildCommandLine(() => true);
 
 /** The first pattern that matches a file says which commands print its messages. */
 const printers: readonly (readonly [files: RegExp, commands: readonly string[]])[] = [

@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Command } from "commander";
-import { commandLine } from "./command-line.ts";
+import { buildCommandLine } from "./command-line.ts";
 
 /** Placeholders in flags, such as `<ms>`, of options that accept only numbers. */
 const numbers = /<(number|ms|bytes|port)>/;
@@ -35,7 +35,7 @@ function listenTo(command: Command): void {
 
 test("each command reports an unknown option, and a missing or invalid option value", async () => {
   const errors: string[] = [];
-  const program = await commandLine(() => true);
+  const program = await buildCommandLine(() => true);
   listenTo(program);
   const all = leavesOf(program);
   assert(all.length > 25);

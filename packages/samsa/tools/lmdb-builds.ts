@@ -11,7 +11,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { root } from "./bundling.mjs";
 
-export const linuxPackages = ["@lmdb/lmdb-linux-arm64", "@lmdb/lmdb-linux-x64"];
+export const lmdbLinuxPackages = ["@lmdb/lmdb-linux-arm64", "@lmdb/lmdb-linux-x64"];
 
 /** Writes `lmdb-linux-x64.glibc.node` and the builds for other platforms to the directory. */
 export function writeLmdbBuilds(directory: string): void {
@@ -33,7 +33,7 @@ export function writeLmdbBuilds(directory: string): void {
 /** Downloads the package files, and verifies them against package-lock.json. */
 function download(location: string): [name: string, file: string][] {
   const { packages } = JSON.parse(readFileSync(join(root, "package-lock.json"), "utf8"));
-  const locked = linuxPackages.map((name) => ({ name, ...packages[`node_modules/${name}`] }));
+  const locked = lmdbLinuxPackages.map((name) => ({ name, ...packages[`node_modules/${name}`] }));
   const versions = locked.map(({ name, version }) => `${name}@${version}`);
   const options = { encoding: "utf8", shell: process.platform === "win32" } as const;
   const output = execFileSync(

@@ -8,7 +8,7 @@ import { root } from "./bundling.mjs";
 const isWindows = process.platform === "win32";
 
 /** `fill`: adds the files of the package other than its package.json and the licence. */
-export function packStaged(published: object, destination: string, fill: (staged: string) => void): void {
+export function stageAndPackNpmPackage(published: object, destination: string, fill: (staged: string) => void): void {
   mkdirSync(destination, { recursive: true });
   const staged = mkdtempSync(join(tmpdir(), "samsa-pack-"));
   try {

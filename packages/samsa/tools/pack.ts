@@ -13,8 +13,8 @@ import { join, resolve } from "node:path";
 import { buildSync } from "esbuild";
 import { bundling, root } from "./bundling.mjs";
 import { forwardToSources } from "./forward-to-sources.mjs";
-import { linuxPackages, writeLmdbBuilds } from "./lmdb-builds.ts";
-import { packStaged } from "./pack-staged.ts";
+import { lmdbLinuxPackages, writeLmdbBuilds } from "./lmdb-builds.ts";
+import { stageAndPackNpmPackage } from "./pack-staged.ts";
 
 const calledFrom = process.env.INIT_CWD ?? process.cwd();
 const destination = resolve(calledFrom, process.argv[2] ?? ".");
@@ -25,8 +25,8 @@ const { scripts, workspaces, devDependencies, overrides, ...samsa } = JSON.parse
 );
 
 const { optionalDependencies: native } = samsa;
-const withBuilds = { ...samsa, optionalDependencies: without(native, (name) => linuxPackages.includes(name)) };
-packStaged(withBuilds, destination, (staged) => {
+const withBuilds = { ...samsa, optionalDependencies: without(native, (name) => lmdbLinuxPackages.includes(name)) };
+stageAndPackNpmPackage(withBuilds, destination, (staged) => {
   for (const name of ["bin", "dist", "README.md"]) cpSync(join(root, name), join(staged, name), { recursive: true });
   writeLmdbBuilds(join(staged, "dist/lmdb"));
 });
@@ -48,7 +48,7 @@ const client = {
   optionalDependencies,
 };
 
-packStaged(JSON.parse(JSON.stringify(client).replaceAll("./dist/", "./")), destination, (staged) => {
+stageAndPackNpmPackage(JSON.parse(JSON.stringify(client).replaceAll("./dist/", "./")), destination, (staged) => {
   for (const name of ["client.d.ts", "client.d.cts", "page"])
     cpSync(join(root, "dist", name), join(staged, name), { recursive: true });
   for (const [page, name] of [

@@ -9,11 +9,11 @@ import { Kafka } from "@samsa/client";
 import { silentLogger } from "@samsa/env";
 import { type RunningNode, startNode } from "samsa";
 import { WebSocket } from "ws";
-import { addressKeys } from "./definition/define-server.ts";
-import { freePort } from "./process/free-ports.ts";
-import { serverTable } from "./server-table.ts";
+import { serverAddressKeys } from "./definition/define-server.ts";
+import { findFreePort } from "./process/free-ports.ts";
+import { serverDefinitions } from "./server-table.ts";
 
-const all = Object.fromEntries(serverTable.map(({ name }) => [name, true]));
+const all = Object.fromEntries(serverDefinitions.map(({ name }) => [name, true]));
 /** A route of each server that needs a login and accepts a body. */
 const paths: Readonly<Record<string, string>> = {
   registry: "/subjects/orders-value",
@@ -77,10 +77,10 @@ async function checkWebSocket(address: string): Promise<void> {
 
 /** One node for all checks, because each server's process takes seconds to load its sources. */
 test("each server checks login, origin and size, has /healthz, and stops with its node, under fake timers", async (t) => {
-  const inside = await freePort("127.0.0.1", 20_000 + (process.pid % 10_000));
-  const users = await freePort("127.0.0.1", inside + 1);
+  const inside = await findFreePort("127.0.0.1", 20_000 + (process.pid % 10_000));
+  const users = await findFreePort("127.0.0.1", inside + 1);
   // Nothing listens at the advertised port, as inside a container whose port is mapped to another.
-  const mapped = await freePort("127.0.0.1", users + 1);
+  const mapped = await findFreePort("127.0.0.1", users + 1);
   t.mock.timers.enable();
   await using node = await startNode({
     ...all,
@@ -96,7 +96,7 @@ test("each server checks login, origin and size, has /healthz, and stops with it
       "samsa.web.hosts": "own.example",
     },
   });
-  for (const { name, webSocketPath } of serverTable)
+  for (const { name, webSocketPath } of serverDefinitions)
     await t.test(name, async () => {
       const address = addressOf(node, name);
       const { status, body } = await send(new URL("/healthz", address), "GET");
@@ -104,7 +104,7 @@ test("each server checks login, origin and size, has /healthz, and stops with it
       await (webSocketPath === undefined ? checkApi(name, address) : checkWebSocket(address));
     });
   await node.stop();
-  for (const { name } of serverTable)
+  for (const { name } of serverDefinitions)
     await assert.rejects(send(new URL("/healthz", addressOf(node, name)), "GET"), { code: "ECONNREFUSED" }, name);
 });
 
@@ -114,8 +114,8 @@ test("a requested server whose port is in use fails the start, and the message n
   await once(holder, "listening");
   const { port } = holder.address() as AddressInfo;
   await Promise.all(
-    serverTable.map((server) => {
-      const key = addressKeys(server).port;
+    serverDefinitions.map((server) => {
+      const key = serverAddressKeys(server).port;
       return assert.rejects(startNode({ [server.name]: true, properties: { [key]: String(port) } }), {
         name: "StartError",
         message: `The ${server.title} cannot listen on 127.0.0.1:${port}: the port is in use. Change the port with the property ${key}=NUMBER`,

@@ -5,13 +5,13 @@ import type { ServerDefinition } from "./definition/define-server.ts";
 import { registryServer } from "./registry-server/definition.ts";
 import { sqlServer } from "./sql-server/definition.ts";
 import { tablesServer } from "./tables-server/definition.ts";
-import { webServer } from "./web-gateway/definition.ts";
+import { webGatewayServer } from "./web-gateway/definition.ts";
 
-export const serverTable: readonly ServerDefinition[] = [
+export const serverDefinitions: readonly ServerDefinition[] = [
   registryServer,
   connectServer,
   sqlServer,
   tablesServer,
-  webServer,
+  webGatewayServer,
   consoleServer,
 ];

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { ObjectStoreError } from "@samsa/env";
-import { findCredentials } from "./aws-credentials.ts";
+import { findAwsCredentials } from "./aws-credentials.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "samsa-aws-"));
 after(() => rmSync(folder, { recursive: true }));
@@ -20,13 +20,13 @@ Object.assign(process.env, {
 test("credentials are read from an AWS profile, and without any the error names the variables to set", async () => {
   writeFileSync(file, "[shop]\naws_access_key_id = key\naws_secret_access_key = secret\naws_session_token = token\n");
   process.env.AWS_PROFILE = "nothing";
-  await assert.rejects(findCredentials(), (error: unknown) => {
+  await assert.rejects(findAwsCredentials(), (error: unknown) => {
     assert(error instanceof ObjectStoreError);
     assert.equal(error.problem, "refused");
     assert.match(error.message, /^no AWS credentials were found \(.+\): set AWS_ACCESS_KEY_ID/);
     return true;
   });
   process.env.AWS_PROFILE = "shop";
-  const { accessKeyId, secretAccessKey, sessionToken } = await findCredentials();
+  const { accessKeyId, secretAccessKey, sessionToken } = await findAwsCredentials();
   assert.deepEqual([accessKeyId, secretAccessKey, sessionToken], ["key", "secret", "token"]);
 });

@@ -9,7 +9,7 @@ import type { S3Credentials } from "./s3-requests.ts";
 const provider = defaultProvider();
 
 /** Rejects with `ObjectStoreError`. */
-export async function findCredentials(): Promise<S3Credentials> {
+export async function findAwsCredentials(): Promise<S3Credentials> {
   try {
     return await provider();
   } catch (error) {

@@ -1,7 +1,7 @@
 /** `putNew` of the folder store, with several writers and failing disks. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { contentOf } from "@samsa/env";
+import { objectContentFromBytes } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
 import { FolderStore } from "./folder-store.ts";
 
@@ -24,7 +24,9 @@ test("several writers of one object all succeed, and the content is that of one 
     const simulation = createSimulation({ seed });
     const { files } = simulation.world("host");
     const contents = ["first", "second, and longer", "3"];
-    const writes = contents.map((text) => new FolderStore(files, "/store").put("a/note", contentOf(Buffer.from(text))));
+    const writes = contents.map((text) =>
+      new FolderStore(files, "/store").put("a/note", objectContentFromBytes(Buffer.from(text))),
+    );
     await simulation.settle(Promise.all(writes), { eventsMax: 10_000 });
     const content = await simulation.settle(new FolderStore(files, "/store").get("a/note"), { eventsMax: 1000 });
     assert(contents.includes(content.toString()), content.toString());
@@ -37,7 +39,7 @@ test("deleting an object removes what crashed writers have left", async () => {
   const { files } = simulation.world("host");
   const settle = <T>(work: Promise<T>) => simulation.settle(work, { eventsMax: 1000 });
   const store = new FolderStore(files, "/store");
-  await settle(store.put("a/segment", contentOf(Buffer.from("x"))));
+  await settle(store.put("a/segment", objectContentFromBytes(Buffer.from("x"))));
   for (const number of [1, 2]) await settle(files.replace(`/store/a/segment.${number}.unfinished`, "half"));
   await settle(store.delete(["a/segment"]));
   assert.deepEqual(await settle(files.list("/store/a")), []);
@@ -48,7 +50,7 @@ test("several callers that delete the same object all succeed", async () => {
     const simulation = createSimulation({ seed });
     const settle = <T>(work: Promise<T>) => simulation.settle(work, { eventsMax: 1000 });
     const store = new FolderStore(simulation.world("host").files, "/store");
-    await settle(store.put("a/segment", contentOf(Buffer.from("x"))));
+    await settle(store.put("a/segment", objectContentFromBytes(Buffer.from("x"))));
     await settle(Promise.all([1, 2, 3].map(() => store.delete(["a/segment", "b/never written"]))));
     await assert.rejects(settle(store.get("a/segment")), { problem: "missing" });
   }

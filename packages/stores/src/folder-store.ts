@@ -6,13 +6,13 @@
  */
 import {
   checkObjectKey,
-  contentOf,
   type File,
   type FileSystem,
   FileSystemError,
   type ObjectContent,
   type ObjectStore,
   ObjectStoreError,
+  objectContentFromBytes,
   type StoredObject,
 } from "@samsa/env";
 
@@ -53,7 +53,7 @@ export class FolderStore implements ObjectStore {
       await this.#makeDirectory(directory);
       const file = await this.#ownUnfinished(path);
       try {
-        await write(file, contentOf(content));
+        await write(file, objectContentFromBytes(content));
         await this.#files.renameToNew(file.path, path);
       } catch (error) {
         await this.#files.remove(file.path);

@@ -1,3 +1,3 @@
 export { FolderStore } from "./folder-store.ts";
-export { locateStore, type StoreLocation } from "./locate-store.ts";
+export { parseStoreLocation, type StoreLocation } from "./locate-store.ts";
 export type { Environment, S3Settings } from "./s3-location.ts";

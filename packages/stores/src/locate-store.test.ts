@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { resolve } from "node:path";
 import { test } from "node:test";
-import { locateStore } from "./locate-store.ts";
-import { s3LocationOf } from "./s3-location.ts";
+import { parseStoreLocation } from "./locate-store.ts";
+import { resolveS3Location } from "./s3-location.ts";
 
 test("the scheme of a URL chooses a folder or a bucket, and other schemes are refused", () => {
   const locate = (text: string) => {
-    const { open: _, ...location } = locateStore(text, { environment: {} });
+    const { open: _, ...location } = parseStoreLocation(text, { environment: {} });
     return location;
   };
   assert.deepEqual(locate("tables"), { url: `file://${resolve("tables")}`, folder: resolve("tables"), prefix: "" });
@@ -18,25 +18,28 @@ test("the scheme of a URL chooses a folder or a bucket, and other schemes are re
 
 test("an endpoint without http:// or https:// is refused", () => {
   for (const AWS_ENDPOINT_URL of ["localhost:9000", "127.0.0.1:9000", "s3://events"])
-    assert.throws(() => locateStore("s3://events", { environment: { AWS_ENDPOINT_URL } }), /must begin with http/);
+    assert.throws(
+      () => parseStoreLocation("s3://events", { environment: { AWS_ENDPOINT_URL } }),
+      /must begin with http/,
+    );
 });
 
 test("an empty variable counts as not set", () => {
   const environment = { AWS_ENDPOINT_URL_S3: "", AWS_REGION: "", AWS_ENDPOINT_URL: "http://127.0.0.1:9000" };
-  const { endpoint, region } = s3LocationOf("events", {}, environment);
+  const { endpoint, region } = resolveS3Location("events", {}, environment);
   assert.deepEqual([endpoint, region], ["http://127.0.0.1:9000", "us-east-1"]);
 });
 
 test("the session token of the environment is only sent with its own key", async () => {
   const environment = { AWS_ACCESS_KEY_ID: "key", AWS_SECRET_ACCESS_KEY: "secret", AWS_SESSION_TOKEN: "token" };
-  assert.equal((await s3LocationOf("events", {}, environment).credentials()).sessionToken, "token");
+  assert.equal((await resolveS3Location("events", {}, environment).credentials()).sessionToken, "token");
   assert.equal(
-    (await s3LocationOf("events", { accessKeyId: "other" }, environment).credentials()).sessionToken,
+    (await resolveS3Location("events", { accessKeyId: "other" }, environment).credentials()).sessionToken,
     undefined,
   );
 });
 
 test("a bucket with a dot in its name is addressed by path", () => {
-  assert.equal(s3LocationOf("events", {}, {}).isPathStyle, false);
-  assert.equal(s3LocationOf("shop.events", {}, {}).isPathStyle, true);
+  assert.equal(resolveS3Location("events", {}, {}).isPathStyle, false);
+  assert.equal(resolveS3Location("shop.events", {}, {}).isPathStyle, true);
 });

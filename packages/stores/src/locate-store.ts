@@ -3,7 +3,7 @@
 import { resolve } from "node:path";
 import { type ObjectStore, ObjectStoreError, type World } from "@samsa/env";
 import { FolderStore } from "./folder-store.ts";
-import { type Environment, type S3Settings, s3LocationOf } from "./s3-location.ts";
+import { type Environment, resolveS3Location, type S3Settings } from "./s3-location.ts";
 import { S3Store } from "./s3-store.ts";
 
 export interface StoreLocation {
@@ -18,7 +18,7 @@ export interface StoreLocation {
   open(world: World): ObjectStore;
 }
 
-export interface LocateOptions {
+export interface StoreLocationOptions {
   /** Has the variables of AWS's tools. */
   readonly environment: Environment;
   /** Has precedence over the variables. It is called again for the keys of each request, which may expire. */
@@ -26,7 +26,10 @@ export interface LocateOptions {
 }
 
 /** Throws `ObjectStoreError` for another scheme, and for invalid settings. Sends no request. */
-export function locateStore(text: string, { environment, s3 = () => ({}) }: LocateOptions): StoreLocation {
+export function parseStoreLocation(
+  text: string,
+  { environment, s3 = () => ({}) }: StoreLocationOptions,
+): StoreLocation {
   const [, written = "file", rest = text] = /^([a-z][a-z0-9+.-]+):\/\/(.*)$/is.exec(text) ?? [];
   const scheme = written.toLowerCase();
   if (scheme === "file" && (rest === text || rest.startsWith("/"))) {
@@ -37,8 +40,8 @@ export function locateStore(text: string, { environment, s3 = () => ({}) }: Loca
   if (scheme !== "s3" || bucket === "")
     throw new ObjectStoreError("refused", `${text}: only folders and s3://BUCKET/PREFIX are supported`);
   const folders = path.filter((folder) => folder !== "");
-  const location = s3LocationOf(bucket, s3(), environment);
-  const credentials = () => s3LocationOf(bucket, s3(), environment).credentials();
+  const location = resolveS3Location(bucket, s3(), environment);
+  const credentials = () => resolveS3Location(bucket, s3(), environment).credentials();
   return {
     url: ["s3:/", bucket, ...folders].join("/"),
     bucket,

@@ -17,7 +17,7 @@ export interface S3Settings {
 }
 
 /** Throws `ObjectStoreError` if the endpoint is invalid. */
-export function s3LocationOf(name: string, settings: S3Settings, environment: Environment): S3Location {
+export function resolveS3Location(name: string, settings: S3Settings, environment: Environment): S3Location {
   const { bucket = name } = settings;
   // An empty variable counts as not set, as in AWS's tools.
   const variable = (name: string): string | undefined => environment[name]?.trim() || undefined;
@@ -41,6 +41,6 @@ export function s3LocationOf(name: string, settings: S3Settings, environment: En
     credentials: async () =>
       accessKeyId !== undefined && secretAccessKey !== undefined
         ? { accessKeyId, secretAccessKey, sessionToken }
-        : (await import("./aws-credentials.ts")).findCredentials(),
+        : (await import("./aws-credentials.ts")).findAwsCredentials(),
   };
 }

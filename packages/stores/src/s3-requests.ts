@@ -2,11 +2,11 @@
 import {
   backoffMs,
   checkObjectKey,
-  errorOf,
-  type HttpPool,
+  type HttpConnectionPool,
   type HttpResponse,
   ObjectStoreError,
   sleep,
+  toError,
   type World,
 } from "@samsa/env";
 import { AwsV4Signer } from "aws4fetch";
@@ -46,11 +46,11 @@ const idleTimeoutMs = 30_000;
 const responseBytesMax = 4 * 1024 ** 3;
 const connectionsMax = 32;
 
-export class S3Requests {
+export class S3HttpClient {
   readonly #world: World;
   readonly #location: S3Location;
   readonly #base: URL;
-  readonly #pool: HttpPool = { connectionsMax };
+  readonly #pool: HttpConnectionPool = { connectionsMax };
   /** The signing keys of the last days. */
   readonly #keys = new Map<string, ArrayBuffer>();
 
@@ -65,7 +65,7 @@ export class S3Requests {
     checkObjectKey(request.key);
     const credentials = await this.#location.credentials();
     for (let tries = 1; ; tries++) {
-      const problem = await this.#sendOnce(request, credentials).catch((error: unknown) => errorOf(error));
+      const problem = await this.#sendOnce(request, credentials).catch((error: unknown) => toError(error));
       if (!Error.isError(problem)) {
         if (problem.status < 300 || problem.status === request.accepts) return problem;
         const failure = failureOf(problem, request, this.#location);

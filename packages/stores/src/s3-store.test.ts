@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { test } from "node:test";
-import { contentOf, createRealWorld, ObjectStoreError, silentLogger } from "@samsa/env";
+import { createRealWorld, ObjectStoreError, objectContentFromBytes, silentLogger } from "@samsa/env";
 import { crc32c } from "@samsa/protocol/records";
 import { S3Store } from "./s3-store.ts";
 
@@ -117,10 +117,10 @@ test("objects are written whole or in parts, read in ranges, listed and deleted"
   withServer(async (server, storeOf) => {
     const store = storeOf("events");
     const large = Buffer.alloc(33 * megabyte, "0123456789");
-    await store.put("shop/a b+c/1.log", contentOf(large));
-    await store.put("shop/small", contentOf(Buffer.from("small")));
-    await store.put("shop/empty", contentOf(Buffer.alloc(0)));
-    await store.put("other", contentOf(Buffer.from("x")));
+    await store.put("shop/a b+c/1.log", objectContentFromBytes(large));
+    await store.put("shop/small", objectContentFromBytes(Buffer.from("small")));
+    await store.put("shop/empty", objectContentFromBytes(Buffer.alloc(0)));
+    await store.put("other", objectContentFromBytes(Buffer.from("x")));
     assert.equal(server.uploads.size, 0);
     assert.deepEqual(server.objects.get("shop/a b+c/1.log"), large);
     assert.equal((await store.get("shop/a b+c/1.log", { from: 10, to: 15 })).toString(), "01234");
@@ -158,7 +158,7 @@ test("a list ends at an empty continuation token", () =>
 test("S3 requests are retried on 503, and missing objects and denied access get specific errors", () =>
   withServer(async (server, storeOf) => {
     server.busy = 2;
-    await storeOf("events").put("a", contentOf(Buffer.from("a")));
+    await storeOf("events").put("a", objectContentFromBytes(Buffer.from("a")));
     assert.equal(server.requests, 3);
     const problem = (error: unknown) => error instanceof ObjectStoreError && `${error.problem}: ${error.message}`;
     assert.match(String(await storeOf("events").get("b").catch(problem)), /^missing: GET b in bucket events/);

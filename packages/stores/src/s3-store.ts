@@ -4,7 +4,7 @@
  */
 import { type ObjectContent, type ObjectStore, ObjectStoreError, type StoredObject, type World } from "@samsa/env";
 import { crc32c } from "@samsa/protocol/records";
-import { type S3Location, S3Requests, xmlElementTexts } from "./s3-requests.ts";
+import { S3HttpClient, type S3Location, xmlElementTexts } from "./s3-requests.ts";
 
 /** S3 requires at least 5 MiB, and at most 10,000 parts. */
 const partBytes = 16 * 1024 * 1024;
@@ -13,11 +13,11 @@ const preconditionFailed = 412;
 
 export class S3Store implements ObjectStore {
   readonly location: string;
-  readonly #requests: S3Requests;
+  readonly #requests: S3HttpClient;
 
   constructor(world: World, location: S3Location) {
     this.location = `s3://${location.bucket}`;
-    this.#requests = new S3Requests(world, location);
+    this.#requests = new S3HttpClient(world, location);
   }
 
   async put(key: string, content: ObjectContent): Promise<void> {

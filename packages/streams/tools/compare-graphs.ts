@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { createInterface } from "node:readline";
-import { buildGraph, outputsFor, type RecordedGraph } from "../src/testing/recorded-graph.ts";
+import { buildRecordedTopology, type RecordedGraph, runRecordedTopology } from "../src/testing/recorded-graph.ts";
 
 const differencesMax = 5;
 let compared = 0;
@@ -13,7 +13,7 @@ for await (const line of createInterface({ input: process.stdin })) {
   compared++;
   const { graph, input, optimize, ...expected } = JSON.parse(line) as RecordedGraph;
   try {
-    const answers = outputsFor(input, (builder) => buildGraph(builder, graph), optimize);
+    const answers = runRecordedTopology(input, (builder) => buildRecordedTopology(builder, graph), optimize);
     const { coPartitionGroups } = answers;
     assert.deepEqual(answers, { coPartitionGroups, ...expected }, JSON.stringify(graph));
   } catch (error) {

@@ -5,14 +5,20 @@
 import { createSimulation } from "@samsa/env/simulated";
 import { unlimited } from "../src/dsl/aggregations/windows.ts";
 import type { UntilTime } from "../src/dsl/suppress.ts";
-import type { AggregationCall, Call, MapperName, PredicateName, Windows } from "../src/testing/recorded-graph.ts";
+import type {
+  AggregationCall,
+  MapperName,
+  PredicateName,
+  RecordedDslCall,
+  WindowDefinition,
+} from "../src/testing/recorded-graph.ts";
 
 const tests: readonly PredicateName[] = ["hasValue", "hasA", "short", "keyA"];
 const maps: readonly MapperName[] = ["same", "twice", "first", "key", "dropA", "both"];
 const foreignKeys: readonly MapperName[] = ["first", "first", "key", "dropA"];
 const keys = ["a", "a", "b", "c", null];
 const values = ["a", "ba", "cab", "d", "efgh", null];
-const windows: readonly Windows[] = [
+const windows: readonly WindowDefinition[] = [
   { sizeMs: 10, advanceMs: 10, graceMs: 0 },
   { sizeMs: 8, advanceMs: 3, graceMs: 4 },
   { differenceMs: 6, graceMs: 0 },
@@ -20,7 +26,7 @@ const windows: readonly Windows[] = [
   { gapMs: 4, graceMs: 0 },
   { gapMs: 5, graceMs: 6 },
 ];
-const joinWindows: readonly Pick<Extract<Call, { withinMs: unknown }>, "withinMs" | "graceMs">[] = [
+const joinWindows: readonly Pick<Extract<RecordedDslCall, { withinMs: unknown }>, "withinMs" | "graceMs">[] = [
   { withinMs: { beforeMs: 5, afterMs: 5 }, graceMs: 0 },
   { withinMs: { beforeMs: 4, afterMs: 4 }, graceMs: 6 },
   { withinMs: { beforeMs: 0, afterMs: 9 }, graceMs: 2 },
@@ -45,9 +51,9 @@ function oneOf<Item>(items: readonly Item[]): Item {
  * Totals that are emitted when their windows close. Kafka Streams needs its caches for them, and caches hide updates,
  * so such a topology has nothing else.
  */
-function closingGraph(): { readonly calls: readonly Call[]; readonly topics: ReadonlySet<string> } {
+function closingGraph(): { readonly calls: readonly RecordedDslCall[]; readonly topics: ReadonlySet<string> } {
   const how: AggregationCall = { op: oneOf(["count", "reduce", "aggregate"]), store: "kept" };
-  const calls: readonly Call[] = [
+  const calls: readonly RecordedDslCall[] = [
     { op: "stream", topic: "in0" },
     { op: oneOf(["mapValues", "rekey"]), from: 0, fn: oneOf(maps) },
     // Without caches, as in sliding windows, Kafka Streams loses totals whose retention is too short.
@@ -58,7 +64,7 @@ function closingGraph(): { readonly calls: readonly Call[]; readonly topics: Rea
 }
 
 class RandomGraph {
-  readonly calls: Call[] = [];
+  readonly calls: RecordedDslCall[] = [];
   readonly topics = new Set<string>();
   /** The indexes of the streams that the calls have returned. */
   readonly #streams: number[] = [];
@@ -177,15 +183,15 @@ class RandomGraph {
     oneOf(steps)();
   }
 
-  #stream(call: Call): void {
+  #stream(call: RecordedDslCall): void {
     this.#add(call, [this.#streams]);
   }
 
-  #table(call: Call): void {
+  #table(call: RecordedDslCall): void {
     this.#add(call, [this.#tables]);
   }
 
-  #add(call: Call, results: readonly (number[] | undefined)[]): void {
+  #add(call: RecordedDslCall, results: readonly (number[] | undefined)[]): void {
     this.calls.push(call);
     for (const result of results) result?.push(this.#places++);
     if (results[0] === undefined) this.#places++;
@@ -197,7 +203,7 @@ class RandomGraph {
   }
 
   /** Windows are emitted after each change, when they close, or after a delay. */
-  #held(): Pick<Extract<Call, { op: "window" }>, "suppress"> {
+  #held(): Pick<Extract<RecordedDslCall, { op: "window" }>, "suppress"> {
     return oneOf([{}, { suppress: { untilWindowCloses: true, ...this.#name() } }, { suppress: this.#untilTime() }]);
   }
 

@@ -8,6 +8,7 @@
  * After `pause()`, the frames from the current read are still delivered; the size of the read scratch limits how many.
  */
 import type {
+  BufferOrFileRange,
   BufferPool,
   Connection,
   ConnectionOwner,
@@ -15,7 +16,6 @@ import type {
   SharedBuffer,
   TlsListenerOptions,
   World,
-  WritePart,
 } from "@samsa/env";
 import { ConnectionAdmission, type ConnectionCounts, type ConnectionLimits } from "./connection-admission.ts";
 import { type ConnectionRateLimit, ConnectionThrottle, ThrottledConnectionCloser } from "./connection-rate-limit.ts";
@@ -84,7 +84,7 @@ export interface FrameConnection {
   /**
    * Queues one frame, including its length. `sent` is called exactly once, synchronously if the connection is closed.
    */
-  send(parts: readonly WritePart[], sent?: (error: Error | undefined) => void): void;
+  send(parts: readonly BufferOrFileRange[], sent?: (error: Error | undefined) => void): void;
   /** Sends queued frames at once, instead of together at the end of the turn. */
   flush(): void;
   pause(): void;
@@ -330,7 +330,7 @@ class ServerConnection implements ConnectionOwner, FrameReceiver, FrameConnectio
     this.refuse(reason);
   }
 
-  send(parts: readonly WritePart[], sent?: (error: Error | undefined) => void): void {
+  send(parts: readonly BufferOrFileRange[], sent?: (error: Error | undefined) => void): void {
     this.lastActiveMs = this.#shared.world.clock.monotonicMs();
     if (this.#writer.unsentBytes === 0) this.#lastTakenMs = this.lastActiveMs;
     this.#writer.send(parts, sent);

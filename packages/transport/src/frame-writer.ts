@@ -4,14 +4,14 @@
  * Invariants: frames are sent in the order of `send`; every `sent` is called exactly once, when the kernel has accepted
  * its bytes, or with the error that closed the connection.
  */
-import type { Clock, Connection, WritePart } from "@samsa/env";
+import type { BufferOrFileRange, Clock, Connection } from "@samsa/env";
 
 type Sent = (error: Error | undefined) => void;
 
 export class FrameWriter {
   readonly #connection: Connection;
   readonly #clock: Clock;
-  #parts: WritePart[] = [];
+  #parts: BufferOrFileRange[] = [];
   #waiting: Sent[] = [];
   #pendingBytes = 0;
   #flushing = false;
@@ -27,7 +27,7 @@ export class FrameWriter {
     return this.#pendingBytes + this.#connection.queuedBytes;
   }
 
-  send(parts: readonly WritePart[], sent?: Sent): void {
+  send(parts: readonly BufferOrFileRange[], sent?: Sent): void {
     if (this.#ended) {
       sent?.(new Error("the connection is closed"));
       return;

@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { before, test } from "node:test";
 import { kafkaTool } from "@samsa/interop-tests/targets";
-import { checkAccess, tabTo } from "./check-access.ts";
+import { checkAccessibility, tabTo } from "./check-access.ts";
 import { openConsole } from "./console-under-test.ts";
 
 const { bootstrap, kafka, openPage } = await openConsole({
@@ -24,17 +24,17 @@ async function reported(mainClass: string, ...words: string[]): Promise<string> 
 test("the console adds and removes a user, and never shows the password", async () => {
   const page = await openPage("/users");
   await page.getByText("No user has a SCRAM password yet.").waitFor();
-  await checkAccess(page);
+  await checkAccessibility(page);
   await page.getByRole("button", { name: "Add a user" }).click();
   await page.getByLabel("Name", { exact: true }).fill("alice");
   await page.getByLabel("Password").fill("wonderland");
-  await checkAccess(page);
+  await checkAccessibility(page);
   assert(!(await page.content()).includes("wonderland"));
   await page.getByRole("button", { name: "Add the user" }).click();
   await page.getByRole("row", { name: /alice/ }).getByText("SCRAM-SHA-512").waitFor();
   const configs = "kafka.admin.ConfigCommand";
   assert.match(await reported(configs, "--describe", "--entity-type", "users"), /alice.*SCRAM-SHA-512/);
-  await checkAccess(page);
+  await checkAccessibility(page);
   await page.getByRole("button", { name: "Remove alice" }).click();
   await page.getByRole("button", { name: "Remove the user" }).click();
   await page.getByText("No user has a SCRAM password yet.").waitFor();
@@ -48,11 +48,11 @@ test("by keyboard, a permission check is denied, an ACL is added, and the check 
   await tabTo(page, "Resource name");
   await page.keyboard.type("orders");
   await page.getByText("alice may not read topic orders.").waitFor();
-  await checkAccess(page);
+  await checkAccessibility(page);
   await tabTo(page, "Allow it");
   await page.keyboard.press("Enter");
   await page.getByText("alice may read every group").waitFor();
-  await checkAccess(page);
+  await checkAccessibility(page);
   await page.getByRole("button", { name: "Add 3 ACLs" }).click();
   await page.getByText("alice may read topic orders. This ACL decides:").waitFor();
   const rules = await reported("org.apache.kafka.tools.AclCommand", "--list", "--topic", "orders");

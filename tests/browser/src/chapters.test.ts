@@ -4,12 +4,12 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { chapters, type EngineResponse, readActions, Session } from "@samsa/console/engine";
+import { chapters, decodeUserActions, type SimulationResponse, SimulationSession } from "@samsa/console/engine";
 import type { Page } from "playwright-core";
 import { chapterWalkthroughs } from "./chapter-walkthroughs.ts";
-import { checkAccess } from "./check-access.ts";
-import { checkPhone } from "./check-phone.ts";
-import { shownFrame, traceHash, waitUntilIdle, watch } from "./drive-figure.ts";
+import { checkAccessibility } from "./check-access.ts";
+import { checkPhoneLayout } from "./check-phone.ts";
+import { collectTransientCaptions, shownFrame, traceHash, waitUntilIdle } from "./drive-figure.ts";
 import { type ButtonPresser, inputMethods, openIntroduction } from "./introduction-under-test.ts";
 
 /** The time that a fast reader needs for a letter. */
@@ -37,11 +37,11 @@ for (const chapter of Object.keys(chapters)) {
       assert.deepEqual(await playInNode(page.url()), { last, traceHash: await traceHash(page) });
       if (way === "pointer") {
         await checkSight(page);
-        await checkPhone(page);
+        await checkPhoneLayout(page);
       }
       await press(page, "In Kafka’s words");
       assert((await words.locator("dt").count()) > 0 && (await words.locator("pre code").count()) > 0);
-      if (way === "pointer") await checkAccess(page);
+      if (way === "pointer") await checkAccessibility(page);
       await page.close();
     });
   }
@@ -54,7 +54,7 @@ async function pressAndWatch(page: Page, press: ButtonPresser, button: string): 
   const after = await shownFrame(page);
   if (after.actions > before.actions)
     assert(after.explanationCount > before.explanationCount, `the caption says at once what “${button}” does`);
-  for (const { text, shownMs } of await watch(page, press))
+  for (const { text, shownMs } of await collectTransientCaptions(page, press))
     assert(shownMs >= text.length * letterMs, `“${text}” goes away after ${shownMs} ms`);
 }
 
@@ -74,9 +74,9 @@ async function checkSight(page: Page): Promise<void> {
 /** Repeats the run that the URL contains, until nothing moves any more. */
 async function playInNode(address: string) {
   const [, chapter = "", seed, did = ""] = /#(\w+)\?seed=(\d+)&did=(.+)$/.exec(address) ?? [];
-  const session = new Session();
-  const actions = readActions(did);
-  let response: EngineResponse = await session.answer({
+  const session = new SimulationSession();
+  const actions = decodeUserActions(did);
+  let response: SimulationResponse = await session.answer({
     call: "begin",
     chapter,
     seed: Number(seed),

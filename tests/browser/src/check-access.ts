@@ -9,7 +9,7 @@ import type { Page } from "playwright-core";
 /** More than the number of focusable elements on any tested page. */
 const stepsMax = 80;
 
-export async function checkAccess(page: Page): Promise<void> {
+export async function checkAccessibility(page: Page): Promise<void> {
   await page.evaluate(axe.source);
   for (const colorScheme of ["light", "dark"] as const) {
     await page.emulateMedia({ colorScheme });

@@ -17,7 +17,7 @@ interface ShownElement {
 declare const getComputedStyle: (element: ShownElement) => { readonly fontSize: string };
 declare const innerWidth: number;
 
-export async function checkPhone(page: Page): Promise<void> {
+export async function checkPhoneLayout(page: Page): Promise<void> {
   const controls = page.locator("header a, header button, section :is(a, button, input, select, summary)");
   const small = await controls.evaluateAll((elements: unknown[], pixels) => {
     const shown = (elements as ShownElement[]).filter((element) => element.checkVisibility());

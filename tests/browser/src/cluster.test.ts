@@ -8,7 +8,7 @@ import { produce, unverifiedTransactions } from "@samsa/interop-tests/raw-log-re
 import { kafkaTool } from "@samsa/interop-tests/targets";
 import { buildRecordBatch } from "@samsa/protocol/records";
 import type { Page } from "playwright-core";
-import { checkAccess, tabTo } from "./check-access.ts";
+import { checkAccessibility, tabTo } from "./check-access.ts";
 import { openConsole } from "./console-under-test.ts";
 
 const { bootstrap, kafka, openPage } = await openConsole({ properties: unverifiedTransactions });
@@ -97,11 +97,11 @@ test("a hanging transaction is found and aborted using only the keyboard", async
   assert((await hanging()).some(([topic]) => topic === "hung"));
   const page = await openPage("/cluster");
   await page.getByText("1 hanging transaction").waitFor();
-  await checkAccess(page);
+  await checkAccessibility(page);
   await tabTo(page, "Abort");
   await page.keyboard.press("Enter");
   await page.getByText(`samsa transactions abort --topic hung --partition 0 --start-offset 0`).waitFor();
-  await checkAccess(page);
+  await checkAccessibility(page);
   await tabTo(page, "Abort the transaction");
   await page.keyboard.press("Enter");
   await page.getByText("1 hanging transaction").waitFor({ state: "detached" });
@@ -118,7 +118,7 @@ test("a broker's page shows its disks and configs, also at its earlier URL", asy
   await page.getByRole("region", { name: "Log directories" }).waitFor();
   await page.getByLabel("Find settings").fill("log.retention.hours");
   await page.getByRole("row", { name: /^log\.retention\.hours/ }).waitFor();
-  await checkAccess(page);
+  await checkAccessibility(page);
   await page.close();
   const old = await openPage("/brokers/1");
   await old.waitForURL(/\/cluster\/1$/);

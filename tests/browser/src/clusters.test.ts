@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { startDaemon } from "@samsa/interop-tests/processes";
 import { freePorts, samsaCommand } from "@samsa/interop-tests/targets";
-import { checkAccess, tabTo } from "./check-access.ts";
+import { checkAccessibility, tabTo } from "./check-access.ts";
 import { openConsole } from "./console-under-test.ts";
 
 const { bootstrap, browser, kafka } = await openConsole();
@@ -33,7 +33,7 @@ test("from a cluster that is down, the user can switch by keyboard to another on
   await page.getByText("far away", { exact: true }).first().waitFor();
   await page.locator("summary").focus();
   await page.keyboard.press("Enter");
-  await checkAccess(page);
+  await checkAccessibility(page);
   await tabTo(page, "shop");
   await page.keyboard.press("Enter");
   await page.waitForURL(/\/clusters\/shop\/topics$/);

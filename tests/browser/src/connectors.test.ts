@@ -12,7 +12,7 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { startDaemon } from "@samsa/interop-tests/processes";
 import { freePorts, samsaCommand } from "@samsa/interop-tests/targets";
-import { checkAccess } from "./check-access.ts";
+import { checkAccessibility } from "./check-access.ts";
 import { openConsole } from "./console-under-test.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "samsa-connectors-"));
@@ -53,7 +53,7 @@ test("a failed connector shows its error, runs after a restart, and can be delet
   const row = page.getByRole("row", { name: /^orders/ });
   await row.getByText("Failed").waitFor();
   await row.getByText(/<b>orders\.csv.*utf-8/).waitFor();
-  await checkAccess(page);
+  await checkAccessibility(page);
   writeFileSync(file, "id,city\n1,Malmö\n");
   await row.getByRole("button", { name: "Restart orders" }).click();
   await page.getByText(`samsa connect restart orders --url ${url}`).waitFor();
@@ -75,7 +75,7 @@ test("a connector is created with a form that lists its settings and shows valid
   await page.getByRole("textbox", { name: "Name" }).fill("shop");
   await page.getByRole("textbox", { name: "topic required" }).fill("shop");
   await page.getByRole("textbox", { name: "file required" }).fill(outside);
-  await checkAccess(page);
+  await checkAccessibility(page);
   const create = page.getByRole("button", { name: "Create the connector" });
   await create.click();
   await page.getByRole("alert").getByText(outside).waitFor();
@@ -109,7 +109,7 @@ test("a connector's settings are edited with the same form, and its password is 
   const prefix = page.getByRole("textbox", { name: "key.format" });
   assert.equal(await prefix.inputValue(), "a");
   assert.equal((await page.content()).includes(secret), false);
-  await checkAccess(page);
+  await checkAccessibility(page);
   await prefix.fill("b");
   await page.getByRole("button", { name: "Save the settings" }).click();
   await page.getByRole("row", { name: /^cache/ }).waitFor();
@@ -141,6 +141,6 @@ test("the connector list shows which worker runs each task", async () => {
   const page = await openPage("/connectors");
   const row = page.getByRole("row", { name: /^files/ });
   for (const each of [port, otherPort]) await row.getByText(`127.0.0.1:${each} 2 tasks`).waitFor();
-  await checkAccess(page);
+  await checkAccessibility(page);
   await page.close();
 });

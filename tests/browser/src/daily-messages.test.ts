@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import type { Page } from "playwright-core";
 import { openConsole } from "./console-under-test.ts";
-import { Steps } from "./steps.ts";
+import { ConsoleDriver } from "./steps.ts";
 
 const { kafka, openPage, address } = await openConsole();
 const topics = ["orders", "repaired", "tried"].map((name) => ({ name, partitions: 3 }));
@@ -27,7 +27,7 @@ const firstRow = (page: Page) => page.locator(".record").first();
 async function open(topic: string) {
   const page = await openPage(`/topics/${topic}`, permissions);
   await page.getByRole("listbox", { name: "Messages" }).and(page.locator(":focus")).waitFor();
-  return { page, steps: new Steps(page) };
+  return { page, steps: new ConsoleDriver(page) };
 }
 
 async function assertShared(page: Page): Promise<void> {

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { before, test } from "node:test";
 import type { Page } from "playwright-core";
 import { openConsole } from "./console-under-test.ts";
-import { Steps } from "./steps.ts";
+import { ConsoleDriver } from "./steps.ts";
 
 const { kafka, openPage } = await openConsole({
   properties: {
@@ -33,7 +33,7 @@ before(async () => {
 });
 
 /** Moves the focus to each element in turn with the Tab key, and presses Enter there. */
-async function enter(steps: Steps, ...names: readonly string[]): Promise<void> {
+async function enter(steps: ConsoleDriver, ...names: readonly string[]): Promise<void> {
   for (const name of names) {
     await steps.tabTo(name);
     await steps.press("Enter");
@@ -41,12 +41,12 @@ async function enter(steps: Steps, ...names: readonly string[]): Promise<void> {
 }
 
 /** The first element that the Tab key reaches skips the header. */
-async function skipHeader(steps: Steps): Promise<void> {
+async function skipHeader(steps: ConsoleDriver): Promise<void> {
   await enter(steps, "Skip to the content");
 }
 
 /** Finds a row of the list by its name, and opens it. */
-async function find(steps: Steps, page: Page, name: string): Promise<void> {
+async function find(steps: ConsoleDriver, page: Page, name: string): Promise<void> {
   await page.getByRole("link", { name }).waitFor();
   await steps.press("/");
   await steps.type(name);
@@ -54,7 +54,7 @@ async function find(steps: Steps, page: Page, name: string): Promise<void> {
   await steps.press("Enter");
 }
 
-async function fill(steps: Steps, name: string, text: string): Promise<void> {
+async function fill(steps: ConsoleDriver, name: string, text: string): Promise<void> {
   await steps.tabTo(name);
   await steps.type(text);
 }
@@ -67,13 +67,13 @@ async function offsets(group: string): Promise<number[]> {
 function daily(
   task: string,
   path: string,
-  pointer: readonly [most: number, work: (steps: Steps, page: Page) => Promise<void>],
-  keyboard: readonly [most: number, work: (steps: Steps, page: Page) => Promise<void>],
+  pointer: readonly [most: number, work: (steps: ConsoleDriver, page: Page) => Promise<void>],
+  keyboard: readonly [most: number, work: (steps: ConsoleDriver, page: Page) => Promise<void>],
 ): void {
   for (const [kind, [most, work]] of Object.entries({ pointer, keyboard }))
     test(`a user can ${task}, by ${kind}`, async (context) => {
       const page = await openPage(path);
-      const steps = new Steps(page);
+      const steps = new ConsoleDriver(page);
       await work(steps, page);
       context.diagnostic(`${steps.taken} steps`);
       steps.assertAtMost(most);

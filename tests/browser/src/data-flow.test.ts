@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { text } from "@samsa/client";
 import { Builder, run } from "@samsa/streams";
-import { checkAccess } from "./check-access.ts";
+import { checkAccessibility } from "./check-access.ts";
 import { openConsole } from "./console-under-test.ts";
 
 const { kafka, bootstrap, openPage } = await openConsole();
@@ -57,7 +57,7 @@ test("the overview shows a finding of samsa health with its command", async () =
   const finding = page.getByRole("list", { name: "Findings" }).getByRole("listitem").filter({ hasText: "throttle" });
   await finding.locator("summary").click();
   await finding.getByText(new RegExp(`^samsa .* --bootstrap-server ${bootstrap}$`)).waitFor();
-  await checkAccess(page);
+  await checkAccessibility(page);
   await page.close();
 });
 

@@ -2,12 +2,12 @@
  * Drives the clock of a figure in the introduction, without waiting for it, and notes what a reader sees meanwhile.
  *   const frame = await quiet(page);
  */
-import type { Frame } from "@samsa/console/engine";
+import type { SimulationFrame } from "@samsa/console/engine";
 import type { Page } from "playwright-core";
 import { type ButtonPresser, inputMethods } from "./introduction-under-test.ts";
 
 interface ShownFigure {
-  readonly frame: Frame;
+  readonly frame: SimulationFrame;
   readonly isQuiet: boolean;
   readonly isPaused: boolean;
   readonly traceHash: string;
@@ -27,13 +27,16 @@ const openFigure = "section:not([hidden]) samsa-figure";
 export async function waitUntilIdle<State = unknown>(
   page: Page,
   press: ButtonPresser = inputMethods.pointer,
-): Promise<Frame<State>> {
-  await watch(page, press);
+): Promise<SimulationFrame<State>> {
+  await collectTransientCaptions(page, press);
   return shownFrame(page);
 }
 
 /** Like `waitUntilIdle`, but returns the captions that disappeared by themselves. */
-export async function watch(page: Page, press: ButtonPresser = inputMethods.pointer): Promise<TransientCaption[]> {
+export async function collectTransientCaptions(
+  page: Page,
+  press: ButtonPresser = inputMethods.pointer,
+): Promise<TransientCaption[]> {
   const captions: TransientCaption[] = [];
   for (;;) {
     const { isPaused, passing } = await passUntilPause(page);
@@ -62,7 +65,7 @@ function passUntilPause(page: Page): Promise<{ readonly isPaused: boolean; reado
 }
 
 /** Returns the current frame, after the last press has taken effect. */
-export async function shownFrame<State = unknown>(page: Page): Promise<Frame<State>> {
+export async function shownFrame<State = unknown>(page: Page): Promise<SimulationFrame<State>> {
   return page.locator(openFigure).evaluate(async (element: unknown) => {
     const figure = element as ShownFigure;
     await figure.pass(0);

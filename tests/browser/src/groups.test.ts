@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { before, test } from "node:test";
 import { kafkaTool } from "@samsa/interop-tests/targets";
 import type { Page } from "playwright-core";
-import { checkAccess, tabTo } from "./check-access.ts";
+import { checkAccessibility, tabTo } from "./check-access.ts";
 import { openConsole } from "./console-under-test.ts";
 
 const { bootstrap, kafka, openPage } = await openConsole();
@@ -61,7 +61,7 @@ test("the group page shows the same partition lags as Kafka's tool, largest firs
     lags,
     lags.toSorted((a, b) => b - a),
   );
-  await checkAccess(page);
+  await checkAccessibility(page);
   await page.close();
 });
 
@@ -75,7 +75,7 @@ test("a group's offsets are reset using only the keyboard, exactly as previewed"
   await tabTo(page, "Records");
   await page.keyboard.type("-2");
   await page.getByText("Reads 6 records again.").waitFor();
-  await checkAccess(page);
+  await checkAccessibility(page);
   await tabTo(page, "Reset 3 partitions");
   await page.keyboard.press("Enter");
   await page.getByText("Done: the group resumes at these offsets.").waitFor();

@@ -7,10 +7,15 @@ import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { test } from "node:test";
 import { pathToFileURL } from "node:url";
-import { type EngineRequest, type EngineResponse, type Frame, Session } from "@samsa/console/engine";
+import {
+  type SimulationFrame,
+  type SimulationRequest,
+  type SimulationResponse,
+  SimulationSession,
+} from "@samsa/console/engine";
 import { samsaCommand } from "@samsa/interop-tests/targets";
 import type { Page } from "playwright-core";
-import { checkAccess } from "./check-access.ts";
+import { checkAccessibility } from "./check-access.ts";
 import { waitUntilIdle } from "./drive-figure.ts";
 import { inputMethods, openIntroduction } from "./introduction-under-test.ts";
 
@@ -19,12 +24,12 @@ declare const Worker: new (
   url: string,
 ) => {
   postMessage(message: unknown): void;
-  onmessage: (event: { readonly data: { readonly answer: EngineResponse } }) => void;
+  onmessage: (event: { readonly data: { readonly answer: SimulationResponse } }) => void;
 };
 
 const introduction = await openIntroduction();
 
-function words(frame: Frame, topic = "words"): (string | null)[] {
+function words(frame: SimulationFrame, topic = "words"): (string | null)[] {
   return frame.replicas.find((replica) => replica.topic === topic)?.records.map(({ value }) => value) ?? [];
 }
 
@@ -63,12 +68,12 @@ test("the same seed and actions have the same trace in Chromium and in Node", as
     { atMs: 2500, name: "flip", argument: "3" },
     { atMs: 2600, name: "restart", argument: "" },
   ];
-  const requested: EngineRequest = { call: "begin", chapter: "log", seed: 7, actions, untilMs: 10_000 };
-  const inNode = await new Session().answer(requested);
+  const requested: SimulationRequest = { call: "begin", chapter: "log", seed: 7, actions, untilMs: 10_000 };
+  const inNode = await new SimulationSession().answer(requested);
   const page = await introduction.openPage();
   const inBrowser = await page.evaluate(async (question) => {
     const worker = new Worker("/introduction/engine.js");
-    const { promise, resolve } = Promise.withResolvers<EngineResponse>();
+    const { promise, resolve } = Promise.withResolvers<SimulationResponse>();
     worker.onmessage = ({ data }) => resolve(data.answer);
     worker.postMessage(question);
     return promise;
@@ -97,7 +102,7 @@ test("axe finds no accessibility violations in the introduction, in both themes,
   const page = await introduction.openPage("", { reducedMotion: "reduce" });
   await inputMethods.pointer(page, "Append");
   await waitUntilIdle(page);
-  await checkAccess(page);
+  await checkAccessibility(page);
   await page.close();
 });
 

@@ -1,7 +1,7 @@
 /** Groups that are behind, slow, or share their records: the page describes the whole group correctly. */
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { checkAccess } from "./check-access.ts";
+import { checkAccessibility } from "./check-access.ts";
 import { openConsole } from "./console-under-test.ts";
 
 const { kind, kafka, openPage } = await openConsole();
@@ -35,7 +35,7 @@ test("a group that reads its partitions one after the other is shown as catching
   await figure("Outlook").getByText("catches up in").waitFor();
   await figure("Trend").getByText("falls by").waitFor();
   assert.equal(await figure("Outlook").getByText("stands still").count(), 0);
-  await checkAccess(page);
+  await checkAccessibility(page);
   await page.close();
   await consumer.close();
   await reading;
@@ -45,7 +45,7 @@ test("the overview names a group that has lag and no members", async () => {
   const page = await openPage("/");
   await page.getByText(/forgotten has no members: 1,999 records wait, the oldest for 1\d minutes\./).waitFor();
   assert.equal(await page.getByText("All is well").count(), 0);
-  await checkAccess(page);
+  await checkAccessibility(page);
   await page.getByRole("link", { name: "forgotten" }).click();
   await page.getByText("no active members").first().waitFor();
   await page.close();
@@ -82,7 +82,7 @@ test("a share group's page shows its lag, members and record states", async () =
   // Only a Samsa node knows this number.
   if (kind === "samsa") assert.match((await amount("Acquired").textContent()) ?? "", /^[1-9]/);
   else assert.equal(await amount("Acquired").textContent(), "–");
-  await checkAccess(page);
+  await checkAccessibility(page);
   await page.goto(new URL("/topics/jobs", page.url()).href);
   await page.getByText("resizing").first().waitFor();
   await page.close();

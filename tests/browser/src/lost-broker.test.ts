@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { brokerUnderTest, freePorts, removeSetup, setUpNode, startBroker } from "@samsa/interop-tests/targets";
-import { checkAccess } from "./check-access.ts";
+import { checkAccessibility } from "./check-access.ts";
 import { openConsole } from "./console-under-test.ts";
 
 const { controller, kafka, openPage } = await openConsole();
@@ -45,6 +45,6 @@ test("a broker that joined while no page was open is listed with the time at whi
     .getByRole("row", { name: /orders/ })
     .getByText("≥")
     .waitFor();
-  await checkAccess(topics);
+  await checkAccessibility(topics);
   await topics.close();
 });

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import type { Page } from "playwright-core";
-import { checkAccess } from "./check-access.ts";
+import { checkAccessibility } from "./check-access.ts";
 import { openConsole } from "./console-under-test.ts";
 
 const { kafka, openPage } = await openConsole();
@@ -102,7 +102,7 @@ test("fields are searched with simple conditions, and a syntax error is marked a
   const validationError = page.getByRole("alert");
   await validationError.getByText("“and” or “or” is missing").waitFor();
   assert.equal(await validationError.locator("mark").textContent(), "city");
-  await checkAccess(page);
+  await checkAccessibility(page);
   await page.close();
 });
 
@@ -111,7 +111,7 @@ test("an export after a search contains the matches", async () => {
   await searchFor(page, "ORD-00299");
   await page.getByText(/^10 found/).waitFor();
   await page.getByRole("button", { name: "Save as a file" }).click();
-  await checkAccess(page);
+  await checkAccessibility(page);
   const [download] = await Promise.all([
     page.waitForEvent("download"),
     page.getByRole("link", { name: "JSON Lines" }).click(),
@@ -188,7 +188,7 @@ test("invalid JSON is flagged before it is produced", async () => {
   await page.getByRole("textbox", { name: "Value" }).fill('{"a": 1\n "b": 2}');
   await page.getByRole("button", { name: "Write", exact: true }).click();
   await page.getByRole("alert").getByText("Line 2, column 2").waitFor();
-  await checkAccess(page);
+  await checkAccessibility(page);
   const ends = () => kafka.admin().records.offsets([{ topic: "written", partition: 0 }], "latest");
   assert.equal((await ends())[0]?.offset, 0);
   await page.getByRole("button", { name: "Write it as it is" }).click();
@@ -247,7 +247,7 @@ test("messages are copied to another topic with their keys and headers, and the 
   const page = await openPage("/topics/dead-letters");
   await page.getByRole("button", { name: "Copy to a topic" }).click();
   await page.getByRole("combobox", { name: "Topic" }).fill("repaired");
-  await checkAccess(page);
+  await checkAccessibility(page);
   await page.getByRole("button", { name: "Write", exact: true }).click();
   await page.getByRole("button", { name: "Cancel" }).click();
   const status = page.getByRole("dialog").getByRole("status");

@@ -8,7 +8,7 @@ import { test } from "node:test";
 import { startDaemon } from "@samsa/interop-tests/processes";
 import { samsaCommand } from "@samsa/interop-tests/targets";
 import type { Page } from "playwright-core";
-import { checkAccess } from "./check-access.ts";
+import { checkAccessibility } from "./check-access.ts";
 import { openConsole } from "./console-under-test.ts";
 
 const { address, bootstrap, kafka, openPage } = await openConsole();
@@ -33,7 +33,7 @@ test("following the introduction, a user produces a record, consumes it in a gro
   const page = await openPage("/introduction#tables");
   await page.locator("section:not([hidden]) summary", { hasText: "In Kafka’s words" }).click();
   await write(page, "Grüße", 0);
-  await checkAccess(page);
+  await checkAccessibility(page);
   await readInTerminal(page, "Grüße");
   await write(page, "upon", 1);
   await write(page, "a", 2);

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { paths } from "@samsa/interop-tests/install";
-import { checkAccess } from "./check-access.ts";
+import { checkAccessibility } from "./check-access.ts";
 import { openConsole } from "./console-under-test.ts";
 
 const store = mkdtempSync(join(tmpdir(), "samsa-console-store-"));
@@ -52,6 +52,6 @@ test("the log view shows which records are local and which are in remote storage
   assert.equal(/ MB/.test(numbers), kind === "samsa", numbers);
   const strip = page.getByRole("list", { name: "Partitions" }).getByRole("listitem");
   assert.match((await strip.textContent()) ?? "", /records are only in remote storage/);
-  await checkAccess(page);
+  await checkAccessibility(page);
   await page.close();
 });

@@ -6,7 +6,7 @@ import { bytes } from "@samsa/client";
 import { startDaemon } from "@samsa/interop-tests/processes";
 import { freePorts, samsaCommand } from "@samsa/interop-tests/targets";
 import { Registry } from "@samsa/registry";
-import { checkAccess } from "./check-access.ts";
+import { checkAccessibility } from "./check-access.ts";
 import { openConsole } from "./console-under-test.ts";
 
 const [port = 0] = await freePorts(1);
@@ -40,7 +40,7 @@ test("a message with a schema is shown decoded, with exact numbers, and is found
   const choice = page.getByRole("combobox", { name: "Read the value as" });
   assert.equal(await choice.locator("option:checked").textContent(), "orders-value version 1");
   await page.locator(".bytes pre").getByText("9007199254740993").waitFor();
-  await checkAccess(page);
+  await checkAccessibility(page);
   await choice.selectOption("Hex");
   await page.locator(".bytes pre").getByText("00 00 00 00 01").waitFor();
   await page.close();
@@ -80,7 +80,7 @@ test("a message is edited as JSON and produced with its schema", async () => {
   await page.getByRole("button", { name: "Edit and resend" }).click();
   const value = page.getByRole("textbox", { name: "Value", exact: true });
   await value.fill('{"id":4,"state":"PAID"}');
-  await checkAccess(page);
+  await checkAccessibility(page);
   await page.keyboard.press("Control+Enter");
   await page.getByText("It has offset 3").waitFor();
   await page.close();

@@ -12,7 +12,7 @@ import { brokerUnderTest, freePorts } from "@samsa/interop-tests/targets";
 import { Registry } from "@samsa/registry";
 import type { Locator, Page } from "playwright-core";
 import { launchBrowser } from "./browser.ts";
-import { checkAccess } from "./check-access.ts";
+import { checkAccessibility } from "./check-access.ts";
 import { openCheckedPage } from "./console-under-test.ts";
 
 /** How a user activates a control. */
@@ -82,7 +82,7 @@ else {
       "cache",
       "shop.public.orders",
     ]);
-    await checkAccess(page);
+    await checkAccessibility(page);
     await picture.getByRole("link", { name: "Topic shop.public.orders" }).click();
     await page.getByText(/^3 records in 1 partition/).waitFor();
     await link(page, "Overview").click();
@@ -124,7 +124,7 @@ else {
       };
       assert.equal(await saved("CSV"), `"ID","CITY","PRICE"\r\n${id},"'=<b>${input}",12.30\r\n`);
       assert.equal(await saved("JSON Lines"), `{"ID":${id},"CITY":"=<b>${input}","PRICE":12.30}\n`);
-      if (input === "pointer") await checkAccess(page);
+      if (input === "pointer") await checkAccessibility(page);
       await page.close();
     });
 
@@ -144,7 +144,7 @@ else {
       for (const key of ["ArrowLeft", "ArrowLeft", "g", "ArrowRight"]) await page.keyboard.press(key);
       await page.getByText(/the field text has no default/).waitFor();
       assert(await button(page, "Register …").isDisabled());
-      if (input === "pointer") await checkAccess(page);
+      if (input === "pointer") await checkAccessibility(page);
       await page.keyboard.type(', "default": ""');
       await page.getByText("The registry accepts this schema.").waitFor();
       await activate(page, button(page, "Register …"));
@@ -152,7 +152,7 @@ else {
       await page.getByRole("heading", { name: subject, exact: true }).waitFor();
       assert.match(await page.locator("ins").innerText(), /^\+ +{ "name": "text", "type": "string", "default": "" }/);
       assert.deepEqual(await (await fetch(`${registryUrl}/subjects/${subject}/versions`)).json(), [1, 2]);
-      if (input === "pointer") await checkAccess(page);
+      if (input === "pointer") await checkAccessibility(page);
       await page.close();
     });
   }
@@ -216,7 +216,7 @@ else {
     const page = await openPage("/tables");
     await page.getByRole("rowheader").getByRole("link", { name: "shop.public.orders" }).click();
     await button(page, "Rebuild …").waitFor();
-    await checkAccess(page);
+    await checkAccessibility(page);
     await button(page, "Rebuild …").click();
     await button(page, "Rebuild the table").click();
     await page.getByRole("dialog").waitFor({ state: "detached" });

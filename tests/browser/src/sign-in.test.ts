@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { before, test } from "node:test";
 import type { Page } from "playwright-core";
-import { checkAccess, tabTo } from "./check-access.ts";
+import { checkAccessibility, tabTo } from "./check-access.ts";
 import { openConsole } from "./console-under-test.ts";
 
 const passwords = { admin: "admin-secret", anna: "anna-secret", ben: "ben-secret" };
@@ -43,10 +43,10 @@ async function signIn(page: Page, name: string, password: string): Promise<void>
 test("after signing in by keyboard, a user sees the requested view with only their own topics", async () => {
   const page = await openPage("/topics");
   await page.getByRole("heading", { name: "Sign in" }).waitFor();
-  await checkAccess(page);
+  await checkAccessibility(page);
   await signIn(page, "anna", "guess");
   await page.getByText("The user name or the password is wrong.").waitFor();
-  await checkAccess(page);
+  await checkAccessibility(page);
   await tabTo(page, "Name");
   await page.keyboard.type("anna");
   await tabTo(page, "Password");
@@ -76,7 +76,7 @@ test("a view explains what the user is not authorized to see, and an authorized 
     await page.goto(new URL(path, page.url()).href, { waitUntil: "networkidle" });
     const text = await page.locator("main").innerText();
     assert.doesNotMatch(text, /AUTHORIZATION_FAILED|orders/, path);
-    await checkAccess(page);
+    await checkAccessibility(page);
   }
   await page.getByRole("button", { name: "Sign out" }).click();
   await page.getByRole("heading", { name: "Sign in" }).waitFor();
@@ -93,6 +93,6 @@ test("a denied change names the missing permission", async () => {
   await page.getByLabel("Type the topic's name").fill("orders");
   await page.getByRole("button", { name: "Delete the topic" }).click();
   await page.getByText("samsa acls add --allow User:anna --operation Delete --topic orders").waitFor();
-  await checkAccess(page);
+  await checkAccessibility(page);
   await page.close();
 });

@@ -9,7 +9,7 @@ import assert from "node:assert/strict";
 import type { Locator, Page } from "playwright-core";
 import { tabTo } from "./check-access.ts";
 
-export class Steps {
+export class ConsoleDriver {
   taken = 0;
   readonly #page: Page;
 

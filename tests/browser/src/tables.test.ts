@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { freePorts } from "@samsa/interop-tests/targets";
-import { checkAccess } from "./check-access.ts";
+import { checkAccessibility } from "./check-access.ts";
 import { openConsole } from "./console-under-test.ts";
 
 const place = mkdtempSync(join(tmpdir(), "samsa-console-tables-"));
@@ -24,7 +24,7 @@ test("a topic is made an Iceberg table from its page", {
   const page = await openPage("/topics/orders");
   await page.getByRole("button", { name: "Make it a table …" }).click();
   await page.getByText(`samsa topics alter orders --table --tables-url http://127.0.0.1:${port}`).waitFor();
-  await checkAccess(page);
+  await checkAccessibility(page);
   await page.getByRole("button", { name: "Make it a table", exact: true }).click();
   await page.getByRole("button", { name: "Table: 3 rows" }).click();
   const dialog = page.getByRole("dialog");
@@ -33,7 +33,7 @@ test("a topic is made an Iceberg table from its page", {
   assert.match(await dialog.locator("dl").innerText(), /Rows that did not fit\s+1/);
   const duckdb = dialog.getByRole("region", { name: "DuckDB" });
   assert.match(await duckdb.innerText(), new RegExp(`ENDPOINT 'http://127\\.0\\.0\\.1:${port}'`));
-  await checkAccess(page);
+  await checkAccessibility(page);
   await page.setViewportSize({ width: 390, height: 800 });
   const hidden = await dialog.evaluate((element: { scrollWidth: number; clientWidth: number }) => {
     return element.scrollWidth - element.clientWidth;

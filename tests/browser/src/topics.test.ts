@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { kafkaTool } from "@samsa/interop-tests/targets";
-import { checkAccess, tabTo } from "./check-access.ts";
+import { checkAccessibility, tabTo } from "./check-access.ts";
 import { openConsole } from "./console-under-test.ts";
 
 const { bootstrap, kafka, openPage } = await openConsole();
@@ -15,11 +15,11 @@ async function describedByKafka(topic: string): Promise<string> {
 test("an empty cluster shows the next step, and the first topic is created by keyboard", async () => {
   const page = await openPage("/topics");
   await page.getByText("There is no topic yet").waitFor();
-  await checkAccess(page);
+  await checkAccessibility(page);
   await tabTo(page, "Create a topic");
   await page.keyboard.press("Enter");
   await page.getByLabel("Name").waitFor();
-  await checkAccess(page);
+  await checkAccessibility(page);
   await page.keyboard.type("orders");
   await tabTo(page, "Partitions");
   await page.keyboard.type("3");
@@ -42,7 +42,7 @@ test("the topic list shows each topic's retention and write volume", async () =>
   const row = page.getByRole("row", { name: /orders/ });
   await row.getByText("1 hour").waitFor();
   await row.getByText("+25").waitFor();
-  await checkAccess(page);
+  await checkAccessibility(page);
   await page.close();
 });
 
@@ -61,7 +61,7 @@ test("a topic config is changed using a value with a unit, and reset to its defa
     .getByText("14 days")
     .waitFor();
   assert.match(await describedByKafka("orders"), /retention\.ms=1209600000/);
-  await checkAccess(page);
+  await checkAccessibility(page);
   await page.getByRole("button", { name: "retention.ms", exact: true }).click();
   await page.getByLabel("Remove the override").check();
   await page.getByRole("button", { name: "Change the setting" }).click();
@@ -81,7 +81,7 @@ test("emptying or deleting a topic requires typing its name, and the page shows 
   assert(await empty.isDisabled());
   await page.getByText(/This deletes 25 records/).waitFor();
   await page.getByRole("dialog").getByRole("link", { name: "billing" }).waitFor();
-  await checkAccess(page);
+  await checkAccessibility(page);
   await page.getByLabel("Type the topic's name").fill("orders");
   await empty.click();
   await empty.waitFor({ state: "detached" });
@@ -103,6 +103,6 @@ test("the overview reports a healthy cluster and the number of records written",
   const page = await openPage("/");
   await page.getByText("All is well").waitFor();
   await page.getByText("Records written").waitFor();
-  await checkAccess(page);
+  await checkAccessibility(page);
   await page.close();
 });

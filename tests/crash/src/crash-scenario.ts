@@ -18,7 +18,7 @@ import type { Random } from "./random.ts";
 import { TopicChurnClient } from "./topic-churn-client.ts";
 import { TransactionLedger } from "./transaction-ledger.ts";
 import { TransactionalProducer } from "./transactional-producer.ts";
-import { logEndOffset, sample, type WatchedPartition, walk } from "./walk.ts";
+import { logEndOffset, verifyNewRecords, verifyRandomOffsets, type WatchedPartition } from "./walk.ts";
 
 const topics: readonly TopicToCreate[] = [
   // Every append is flushed, so the recovery point follows closely.
@@ -214,8 +214,8 @@ export class CrashScenario {
     let found = 0;
     try {
       for (const partition of this.partitions) {
-        found += (await walk(connection, partition, this.#startMs)).found;
-        await sample(connection, partition, this.#startMs, this.#random, 2);
+        found += (await verifyNewRecords(connection, partition, this.#startMs)).found;
+        await verifyRandomOffsets(connection, partition, this.#startMs, this.#random, 2);
       }
       this.#administrator.check(await topicNames(connection));
     } finally {

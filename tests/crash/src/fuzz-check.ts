@@ -24,7 +24,7 @@ const latest = -1;
 const startMsMax = 30_000;
 
 /** Rejects with `FuzzError`. */
-export async function checkDamaged(
+export async function checkDamagedDirectory(
   directory: string,
   damaged: Damage,
   partitions: readonly Partition[],

@@ -11,8 +11,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { bundleFlightRecorder, bundleSamsa } from "./bundle.ts";
-import { checkDamaged } from "./fuzz-check.ts";
-import { damage } from "./fuzz-mutations.ts";
+import { checkDamagedDirectory } from "./fuzz-check.ts";
+import { damageDirectory } from "./fuzz-mutations.ts";
 import { makeFuzzSource } from "./fuzz-source.ts";
 import { createRandom } from "./random.ts";
 
@@ -37,10 +37,10 @@ test("a corrupt data directory is either served or rejected with the name of the
       const isClean = random.chance(0.35);
       const directory = join(work, String(seed));
       cpSync(isClean ? source.clean : source.unclean, directory, { recursive: true });
-      const done = damage(directory, random);
+      const done = damageDirectory(directory, random);
       const what = `${isClean ? "clean" : "unclean"}, ${done.kind}: ${done.files.join(" and ")}`;
       try {
-        const outcome = await checkDamaged(directory, done, source.partitions);
+        const outcome = await checkDamagedDirectory(directory, done, source.partitions);
         await new Promise((resolve) => setImmediate(resolve));
         if (unexpected.length > 0) throw unexpected.splice(0)[0];
         outcomes.set(`${done.kind}: ${outcome}`, (outcomes.get(`${done.kind}: ${outcome}`) ?? 0) + 1);

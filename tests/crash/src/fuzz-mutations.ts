@@ -77,7 +77,7 @@ function kindOf(file: string): string {
   return `${file.includes("__cluster_metadata") ? "metadata" : ""}${name.replace(/\d{5,}/g, "N")}`;
 }
 
-export function damage(directory: string, random: Random): Damage {
+export function damageDirectory(directory: string, random: Random): Damage {
   const files = filesIn(directory);
   const kind = random.pick([...new Set(files.map(kindOf))]);
   const file = random.pick(files.filter((name) => kindOf(name) === kind));

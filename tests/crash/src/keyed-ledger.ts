@@ -10,7 +10,7 @@
  */
 import assert from "node:assert/strict";
 import { LedgerError, type SentBatch } from "./ledger.ts";
-import { describe, isTombstone, keyOf, numberOf, producerOf, type RecordId, recordId } from "./records.ts";
+import { describeRecordId, isTombstone, keyOf, numberOf, producerOf, type RecordId, recordId } from "./records.ts";
 
 interface ReadRecord {
   readonly offset: number;
@@ -83,7 +83,7 @@ export class KeyedLedger {
     this.#holds(lastSequence < (this.#sentTo.get(producer) ?? 0), `${what} was not sent`);
     for (const id of ids) {
       const isOfBatch = producerOf(id) === producer && numberOf(id) <= lastSequence;
-      this.#holds(isOfBatch, `${what} holds ${describe(id)}`);
+      this.#holds(isOfBatch, `${what} holds ${describeRecordId(id)}`);
     }
     this.#noteNumber(producer, lastSequence);
   }
@@ -103,12 +103,12 @@ export class KeyedLedger {
       this.#holds(offset > before, `offset ${offset} after ${before}`);
       before = offset;
       const isKnown = this.#known.has(offset) || unanswered.some((batch) => isOf(id, batch));
-      this.#holds(isKnown, `offset ${offset}: ${describe(id)} was not sent, or stood elsewhere`);
+      this.#holds(isKnown, `offset ${offset}: ${describeRecordId(id)} was not sent, or stood elsewhere`);
       this.#note(offset, id, "read");
       const last = numbers.get(producerOf(id)) ?? -1;
       this.#holds(
         numberOf(id) > last,
-        `offset ${offset}: ${describe(id)} after number ${last}: out of order or doubled`,
+        `offset ${offset}: ${describeRecordId(id)} after number ${last}: out of order or doubled`,
       );
       numbers.set(producerOf(id), numberOf(id));
       present.set(keyOf(id), offset);
@@ -121,7 +121,7 @@ export class KeyedLedger {
   #checkLatest(key: number, latest: number, present: number | undefined, unanswered: readonly SentBatch[]): void {
     if (present === latest) return;
     const id = this.#known.get(latest) as RecordId;
-    const what = `the latest record of key ${key}, ${describe(id)} at offset ${latest},`;
+    const what = `the latest record of key ${key}, ${describeRecordId(id)} at offset ${latest},`;
     // An unanswered tombstone may have been written, replaced the record, and been removed.
     const isReplaced = unanswered.some((batch) =>
       idsOf(batch).some((other) => isTombstone(other) && keyOf(other) === key),
@@ -144,7 +144,7 @@ export class KeyedLedger {
     const known = this.#known.get(offset);
     this.#holds(
       known === undefined || known === id,
-      `offset ${offset}: ${describe(id)} ${how}, it held ${describe(known)}`,
+      `offset ${offset}: ${describeRecordId(id)} ${how}, it held ${describeRecordId(known)}`,
     );
     this.#known.set(offset, id);
     this.#noteNumber(producerOf(id), numberOf(id));

@@ -12,7 +12,7 @@
  * - a record that was read stays where it is.
  */
 import assert from "node:assert/strict";
-import { describe, numberOf, producerOf, type RecordId, recordId, timestampOf } from "./records.ts";
+import { describeRecordId, numberOf, producerOf, type RecordId, recordId, timestampOf } from "./records.ts";
 
 export interface SentBatch {
   readonly producer: number;
@@ -108,7 +108,10 @@ export class PartitionLedger {
 
   /** A record was read again, below `walkedTo`. */
   readAgain(offset: number, id: RecordId): void {
-    this.#holds(this.at(offset) === id, `offset ${offset} holds ${describe(id)} and held ${describe(this.at(offset))}`);
+    this.#holds(
+      this.at(offset) === id,
+      `offset ${offset} holds ${describeRecordId(id)} and held ${describeRecordId(this.at(offset))}`,
+    );
   }
 
   /** The next batch of a walk through the whole log, without gaps between offsets. */
@@ -117,9 +120,12 @@ export class PartitionLedger {
     const first = ids[0];
     this.#holds(first !== undefined, `batch at ${baseOffset} is empty`);
     const line = this.#lines.get(producerOf(first as number));
-    this.#holds(line !== undefined, `offset ${baseOffset}: ${describe(first)} was sent to another partition`);
+    this.#holds(line !== undefined, `offset ${baseOffset}: ${describeRecordId(first)} was sent to another partition`);
     for (const [index, id] of ids.entries()) {
-      this.#holds(id === (first as number) + index, `offset ${baseOffset + index}: ${describe(id)} in a foreign batch`);
+      this.#holds(
+        id === (first as number) + index,
+        `offset ${baseOffset + index}: ${describeRecordId(id)} in a foreign batch`,
+      );
       this.#note(baseOffset + index, id, "read");
     }
     this.#walkedBatch(line as ProducerLine, numberOf(first as number), ids.length);
@@ -138,7 +144,7 @@ export class PartitionLedger {
   /** During the walk: a transaction marker. */
   walkedMarker(offset: number): void {
     this.#holds(offset === this.walkedTo, `marker at ${offset}, expected at ${this.walkedTo}`);
-    this.#holds(this.at(offset) === undefined, `marker at ${offset}, it held ${describe(this.at(offset))}`);
+    this.#holds(this.at(offset) === undefined, `marker at ${offset}, it held ${describeRecordId(this.at(offset))}`);
     this.walkedTo = offset + 1;
     this.endOffset = Math.max(this.endOffset, offset + 1);
   }
@@ -184,7 +190,7 @@ export class PartitionLedger {
     const known = this.at(offset);
     this.#holds(
       known === undefined || known === id,
-      `offset ${offset}: ${describe(id)} ${how}, it held ${describe(known)}`,
+      `offset ${offset}: ${describeRecordId(id)} ${how}, it held ${describeRecordId(known)}`,
     );
     while (offset >= this.#ids.length) {
       const longer = new Float64Array(this.#ids.length * 2).fill(-1);

@@ -9,7 +9,7 @@ import { batchesOf, fetch, newProducerId, type ProduceResult, produce } from "./
 import { CrashingNode } from "./crashing-node.ts";
 import { LedgerError } from "./ledger.ts";
 import { checkPartitionFiles } from "./partition-files.ts";
-import { batchOf, describe, identify, recordId } from "./records.ts";
+import { batchOf, describeRecordId, identifyRecord, recordId } from "./records.ts";
 import { logEndOffset } from "./walk.ts";
 
 const partition = { topic: "probe", partition: 0 };
@@ -105,9 +105,9 @@ export class ProbeNode {
       if (errorCode !== 0 || batches.length === 0)
         throw new LedgerError(`fetch at ${next} of ${end}: error ${errorCode}`);
       for (const record of batches.flatMap((batch) => batch.records)) {
-        const id = identify(record, this.#startMs);
+        const id = identifyRecord(record, this.#startMs);
         if (record.offset !== next || id !== recordId(1, next))
-          throw new LedgerError(`offset ${record.offset} holds ${describe(id)}, expected record ${next}`);
+          throw new LedgerError(`offset ${record.offset} holds ${describeRecordId(id)}, expected record ${next}`);
         next++;
       }
     }

@@ -22,7 +22,7 @@ export function numberOf(id: RecordId): number {
   return id % numbersMax;
 }
 
-export function describe(id: RecordId | undefined): string {
+export function describeRecordId(id: RecordId | undefined): string {
   return id === undefined || id < 0 ? "nothing" : `record ${numberOf(id)} of producer ${producerOf(id)}`;
 }
 
@@ -98,19 +98,19 @@ export function batchOf(maker: BatchMaker, first: number, count: number): Buffer
 }
 
 /** Returns which record this is; fails if any part of it has changed. */
-export function identify(record: LogRecord, startMs: number): RecordId {
+export function identifyRecord(record: LogRecord, startMs: number): RecordId {
   const value = record.value?.toString() ?? "";
   const match = /^(\d+):(\d+);/.exec(value);
   assert(match !== null, `offset ${record.offset}: no record of ours: ${value.slice(0, 40)}`);
   const id = recordId(Number(match[1]), Number(match[2]));
   const made = recordOf(id, startMs);
   const isWhole = value === valueTextOf(id) && record.timestamp === made.timestamp && sameBytes(record.key, made.key);
-  assert(isWhole, `offset ${record.offset}: ${describe(id)} is not as it was made`);
+  assert(isWhole, `offset ${record.offset}: ${describeRecordId(id)} is not as it was made`);
   return id;
 }
 
 /** The same for a keyed record. */
-export function identifyKeyed(record: LogRecord, startMs: number): RecordId {
+export function identifyKeyedRecord(record: LogRecord, startMs: number): RecordId {
   const header = record.headers.find(({ key }) => key === idHeader)?.value?.toString() ?? "";
   const match = /^(\d+):(\d+)$/.exec(header);
   assert(match !== null, `offset ${record.offset}: no keyed record of ours`);
@@ -118,7 +118,7 @@ export function identifyKeyed(record: LogRecord, startMs: number): RecordId {
   const made = keyedRecordOf(id, startMs);
   const isWhole =
     sameBytes(record.value, made.value) && sameBytes(record.key, made.key) && record.timestamp === made.timestamp;
-  assert(isWhole, `offset ${record.offset}: ${describe(id)} is not as it was made`);
+  assert(isWhole, `offset ${record.offset}: ${describeRecordId(id)} is not as it was made`);
   return id;
 }
 

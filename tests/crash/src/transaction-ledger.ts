@@ -5,7 +5,7 @@
  * The consumer gets all records of committed ones and none of aborted ones.
  */
 import { LedgerError } from "./ledger.ts";
-import { describe, numberOf, producerOf, type RecordId } from "./records.ts";
+import { describeRecordId, numberOf, producerOf, type RecordId } from "./records.ts";
 
 interface Transaction {
   /** The number of its first record; the transaction ends where the next one starts. */
@@ -41,7 +41,7 @@ export class TransactionLedger {
   /** A record below the last stable offset, and whether the consumer gets it. */
   read(offset: number, id: RecordId, isShown: boolean): void {
     const transaction = this.#transactions.get(producerOf(id))?.findLast(({ first }) => first <= numberOf(id));
-    const what = `${this.name}: offset ${offset}: ${describe(id)}`;
+    const what = `${this.name}: offset ${offset}: ${describeRecordId(id)}`;
     if (transaction?.isCommit === undefined) throw new LedgerError(`${what} is stable, and its transaction is open`);
     if (transaction.isCommit !== isShown) {
       const outcome = transaction.isCommit ? "committed" : "aborted";

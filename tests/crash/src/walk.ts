@@ -8,7 +8,7 @@ import { type AbortedTransaction, batchesOf, fetch, latest, listOffset, type Par
 import { KeyedLedger } from "./keyed-ledger.ts";
 import { LedgerError, type PartitionLedger } from "./ledger.ts";
 import type { Random } from "./random.ts";
-import { identify, identifyKeyed, timestampOf } from "./records.ts";
+import { identifyKeyedRecord, identifyRecord, timestampOf } from "./records.ts";
 import type { TransactionLedger } from "./transaction-ledger.ts";
 
 export interface WatchedPartition extends Partition {
@@ -35,7 +35,11 @@ export async function logEndOffset(connection: RawConnection, partition: Partiti
 }
 
 /** Reads everything after the previous walk. There must be no appends meanwhile. */
-export async function walk(connection: RawConnection, partition: WatchedPartition, startMs: number): Promise<Walked> {
+export async function verifyNewRecords(
+  connection: RawConnection,
+  partition: WatchedPartition,
+  startMs: number,
+): Promise<Walked> {
   const { ledger, transactions } = partition;
   if (ledger instanceof KeyedLedger) return walkKeyed(connection, partition, ledger, startMs);
   const walked = await walkAll(connection, partition, ledger, startMs);
@@ -59,7 +63,7 @@ async function walkAll(
         ledger.walkedMarker(batch.baseOffset);
         continue;
       }
-      const ids = batch.records.map((record) => identify(record, startMs));
+      const ids = batch.records.map((record) => identifyRecord(record, startMs));
       assert.equal(batch.lastOffset - batch.baseOffset + 1, ids.length, "offsets of a batch are contiguous");
       ledger.walked(batch.baseOffset, ids);
     }
@@ -82,7 +86,7 @@ async function walkKeyed(
     if (errorCode !== 0) throw new LedgerError(`${ledger.name}: fetch at ${at}: error ${errorCode}`);
     const batches = batchesOf(records);
     for (const batch of batches) {
-      const left = batch.records.map((record) => ({ offset: record.offset, id: identifyKeyed(record, startMs) }));
+      const left = batch.records.map((record) => ({ offset: record.offset, id: identifyKeyedRecord(record, startMs) }));
       const ids = left.map(({ id }) => id);
       ledger.walkedHead(batch.producerId, batch.lastSequence, ids);
       // The first batch may start before the requested offset.
@@ -127,14 +131,14 @@ function readCommitted(
     if (batch.marker === "ABORT") abortedProducers.delete(batch.producerId);
     if (batch.marker === undefined) {
       const isShown = !(batch.isTransactional && abortedProducers.has(batch.producerId));
-      for (const record of batch.records) transactions.read(record.offset, identify(record, startMs), isShown);
+      for (const record of batch.records) transactions.read(record.offset, identifyRecord(record, startMs), isShown);
     }
     transactions.stableTo = batch.lastOffset + 1;
   }
 }
 
 /** Reads at some random offsets and timestamps, which uses the indexes. */
-export async function sample(
+export async function verifyRandomOffsets(
   connection: RawConnection,
   partition: WatchedPartition,
   startMs: number,
@@ -154,7 +158,7 @@ export async function sample(
       throw new LedgerError(`${ledger.name}: fetch at ${offset} begins at ${first?.baseOffset}`);
     for (const batch of batches)
       if (batch.marker === undefined)
-        for (const record of batch.records) ledger.readAgain(record.offset, identify(record, startMs));
+        for (const record of batch.records) ledger.readAgain(record.offset, identifyRecord(record, startMs));
   }
   // Markers have their own timestamps.
   if (transactions !== undefined) return;

@@ -12,7 +12,7 @@ import type { Workload } from "./workload.ts";
 const attemptsMax = 200;
 const retryPauseMs = 50;
 
-export class Auditor {
+export class LogAuditor {
   readonly #workload: Workload;
   readonly #client: Client;
 

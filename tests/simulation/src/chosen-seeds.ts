@@ -16,15 +16,15 @@ export function chosenSeeds(usual: readonly number[]): readonly number[] {
 }
 
 /** Whether a seed runs a second time to check that it is deterministic. The first two seeds are enough for that. */
-export const runsTwice = (seed: number, seeds: readonly number[]): boolean => seeds.indexOf(seed) < 2;
+export const needsDeterminismCheck = (seed: number, seeds: readonly number[]): boolean => seeds.indexOf(seed) < 2;
 
 /** Prints the node's log when a single seed is run. */
-export const linesToConsole: Logger = {
+export const singleSeedLogger: Logger = {
   debug: (message, fields) => {
     if (process.env.SAMSA_DEBUG !== undefined) console.log(`      ${message}`, fields ?? "");
   },
   info: (message, fields) => console.log(`      ${message}`, fields ?? ""),
   warn: (message, fields) => console.log(`      ${message}`, fields ?? ""),
   error: (message, fields) => console.log(`      ${message}`, fields ?? ""),
-  child: () => linesToConsole,
+  child: () => singleSeedLogger,
 };

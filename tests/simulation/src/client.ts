@@ -7,8 +7,8 @@
 import type { BufferPool, SharedBuffer, World } from "@samsa/env";
 import { decodeResponseHeader, type Encodable, encodeRequestFrame, type MessageCodec, Reader } from "@samsa/protocol";
 import { connectForFrames, type FrameClient } from "@samsa/transport";
-import type { Gate } from "./gate.ts";
-import type { Pending } from "./pending.ts";
+import type { ClientGate } from "./gate.ts";
+import type { PendingPromises } from "./pending.ts";
 
 const frameBytesMax = 16_777_216;
 const reconnectPauseMs = 40;
@@ -28,8 +28,8 @@ export interface ClientOptions {
   readonly pool: BufferPool;
   readonly address: { readonly host: string; readonly port: number };
   readonly name: string;
-  readonly gate: Pick<Gate, "pass">;
-  readonly pending: Pending;
+  readonly gate: Pick<ClientGate, "pass">;
+  readonly pending: PendingPromises;
   readonly timeoutMs: number;
 }
 

@@ -8,7 +8,7 @@
  */
 import assert from "node:assert";
 import type { FaultKind, Simulation } from "@samsa/env/simulated";
-import type { Auditor } from "./auditor.ts";
+import type { LogAuditor } from "./auditor.ts";
 import type { SimulatedNode, UnsyncedDataOutcome } from "./simulated-node.ts";
 import type { Workload } from "./workload.ts";
 
@@ -35,11 +35,11 @@ interface SpanMs {
   readonly max: number;
 }
 
-export interface Stage {
+export interface FaultScheduleContext {
   readonly simulation: Simulation;
   readonly node: SimulatedNode;
   readonly workload: Workload;
-  readonly auditor: Auditor;
+  readonly auditor: LogAuditor;
   readonly clientHosts: readonly string[];
   readonly sleep: (delayMs: number) => Promise<void>;
 }
@@ -67,10 +67,10 @@ export class FaultSchedule {
     () => this.#failingStart(),
     () => this.#failingStart(),
   ];
-  readonly #stage: Stage;
+  readonly #stage: FaultScheduleContext;
   #syncFailuresSettled = 0;
 
-  constructor(stage: Stage) {
+  constructor(stage: FaultScheduleContext) {
     this.#stage = stage;
   }
 

@@ -1,5 +1,5 @@
 /** Blocks the clients: there must be no writes between a restart and the check of the logs. */
-export class Gate {
+export class ClientGate {
   #waiting: (() => void)[] = [];
   #closed = true;
 
@@ -22,4 +22,4 @@ export class Gate {
 }
 
 /** A gate that is always open, for clients that need not wait. */
-export const openGate: Pick<Gate, "pass"> = { async pass() {} };
+export const openGate: Pick<ClientGate, "pass"> = { async pass() {} };

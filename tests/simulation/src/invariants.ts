@@ -11,7 +11,7 @@ import type { BufferPool } from "@samsa/env";
 import type { FaultKind } from "@samsa/env/simulated";
 import { faultKinds } from "@samsa/env/simulated";
 import { imageRecords, type MetadataImage } from "@samsa/metadata/image";
-import type { Pending } from "./pending.ts";
+import type { PendingPromises } from "./pending.ts";
 import type { SentBatch, SentRecord } from "./sent-records.ts";
 
 /** Acknowledged records survive every end of the process except a power failure. */
@@ -193,7 +193,7 @@ export function noBufferHeld(pool: BufferPool, when: string): void {
 }
 
 /** No promise is still pending when no more events will happen. */
-export function nothingLeftHanging(pending: Pending, end: string): void {
+export function nothingLeftHanging(pending: PendingPromises, end: string): void {
   assert.deepEqual(pending.left, [], "nothing left hanging: promises");
   assert.equal(end, "idle", "nothing left hanging: events after the stop");
 }

@@ -16,7 +16,7 @@ import {
   orderKept,
   rejectedRecordsAreAbsent,
 } from "./invariants.ts";
-import { fromRead, type SentBatch, type SentRecord } from "./sent-records.ts";
+import { identifyReadRecord, type SentBatch, type SentRecord } from "./sent-records.ts";
 
 interface Sent {
   readonly record: SentRecord;
@@ -80,7 +80,7 @@ export class PartitionLedger {
 
   /** Called when a record was read. */
   read(record: Record): SentRecord {
-    const found = fromRead(record);
+    const found = identifyReadRecord(record);
     const sent = this.#sent.get(found.id);
     noUnsentRecordAppears(this.name, record.offset, sent?.record, found);
     if (sent !== undefined) rejectedRecordsAreAbsent(this.name, record.offset, sent.batch);

@@ -7,7 +7,7 @@ interface Awaited {
   readonly host: string;
 }
 
-export class Pending {
+export class PendingPromises {
   readonly #awaited = new Set<Awaited>();
 
   /** `host`: the host of the process that must settle the promise. */

@@ -10,7 +10,7 @@ import { buildRecordBatch } from "@samsa/protocol/records";
 import { type Client, NoResponseError } from "./client.ts";
 import { producerIdsAreNew } from "./invariants.ts";
 import type { PartitionLedger } from "./ledger.ts";
-import { recordToSend, type SentBatch, type SentRecord, toWrite } from "./sent-records.ts";
+import { recordToSend, type SentBatch, type SentRecord, toRecordToWrite } from "./sent-records.ts";
 import type { Workload } from "./workload.ts";
 
 const produceTimeoutMs = 30_000;
@@ -86,7 +86,7 @@ export async function runPlainProducer(workload: Workload, client: Client): Prom
         const records = drawRecords(workload, client, `${client.name}.${client.connectionNumber}`, number);
         number += records.length;
         batch = ledger.note(records);
-        return buildRecordBatch({ records: records.map(toWrite) });
+        return buildRecordBatch({ records: records.map(toRecordToWrite) });
       });
       if (batch === undefined) throw new Error("an answer to nothing");
       if (outcome.error === errorCode.NONE) acknowledge(workload, ledger, batch, outcome);
@@ -155,7 +155,7 @@ class IdempotentProducer {
     const identity = { producerId, producerEpoch: 0, baseSequence };
     for (;;) {
       const outcome = await this.#attempt(ledger, () =>
-        buildRecordBatch({ records: records.map(toWrite), ...identity }),
+        buildRecordBatch({ records: records.map(toRecordToWrite), ...identity }),
       );
       if (outcome?.error === errorCode.NONE) {
         acknowledge(this.#workload, ledger, batch, outcome);

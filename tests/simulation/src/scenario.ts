@@ -7,12 +7,12 @@
 import { createBufferPool, type Logger, type World } from "@samsa/env";
 import { createSimulation, type FaultKind, type Simulation } from "@samsa/env/simulated";
 import { randomApiVersions } from "./apis.ts";
-import { Auditor } from "./auditor.ts";
+import { LogAuditor } from "./auditor.ts";
 import { Client } from "./client.ts";
 import { FaultSchedule } from "./fault-schedule.ts";
-import { type Gate, openGate } from "./gate.ts";
+import { type ClientGate, openGate } from "./gate.ts";
 import { everyFaultWasInjected, everythingIsRead, noBufferHeld, nothingLeftHanging } from "./invariants.ts";
-import { Pending } from "./pending.ts";
+import { PendingPromises } from "./pending.ts";
 import { runIdempotentProducer, runPlainProducer } from "./producer.ts";
 import { Reader } from "./reader.ts";
 import { SimulatedNode } from "./simulated-node.ts";
@@ -50,7 +50,7 @@ export async function runScenario(seed: number, options: ScenarioOptions = {}): 
 class Scenario {
   readonly #seed: number;
   readonly #simulation: Simulation;
-  readonly #pending = new Pending();
+  readonly #pending = new PendingPromises();
   readonly #pool = createBufferPool({ bytesMax: clientPoolBytes, poison: true });
   readonly #clients: Client[] = [];
   readonly #workload: Workload;
@@ -92,10 +92,10 @@ class Scenario {
     const simulation = this.#simulation;
     const workload = this.#workload;
     const node = this.#node;
-    const auditor = new Auditor(workload, this.#client("readers", "auditor", openGate));
+    const auditor = new LogAuditor(workload, this.#client("readers", "auditor", openGate));
     const administrator = new TopicChurnClient(workload, this.#client("producers", "administrator"));
     const reader = new Reader(workload, this.#client("readers", "reader"));
-    const rereader = new Auditor(workload, this.#client("readers", "rereader"));
+    const rereader = new LogAuditor(workload, this.#client("readers", "rereader"));
     const sleep = (delayMs: number) =>
       new Promise<void>((resolve) => void this.#director.clock.setTimer(delayMs, resolve));
     const disturbances = new FaultSchedule({ simulation, node, workload, auditor, clientHosts, sleep });
@@ -134,7 +134,7 @@ class Scenario {
   }
 
   /** Reads and checks everything again, before and after a clean restart. */
-  async #finish(disturbances: FaultSchedule, auditor: Auditor, reader: Reader): Promise<void> {
+  async #finish(disturbances: FaultSchedule, auditor: LogAuditor, reader: Reader): Promise<void> {
     const node = this.#node;
     const workload = this.#workload;
     await auditor.audit();
@@ -150,7 +150,11 @@ class Scenario {
     await node.stop();
   }
 
-  #client(host: (typeof clientHosts)[number], name: string, gate: Pick<Gate, "pass"> = this.#workload.gate): Client {
+  #client(
+    host: (typeof clientHosts)[number],
+    name: string,
+    gate: Pick<ClientGate, "pass"> = this.#workload.gate,
+  ): Client {
     const pool = this.#pool;
     const pending = this.#pending;
     const { address } = this.#node;

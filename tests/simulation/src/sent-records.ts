@@ -36,7 +36,7 @@ export function recordToSend(order: string, number: number, timestamp: number, v
   return { id, order, number, timestamp, key, value, headers };
 }
 
-export function toWrite({ timestamp, key, value, headers }: SentRecord): RecordToWrite {
+export function toRecordToWrite({ timestamp, key, value, headers }: SentRecord): RecordToWrite {
   return {
     timestamp,
     key: key === null ? null : Buffer.from(key),
@@ -49,7 +49,7 @@ export function toWrite({ timestamp, key, value, headers }: SentRecord): RecordT
 }
 
 /** Identifies a record by its contents. */
-export function fromRead({ timestamp, key, value, headers }: Record): SentRecord {
+export function identifyReadRecord({ timestamp, key, value, headers }: Record): SentRecord {
   const text = value?.toString() ?? "";
   const [id = ""] = text.split(" ");
   const [order = "", number = ""] = id.split("#");

@@ -11,7 +11,7 @@ import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";
 import { isMainThread, parentPort, Worker } from "node:worker_threads";
 import type { Logger } from "@samsa/env";
-import { linesToConsole } from "./chosen-seeds.ts";
+import { singleSeedLogger } from "./chosen-seeds.ts";
 
 type Scenario = (seed: number, options?: { readonly logger?: Logger }) => Promise<object>;
 
@@ -103,7 +103,7 @@ async function main(): Promise<void> {
         `FAILED  seed ${outcome.seed}  ${outcome.error}\n        replay: npm run simulate -- --of ${of} --seed ${outcome.seed}`,
       );
   };
-  if (one !== undefined) print(await run({ of, seed: count }, { logger: linesToConsole }));
+  if (one !== undefined) print(await run({ of, seed: count }, { logger: singleSeedLogger }));
   else
     await runMany(
       of,

@@ -18,7 +18,7 @@ import {
   noBufferHeld,
   sameImageAfterRestart,
 } from "./invariants.ts";
-import type { Pending } from "./pending.ts";
+import type { PendingPromises } from "./pending.ts";
 
 const nodeId = 1;
 const pooledBytesMax = 1_048_576;
@@ -35,7 +35,7 @@ export interface KnownTopics {
 export interface SimulatedNodeOptions {
   readonly host: string;
   readonly directories: readonly string[];
-  readonly pending: Pending;
+  readonly pending: PendingPromises;
   /** Broker configuration, by Kafka's keys. */
   readonly settings?: Readonly<Record<string, string>>;
 }
@@ -54,7 +54,7 @@ export class SimulatedNode {
   isFailing = false;
   starts = 0;
   readonly #simulation: Simulation;
-  readonly #pending: Pending;
+  readonly #pending: PendingPromises;
   readonly #settings: Readonly<Record<string, string>>;
   #life: Life | undefined;
   #isRunning = true;

@@ -7,7 +7,7 @@
  */
 import assert from "node:assert";
 import { test } from "node:test";
-import { chosenSeeds, isOneSeed, linesToConsole, runsTwice } from "./chosen-seeds.ts";
+import { chosenSeeds, isOneSeed, needsDeterminismCheck, singleSeedLogger } from "./chosen-seeds.ts";
 import { runScenario, type ScenarioResult } from "./scenario.ts";
 import { seeds } from "./seeds.ts";
 
@@ -18,8 +18,8 @@ const chosen = chosenSeeds(seeds);
 for (const seed of chosen) {
   test(`seed ${seed}: a simulated node keeps its invariants under every fault`, async () => {
     try {
-      const first = await runScenario(seed, isOneSeed ? { logger: linesToConsole } : {});
-      if (runsTwice(seed, chosen))
+      const first = await runScenario(seed, isOneSeed ? { logger: singleSeedLogger } : {});
+      if (needsDeterminismCheck(seed, chosen))
         assert.equal((await runScenario(seed)).hash, first.hash, "the second run was another one");
       console.log(summary(first));
       for (const [kind, count] of Object.entries(first.counts)) met.set(kind, (met.get(kind) ?? 0) + count);

@@ -2,7 +2,7 @@
 import type { Random } from "@samsa/env";
 import type { Apis } from "./apis.ts";
 import type { Client } from "./client.ts";
-import { Gate } from "./gate.ts";
+import { ClientGate } from "./gate.ts";
 import { PartitionLedger } from "./ledger.ts";
 
 export interface WorkloadTopic {
@@ -37,7 +37,7 @@ export interface WorkloadCounts {
 }
 
 export class Workload {
-  readonly gate = new Gate();
+  readonly gate = new ClientGate();
   readonly random: Random;
   readonly apis: Apis;
   readonly partitions: readonly PartitionLedger[];

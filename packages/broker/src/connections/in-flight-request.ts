@@ -3,7 +3,7 @@
  *
  * Invariant: the frame's count is released exactly once.
  */
-import type { SharedBuffer, WritePart } from "@samsa/env";
+import type { BufferOrFileRange, SharedBuffer } from "@samsa/env";
 import type { RequestHeader } from "@samsa/protocol";
 import type { FrameConnection } from "@samsa/transport";
 import type { Handler, RequestSlot, SentCallback } from "../handlers/handler.ts";
@@ -29,7 +29,7 @@ export class InFlightRequest implements RequestSlot {
   /** Undefined if this request is not timed. */
   #timer: RequestTimer | undefined;
   #held: SharedBuffer | undefined;
-  #response: readonly WritePart[] | undefined;
+  #response: readonly BufferOrFileRange[] | undefined;
   #sent: SentCallback | undefined;
 
   constructor(connection: ConnectionRequests, handler: Handler, header: RequestHeader, frame: SharedBuffer) {
@@ -70,7 +70,7 @@ export class InFlightRequest implements RequestSlot {
     return this.#held;
   }
 
-  finish(response: readonly WritePart[] | undefined, sent: SentCallback | undefined): void {
+  finish(response: readonly BufferOrFileRange[] | undefined, sent: SentCallback | undefined): void {
     this.releaseRequest();
     this.onAbandoned = undefined;
     if (this.abandoned) {

@@ -7,7 +7,7 @@
  * - Otherwise the sum over all partitions stays below `bytesMax`, and below the room for unsent bytes.
  * - Whoever gets a ReadResult releases it with `releaseResults`.
  */
-import type { WritePart } from "@samsa/env";
+import type { BufferOrFileRange } from "@samsa/env";
 import type { AbortedTransaction, ReadResult } from "@samsa/log";
 import { errorCode } from "@samsa/protocol";
 import type { Partition } from "../partitions/partition.ts";
@@ -26,7 +26,7 @@ export interface FetchLimits {
 }
 
 export interface FetchedPartition extends CachedPartitionState {
-  readonly parts: readonly WritePart[];
+  readonly parts: readonly BufferOrFileRange[];
   /** Null unless the isolation level is `read_committed`. */
   readonly abortedTransactions: readonly AbortedTransaction[] | null;
   readonly divergingEpoch: EpochEnd | undefined;

@@ -9,7 +9,7 @@
  * closing its connection; `version` is one of the handler's.
  */
 import assert from "node:assert";
-import type { FileRange, SharedBuffer, WritePart } from "@samsa/env";
+import type { BufferOrFileRange, FileRange, SharedBuffer } from "@samsa/env";
 import type { RequestContext } from "@samsa/metadata";
 import {
   decodeMessage,
@@ -128,7 +128,7 @@ export interface RequestSlot {
   readonly header: RequestHeader;
   readonly frame: SharedBuffer;
   readonly connection: ClientConnection;
-  finish(response: readonly WritePart[] | undefined, sent: SentCallback | undefined): void;
+  finish(response: readonly BufferOrFileRange[] | undefined, sent: SentCallback | undefined): void;
   close(reason: string): void;
   /** Reports a bug: logs one line and closes the connection. */
   fail(error: unknown): void;
@@ -260,11 +260,11 @@ export class Exchange<Q, R> {
 
   /** Counts the response, and returns its frame, encoded again if the throttle time has changed. */
   #counted(
-    frame: WritePart[],
+    frame: BufferOrFileRange[],
     version: number,
     throttleTimeMs: number,
     response: () => Encodable<R> | Encodable<R, FileRange>,
-  ): WritePart[] {
+  ): BufferOrFileRange[] {
     const { quota } = this.#slot;
     if (quota === undefined) return frame;
     const bytes = frame.reduce((sum, part) => sum + part.length, 0);
@@ -275,7 +275,7 @@ export class Exchange<Q, R> {
     return this.#encode(version, message);
   }
 
-  #encode(version: number, response: Encodable<R> | Encodable<R, FileRange>): WritePart[] {
+  #encode(version: number, response: Encodable<R> | Encodable<R, FileRange>): BufferOrFileRange[] {
     return encodeResponseFrame<R, FileRange>(
       this.#codec,
       version,
@@ -287,7 +287,7 @@ export class Exchange<Q, R> {
   /**
    * Returns undefined if encoding fails, which is a bug. Throws nothing, since this is also called from inside the log.
    */
-  #unlessFailed(encode: () => WritePart[]): WritePart[] | undefined {
+  #unlessFailed(encode: () => BufferOrFileRange[]): BufferOrFileRange[] | undefined {
     try {
       return encode();
     } catch (error) {

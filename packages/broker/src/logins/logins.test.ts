@@ -6,7 +6,13 @@
 import assert from "node:assert";
 import { pbkdf2Sync } from "node:crypto";
 import { test } from "node:test";
-import { authenticator, Connections, forwardedFor, KafkaError, type PasswordLogin } from "@samsa/client/connections";
+import {
+  ConnectionPool,
+  createSaslAuthenticator,
+  KafkaError,
+  type PasswordLogin,
+  signForwardedFor,
+} from "@samsa/client/connections";
 import { sleep } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
 import { alterUserScramCredentialsRequest } from "@samsa/protocol/messages/alter-user-scram-credentials-request";
@@ -52,12 +58,12 @@ function withLogins(
 
 /** Lists the groups as that user. */
 async function logIn({ simulation }: TestNode, login: PasswordLogin): Promise<void> {
-  const connections = new Connections(simulation.world("client"), {
+  const connections = new ConnectionPool(simulation.world("client"), {
     clientId: "test",
     connectTimeoutMs: 1000,
     requestTimeoutMs: 1000,
     tls: undefined,
-    authenticate: authenticator(login),
+    authenticate: createSaslAuthenticator(login),
   });
   try {
     const connection = await connections.to({ host: nodeHost, port: clientPort });
@@ -84,7 +90,7 @@ test("the broker accepts a forwarded user address only from a web server of the 
     async (node) => {
       const incarnationId = node.node.inspect()?.image.cluster.broker(1)?.incarnationId ?? assert.fail();
       const at = (nodeId: number, id: string, username = "shop") =>
-        forwardedFor({ nodeId, incarnationId: id }, { username, address: "::ffff:10.0.0.7" });
+        signForwardedFor({ nodeId, incarnationId: id }, { username, address: "::ffff:10.0.0.7" });
       await logIn(node, { ...shop, forwardedFor: at(1, incarnationId) });
       assert.deepStrictEqual([...seen], ["10.0.0.7"]);
       for (const forged of [at(1, "guessed"), at(2, incarnationId), at(1, incarnationId, "other"), "10.0.0.7", ""])

@@ -15,7 +15,7 @@
  * resolves once.
  */
 import assert from "node:assert";
-import { type BufferPool, createBufferPool, errorOf, type TlsListenerOptions, type World } from "@samsa/env";
+import { type BufferPool, createBufferPool, type TlsListenerOptions, toError, type World } from "@samsa/env";
 import { readMetaProperties, type SegmentDescription } from "@samsa/log";
 import { authorizerSettings } from "@samsa/metadata/configuration";
 import type { CreateTopicsRequest } from "@samsa/protocol/messages/create-topics-request";
@@ -289,5 +289,5 @@ class RunningNode implements Node {
 const stoppedDuringStart = new Error("The node was stopped during its startup");
 
 function asError(error: unknown): Error {
-  return errorOf(error);
+  return toError(error);
 }

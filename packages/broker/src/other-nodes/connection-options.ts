@@ -1,5 +1,5 @@
 /** How nodes of one cluster connect to each other. */
-import { authenticator, type ConnectionSettings, type SaslOptions } from "@samsa/client/connections";
+import { type ConnectionSettings, createSaslAuthenticator, type SaslOptions } from "@samsa/client/connections";
 
 /** How this node authenticates and encrypts its connections to others. */
 export interface ConnectionSecurity {
@@ -19,6 +19,6 @@ export function interNodeConnectionOptions(
     connectTimeoutMs,
     requestTimeoutMs,
     tls,
-    authenticate: login === undefined ? async () => 0 : authenticator(login),
+    authenticate: login === undefined ? async () => 0 : createSaslAuthenticator(login),
   };
 }

@@ -4,7 +4,7 @@
  *
  * Invariant: no request waits for a broker that is offline according to the metadata.
  */
-import { type Api, type ConnectionPurpose, Connections, KafkaError } from "@samsa/client/connections";
+import { type ApiDefinition, ConnectionPool, type ConnectionPurpose, KafkaError } from "@samsa/client/connections";
 import type { World } from "@samsa/env";
 import type { MetadataImage } from "@samsa/metadata/image";
 import type { Encodable, Int64 } from "@samsa/protocol";
@@ -28,7 +28,7 @@ export interface InterBrokerClientOptions {
 }
 
 export class InterBrokerClient {
-  readonly #connections: Connections;
+  readonly #connections: ConnectionPool;
   readonly #listenerName: string;
   readonly #image: () => MetadataImage;
   readonly #waiting = new Set<Waiting>();
@@ -42,14 +42,14 @@ export class InterBrokerClient {
     this.#image = image;
     const timeouts = { connectTimeoutMs, requestTimeoutMs };
     const settings = interNodeConnectionOptions(`broker-${nodeId}-${subject}`, timeouts, security);
-    this.#connections = new Connections(world, settings);
+    this.#connections = new ConnectionPool(world, settings);
   }
 
   /** Rejects with a KafkaError if there is no response; the request may have taken effect all the same. */
   async call<Request, Response>(
     brokerId: number,
     purpose: ConnectionPurpose,
-    api: Api<Request, Response>,
+    api: ApiDefinition<Request, Response>,
     message: Encodable<Request>,
   ): Promise<Response> {
     const broker = this.#image().cluster.broker(brokerId);

@@ -2,7 +2,7 @@
  * How this node's replica of the metadata log connects to the others: over connections of its own, so that an election
  * waits for nothing else.
  */
-import { type BrokerConnection, type ConnectionPurpose, Connections, KafkaError } from "@samsa/client/connections";
+import { type BrokerConnection, ConnectionPool, type ConnectionPurpose, KafkaError } from "@samsa/client/connections";
 import type { World } from "@samsa/env";
 import type { QuorumNetwork } from "@samsa/raft";
 import type { Endpoint, NodeConfig } from "../configuration/node-config.ts";
@@ -23,7 +23,7 @@ export function connectToQuorum(
   const { requestTimeoutMs } = quorum;
   const timeouts = { connectTimeoutMs: requestTimeoutMs, requestTimeoutMs };
   const counted = { ...world, network: traffic.counting(world.network) };
-  const connections = new Connections(counted, interNodeConnectionOptions(`raft-${nodeId}`, timeouts, security));
+  const connections = new ConnectionPool(counted, interNodeConnectionOptions(`raft-${nodeId}`, timeouts, security));
   /** The reason for the last refused connection, by address. */
   const refusals = new Map<string, string>();
   const connect = async (to: Endpoint, purpose: ConnectionPurpose): Promise<BrokerConnection> => {

@@ -4,7 +4,7 @@
  *
  * Invariant: nothing is copied, released or removed before all earlier records of the partition were replayed.
  */
-import { DiskTimeLeft, type Logger, messageOf, ObjectStoreError, type Timer, type World } from "@samsa/env";
+import { DiskFullForecast, type Logger, messageOf, ObjectStoreError, type Timer, type World } from "@samsa/env";
 import { type PartitionLog, remoteStorageRetentionHolder } from "@samsa/log";
 import { isTiered } from "@samsa/metadata/configuration";
 import type { ConfigurationsImage, MetadataImage } from "@samsa/metadata/image";
@@ -52,7 +52,7 @@ export class MaintenanceSchedule {
   readonly #options: MaintenanceScheduleOptions;
   readonly #maintenance: MaintenanceOptions;
   readonly #tasks: PartitionTasks;
-  readonly #disks: DiskTimeLeft;
+  readonly #disks: DiskFullForecast;
   /** The partitions that this node was the last to lead, as far as it knows. */
   readonly #led = new Set<RemoteLogMetadataEntry>();
   /**
@@ -88,7 +88,7 @@ export class MaintenanceSchedule {
       this.#failed(partition, error, delayMs);
     this.#tasks = new PartitionTasks({ clock: world.clock, tasksMax, failed });
     const directories = () => partitions.store.directories.map(({ path }) => path);
-    this.#disks = new DiskTimeLeft({
+    this.#disks = new DiskFullForecast({
       ...{ world, logger, directories },
       problem: `Segments cannot be copied to ${store.location} and stay on the local disk`,
       recovery: `Segments are copied to ${store.location} again`,

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Kafka, text } from "@samsa/client";
 import { Deadline } from "@samsa/client/internals";
-import { contentOf } from "@samsa/env";
+import { objectContentFromBytes } from "@samsa/env";
 import { createSimulation, type Simulation } from "@samsa/env/simulated";
 import { recoverTopicsRequest } from "@samsa/protocol/messages/recover-topics-request";
 import { type RecoverTopicsResponse, recoverTopicsResponse } from "@samsa/protocol/messages/recover-topics-response";
@@ -261,7 +261,7 @@ test("a recovery reports the open transactions of a segment whose manifest lacks
     for await (const { key } of store.list("shop/")) {
       if (!key.endsWith(".rsm-manifest")) continue;
       const manifest = String(await store.get(key)).replace(/,"samsaCommittedLater":\[.*?\]/, "");
-      await store.put(key, contentOf(Buffer.from(manifest)));
+      await store.put(key, objectContentFromBytes(Buffer.from(manifest)));
     }
     await withCluster(simulation, "second", async ({ kafka }) => {
       const [recovered] = (await recover(kafka, ["orders"])).topics;

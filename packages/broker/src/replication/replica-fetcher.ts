@@ -7,7 +7,7 @@
  * all of it is written; no request is sent while there is nothing to follow.
  */
 
-import type { BrokerAddress, BrokerConnection, Connections, PooledResponse } from "@samsa/client/connections";
+import type { BrokerAddress, BrokerConnection, ConnectionPool, PooledResponse } from "@samsa/client/connections";
 import type { Logger, SharedBuffer, Timer, World } from "@samsa/env";
 import type { BrokerRegistration } from "@samsa/metadata/image";
 import { type Encodable, errorByCode, errorCode } from "@samsa/protocol";
@@ -37,7 +37,7 @@ export interface ReplicaFetcherContext {
   readonly logger: Logger;
   readonly nodeId: number;
   readonly brokerEpoch: number;
-  readonly connections: Connections;
+  readonly connections: ConnectionPool;
   readonly fetchSettings: ReplicaFetchSettings;
   broker(id: number): Pick<BrokerRegistration, "epoch"> | undefined;
   /** The address of the broker's inter-broker listener; undefined if it is not known now. */

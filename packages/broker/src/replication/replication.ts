@@ -7,7 +7,7 @@
  */
 
 import type { BrokerAddress, ConnectionSettings } from "@samsa/client/connections";
-import { Connections } from "@samsa/client/connections";
+import { ConnectionPool } from "@samsa/client/connections";
 import type { DirectoryJournal, Logger, Timer, World } from "@samsa/env";
 import type { BrokerConfig } from "@samsa/metadata/configuration";
 import { type BrokerRegistration, emptyImage, type MetadataImage } from "@samsa/metadata/image";
@@ -38,7 +38,7 @@ export class Replication implements PartitionContext, ReplicaFetcherContext {
   readonly journal: DirectoryJournal | undefined;
   readonly nodeId: number;
   readonly logger: Logger;
-  readonly connections: Connections;
+  readonly connections: ConnectionPool;
   readonly traffic = new TrafficCounters();
   /** Set before the partitions are created. */
   remoteRecords: RemoteRecords | undefined;
@@ -68,7 +68,7 @@ export class Replication implements PartitionContext, ReplicaFetcherContext {
     this.journal = world.journal;
     this.nodeId = nodeId;
     this.logger = world.logger.child("Replication");
-    this.connections = new Connections(world, connectionSettings);
+    this.connections = new ConnectionPool(world, connectionSettings);
     this.#changes = new IsrChangeQueue({
       clock: world.clock,
       logger: this.logger,

@@ -22,7 +22,7 @@ import { ShareGroupsAdmin } from "./groups/share-groups.ts";
 import { LogDirsAdmin } from "./log-dirs.ts";
 import { PartitionsAdmin } from "./partitions.ts";
 import { RecordsAdmin } from "./records.ts";
-import { Requests, type RequestsOptions } from "./requests/requests.ts";
+import { AdminRequestSender, type AdminRequestSenderOptions } from "./requests/requests.ts";
 import { TopicsAdmin } from "./topics.ts";
 import { TransactionsAdmin } from "./transactions.ts";
 
@@ -53,8 +53,8 @@ export class Admin {
   readonly acls: AclsAdmin;
 
   /** @internal */
-  constructor(cluster: Cluster, options: RequestsOptions) {
-    const requests = new Requests(cluster, options);
+  constructor(cluster: Cluster, options: AdminRequestSenderOptions) {
+    const requests = new AdminRequestSender(cluster, options);
     this.topics = new TopicsAdmin(requests);
     this.partitions = new PartitionsAdmin(requests);
     this.configs = new ConfigsAdmin(requests);

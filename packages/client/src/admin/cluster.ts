@@ -13,7 +13,7 @@ import {
   updateFeatures,
 } from "./features.ts";
 import { addVoter, describeQuorum, type Quorum, removeVoter, type Voter, type VoterToAdd } from "./quorum.ts";
-import { type Outcome, type Requests, throwOnErrorCode } from "./requests/requests.ts";
+import { type AdminRequestSender, type Outcome, throwOnErrorCode } from "./requests/requests.ts";
 import type { ChangeOptions } from "./topics.ts";
 
 export interface Broker {
@@ -40,10 +40,10 @@ const unregisterApi = { request: unregisterBrokerRequest, response: unregisterBr
 const fencedBrokersVersion = 2;
 
 export class ClusterAdmin {
-  readonly #requests: Requests;
+  readonly #requests: AdminRequestSender;
 
   /** @internal */
-  constructor(requests: Requests) {
+  constructor(requests: AdminRequestSender) {
     this.#requests = requests;
   }
 

@@ -9,15 +9,15 @@ import { incrementalAlterConfigsRequest } from "@samsa/protocol/messages/increme
 import { incrementalAlterConfigsResponse } from "@samsa/protocol/messages/incremental-alter-configs-response";
 import { listConfigResourcesRequest } from "@samsa/protocol/messages/list-config-resources-request";
 import { listConfigResourcesResponse } from "@samsa/protocol/messages/list-config-resources-response";
-import { checkOption, text } from "../check-options.ts";
-import type { Target } from "../cluster/cluster.ts";
+import { checkOption, stringRule } from "../check-options.ts";
+import type { RequestTarget } from "../cluster/cluster.ts";
 import type { CallOptions } from "../cluster/deadline.ts";
 import { KafkaError } from "../kafka-error.ts";
 import {
-  missingFromResponse,
+  type AdminRequestSender,
+  missingItemResponse,
   type Outcome,
   outcomeOfErrorCode,
-  type Requests,
   throwOnErrorCode,
 } from "./requests/requests.ts";
 import type { ChangeOptions } from "./topics.ts";
@@ -86,10 +86,10 @@ const documentationVersion = 3;
 const listAllTypesVersion = 1;
 
 export class ConfigsAdmin {
-  readonly #requests: Requests;
+  readonly #requests: AdminRequestSender;
 
   /** @internal */
-  constructor(requests: Requests) {
+  constructor(requests: AdminRequestSender) {
     this.#requests = requests;
   }
 
@@ -111,7 +111,7 @@ export class ConfigsAdmin {
           ...(version >= documentationVersion ? { includeDocumentation: documentation } : {}),
         }),
       });
-      const [returned = missingFromResponse] = results;
+      const [returned = missingItemResponse] = results;
       const what = `describing the configuration of ${titleOf(resource)}`;
       return outcomeOfErrorCode(resource, returned, what, () => ({
         configs: (results[0]?.configs ?? []).map(entryOf),
@@ -136,7 +136,7 @@ export class ConfigsAdmin {
       });
       return outcomeOfErrorCode(
         { type: change.type, name: change.name },
-        responses[0] ?? missingFromResponse,
+        responses[0] ?? missingItemResponse,
         what,
         () => ({}),
       );
@@ -185,18 +185,18 @@ function addressOf({ type, name }: ConfigResource) {
 }
 
 /** Only the broker itself knows the settings that it runs with. */
-function targetOf({ type, name }: ConfigResource, others: "any" | "controller"): Target {
+function targetOf({ type, name }: ConfigResource, others: "any" | "controller"): RequestTarget {
   const isOfOneBroker = (type === "broker" && name !== "") || type === "broker-logger";
   return isOfOneBroker && /^\d+$/.test(name) ? { broker: Number(name) } : others;
 }
 
 /** Kafka only accepts strings. Throws KafkaError BAD_OPTION, which names the setting. */
-export function checkSettings(settings: Readonly<Record<string, string>>): void {
-  for (const [name, value] of Object.entries(settings)) checkOption("the configuration", name, value, text);
+export function checkConfigValuesAreStrings(settings: Readonly<Record<string, string>>): void {
+  for (const [name, value] of Object.entries(settings)) checkOption("the configuration", name, value, stringRule);
 }
 
 function operationsOf({ set = {}, remove = [], append = {}, subtract = {} }: ConfigChange) {
-  for (const settings of [set, append, subtract]) checkSettings(settings);
+  for (const settings of [set, append, subtract]) checkConfigValuesAreStrings(settings);
   const withValues = (configOperation: number, values: Readonly<Record<string, string>>) =>
     Object.entries(values).map(([name, value]) => ({ name, configOperation, value }));
   return [

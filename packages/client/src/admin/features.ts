@@ -5,10 +5,10 @@ import { updateFeaturesRequest } from "@samsa/protocol/messages/update-features-
 import { updateFeaturesResponse } from "@samsa/protocol/messages/update-features-response";
 import type { CallOptions } from "../cluster/deadline.ts";
 import {
-  millisecondsLeft,
+  type AdminRequestSender,
   type Outcome,
   outcomeOfErrorCode,
-  type Requests,
+  remainingTimeoutMs,
   throwOnErrorCode,
 } from "./requests/requests.ts";
 import type { ChangeOptions } from "./topics.ts";
@@ -49,7 +49,7 @@ export interface DescribeFeaturesOptions extends CallOptions {
 }
 
 export async function describeFeatures(
-  requests: Requests,
+  requests: AdminRequestSender,
   { broker, ...options }: DescribeFeaturesOptions,
 ): Promise<Features> {
   const response = await requests.send({
@@ -73,7 +73,7 @@ export async function describeFeatures(
 }
 
 export async function updateFeatures(
-  requests: Requests,
+  requests: AdminRequestSender,
   updates: readonly FeatureUpdate[],
   { validateOnly = false, ...options }: ChangeOptions,
 ): Promise<Outcome<{ readonly name: string }>[]> {
@@ -84,7 +84,7 @@ export async function updateFeatures(
     api: updateApi,
     deadline,
     message: () => ({
-      timeoutMs: millisecondsLeft(deadline),
+      timeoutMs: remainingTimeoutMs(deadline),
       featureUpdates: updates.map(({ name, level, change = "upgrade" }) => ({
         feature: name,
         maxVersionLevel: level,

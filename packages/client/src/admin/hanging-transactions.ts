@@ -4,14 +4,14 @@ import type { KafkaError } from "../kafka-error.ts";
 import type { OnMissing } from "./requests/requests.ts";
 import type { HangingTransaction, TransactionsAdmin } from "./transactions.ts";
 
-export interface FindHangingOptions extends CallOptions {
+export interface HangingTransactionSearchOptions extends CallOptions {
   readonly onMissing?: OnMissing;
 }
 
 export async function findHangingTransactions<Open extends HangingTransaction>(
   transactions: TransactionsAdmin,
   open: readonly Open[],
-  { onMissing, ...options }: FindHangingOptions,
+  { onMissing, ...options }: HangingTransactionSearchOptions,
 ): Promise<Open[]> {
   if (open.length === 0) return [];
   const missing: KafkaError[] = [];

@@ -11,7 +11,13 @@ import {
 } from "@samsa/protocol/messages/describe-log-dirs-response";
 import type { CallOptions } from "../cluster/deadline.ts";
 import type { TopicPartition } from "../offsets/topic-partition.ts";
-import { type Outcome, outcomeOf, outcomeOfErrorCode, type Requests, throwOnErrorCode } from "./requests/requests.ts";
+import {
+  type AdminRequestSender,
+  captureItemOutcome,
+  type Outcome,
+  outcomeOfErrorCode,
+  throwOnErrorCode,
+} from "./requests/requests.ts";
 
 export interface Replica extends TopicPartition {
   readonly sizeInBytes: number;
@@ -44,10 +50,10 @@ const moveApi = { request: alterReplicaLogDirsRequest, response: alterReplicaLog
 const api = { request: describeLogDirsRequest, response: describeLogDirsResponse };
 
 export class LogDirsAdmin {
-  readonly #requests: Requests;
+  readonly #requests: AdminRequestSender;
 
   /** @internal */
-  constructor(requests: Requests) {
+  constructor(requests: AdminRequestSender) {
     this.#requests = requests;
   }
 
@@ -60,7 +66,7 @@ export class LogDirsAdmin {
     const requested = brokers ?? (await this.#requests.brokers(deadline));
     return Promise.all(
       requested.map((broker) =>
-        outcomeOf({ broker }, async () => {
+        captureItemOutcome({ broker }, async () => {
           const { results } = await this.#requests.send({
             what: `describing the log directories of broker ${broker}`,
             target: { broker },
@@ -83,7 +89,7 @@ export class LogDirsAdmin {
     const deadline = this.#requests.deadline(options);
     return Promise.all(
       replicas.map(({ broker, path, topic, partition }) =>
-        outcomeOf({ broker, path, topic, partition }, async () => {
+        captureItemOutcome({ broker, path, topic, partition }, async () => {
           const what = `moving ${topic}-${partition} to ${path} on broker ${broker}`;
           await this.#requests.send({
             what,

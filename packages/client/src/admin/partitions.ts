@@ -7,13 +7,13 @@ import { electLeadersResponse } from "@samsa/protocol/messages/elect-leaders-res
 import { listPartitionReassignmentsRequest } from "@samsa/protocol/messages/list-partition-reassignments-request";
 import { listPartitionReassignmentsResponse } from "@samsa/protocol/messages/list-partition-reassignments-response";
 import type { CallOptions } from "../cluster/deadline.ts";
-import { byTopic, partitionName, type TopicPartition } from "../offsets/topic-partition.ts";
+import { groupPartitionsByTopic, partitionName, type TopicPartition } from "../offsets/topic-partition.ts";
 import {
-  inRequestOrder,
-  millisecondsLeft,
+  type AdminRequestSender,
   type Outcome,
   outcomeOfErrorCode,
-  type Requests,
+  remainingTimeoutMs,
+  sortInRequestOrder,
   throwOnErrorCode,
 } from "./requests/requests.ts";
 
@@ -56,10 +56,10 @@ const listApi = { request: listPartitionReassignmentsRequest, response: listPart
 const electApi = { request: electLeadersRequest, response: electLeadersResponse };
 
 export class PartitionsAdmin {
-  readonly #requests: Requests;
+  readonly #requests: AdminRequestSender;
 
   /** @internal */
-  constructor(requests: Requests) {
+  constructor(requests: AdminRequestSender) {
     this.#requests = requests;
   }
 
@@ -69,7 +69,10 @@ export class PartitionsAdmin {
     { allowReplicationFactorChange = true, ...options }: ReassignOptions = {},
   ): Promise<Outcome<TopicPartition>[]> {
     const deadline = this.#requests.deadline(options);
-    const topics = byTopic(partitions, ({ partition, replicas }) => ({ partitionIndex: partition, replicas }));
+    const topics = groupPartitionsByTopic(partitions, ({ partition, replicas }) => ({
+      partitionIndex: partition,
+      replicas,
+    }));
     const response = await this.#requests.send({
       what: "reassigning partitions",
       target: "controller",
@@ -77,7 +80,7 @@ export class PartitionsAdmin {
       deadline,
       message: (version) => ({
         topics,
-        timeoutMs: millisecondsLeft(deadline),
+        timeoutMs: remainingTimeoutMs(deadline),
         ...(version >= factorVersion ? { allowReplicationFactorChange } : {}),
       }),
       check: ({ errorCode: code, errorMessage }) => throwOnErrorCode(code, "reassigning partitions", errorMessage),
@@ -85,7 +88,7 @@ export class PartitionsAdmin {
     const returned = response.responses.flatMap(({ name: topic, partitions: ofTopic }) =>
       ofTopic.map((each) => ({ topic, partition: each.partitionIndex, ...each })),
     );
-    return inRequestOrder(partitions, returned, partitionName).map((each) =>
+    return sortInRequestOrder(partitions, returned, partitionName).map((each) =>
       outcomeOfErrorCode(partitionOf(each), each, `reassigning ${partitionName(each)}`, () => ({})),
     );
   }
@@ -98,7 +101,7 @@ export class PartitionsAdmin {
       target: "controller",
       api: listApi,
       deadline,
-      message: () => ({ topics: null, timeoutMs: millisecondsLeft(deadline) }),
+      message: () => ({ topics: null, timeoutMs: remainingTimeoutMs(deadline) }),
       check: ({ errorCode: code, errorMessage }) => throwOnErrorCode(code, "ListPartitionReassignments", errorMessage),
     });
     return response.topics.flatMap(({ name: topic, partitions }) =>
@@ -124,10 +127,12 @@ export class PartitionsAdmin {
     const topicPartitions =
       partitions === null
         ? null
-        : byTopic(partitions, ({ partition }) => partition).map(({ name: topic, partitions: ofTopic }) => ({
-            topic,
-            partitions: ofTopic,
-          }));
+        : groupPartitionsByTopic(partitions, ({ partition }) => partition).map(
+            ({ name: topic, partitions: ofTopic }) => ({
+              topic,
+              partitions: ofTopic,
+            }),
+          );
     const response = await this.#requests.send({
       what: "electing leaders",
       target: "controller",
@@ -135,7 +140,7 @@ export class PartitionsAdmin {
       deadline,
       message: (version) => ({
         topicPartitions,
-        timeoutMs: millisecondsLeft(deadline),
+        timeoutMs: remainingTimeoutMs(deadline),
         ...(version >= electionTypeVersion ? { electionType: electionTypes[election] } : {}),
       }),
       check: ({ errorCode: code }) => throwOnErrorCode(code, "electing leaders"),
@@ -143,7 +148,7 @@ export class PartitionsAdmin {
     const returned = response.replicaElectionResults.flatMap(({ topic, partitionResult }) =>
       partitionResult.map((each) => ({ topic, partition: each.partitionId, ...each })),
     );
-    return inRequestOrder(partitions ?? [], returned, partitionName).map((each) => {
+    return sortInRequestOrder(partitions ?? [], returned, partitionName).map((each) => {
       if (each.errorCode === errorCode.ELECTION_NOT_NEEDED) return { ...partitionOf(each), isElected: false };
       return outcomeOfErrorCode(partitionOf(each), each, `electing a leader of ${partitionName(each)}`, () => ({
         isElected: true,

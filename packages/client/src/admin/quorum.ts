@@ -10,7 +10,7 @@ import { removeRaftVoterRequest } from "@samsa/protocol/messages/remove-raft-vot
 import { removeRaftVoterResponse } from "@samsa/protocol/messages/remove-raft-voter-response";
 import type { CallOptions } from "../cluster/deadline.ts";
 import { KafkaError } from "../kafka-error.ts";
-import { millisecondsLeft, type Requests, throwOnErrorCode } from "./requests/requests.ts";
+import { type AdminRequestSender, remainingTimeoutMs, throwOnErrorCode } from "./requests/requests.ts";
 
 export interface QuorumReplica {
   readonly id: number;
@@ -49,7 +49,7 @@ const addApi = { request: addRaftVoterRequest, response: addRaftVoterResponse };
 const removeApi = { request: removeRaftVoterRequest, response: removeRaftVoterResponse };
 const metadataTopic = "__cluster_metadata";
 
-export async function describeQuorum(requests: Requests, options: CallOptions): Promise<Quorum> {
+export async function describeQuorum(requests: AdminRequestSender, options: CallOptions): Promise<Quorum> {
   const response = await requests.send({
     what: "describing the quorum",
     target: "any",
@@ -77,7 +77,7 @@ export async function describeQuorum(requests: Requests, options: CallOptions): 
   };
 }
 
-export async function addVoter(requests: Requests, voter: VoterToAdd, options: CallOptions): Promise<void> {
+export async function addVoter(requests: AdminRequestSender, voter: VoterToAdd, options: CallOptions): Promise<void> {
   const what = `adding controller ${voter.id}`;
   const deadline = requests.deadline(options);
   await requests.send({
@@ -87,7 +87,7 @@ export async function addVoter(requests: Requests, voter: VoterToAdd, options: C
     deadline,
     message: () => ({
       clusterId: null,
-      timeoutMs: millisecondsLeft(deadline),
+      timeoutMs: remainingTimeoutMs(deadline),
       voterId: voter.id,
       voterDirectoryId: voter.directoryId,
       listeners: voter.endpoints.map(({ name, host, port }) => ({ name, host, port })),
@@ -96,7 +96,7 @@ export async function addVoter(requests: Requests, voter: VoterToAdd, options: C
   });
 }
 
-export async function removeVoter(requests: Requests, voter: Voter, options: CallOptions): Promise<void> {
+export async function removeVoter(requests: AdminRequestSender, voter: Voter, options: CallOptions): Promise<void> {
   const what = `removing controller ${voter.id}`;
   await requests.send({
     what,

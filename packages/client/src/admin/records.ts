@@ -4,8 +4,8 @@ import { deleteRecordsResponse } from "@samsa/protocol/messages/delete-records-r
 import { listOffsetsRequest } from "@samsa/protocol/messages/list-offsets-request";
 import { listOffsetsResponse } from "@samsa/protocol/messages/list-offsets-response";
 import type { CallOptions } from "../cluster/deadline.ts";
-import { byTopic, type TopicPartition, type TopicPartitionOffset } from "../offsets/topic-partition.ts";
-import { millisecondsLeft, type Outcome, outcomeOfErrorCode, type Requests } from "./requests/requests.ts";
+import { groupPartitionsByTopic, type TopicPartition, type TopicPartitionOffset } from "../offsets/topic-partition.ts";
+import { type AdminRequestSender, type Outcome, outcomeOfErrorCode, remainingTimeoutMs } from "./requests/requests.ts";
 import { sendToLeaders } from "./requests/send-to-leaders.ts";
 
 /** Kafka's special timestamps for places in the log, and the versions of ListOffsets that know them. */
@@ -38,10 +38,10 @@ const listApi = { request: listOffsetsRequest, response: listOffsetsResponse };
 const deleteApi = { request: deleteRecordsRequest, response: deleteRecordsResponse };
 
 export class RecordsAdmin {
-  readonly #requests: Requests;
+  readonly #requests: AdminRequestSender;
 
   /** @internal */
-  constructor(requests: Requests) {
+  constructor(requests: AdminRequestSender) {
     this.#requests = requests;
   }
 
@@ -54,7 +54,7 @@ export class RecordsAdmin {
       typeof at === "number" ? { timestamp: Math.ceil(at), lowestVersion: 1 } : places[at];
     const deadline = this.#requests.deadline(options);
     return sendToLeaders(this.#requests, partitions, deadline, async (broker, led) => {
-      const topics = byTopic(led, ({ partition }) => ({
+      const topics = groupPartitionsByTopic(led, ({ partition }) => ({
         partitionIndex: partition,
         currentLeaderEpoch: -1,
         timestamp,
@@ -88,12 +88,12 @@ export class RecordsAdmin {
   ): Promise<Outcome<TopicPartitionOffset, { readonly lowWatermark: number }>[]> {
     const deadline = this.#requests.deadline(options);
     return sendToLeaders(this.#requests, partitions, deadline, async (broker, led) => {
-      const topics = byTopic(led, ({ partition, offset }) => ({ partitionIndex: partition, offset }));
+      const topics = groupPartitionsByTopic(led, ({ partition, offset }) => ({ partitionIndex: partition, offset }));
       const response = await this.#requests.sendOnce({
         target: { broker },
         api: deleteApi,
         deadline,
-        message: () => ({ topics, timeoutMs: millisecondsLeft(deadline) }),
+        message: () => ({ topics, timeoutMs: remainingTimeoutMs(deadline) }),
       });
       return response.topics.flatMap(({ name: topic, partitions: returned }) =>
         returned.map((deleted) => {

@@ -9,16 +9,16 @@ import { deleteTopicsResponse } from "@samsa/protocol/messages/delete-topics-res
 import type { TopicInfo } from "../cluster/cluster-metadata.ts";
 import type { CallOptions } from "../cluster/deadline.ts";
 import { KafkaError } from "../kafka-error.ts";
-import { checkSettings } from "./configs.ts";
+import { checkConfigValuesAreStrings } from "./configs.ts";
 import {
-  inRequestOrder,
-  millisecondsLeft,
+  type AdminRequestSender,
   type Outcome,
   outcomeOfErrorCode,
-  type Requests,
+  remainingTimeoutMs,
+  sortInRequestOrder,
   throwOnErrorCode,
 } from "./requests/requests.ts";
-import { topicsByName } from "./requests/topics-by-name.ts";
+import { fetchTopicsByName } from "./requests/topics-by-name.ts";
 
 export interface TopicToCreate {
   readonly name: string;
@@ -62,10 +62,10 @@ const partitionsApi = { request: createPartitionsRequest, response: createPartit
 const deleteByIdVersion = 6;
 
 export class TopicsAdmin {
-  readonly #requests: Requests;
+  readonly #requests: AdminRequestSender;
 
   /** @internal */
-  constructor(requests: Requests) {
+  constructor(requests: AdminRequestSender) {
     this.#requests = requests;
   }
 
@@ -76,7 +76,7 @@ export class TopicsAdmin {
   }
 
   async describe(names: readonly string[], options: CallOptions = {}): Promise<Outcome<Named, TopicInfo>[]> {
-    const found = await topicsByName(this.#requests, names, this.#requests.deadline(options));
+    const found = await fetchTopicsByName(this.#requests, names, this.#requests.deadline(options));
     return names.map((name) => {
       const topic = found.get(name);
       return KafkaError.is(topic) ? { name, error: topic } : { ...(topic as TopicInfo) };
@@ -93,10 +93,10 @@ export class TopicsAdmin {
       target: "controller",
       api: createApi,
       deadline,
-      message: () => ({ topics: topics.map(messageOf), timeoutMs: millisecondsLeft(deadline), validateOnly }),
+      message: () => ({ topics: topics.map(messageOf), timeoutMs: remainingTimeoutMs(deadline), validateOnly }),
       check: ({ topics: returned }) => checkController(returned),
     });
-    return inRequestOrder(topics, response.topics, byName).map((topic) =>
+    return sortInRequestOrder(topics, response.topics, byName).map((topic) =>
       outcomeOfErrorCode({ name: topic.name }, topic, `creating topic ${topic.name}`, () => ({
         id: topic.topicId,
         partitions: topic.numPartitions,
@@ -114,12 +114,12 @@ export class TopicsAdmin {
       deadline,
       message: (version) => ({
         ...(version >= deleteByIdVersion ? { topics: names.map((name) => ({ name })) } : { topicNames: names }),
-        timeoutMs: millisecondsLeft(deadline),
+        timeoutMs: remainingTimeoutMs(deadline),
       }),
       check: ({ responses }) => checkController(responses),
     });
     const requested = names.map((name) => ({ name }));
-    return inRequestOrder(requested, response.responses, byName).map((topic) => {
+    return sortInRequestOrder(requested, response.responses, byName).map((topic) => {
       const name = topic.name ?? "";
       if (topic.errorCode === errorCode.NONE) this.#requests.cluster.removed(name);
       return outcomeOfErrorCode({ name }, topic, `deleting topic ${name}`, () => ({}));
@@ -142,12 +142,12 @@ export class TopicsAdmin {
           count: partitions,
           assignments: assignments?.map((brokerIds) => ({ brokerIds })) ?? null,
         })),
-        timeoutMs: millisecondsLeft(deadline),
+        timeoutMs: remainingTimeoutMs(deadline),
         validateOnly,
       }),
       check: ({ results }) => checkController(results),
     });
-    return inRequestOrder(topics, response.results, byName).map((topic) =>
+    return sortInRequestOrder(topics, response.results, byName).map((topic) =>
       outcomeOfErrorCode({ name: topic.name }, topic, `adding partitions to topic ${topic.name}`, () => ({})),
     );
   }
@@ -156,7 +156,7 @@ export class TopicsAdmin {
 const byName = ({ name }: { readonly name: string | null }) => name ?? "";
 
 function messageOf({ name, partitions, replicationFactor, assignments, configs = {} }: TopicToCreate) {
-  checkSettings(configs);
+  checkConfigValuesAreStrings(configs);
   return {
     name,
     numPartitions: assignments === undefined ? (partitions ?? -1) : -1,

@@ -14,14 +14,14 @@ import { writeTxnMarkersRequest } from "@samsa/protocol/messages/write-txn-marke
 import { writeTxnMarkersResponse } from "@samsa/protocol/messages/write-txn-markers-response";
 import type { CallOptions } from "../cluster/deadline.ts";
 import { KafkaError } from "../kafka-error.ts";
-import { byTopic, type TopicPartition } from "../offsets/topic-partition.ts";
-import { type FindHangingOptions, findHangingTransactions } from "./hanging-transactions.ts";
+import { groupPartitionsByTopic, type TopicPartition } from "../offsets/topic-partition.ts";
+import { findHangingTransactions, type HangingTransactionSearchOptions } from "./hanging-transactions.ts";
 import {
+  type AdminRequestSender,
+  captureItemOutcome,
   type OnMissing,
   type Outcome,
-  outcomeOf,
   outcomeOfErrorCode,
-  type Requests,
   throwOnErrorCode,
 } from "./requests/requests.ts";
 import { sendToLeaders } from "./requests/send-to-leaders.ts";
@@ -85,10 +85,10 @@ const durationVersion = 1;
 const patternVersion = 2;
 
 export class TransactionsAdmin {
-  readonly #requests: Requests;
+  readonly #requests: AdminRequestSender;
 
   /** @internal */
-  constructor(requests: Requests) {
+  constructor(requests: AdminRequestSender) {
     this.#requests = requests;
   }
 
@@ -142,7 +142,7 @@ export class TransactionsAdmin {
     const deadline = this.#requests.deadline(options);
     return Promise.all(
       transactionalIds.map((transactionalId) =>
-        outcomeOf({ transactionalId }, async () => {
+        captureItemOutcome({ transactionalId }, async () => {
           const what = `describing the transaction of ${transactionalId}`;
           const { transactionStates } = await this.#requests.send({
             what,
@@ -177,7 +177,7 @@ export class TransactionsAdmin {
   ): Promise<Outcome<TopicPartition, { readonly producers: readonly ActiveProducer[] }>[]> {
     const deadline = this.#requests.deadline(options);
     return sendToLeaders(this.#requests, partitions, deadline, async (broker, led) => {
-      const topics = byTopic(led, ({ partition }) => partition);
+      const topics = groupPartitionsByTopic(led, ({ partition }) => partition);
       const response = await this.#requests.sendOnce({
         target: { broker },
         api: producersApi,
@@ -217,7 +217,7 @@ export class TransactionsAdmin {
    */
   async hanging<Open extends HangingTransaction>(
     open: readonly Open[],
-    options: FindHangingOptions = {},
+    options: HangingTransactionSearchOptions = {},
   ): Promise<Open[]> {
     return findHangingTransactions(this, open, options);
   }

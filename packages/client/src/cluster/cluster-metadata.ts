@@ -37,7 +37,7 @@ export interface ClusterMetadata {
   readonly errors: ReadonlyMap<string, number>;
 }
 
-export const noMetadata: ClusterMetadata = {
+export const emptyClusterMetadata: ClusterMetadata = {
   clusterId: null,
   controllerId: -1,
   brokers: new Map(),

@@ -14,21 +14,26 @@ import { findCoordinatorRequest } from "@samsa/protocol/messages/find-coordinato
 import { findCoordinatorResponse } from "@samsa/protocol/messages/find-coordinator-response";
 import { metadataRequest } from "@samsa/protocol/messages/metadata-request";
 import { type MetadataResponse, metadataResponse } from "@samsa/protocol/messages/metadata-response";
-import type { Api, RequestBuilder } from "../connections/api.ts";
-import { type BrokerAddress, formatBroker, gatewayAddressOf } from "../connections/broker-address.ts";
+import type { ApiDefinition, RequestBuilder } from "../connections/api.ts";
+import { type BrokerAddress, formatBrokerAddress, gatewayAddressOf } from "../connections/broker-address.ts";
 import type { BrokerConnection } from "../connections/broker-connection.ts";
-import type { ConnectionPurpose, Connections } from "../connections/connections.ts";
-import type { ClientActivity } from "../diagnostics/activity.ts";
+import type { ConnectionPool, ConnectionPurpose } from "../connections/connections.ts";
+import type { ClientActivityRecorder } from "../diagnostics/activity.ts";
 import { KafkaError } from "../kafka-error.ts";
-import { type ClusterMetadata, mergeMetadataResponse, noMetadata, type TopicInfo } from "./cluster-metadata.ts";
+import {
+  type ClusterMetadata,
+  emptyClusterMetadata,
+  mergeMetadataResponse,
+  type TopicInfo,
+} from "./cluster-metadata.ts";
 import { CoordinatorLookups } from "./coordinator-lookups.ts";
 import { Deadline } from "./deadline.ts";
+import { defaultConnectionPurpose } from "./default-connection-purpose.ts";
 import { MetadataSource } from "./metadata-source.ts";
-import { defaultConnectionPurpose } from "./purposes.ts";
 import { sendToFirstAvailableBroker } from "./send-to-first-available-broker.ts";
 
 /** The broker that receives a request. */
-export type Target =
+export type RequestTarget =
   | { readonly broker: number }
   /** Any broker that responds. */
   | "any"
@@ -39,8 +44,8 @@ export type Target =
 export interface ClusterOptions {
   readonly world: World;
   readonly logger: Logger;
-  readonly activity: ClientActivity;
-  readonly connections: Connections;
+  readonly activity: ClientActivityRecorder;
+  readonly connections: ConnectionPool;
   readonly bootstrap: readonly BrokerAddress[];
   /** Returns the addresses that replace `bootstrap`. */
   readonly resolveBootstrap?: (() => Promise<readonly BrokerAddress[]>) | undefined;
@@ -68,7 +73,7 @@ const autoCreationVersion = 4;
 
 export class Cluster {
   readonly world: World;
-  readonly activity: ClientActivity;
+  readonly activity: ClientActivityRecorder;
   readonly #options: ClusterOptions;
   readonly #source: MetadataSource;
   /** The addresses for which a warning was already logged. */
@@ -171,7 +176,7 @@ export class Cluster {
 
   /** The addresses from the options. */
   get #where(): string {
-    return this.#bootstrap.map(formatBroker).join(", ");
+    return this.#bootstrap.map(formatBrokerAddress).join(", ");
   }
 
   /** Returns metadata with all topics of the cluster. */
@@ -186,7 +191,7 @@ export class Cluster {
   uncachedMetadata(names: readonly string[] | null, deadline: Deadline): Promise<ClusterMetadata> {
     return this.persist("requesting metadata", deadline, async () =>
       mergeMetadataResponse(
-        noMetadata,
+        emptyClusterMetadata,
         await deadline.within(this.#requestMetadata(names, false), this.#noResponse),
         true,
       ),
@@ -198,8 +203,8 @@ export class Cluster {
    * the response.
    */
   async send<Request, Response>(
-    target: Target,
-    api: Api<Request, Response>,
+    target: RequestTarget,
+    api: ApiDefinition<Request, Response>,
     messageOf: RequestBuilder<Request>,
     { deadline, purpose = defaultConnectionPurpose(api.request), requestTimeoutMs }: SendRequestOptions,
   ): Promise<Response> {
@@ -211,15 +216,15 @@ export class Cluster {
       );
     const connection = await this.connection(target, deadline, purpose);
     const responding = connection.call(api, messageOf, options);
-    return deadline.within(responding, `${formatBroker(connection.address)} did not respond to ${name}`);
+    return deadline.within(responding, `${formatBrokerAddress(connection.address)} did not respond to ${name}`);
   }
 
-  async connection(target: Target, deadline: Deadline, purpose?: ConnectionPurpose): Promise<BrokerConnection> {
+  async connection(target: RequestTarget, deadline: Deadline, purpose?: ConnectionPurpose): Promise<BrokerConnection> {
     const { connections } = this.#options;
     if (target === "any") return this.#sendToAny(deadline, purpose, "connection", async (connection) => connection);
     const address = await this.addressOf(target, deadline);
     try {
-      return await deadline.within(connections.to(address, purpose), `${formatBroker(address)} did not respond`);
+      return await deadline.within(connections.to(address, purpose), `${formatBrokerAddress(address)} did not respond`);
     } catch (error) {
       this.#forgetCoordinator(target);
       throw error;
@@ -241,7 +246,7 @@ export class Cluster {
    * Retries until it succeeds, fails permanently, or the deadline has passed. After each error the metadata is updated
    * accordingly.
    */
-  async persist<T>(what: string, deadline: Deadline, attempt: () => Promise<T>, target?: Target): Promise<T> {
+  async persist<T>(what: string, deadline: Deadline, attempt: () => Promise<T>, target?: RequestTarget): Promise<T> {
     const backoff = new Backoff(this.world, retryBackoffMs);
     const concurrent = new Backoff(this.world, concurrentBackoffMs);
     let reason: KafkaError | undefined;
@@ -266,17 +271,17 @@ export class Cluster {
   }
 
   /** The error may say that a leader or coordinator has moved. */
-  #learnFrom(error: KafkaError, target: Target | undefined): void {
+  #learnFrom(error: KafkaError, target: RequestTarget | undefined): void {
     if (target !== undefined) this.#forgetCoordinator(target);
     if (movedCodes.has(error.code)) this.#source.doubt();
   }
 
-  #forgetCoordinator(target: Target): void {
+  #forgetCoordinator(target: RequestTarget): void {
     const key = coordinatorKey(target);
     if (key !== undefined) this.#coordinators.delete(key);
   }
 
-  async addressOf(target: Exclude<Target, "any">, deadline: Deadline): Promise<BrokerAddress> {
+  async addressOf(target: Exclude<RequestTarget, "any">, deadline: Deadline): Promise<BrokerAddress> {
     const key = coordinatorKey(target);
     if (key !== undefined)
       return (
@@ -297,7 +302,7 @@ export class Cluster {
     throw new KafkaError("BROKER_NOT_AVAILABLE", `broker ${id} is not online`, { retriable: true });
   }
 
-  async #findCoordinator(key: string, target: Target, deadline: Deadline): Promise<BrokerAddress> {
+  async #findCoordinator(key: string, target: RequestTarget, deadline: Deadline): Promise<BrokerAddress> {
     const isGroup = typeof target === "object" && "group" in target;
     const name = key.slice(key.indexOf(" ") + 1);
     const keyType = isGroup ? coordinatorType.group : coordinatorType.transaction;
@@ -359,7 +364,7 @@ export class Cluster {
     const known = Array.from(this.metadata.brokers.values(), (broker) => this.#reachable(broker.id, broker));
     const start = this.world.random.integer(Math.max(1, known.length));
     const drawn = [...known.slice(start), ...known.slice(0, start), ...this.#bootstrap];
-    const addresses = new Map(drawn.map((address) => [formatBroker(address), address]));
+    const addresses = new Map(drawn.map((address) => [formatBrokerAddress(address), address]));
     const load = (address: BrokerAddress) => connections.inFlight(address) ?? Number.MAX_SAFE_INTEGER;
     return [...addresses.values()].toSorted((a, b) => load(a) - load(b));
   }
@@ -373,7 +378,7 @@ export class Cluster {
     try {
       return await this.#options.connections.to(address, purpose);
     } catch (error) {
-      const where = formatBroker(address);
+      const where = formatBrokerAddress(address);
       if (
         hasOthers &&
         KafkaError.is(error) &&
@@ -413,7 +418,7 @@ export class Cluster {
     send: (connection: BrokerConnection) => Promise<T>,
   ): Promise<T> {
     const addresses = this.#candidates();
-    const where = addresses.map(formatBroker).join(", ");
+    const where = addresses.map(formatBrokerAddress).join(", ");
     const responding = sendToFirstAvailableBroker({
       clock: this.world.clock,
       addresses,
@@ -450,7 +455,7 @@ const movedCodes: ReadonlySet<string> = new Set([
   "CONNECTION_FAILED",
 ]);
 
-function coordinatorKey(target: Target): string | undefined {
+function coordinatorKey(target: RequestTarget): string | undefined {
   if (typeof target !== "object") return undefined;
   if ("group" in target) return `group ${target.group}`;
   return "transactionalId" in target ? `transaction ${target.transactionalId}` : undefined;

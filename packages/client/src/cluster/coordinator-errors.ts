@@ -1,7 +1,7 @@
 /** The errors with which a broker reports that it does not coordinate the group now. Another one does, or soon will. */
 import { errorCode } from "@samsa/protocol";
 
-export const coordinatorErrors: ReadonlySet<number> = new Set([
+export const coordinatorErrorCodes: ReadonlySet<number> = new Set([
   errorCode.NOT_COORDINATOR,
   errorCode.COORDINATOR_NOT_AVAILABLE,
   errorCode.COORDINATOR_LOAD_IN_PROGRESS,

@@ -1,6 +1,6 @@
 /** The time limit of a call: its timeout or that of the client, and the caller's signal. */
 import type { Clock } from "@samsa/env";
-import { abortSignal, atLeast, checkOption, required } from "../check-options.ts";
+import { abortSignalRule, checkOption, minimumRule, requiredRule } from "../check-options.ts";
 import { KafkaError } from "../kafka-error.ts";
 
 export interface CallOptions {
@@ -9,7 +9,7 @@ export interface CallOptions {
   readonly signal?: AbortSignal;
 }
 
-const timeoutRule = required(atLeast(0));
+const timeoutRule = requiredRule(minimumRule(0));
 /** About three weeks. Requests carry the time that is left, in a field with room for a few days more. */
 const longestMs = 2_000_000_000;
 
@@ -25,7 +25,7 @@ export class Deadline {
    */
   constructor(clock: Clock, timeoutMs: number, signal?: AbortSignal) {
     checkOption("the call", "timeoutMs", timeoutMs, timeoutRule);
-    checkOption("the call", "signal", signal, abortSignal);
+    checkOption("the call", "signal", signal, abortSignalRule);
     this.#clock = clock;
     this.#timeoutMs = timeoutMs;
     this.#endMs = clock.monotonicMs() + Math.min(timeoutMs, longestMs);

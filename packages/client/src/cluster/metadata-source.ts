@@ -8,7 +8,7 @@
  */
 import { Backoff, sleep, type World } from "@samsa/env";
 import type { MetadataResponse } from "@samsa/protocol/messages/metadata-response";
-import { type ClusterMetadata, mergeMetadataResponse, noMetadata } from "./cluster-metadata.ts";
+import { type ClusterMetadata, emptyClusterMetadata, mergeMetadataResponse } from "./cluster-metadata.ts";
 
 export interface MetadataSourceOptions {
   readonly world: World;
@@ -40,7 +40,7 @@ const missedMax = 10_000;
 export class MetadataSource {
   readonly #options: MetadataSourceOptions;
   readonly #pause: Backoff;
-  #metadata = noMetadata;
+  #metadata = emptyClusterMetadata;
   #learnedMs = Number.NEGATIVE_INFINITY;
   /** When the cluster last listed all its topics. */
   #listedMs = Number.NEGATIVE_INFINITY;

@@ -2,7 +2,7 @@
 import type { SharedBuffer } from "@samsa/env";
 import type { Encodable, MessageCodec } from "@samsa/protocol";
 
-export interface Api<Request, Response> {
+export interface ApiDefinition<Request, Response> {
   readonly request: MessageCodec<Request>;
   readonly response: MessageCodec<Response>;
   /** Set when the client does not support the newest version. */

@@ -27,7 +27,10 @@ const gatewayForm = /^wss?:/i;
  * Reads one address or several, in a list or with commas between them. Throws KafkaError, also for an address that asks
  * for encryption where there is none.
  */
-export function parseBrokers(brokers: string | readonly string[], tls: TlsOptions | undefined): BrokerAddress[] {
+export function parseBrokerAddresses(
+  brokers: string | readonly string[],
+  tls: TlsOptions | undefined,
+): BrokerAddress[] {
   const texts = (typeof brokers === "string" ? [brokers] : brokers).flatMap((text) => text.split(","));
   const addresses = texts.map((text) => text.trim()).filter((text) => text !== "");
   if (addresses.length === 0)
@@ -47,7 +50,7 @@ export function parseBrokers(brokers: string | readonly string[], tls: TlsOption
 }
 
 /** Wraps the option `resolveBrokers`. A failure may be temporary, as that of a name server. */
-export function bootstrapResolver(
+export function createBootstrapResolver(
   { resolveBrokers }: { readonly resolveBrokers?: () => readonly string[] | Promise<readonly string[]> },
   bootstrap: readonly BrokerAddress[],
   tls: TlsOptions | undefined,
@@ -69,7 +72,7 @@ export function bootstrapResolver(
         "BAD_OPTION",
         `resolveBrokers has returned ${formatOptionValue(brokers)}; expected a list of addresses`,
       );
-    const addresses = parseBrokers(brokers, tls);
+    const addresses = parseBrokerAddresses(brokers, tls);
     refuseGateway(addresses);
     return addresses;
   };
@@ -117,7 +120,7 @@ function parseBroker(text: string): BrokerAddress {
   return { host: name, port: number };
 }
 
-export function formatBroker({ host, port, url }: BrokerAddress): string {
+export function formatBrokerAddress({ host, port, url }: BrokerAddress): string {
   if (url !== undefined) return url.replace(/\?.*$/, "");
   return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
 }

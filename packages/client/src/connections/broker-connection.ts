@@ -14,12 +14,12 @@ import { apiVersionsRequest } from "@samsa/protocol/messages/api-versions-reques
 import { type ApiVersionsResponse, apiVersionsResponse } from "@samsa/protocol/messages/api-versions-response";
 import { connectForFrames, type FrameClient } from "@samsa/transport";
 import { KafkaError } from "../kafka-error.ts";
-import type { Api, PooledResponse, RequestBuilder } from "./api.ts";
-import { type BrokerAddress, formatBroker } from "./broker-address.ts";
-import { connectError, encodingError, noResponseError, notKafkaError } from "./connection-errors.ts";
+import type { ApiDefinition, PooledResponse, RequestBuilder } from "./api.ts";
+import { type BrokerAddress, formatBrokerAddress } from "./broker-address.ts";
+import { connectError, noResponseError, notKafkaBrokerError, requestEncodingError } from "./connection-errors.ts";
 import type { ConnectionSettings } from "./connection-settings.ts";
 import { DelayedRequests } from "./delayed-requests.ts";
-import { reusedBuffers, unpooledBuffers } from "./unpooled-buffers.ts";
+import { poolLargeBuffersOnly, unpooledBuffers } from "./unpooled-buffers.ts";
 import { withTimeout } from "./with-timeout.ts";
 
 /** A response may be as large as one record, whatever limit a consumer sets. */
@@ -48,7 +48,7 @@ interface VersionRange {
 }
 
 /** The state that all connections of one client share. */
-export interface ClientState {
+export interface SharedConnectionState {
   /** True if a broker has responded to any request besides ApiVersions. */
   hasResponse: boolean;
 }
@@ -57,7 +57,7 @@ interface Opening {
   readonly settings: ConnectionSettings;
   /** Closes the connection immediately, even while it is being opened. */
   readonly ending: AbortController;
-  readonly client: ClientState;
+  readonly client: SharedConnectionState;
 }
 
 export class BrokerConnection {
@@ -72,7 +72,7 @@ export class BrokerConnection {
   #usedMs: number;
   /** The same by the wall clock, since the other one may stand still while the device sleeps. */
   #usedAtMs: number;
-  readonly #client: ClientState;
+  readonly #client: SharedConnectionState;
   #renewAtMs = Number.POSITIVE_INFINITY;
   /** When the authenticated session expires. */
   #expiresMs = Number.POSITIVE_INFINITY;
@@ -113,7 +113,7 @@ export class BrokerConnection {
     const options = {
       ...address,
       tls: typeof tls === "function" ? tls() : tls,
-      pool: pool === undefined ? unpooledBuffers : reusedBuffers(pool),
+      pool: pool === undefined ? unpooledBuffers : poolLargeBuffersOnly(pool),
       frameBytesMax,
       firstFrameBytesMax,
       inFlightMax,
@@ -124,7 +124,7 @@ export class BrokerConnection {
     const frames = await withTimeout(world.clock, connecting, {
       timeoutMs: connectTimeoutMs,
       late: () => {},
-      error: () => new KafkaError("TIMED_OUT", `${formatBroker(address)} did not accept a connection in time`),
+      error: () => new KafkaError("TIMED_OUT", `${formatBrokerAddress(address)} did not accept a connection in time`),
     }).catch((error: unknown) => {
       ending.abort();
       throw KafkaError.is(error) ? error : connectError(address, error);
@@ -169,7 +169,7 @@ export class BrokerConnection {
   }
 
   /** Whether the broker serves the API at all. */
-  offers({ request }: Api<unknown, unknown>): boolean {
+  offers({ request }: ApiDefinition<unknown, unknown>): boolean {
     return this.#versions.has(request.apiKey);
   }
 
@@ -178,7 +178,7 @@ export class BrokerConnection {
     request,
     highestVersion = request.highestVersion,
     lowestVersion = request.lowestVersion,
-  }: Api<Request, Response>): number {
+  }: ApiDefinition<Request, Response>): number {
     const theirs = this.#versions.get(request.apiKey);
     const version = Math.min(theirs?.highest ?? -1, highestVersion);
     if (theirs === undefined || version < Math.max(theirs.lowest, lowestVersion)) {
@@ -187,7 +187,7 @@ export class BrokerConnection {
         theirs === undefined ? "does not support it" : `supports versions ${theirs.lowest} to ${theirs.highest}`;
       throw new KafkaError(
         "UNSUPPORTED_VERSION",
-        `${name} cannot be sent to ${formatBroker(this.address)}, which ${spoken}`,
+        `${name} cannot be sent to ${formatBrokerAddress(this.address)}, which ${spoken}`,
       );
     }
     return version;
@@ -195,7 +195,7 @@ export class BrokerConnection {
 
   /** Rejects with a KafkaError. It is then unknown whether the broker has processed the request. */
   async call<Request, Response>(
-    api: Api<Request, Response>,
+    api: ApiDefinition<Request, Response>,
     messageOf: RequestBuilder<Request>,
     options: { readonly timeoutMs?: number } = {},
   ): Promise<Response> {
@@ -206,21 +206,24 @@ export class BrokerConnection {
 
   /** Like `call`, but for large responses in pooled memory. The caller must release the frame. */
   async callOnLoan<Request, Response>(
-    api: Api<Request, Response>,
+    api: ApiDefinition<Request, Response>,
     messageOf: RequestBuilder<Request>,
   ): Promise<PooledResponse<Response>> {
     return this.#callIn(this.versionOf(api), api, messageOf, this.#settings.requestTimeoutMs);
   }
 
   /** Sends a request without a response (Produce with acks 0). Resolves when its bytes were sent. */
-  async send<Request, Response>(api: Api<Request, Response>, messageOf: RequestBuilder<Request>): Promise<void> {
+  async send<Request, Response>(
+    api: ApiDefinition<Request, Response>,
+    messageOf: RequestBuilder<Request>,
+  ): Promise<void> {
     const version = this.versionOf(api);
     const { clientId, requestTimeoutMs } = this.#settings;
     const encode = (id: number) => {
       try {
         return encodeRequestFrame(api.request, version, id, clientId, messageOf(version));
       } catch (error) {
-        throw encodingError(error);
+        throw requestEncodingError(error);
       }
     };
     await this.#sendInTurn(api.request, { version, timeoutMs: requestTimeoutMs }, async () =>
@@ -267,7 +270,7 @@ export class BrokerConnection {
 
   async #callIn<Request, Response>(
     version: number,
-    api: Api<Request, Response>,
+    api: ApiDefinition<Request, Response>,
     messageOf: RequestBuilder<Request>,
     timeoutMs: number,
   ): Promise<PooledResponse<Response>> {
@@ -303,7 +306,10 @@ export class BrokerConnection {
       putOffMs: () => this.#throttledMs,
       late,
       error: () =>
-        new KafkaError("TIMED_OUT", `${formatBroker(this.address)} did not respond to ${name} within ${timeoutMs} ms`),
+        new KafkaError(
+          "TIMED_OUT",
+          `${formatBrokerAddress(this.address)} did not respond to ${name} within ${timeoutMs} ms`,
+        ),
     };
     const start = () => withTimeout(clock, send(), timeout);
     this.#calls++;
@@ -363,7 +369,7 @@ export class BrokerConnection {
       timeoutMs: this.#settings.requestTimeoutMs,
       putOffMs: () => this.#throttledMs,
       late: () => {},
-      error: () => new KafkaError("TIMED_OUT", `reauthentication to ${formatBroker(this.address)} timed out`),
+      error: () => new KafkaError("TIMED_OUT", `reauthentication to ${formatBrokerAddress(this.address)} timed out`),
     };
     await withTimeout(clock, this.#logIn(), timeout).catch(() => {
       if (!this.#isLoggingIn) {
@@ -385,7 +391,7 @@ export class BrokerConnection {
     for (const version of [3, 0]) {
       const responding = this.#callIn(version, versionsApi, version === 0 ? () => ({}) : message, connectTimeoutMs);
       ({ message: response } = await responding.catch((error: unknown) => {
-        throw notKafkaError(this.address, error);
+        throw notKafkaBrokerError(this.address, error);
       }));
       if (response.errorCode !== errorCode.UNSUPPORTED_VERSION) break;
     }

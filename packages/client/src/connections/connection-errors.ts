@@ -1,15 +1,15 @@
 /** Describes problems with an address, a connection or a request, so that the reader can fix them. */
 import { invalidResponseCode, unencodableRequestCode } from "@samsa/transport";
 import { KafkaError } from "../kafka-error.ts";
-import { type BrokerAddress, formatBroker } from "./broker-address.ts";
+import { type BrokerAddress, formatBrokerAddress } from "./broker-address.ts";
 
 /** `hint` is added to the message of a connection that was closed before the response. */
 export function noResponseError(address: BrokerAddress, api: string, error: unknown, hint: string): KafkaError {
   if (KafkaError.is(error)) return error;
-  if (codeOf(error) === unencodableRequestCode) return encodingError(error);
+  if (codeOf(error) === unencodableRequestCode) return requestEncodingError(error);
   return new KafkaError(
     "CONNECTION_FAILED",
-    `${formatBroker(address)} did not respond to ${api}: ${textOf(error)}${hint}`,
+    `${formatBrokerAddress(address)} did not respond to ${api}: ${textOf(error)}${hint}`,
     {
       cause: error,
       retriable: codeOf(error) !== invalidResponseCode,
@@ -22,13 +22,13 @@ function textOf(error: unknown): string {
 }
 
 /** The caller has passed a value that cannot be serialized. The message names its field. */
-export function encodingError(error: unknown): KafkaError {
+export function requestEncodingError(error: unknown): KafkaError {
   return new KafkaError("BAD_OPTION", `the request cannot be encoded: ${textOf(error)}`, { cause: error });
 }
 
 export function connectError(address: BrokerAddress, error: unknown): KafkaError {
   const code = codeOf(error);
-  const where = formatBroker(address);
+  const where = formatBrokerAddress(address);
   const reasons: Readonly<Record<string, string>> = {
     ECONNREFUSED: `connection refused by ${where}`,
     ENOTFOUND: `unknown host ${address.host}`,
@@ -72,8 +72,8 @@ export function describeTlsError(code: string, where: string): string | undefine
 /**
  * The first request fails if the other side is not a Kafka broker, or if it expects TLS and the client does not use it.
  */
-export function notKafkaError(address: BrokerAddress, error: unknown): KafkaError {
-  const where = formatBroker(address);
+export function notKafkaBrokerError(address: BrokerAddress, error: unknown): KafkaError {
+  const where = formatBrokerAddress(address);
   const cause = KafkaError.is(error) ? error.cause : error;
   if (isForGood(codeOf(cause))) return connectError(address, cause);
   return new KafkaError(

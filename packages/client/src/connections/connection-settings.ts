@@ -1,6 +1,6 @@
 /** The settings of all connections to a cluster. */
 import type { BufferPool, TlsOptions } from "@samsa/env";
-import type { ClientActivity } from "../diagnostics/activity.ts";
+import type { ClientActivityRecorder } from "../diagnostics/activity.ts";
 import type { BrokerConnection } from "./broker-connection.ts";
 
 export interface ConnectionSettings {
@@ -11,7 +11,7 @@ export interface ConnectionSettings {
   /** A connection that was idle for this long is closed; undefined means never. */
   readonly idleMsMax?: number;
   /** Counts and publishes the requests; undefined for connections between brokers. */
-  readonly activity?: ClientActivity;
+  readonly activity?: ClientActivityRecorder;
   /** Undefined: no TLS. A function is called for each connection, because certificates are renewed. */
   readonly tls: TlsOptions | undefined | (() => TlsOptions | undefined);
   /**

@@ -7,8 +7,8 @@
  */
 import { Backoff, type Timer, type World } from "@samsa/env";
 import { KafkaError } from "../kafka-error.ts";
-import { type BrokerAddress, formatBroker } from "./broker-address.ts";
-import { BrokerConnection, type ClientState } from "./broker-connection.ts";
+import { type BrokerAddress, formatBrokerAddress } from "./broker-address.ts";
+import { BrokerConnection, type SharedConnectionState } from "./broker-connection.ts";
 import type { ConnectionSettings } from "./connection-settings.ts";
 
 /**
@@ -49,13 +49,13 @@ const reconnectBackoffMs = { min: 50, max: 1000 };
 /** Thousands of pages may wait for one gateway, and must not all come back at the same time. */
 const gatewayBackoffMs = { min: 200, max: 30_000, jitterShare: 0.5 };
 
-export class Connections {
+export class ConnectionPool {
   readonly #world: World;
   readonly #settings: ConnectionSettings;
   readonly #entries = new Map<string, PoolEntry>();
   /** Includes replaced connections with requests in flight. */
   readonly #open = new Set<BrokerConnection>();
-  readonly #state: ClientState = { hasResponse: false };
+  readonly #state: SharedConnectionState = { hasResponse: false };
   #isClosed = false;
   /** The timer that checks for idle connections; undefined without connections. */
   #idleTimer: Timer | undefined;
@@ -74,7 +74,7 @@ export class Connections {
   /** Rejects with a KafkaError if the broker cannot be reached. */
   to(address: BrokerAddress, purpose: ConnectionPurpose = "requests"): Promise<BrokerConnection> {
     if (this.#isClosed) return Promise.reject(new KafkaError("CLOSED", "the client is closed"));
-    const key = `${purpose} ${formatBroker(address)}`;
+    const key = `${purpose} ${formatBrokerAddress(address)}`;
     let entry = this.#entries.get(key);
     if (entry === undefined) {
       const backoff = new Backoff(this.#world, address.url === undefined ? reconnectBackoffMs : gatewayBackoffMs);
@@ -89,7 +89,7 @@ export class Connections {
 
   /** Closes this connection at once. Only for requests that may be repeated, such as fetches. */
   cut(address: BrokerAddress, purpose: ConnectionPurpose): void {
-    this.#entries.get(`${purpose} ${formatBroker(address)}`)?.connection?.cut();
+    this.#entries.get(`${purpose} ${formatBrokerAddress(address)}`)?.connection?.cut();
   }
 
   /**
@@ -106,7 +106,7 @@ export class Connections {
 
   /** The number of requests in flight to this broker; undefined without a connection. */
   inFlight(address: BrokerAddress): number | undefined {
-    const connection = this.#entries.get(`requests ${formatBroker(address)}`)?.connection;
+    const connection = this.#entries.get(`requests ${formatBrokerAddress(address)}`)?.connection;
     return connection?.isOver === false ? connection.inFlight : undefined;
   }
 
@@ -119,7 +119,7 @@ export class Connections {
    * would wait for its responses.
    */
   keepOnly(addresses: readonly BrokerAddress[]): void {
-    const kept = new Set(addresses.map(formatBroker));
+    const kept = new Set(addresses.map(formatBrokerAddress));
     this.#end((key, { opening }) => opening === undefined && !kept.has(key.slice(key.lastIndexOf(" ") + 1)));
   }
 
@@ -184,10 +184,10 @@ export class Connections {
       entry.backoff.succeeded();
       this.#gatewayBackoff.succeeded();
       const { activity } = this.#settings;
-      activity?.connection(formatBroker(address), "opened");
+      activity?.connection(formatBrokerAddress(address), "opened");
       void connection.over.then(() => {
         this.#open.delete(connection);
-        activity?.connection(formatBroker(address), "closed");
+        activity?.connection(formatBrokerAddress(address), "closed");
       });
       this.#watchIdle();
       this.#wasLetIn = true;
@@ -197,7 +197,7 @@ export class Connections {
       if (isNotOpened(error)) this.#gatewayBackoff.failed();
       else entry.backoff.failed();
       const failure = this.#wasLetIn ? passing(error) : error;
-      if (KafkaError.is(failure)) this.#settings.activity?.connection(formatBroker(address), "failed", failure);
+      if (KafkaError.is(failure)) this.#settings.activity?.connection(formatBrokerAddress(address), "failed", failure);
       throw failure;
     } finally {
       entry.opening = undefined;

@@ -5,7 +5,7 @@ import { type RunningNode, startNode } from "samsa";
 import { Kafka } from "../kafka.ts";
 import { FakeGateway } from "../testing/fake-gateway.ts";
 import { text } from "../values/value-type.ts";
-import { formatBroker, gatewayAddressOf, parseBrokers } from "./broker-address.ts";
+import { formatBrokerAddress, gatewayAddressOf, parseBrokerAddresses } from "./broker-address.ts";
 
 let node: RunningNode;
 let gateway: FakeGateway;
@@ -21,11 +21,11 @@ after(async () => {
 });
 
 test("a gateway's URL connects to any broker, and with a broker id appended to that broker", () => {
-  const [any] = parseBrokers("wss://shop.example.org/kafka/?via=eu", undefined);
+  const [any] = parseBrokerAddresses("wss://shop.example.org/kafka/?via=eu", undefined);
   assert.deepEqual(any, { host: "shop.example.org", port: 443, url: "wss://shop.example.org/kafka/?via=eu" });
   const third = gatewayAddressOf(any?.url ?? "", 3, { host: "10.0.0.3", port: 9092 });
   assert.deepEqual(third, { host: "10.0.0.3", port: 9092, url: "wss://shop.example.org/kafka/3?via=eu" });
-  assert.equal(formatBroker(third), "wss://shop.example.org/kafka/3");
+  assert.equal(formatBrokerAddress(third), "wss://shop.example.org/kafka/3");
   assert.equal(gatewayAddressOf("ws://[::1]:8080", 0, third).url, "ws://[::1]:8080/0");
 });
 

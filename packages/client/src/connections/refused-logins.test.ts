@@ -9,8 +9,8 @@ import { saslHandshakeRequest } from "@samsa/protocol/messages/sasl-handshake-re
 import { saslHandshakeResponse } from "@samsa/protocol/messages/sasl-handshake-response";
 import { Kafka } from "../kafka.ts";
 import { ScriptedBroker } from "../testing/scripted-broker.ts";
-import { Connections } from "./connections.ts";
-import { authenticator } from "./sasl/authenticator.ts";
+import { ConnectionPool } from "./connections.ts";
+import { createSaslAuthenticator } from "./sasl/authenticator.ts";
 
 const sasl = { mechanism: "PLAIN", username: "shop", password: "secret" } as const;
 
@@ -27,12 +27,12 @@ test("an authentication failure is fatal only if no login has succeeded before",
   const simulation = createSimulation({ seed: 1 });
   let refusals = 1;
   const broker = await startBroker(simulation, "broker", () => refusals-- > 0);
-  const connections = new Connections(simulation.world("client"), {
+  const connections = new ConnectionPool(simulation.world("client"), {
     clientId: "client",
     connectTimeoutMs: 1000,
     requestTimeoutMs: 1000,
     tls: undefined,
-    authenticate: authenticator(sasl),
+    authenticate: createSaslAuthenticator(sasl),
   });
   const address = { host: "broker", port: 9092 };
   const connect = () => simulation.settle(connections.to(address), { eventsMax: 10_000 });

@@ -58,13 +58,13 @@ export interface ServersOfBroker {
   readonly journal?: JournalStatus;
 }
 
-export interface ServersRequest extends DescribeClusterRequest {
+export interface DescribeServersRequest extends DescribeClusterRequest {
   readonly includeServers?: boolean;
   /** Requires `includeServers`. */
   readonly includeHealth?: boolean;
 }
 
-export interface ServersResponse extends DescribeClusterResponse {
+export interface DescribeServersResponse extends DescribeClusterResponse {
   readonly ofBroker?: ServersOfBroker | undefined;
 }
 
@@ -74,7 +74,7 @@ const healthText = "health";
 const brokerEndpoints = 1;
 const brokerBytesMin = 11;
 
-export const serversRequest: MessageCodec<ServersRequest> = {
+export const describeServersRequest: MessageCodec<DescribeServersRequest> = {
   ...describeClusterRequest,
   encode(writer, version, message) {
     if (version > 0 || message.includeServers !== true) return describeClusterRequest.encode(writer, version, message);
@@ -96,7 +96,7 @@ export const serversRequest: MessageCodec<ServersRequest> = {
   },
 };
 
-export const serversResponse: MessageCodec<ServersResponse> = {
+export const describeServersResponse: MessageCodec<DescribeServersResponse> = {
   ...describeClusterResponse,
   encode(writer, version, message) {
     if (version > 0 || message.ofBroker === undefined) return describeClusterResponse.encode(writer, version, message);

@@ -11,8 +11,8 @@ import { saslHandshakeResponse } from "@samsa/protocol/messages/sasl-handshake-r
 import { ScriptedBroker } from "../testing/scripted-broker.ts";
 import type { BrokerConnection } from "./broker-connection.ts";
 import type { ConnectionSettings } from "./connection-settings.ts";
-import { Connections } from "./connections.ts";
-import { authenticator } from "./sasl/authenticator.ts";
+import { ConnectionPool } from "./connections.ts";
+import { createSaslAuthenticator } from "./sasl/authenticator.ts";
 
 const api = { request: listOffsetsRequest, response: listOffsetsResponse };
 const sessionMs = 2000;
@@ -40,7 +40,7 @@ function play(
       if (delayMs(replicaId) > 0) await sleep(delayMs(replicaId));
       return { throttleTimeMs: throttleMs(replicaId) };
     });
-  const connections = new Connections(simulation.world("client"), {
+  const connections = new ConnectionPool(simulation.world("client"), {
     clientId: "client",
     connectTimeoutMs: 1000,
     requestTimeoutMs: 1000,
@@ -85,12 +85,12 @@ test("an expiring SASL session is reauthenticated on the same connection, and re
         if (name === "SaslHandshake")
           assert.equal(requested[index + 1], "SaslAuthenticate", "nothing comes between them");
     },
-    { authenticate: authenticator({ mechanism: "PLAIN", username: "shop", password: "secret" }) },
+    { authenticate: createSaslAuthenticator({ mechanism: "PLAIN", username: "shop", password: "secret" }) },
   ));
 
 test("a failed reauthentication closes the connection, and the next request logs in again", () => {
   let isRefused = false;
-  const plain = authenticator({ mechanism: "PLAIN", username: "shop", password: "secret" });
+  const plain = createSaslAuthenticator({ mechanism: "PLAIN", username: "shop", password: "secret" });
   const authenticate = async (connection: BrokerConnection): Promise<number> => {
     const validMs = await plain(connection);
     assert(!isRefused, "the broker has changed its mind");

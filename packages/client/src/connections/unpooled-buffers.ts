@@ -17,7 +17,7 @@ const reusedBytesMin = 16 * 1024;
  * Large responses use memory from the pool, which is reused when they are released. Small responses have their own
  * memory and may be kept.
  */
-export function reusedBuffers(pool: BufferPool): BufferPool {
+export function poolLargeBuffersOnly(pool: BufferPool): BufferPool {
   return {
     get outstanding() {
       return pool.outstanding;

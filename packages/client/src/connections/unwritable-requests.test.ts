@@ -7,7 +7,7 @@ import { createSimulation } from "@samsa/env/simulated";
 import { listOffsetsRequest } from "@samsa/protocol/messages/list-offsets-request";
 import { listOffsetsResponse } from "@samsa/protocol/messages/list-offsets-response";
 import { ScriptedBroker } from "../testing/scripted-broker.ts";
-import { Connections } from "./connections.ts";
+import { ConnectionPool } from "./connections.ts";
 
 const api = { request: listOffsetsRequest, response: listOffsetsResponse };
 const messageOf = (timestamp: unknown) => () => ({
@@ -22,7 +22,7 @@ test("a request that cannot be encoded fails with the field's name, and does not
     ({ topics }) => ({ throttleTimeMs: Number(topics[0]?.partitions[0]?.timestamp) }),
   );
   await simulation.settle(broker.listen(), { eventsMax: 100 });
-  const connections = new Connections(simulation.world("client"), {
+  const connections = new ConnectionPool(simulation.world("client"), {
     clientId: "client",
     connectTimeoutMs: 1000,
     requestTimeoutMs: 1000,

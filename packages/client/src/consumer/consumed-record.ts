@@ -1,17 +1,17 @@
 /** A record as the application receives it from a consumer. */
 import type { RecordView } from "@samsa/protocol/records";
-import type { Committable, GroupIdentity, RecordReader } from "../offsets/group-identity.ts";
-import { type ReceivedFields, ReceivedRecord } from "./received-record.ts";
+import type { CommittableRecord, GroupIdentity, OriginatingConsumer } from "../offsets/group-identity.ts";
+import { ReceivedRecord, type ReceivedRecordFields } from "./received-record.ts";
 
-export class ConsumedRecord<Key, Value> extends ReceivedRecord<Key, Value> implements Committable {
-  readonly #reader: RecordReader;
+export class ConsumedRecord<Key, Value> extends ReceivedRecord<Key, Value> implements CommittableRecord {
+  readonly #reader: OriginatingConsumer;
   readonly #topicId: string | undefined;
 
   /** @internal */
   constructor(
-    fields: ReceivedFields<Key, Value>,
+    fields: ReceivedRecordFields<Key, Value>,
     headers: RecordView | undefined,
-    reader: RecordReader,
+    reader: OriginatingConsumer,
     topicId: string | undefined,
   ) {
     super(fields, headers);
@@ -25,7 +25,7 @@ export class ConsumedRecord<Key, Value> extends ReceivedRecord<Key, Value> imple
   }
 
   /** The consumer that read this record. A transaction commits the record through it. */
-  get reader(): RecordReader {
+  get reader(): OriginatingConsumer {
     return this.#reader;
   }
 

@@ -1,111 +1,115 @@
 /** The rules for the options of a consumer. */
 import type { Logger } from "@samsa/env";
 import {
-  anyOfRules,
-  atLeast,
-  callback,
+  booleanRule,
   checkOption,
   checkOptions,
-  flag,
-  listOf,
+  functionRule,
+  listRule,
+  minimumRule,
+  type OptionRule,
   type OptionRules,
-  object,
-  oneOf,
-  type Rule,
-  required,
-  text,
-  wholeNumber,
+  objectRule,
+  oneOfRule,
+  requiredRule,
+  stringRule,
+  unionRule,
+  wholeNumberRule,
 } from "../check-options.ts";
 import type { TopicPartition } from "../offsets/topic-partition.ts";
 import type { ConsumerOptions } from "./consumer-options.ts";
 
-const anyNumber = atLeast(0);
-const offset = wholeNumber(0, Number.MAX_SAFE_INTEGER);
-export const nameRule: Rule = {
+const anyNumber = minimumRule(0);
+const offset = wholeNumberRule(0, Number.MAX_SAFE_INTEGER);
+export const nonEmptyNameRule: OptionRule = {
   admits: (value) => typeof value === "string" && value !== "",
   says: "a non-empty string",
 };
-const pattern: Rule = { admits: (value) => object.admits(value) && "source" in (value as object), says: "a RegExp" };
-export const topicsRule: Rule = anyOfRules(
+const pattern: OptionRule = {
+  admits: (value) => objectRule.admits(value) && "source" in (value as object),
+  says: "a RegExp",
+};
+export const topicsRule: OptionRule = unionRule(
   "a topic name, a list of names, or a RegExp",
-  nameRule,
-  listOf(nameRule),
+  nonEmptyNameRule,
+  listRule(nonEmptyNameRule),
   pattern,
 );
-const partition: Rule = {
+const partition: OptionRule = {
   admits: (value) => {
-    if (!object.admits(value)) return false;
+    if (!objectRule.admits(value)) return false;
     const caller = value as Partial<TopicPartition & { readonly offset: number }>;
     const isOffset = caller.offset === undefined || offset.admits(caller.offset);
-    return nameRule.admits(caller.topic) && wholeNumber(0).admits(caller.partition) && isOffset;
+    return nonEmptyNameRule.admits(caller.topic) && wholeNumberRule(0).admits(caller.partition) && isOffset;
   },
   says: "in the form { topic, partition } or { topic, partition, offset }",
 };
-const deadLetters: Rule = {
+const deadLetters: OptionRule = {
   admits: (value) =>
-    object.admits(value) && nameRule.admits((value as { readonly deadLetterTopic?: unknown }).deadLetterTopic),
+    objectRule.admits(value) &&
+    nonEmptyNameRule.admits((value as { readonly deadLetterTopic?: unknown }).deadLetterTopic),
   says: "in the form { deadLetterTopic }",
 };
 
 // Java's numbers for the first and the last record work too.
-const startPosition = anyOfRules(
+const startPosition = unionRule(
   '"earliest", "latest", "none", or a time in milliseconds',
-  oneOf("earliest", "latest", "none"),
-  atLeast(-2),
+  oneOfRule("earliest", "latest", "none"),
+  minimumRule(-2),
 );
-const startPositions: Rule = {
+const startPositions: OptionRule = {
   // A Date or a Map has no values of its own, and must not pass for an object without topics.
   admits: (value) =>
     Object.prototype.toString.call(value) === "[object Object]" &&
     Object.values(value as object).every(startPosition.admits),
   says: "an object with start positions",
 };
-const assignorName = oneOf("range", "roundrobin", "cooperative-sticky", "RoundRobinAssigner");
-const customAssignor: Rule = {
+const assignorName = oneOfRule("range", "roundrobin", "cooperative-sticky", "RoundRobinAssigner");
+const customAssignor: OptionRule = {
   admits: (value) => {
     const { name, assign } = (value ?? {}) as { readonly name?: unknown; readonly assign?: unknown };
-    return nameRule.admits(name) && callback.admits(assign);
+    return nonEmptyNameRule.admits(name) && functionRule.admits(assign);
   },
   says: "in the form { name, assign }",
 };
 
 export const consumerOptionRules: OptionRules<ConsumerOptions<never, never>> = {
-  group: nameRule,
+  group: nonEmptyNameRule,
   topics: topicsRule,
-  partitions: listOf(partition),
-  until: oneOf("end"),
-  from: anyOfRules(`${startPosition.says}, or an object with these by topic`, startPosition, startPositions),
-  key: object,
-  value: object,
-  onBadRecord: anyOfRules(
+  partitions: listRule(partition),
+  until: oneOfRule("end"),
+  from: unionRule(`${startPosition.says}, or an object with these by topic`, startPosition, startPositions),
+  key: objectRule,
+  value: objectRule,
+  onBadRecord: unionRule(
     '"stop", "skip", { deadLetterTopic } or a function',
-    oneOf("stop", "skip"),
+    oneOfRule("stop", "skip"),
     deadLetters,
-    callback,
+    functionRule,
   ),
-  isolation: oneOf("read_committed", "read_uncommitted"),
-  protocol: oneOf("classic", "consumer"),
-  assignors: listOf(anyOfRules(`${assignorName.says}, or ${customAssignor.says}`, assignorName, customAssignor)),
-  instanceId: nameRule,
-  sessionTimeoutMs: wholeNumber(1),
-  heartbeatIntervalMs: wholeNumber(1),
-  rebalanceTimeoutMs: wholeNumber(1),
+  isolation: oneOfRule("read_committed", "read_uncommitted"),
+  protocol: oneOfRule("classic", "consumer"),
+  assignors: listRule(unionRule(`${assignorName.says}, or ${customAssignor.says}`, assignorName, customAssignor)),
+  instanceId: nonEmptyNameRule,
+  sessionTimeoutMs: wholeNumberRule(1),
+  heartbeatIntervalMs: wholeNumberRule(1),
+  rebalanceTimeoutMs: wholeNumberRule(1),
   handlerTimeoutMs: anyNumber,
-  autoCommit: flag,
+  autoCommit: booleanRule,
   commitIntervalMs: anyNumber,
-  bufferBytes: atLeast(1),
-  fetchBytesMin: wholeNumber(0),
-  fetchBytesMax: wholeNumber(1),
-  fetchPartitionBytesMax: wholeNumber(1),
-  fetchWaitMsMax: wholeNumber(0),
-  partitionBytes: wholeNumber(1),
-  maxWaitMs: wholeNumber(0),
-  rack: text,
-  onDeleted: callback,
-  onJoined: callback,
-  onAssigned: callback,
-  onRevoked: callback,
-  onLost: callback,
+  bufferBytes: minimumRule(1),
+  fetchBytesMin: wholeNumberRule(0),
+  fetchBytesMax: wholeNumberRule(1),
+  fetchPartitionBytesMax: wholeNumberRule(1),
+  fetchWaitMsMax: wholeNumberRule(0),
+  partitionBytes: wholeNumberRule(1),
+  maxWaitMs: wholeNumberRule(0),
+  rack: stringRule,
+  onDeleted: functionRule,
+  onJoined: functionRule,
+  onAssigned: functionRule,
+  onRevoked: functionRule,
+  onLost: functionRule,
 };
 
 /** Without a group nothing is committed, so `autoCommit` would have no meaning. */
@@ -117,7 +121,7 @@ const rulesWithoutGroup: typeof consumerOptionRules = {
 /**
  * Returns the options without those that are null, because null stands for the default. Throws KafkaError BAD_OPTION.
  */
-export function checkedConsumerOptions<Key, Value>(
+export function validateConsumerOptions<Key, Value>(
   options: ConsumerOptions<Key, Value>,
   logger: Logger,
 ): ConsumerOptions<Key, Value> {
@@ -127,18 +131,18 @@ export function checkedConsumerOptions<Key, Value>(
 }
 
 export function checkTopics(value: unknown): void {
-  checkOption("consumer.subscribe", "topics", value, required(topicsRule));
+  checkOption("consumer.subscribe", "topics", value, requiredRule(topicsRule));
 }
 
 export function checkOffset(caller: string, value: unknown): void {
-  checkOption(caller, "offset", value, required(offset));
+  checkOption(caller, "offset", value, requiredRule(offset));
 }
 
-export function checkTime(caller: string, value: unknown): void {
-  checkOption(caller, "timestamp", value, required(atLeast(-2)));
+export function checkTimestampArgument(caller: string, value: unknown): void {
+  checkOption(caller, "timestamp", value, requiredRule(minimumRule(-2)));
 }
 
 /** Checks a number of records, such as the size of a batch. */
-export function checkCount(caller: string, countName: string, value: unknown): void {
-  checkOption(caller, countName, value, required(atLeast(0)));
+export function checkRecordCount(caller: string, countName: string, value: unknown): void {
+  checkOption(caller, countName, value, requiredRule(minimumRule(0)));
 }

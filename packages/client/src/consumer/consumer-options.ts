@@ -177,7 +177,7 @@ export interface ConsumerSettings {
 const gatewayDefaults = { bufferBytes: 2_097_152, fetchPartitionBytesMax: 262_144, fetchWaitMsMax: 30_000 };
 const directDefaults = { bufferBytes: 52_428_800, fetchPartitionBytesMax: 1_048_576, fetchWaitMsMax: 500 };
 
-export function consumerSettings(
+export function resolveConsumerSettings(
   options: ConsumerOptions<never, never>,
   number: number,
   isBehindGateway = false,

@@ -15,27 +15,32 @@ import type { Logger } from "@samsa/env";
 import { releaseIfDeadlocked } from "../callers/release-if-deadlocked.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import { type CallOptions, Deadline } from "../cluster/deadline.ts";
-import { tracedHandler, tracedLoop } from "../diagnostics/traced-processing.ts";
+import { traceRecordHandler, traceRecordLoop } from "../diagnostics/traced-processing.ts";
 import { KafkaError } from "../kafka-error.ts";
-import { type Committable, type GroupIdentity, type OffsetToCommit, toRecordList } from "../offsets/group-identity.ts";
-import { offsetsForTimestamp, specialTimestamp } from "../offsets/list-offsets.ts";
+import {
+  type CommittableRecord,
+  type GroupIdentity,
+  type OffsetToCommit,
+  toRecordList,
+} from "../offsets/group-identity.ts";
+import { listOffsetsForTimestamp, listOffsetsTimestamps } from "../offsets/list-offsets.ts";
 import { isRetriablePartitionError } from "../offsets/retriable-errors.ts";
 import type { LogPosition, TopicPartition } from "../offsets/topic-partition.ts";
-import { prepareRecord, recordOriginOf, waitUntilPrepared } from "../values/prepare-record.ts";
+import { prepareDeserialization, recordOriginOf, waitUntilDeserializable } from "../values/prepare-record.ts";
 import { decodeValue, type ValueType } from "../values/value-type.ts";
 import { ConsumedRecord } from "./consumed-record.ts";
-import { checkCount, checkOffset, checkTime, checkTopics } from "./consumer-option-rules.ts";
+import { checkOffset, checkRecordCount, checkTimestampArgument, checkTopics } from "./consumer-option-rules.ts";
 import { type BadRecord, type ConsumerOptions, type ConsumerSettings, startPositionOf } from "./consumer-options.ts";
 import { AssignedPartitions } from "./group/assigned-partitions.ts";
-import { Commits } from "./group/commits.ts";
+import { OffsetCommitter } from "./group/commits.ts";
 import { createMembership } from "./group/create-membership.ts";
 import type { Membership } from "./group/membership.ts";
 import { PausedPartitions } from "./group/paused-partitions.ts";
 import { RebalanceCallbacks } from "./group/rebalance-callbacks.ts";
-import { SubscribedTopics, type Topics } from "./group/subscribed-topics.ts";
+import { SubscribedTopics, type TopicsOption } from "./group/subscribed-topics.ts";
 import { HandlerTimeout } from "./handler-timeout.ts";
 import { KeyOrderedRunner } from "./key-ordered-runner.ts";
-import { LoopContext } from "./loop-context.ts";
+import { ConsumerLoopContext } from "./loop-context.ts";
 import { EndOffsetWatcher } from "./reading/end-offset-watcher.ts";
 import {
   FetchedRecordIterator,
@@ -44,9 +49,9 @@ import {
   takeRecordBatch,
 } from "./reading/fetched-record-iterator.ts";
 import { Fetcher } from "./reading/fetcher.ts";
-import { NewPartitions } from "./reading/new-partitions.ts";
+import { NewPartitionDetector } from "./reading/new-partitions.ts";
 import type { PartitionState } from "./reading/partition-state.ts";
-import { Positions } from "./reading/positions.ts";
+import { StartPositionResolver } from "./reading/positions.ts";
 import { ReceivedRecord } from "./received-record.ts";
 
 export interface ConsumerContext {
@@ -76,10 +81,10 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
   readonly #assigned: AssignedPartitions;
   readonly #paused: PausedPartitions;
   /** Undefined unless `from` may be `latest`. */
-  readonly #newPartitions: NewPartitions | undefined;
-  readonly #positions: Positions;
+  readonly #newPartitions: NewPartitionDetector | undefined;
+  readonly #positions: StartPositionResolver;
   readonly #fetcher: Fetcher;
-  readonly #commits: Commits;
+  readonly #commits: OffsetCommitter;
   readonly #membership: Membership;
   /** Undefined if the application assigns the partitions itself. */
   readonly #topics: SubscribedTopics | undefined;
@@ -87,7 +92,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
   /** Undefined without the option `until`. */
   readonly #endWatch: EndOffsetWatcher | undefined;
   readonly #limit: HandlerTimeout;
-  readonly #loops = new LoopContext<RecordInProgress>();
+  readonly #loops = new ConsumerLoopContext<RecordInProgress>();
   /** True while the membership is running. After a failure the next loop restarts it. */
   #isMember = false;
   #isConnected = false;
@@ -108,7 +113,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
     const membershipOptions = { ...context, topics: this.#topics };
     this.#membership = createMembership(membershipOptions, options as unknown as ConsumerOptions<never, never>);
     const byName = new Map<string, PartitionState>();
-    this.#commits = new Commits({ ...context, membership: this.#membership, partitions: byName });
+    this.#commits = new OffsetCommitter({ ...context, membership: this.#membership, partitions: byName });
     this.#callbacks = new RebalanceCallbacks(options, (error) => this.#ready.fail(error));
     this.#assigned = new AssignedPartitions({
       ...context,
@@ -124,13 +129,15 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
     const subscription = () => this.#topics?.subscription ?? [...new Set(withoutOffset.map(({ topic }) => topic))];
     const { from } = context.settings;
     this.#newPartitions =
-      from === "latest" || typeof from === "object" ? new NewPartitions({ ...context, subscription }) : undefined;
+      from === "latest" || typeof from === "object"
+        ? new NewPartitionDetector({ ...context, subscription })
+        : undefined;
     const reading = {
       ...context,
       partitions: () => this.#assigned.inTurn,
       failed: (partition: PartitionState, error: unknown) => this.#failPartition(partition, error),
     };
-    this.#positions = new Positions({
+    this.#positions = new StartPositionResolver({
       ...reading,
       newPartitions: this.#newPartitions,
       group: () => this.#commits.group,
@@ -170,7 +177,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
 
   /** Yields one record after the other. Only one loop may run at a time. */
   [Symbol.asyncIterator](): AsyncGenerator<ConsumedRecord<Key, Value>, void, undefined> {
-    return tracedLoop(this.#loops.marked(this.#records()), this.#context.settings.group);
+    return traceRecordLoop(this.#loops.marked(this.#records()), this.#context.settings.group);
   }
 
   /**
@@ -185,9 +192,9 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
     readonly recordsMax?: number;
     readonly bytesMax?: number;
   } = {}): AsyncGenerator<readonly ConsumedRecord<Key, Value>[], void, undefined> {
-    checkCount("consumer.batches", "recordsMax", recordsMax);
-    checkCount("consumer.batches", "bytesMax", bytesMax);
-    return tracedLoop(this.#loops.marked(this.#batches(recordsMax, bytesMax)), this.#context.settings.group);
+    checkRecordCount("consumer.batches", "recordsMax", recordsMax);
+    checkRecordCount("consumer.batches", "bytesMax", bytesMax);
+    return traceRecordLoop(this.#loops.marked(this.#batches(recordsMax, bytesMax)), this.#context.settings.group);
   }
 
   async *#records(): AsyncGenerator<ConsumedRecord<Key, Value>, void, undefined> {
@@ -267,9 +274,9 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
     handler: (record: ConsumedRecord<Key, Value>) => unknown,
     { concurrency = 10 }: { readonly concurrency?: number } = {},
   ): Promise<void> {
-    checkCount("consumer.run", "concurrency", concurrency);
+    checkRecordCount("consumer.run", "concurrency", concurrency);
     await this.#start();
-    const traced = tracedHandler(handler, this.#context.settings.group);
+    const traced = traceRecordHandler(handler, this.#context.settings.group);
     const lanes = new KeyOrderedRunner(concurrency, () => this.#ready.wake());
     try {
       for (;;) {
@@ -328,7 +335,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
    * Commits all finished records and the given ones. With `autoCommit: false`, a commit that names records leaves out
    * those after them.
    */
-  async commit(records?: Committable | readonly Committable[], options: CallOptions = {}): Promise<void> {
+  async commit(records?: CommittableRecord | readonly CommittableRecord[], options: CallOptions = {}): Promise<void> {
     const given = records === undefined ? undefined : toRecordList("consumer.commit", records);
     await this.#commits.commit(given, this.#deadline(options));
   }
@@ -371,7 +378,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
   }
 
   /** Replaces the subscription. Partitions of all other topics are given up. */
-  subscribe(topics: Topics): void {
+  subscribe(topics: TopicsOption): void {
     checkTopics(topics);
     if (this.#topics === undefined)
       throw new KafkaError("BAD_OPTION", "a consumer with \\`partitions\\` has no topics");
@@ -516,8 +523,8 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
    * the types have what they need; the record is then not finished.
    */
   #prepared({ raw }: RecordInProgress): Promise<boolean> | undefined {
-    const preparing = prepareRecord(this.#types as never, raw);
-    return preparing === undefined ? undefined : waitUntilPrepared(this.#ending.signal, preparing);
+    const preparing = prepareDeserialization(this.#types as never, raw);
+    return preparing === undefined ? undefined : waitUntilDeserializable(this.#ending.signal, preparing);
   }
 
   /** Returns undefined if the record is skipped as a bad record. */
@@ -572,7 +579,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
     try {
       const { isReadCommitted } = settings;
       const options = { isReadCommitted, deadline: this.#deadline({}) };
-      const [first] = await offsetsForTimestamp(cluster, [state], specialTimestamp.earliest, options);
+      const [first] = await listOffsetsForTimestamp(cluster, [state], listOffsetsTimestamps.earliest, options);
       // It may have moved to another position, or to another member.
       if (state.isGone || state.seeks !== seeks) return;
       if (first === undefined || first.offset <= offset) this.#startOver(state);
@@ -628,10 +635,10 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
   }
 
   async #seekToTime(state: PartitionState, timestamp: number, deadline: Deadline): Promise<void> {
-    checkTime("consumer.seek", timestamp);
+    checkTimestampArgument("consumer.seek", timestamp);
     const { cluster, settings } = this.#context;
     const { isReadCommitted } = settings;
-    const [found] = await offsetsForTimestamp(cluster, [state], timestamp, { isReadCommitted, deadline });
+    const [found] = await listOffsetsForTimestamp(cluster, [state], timestamp, { isReadCommitted, deadline });
     if (found !== undefined) state.seek(found.offset);
   }
 

@@ -19,7 +19,7 @@ type Letter = RecordToSend<Bytes, Bytes>;
 /** The options of the producer. A consumed record may be larger than a producer's default limit. */
 export const deadLetterProducerOptions = { requestBytesMax: 2 ** 30 };
 
-export class DeadLetters {
+export class DeadLetterWriter {
   readonly #cluster: Cluster;
   readonly #logger: Logger;
   readonly #producer: Producer<Bytes, Bytes>;

@@ -21,8 +21,13 @@ import {
   visitRecords,
 } from "@samsa/protocol/records";
 import { KafkaError } from "../kafka-error.ts";
-import { batchEndPosition, isCompleteBatch, isMessage, lastOffsetOf } from "./reading/batches/batch-bounds.ts";
-import { type AbortedTransaction, ReadableBatches } from "./reading/batches/batches-of.ts";
+import {
+  batchEndPosition,
+  isCompleteBatch,
+  isLegacyMessage,
+  lastOffsetOfBatch,
+} from "./reading/batches/batch-bounds.ts";
+import { type AbortedTransaction, ReadableBatchFilter } from "./reading/batches/complete-batches.ts";
 import { copyHeaderBytes, type RawRecord } from "./reading/batches/raw-record.ts";
 
 /** How many record objects are created at a time. */
@@ -51,7 +56,7 @@ function ofOldFormat({ offset, timestamp, timestampType: type, key, value }: Leg
 export class FetchedRecords {
   readonly #partition: string;
   readonly #records: Buffer;
-  readonly #readable: ReadableBatches;
+  readonly #readable: ReadableBatchFilter;
   #at = 0;
   #batch: OpenBatch | undefined;
   nextOffset: number;
@@ -74,7 +79,7 @@ export class FetchedRecords {
     this.#partition = partition;
     this.#records = records;
     this.nextOffset = offset;
-    this.#readable = new ReadableBatches(aborted ?? []);
+    this.#readable = new ReadableBatchFilter(aborted ?? []);
   }
 
   get sizeInBytes(): number {
@@ -112,11 +117,11 @@ export class FetchedRecords {
   #takeMessages(taken: RawRecord[]): boolean {
     const records = this.#records;
     const start = this.#at;
-    while (taken.length < recordsAtOnce && isMessage(records, this.#at) && this.#isWhole) {
+    while (taken.length < recordsAtOnce && isLegacyMessage(records, this.#at) && this.#isWhole) {
       const from = this.nextOffset;
       try {
         const end = batchEndPosition(records, this.#at);
-        const lastOffset = lastOffsetOf(records, this.#at);
+        const lastOffset = lastOffsetOfBatch(records, this.#at);
         const message = lastOffset < from ? noRecords : records.subarray(this.#at, end);
         for (const each of readMessageSet(message, { decompressedBytesMax: inflatedBytesMax }))
           if (each.offset >= from) taken.push(ofOldFormat(each));
@@ -174,7 +179,7 @@ export class FetchedRecords {
   /** Returns the next batch with records that the consumer wants. */
   #nextBatch(): OpenBatch | undefined {
     const records = this.#records;
-    while (!isMessage(records, this.#at) && this.#isWhole) {
+    while (!isLegacyMessage(records, this.#at) && this.#isWhole) {
       const at = this.#at;
       const end = endOfBatch(records, at);
       const lastOffset = recordBatch.lastOffset(records, at);

@@ -10,7 +10,7 @@ import { CallContext } from "#callers";
 
 type Loop<Item> = AsyncGenerator<Item, void, undefined>;
 
-export class LoopContext<Handled> {
+export class ConsumerLoopContext<Handled> {
   readonly #marks = new CallContext<Loop<unknown>>();
   readonly #handled = new CallContext<Handled>();
   /** The loop that is running now. */

@@ -4,7 +4,7 @@ import { headersByName } from "../values/repeated-headers.ts";
 
 export type RecordHeaders = Readonly<Record<string, Buffer | null>>;
 
-export type ReceivedFields<Key, Value> = Omit<ReceivedRecord<Key, Value>, "headers" | "headerList">;
+export type ReceivedRecordFields<Key, Value> = Omit<ReceivedRecord<Key, Value>, "headers" | "headerList">;
 
 export class ReceivedRecord<Key, Value> {
   readonly topic: string;
@@ -20,7 +20,7 @@ export class ReceivedRecord<Key, Value> {
   readonly #headers: RecordView | undefined;
 
   /** @internal */
-  constructor(fields: ReceivedFields<Key, Value>, headers: RecordView | undefined) {
+  constructor(fields: ReceivedRecordFields<Key, Value>, headers: RecordView | undefined) {
     this.topic = fields.topic;
     this.partition = fields.partition;
     this.offset = fields.offset;

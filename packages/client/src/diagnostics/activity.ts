@@ -3,20 +3,20 @@
  * nobody may notice them otherwise.
  */
 import type { Clock, Logger } from "@samsa/env";
-import { type BrokerAddress, formatBroker } from "../connections/broker-address.ts";
+import { type BrokerAddress, formatBrokerAddress } from "../connections/broker-address.ts";
 import type { KafkaError } from "../kafka-error.ts";
 import {
   type ClientConnectionEvent,
   type ClientRebalanceEvent,
   type ClientRequestEvent,
   type ClientRetryEvent,
-  channels,
+  diagnosticsChannels,
 } from "./channels.ts";
 
 /** The minimum time between two log lines about lost records. */
 const lossMsMin = 10_000;
 
-export class ClientActivity {
+export class ClientActivityRecorder {
   readonly clientId: string;
   readonly #clock: Clock;
   readonly #logger: Logger;
@@ -46,20 +46,20 @@ export class ClientActivity {
   ): void {
     this.requests++;
     if (error !== undefined) this.requestsFailed++;
-    if (!channels.request.hasSubscribers && this.#onRequest === undefined) return;
+    if (!diagnosticsChannels.request.hasSubscribers && this.#onRequest === undefined) return;
     const { clientId } = this;
     const durationMs = this.#clock.monotonicMs() - request.sentMs;
     const api = request.api.replace(/Request$/, "");
     const event: ClientRequestEvent = {
       clientId,
-      broker: formatBroker(address),
+      broker: formatBrokerAddress(address),
       api,
       version: request.version,
       durationMs,
       responseBytes,
     };
     const published = error === undefined ? event : { ...event, error };
-    channels.request.publish(published);
+    diagnosticsChannels.request.publish(published);
     try {
       this.#onRequest?.(published);
     } catch (thrown) {
@@ -69,23 +69,23 @@ export class ClientActivity {
   }
 
   connection(broker: string, state: ClientConnectionEvent["state"], error?: KafkaError): void {
-    if (!channels.connection.hasSubscribers) return;
+    if (!diagnosticsChannels.connection.hasSubscribers) return;
     const event: ClientConnectionEvent = { clientId: this.clientId, broker, state };
-    channels.connection.publish(error === undefined ? event : { ...event, error });
+    diagnosticsChannels.connection.publish(error === undefined ? event : { ...event, error });
   }
 
   /** `what` is called only if the channel has subscribers. */
   retry(what: () => string, error: KafkaError): void {
     this.retries++;
-    if (!channels.retry.hasSubscribers) return;
+    if (!diagnosticsChannels.retry.hasSubscribers) return;
     const event: ClientRetryEvent = { clientId: this.clientId, what: what(), error };
-    channels.retry.publish(event);
+    diagnosticsChannels.retry.publish(event);
   }
 
   rebalance(change: Omit<ClientRebalanceEvent, "clientId">): void {
-    if (!channels.rebalance.hasSubscribers) return;
+    if (!diagnosticsChannels.rebalance.hasSubscribers) return;
     const event: ClientRebalanceEvent = { clientId: this.clientId, ...change };
-    channels.rebalance.publish(event);
+    diagnosticsChannels.rebalance.publish(event);
   }
 
   /** Counts records that could not be delivered. */

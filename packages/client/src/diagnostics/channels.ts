@@ -41,7 +41,7 @@ export interface ClientRebalanceEvent extends ClientEvent {
   readonly partitions: readonly { readonly topic: string; readonly partition: number }[];
 }
 
-export const channels: {
+export const diagnosticsChannels: {
   readonly request: Channel;
   readonly connection: Channel;
   readonly retry: Channel;

@@ -17,7 +17,7 @@ import {
   type TextMapGetter,
   trace,
 } from "@opentelemetry/api";
-import { createRealWorld, errorOf, silentLogger } from "@samsa/env";
+import { createRealWorld, silentLogger, toError } from "@samsa/env";
 import type { HeaderToWrite } from "@samsa/protocol/records";
 import type { ProcessTraceEvent, SendTraceEvent } from "./tracing.ts";
 
@@ -92,7 +92,7 @@ function endSpan(
   if (position !== undefined) attributes["messaging.destination.partition.id"] = String(position.partition);
   if (position !== undefined && position.offset >= 0) span.setAttribute("messaging.kafka.offset", position.offset);
   if ("error" in event) {
-    const error = errorOf(event.error);
+    const error = toError(event.error);
     attributes["error.type"] = "code" in error && typeof error.code === "string" ? error.code : error.name;
     span.recordException(error);
     span.setStatus({ code: SpanStatusCode.ERROR, message: error.message });

@@ -1,15 +1,15 @@
 /** Publishes the handlers and loops of consumers on the tracing channel `samsa:process`. */
 import type { ReceivedRecord } from "../consumer/received-record.ts";
-import { type ProcessTraceEvent, processTracing } from "./tracing.ts";
+import { type ProcessTraceEvent, processTracingChannel } from "./tracing.ts";
 
 type Received = ReceivedRecord<unknown, unknown>;
 type Loop<Item> = AsyncGenerator<Item, void, undefined>;
 
 function startProcessing({ topic, partition, offset, headerList }: Received, group: string | undefined) {
-  return processTracing.start({ topic, partition, offset, headers: headerList, group });
+  return processTracingChannel.start({ topic, partition, offset, headers: headerList, group });
 }
 
-export function tracedHandler<Item extends Received>(
+export function traceRecordHandler<Item extends Received>(
   handler: (record: Item) => unknown,
   group: string | undefined,
 ): (record: Item) => unknown {
@@ -18,26 +18,26 @@ export function tracedHandler<Item extends Received>(
     try {
       await (event.run === undefined ? handler(record) : event.run(() => handler(record)));
     } catch (error) {
-      processTracing.fail(event, error);
+      processTracingChannel.fail(event, error);
       throw error;
     }
-    processTracing.finish(event);
+    processTracingChannel.finish(event);
   };
-  return (record) => (processTracing.hasSubscribers ? traced(record) : handler(record));
+  return (record) => (processTracingChannel.hasSubscribers ? traced(record) : handler(record));
 }
 
 /**
  * Returns the same loop. Only one that starts with subscribers is traced. An error in its body looks like `break`, so
  * it is not published.
  */
-export function tracedLoop<Item extends Received | readonly Received[]>(
+export function traceRecordLoop<Item extends Received | readonly Received[]>(
   loop: Loop<Item>,
   group: string | undefined,
 ): Loop<Item> {
-  if (!processTracing.hasSubscribers) return loop;
+  if (!processTracingChannel.hasSubscribers) return loop;
   let events: ProcessTraceEvent[] = [];
   const finish = (): void => {
-    for (const event of events.splice(0)) processTracing.finish(event);
+    for (const event of events.splice(0)) processTracingChannel.finish(event);
   };
   const [next, leave] = [loop.next.bind(loop), loop.return.bind(loop)];
   loop.return = (value) => {

@@ -76,5 +76,5 @@ class RecordTracing<Event extends TraceEvent> {
   }
 }
 
-export const sendTracing: RecordTracing<SendTraceEvent> = new RecordTracing("samsa:send");
-export const processTracing: RecordTracing<ProcessTraceEvent> = new RecordTracing("samsa:process");
+export const sendTracingChannel: RecordTracing<SendTraceEvent> = new RecordTracing("samsa:send");
+export const processTracingChannel: RecordTracing<ProcessTraceEvent> = new RecordTracing("samsa:process");

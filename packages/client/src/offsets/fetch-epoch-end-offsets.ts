@@ -4,12 +4,12 @@ import { offsetForLeaderEpochRequest } from "@samsa/protocol/messages/offset-for
 import { offsetForLeaderEpochResponse } from "@samsa/protocol/messages/offset-for-leader-epoch-response";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { Deadline } from "../cluster/deadline.ts";
-import { leaderOf } from "./list-offsets.ts";
+import { requirePartitionLeader } from "./list-offsets.ts";
 import { partitionError } from "./retriable-errors.ts";
 
 const api = { request: offsetForLeaderEpochRequest, response: offsetForLeaderEpochResponse };
 
-export interface EpochQuery {
+export interface EpochEndOffsetQuery {
   readonly partition: number;
   readonly leaderEpoch: number;
   readonly currentLeaderEpoch: number;
@@ -22,13 +22,13 @@ export interface EpochQuery {
 export function fetchEpochEndOffsets(
   cluster: Cluster,
   topic: string,
-  queries: readonly EpochQuery[],
+  queries: readonly EpochEndOffsetQuery[],
   deadline: Deadline,
 ): Promise<ReadonlyMap<number, number>> {
   const what = `finding the end of a leader epoch of ${topic}`;
   return cluster.persist(what, deadline, async () => {
     await cluster.topic(topic, deadline);
-    const byLeader = Map.groupBy(queries, ({ partition }) => leaderOf(cluster, topic, partition));
+    const byLeader = Map.groupBy(queries, ({ partition }) => requirePartitionLeader(cluster, topic, partition));
     const responses = await Promise.all(
       Array.from(byLeader, ([broker, partitions]) =>
         cluster.send({ broker }, api, () => ({ replicaId: -1, topics: [{ topic, partitions }] }), { deadline }),

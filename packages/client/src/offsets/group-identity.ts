@@ -28,14 +28,14 @@ export interface OffsetToCommit {
  * An offset with the id of its topic. Brokers compare known ids, so that the offset of a deleted topic is not used for
  * a new topic with the same name.
  */
-export interface OffsetOfTopic extends OffsetToCommit {
+export interface OffsetWithTopicId extends OffsetToCommit {
   readonly topicId?: string | undefined;
 }
 
 /** Offsets to commit, with the identity that the member has at that moment. */
-export interface Commit {
+export interface GroupOffsetCommit {
   readonly group: GroupIdentity;
-  readonly offsets: readonly OffsetOfTopic[];
+  readonly offsets: readonly OffsetWithTopicId[];
   /** True if the membership waits for this commit. */
   readonly isAwaited: boolean;
 }
@@ -43,35 +43,38 @@ export interface Commit {
 /** Records whose offsets a transaction commits instead of their consumer. */
 export interface TransactionalOffsets {
   /** Called for each try. Throws if the consumer no longer has one of the partitions. */
-  readonly now: () => Commit;
+  readonly now: () => GroupOffsetCommit;
   /** Must be called when the outcome of the transaction is known. */
   readonly ended: (isCommitted: boolean) => void;
 }
 
 /** The consumer that read a record, for a transaction that commits the record. */
-export interface RecordReader {
+export interface OriginatingConsumer {
   /** The consumer's current identity in its group; undefined outside of groups. */
   readonly group: GroupIdentity | undefined;
   /** Stops the consumer's own commits for the partitions of these records until the transaction has ended. */
-  leave(records: readonly Committable[]): Promise<TransactionalOffsets>;
+  leave(records: readonly CommittableRecord[]): Promise<TransactionalOffsets>;
 }
 
 /** The part of a consumed record that a commit needs. */
-export interface Committable {
+export interface CommittableRecord {
   readonly topic: string;
   readonly partition: number;
   readonly offset: number;
   readonly leaderEpoch: number;
   /** The id of the topic when the record was read. */
   readonly topicId?: string | undefined;
-  readonly reader: RecordReader;
+  readonly reader: OriginatingConsumer;
 }
 
 /**
  * A record or a list of them. Only what is neither is looked at closely, because applications may commit each record.
  * Throws KafkaError BAD_OPTION.
  */
-export function toRecordList(caller: string, records: Committable | readonly Committable[]): readonly Committable[] {
+export function toRecordList(
+  caller: string,
+  records: CommittableRecord | readonly CommittableRecord[],
+): readonly CommittableRecord[] {
   if (Array.isArray(records)) return records;
   if (isObject(records) && "topic" in records) return [records];
   throw new KafkaError(

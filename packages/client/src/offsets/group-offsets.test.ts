@@ -6,14 +6,14 @@ import { errorCode } from "@samsa/protocol";
 import type { Cluster } from "../cluster/cluster.ts";
 import { Deadline } from "../cluster/deadline.ts";
 import { KafkaError } from "../kafka-error.ts";
-import type { Commit } from "./group-identity.ts";
+import type { GroupOffsetCommit } from "./group-identity.ts";
 import { commitOffsets } from "./group-offsets.ts";
 
 const { clock } = createRealWorld({ logger: silentLogger });
 const offsets = [{ topic: "orders", partition: 0, offset: 5 }];
 
 /** Commits to a coordinator at generation 2, as a member that learns of this generation after its first try. */
-async function commit({ isAwaited }: Pick<Commit, "isAwaited">): Promise<number> {
+async function commit({ isAwaited }: Pick<GroupOffsetCommit, "isAwaited">): Promise<number> {
   let generation = 1;
   let tries = 0;
   const cluster = {

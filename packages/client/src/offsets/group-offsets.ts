@@ -7,9 +7,14 @@ import { offsetFetchResponse } from "@samsa/protocol/messages/offset-fetch-respo
 import type { Cluster } from "../cluster/cluster.ts";
 import type { Deadline } from "../cluster/deadline.ts";
 import { KafkaError } from "../kafka-error.ts";
-import type { Commit, GroupIdentity } from "./group-identity.ts";
+import type { GroupIdentity, GroupOffsetCommit } from "./group-identity.ts";
 import { commitError } from "./retriable-errors.ts";
-import { byTopic, type LogPosition, type TopicPartition, type TopicPartitionOffset } from "./topic-partition.ts";
+import {
+  groupPartitionsByTopic,
+  type LogPosition,
+  type TopicPartition,
+  type TopicPartitionOffset,
+} from "./topic-partition.ts";
 
 /** The next versions identify topics by id instead of name. */
 const fetchApi = { request: offsetFetchRequest, response: offsetFetchResponse, highestVersion: 9 };
@@ -48,7 +53,7 @@ export interface CommittedOffsetResults {
  * Returns the committed offsets of the group. Partitions without one are left out. Waits for transactions that are
  * committing offsets.
  */
-export async function committedOffsets(
+export async function fetchCommittedOffsets(
   cluster: Cluster,
   group: OffsetFetchMember,
   partitions: readonly TopicPartition[],
@@ -74,7 +79,7 @@ export async function sendOffsetFetch(
   partitions: readonly TopicPartition[],
   deadline: Deadline,
 ): Promise<CommittedOffsetResults> {
-  const topics = byTopic(partitions, ({ partition }) => partition).map((topic) => ({
+  const topics = groupPartitionsByTopic(partitions, ({ partition }) => partition).map((topic) => ({
     name: topic.name,
     partitionIndexes: topic.partitions,
   }));
@@ -106,9 +111,9 @@ export async function sendOffsetFetch(
   return { committed, refused };
 }
 
-function commitMessage({ group, offsets }: Commit) {
+function commitMessage({ group, offsets }: GroupOffsetCommit) {
   const { groupId, memberId, instanceId, generation } = group;
-  const topics = byTopic(offsets, ({ partition, offset, leaderEpoch, metadata }) => ({
+  const topics = groupPartitionsByTopic(offsets, ({ partition, offset, leaderEpoch, metadata }) => ({
     partitionIndex: partition,
     committedOffset: offset,
     committedLeaderEpoch: leaderEpoch ?? -1,
@@ -131,7 +136,7 @@ function commitMessage({ group, offsets }: Commit) {
  * Offsets that the application names itself have no topic ids, and neither do topics of old brokers. Such commits use
  * topic names.
  */
-function commitApiFor({ offsets }: Commit) {
+function commitApiFor({ offsets }: GroupOffsetCommit) {
   const hasIds = offsets.every(({ topicId = zeroUuid }) => topicId !== zeroUuid);
   return { ...commitApi, highestVersion: hasIds ? topicIdVersion : topicIdVersion - 1 };
 }
@@ -140,7 +145,7 @@ function commitApiFor({ offsets }: Commit) {
  * Rejects if the group rejects the offsets, for example those of a former member. `now` is called for each try, and
  * throws if this member has nothing left to commit.
  */
-export async function commitOffsets(cluster: Cluster, now: () => Commit, deadline: Deadline): Promise<void> {
+export async function commitOffsets(cluster: Cluster, now: () => GroupOffsetCommit, deadline: Deadline): Promise<void> {
   const { groupId } = now().group;
   const target = { group: groupId };
   await cluster.persist(

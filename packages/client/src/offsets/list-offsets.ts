@@ -6,17 +6,22 @@ import type { Cluster } from "../cluster/cluster.ts";
 import type { Deadline } from "../cluster/deadline.ts";
 import { KafkaError } from "../kafka-error.ts";
 import { isRetriablePartitionError } from "./retriable-errors.ts";
-import { byTopic, type LogPosition, type TopicPartition, type TopicPartitionOffset } from "./topic-partition.ts";
+import {
+  groupPartitionsByTopic,
+  type LogPosition,
+  type TopicPartition,
+  type TopicPartitionOffset,
+} from "./topic-partition.ts";
 
 const listApi = { request: listOffsetsRequest, response: listOffsetsResponse };
 
-export const specialTimestamp = { latest: -1, earliest: -2 } as const;
+export const listOffsetsTimestamps = { latest: -1, earliest: -2 } as const;
 
 /**
  * Returns for each partition the offset of the first record whose timestamp is not older, or the offset for a special
  * timestamp. If there is no such record, it is the end offset.
  */
-export async function offsetsForTimestamp(
+export async function listOffsetsForTimestamp(
   cluster: Cluster,
   partitions: readonly TopicPartition[],
   timestamp: number,
@@ -26,7 +31,9 @@ export async function offsetsForTimestamp(
     for (const { topic } of partitions) await cluster.topic(topic, deadline);
     // The partition may have had no leader when the metadata was last refreshed.
     if (cluster.isOld) await cluster.refresh(deadline);
-    const byLeader = Map.groupBy(partitions, ({ topic, partition }) => leaderOf(cluster, topic, partition));
+    const byLeader = Map.groupBy(partitions, ({ topic, partition }) =>
+      requirePartitionLeader(cluster, topic, partition),
+    );
     const responses = await Promise.all(
       Array.from(byLeader, ([broker, led]) =>
         sendListOffsets(cluster, broker, led, timestamp, { isReadCommitted, deadline }),
@@ -49,7 +56,7 @@ export type ListOffsetsResult =
   | (TopicPartitionOffset & LogPosition)
   | (TopicPartition & { readonly error: KafkaError });
 
-/** Like `offsetsForTimestamp`, but sends only one request to the partitions' leader. Rejects if the whole request fails. */
+/** Like `listOffsetsForTimestamp`, but sends only one request to the partitions' leader. Rejects if the whole request fails. */
 export async function sendListOffsets(
   cluster: Cluster,
   broker: number,
@@ -57,7 +64,7 @@ export async function sendListOffsets(
   timestamp: number,
   options: ListOffsetsOptions,
 ): Promise<ListOffsetsResult[]> {
-  const topics = byTopic(partitions, ({ partition }) => ({
+  const topics = groupPartitionsByTopic(partitions, ({ partition }) => ({
     partitionIndex: partition,
     currentLeaderEpoch: -1,
     // The request needs an integer.
@@ -77,12 +84,12 @@ export async function sendListOffsets(
         found.push({ topic, partition, error: KafkaError.ofCode(code, `finding an offset of ${topic}-${partition}`) });
     }
   }
-  if (without.length === 0 || timestamp === specialTimestamp.latest) return found;
-  return [...found, ...(await sendListOffsets(cluster, broker, without, specialTimestamp.latest, options))];
+  if (without.length === 0 || timestamp === listOffsetsTimestamps.latest) return found;
+  return [...found, ...(await sendListOffsets(cluster, broker, without, listOffsetsTimestamps.latest, options))];
 }
 
 /** Throws a retriable KafkaError if the partition has no leader. */
-export function leaderOf(cluster: Cluster, topic: string, partition: number): number {
+export function requirePartitionLeader(cluster: Cluster, topic: string, partition: number): number {
   const leader = cluster.metadata.topics.get(topic)?.partitions[partition]?.leader;
   if (leader === undefined) throw KafkaError.ofCode(3, `${topic}-${partition}`);
   if (leader < 0) throw KafkaError.ofCode(5, `${topic}-${partition}`);

@@ -1,6 +1,6 @@
 /** Which errors of partitions and groups are temporary. */
 import { KafkaError } from "../kafka-error.ts";
-import type { Commit } from "./group-identity.ts";
+import type { GroupOffsetCommit } from "./group-identity.ts";
 
 /** After these errors the member rejoins or gets a new epoch, and then a retry may succeed. */
 const passingCodes: ReadonlySet<string> = new Set([
@@ -36,7 +36,7 @@ export function partitionError(code: number, what: string): KafkaError {
  * reason to give up either: the member either joins the next one, which may already have started, or loses its
  * partitions, and then `now` throws at the next try.
  */
-export function commitError(code: number, what: string, { isAwaited }: Commit): KafkaError {
+export function commitError(code: number, what: string, { isAwaited }: GroupOffsetCommit): KafkaError {
   const error = KafkaError.ofCode(code, what);
   const isAmidRebalance = error.code === "REBALANCE_IN_PROGRESS" || error.code === "STALE_MEMBER_EPOCH";
   if (!isAmidRebalance && (isAwaited || !isRetriableGroupError(error))) return error;

@@ -25,7 +25,7 @@ interface TopicWith<Partition> {
   readonly partitions: Partition[];
 }
 
-export function byTopic<From extends TopicPartition, Partition>(
+export function groupPartitionsByTopic<From extends TopicPartition, Partition>(
   all: readonly From[],
   partitionOf: (each: From) => Partition,
 ): TopicWith<Partition>[] {

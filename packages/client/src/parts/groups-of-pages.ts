@@ -1,6 +1,6 @@
 /** The same names as in `groups.ts`, for web pages: only members of groups load them. */
 import type { Deadline } from "../cluster/deadline.ts";
-import type { AssignmentOwner, Membership } from "../consumer/group/membership.ts";
+import type { AssignmentListener, Membership } from "../consumer/group/membership.ts";
 import { importClientModule } from "../import-client-module.ts";
 import type * as groups from "./groups.ts";
 
@@ -27,7 +27,7 @@ class LateMembership implements Membership {
     return this.#membership?.identity;
   }
 
-  start(owner: AssignmentOwner): void {
+  start(owner: AssignmentListener): void {
     if (this.#membership !== undefined) this.#membership.start(owner);
     else
       this.#starting = importClientModule(this.#load).then(

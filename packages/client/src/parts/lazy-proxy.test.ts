@@ -1,7 +1,7 @@
 /** A part of the client that a page loads late gets every call once, in order, and as if it had always been there. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { lazyProxy } from "./lazy-proxy.ts";
+import { createLazyProxy } from "./lazy-proxy.ts";
 
 interface Part {
   readonly waiting: number;
@@ -34,7 +34,7 @@ function setUp() {
     await next.promise;
     return part;
   };
-  const stand = lazyProxy<Part>(load, { values: { waiting: 0 }, closed: () => void unused++ });
+  const stand = createLazyProxy<Part>(load, { values: { waiting: 0 }, closed: () => void unused++ });
   return { calls, loading, stand, unused: () => unused };
 }
 

@@ -10,7 +10,7 @@ import { LazyResult } from "./lazy-result.ts";
 type Method = (...given: readonly unknown[]) => unknown;
 type Members = Readonly<Record<PropertyKey, unknown>>;
 
-export interface LazyOptions {
+export interface LazyProxyOptions {
   /** Its properties until it is loaded. */
   readonly values?: Members;
   /** Called when it is closed and was never used. */
@@ -18,9 +18,9 @@ export interface LazyOptions {
 }
 
 /** All methods must return promises, or an iterator for `for await`. */
-export function lazyProxy<Part extends object>(
+export function createLazyProxy<Part extends object>(
   load: () => Promise<Part>,
-  { values = {}, closed }: LazyOptions = {},
+  { values = {}, closed }: LazyProxyOptions = {},
 ): Part {
   let part: Members | undefined;
   let loading: Promise<Members> | undefined;

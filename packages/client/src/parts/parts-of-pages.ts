@@ -2,7 +2,7 @@
  * The same names as in `parts.ts`, for web pages: what a page does not use is not loaded. The arguments of constructors
  * are checked when the part is loaded, so the first call rejects instead.
  */
-import { lazyProxy } from "./lazy-proxy.ts";
+import { createLazyProxy } from "./lazy-proxy.ts";
 import type * as parts from "./parts.ts";
 
 type Given<Part extends abstract new (...given: never) => object> = ConstructorParameters<Part>;
@@ -15,7 +15,7 @@ export class Admin {
     // biome-ignore lint/correctness/noConstructorReturn: each subject of the administration is a late part.
     return new Proxy(this, {
       get: (_, subject) =>
-        lazyProxy(async () => {
+        createLazyProxy(async () => {
           loading ??= load();
           return (await loading)[subject as keyof parts.Admin];
         }),
@@ -28,7 +28,7 @@ export class Producer {
     const closed = (): void => context.closed(stand as never);
     const load = () =>
       import("./producing.ts").then(({ createProducer }) => createProducer({ ...context, closed }, types, options));
-    const stand = lazyProxy<parts.Producer<unknown, unknown>>(load, {
+    const stand = createLazyProxy<parts.Producer<unknown, unknown>>(load, {
       values: { recordsWaiting: 0, lag: undefined },
       closed,
     });
@@ -45,7 +45,7 @@ export class ShareConsumer {
         createShareConsumer({ ...context, closed }, types, options),
       );
     const values = { assignment: [], recordsWaiting: 0, lag: undefined };
-    const stand = lazyProxy<parts.ShareConsumer<unknown, unknown>>(load, { values, closed });
+    const stand = createLazyProxy<parts.ShareConsumer<unknown, unknown>>(load, { values, closed });
     // biome-ignore lint/correctness/noConstructorReturn: see lazy-proxy.ts
     return stand;
   }

@@ -10,7 +10,7 @@ import { compression, RecordBatchWriter, type WritableValue } from "@samsa/proto
 import type { Cluster } from "../cluster/cluster.ts";
 import type { Deadline } from "../cluster/deadline.ts";
 import { KafkaError } from "../kafka-error.ts";
-import { leaderOf } from "../offsets/list-offsets.ts";
+import { requirePartitionLeader } from "../offsets/list-offsets.ts";
 import type { TopicPartition } from "../offsets/topic-partition.ts";
 import { ProducerIdentity } from "./producer-identity.ts";
 import { produceApi } from "./sending/produce-request.ts";
@@ -67,7 +67,7 @@ export class FencedWriter {
     const response = await this.#cluster.persist(what, deadline, async () => {
       await this.#cluster.topic(topic, deadline);
       if (this.#cluster.isOld) await this.#cluster.refresh(deadline);
-      const broker = leaderOf(this.#cluster, topic, partition);
+      const broker = requirePartitionLeader(this.#cluster, topic, partition);
       const topicData = [{ name: topic, partitionData: [{ index: partition, records: bytes }] }];
       const message = { transactionalId: null, acks: -1, timeoutMs: Math.ceil(deadline.leftMs), topicData };
       const { responses } = await this.#cluster.send({ broker }, produceApi, () => message, { deadline });

@@ -4,31 +4,31 @@
  */
 import { initProducerIdRequest } from "@samsa/protocol/messages/init-producer-id-request";
 import { initProducerIdResponse } from "@samsa/protocol/messages/init-producer-id-response";
-import type { Cluster, Target } from "../cluster/cluster.ts";
+import type { Cluster, RequestTarget } from "../cluster/cluster.ts";
 import type { Deadline } from "../cluster/deadline.ts";
 import { KafkaError } from "../kafka-error.ts";
 
 const none = -1;
-export const epochMax = 32_767;
+export const producerEpochMax = 32_767;
 const api = { request: initProducerIdRequest, response: initProducerIdResponse, highestVersion: 5 };
 /** In older versions (brokers before 2.5) the request has no field for the producer's current id and epoch. */
 const namesProducerVersion = 3;
 
-export interface IdentityOptions {
+export interface ProducerIdentityOptions {
   readonly transactionalId: string | undefined;
   readonly transactionTimeoutMs: number;
 }
 
 export class ProducerIdentity {
   readonly #cluster: Cluster;
-  readonly #options: IdentityOptions;
+  readonly #options: ProducerIdentityOptions;
   producerId = none;
   producerEpoch = none;
   /** Changes with each epoch, because sequence numbers start again with it. */
   life = 0;
   #pendingRequest: Promise<void> | undefined;
 
-  constructor(cluster: Cluster, options: IdentityOptions) {
+  constructor(cluster: Cluster, options: ProducerIdentityOptions) {
     this.#cluster = cluster;
     this.#options = options;
   }
@@ -57,7 +57,7 @@ export class ProducerIdentity {
    */
   async begin(deadline: Deadline, missedEpochs = 0): Promise<void> {
     const { transactionalId = null, transactionTimeoutMs } = this.#options;
-    const target: Target = transactionalId === null ? "any" : { transactionalId };
+    const target: RequestTarget = transactionalId === null ? "any" : { transactionalId };
     const { producerId } = this;
     const producerEpoch = this.producerEpoch + missedEpochs;
     const requested = missedEpochs > 0 ? { ...api, lowestVersion: namesProducerVersion } : api;

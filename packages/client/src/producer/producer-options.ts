@@ -1,15 +1,15 @@
 /** The options of a producer. Unless stated otherwise, the defaults are those of Kafka's Java producer. */
 import type { Logger } from "@samsa/env";
 import {
-  anyOfRules,
-  atLeast,
-  callback,
+  booleanRule,
   checkOptions,
-  flag,
+  functionRule,
+  minimumRule,
+  type OptionRule,
   type OptionRules,
-  oneOf,
-  type Rule,
-  wholeNumber,
+  oneOfRule,
+  unionRule,
+  wholeNumberRule,
 } from "../check-options.ts";
 import { KafkaError } from "../kafka-error.ts";
 import type { ValueType } from "../values/value-type.ts";
@@ -96,41 +96,45 @@ export interface ProducerSettings extends SendingLimits {
 /** The field in the request has room for 32,767 bytes, and a character may take three. */
 const transactionalIdCharactersMax = 10_000;
 
-const valueType: Rule = {
+const valueType: OptionRule = {
   admits: (type) => typeof type === "object" && type !== null && "encode" in type && typeof type.encode === "function",
   says: "a value type such as text or json()",
 };
 
-export const producerRules: OptionRules<ProducerOptions<never, never>> = {
+export const producerOptionRules: OptionRules<ProducerOptions<never, never>> = {
   key: valueType,
   value: valueType,
-  acks: oneOf(-1, 0, 1),
-  compression: oneOf("none", "gzip", "snappy", "lz4", "zstd"),
-  compressionLevel: wholeNumber(-131_072, 22),
-  idempotent: flag,
-  lingerMs: atLeast(0),
-  batchBytes: wholeNumber(1),
-  requestBytesMax: wholeNumber(1),
-  bufferBytes: wholeNumber(1, Number.MAX_SAFE_INTEGER),
-  deliveryTimeoutMs: atLeast(1),
-  partitioner: anyOfRules(`a function, or one of ${partitionerNames.join(", ")}`, callback, oneOf(...partitionerNames)),
+  acks: oneOfRule(-1, 0, 1),
+  compression: oneOfRule("none", "gzip", "snappy", "lz4", "zstd"),
+  compressionLevel: wholeNumberRule(-131_072, 22),
+  idempotent: booleanRule,
+  lingerMs: minimumRule(0),
+  batchBytes: wholeNumberRule(1),
+  requestBytesMax: wholeNumberRule(1),
+  bufferBytes: wholeNumberRule(1, Number.MAX_SAFE_INTEGER),
+  deliveryTimeoutMs: minimumRule(1),
+  partitioner: unionRule(
+    `a function, or one of ${partitionerNames.join(", ")}`,
+    functionRule,
+    oneOfRule(...partitionerNames),
+  ),
   transactionalId: {
     admits: (id) => typeof id === "string" && id !== "" && id.length <= transactionalIdCharactersMax,
     says: `a string of 1 to ${transactionalIdCharactersMax} characters`,
   },
-  transactionTimeoutMs: wholeNumber(1),
+  transactionTimeoutMs: wholeNumberRule(1),
 };
 
 /** So much too early a record may expire. */
 const ageStepShare = 0.005;
 
-const gzipLevel = wholeNumber(-1, 9);
+const gzipLevel = wholeNumberRule(-1, 9);
 /** About three weeks, which is close to the longest time that a timer can wait. */
 const longestMs = 2_000_000_000;
 
 /** Throws KafkaError BAD_OPTION. */
-export function producerSettings(options: ProducerOptions<never, never>, logger: Logger): ProducerSettings {
-  checkOptions("kafka.producer", options, producerRules, logger);
+export function resolveProducerSettings(options: ProducerOptions<never, never>, logger: Logger): ProducerSettings {
+  checkOptions("kafka.producer", options, producerOptionRules, logger);
   checkTogether(options);
   const acks = options.acks ?? -1;
   const deliveryTimeoutMs = Math.min(options.deliveryTimeoutMs ?? 120_000, longestMs);

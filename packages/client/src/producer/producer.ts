@@ -11,33 +11,33 @@ import type { HeaderToWrite } from "@samsa/protocol/records";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { TopicInfo } from "../cluster/cluster-metadata.ts";
 import { type CallOptions, Deadline } from "../cluster/deadline.ts";
-import { sendTracing } from "../diagnostics/tracing.ts";
+import { sendTracingChannel } from "../diagnostics/tracing.ts";
 import { KafkaError } from "../kafka-error.ts";
-import { typeHeaderAppender } from "../values/type-headers.ts";
+import { createTypeHeaderAppender } from "../values/type-headers.ts";
 import { encodeValue, type ValueType } from "../values/value-type.ts";
 import { Delivery } from "./delivery.ts";
 import { isRecordList, MultiRecordSendResult } from "./multi-record-send-result.ts";
-import { partitionerOf } from "./partitioners/partitioner.ts";
-import { Accumulator } from "./placing/accumulator.ts";
+import { resolvePartitioner } from "./partitioners/partitioner.ts";
+import { RecordAccumulator } from "./placing/accumulator.ts";
 import {
-  checkedBytes,
-  checkedHeaders,
-  checkedTimestamp,
-  checkTopic,
+  type AtomicUnitRecord,
+  checkTopicName,
   type EncodedRecord,
-  type UnitRecord,
+  validateHeaders,
+  validateKeyOrValue,
+  validateTimestamp,
 } from "./placing/encoded-record.ts";
 import { ProducerIdentity } from "./producer-identity.ts";
 import {
   type ProducerOptions,
   type ProducerSettings,
-  producerSettings,
+  resolveProducerSettings,
   type SendingLimits,
 } from "./producer-options.ts";
-import type { BatchSettings, ProducerBatch, SentUnit } from "./sending/producer-batch.ts";
+import type { AtomicUnitMetadata, BatchSettings, ProducerBatch } from "./sending/producer-batch.ts";
 import { Sender } from "./sending/sender.ts";
 import { type SendInTransaction, Transaction } from "./transactions/transaction.ts";
-import { Transactions } from "./transactions/transactions.ts";
+import { TransactionRunner } from "./transactions/transactions.ts";
 import { type UnhandledFailure, UnhandledFailures } from "./unhandled-failures.ts";
 
 export type PartitionToSend = number | ((partitionCount: number) => number | undefined);
@@ -83,9 +83,9 @@ export class Producer<Key, Value> {
   readonly #types: ValueTypes<Key, Value>;
   readonly #completeHeaders: (headers: readonly HeaderToWrite[] | undefined) => readonly HeaderToWrite[] | undefined;
   readonly #settings: ProducerSettings;
-  readonly #accumulator: Accumulator;
+  readonly #accumulator: RecordAccumulator;
   readonly #sender: Sender;
-  readonly #transactions: Transactions;
+  readonly #transactions: TransactionRunner;
   readonly #unsettled = new Set<ProducerBatch>();
   #flushed: (() => void)[] = [];
   /** The failures since the last `flush`. */
@@ -97,8 +97,11 @@ export class Producer<Key, Value> {
     const { cluster, logger, number, requestTimeoutMs } = context;
     this.#context = context;
     this.#types = types;
-    this.#completeHeaders = typeHeaderAppender<readonly HeaderToWrite[] | undefined>(types as never);
-    this.#settings = { ...producerSettings(options as ProducerOptions<never, never>, logger), ...context.limits };
+    this.#completeHeaders = createTypeHeaderAppender<readonly HeaderToWrite[] | undefined>(types as never);
+    this.#settings = {
+      ...resolveProducerSettings(options as ProducerOptions<never, never>, logger),
+      ...context.limits,
+    };
     const settings = this.#settings;
     const identity = new ProducerIdentity(cluster, settings);
     this.#sender = new Sender({
@@ -120,11 +123,11 @@ export class Producer<Key, Value> {
         this.#accumulator.split(batch, parts);
       },
     });
-    this.#accumulator = new Accumulator({
+    this.#accumulator = new RecordAccumulator({
       cluster,
       settings,
       identity: settings.isIdempotent ? identity : undefined,
-      partitioner: partitionerOf(options.partitioner),
+      partitioner: resolvePartitioner(options.partitioner),
       filled: (queue) => {
         if (queue.open !== undefined) this.#unsettled.add(queue.open);
         this.#sender.notice(queue);
@@ -134,7 +137,7 @@ export class Producer<Key, Value> {
         this.#wakeFlushes();
       },
     });
-    this.#transactions = new Transactions({
+    this.#transactions = new TransactionRunner({
       cluster,
       settings,
       identity,
@@ -175,13 +178,13 @@ export class Producer<Key, Value> {
   async sendUnit(
     topic: TopicInfo,
     partition: number,
-    records: readonly UnitRecord[],
+    records: readonly AtomicUnitRecord[],
     own: BatchSettings,
-  ): Promise<SentUnit> {
+  ): Promise<AtomicUnitMetadata> {
     this.#checkSending(undefined);
     const { failure } = this.#transactions;
     if (failure !== undefined) throw failure.error;
-    return this.#accumulator.addUnit(topic, partition, records, own) as Promise<unknown> as Promise<SentUnit>;
+    return this.#accumulator.addUnit(topic, partition, records, own) as Promise<unknown> as Promise<AtomicUnitMetadata>;
   }
 
   /**
@@ -307,7 +310,7 @@ export class Producer<Key, Value> {
   #add(topic: string, record: RecordToSend<Key, Value>): Delivery {
     const { failure } = this.#transactions;
     if (failure !== undefined) return failedDelivery(failure.error);
-    if (typeof topic !== "string") checkTopic(topic);
+    if (typeof topic !== "string") checkTopicName(topic);
     if (typeof record !== "object" || record === null)
       throw new KafkaError("BAD_VALUE", `a record for ${topic} must be an object such as { key, value }`);
     const { key, value, headers, partition, timestamp } = record;
@@ -316,22 +319,22 @@ export class Producer<Key, Value> {
     const encoded = {
       topic,
       partition,
-      key: key === undefined ? null : checkedBytes(encodeValue(this.#types.key, key, keyName), keyName),
-      value: checkedBytes(encodeValue(this.#types.value, value, valueName), valueName),
-      headers: this.#completeHeaders(checkedHeaders(headers, topic)),
-      timestamp: checkedTimestamp(timestamp ?? this.#context.cluster.world.clock.nowMs(), topic),
+      key: key === undefined ? null : validateKeyOrValue(encodeValue(this.#types.key, key, keyName), keyName),
+      value: validateKeyOrValue(encodeValue(this.#types.value, value, valueName), valueName),
+      headers: this.#completeHeaders(validateHeaders(headers, topic)),
+      timestamp: validateTimestamp(timestamp ?? this.#context.cluster.world.clock.nowMs(), topic),
     };
-    return sendTracing.hasSubscribers ? this.#addTraced(encoded) : this.#accumulator.add(encoded);
+    return sendTracingChannel.hasSubscribers ? this.#addTraced(encoded) : this.#accumulator.add(encoded);
   }
 
   #addTraced(record: EncodedRecord): Delivery {
     const { topic, value, headers = [] } = record;
     const { clientId } = this.#context.cluster.activity;
-    const event = sendTracing.start({ clientId, topic, isTombstone: value === null, headers });
-    const fail = (error: unknown): void => sendTracing.fail(event, error);
+    const event = sendTracingChannel.start({ clientId, topic, isTombstone: value === null, headers });
+    const fail = (error: unknown): void => sendTracingChannel.fail(event, error);
     try {
-      const delivery = this.#accumulator.add({ ...record, headers: checkedHeaders(event.headers, topic) });
-      delivery.observe((result) => sendTracing.finish(Object.assign(event, { result })), fail);
+      const delivery = this.#accumulator.add({ ...record, headers: validateHeaders(event.headers, topic) });
+      delivery.observe((result) => sendTracingChannel.finish(Object.assign(event, { result })), fail);
       return delivery;
     } catch (error) {
       fail(error);

@@ -7,8 +7,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import type { RecordToSend } from "./producer.ts";
-import { producerRules } from "./producer-options.ts";
-import { producerFixture } from "./testing/producer-fixture.ts";
+import { producerOptionRules } from "./producer-options.ts";
+import { withProducerFixture } from "./testing/producer-fixture.ts";
 
 type AnyRecord = RecordToSend<string, string>;
 
@@ -43,7 +43,7 @@ const wrong: readonly (readonly [what: string, topic: unknown, record: unknown, 
 
 for (const isKnown of [false, true]) {
   test(`an invalid record is rejected without affecting others, ${isKnown ? "after" : "before"} its topic's metadata is known`, () =>
-    producerFixture(async ({ cluster, kafka }) => {
+    withProducerFixture(async ({ cluster, kafka }) => {
       const [orders] = cluster.create("orders", [0]);
       const producer = kafka.producer<string, string>();
       if (isKnown) await producer.send("orders", { value: "first" });
@@ -60,7 +60,7 @@ for (const isKnown of [false, true]) {
 }
 
 test("a timestamp with a fraction is rounded to milliseconds", () =>
-  producerFixture(async ({ cluster, kafka }) => {
+  withProducerFixture(async ({ cluster, kafka }) => {
     cluster.create("times", [0]);
     const producer = kafka.producer();
     const times = [1_700_000_000_000, 1_699_999_900_000.5, 1_700_000_100_000.25];
@@ -72,7 +72,7 @@ test("a timestamp with a fraction is rounded to milliseconds", () =>
   }));
 
 test("modifying a buffer after send does not change the record", () =>
-  producerFixture(async ({ cluster, kafka }) => {
+  withProducerFixture(async ({ cluster, kafka }) => {
     const [orders] = cluster.create("orders", [0]);
     const producer = kafka.producer();
     const value = Buffer.from("before");
@@ -83,7 +83,7 @@ test("modifying a buffer after send does not change the record", () =>
   }));
 
 test("an invalid producer option is rejected with its name", () =>
-  producerFixture(async ({ kafka }) => {
+  withProducerFixture(async ({ kafka }) => {
     const wrong = {
       key: "text",
       acks: 2,
@@ -109,7 +109,7 @@ test("an invalid producer option is rejected with its name", () =>
   }));
 
 test("send accepts several records, and rejects only the invalid one among them", () =>
-  producerFixture(async ({ cluster, kafka }) => {
+  withProducerFixture(async ({ cluster, kafka }) => {
     const [orders] = cluster.create("orders", [0]);
     const producer = kafka.producer();
     const sent = await producer.send("orders", [{ value: "a" }, { key: "k", value: "b" }]);
@@ -129,5 +129,5 @@ test("send accepts several records, and rejects only the invalid one among them"
 test("the manual documents every producer option", () => {
   const manual = readFileSync(join(import.meta.dirname, "../../../../docs/client.md"), "utf8");
   const [, options = ""] = manual.split("| option of `kafka.producer` |");
-  for (const name of Object.keys(producerRules)) assert(options.includes(`\`${name}\``), name);
+  for (const name of Object.keys(producerOptionRules)) assert(options.includes(`\`${name}\``), name);
 });

@@ -17,7 +17,7 @@ const newTopicPauseMs = 100;
 /** For one partition in one turn of the event loop. */
 const partRecordsMax = 1000;
 
-export function kafkaReplaySource(kafka: Kafka, { check, ...settings }: KafkaReplayOptions): ReplaySource {
+export function createKafkaReplaySource(kafka: Kafka, { check, ...settings }: KafkaReplayOptions): ReplaySource {
   const { name } = settings;
   let partitions: readonly number[] = [];
   return {

@@ -23,7 +23,7 @@ export interface ReplayedBatch {
 /** The offset after the last record, by partition. */
 export type EndOffsets = ReadonlyMap<number, number>;
 
-/** `kafkaReplaySource` reads a topic of a cluster. Tests have one in memory. */
+/** `createKafkaReplaySource` reads a topic of a cluster. Tests have one in memory. */
 export interface ReplaySource {
   readonly name: string;
   /** Creates the topic if it does not exist. Rejects if it is unsuitable. */

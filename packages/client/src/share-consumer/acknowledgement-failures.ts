@@ -5,7 +5,7 @@
 import type { Logger } from "@samsa/env";
 import { KafkaError } from "../kafka-error.ts";
 import type { TopicPartitionOffset } from "../offsets/topic-partition.ts";
-import { acknowledgeType } from "./acknowledgements.ts";
+import { acknowledgeTypeCodes } from "./acknowledgements.ts";
 import type { PartitionAcknowledgements } from "./share-session.ts";
 
 type OnRefused = (records: readonly TopicPartitionOffset[], error: KafkaError) => unknown;
@@ -23,7 +23,7 @@ export class AcknowledgementFailures {
   /** A failed release is ignored, because the records are delivered again anyway. */
   add({ partition: { topic, partition }, ranges }: PartitionAcknowledgements, error: unknown): void {
     const records = ranges
-      .filter(({ type }) => type === acknowledgeType.accept || type === acknowledgeType.reject)
+      .filter(({ type }) => type === acknowledgeTypeCodes.accept || type === acknowledgeTypeCodes.reject)
       .flatMap(({ first, last }) => Array.from({ length: last - first + 1 }, (_, index) => first + index))
       .map((offset) => ({ topic, partition, offset }));
     if (records.length === 0) return;

@@ -1,7 +1,7 @@
 /** The acknowledgements of a share consumer, as ranges of offsets like in the requests. */
 
 /** Kafka's codes. A gap is an offset without a record for the application. */
-export const acknowledgeType = { gap: 0, accept: 1, release: 2, reject: 3, renew: 4 } as const;
+export const acknowledgeTypeCodes = { gap: 0, accept: 1, release: 2, reject: 3, renew: 4 } as const;
 
 export interface OffsetRange {
   readonly first: number;

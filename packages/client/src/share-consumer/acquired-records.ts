@@ -8,10 +8,10 @@
 import { messageOf } from "@samsa/env";
 import { ProtocolError } from "@samsa/protocol";
 import { FetchedRecords } from "../consumer/fetched-records.ts";
-import { batchEndPosition, isCompleteBatch, lastOffsetOf } from "../consumer/reading/batches/batch-bounds.ts";
+import { batchEndPosition, isCompleteBatch, lastOffsetOfBatch } from "../consumer/reading/batches/batch-bounds.ts";
 import type { RawRecord } from "../consumer/reading/batches/raw-record.ts";
 import { KafkaError } from "../kafka-error.ts";
-import { type AcknowledgedRange, acknowledgeType, type OffsetRange } from "./acknowledgements.ts";
+import { type AcknowledgedRange, acknowledgeTypeCodes, type OffsetRange } from "./acknowledgements.ts";
 
 export interface AcquiredRange extends OffsetRange {
   readonly deliveryCount: number;
@@ -63,7 +63,7 @@ export class AcquiredRecords {
     for (;;) {
       if (this.isOver) return undefined;
       const raw = this.#nextRaw();
-      this.#skip(raw?.offset ?? Number.POSITIVE_INFINITY, acknowledgeType.gap);
+      this.#skip(raw?.offset ?? Number.POSITIVE_INFINITY, acknowledgeTypeCodes.gap);
       const range = this.#options.ranges[this.#rangeIndex];
       if (raw === undefined || range === undefined) return undefined;
       if (raw.offset < Math.max(range.first, this.#offset)) continue;
@@ -92,7 +92,7 @@ export class AcquiredRecords {
       const { partition, records } = this.#options;
       const from = this.#fetched.nextOffset;
       const { end, lastOffset } = damagedBatch(records, from);
-      this.#skip(lastOffset + 1, acknowledgeType.reject);
+      this.#skip(lastOffset + 1, acknowledgeTypeCodes.reject);
       this.#fetched = new FetchedRecords(partition, records.subarray(end), lastOffset + 1);
       const { cause } = error as KafkaError;
       const reason = messageOf(cause);
@@ -124,7 +124,7 @@ export class AcquiredRecords {
 function damagedBatch(records: Buffer, offset: number): { readonly end: number; readonly lastOffset: number } {
   try {
     for (let at = 0; isCompleteBatch(records, at); at = batchEndPosition(records, at)) {
-      const lastOffset = lastOffsetOf(records, at);
+      const lastOffset = lastOffsetOfBatch(records, at);
       if (lastOffset >= offset) return { end: batchEndPosition(records, at), lastOffset };
     }
   } catch (error) {

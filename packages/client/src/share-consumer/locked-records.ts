@@ -3,16 +3,21 @@
  * which expires or is renewed for all of them.
  */
 
-import type { PartitionOfTopic } from "../consumer/group/epochs/partitions-by-id.ts";
+import type { PartitionWithTopicId } from "../consumer/group/epochs/partitions-by-id.ts";
 import type { RawRecord } from "../consumer/reading/batches/raw-record.ts";
-import { type AcknowledgedRange, Acknowledgements, acknowledgeType, type OffsetRange } from "./acknowledgements.ts";
+import {
+  type AcknowledgedRange,
+  Acknowledgements,
+  acknowledgeTypeCodes,
+  type OffsetRange,
+} from "./acknowledgements.ts";
 import { type AcquiredRange, type AcquiredRecord, AcquiredRecords } from "./acquired-records.ts";
 
 /** How the application acknowledges a record. */
 export type AcknowledgeAction = "accept" | "release" | "reject";
 
 export interface LockedRecordsOptions {
-  readonly partition: PartitionOfTopic;
+  readonly partition: PartitionWithTopicId;
   readonly records: Buffer;
   readonly ranges: readonly AcquiredRange[];
   readonly lockedUntilMs: number;
@@ -45,7 +50,7 @@ export class RecordInProgress {
 }
 
 export class LockedRecords {
-  readonly partition: PartitionOfTopic;
+  readonly partition: PartitionWithTopicId;
   readonly #acquired: AcquiredRecords;
   readonly #acknowledge: (range: AcknowledgedRange) => void;
   readonly #inHand = new Map<number, RecordInProgress>();
@@ -69,8 +74,9 @@ export class LockedRecords {
   /** The offsets that are not acknowledged yet. */
   get ranges(): readonly OffsetRange[] {
     const all = new Acknowledgements();
-    for (const offset of this.#inHand.keys()) all.add({ first: offset, last: offset, type: acknowledgeType.renew });
-    for (const range of this.#acquired.left) all.add({ ...range, type: acknowledgeType.renew });
+    for (const offset of this.#inHand.keys())
+      all.add({ first: offset, last: offset, type: acknowledgeTypeCodes.renew });
+    for (const range of this.#acquired.left) all.add({ ...range, type: acknowledgeTypeCodes.renew });
     return all.ranges;
   }
 
@@ -90,14 +96,14 @@ export class LockedRecords {
 
   settle(offset: number, verdict: AcknowledgeAction): void {
     this.#inHand.delete(offset);
-    this.#acknowledge({ first: offset, last: offset, type: acknowledgeType[verdict] });
+    this.#acknowledge({ first: offset, last: offset, type: acknowledgeTypeCodes[verdict] });
   }
 
   /** Releases the records that were not delivered. */
   release(): void {
     const { left } = this.#acquired;
     this.#acquired.drop();
-    for (const range of left) this.#acknowledge({ ...range, type: acknowledgeType.release });
+    for (const range of left) this.#acknowledge({ ...range, type: acknowledgeTypeCodes.release });
   }
 
   /** The lock has expired, so other members may receive the records that were not delivered here. */

@@ -10,7 +10,7 @@ const renewedShare = 1 / 2;
 /** How often the locks are checked during half of a lock's duration, and during the timeout of a handler. */
 const looks = 4;
 
-export interface LocksOptions {
+export interface AcquisitionLocksOptions {
   readonly clock: Clock;
   /** The maximum time for processing a record; 0 for no limit. */
   readonly handlerTimeoutMs: number;
@@ -20,14 +20,14 @@ export interface LocksOptions {
   readonly overdue: (records: readonly RecordInProgress[]) => void;
 }
 
-export class Locks {
-  readonly #options: LocksOptions;
+export class AcquisitionLocks {
+  readonly #options: AcquisitionLocksOptions;
   readonly #locked = new Set<LockedRecords>();
   #timer: Timer | undefined;
   /** The duration of a lock. Until the broker reports it, this is Kafka's default. */
   lockMs = 30_000;
 
-  constructor(options: LocksOptions) {
+  constructor(options: AcquisitionLocksOptions) {
     this.#options = options;
   }
 

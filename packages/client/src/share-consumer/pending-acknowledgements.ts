@@ -1,21 +1,21 @@
 /** Collects acknowledgements by partition until they are sent. */
 
-import { keyOf, type PartitionOfTopic } from "../consumer/group/epochs/partitions-by-id.ts";
+import { type PartitionWithTopicId, topicIdPartitionKey } from "../consumer/group/epochs/partitions-by-id.ts";
 import { type AcknowledgedRange, Acknowledgements } from "./acknowledgements.ts";
 import type { PartitionAcknowledgements } from "./share-session.ts";
 
 export class PendingAcknowledgements {
   #byPartition = new Map<
     string,
-    { readonly partition: PartitionOfTopic; readonly acknowledgements: Acknowledgements }
+    { readonly partition: PartitionWithTopicId; readonly acknowledgements: Acknowledgements }
   >();
 
   get isEmpty(): boolean {
     return this.#byPartition.size === 0;
   }
 
-  add(partition: PartitionOfTopic, range: AcknowledgedRange): void {
-    const key = keyOf(partition);
+  add(partition: PartitionWithTopicId, range: AcknowledgedRange): void {
+    const key = topicIdPartitionKey(partition);
     let pending = this.#byPartition.get(key);
     if (pending === undefined) {
       pending = { partition, acknowledgements: new Acknowledgements() };
@@ -25,8 +25,8 @@ export class PendingAcknowledgements {
   }
 
   /** Whether all acknowledgements belong to these partitions. */
-  isOnlyOf(partitions: readonly PartitionOfTopic[]): boolean {
-    const keys = new Set(partitions.map(keyOf));
+  isOnlyOf(partitions: readonly PartitionWithTopicId[]): boolean {
+    const keys = new Set(partitions.map(topicIdPartitionKey));
     return [...this.#byPartition.keys()].every((key) => keys.has(key));
   }
 

@@ -1,20 +1,20 @@
 /** The options of a share consumer, and the rules for them. */
 import type { Logger } from "@samsa/env";
 import {
-  atLeast,
-  callback,
+  booleanRule,
   checkOptions,
-  flag,
+  functionRule,
   int32Max,
+  minimumRule,
   type OptionRules,
-  object,
-  oneOf,
-  required,
-  text,
-  wholeNumber,
+  objectRule,
+  oneOfRule,
+  requiredRule,
+  stringRule,
+  wholeNumberRule,
 } from "../check-options.ts";
-import { nameRule, topicsRule } from "../consumer/consumer-option-rules.ts";
-import type { Topics } from "../consumer/group/subscribed-topics.ts";
+import { nonEmptyNameRule, topicsRule } from "../consumer/consumer-option-rules.ts";
+import type { TopicsOption } from "../consumer/group/subscribed-topics.ts";
 import type { KafkaError } from "../kafka-error.ts";
 import type { TopicPartitionOffset } from "../offsets/topic-partition.ts";
 import type { ValueType } from "../values/value-type.ts";
@@ -23,7 +23,7 @@ export interface ShareConsumerOptions<Key, Value> {
   /** The id of the share group. Each record is delivered to one of its members. */
   readonly group: string;
   /** One topic, several topics, or a pattern that must match the whole topic name. */
-  readonly topics: Topics;
+  readonly topics: TopicsOption;
   /** The type of the keys, such as `text` or `int32`. By default they are bytes. */
   readonly key?: ValueType<Key>;
   /** The type of the values, such as `json()`. By default they are bytes. */
@@ -63,19 +63,19 @@ export interface ShareConsumerOptions<Key, Value> {
 }
 
 const rules: OptionRules<ShareConsumerOptions<never, never>> = {
-  group: required(nameRule),
-  topics: required(topicsRule),
-  key: object,
-  value: object,
-  autoAccept: flag,
-  handlerTimeoutMs: atLeast(0),
-  acquireMode: oneOf("batch_optimized", "record_limit"),
-  recordsMax: wholeNumber(1),
-  fetchBytesMin: wholeNumber(0),
-  fetchBytesMax: wholeNumber(1),
-  fetchWaitMsMax: wholeNumber(0),
-  rack: text,
-  onRefused: callback,
+  group: requiredRule(nonEmptyNameRule),
+  topics: requiredRule(topicsRule),
+  key: objectRule,
+  value: objectRule,
+  autoAccept: booleanRule,
+  handlerTimeoutMs: minimumRule(0),
+  acquireMode: oneOfRule("batch_optimized", "record_limit"),
+  recordsMax: wholeNumberRule(1),
+  fetchBytesMin: wholeNumberRule(0),
+  fetchBytesMax: wholeNumberRule(1),
+  fetchWaitMsMax: wholeNumberRule(0),
+  rack: stringRule,
+  onRefused: functionRule,
 };
 
 export interface ShareConsumerSettings {
@@ -96,7 +96,7 @@ export interface ShareConsumerSettings {
 const gatewayWaitMs = 5000;
 
 /** Throws KafkaError BAD_OPTION. */
-export function shareConsumerSettings(
+export function resolveShareConsumerSettings(
   options: ShareConsumerOptions<never, never>,
   {
     number,

@@ -15,23 +15,23 @@ import type { Logger } from "@samsa/env";
 import { releaseIfDeadlocked } from "../callers/release-if-deadlocked.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import { type CallOptions, Deadline } from "../cluster/deadline.ts";
-import { checkCount } from "../consumer/consumer-option-rules.ts";
+import { checkRecordCount } from "../consumer/consumer-option-rules.ts";
 import type { HeartbeatMembership } from "../consumer/group/epochs/heartbeat-membership.ts";
-import type { PartitionOfTopic } from "../consumer/group/epochs/partitions-by-id.ts";
+import type { PartitionWithTopicId } from "../consumer/group/epochs/partitions-by-id.ts";
 import { SubscribedTopics } from "../consumer/group/subscribed-topics.ts";
 import { KeyOrderedRunner } from "../consumer/key-ordered-runner.ts";
-import { LoopContext } from "../consumer/loop-context.ts";
-import { tracedHandler, tracedLoop } from "../diagnostics/traced-processing.ts";
+import { ConsumerLoopContext } from "../consumer/loop-context.ts";
+import { traceRecordHandler, traceRecordLoop } from "../diagnostics/traced-processing.ts";
 import { KafkaError } from "../kafka-error.ts";
 import { partitionName, type TopicPartition } from "../offsets/topic-partition.ts";
-import { prepareRecord, waitUntilPrepared } from "../values/prepare-record.ts";
+import { prepareDeserialization, waitUntilDeserializable } from "../values/prepare-record.ts";
 import type { ValueType } from "../values/value-type.ts";
 import { AcknowledgementFailures } from "./acknowledgement-failures.ts";
 import type { AcknowledgeAction, RecordInProgress } from "./locked-records.ts";
 import type { ShareConsumerOptions, ShareConsumerSettings } from "./share-consumer-options.ts";
 import { ShareFetcher } from "./share-fetcher.ts";
-import { shareMembership } from "./share-membership.ts";
-import { type ShareRecord, shareRecordOf } from "./share-record.ts";
+import { createShareMembership } from "./share-membership.ts";
+import { deserializeShareRecord, type ShareRecord } from "./share-record.ts";
 
 export interface ShareConsumerContext {
   readonly cluster: Cluster;
@@ -49,9 +49,9 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
   readonly #context: ShareConsumerContext;
   readonly #types: { readonly key: ValueType<Key>; readonly value: ValueType<Value> };
   readonly #topics: SubscribedTopics;
-  readonly #membership: HeartbeatMembership<PartitionOfTopic>;
+  readonly #membership: HeartbeatMembership<PartitionWithTopicId>;
   readonly #fetcher: ShareFetcher;
-  readonly #loops = new LoopContext<RecordInProgress>();
+  readonly #loops = new ConsumerLoopContext<RecordInProgress>();
   /** The records that a loop or a handler works on now. */
   readonly #inWork = new Set<RecordInProgress>();
   #isMember = false;
@@ -72,7 +72,7 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
     this.#types = types;
     this.#refusals = new AcknowledgementFailures(context.logger, options.onRefused);
     this.#topics = new SubscribedTopics(options.topics, context.logger);
-    this.#membership = shareMembership({ ...context, topics: this.#topics });
+    this.#membership = createShareMembership({ ...context, topics: this.#topics });
     this.#fetcher = new ShareFetcher({
       ...context,
       memberId: () => this.#membership.identity.memberId,
@@ -90,7 +90,7 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
 
   /** Yields one record after the other. Only one loop may run at a time. */
   [Symbol.asyncIterator](): AsyncGenerator<ShareRecord<Key, Value>, void, undefined> {
-    return tracedLoop(this.#loops.marked(this.#records()), this.#context.settings.group);
+    return traceRecordLoop(this.#loops.marked(this.#records()), this.#context.settings.group);
   }
 
   async *#records(): AsyncGenerator<ShareRecord<Key, Value>, void, undefined> {
@@ -121,9 +121,9 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
     handler: (record: ShareRecord<Key, Value>) => unknown,
     { concurrency = 10 }: { readonly concurrency?: number } = {},
   ): Promise<void> {
-    checkCount("shareConsumer.run", "concurrency", concurrency);
+    checkRecordCount("shareConsumer.run", "concurrency", concurrency);
     await this.#start();
-    const traced = tracedHandler(handler, this.#context.settings.group);
+    const traced = traceRecordHandler(handler, this.#context.settings.group);
     const lanes = new KeyOrderedRunner(concurrency, () => {});
     try {
       for (let taken = await this.#next(); taken !== undefined; taken = await this.#next()) {
@@ -219,9 +219,9 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
     if (this.#isMember || this.#closing !== undefined) return;
     this.#isMember = true;
     const { cluster, settings } = this.#context;
-    const publish = (change: "assigned" | "revoked" | "lost", partitions: readonly PartitionOfTopic[]) =>
+    const publish = (change: "assigned" | "revoked" | "lost", partitions: readonly PartitionWithTopicId[]) =>
       cluster.activity.rebalance({ group: settings.group, change, partitions });
-    const remove = (change: "revoked" | "lost", partitions: readonly PartitionOfTopic[]) => {
+    const remove = (change: "revoked" | "lost", partitions: readonly PartitionWithTopicId[]) => {
       publish(change, partitions);
       this.#fetcher.remove(partitions);
     };
@@ -272,10 +272,10 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
    * the types have what they need; the record is then released.
    */
   #prepared(taken: RecordInProgress): Promise<boolean> | undefined {
-    const preparing = prepareRecord(this.#types as never, taken.raw);
+    const preparing = prepareDeserialization(this.#types as never, taken.raw);
     if (preparing === undefined) return undefined;
     let isPrepared = false;
-    return waitUntilPrepared(this.#ending.signal, preparing)
+    return waitUntilDeserializable(this.#ending.signal, preparing)
       .then((result) => {
         isPrepared = result;
         return result;
@@ -292,7 +292,7 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
   #decoded(taken: RecordInProgress): ShareRecord<Key, Value> | undefined {
     this.#context.cluster.activity.recordsReceived++;
     try {
-      return shareRecordOf(taken, this.#types);
+      return deserializeShareRecord(taken, this.#types);
     } catch (error) {
       this.#warn("A record is released, because it cannot be deserialized", taken, error);
       taken.settle("release");

@@ -5,7 +5,7 @@
 import type { Logger } from "@samsa/env";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { Deadline } from "../cluster/deadline.ts";
-import { keyOf, type PartitionOfTopic } from "../consumer/group/epochs/partitions-by-id.ts";
+import { type PartitionWithTopicId, topicIdPartitionKey } from "../consumer/group/epochs/partitions-by-id.ts";
 import {
   currentLeader,
   type PartitionInBackoff,
@@ -15,10 +15,10 @@ import { isRetriablePartitionError } from "../offsets/retriable-errors.ts";
 import { partitionName } from "../offsets/topic-partition.ts";
 import type { LockedRecords, RecordInProgress } from "./locked-records.ts";
 import type { ShareConsumerSettings } from "./share-consumer-options.ts";
-import { ShareLeader, type ShareLeaderOptions } from "./share-leader.ts";
+import { ShareLeaderFetcher, type ShareLeaderFetcherOptions } from "./share-leader.ts";
 
 export interface ShareFetcherOptions
-  extends Pick<ShareLeaderOptions, "memberId" | "acknowledgementFailed" | "overdue"> {
+  extends Pick<ShareLeaderFetcherOptions, "memberId" | "acknowledgementFailed" | "overdue"> {
   readonly cluster: Cluster;
   readonly logger: Logger;
   readonly settings: ShareConsumerSettings;
@@ -28,7 +28,7 @@ export interface ShareFetcherOptions
   readonly failed: (error: unknown) => void;
 }
 
-interface ReadPartition extends PartitionOfTopic, PartitionInBackoff {
+interface ReadPartition extends PartitionWithTopicId, PartitionInBackoff {
   hasFailed: boolean;
 }
 
@@ -36,7 +36,7 @@ export class ShareFetcher {
   readonly #options: ShareFetcherOptions;
   readonly #refused: PartitionsInBackoff;
   readonly #partitions = new Map<string, ReadPartition>();
-  readonly #leaders = new Map<number, ShareLeader>();
+  readonly #leaders = new Map<number, ShareLeaderFetcher>();
   readonly #ready: LockedRecords[] = [];
   /** The only broker that may be asked for records now, if their number is limited. */
   #turn: number | undefined;
@@ -48,17 +48,17 @@ export class ShareFetcher {
     this.#refused = new PartitionsInBackoff({ ...options, freed: () => this.#wake() });
   }
 
-  add(partitions: readonly PartitionOfTopic[]): void {
+  add(partitions: readonly PartitionWithTopicId[]): void {
     for (const partition of partitions) {
       this.#options.cluster.trackTopic(partition.topic);
       const state = { ...partition, name: partitionName(partition), isTroubled: false, hasFailed: false };
-      this.#partitions.set(keyOf(partition), state);
+      this.#partitions.set(topicIdPartitionKey(partition), state);
     }
     this.#wake();
   }
 
-  remove(partitions: readonly PartitionOfTopic[]): void {
-    for (const partition of partitions) this.#partitions.delete(keyOf(partition));
+  remove(partitions: readonly PartitionWithTopicId[]): void {
+    for (const partition of partitions) this.#partitions.delete(topicIdPartitionKey(partition));
   }
 
   /** Retries what has failed permanently. */
@@ -66,7 +66,7 @@ export class ShareFetcher {
     for (const partition of this.#partitions.values()) partition.hasFailed = false;
   }
 
-  get assignment(): readonly PartitionOfTopic[] {
+  get assignment(): readonly PartitionWithTopicId[] {
     return [...this.#partitions.values()];
   }
 
@@ -119,8 +119,8 @@ export class ShareFetcher {
     }
   }
 
-  #meet(broker: number): ShareLeader {
-    const leader = new ShareLeader({
+  #meet(broker: number): ShareLeaderFetcher {
+    const leader = new ShareLeaderFetcher({
       ...this.#options,
       broker,
       partitionsToFetch: () => this.#partitionsToFetch(broker),
@@ -137,7 +137,7 @@ export class ShareFetcher {
     return leader;
   }
 
-  #partitionsToFetch(broker: number): readonly PartitionOfTopic[] {
+  #partitionsToFetch(broker: number): readonly PartitionWithTopicId[] {
     const isItsTurn = this.#options.settings.acquireMode === "batch_optimized" || this.#turn === broker;
     if (!this.#isHungry || !isItsTurn) return [];
     return this.#readable().flatMap(({ leader, partition }) => (leader === broker ? partition : []));
@@ -173,8 +173,8 @@ export class ShareFetcher {
     }
   }
 
-  #refuse({ topicId, partition }: PartitionOfTopic, error: unknown): void {
-    const state = this.#partitions.get(keyOf({ topicId, partition }));
+  #refuse({ topicId, partition }: PartitionWithTopicId, error: unknown): void {
+    const state = this.#partitions.get(topicIdPartitionKey({ topicId, partition }));
     if (state === undefined) return;
     if (isRetriablePartitionError(error))
       this.#refused.add(state, error.message, { isNews: error.code !== "NOT_LEADER_OR_FOLLOWER" });

@@ -9,20 +9,20 @@
 import { Backoff, type Logger, type Timer } from "@samsa/env";
 import type { Cluster } from "../cluster/cluster.ts";
 import { Deadline } from "../cluster/deadline.ts";
-import { keyOf, type PartitionOfTopic } from "../consumer/group/epochs/partitions-by-id.ts";
+import { type PartitionWithTopicId, topicIdPartitionKey } from "../consumer/group/epochs/partitions-by-id.ts";
 import { KafkaError } from "../kafka-error.ts";
-import { type AcknowledgedRange, acknowledgeType } from "./acknowledgements.ts";
+import { type AcknowledgedRange, acknowledgeTypeCodes } from "./acknowledgements.ts";
 import { LockedRecords, type RecordInProgress } from "./locked-records.ts";
-import { Locks } from "./locks.ts";
+import { AcquisitionLocks } from "./locks.ts";
 import { PendingAcknowledgements } from "./pending-acknowledgements.ts";
 import type { ShareConsumerSettings } from "./share-consumer-options.ts";
 import {
-  errorOf,
+  acknowledgementErrorOf,
   lockLostErrorCodes,
-  missingPartitionResult,
+  missingPartitionError,
+  type ShareAcknowledgeResult,
   type ShareFetchResult,
   type ShareRequestContext,
-  type ShareResult,
   sendShareAcknowledge,
   sendShareFetch,
   shareSessionErrorCodes,
@@ -35,21 +35,21 @@ const requestMsMax = 30_000;
 const retryMs = { min: 100, max: 1000 };
 /** The part of a lock's duration that a fetch may wait for records, so that the next renewal is in time. */
 const fetchWaitShare = 1 / 4;
-export interface ShareLeaderOptions {
+export interface ShareLeaderFetcherOptions {
   readonly cluster: Cluster;
   readonly logger: Logger;
   readonly settings: ShareConsumerSettings;
   readonly broker: number;
   readonly memberId: () => string;
   /** The partitions to fetch from this broker now; empty while nobody waits for records. */
-  readonly partitionsToFetch: () => readonly PartitionOfTopic[];
+  readonly partitionsToFetch: () => readonly PartitionWithTopicId[];
   /** Whether nobody takes records now. Prefetched records are then released instead of having their locks renewed. */
   readonly isResting: () => boolean;
   readonly arrived: (records: LockedRecords) => void;
   /** Called after each fetch. */
   readonly fetched: () => void;
   /** Called when the partition cannot be read from this broker. */
-  readonly refused: (partition: PartitionOfTopic, error: unknown) => void;
+  readonly refused: (partition: PartitionWithTopicId, error: unknown) => void;
   /** Called when acknowledgements were rejected or lost. */
   readonly acknowledgementFailed: (acknowledged: PartitionAcknowledgements, error: unknown) => void;
   /** Called with records whose processing takes too long. */
@@ -59,11 +59,11 @@ export interface ShareLeaderOptions {
 /** `close` waits for a fetch that is answered so soon. */
 const shortWaitMs = 500;
 
-export class ShareLeader {
-  readonly #options: ShareLeaderOptions;
+export class ShareLeaderFetcher {
+  readonly #options: ShareLeaderFetcherOptions;
   readonly #session = new ShareSession();
   readonly #backoff: Backoff;
-  readonly #locks: Locks;
+  readonly #locks: AcquisitionLocks;
   readonly #pending = new PendingAcknowledgements();
   /** Set while acknowledgements wait for a fetch that carries them. */
   #acknowledgementTimer: Timer | undefined;
@@ -74,11 +74,11 @@ export class ShareLeader {
   #isClosing = false;
   #responseWaiters: (() => void)[] = [];
 
-  constructor(options: ShareLeaderOptions) {
+  constructor(options: ShareLeaderFetcherOptions) {
     const { world } = options.cluster;
     this.#options = options;
     this.#backoff = new Backoff(world, retryMs);
-    this.#locks = new Locks({
+    this.#locks = new AcquisitionLocks({
       clock: world.clock,
       handlerTimeoutMs: options.settings.handlerTimeoutMs,
       aged: () => this.wake(),
@@ -172,7 +172,7 @@ export class ShareLeader {
     return this.#pending.take();
   }
 
-  #fetch(requested: readonly PartitionOfTopic[]): Promise<void> {
+  #fetch(requested: readonly PartitionWithTopicId[]): Promise<void> {
     const { refused, fetched } = this.#options;
     const acknowledged = this.#takePending();
     const waitMs = this.#waitMsOf(acknowledged);
@@ -208,14 +208,14 @@ export class ShareLeader {
     return Math.floor(Math.min(fetchWaitMsMax, longestMs));
   }
 
-  #receive(partition: PartitionOfTopic, { partitions }: ShareFetchResult): void {
-    const data = partitions.get(keyOf(partition));
+  #receive(partition: PartitionWithTopicId, { partitions }: ShareFetchResult): void {
+    const data = partitions.get(topicIdPartitionKey(partition));
     if (data === undefined) return;
     const { errorCode: code, errorMessage, records, acquiredRecords } = data;
     if (code !== 0) {
       const error = KafkaError.ofCode(code, `reading ${partition.topic}-${partition.partition}`, errorMessage);
       if (lockLostErrorCodes.has(error.code))
-        this.#locks.drop((locked) => keyOf(locked.partition) === keyOf(partition));
+        this.#locks.drop((locked) => topicIdPartitionKey(locked.partition) === topicIdPartitionKey(partition));
       this.#options.refused(partition, error);
     } else if (acquiredRecords.length > 0) {
       const locked = new LockedRecords({
@@ -253,7 +253,7 @@ export class ShareLeader {
   /** Sends a request with these acknowledgements and handles the rejected ones. It never rejects. */
   async #send(
     acknowledged: readonly PartitionAcknowledgements[],
-    send: () => Promise<ShareResult>,
+    send: () => Promise<ShareAcknowledgeResult>,
     { isLast = false }: { readonly isLast?: boolean } = {},
   ): Promise<void> {
     this.#isAcknowledging = acknowledged.length > 0;
@@ -261,7 +261,7 @@ export class ShareLeader {
     this.#isAcknowledging = false;
     if (response === undefined) return;
     const again = acknowledged.filter((each) => {
-      const error = errorOf(response, each.partition);
+      const error = acknowledgementErrorOf(response, each.partition);
       if (error === undefined) return false;
       // The broker keeps the records locked while it cannot store their acknowledgements.
       const mayCount = error.retriable && !lockLostErrorCodes.has(error.code) && !isLast;
@@ -275,12 +275,12 @@ export class ShareLeader {
   async #renew(aging: readonly LockedRecords[]): Promise<void> {
     const renewals = new PendingAcknowledgements();
     for (const { partition, ranges } of aging)
-      for (const range of ranges) renewals.add(partition, { ...range, type: acknowledgeType.renew });
+      for (const range of ranges) renewals.add(partition, { ...range, type: acknowledgeTypeCodes.renew });
     const request = this.#session.acknowledge(renewals.take());
     const response = await this.#request([], () => sendShareAcknowledge(this.#context(), request, { isRenewal: true }));
     let mayCount = false;
     for (const locked of aging) {
-      const error = response === undefined ? missingPartitionResult : errorOf(response, locked.partition);
+      const error = response === undefined ? missingPartitionError : acknowledgementErrorOf(response, locked.partition);
       if (error === undefined) this.#locks.renewed(locked);
       else if (error.retriable) mayCount = true;
       else locked.isRenewable = false;
@@ -291,8 +291,8 @@ export class ShareLeader {
   /** Returns undefined if the session was lost, or if the broker is too old for the request. */
   async #request(
     acknowledged: readonly PartitionAcknowledgements[],
-    send: () => Promise<ShareResult>,
-  ): Promise<ShareResult | undefined> {
+    send: () => Promise<ShareAcknowledgeResult>,
+  ): Promise<ShareAcknowledgeResult | undefined> {
     try {
       const response = await send();
       this.#session.handleResponse();

@@ -5,7 +5,11 @@ import { shareGroupHeartbeatRequest } from "@samsa/protocol/messages/share-group
 import { shareGroupHeartbeatResponse } from "@samsa/protocol/messages/share-group-heartbeat-response";
 import type { Cluster } from "../cluster/cluster.ts";
 import { HeartbeatMembership } from "../consumer/group/epochs/heartbeat-membership.ts";
-import { keyOf, type PartitionOfTopic, partitionsOf } from "../consumer/group/epochs/partitions-by-id.ts";
+import {
+  type PartitionWithTopicId,
+  resolveAssignedPartitions,
+  topicIdPartitionKey,
+} from "../consumer/group/epochs/partitions-by-id.ts";
 import type { SubscribedTopics } from "../consumer/group/subscribed-topics.ts";
 import { KafkaError } from "../kafka-error.ts";
 import type { ShareConsumerSettings } from "./share-consumer-options.ts";
@@ -24,18 +28,18 @@ export interface ShareMembershipOptions {
   readonly topics: SubscribedTopics;
 }
 
-export function shareMembership(options: ShareMembershipOptions): HeartbeatMembership<PartitionOfTopic> {
+export function createShareMembership(options: ShareMembershipOptions): HeartbeatMembership<PartitionWithTopicId> {
   const { cluster, logger, settings, topics } = options;
   const { group: groupId, rack } = settings;
   /** The subscription in the last heartbeat that had one. */
   let subscribed = "";
   let intervalMs = firstIntervalMs;
-  return new HeartbeatMembership<PartitionOfTopic>({
+  return new HeartbeatMembership<PartitionWithTopicId>({
     cluster,
     logger,
     groupId,
     instanceId: undefined,
-    nameOf: keyOf,
+    nameOf: topicIdPartitionKey,
     waitsFor: () => false,
     async send({ memberId, epoch, isJoining, owned, tracked }, deadline) {
       if (epoch >= 0) topics.renew(cluster);
@@ -63,7 +67,7 @@ export function shareMembership(options: ShareMembershipOptions): HeartbeatMembe
       return {
         memberEpoch: response.memberEpoch,
         heartbeatIntervalMs: Math.min(intervalMs, response.heartbeatIntervalMs),
-        assignment: assigned === undefined ? null : () => partitionsOf(cluster, assigned),
+        assignment: assigned === undefined ? null : () => resolveAssignedPartitions(cluster, assigned),
       };
     },
   });

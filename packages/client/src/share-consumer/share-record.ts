@@ -1,5 +1,5 @@
 /** A record of a share group, as the application receives it. */
-import { type ReceivedFields, ReceivedRecord } from "../consumer/received-record.ts";
+import { ReceivedRecord, type ReceivedRecordFields } from "../consumer/received-record.ts";
 import { recordOriginOf } from "../values/prepare-record.ts";
 import { decodeValue, type ValueType } from "../values/value-type.ts";
 import type { RecordInProgress } from "./locked-records.ts";
@@ -10,7 +10,7 @@ export class ShareRecord<Key, Value> extends ReceivedRecord<Key, Value> {
   readonly #taken: RecordInProgress;
 
   /** @internal */
-  constructor(fields: ReceivedFields<Key, Value>, taken: RecordInProgress) {
+  constructor(fields: ReceivedRecordFields<Key, Value>, taken: RecordInProgress) {
     super(fields, taken.raw.headers);
     this.deliveryCount = taken.deliveryCount;
     this.#taken = taken;
@@ -33,7 +33,7 @@ export class ShareRecord<Key, Value> extends ReceivedRecord<Key, Value> {
 }
 
 /** Throws KafkaError BAD_VALUE if the key or the value cannot be deserialized. */
-export function shareRecordOf<Key, Value>(
+export function deserializeShareRecord<Key, Value>(
   taken: RecordInProgress,
   types: { readonly key: ValueType<Key>; readonly value: ValueType<Value> },
 ): ShareRecord<Key, Value> {

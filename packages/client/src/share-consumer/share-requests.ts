@@ -10,11 +10,11 @@ import {
 import { loadCodecs } from "@samsa/protocol/records";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { Deadline } from "../cluster/deadline.ts";
-import { keyOf, type PartitionOfTopic } from "../consumer/group/epochs/partitions-by-id.ts";
+import { type PartitionWithTopicId, topicIdPartitionKey } from "../consumer/group/epochs/partitions-by-id.ts";
 import { importClientModule } from "../import-client-module.ts";
 import { KafkaError } from "../kafka-error.ts";
 import type { ShareConsumerSettings } from "./share-consumer-options.ts";
-import type { SessionRequest, ShareSessionFetchRequest } from "./share-session.ts";
+import type { ShareSessionFetchRequest, ShareSessionRequest } from "./share-session.ts";
 
 const acknowledgeApi = { request: shareAcknowledgeRequest, response: shareAcknowledgeResponse };
 const fetchApi = { request: shareFetchRequest, response: shareFetchResponse };
@@ -38,7 +38,7 @@ export const shareSessionErrorCodes: ReadonlySet<string> = new Set([
   "INVALID_SHARE_SESSION_EPOCH",
 ]);
 /** The acknowledgements of a partition that is missing in the response have failed. Java's consumer does the same. */
-export const missingPartitionResult: KafkaError = new KafkaError(
+export const missingPartitionError: KafkaError = new KafkaError(
   "INVALID_RECORD_STATE",
   "the broker's response does not contain the partition",
 );
@@ -57,13 +57,13 @@ export interface ShareRequestContext {
  */
 type Verdicts = ReadonlyMap<string, KafkaError | undefined>;
 
-export interface ShareResult {
+export interface ShareAcknowledgeResult {
   readonly errors: Verdicts;
   /** The duration of a lock; 0 if the broker does not report it. */
   readonly lockMs: number;
 }
 
-export interface ShareFetchResult extends ShareResult {
+export interface ShareFetchResult extends ShareAcknowledgeResult {
   readonly partitions: ReadonlyMap<string, ShareFetchResponsePartitionData>;
 }
 
@@ -96,7 +96,7 @@ export async function sendShareFetch(
   await importClientModule(async () => loadCodecs(response));
   const partitions = new Map(
     response.responses.flatMap(({ topicId, partitions: ofTopic }) =>
-      ofTopic.map((data) => [keyOf({ topicId, partition: data.partitionIndex }), data] as const),
+      ofTopic.map((data) => [topicIdPartitionKey({ topicId, partition: data.partitionIndex }), data] as const),
     ),
   );
   const errors = new Map(
@@ -111,9 +111,9 @@ export async function sendShareFetch(
 /** Rejects like `sendShareFetch`. A renewal needs Kafka 4.2. */
 export async function sendShareAcknowledge(
   { cluster, settings, broker, memberId, deadline }: ShareRequestContext,
-  session: SessionRequest,
+  session: ShareSessionRequest,
   { isRenewal = false }: { readonly isRenewal?: boolean } = {},
-): Promise<ShareResult> {
+): Promise<ShareAcknowledgeResult> {
   const response = await cluster.send(
     { broker },
     isRenewal ? { ...acknowledgeApi, lowestVersion: renewVersion } : acknowledgeApi,
@@ -128,7 +128,7 @@ export async function sendShareAcknowledge(
     response.responses.flatMap(({ topicId, partitions }) =>
       partitions.map(
         ({ partitionIndex: partition, errorCode: code, errorMessage }) =>
-          [keyOf({ topicId, partition }), errorOfCode(code, errorMessage)] as const,
+          [topicIdPartitionKey({ topicId, partition }), errorOfCode(code, errorMessage)] as const,
       ),
     ),
   );
@@ -147,7 +147,10 @@ function checkWhole(
 }
 
 /** Returns undefined if the acknowledgements of the partition were accepted. */
-export function errorOf({ errors }: ShareResult, partition: PartitionOfTopic): KafkaError | undefined {
-  const key = keyOf(partition);
-  return errors.has(key) ? errors.get(key) : missingPartitionResult;
+export function acknowledgementErrorOf(
+  { errors }: ShareAcknowledgeResult,
+  partition: PartitionWithTopicId,
+): KafkaError | undefined {
+  const key = topicIdPartitionKey(partition);
+  return errors.has(key) ? errors.get(key) : missingPartitionError;
 }

@@ -6,7 +6,7 @@
  * failure the next fetch opens a new session.
  */
 import { nextSessionEpoch } from "@samsa/protocol";
-import { keyOf, type PartitionOfTopic } from "../consumer/group/epochs/partitions-by-id.ts";
+import { type PartitionWithTopicId, topicIdPartitionKey } from "../consumer/group/epochs/partitions-by-id.ts";
 import type { AcknowledgedRange } from "./acknowledgements.ts";
 
 const openingEpoch = 0;
@@ -14,7 +14,7 @@ const closingEpoch = -1;
 
 /** The acknowledgements of one partition. */
 export interface PartitionAcknowledgements {
-  readonly partition: PartitionOfTopic;
+  readonly partition: PartitionWithTopicId;
   readonly ranges: readonly AcknowledgedRange[];
 }
 
@@ -33,18 +33,18 @@ interface TopicWith<Partition> {
 }
 
 /** The part of a request that depends on the session. */
-export interface SessionRequest {
+export interface ShareSessionRequest {
   readonly shareSessionEpoch: number;
   readonly topics: TopicWith<NamedPartition>[];
 }
 
-export interface ShareSessionFetchRequest extends SessionRequest {
+export interface ShareSessionFetchRequest extends ShareSessionRequest {
   readonly forgottenTopicsData: TopicWith<number>[];
 }
 
 export class ShareSession {
   #epoch = openingEpoch;
-  #partitions: ReadonlyMap<string, PartitionOfTopic> = new Map();
+  #partitions: ReadonlyMap<string, PartitionWithTopicId> = new Map();
 
   get isOpen(): boolean {
     return this.#epoch !== openingEpoch;
@@ -52,17 +52,18 @@ export class ShareSession {
 
   /** The broker remembers the partitions, so the request lists only added and removed ones. */
   fetch(
-    requested: readonly PartitionOfTopic[],
+    requested: readonly PartitionWithTopicId[],
     acknowledged: readonly PartitionAcknowledgements[],
   ): ShareSessionFetchRequest {
     const before = this.#partitions;
-    const now = new Map(requested.map((partition) => [keyOf(partition), partition]));
+    const now = new Map(requested.map((partition) => [topicIdPartitionKey(partition), partition]));
     this.#partitions = now;
-    const acknowledgedKeys = new Set(acknowledged.map(({ partition }) => keyOf(partition)));
+    const acknowledgedKeys = new Set(acknowledged.map(({ partition }) => topicIdPartitionKey(partition)));
     const added = requested.filter(
-      (partition) => !before.has(keyOf(partition)) && !acknowledgedKeys.has(keyOf(partition)),
+      (partition) =>
+        !before.has(topicIdPartitionKey(partition)) && !acknowledgedKeys.has(topicIdPartitionKey(partition)),
     );
-    const gone = [...before.values()].filter((partition) => !now.has(keyOf(partition)));
+    const gone = [...before.values()].filter((partition) => !now.has(topicIdPartitionKey(partition)));
     return {
       shareSessionEpoch: this.#epoch,
       topics: byTopicId([...acknowledged, ...added.map((partition) => ({ partition, ranges: [] }))], named),
@@ -73,12 +74,12 @@ export class ShareSession {
     };
   }
 
-  acknowledge(acknowledged: readonly PartitionAcknowledgements[]): SessionRequest {
+  acknowledge(acknowledged: readonly PartitionAcknowledgements[]): ShareSessionRequest {
     return { shareSessionEpoch: this.#epoch, topics: byTopicId(acknowledged, named) };
   }
 
   /** Closes the session. The broker releases all records that are still locked for the member. */
-  close(acknowledged: readonly PartitionAcknowledgements[]): SessionRequest {
+  close(acknowledged: readonly PartitionAcknowledgements[]): ShareSessionRequest {
     return { shareSessionEpoch: closingEpoch, topics: byTopicId(acknowledged, named) };
   }
 
@@ -103,7 +104,7 @@ function named({ partition, ranges }: PartitionAcknowledgements): NamedPartition
   };
 }
 
-function byTopicId<Each extends { readonly partition: PartitionOfTopic }, Partition>(
+function byTopicId<Each extends { readonly partition: PartitionWithTopicId }, Partition>(
   all: readonly Each[],
   partitionOf: (each: Each) => Partition,
 ): TopicWith<Partition>[] {

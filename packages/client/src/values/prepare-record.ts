@@ -23,7 +23,10 @@ interface RecordToPrepare {
 }
 
 /** Returns undefined if the record can be deserialized now, which is nearly always so. */
-export function prepareRecord(types: Types, { key, value, headers }: RecordToPrepare): Promise<unknown> | undefined {
+export function prepareDeserialization(
+  types: Types,
+  { key, value, headers }: RecordToPrepare,
+): Promise<unknown> | undefined {
   const ofKey = key === null ? undefined : types.key.prepare?.(key, recordOriginOf(types.key, "key", headers));
   const ofValue =
     value === null ? undefined : types.value.prepare?.(value, recordOriginOf(types.value, "value", headers));
@@ -44,7 +47,7 @@ export function recordOriginOf(
 }
 
 /** Resolves with false if the signal aborts first. */
-export function waitUntilPrepared(signal: AbortSignal, preparing: Promise<unknown>): Promise<boolean> {
+export function waitUntilDeserializable(signal: AbortSignal, preparing: Promise<unknown>): Promise<boolean> {
   return new Promise((resolve, reject) => {
     const giveUp = (): void => resolve(false);
     signal.addEventListener("abort", giveUp, { once: true });

@@ -18,7 +18,7 @@ export function headersByName(
 }
 
 /** A repeated name has all of its received values, unless the application has changed or deleted it. */
-export function listOfHeaders(byName: HeadersByName): HeaderToWrite[] {
+export function toHeaderList(byName: HeadersByName): HeaderToWrite[] {
   const given = Object.entries(byName).map(([key, value]) => ({ key, value }));
   const received = byName[listKey];
   if (received === undefined) return given;

@@ -5,7 +5,7 @@ import type { TypeHeader, ValueType } from "./value-type.ts";
 type Headers = readonly HeaderToWrite[];
 
 /** Returns a function that completes a record's headers. It does nothing for types without headers, as nearly all are. */
-export function typeHeaderAppender<Given extends Headers | undefined>({
+export function createTypeHeaderAppender<Given extends Headers | undefined>({
   key,
   value,
 }: {

@@ -55,7 +55,7 @@ export const text: ValueType<string> = {
 };
 
 /** Strings, bytes or null: the default type of a producer. */
-export const either: ValueType<string | Uint8Array | null> = {
+export const textOrBytes: ValueType<string | Uint8Array | null> = {
   encode: (value) => value ?? "",
   decode: (value) => value,
   isNullable: true,

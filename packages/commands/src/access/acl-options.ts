@@ -1,19 +1,19 @@
 /** Converts the options of `samsa acls`, which are those of Kafka's tool, to ACLs. */
 import type { Admin } from "@samsa/client";
 import { type AclOperation, aclOperation, clusterName, supportedOperations } from "@samsa/protocol/acl-codes";
-import { nearestKey } from "../calling/nearest-key.ts";
+import { findMostSimilarName } from "../calling/nearest-key.ts";
 import { StartError } from "../calling/start-error.ts";
 
 export type Acl = Awaited<ReturnType<Admin["acls"]["list"]>>[number];
 export type ResourceType = Acl["resourceType"];
 type Operation = Acl["operation"];
 
-export interface Resource {
+export interface AclResource {
   readonly resourceType: ResourceType;
   readonly resourceName: string;
 }
 
-export interface ResourceOptions {
+export interface AclResourceOptions {
   readonly topic?: readonly string[];
   readonly group?: readonly string[];
   readonly cluster?: true;
@@ -22,7 +22,7 @@ export interface ResourceOptions {
   readonly userPrincipal?: readonly string[];
 }
 
-export interface AclOptions extends ResourceOptions {
+export interface AclOptions extends AclResourceOptions {
   readonly allowPrincipal?: readonly string[];
   readonly denyPrincipal?: readonly string[];
   readonly allowHost?: readonly string[];
@@ -35,9 +35,9 @@ export interface AclOptions extends ResourceOptions {
 
 /** An ACL without its resource. */
 export type AclEntry = Pick<Acl, "principal" | "host" | "operation" | "permissionType">;
-export type AclBinding = Resource & AclEntry;
+export type AclBinding = AclResource & AclEntry;
 
-export function resourcesOf(options: ResourceOptions): Resource[] {
+export function aclResourcesFromOptions(options: AclResourceOptions): AclResource[] {
   const named = (resourceType: ResourceType, names: readonly string[] = []) =>
     names.map((name) => ({ resourceType, resourceName: name.trim() }));
   return [
@@ -51,15 +51,15 @@ export function resourcesOf(options: ResourceOptions): Resource[] {
 }
 
 /** Returns an empty list if no principal is named. Throws `StartError` if options contradict each other. */
-export function aclBindingsOf(options: AclOptions): AclBinding[] {
-  const resources = resourcesOf(options);
+export function aclBindingsFromOptions(options: AclOptions): AclBinding[] {
+  const resources = aclResourcesFromOptions(options);
   if (resources.length === 0 && options.idempotent !== true)
     throw new StartError(
       "Specify a resource: --topic, --group, --cluster, --transactional-id, --delegation-token or --user-principal.",
     );
   if (options.producer !== true && options.consumer !== true) {
     if (options.idempotent === true) throw new StartError("--idempotent requires --producer.");
-    return rules(resources, (options.operation ?? ["ALL"]).map(operationOf), options);
+    return rules(resources, (options.operation ?? ["ALL"]).map(parseAclOperation), options);
   }
   refuseMisfits(options);
   const roles = [
@@ -70,9 +70,9 @@ export function aclBindingsOf(options: AclOptions): AclBinding[] {
   return [...new Map(all.map((rule) => [JSON.stringify(rule), rule])).values()];
 }
 
-type Granted = readonly [Resource, readonly Operation[]];
+type Granted = readonly [AclResource, readonly Operation[]];
 
-function producer(resources: readonly Resource[], { idempotent }: AclOptions): Granted[] {
+function producer(resources: readonly AclResource[], { idempotent }: AclOptions): Granted[] {
   const granted = resources.flatMap((resource): Granted[] => {
     if (resource.resourceType === "TOPIC") return [[resource, ["WRITE", "DESCRIBE", "CREATE"]]];
     return resource.resourceType === "TRANSACTIONAL_ID" ? [[resource, ["WRITE", "DESCRIBE"]]] : [];
@@ -81,7 +81,7 @@ function producer(resources: readonly Resource[], { idempotent }: AclOptions): G
   return granted;
 }
 
-function consumer(resources: readonly Resource[]): Granted[] {
+function consumer(resources: readonly AclResource[]): Granted[] {
   return resources.flatMap((resource): Granted[] => {
     if (resource.resourceType === "TOPIC") return [[resource, ["READ", "DESCRIBE"]]];
     return resource.resourceType === "GROUP" ? [[resource, ["READ"]]] : [];
@@ -98,7 +98,7 @@ function refuseMisfits(options: AclOptions): void {
   if (options.consumer === true && options.group === undefined) throw new StartError("--consumer requires --group.");
 }
 
-function rules(resources: readonly Resource[], operations: readonly Operation[], options: AclOptions): AclBinding[] {
+function rules(resources: readonly AclResource[], operations: readonly Operation[], options: AclOptions): AclBinding[] {
   const entries = [
     ...entriesOf("ALLOW", operations, options.allowPrincipal, options.allowHost),
     ...entriesOf("DENY", operations, options.denyPrincipal, options.denyHost),
@@ -122,12 +122,12 @@ function entriesOf(
 ): AclEntry[] {
   return principals.flatMap((principal) =>
     operations.flatMap((operation) =>
-      hosts.map((host) => ({ principal: principalOf(principal), host: host.trim(), operation, permissionType })),
+      hosts.map((host) => ({ principal: parsePrincipal(principal), host: host.trim(), operation, permissionType })),
     ),
   );
 }
 
-export function principalOf(text: string): string {
+export function parsePrincipal(text: string): string {
   const principal = text.trim();
   if (!/^[^:]+:./s.test(principal))
     throw new StartError(`${text} is not a principal: expected User:${principal || "name"}`);
@@ -137,11 +137,11 @@ export function principalOf(text: string): string {
 const operationNames = ["ALL", ...(Object.keys(aclOperation) as AclOperation[])] as const;
 
 /** Also accepts the spelling of Kafka's tool: DescribeConfigs. */
-export function operationOf(text: string): Operation {
+export function parseAclOperation(text: string): Operation {
   const plain = (name: string) => name.replace(/[-_ ]/g, "").toUpperCase();
   const operation = operationNames.find((name) => plain(name) === plain(text));
   if (operation !== undefined) return operation;
-  const nearest = nearestKey(text.toUpperCase(), operationNames);
+  const nearest = findMostSimilarName(text.toUpperCase(), operationNames);
   const hint = nearest === undefined ? `expected one of: ${operationNames.join(", ")}` : `did you mean ${nearest}?`;
   throw new StartError(`Unknown operation ${text}; ${hint}`);
 }

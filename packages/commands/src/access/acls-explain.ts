@@ -5,12 +5,12 @@
 import type { Admin } from "@samsa/client";
 import { type AccessDecision, type AccessQuery, explainAccess, resourcesToCheck } from "@samsa/metadata/acls";
 import { aclResourceType, clusterName, supportedOperations, wildcard } from "@samsa/protocol/acl-codes";
-import { nearestKey } from "../calling/nearest-key.ts";
+import { findMostSimilarName } from "../calling/nearest-key.ts";
 import { StartError } from "../calling/start-error.ts";
-import { type OutputOptions, print } from "../terminal/output.ts";
+import { type OutputOptions, printResult } from "../terminal/output.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { operationOf, principalOf, type Resource, type ResourceType } from "./acl-options.ts";
-import { aclTable } from "./acls-table.ts";
+import { type AclResource, parseAclOperation, parsePrincipal, type ResourceType } from "./acl-options.ts";
+import { formatAclTable } from "./acls-table.ts";
 
 export async function explainAcls(
   terminal: Terminal,
@@ -24,12 +24,12 @@ export async function explainAcls(
     );
   const resource = resourceOf(what);
   const { resourceType, resourceName } = resource;
-  const operation = supportedOperations[resourceType].find((each) => each === operationOf(operationName));
+  const operation = supportedOperations[resourceType].find((each) => each === parseAclOperation(operationName));
   if (operation === undefined)
     throw new StartError(
       `${resourceType} does not support the operation ${operationName}; expected one of: ${supportedOperations[resourceType].join(", ")}`,
     );
-  const principal = principalOf(user);
+  const principal = parsePrincipal(user);
   const question: AccessQuery = { ...resource, principal, operation, host: options.host };
   const lists = await Promise.all(
     resourcesToCheck(question).map((each) => acls.list({ ...each, patternType: "MATCH" })),
@@ -37,7 +37,7 @@ export async function explainAcls(
   const decision = explainAccess(lists.flat(), question);
   const { elsewhere, ...fromHost } = decision;
   const action = `${operation} ${resourceType} ${resourceName}`;
-  print(terminal, options, decision, () =>
+  printResult(terminal, options, decision, () =>
     [fromHost, ...elsewhere].map((decision) => sentence(principal, action, decision)).join("\n"),
   );
   if (options.json !== true && fromHost.isAllowed !== true)
@@ -47,19 +47,19 @@ export async function explainAcls(
 function sentence(principal: string, action: string, { host, isAllowed, rule }: AccessDecision): string {
   const subject = host === wildcard ? principal : `From ${host} ${principal}`;
   if (rule !== null)
-    return `${subject} ${isAllowed === true ? "is allowed to" : "is not allowed to"} ${action} by this ACL:\n${aclTable([rule])}`;
+    return `${subject} ${isAllowed === true ? "is allowed to" : "is not allowed to"} ${action} by this ACL:\n${formatAclTable([rule])}`;
   if (isAllowed === false) return `${subject} is not allowed to ${action}: no ACL allows it.\n`;
   return `${subject} is not allowed to ${action}: the resource has no ACLs. If allow.everyone.if.no.acl.found is true, it is allowed.\n`;
 }
 
 /** Parses `topic:orders`; the cluster has no name. */
-function resourceOf(text: string): Resource {
+function resourceOf(text: string): AclResource {
   const colon = text.indexOf(":");
   const word = (colon < 0 ? text : text.slice(0, colon)).toUpperCase().replaceAll("-", "_");
   const types = Object.keys(aclResourceType) as ResourceType[];
   const resourceType = types.find((type) => type === word);
   if (resourceType === undefined) {
-    const nearest = nearestKey(word, types);
+    const nearest = findMostSimilarName(word, types);
     const hint = nearest === undefined ? `expected one of: ${types.join(", ")}` : `did you mean ${nearest}?`;
     throw new StartError(`${text} is not a resource type; ${hint}`);
   }

@@ -1,10 +1,10 @@
 /** Formats ACLs as a table. */
-import { table } from "../terminal/table.ts";
+import { formatTable } from "../terminal/table.ts";
 import type { Acl } from "./acl-options.ts";
 
-export function aclTable(acls: readonly Acl[]): string {
+export function formatAclTable(acls: readonly Acl[]): string {
   const key = ({ resourceType, resourceName, principal }: Acl) => `${resourceType} ${resourceName} ${principal}`;
-  return table(
+  return formatTable(
     acls.toSorted((one, other) => (key(one) < key(other) ? -1 : 1)),
     {
       RULE: ({ permissionType }) => permissionType,

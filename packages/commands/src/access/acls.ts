@@ -2,7 +2,7 @@
 import type { Admin } from "@samsa/client";
 import { type Command, Option } from "commander";
 import { StartError } from "../calling/start-error.ts";
-import { addActions, parseAction } from "../cluster-command/actions.ts";
+import { addCommandActions, parseAction } from "../cluster-command/actions.ts";
 import {
   addClusterOptions,
   addOutputOptions,
@@ -11,11 +11,17 @@ import {
   withAdmin,
 } from "../cluster-command/connection.ts";
 import { promptForConfirmation } from "../terminal/confirm.ts";
-import { print, successfulOutcomes } from "../terminal/output.ts";
+import { printResult, successfulOutcomes } from "../terminal/output.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { type Acl, type AclOptions, aclBindingsOf, principalOf, resourcesOf } from "./acl-options.ts";
+import {
+  type Acl,
+  type AclOptions,
+  aclBindingsFromOptions,
+  aclResourcesFromOptions,
+  parsePrincipal,
+} from "./acl-options.ts";
 import { explainAcls } from "./acls-explain.ts";
-import { aclTable } from "./acls-table.ts";
+import { formatAclTable } from "./acls-table.ts";
 
 interface AclsOptions extends ClusterOptions, AclOptions {
   readonly resourcePatternType?: "literal" | "prefixed" | "any" | "match";
@@ -27,7 +33,7 @@ interface AclsOptions extends ClusterOptions, AclOptions {
 const actions = ["list", "add", "remove", "explain"] as const;
 
 export function define(command: Command, terminal: Terminal): void {
-  addActions(command, actions, { asFlags: true });
+  addCommandActions(command, actions, { asFlags: true });
   command
     .option("--topic <name>", "a topic, * for all; all resource options may be repeated", collectRepeatedOption)
     .option("--group <name>", "a group", collectRepeatedOption)
@@ -82,47 +88,55 @@ export function define(command: Command, terminal: Terminal): void {
 /** Without a pattern type, lists all ACLs that match the name, because that is what users mostly need. */
 async function list(terminal: Terminal, acls: Admin["acls"], options: AclsOptions): Promise<void> {
   const { resourcePatternType = "match" } = options;
-  const found = await matching(acls, resourcesOf(options), patternFilter(resourcePatternType));
-  const principals = options.principal?.map(principalOf);
+  const found = await matching(acls, aclResourcesFromOptions(options), patternFilter(resourcePatternType));
+  const principals = options.principal?.map(parsePrincipal);
   const shown = found.filter(({ principal }) => principals === undefined || principals.includes(principal));
-  print(terminal, options, shown, () => aclTable(shown));
+  printResult(terminal, options, shown, () => formatAclTable(shown));
 }
 
 async function add(terminal: Terminal, acls: Admin["acls"], options: AclsOptions): Promise<void> {
   const { resourcePatternType: type = "literal" } = options;
   if (type !== "literal" && type !== "prefixed")
     throw new StartError(`--resource-pattern-type ${type} only works for searching; a new ACL is literal or prefixed.`);
-  const rules = aclBindingsOf(options);
+  const rules = aclBindingsFromOptions(options);
   if (rules.length === 0) throw new StartError("Specify a principal: --allow User:name or --deny User:name.");
   const patternType = type === "literal" ? "LITERAL" : "PREFIXED";
   const outcomes = await acls.create(
     rules.map((rule) => ({ ...rule, patternType: rule.resourceType === "CLUSTER" ? "LITERAL" : patternType })),
   );
   const created = successfulOutcomes(terminal, outcomes);
-  print(terminal, options, outcomes, () => aclTable(created));
+  printResult(terminal, options, outcomes, () => formatAclTable(created));
 }
 
 async function remove(terminal: Terminal, acls: Admin["acls"], options: AclsOptions): Promise<void> {
   const pattern = patternFilter(options.resourcePatternType ?? "literal");
-  const rules = aclBindingsOf(options);
+  const rules = aclBindingsFromOptions(options);
   const isPart = options.operation !== undefined || options.producer === true || options.consumer === true;
   if (rules.length === 0 && isPart) throw new StartError("Specify a principal: --allow User:name or --deny User:name.");
-  const filters = (rules.length > 0 ? rules : resourcesOf(options)).map((each) => ({ ...each, ...pattern }));
+  const filters = (rules.length > 0 ? rules : aclResourcesFromOptions(options)).map((each) => ({
+    ...each,
+    ...pattern,
+  }));
   const found = unique((await Promise.all(filters.map((filter) => acls.list(filter)))).flat());
   if (found.length === 0) throw new StartError("No ACL matches; samsa acls list shows the existing ones.");
   if (options.force !== true) {
-    terminal.writeMessage(aclTable(found).trimEnd());
+    terminal.writeMessage(formatAclTable(found).trimEnd());
     if (!(await promptForConfirmation(terminal, "Remove these ACLs?")))
       return terminal.writeMessage("Nothing was removed; --force removes ACLs without confirmation.");
   }
   const outcomes = successfulOutcomes(terminal, await acls.delete(filters));
   const removed = unique(outcomes.flatMap(({ deleted }) => deleted));
-  print(terminal, options, removed, () => `Removed ${removed.length} ${removed.length === 1 ? "rule" : "rules"}.\n`);
+  printResult(
+    terminal,
+    options,
+    removed,
+    () => `Removed ${removed.length} ${removed.length === 1 ? "rule" : "rules"}.\n`,
+  );
 }
 
 async function matching(
   acls: Admin["acls"],
-  resources: ReturnType<typeof resourcesOf>,
+  resources: ReturnType<typeof aclResourcesFromOptions>,
   pattern: ReturnType<typeof patternFilter>,
 ): Promise<Acl[]> {
   if (resources.length === 0) return acls.list(pattern.patternType === "MATCH" ? {} : pattern);

@@ -2,7 +2,7 @@
 import type { Admin } from "@samsa/client";
 import type { Command } from "commander";
 import { StartError } from "../calling/start-error.ts";
-import { addActions, parseAction, requiredArgument } from "../cluster-command/actions.ts";
+import { addCommandActions, parseAction, requireArgument } from "../cluster-command/actions.ts";
 import {
   addClusterOptions,
   addOutputOptions,
@@ -11,11 +11,11 @@ import {
   parseWholeNumber,
   withAdmin,
 } from "../cluster-command/connection.ts";
-import { print } from "../terminal/output.ts";
-import { readableTime } from "../terminal/readable.ts";
-import { table } from "../terminal/table.ts";
+import { printResult } from "../terminal/output.ts";
+import { formatTimestamp } from "../terminal/readable.ts";
+import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { principalOf } from "./acl-options.ts";
+import { parsePrincipal } from "./acl-options.ts";
 
 interface TokensOptions extends ClusterOptions {
   readonly ownerPrincipal?: readonly string[];
@@ -32,7 +32,7 @@ type Token = Awaited<ReturnType<Tokens["create"]>>;
 const actions = ["describe", "create", "renew", "expire"] as const;
 
 export function define(command: Command, terminal: Terminal): void {
-  addActions(command, actions, { asFlags: true });
+  addCommandActions(command, actions, { asFlags: true });
   command
     .option(
       "--owner, --owner-principal <user>",
@@ -59,31 +59,36 @@ export function define(command: Command, terminal: Terminal): void {
     await withAdmin(options, async ({ tokens }) => {
       if (action === "create") return create(terminal, tokens, options);
       if (action === "describe") return describe(terminal, tokens, options);
-      const hmac = options.hmac ?? (await secretOf(tokens, requiredArgument(names[0], `samsa tokens ${action} ID`)));
+      const hmac = options.hmac ?? (await secretOf(tokens, requireArgument(names[0], `samsa tokens ${action} ID`)));
       const ended =
         action === "renew"
           ? await tokens.renew(hmac, period("periodMs", options.renewTimePeriod))
           : await tokens.expire(hmac, period("afterMs", options.expiryTimePeriod));
-      print(terminal, options, { expiryTimestamp: ended }, () => `The token expires at ${readableTime(ended)}.\n`);
+      printResult(
+        terminal,
+        options,
+        { expiryTimestamp: ended },
+        () => `The token expires at ${formatTimestamp(ended)}.\n`,
+      );
     });
   });
 }
 
 async function create(terminal: Terminal, tokens: Tokens, options: TokensOptions): Promise<void> {
-  const [owner, ...more] = options.ownerPrincipal?.map(principalOf) ?? [];
+  const [owner, ...more] = options.ownerPrincipal?.map(parsePrincipal) ?? [];
   if (more.length > 0) throw new StartError("A token has only one owner: --owner User:name.");
   const token = await tokens.create({
     ...(owner === undefined ? {} : { owner }),
-    renewers: options.renewerPrincipal?.map(principalOf) ?? [],
+    renewers: options.renewerPrincipal?.map(parsePrincipal) ?? [],
     ...period("lifetimeMs", options.maxLifeTimePeriod),
   });
-  print(terminal, options, token, () => `${tokenTable([token])}\n${loginBy(token)}`);
+  printResult(terminal, options, token, () => `${tokenTable([token])}\n${loginBy(token)}`);
 }
 
 async function describe(terminal: Terminal, tokens: Tokens, options: TokensOptions): Promise<void> {
-  const owners = options.ownerPrincipal?.map(principalOf);
+  const owners = options.ownerPrincipal?.map(parsePrincipal);
   const found = await tokens.describe(owners === undefined ? {} : { owners });
-  print(terminal, options, found, () => tokenTable(found));
+  printResult(terminal, options, found, () => tokenTable(found));
 }
 
 async function secretOf(tokens: Tokens, id: string): Promise<string> {
@@ -99,13 +104,13 @@ function period<Name extends string>(name: Name, ms: number | undefined): { read
 }
 
 function tokenTable(tokens: readonly Token[]): string {
-  return table(tokens, {
+  return formatTable(tokens, {
     ID: ({ id }) => id,
     OWNER: ({ owner }) => owner,
     REQUESTER: ({ requester }) => requester,
     RENEWERS: ({ renewers }) => renewers.join(",") || "-",
-    EXPIRES: ({ expiryTimestamp }) => readableTime(expiryTimestamp),
-    "RENEWABLE UNTIL": ({ maxTimestamp }) => readableTime(maxTimestamp),
+    EXPIRES: ({ expiryTimestamp }) => formatTimestamp(expiryTimestamp),
+    "RENEWABLE UNTIL": ({ maxTimestamp }) => formatTimestamp(maxTimestamp),
     HMAC: ({ hmac }) => hmac,
   });
 }

@@ -4,7 +4,7 @@
  */
 import type { Admin } from "@samsa/client";
 import { type Command, Option } from "commander";
-import { addActions, parseAction, requiredArgument } from "../cluster-command/actions.ts";
+import { addCommandActions, parseAction, requireArgument } from "../cluster-command/actions.ts";
 import {
   addClusterOptions,
   addOutputOptions,
@@ -12,9 +12,9 @@ import {
   parseWholeNumber,
   withAdmin,
 } from "../cluster-command/connection.ts";
-import { type OutputOptions, print, printErrors, successfulOutcomes } from "../terminal/output.ts";
-import { readSecret } from "../terminal/secret.ts";
-import { table } from "../terminal/table.ts";
+import { type OutputOptions, printErrors, printResult, successfulOutcomes } from "../terminal/output.ts";
+import { promptForSecret } from "../terminal/secret.ts";
+import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
 type Users = Admin["users"];
@@ -29,7 +29,7 @@ const actions = ["list", "add", "remove"] as const;
 const mechanisms: readonly Mechanism[] = ["SCRAM-SHA-256", "SCRAM-SHA-512"];
 
 export function define(command: Command, terminal: Terminal): void {
-  addActions(command, actions, { asFlags: false });
+  addCommandActions(command, actions, { asFlags: false });
   command
     .addOption(new Option("--mechanism <name>", "only this SCRAM mechanism; by default all").choices(mechanisms))
     .option("--iterations <number>", "add: the number of hash iterations, 4096 to 16384", parseWholeNumber)
@@ -42,11 +42,11 @@ export function define(command: Command, terminal: Terminal): void {
   command.action(async (words: readonly string[], options: UsersOptions) => {
     const { action = "list", names } = parseAction(command, actions, words);
     if (action === "list") return withAdmin(options, ({ users }) => list(terminal, users, names, options));
-    const name = requiredArgument(names[0], `samsa users ${action} NAME`);
+    const name = requireArgument(names[0], `samsa users ${action} NAME`);
     const requested = options.mechanism === undefined ? mechanisms : [options.mechanism];
     if (action === "remove")
       return withAdmin(options, ({ users }) => remove(terminal, users, { name, requested }, options));
-    const password = await readSecret(terminal, `Password of ${name}:`);
+    const password = await promptForSecret(terminal, `Password of ${name}:`);
     const { iterations } = options;
     const credentials = requested.map((mechanism) => ({
       name,
@@ -60,7 +60,9 @@ export function define(command: Command, terminal: Terminal): void {
       for (const credential of credentials) outcomes.push(...(await users.alter([credential])));
       successfulOutcomes(terminal, outcomes);
       const isDone = outcomes.every(({ error }) => error === undefined);
-      print(terminal, options, outcomes, () => (isDone ? `${name} can log in with ${requested.join(" and ")}.\n` : ""));
+      printResult(terminal, options, outcomes, () =>
+        isDone ? `${name} can log in with ${requested.join(" and ")}.\n` : "",
+      );
     });
   });
 }
@@ -68,8 +70,8 @@ export function define(command: Command, terminal: Terminal): void {
 async function list(terminal: Terminal, users: Users, names: readonly string[], options: OutputOptions): Promise<void> {
   const found = successfulOutcomes(terminal, await users.describe(names.length === 0 ? undefined : names));
   const rows = found.flatMap(({ name, credentials }) => credentials.map((credential) => ({ name, ...credential })));
-  print(terminal, options, found, () =>
-    table(rows, {
+  printResult(terminal, options, found, () =>
+    formatTable(rows, {
       USER: ({ name }) => name,
       MECHANISM: ({ mechanism }) => mechanism,
       ITERATIONS: ({ iterations }) => iterations,
@@ -92,7 +94,7 @@ async function remove(
   for (const mechanism of removed) outcomes.push(...(await users.delete([{ name, mechanism }])));
   printErrors(terminal, outcomes);
   const isDone = outcomes.every(({ error }) => error === undefined);
-  print(terminal, options, outcomes, () =>
+  printResult(terminal, options, outcomes, () =>
     isDone ? `${name} can no longer log in with ${removed.join(" and ")}.\n` : "",
   );
 }

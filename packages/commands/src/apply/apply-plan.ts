@@ -8,8 +8,8 @@ import { type Admin, KafkaError } from "@samsa/client";
 import type { ConfigEntry, TopicInfo } from "@samsa/client/internals";
 import { configDefinition } from "@samsa/metadata/configuration";
 import { resultOrKafkaError } from "../terminal/output.ts";
-import { aclText, type ClusterFile, type DeclaredTopic, entityText } from "./cluster-file.ts";
-import type { LineError } from "./yaml-reader.ts";
+import { type ClusterFile, type DeclaredTopic, formatAcl, formatQuotaEntity } from "./cluster-file.ts";
+import type { YamlLineError } from "./yaml-reader.ts";
 
 export interface PlannedChange {
   readonly action: "create" | "change" | "delete";
@@ -28,10 +28,10 @@ type Outcomes = readonly { readonly error?: KafkaError | undefined }[];
 type Fail = (line: number, message: string) => [];
 
 /** The changes are in the order of their execution. ACLs come last, because they may lock out the caller. */
-export async function planChanges(
+export async function planClusterChanges(
   admin: Admin,
   file: ClusterFile,
-): Promise<{ readonly changes: readonly PlannedChange[]; readonly errors: readonly LineError[] }> {
+): Promise<{ readonly changes: readonly PlannedChange[]; readonly errors: readonly YamlLineError[] }> {
   const errors = [...file.errors];
   const fail: Fail = (line, message) => {
     errors.push({ line, message });
@@ -162,9 +162,9 @@ function lossOf(key: string, before: string, after: string): string[] {
 async function quotaChanges(admin: Admin, quotas: ClusterFile["quotas"], fail: Fail): Promise<PlannedChange[]> {
   const all = quotas.length === 0 ? [] : await resultOrKafkaError(admin.quotas.describe());
   if (KafkaError.is(all)) return fail(quotas[0]?.line ?? 1, all.message);
-  const existing = new Map(all.map(({ entity, values }) => [entityText(entity), values]));
+  const existing = new Map(all.map(({ entity, values }) => [formatQuotaEntity(entity), values]));
   return quotas.flatMap(({ entity, line, isAbsent, values }): PlannedChange[] => {
-    const name = entityText(entity);
+    const name = formatQuotaEntity(entity);
     const current = existing.get(name) ?? {};
     const declared = isAbsent ? Object.keys(current).map((key) => [key, null] as const) : [...values];
     const changed = declared.filter(([key, value]) => (current[key] ?? null) !== value);
@@ -181,12 +181,12 @@ async function quotaChanges(admin: Admin, quotas: ClusterFile["quotas"], fail: F
 async function aclChanges(admin: Admin, acls: ClusterFile["acls"], fail: Fail): Promise<PlannedChange[]> {
   const all = acls.length === 0 ? [] : await resultOrKafkaError(admin.acls.list());
   if (KafkaError.is(all)) return fail(acls[0]?.line ?? 1, all.message);
-  const existing = new Set(all.map(aclText));
+  const existing = new Set(all.map(formatAcl));
   return acls
-    .filter(({ acl, isAbsent }) => existing.has(aclText(acl)) === isAbsent)
+    .filter(({ acl, isAbsent }) => existing.has(formatAcl(acl)) === isAbsent)
     .toSorted((a, b) => Number(a.isAbsent) - Number(b.isAbsent))
     .map(({ acl, line, isAbsent }) => ({
-      ...{ name: aclText(acl), line, details: [], warnings: [] },
+      ...{ name: formatAcl(acl), line, details: [], warnings: [] },
       type: "acl",
       action: isAbsent ? "delete" : "create",
       execute: () => (isAbsent ? admin.acls.delete([acl]) : admin.acls.create([acl])),

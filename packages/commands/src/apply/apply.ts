@@ -4,15 +4,15 @@ import { type Command, Option } from "commander";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
 import { addClusterOptions, addOutputOptions, type ClusterOptions, withKafka } from "../cluster-command/connection.ts";
-import { textOfFile } from "../properties/file-text.ts";
+import { decodeTextFile } from "../properties/file-text.ts";
 import { promptForConfirmation } from "../terminal/confirm.ts";
-import { print, resultOrKafkaError } from "../terminal/output.ts";
-import { withoutControls } from "../terminal/readable.ts";
+import { printResult, resultOrKafkaError } from "../terminal/output.ts";
+import { escapeControlCharacters } from "../terminal/readable.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { type PlannedChange, planChanges } from "./apply-plan.ts";
+import { type PlannedChange, planClusterChanges } from "./apply-plan.ts";
 import { parseClusterFile } from "./cluster-file.ts";
 import { exportCluster } from "./export-cluster.ts";
-import type { LineError } from "./yaml-reader.ts";
+import type { YamlLineError } from "./yaml-reader.ts";
 
 interface ApplyOptions extends ClusterOptions {
   readonly yes?: true;
@@ -39,7 +39,7 @@ export function define(command: Command, terminal: Terminal): void {
     const file = parseClusterFile(readText(path));
     let isReported = false;
     await withKafka(options, async (kafka) => {
-      const { changes, errors } = await planChanges(kafka.admin(), file);
+      const { changes, errors } = await planClusterChanges(kafka.admin(), file);
       isReported = true;
       if (errors.length > 0) return reportErrors(terminal, path, errors, options);
       await apply(terminal, changes, options);
@@ -56,7 +56,7 @@ function readText(path: string): string {
   const status = statSync(absolute, { throwIfNoEntry: false });
   if (status === undefined || status.isDirectory()) throw new StartError(`${path} is not a file.`);
   if (status.size > fileBytesMax) throw new StartError(`${path} is larger than ${fileBytesMax} bytes.`);
-  const text = textOfFile(readFileSync(absolute), "utf-8");
+  const text = decodeTextFile(readFileSync(absolute), "utf-8");
   const invalidAt = text.indexOf("\ufffd");
   if (invalidAt < 0) return text;
   throw new StartError(
@@ -64,22 +64,22 @@ function readText(path: string): string {
   );
 }
 
-function reportErrors(terminal: Terminal, path: string, errors: readonly LineError[], options: ApplyOptions): void {
+function reportErrors(terminal: Terminal, path: string, errors: readonly YamlLineError[], options: ApplyOptions): void {
   const sorted = errors.toSorted((a, b) => a.line - b.line);
-  print(terminal, options, { changes: [], appliedCount: 0, errors: sorted }, () => "");
-  for (const { line, message } of sorted) terminal.writeError(`${path}:${line}: ${withoutControls(message)}`);
+  printResult(terminal, options, { changes: [], appliedCount: 0, errors: sorted }, () => "");
+  for (const { line, message } of sorted) terminal.writeError(`${path}:${line}: ${escapeControlCharacters(message)}`);
   terminal.writeError("Nothing was changed.");
 }
 
 async function apply(terminal: Terminal, changes: readonly PlannedChange[], options: ApplyOptions): Promise<void> {
   const plan = changes.flatMap(({ action, type, name, details, warnings }) =>
     [`${signs[action]} ${type} ${name}`, ...[...details, ...warnings].map((line) => `    ${line}`)].map(
-      withoutControls,
+      escapeControlCharacters,
     ),
   );
   if (!options.json) terminal.write(`${plan.join("\n") || "The cluster matches the file."}\n`);
   else if (terminal.isTyped && !options.yes) for (const line of plan) terminal.writeMessage(line);
-  const errors: LineError[] = [];
+  const errors: YamlLineError[] = [];
   let appliedCount = 0;
   if (changes.length > 0 && !options.dryRun) {
     const isConfirmed = options.yes ?? (await promptForConfirmation(terminal, "Apply these changes?"));
@@ -98,7 +98,7 @@ async function apply(terminal: Terminal, changes: readonly PlannedChange[], opti
     }
   }
   const isDone = appliedCount > 0 && errors.length === 0;
-  print(terminal, options, { changes, appliedCount, errors }, () =>
+  printResult(terminal, options, { changes, appliedCount, errors }, () =>
     isDone ? `Changes applied: ${appliedCount}.\n` : "",
   );
 }

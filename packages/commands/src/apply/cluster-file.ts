@@ -6,7 +6,7 @@ import { hostAddress } from "@samsa/metadata/acls";
 import { configDefinition, unfinishedRestoreKey } from "@samsa/metadata/configuration";
 import { addressQuotaKeys, clientQuotaKeys } from "@samsa/metadata/quotas";
 import { clusterName, supportedOperations } from "@samsa/protocol/acl-codes";
-import { type LineError, YamlReader, type YamlValue } from "./yaml-reader.ts";
+import { type YamlLineError, YamlReader, type YamlValue } from "./yaml-reader.ts";
 
 interface Declared {
   readonly line: number;
@@ -35,7 +35,7 @@ export interface ClusterFile {
   readonly topics: readonly DeclaredTopic[];
   readonly acls: readonly DeclaredAcl[];
   readonly quotas: readonly DeclaredQuota[];
-  readonly errors: readonly LineError[];
+  readonly errors: readonly YamlLineError[];
 }
 
 export const absentKeyword = "absent";
@@ -68,12 +68,12 @@ export function parseClusterFile(text: string): ClusterFile {
   const topics = valid(reader.map(root.get("topics")).values(), readTopic);
   const acls = valid(reader.list(root.get("acls")), readAcls);
   const quotas = valid(reader.list(root.get("quotas")), readQuota);
-  const uniqueAcls = Array.from(Map.groupBy(acls, ({ acl }) => aclText(acl)).values(), ([first, ...others]) => {
+  const uniqueAcls = Array.from(Map.groupBy(acls, ({ acl }) => formatAcl(acl)).values(), ([first, ...others]) => {
     for (const other of others)
       if (other.isAbsent !== first?.isAbsent) reader.fail(other, `This ACL contradicts that in line ${first?.line}`);
     return first as DeclaredAcl;
   });
-  for (const [first, ...others] of Map.groupBy(quotas, ({ entity }) => entityText(entity)).values())
+  for (const [first, ...others] of Map.groupBy(quotas, ({ entity }) => formatQuotaEntity(entity)).values())
     for (const other of others) reader.fail(other, `These quotas are already declared in line ${first?.line}`);
   return { topics, acls: uniqueAcls, quotas, errors: reader.errors };
 }
@@ -185,7 +185,7 @@ function readQuota(reader: YamlReader, value: YamlValue): DeclaredQuota[] {
 }
 
 /** Differs for different ACLs. */
-export function aclText({
+export function formatAcl({
   permissionType,
   principal,
   operation,
@@ -199,7 +199,7 @@ export function aclText({
 }
 
 /** Differs for different entities. */
-export function entityText(entity: Quota["entity"]): string {
+export function formatQuotaEntity(entity: Quota["entity"]): string {
   return Object.entries(quotaEntityKeys)
     .map(([field, key]) => ({ key, name: entity[field as keyof Quota["entity"]] }))
     .filter(({ name }) => name !== undefined)

@@ -6,9 +6,9 @@ import { Document, Scalar, visit } from "yaml";
 import {
   absentKeyword,
   aclResourceKeys,
-  aclText,
   defaultEntityKeyword,
-  entityText,
+  formatAcl,
+  formatQuotaEntity,
   quotaEntityKeys,
 } from "./cluster-file.ts";
 
@@ -62,8 +62,8 @@ async function exportAcls(admin: Admin): Promise<object[]> {
     if (KafkaError.is(error) && error.code === "SECURITY_DISABLED") return [];
     throw error;
   });
-  const sorted = acls.toSorted((a, b) => (aclText(a) < aclText(b) ? -1 : 1));
-  return Array.from(Map.groupBy(sorted, (acl) => aclText({ ...acl, operation: "ALL" })).values(), (same) => {
+  const sorted = acls.toSorted((a, b) => (formatAcl(a) < formatAcl(b) ? -1 : 1));
+  return Array.from(Map.groupBy(sorted, (acl) => formatAcl({ ...acl, operation: "ALL" })).values(), (same) => {
     const { principal, resourceType, resourceName, patternType, permissionType, host } = same[0] as Acl;
     return {
       principal,
@@ -78,7 +78,7 @@ async function exportAcls(admin: Admin): Promise<object[]> {
 
 async function exportQuotas(admin: Admin): Promise<object[]> {
   const quotas = (await admin.quotas.describe()).toSorted((a, b) =>
-    entityText(a.entity) < entityText(b.entity) ? -1 : 1,
+    formatQuotaEntity(a.entity) < formatQuotaEntity(b.entity) ? -1 : 1,
   );
   return quotas.map(({ entity, values }) => {
     const names = Object.entries(quotaEntityKeys).flatMap(([field, key]) => {

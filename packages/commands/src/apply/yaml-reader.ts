@@ -4,9 +4,9 @@
  * All scalars are text, so that the topic `007`, the user `no` and numbers beyond 2^53 stay as they are written.
  */
 import { type Document, isAlias, isMap, isNode, isScalar, isSeq, LineCounter, parseDocument, Scalar } from "yaml";
-import { nearestKey } from "../calling/nearest-key.ts";
+import { findMostSimilarName } from "../calling/nearest-key.ts";
 
-export interface LineError {
+export interface YamlLineError {
   readonly line: number;
   readonly message: string;
 }
@@ -19,7 +19,7 @@ export interface YamlValue {
 }
 
 export class YamlReader {
-  readonly errors: LineError[] = [];
+  readonly errors: YamlLineError[] = [];
   readonly #lines = new LineCounter();
   readonly #document: Document;
 
@@ -97,7 +97,7 @@ export class YamlReader {
   }
 
   unknown(value: YamlValue, kind: string, text: string, known: readonly string[]): undefined {
-    const nearest = nearestKey(text, known);
+    const nearest = findMostSimilarName(text, known);
     const expected = known.length > 16 ? "" : `; expected one of: ${known.join(", ")}`;
     return this.fail(
       value,

@@ -7,10 +7,10 @@ import { exportMetadataRequest } from "@samsa/protocol/messages/export-metadata-
 import { type ExportMetadataResponse, exportMetadataResponse } from "@samsa/protocol/messages/export-metadata-response";
 import { StartError } from "../calling/start-error.ts";
 import type { ClusterOptions } from "../cluster-command/connection.ts";
-import type { Manifest, ResourceSettings, Settings, TopicMetadata } from "./manifest.ts";
+import type { BackupManifest, ConfigValues, ResourceConfigBackup, TopicMetadata } from "./manifest.ts";
 
 export interface ExportedMetadata
-  extends Pick<Manifest, "clusterId" | "nextProducerId" | "topicDefaults" | "settings" | "credentials"> {
+  extends Pick<BackupManifest, "clusterId" | "nextProducerId" | "topicDefaults" | "settings" | "credentials"> {
   readonly hasRemoteStorage: boolean;
   readonly topics: readonly TopicMetadata[];
   /** Those of `__consumer_offsets` and `__transaction_state` that exist. */
@@ -105,7 +105,7 @@ export class BackupClient {
   }
 
   /** Resolves to undefined if the cluster has no authorizer. */
-  acls(): Promise<Manifest["acls"] | undefined> {
+  acls(): Promise<BackupManifest["acls"] | undefined> {
     return this.admin.acls.list().catch((error: unknown) => {
       if (KafkaError.is(error) && error.code === "SECURITY_DISABLED") return undefined;
       throw error;
@@ -114,7 +114,7 @@ export class BackupClient {
 }
 
 /** Throws the first error. */
-export function allSucceeded<Each extends { readonly error?: KafkaError | undefined }>(
+export function requireAllSucceeded<Each extends { readonly error?: KafkaError | undefined }>(
   outcomes: readonly Each[],
 ): Exclude<Each, { readonly error: KafkaError }>[] {
   for (const { error } of outcomes) if (error !== undefined) throw error;
@@ -122,7 +122,7 @@ export function allSucceeded<Each extends { readonly error?: KafkaError | undefi
 }
 
 function metadataOf({ clusterId, hasRemoteStorage, configs, ...response }: ExportMetadataResponse): ExportedMetadata {
-  const settingsOf = (entries: readonly { name: string; value: string }[] = []): Settings =>
+  const settingsOf = (entries: readonly { name: string; value: string }[] = []): ConfigValues =>
     Object.fromEntries(
       entries.filter(({ name }) => !notPortableKeys.has(name)).map(({ name, value }) => [name, value]),
     );
@@ -146,7 +146,7 @@ function metadataOf({ clusterId, hasRemoteStorage, configs, ...response }: Expor
         const policy = own["cleanup.policy"] ?? topicDefaults["cleanup.policy"] ?? "";
         return { ...topic, id, configs: own, isCompacted: policy.includes("compact") };
       }),
-    settings: (["broker", "group", "client-metrics"] as const).flatMap((type): ResourceSettings[] =>
+    settings: (["broker", "group", "client-metrics"] as const).flatMap((type): ResourceConfigBackup[] =>
       Array.from(byResource(type), ([name, entries]) => ({ type, name, configs: settingsOf(entries) })),
     ),
     credentials: response.credentials.map(({ salt, storedKey, serverKey, ...credential }) => ({

@@ -9,12 +9,18 @@
  * that is still running never needs what `prune` deletes.
  */
 import { mkdirSync } from "node:fs";
-import { type Clock, contentOf, type ObjectStore, ObjectStoreError, type World } from "@samsa/env";
+import { type Clock, type ObjectStore, ObjectStoreError, objectContentFromBytes, type World } from "@samsa/env";
 import { crc32c } from "@samsa/protocol/records";
-import { locateStore } from "@samsa/stores";
+import { parseStoreLocation } from "@samsa/stores";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
-import { decodeManifest, encodeManifest, type Manifest, objectsOf, type RecordsObject } from "./manifest.ts";
+import {
+  type BackupManifest,
+  backupObjectsOfTopics,
+  decodeBackupManifest,
+  encodeBackupManifest,
+  type StoredBatchesObject,
+} from "./manifest.ts";
 
 const manifestPattern = /^manifests\/(\d{10})\.jsonl$/;
 const recordsPattern = /^records\/[\w-]{22}\/\d+\/\d{20}\.(\d+)\.[\w-]{22}\.log$/;
@@ -32,7 +38,7 @@ export class BackupLocation {
   constructor(world: World, text: string) {
     if (text === "") throw new StartError("The location is empty. Expected a folder or s3://BUCKET/PREFIX.");
     const absolute = text.includes("://") ? text : resolveFromCallerDirectory(text);
-    const location = locateStore(absolute, { environment: process.env });
+    const location = parseStoreLocation(absolute, { environment: process.env });
     this.url = location.folder ?? location.url;
     this.clock = world.clock;
     this.#store = location.open(world);
@@ -68,8 +74,8 @@ export class BackupLocation {
   }
 
   /** Resolves to undefined if the manifest is damaged. */
-  async readManifest(number: number): Promise<Manifest | undefined> {
-    const manifest = decodeManifest(
+  async readManifest(number: number): Promise<BackupManifest | undefined> {
+    const manifest = decodeBackupManifest(
       await this.#store.get(this.#prefix + manifestKey(number)),
       this.manifestUrl(number),
     );
@@ -77,9 +83,9 @@ export class BackupLocation {
   }
 
   /** Rejects with `StartError` if another backup has finished since this one began. */
-  async writeManifest(manifest: Manifest): Promise<void> {
+  async writeManifest(manifest: BackupManifest): Promise<void> {
     const { number, id } = manifest;
-    const isNew = await this.#store.putNew(this.#prefix + manifestKey(number), encodeManifest(manifest));
+    const isNew = await this.#store.putNew(this.#prefix + manifestKey(number), encodeBackupManifest(manifest));
     const isOwn = isNew || (await this.readManifest(number))?.id === id;
     // The number may be free again, because a later backup has pruned it.
     if (isOwn && (await this.numbers()).at(-1) === number) return;
@@ -88,17 +94,17 @@ export class BackupLocation {
   }
 
   async writeRecords(
-    backup: Pick<Manifest, "number" | "id">,
+    backup: Pick<BackupManifest, "number" | "id">,
     { topicId, partition, endOffset }: { topicId: string; partition: number; endOffset: number },
     batches: Buffer,
-  ): Promise<RecordsObject> {
+  ): Promise<StoredBatchesObject> {
     const key = `records/${topicId}/${partition}/${String(endOffset).padStart(20, "0")}.${backup.number}.${backup.id}.log`;
-    await this.#store.put(this.#prefix + key, contentOf(batches));
+    await this.#store.put(this.#prefix + key, objectContentFromBytes(batches));
     return { key, sizeInBytes: batches.length, crc: crc32c(batches), endOffset };
   }
 
   /** Rejects with `StartError` if the object is missing or damaged. */
-  async readRecords({ key, sizeInBytes, crc }: RecordsObject, topic: string): Promise<Buffer> {
+  async readRecords({ key, sizeInBytes, crc }: StoredBatchesObject, topic: string): Promise<Buffer> {
     const refusal = (problem: string) =>
       new StartError(
         `The backup is damaged: ${this.url}/${key}, with records of ${topic}, ${problem}.\n--backup NUMBER restores an older backup, and --topics restores other topics.`,
@@ -132,7 +138,7 @@ export class BackupLocation {
       const manifest = await this.readManifest(number);
       if (manifest === undefined)
         throw new StartError(`${this.manifestUrl(number)} is damaged. No records are deleted until it is removed.`);
-      for (const { key } of objectsOf(manifest.topics)) unused.delete(key);
+      for (const { key } of backupObjectsOfTopics(manifest.topics)) unused.delete(key);
     }
     await this.#delete([...unused]);
     return expired.length;

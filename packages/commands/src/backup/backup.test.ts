@@ -11,8 +11,8 @@ import { startNode } from "samsa";
 import { callCommand } from "../testing/call-command.ts";
 import { BackupClient } from "./backup-client.ts";
 import { BackupLocation } from "./backup-location.ts";
-import { BrokerHolds } from "./broker-holds.ts";
-import type { Manifest } from "./manifest.ts";
+import type { BackupManifest } from "./manifest.ts";
+import { BackupRetentionHolds } from "./retention-holds.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "samsa-backup-"));
 after(() => rmSync(directory, { recursive: true }));
@@ -104,7 +104,7 @@ function recordsFiles(location: string): string[] {
 async function rewrite(
   kafka: Kafka,
   url: string,
-  change: (manifest: Manifest, location: BackupLocation) => Promise<Partial<Manifest>>,
+  change: (manifest: BackupManifest, location: BackupLocation) => Promise<Partial<BackupManifest>>,
 ) {
   const location = new BackupLocation(kafka.cluster.world, url);
   const manifest = (await location.readManifest((await location.numbers()).at(-1) ?? 0)) ?? assert.fail();
@@ -413,7 +413,7 @@ test("of two backups at once only one gets the manifest; a hold keeps repartitio
   assert.deepEqual(await store.numbers(), [2]);
   const purge = async () =>
     (await cluster.admin.records.delete([{ topic: "app-repartition", partition: 0, offset: 1 }]))[0];
-  const holds = new BrokerHolds(cluster.client, manifest.id);
+  const holds = new BackupRetentionHolds(cluster.client, manifest.id);
   await holds.renew();
   assert.equal((await purge())?.error?.code, "POLICY_VIOLATION");
   await holds.release();
@@ -423,7 +423,7 @@ test("of two backups at once only one gets the manifest; a hold keeps repartitio
 test("a topic that a backup has yet to copy is not compacted until the hold is released", async () => {
   await using cluster = await startCluster({ "log.cleaner.backoff.ms": "5" });
   const configs = { "cleanup.policy": "compact", "segment.ms": "1", "min.cleanable.dirty.ratio": "0" };
-  const holds = new BrokerHolds(cluster.client, "AAAAAAAAAAAAAAAAAAAAAQ");
+  const holds = new BackupRetentionHolds(cluster.client, "AAAAAAAAAAAAAAAAAAAAAQ");
   holds.pendingTopics = new Set(["pending"]);
   await holds.renew();
   // A replica that moves to a broker is also created after the hold.

@@ -11,16 +11,16 @@ import {
   parseWholeNumber,
   withKafka,
 } from "../cluster-command/connection.ts";
-import { print } from "../terminal/output.ts";
+import { printResult } from "../terminal/output.ts";
 import { readableSize } from "../terminal/readable.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { BackupClient, type ExportedMetadata } from "./backup-client.ts";
 import { BackupLocation } from "./backup-location.ts";
-import { BrokerHolds } from "./broker-holds.ts";
-import { type CopyContext, copyPartition } from "./copy-partition.ts";
-import { type Manifest, type PartitionBackup, sizeOf, type TopicBackup } from "./manifest.ts";
-import { offsetsAt, type Snapshot, takeSnapshot } from "./snapshot.ts";
-import { Transfer } from "./transfer.ts";
+import { ConcurrentTransfer } from "./concurrent-transfer.ts";
+import { backUpPartition, type PartitionBackupContext } from "./copy-partition.ts";
+import { type BackupManifest, backupSizeInBytes, type PartitionBackup, type TopicBackup } from "./manifest.ts";
+import { BackupRetentionHolds } from "./retention-holds.ts";
+import { type ClusterSnapshot, listOffsetsByTopicId, takeClusterSnapshot } from "./snapshot.ts";
 
 interface BackupOptions extends ClusterOptions {
   readonly keep?: number;
@@ -63,18 +63,18 @@ async function backUp(terminal: Terminal, client: BackupClient, url: string, opt
     stored: await location.recordsObjects(),
     leaders: new Set<number>(),
   };
-  const holds = new BrokerHolds(client, backup.id);
-  let manifest: Manifest;
+  const holds = new BackupRetentionHolds(client, backup.id);
+  let manifest: BackupManifest;
   let copiedBytes: number;
   try {
     await holds.renew();
-    const snapshot = await takeSnapshot(client, holds);
+    const snapshot = await takeClusterSnapshot(client, holds);
     void holds.keepRenewing();
     const { clusterId, nextProducerId, topicDefaults, settings, credentials, unfinishedRestores } = snapshot.metadata;
     for (const topic of unfinishedRestores.keys()) warn(`${topic} is left out, because its restore is not finished.`);
     const access = { credentials, acls: (await client.acls()) ?? [], quotas: await client.admin.quotas.describe() };
     const left = () => `; ${holds.pendingTopics?.size} of ${snapshot.topics.length} topics are left`;
-    const transfer = new Transfer(terminal, world.clock, "Copying", left);
+    const transfer = new ConcurrentTransfer(terminal, world.clock, "Copying", left);
     const topics = await copyTopics({ ...context, transfer }, holds, snapshot, options.full ? [] : previous.topics);
     const { timestamp, groups } = snapshot;
     manifest = { ...backup, clusterId, timestamp, nextProducerId, topicDefaults, settings, ...access, groups, topics };
@@ -93,9 +93,9 @@ async function backUp(terminal: Terminal, client: BackupClient, url: string, opt
   const result = {
     ...{ backup: backup.number, location: location.url, timestamp: manifest.timestamp },
     ...{ topics: manifest.topics.length, groups: manifest.groups.length },
-    ...{ sizeInBytes: sizeOf(manifest.topics), copiedBytes, deletedBackups, warnings },
+    ...{ sizeInBytes: backupSizeInBytes(manifest.topics), copiedBytes, deletedBackups, warnings },
   };
-  print(terminal, options, result, () => {
+  printResult(terminal, options, result, () => {
     const deleted = deletedBackups === 0 ? "" : ` Older backups deleted: ${deletedBackups}.`;
     const sizes = `${readableSize(result.sizeInBytes)}, of which ${readableSize(copiedBytes)} were copied`;
     return `Backup ${backup.number} in ${location.url} is complete. Topics: ${result.topics}, groups: ${result.groups}, records: ${sizes}.${deleted}\n`;
@@ -108,7 +108,7 @@ async function previousBackup(
   location: BackupLocation,
   { force }: BackupOptions,
   warn: (text: string) => void,
-): Promise<Pick<Manifest, "number" | "topics">> {
+): Promise<Pick<BackupManifest, "number" | "topics">> {
   const [broker = -1] = await client.supportingBrokers();
   const cluster = await client.exportMetadata(broker);
   const numbers = await location.numbers();
@@ -126,7 +126,7 @@ async function previousBackup(
 }
 
 /** The id is not enough: Helm charts and containers give a new cluster the id of the one that it replaces. */
-function refuseOtherCluster({ url }: BackupLocation, last: Manifest, cluster: ExportedMetadata): void {
+function refuseOtherCluster({ url }: BackupLocation, last: BackupManifest, cluster: ExportedMetadata): void {
   if (last.clusterId !== cluster.clusterId)
     throw new StartError(
       `${url} has the backups of cluster ${last.clusterId}, and this is cluster ${cluster.clusterId}. Use another location, or --force to continue there.`,
@@ -141,14 +141,14 @@ function refuseOtherCluster({ url }: BackupLocation, last: Manifest, cluster: Ex
 
 /** Compacted topics come first, because only they depend on holds that last. */
 async function copyTopics(
-  context: CopyContext,
-  holds: BrokerHolds,
-  { topics }: Snapshot,
+  context: PartitionBackupContext,
+  holds: BackupRetentionHolds,
+  { topics }: ClusterSnapshot,
   previousTopics: readonly TopicBackup[],
 ): Promise<TopicBackup[]> {
   const { client, transfer } = context;
   const previousById = new Map(previousTopics.map((topic) => [topic.id, topic]));
-  const startOffsets = await offsetsAt(client, topics, "earliest");
+  const startOffsets = await listOffsetsByTopicId(client, topics, "earliest");
   const pending = new Set(topics.map(({ name }) => name));
   holds.pendingTopics = pending;
   const deleted = new Set<string>();
@@ -167,7 +167,7 @@ async function copyTopics(
       const { topic, partitions } = source;
       if (deleted.has(topic.name)) return;
       try {
-        partitions.set(source.partition, await copyPartition(context, source));
+        partitions.set(source.partition, await backUpPartition(context, source));
       } catch (error) {
         if (!KafkaError.is(error) || (await exists(holds, topic.id))) throw error;
         deleted.add(topic.name);
@@ -187,7 +187,7 @@ async function copyTopics(
     }));
 }
 
-async function exists(holds: BrokerHolds, topicId: string): Promise<boolean> {
+async function exists(holds: BackupRetentionHolds, topicId: string): Promise<boolean> {
   await holds.renew();
   return (await holds.exportMetadata()).topics.some(({ id }) => id === topicId);
 }

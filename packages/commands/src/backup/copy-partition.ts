@@ -12,14 +12,14 @@ import { recordBatch, type StoredBatch, storedBatches } from "@samsa/protocol/re
 import { StartError } from "../calling/start-error.ts";
 import type { BackupClient } from "./backup-client.ts";
 import type { BackupLocation } from "./backup-location.ts";
-import type { Manifest, PartitionBackup, RecordsObject, TopicMetadata } from "./manifest.ts";
-import type { Transfer } from "./transfer.ts";
+import type { ConcurrentTransfer } from "./concurrent-transfer.ts";
+import type { BackupManifest, PartitionBackup, StoredBatchesObject, TopicMetadata } from "./manifest.ts";
 
-export interface CopyContext {
+export interface PartitionBackupContext {
   readonly client: BackupClient;
   readonly location: BackupLocation;
-  readonly backup: Pick<Manifest, "number" | "id">;
-  readonly transfer: Transfer;
+  readonly backup: Pick<BackupManifest, "number" | "id">;
+  readonly transfer: ConcurrentTransfer;
   /** The sizes of the objects in the location, by key. */
   readonly stored: ReadonlyMap<string, number>;
   /** Collects the brokers from which records were fetched. */
@@ -27,7 +27,7 @@ export interface CopyContext {
   readonly warn: (text: string) => void;
 }
 
-export interface PartitionToCopy {
+export interface PartitionToBackUp {
   readonly topic: TopicMetadata;
   readonly partition: number;
   readonly startOffset: number;
@@ -46,7 +46,10 @@ const reusedBytesMin = 256 * 1024;
 const batchIdentityBytes = 21;
 const fetchWaitMs = 500;
 
-export async function copyPartition(context: CopyContext, source: PartitionToCopy): Promise<PartitionBackup> {
+export async function backUpPartition(
+  context: PartitionBackupContext,
+  source: PartitionToBackUp,
+): Promise<PartitionBackup> {
   const { topic, partition, endOffset, previous } = source;
   let startOffset = Math.min(source.startOffset, endOffset);
   let objects = await reusableObjects(context, source);
@@ -91,7 +94,10 @@ export async function copyPartition(context: CopyContext, source: PartitionToCop
   return { startOffset, endOffset, lastBatch, objects };
 }
 
-async function reusableObjects(context: CopyContext, source: PartitionToCopy): Promise<RecordsObject[]> {
+async function reusableObjects(
+  context: PartitionBackupContext,
+  source: PartitionToBackUp,
+): Promise<StoredBatchesObject[]> {
   const { topic, previous, startOffset, endOffset } = source;
   if (previous === undefined) return [];
   const name = nameOf(source);
@@ -128,8 +134,8 @@ async function reusableObjects(context: CopyContext, source: PartitionToCopy): P
 
 /** Resolves with at least one batch, or with the log start offset if that is above the offset. */
 function fetchBatches(
-  { client, leaders }: CopyContext,
-  source: PartitionToCopy,
+  { client, leaders }: PartitionBackupContext,
+  source: PartitionToBackUp,
   { offset, leaderEpoch, bytesMax }: { offset: number; leaderEpoch: number; bytesMax: number },
 ): Promise<StoredBatch[] | number> {
   const { topic, partition } = source;
@@ -163,7 +169,7 @@ function fetchBatches(
 }
 
 /** The batches are adjacent views of one response. */
-function checkedBytes(source: PartitionToCopy, batches: readonly StoredBatch[]): Buffer {
+function checkedBytes(source: PartitionToBackUp, batches: readonly StoredBatch[]): Buffer {
   let size = 0;
   for (const { bytes, lastOffset, isLegacy } of batches) {
     if (!isLegacy && !recordBatch.isCrcValid(bytes, 0))
@@ -180,6 +186,6 @@ function identityOf({ bytes }: StoredBatch): string {
   return bytes.toString("hex", 0, batchIdentityBytes);
 }
 
-function nameOf({ topic, partition }: PartitionToCopy): string {
+function nameOf({ topic, partition }: PartitionToBackUp): string {
   return `${topic.name}-${partition}`;
 }

@@ -9,10 +9,10 @@ import { StartError } from "../calling/start-error.ts";
 
 const format = 1;
 
-export type Settings = Readonly<Record<string, string>>;
+export type ConfigValues = Readonly<Record<string, string>>;
 
 /** An object with whole batches as they were fetched. It continues where the previous one of its partition ends. */
-export interface RecordsObject {
+export interface StoredBatchesObject {
   readonly key: string;
   readonly sizeInBytes: number;
   readonly crc: number;
@@ -25,7 +25,7 @@ export interface PartitionBackup {
   readonly endOffset: number;
   /** The last batch's offset, size, leader epoch and CRC in hex, by which the next backup recognises the log. */
   readonly lastBatch: string;
-  readonly objects: readonly RecordsObject[];
+  readonly objects: readonly StoredBatchesObject[];
 }
 
 export interface TopicMetadata {
@@ -34,7 +34,7 @@ export interface TopicMetadata {
   readonly partitionCount: number;
   readonly replicationFactor: number;
   readonly isCompacted: boolean;
-  readonly configs: Settings;
+  readonly configs: ConfigValues;
 }
 
 export interface TopicBackup extends TopicMetadata {
@@ -52,10 +52,10 @@ export interface GroupBackup {
   }[];
 }
 
-export interface ResourceSettings {
+export interface ResourceConfigBackup {
   readonly type: "broker" | "group" | "client-metrics";
   readonly name: string;
-  readonly configs: Settings;
+  readonly configs: ConfigValues;
 }
 
 /** The bytes are in Base64. */
@@ -68,7 +68,7 @@ export interface ScramCredential {
   readonly serverKey: string;
 }
 
-export interface Manifest {
+export interface BackupManifest {
   /** Counts the backups of a location, from 1. */
   readonly number: number;
   readonly id: string;
@@ -76,34 +76,34 @@ export interface Manifest {
   readonly timestamp: number;
   readonly nextProducerId: number;
   /** The values of the settings that a topic does not set itself. */
-  readonly topicDefaults: Settings;
+  readonly topicDefaults: ConfigValues;
   readonly topics: readonly TopicBackup[];
   readonly groups: readonly GroupBackup[];
-  readonly settings: readonly ResourceSettings[];
+  readonly settings: readonly ResourceConfigBackup[];
   readonly credentials: readonly ScramCredential[];
   readonly acls: readonly Acl[];
   readonly quotas: readonly Quota[];
 }
 
-export function encodeManifest(manifest: Manifest): Buffer {
+export function encodeBackupManifest(manifest: BackupManifest): Buffer {
   const body = Buffer.from(`${JSON.stringify(manifest)}\n`);
   return Buffer.concat([Buffer.from(`${JSON.stringify({ format, crc: crc32c(body) })}\n`), body]);
 }
 
 /** Returns undefined if the bytes are damaged. Throws `StartError` for a later format. */
-export function decodeManifest(bytes: Buffer, name: string): Manifest | undefined {
+export function decodeBackupManifest(bytes: Buffer, name: string): BackupManifest | undefined {
   const bodyStart = bytes.indexOf("\n") + 1;
   const [, written, crc] = /^\{"format":(\d+)(?:,"crc":(\d+))?/.exec(bytes.toString("latin1", 0, bodyStart)) ?? [];
   if (Number(written) > format)
     throw new StartError(`${name} has backup format ${written}, and this Samsa reads format ${format}. Upgrade Samsa.`);
   const body = bytes.subarray(bodyStart);
-  return Number(crc) === crc32c(body) ? (JSON.parse(body.toString()) as Manifest) : undefined;
+  return Number(crc) === crc32c(body) ? (JSON.parse(body.toString()) as BackupManifest) : undefined;
 }
 
-export function objectsOf(topics: readonly TopicBackup[]): RecordsObject[] {
+export function backupObjectsOfTopics(topics: readonly TopicBackup[]): StoredBatchesObject[] {
   return topics.flatMap(({ partitions }) => partitions.flatMap(({ objects }) => objects));
 }
 
-export function sizeOf(topics: readonly TopicBackup[]): number {
-  return objectsOf(topics).reduce((sum, { sizeInBytes }) => sum + sizeInBytes, 0);
+export function backupSizeInBytes(topics: readonly TopicBackup[]): number {
+  return backupObjectsOfTopics(topics).reduce((sum, { sizeInBytes }) => sum + sizeInBytes, 0);
 }

@@ -2,9 +2,9 @@
 import { isDeepStrictEqual } from "node:util";
 import { restoreMetadataRequest } from "@samsa/protocol/messages/restore-metadata-request";
 import { restoreMetadataResponse } from "@samsa/protocol/messages/restore-metadata-response";
-import { allSucceeded, type BackupClient, type ExportedMetadata } from "./backup-client.ts";
-import type { GroupBackup, Manifest } from "./manifest.ts";
-import { shortList } from "./restore-plan.ts";
+import { type BackupClient, type ExportedMetadata, requireAllSucceeded } from "./backup-client.ts";
+import type { BackupManifest, GroupBackup } from "./manifest.ts";
+import { formatTruncatedList } from "./restore-plan.ts";
 
 const api = { request: restoreMetadataRequest, response: restoreMetadataResponse };
 /** Far below the 10,000 records that controllers write for one request. */
@@ -22,7 +22,7 @@ export async function reserveProducerIds(client: BackupClient, next: number): Pr
 /** A setting that is refused does not stop the restore: it may name files or listeners of the old machines. */
 export async function restoreSettings(
   { admin }: BackupClient,
-  settings: Manifest["settings"],
+  settings: BackupManifest["settings"],
   target: ExportedMetadata,
   warn: Warn,
 ): Promise<void> {
@@ -31,19 +31,20 @@ export async function restoreSettings(
     const keys = Object.keys(configs);
     if (keys.length === 0) continue;
     if (type === "broker" && name !== "") {
-      warn(`Settings of single brokers are not restored. Broker ${name} had: ${shortList(keys)}.`);
+      warn(`Settings of single brokers are not restored. Broker ${name} had: ${formatTruncatedList(keys)}.`);
       continue;
     }
     const present = target.settings.find((each) => each.type === type && each.name === name)?.configs ?? {};
     const differing = keys.filter((key) => Object.hasOwn(present, key) && present[key] !== configs[key]);
-    if (differing.length > 0) warn(`For ${title}, the cluster keeps its own values of ${shortList(differing)}.`);
+    if (differing.length > 0)
+      warn(`For ${title}, the cluster keeps its own values of ${formatTruncatedList(differing)}.`);
     const hasOwnTopics = target.topics.some(
       ({ name: topic }) => topic !== "_schemas" && !target.unfinishedRestores.has(topic),
     );
     const harmful = keys.filter((key) => hasOwnTopics && /^log\.(?:retention|cleanup)\./.test(key));
     if (harmful.length > 0)
       warn(
-        `These settings could delete records of the cluster's other topics, and are not restored: ${shortList(harmful)}.`,
+        `These settings could delete records of the cluster's other topics, and are not restored: ${formatTruncatedList(harmful)}.`,
       );
     const missing = Object.entries(configs).filter(([key]) => !Object.hasOwn(present, key) && !harmful.includes(key));
     if (missing.length === 0) continue;
@@ -63,14 +64,14 @@ export async function restoreGroup(
   const { admin, cluster } = client;
   const startOffsets = offsets.map(({ topic, partition, offset }) => ({ topic, partition, offset }));
   await cluster.persist(`restoring group ${groupId}`, client.deadline(), async () => {
-    if (isShareGroup) allSucceeded(await admin.shareGroups.alterOffsets(groupId, startOffsets));
-    else allSucceeded(await admin.groups.alterOffsets(groupId, offsets));
+    if (isShareGroup) requireAllSucceeded(await admin.shareGroups.alterOffsets(groupId, startOffsets));
+    else requireAllSucceeded(await admin.groups.alterOffsets(groupId, offsets));
   });
 }
 
-export async function restoreAccess(
+export async function restoreSecurityMetadata(
   client: BackupClient,
-  { credentials, quotas, acls }: Pick<Manifest, "credentials" | "quotas" | "acls">,
+  { credentials, quotas, acls }: Pick<BackupManifest, "credentials" | "quotas" | "acls">,
   target: ExportedMetadata,
   warn: Warn,
 ): Promise<void> {
@@ -81,9 +82,9 @@ export async function restoreAccess(
     (saved) => present.get(saved.name)?.some((each) => each.salt === saved.salt) === false,
   );
   const keptNames = [...new Set(kept.map(({ name }) => name))];
-  if (kept.length > 0) warn(`These users exist, and keep their current passwords: ${shortList(keptNames)}.`);
+  if (kept.length > 0) warn(`These users exist, and keep their current passwords: ${formatTruncatedList(keptNames)}.`);
   const [broker = -1] = await client.brokers();
-  for (const some of inChunks(credentials.filter(({ name }) => !present.has(name))))
+  for (const some of splitIntoChunks(credentials.filter(({ name }) => !present.has(name))))
     await client.send("restoring users", broker, api, {
       credentials: some.map(({ salt, storedKey, serverKey, ...credential }) => ({
         ...credential,
@@ -100,11 +101,11 @@ export async function restoreAccess(
       warn(`The cluster keeps its own quotas of ${JSON.stringify(entity)}.`);
     return { entity, set };
   });
-  for (const some of inChunks(changes)) allSucceeded(await admin.quotas.alter(some));
-  for (const some of inChunks(acls)) allSucceeded(await admin.acls.create(some));
+  for (const some of splitIntoChunks(changes)) requireAllSucceeded(await admin.quotas.alter(some));
+  for (const some of splitIntoChunks(acls)) requireAllSucceeded(await admin.acls.create(some));
 }
 
-export function inChunks<Item>(items: readonly Item[]): Item[][] {
+export function splitIntoChunks<Item>(items: readonly Item[]): Item[][] {
   const length = Math.ceil(items.length / itemsPerRequest);
   return Array.from({ length }, (_, index) => items.slice(index * itemsPerRequest, (index + 1) * itemsPerRequest));
 }

@@ -9,13 +9,13 @@ import { restoreRecordsResponse } from "@samsa/protocol/messages/restore-records
 import { buildControlBatch, buildRecordBatch, recordBatch, storedBatches } from "@samsa/protocol/records";
 import type { BackupClient } from "./backup-client.ts";
 import type { BackupLocation } from "./backup-location.ts";
+import type { ConcurrentTransfer } from "./concurrent-transfer.ts";
 import type { PartitionBackup } from "./manifest.ts";
-import type { Transfer } from "./transfer.ts";
 
 export interface RestoreContext {
   readonly client: BackupClient;
   readonly location: BackupLocation;
-  readonly transfer: Transfer;
+  readonly transfer: ConcurrentTransfer;
   /** The cluster had given out the producer ids below this one before the restore. */
   readonly usedProducerIds: number;
 }
@@ -29,7 +29,7 @@ export interface PartitionToRestore extends PartitionBackup {
 }
 
 /** Added to producer ids that are in use in the cluster. No cluster counts that far. */
-export const movedProducerIdBase = 2 ** 52;
+export const remappedProducerIdBase = 2 ** 52;
 const api = { request: restoreRecordsRequest, response: restoreRecordsResponse };
 const pausedState = JSON.stringify({ state: "PAUSED", "state.v2": "PAUSED" });
 
@@ -85,7 +85,7 @@ export async function restorePartition(context: RestoreContext, saved: Partition
 function prepareBatch(batch: Buffer, usedProducerIds: number, open: Map<number, number>): void {
   const savedId = recordBatch.producerId(batch, 0);
   if (savedId < 0) return;
-  const producerId = savedId < usedProducerIds ? savedId + movedProducerIdBase : savedId;
+  const producerId = savedId < usedProducerIds ? savedId + remappedProducerIdBase : savedId;
   if (producerId !== savedId) {
     recordBatch.setProducerId(batch, 0, producerId);
     recordBatch.setCrc(batch, 0, recordBatch.computeCrc(batch, 0));

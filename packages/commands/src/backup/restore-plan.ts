@@ -5,11 +5,17 @@ import { recordBatch, storedBatches } from "@samsa/protocol/records";
 import { StartError } from "../calling/start-error.ts";
 import { readableSize } from "../terminal/readable.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { allSucceeded, type BackupClient, type ExportedMetadata } from "./backup-client.ts";
+import { type BackupClient, type ExportedMetadata, requireAllSucceeded } from "./backup-client.ts";
 import type { BackupLocation } from "./backup-location.ts";
-import { type GroupBackup, type Manifest, type Settings, sizeOf, type TopicBackup } from "./manifest.ts";
-import { movedProducerIdBase } from "./restore-partition.ts";
-import { Transfer } from "./transfer.ts";
+import { ConcurrentTransfer } from "./concurrent-transfer.ts";
+import {
+  type BackupManifest,
+  backupSizeInBytes,
+  type ConfigValues,
+  type GroupBackup,
+  type TopicBackup,
+} from "./manifest.ts";
+import { remappedProducerIdBase } from "./restore-partition.ts";
 
 export interface RestoreSelection {
   readonly topics?: readonly string[];
@@ -18,14 +24,14 @@ export interface RestoreSelection {
   readonly withoutAcls?: true;
 }
 
-export interface PlannedTopic {
+export interface TopicRestorePlan {
   readonly saved: TopicBackup;
-  readonly creation: TopicToCreate & { readonly configs: Settings };
+  readonly creation: TopicToCreate & { readonly configs: ConfigValues };
 }
 
 export interface RestorePlan {
   readonly target: ExportedMetadata;
-  readonly topics: readonly PlannedTopic[];
+  readonly topics: readonly TopicRestorePlan[];
   /** The schemas that are added to those that the cluster has. */
   readonly schemasToMerge: TopicBackup | undefined;
   readonly groups: readonly GroupBackup[];
@@ -42,7 +48,7 @@ const remoteStorageKey = /^(?:remote|local\.retention)\./;
 
 export async function planRestore(
   client: BackupClient,
-  manifest: Manifest,
+  manifest: BackupManifest,
   selection: RestoreSelection,
 ): Promise<RestorePlan> {
   const brokers = await client.supportingBrokers();
@@ -53,7 +59,7 @@ export async function planRestore(
       .map(({ name, id }) => [name, id]),
   );
   const schemas = selection.withoutSchemas ? undefined : manifest.topics.find(({ name }) => name === schemasTopic);
-  const saved = selectedTopics(manifest, selection.topics).filter(({ name }) => name !== schemasTopic);
+  const saved = selectTopicsToRestore(manifest, selection.topics).filter(({ name }) => name !== schemasTopic);
   if (schemas !== undefined && !existing.has(schemasTopic)) saved.unshift(schemas);
   refuseExisting(saved.map(({ name }) => name).filter((name) => existing.has(name)));
   const warnings: string[] = [];
@@ -61,9 +67,9 @@ export async function planRestore(
     saved: topic,
     creation: creationOf(topic, manifest, target, brokers.length),
   }));
-  const warnOf = (text: string, isAffected: (topic: PlannedTopic) => boolean): void => {
+  const warnOf = (text: string, isAffected: (topic: TopicRestorePlan) => boolean): void => {
     const names = topics.filter(isAffected).map(({ creation }) => creation.name);
-    if (names.length > 0) warnings.push(`${text}: ${shortList(names)}.`);
+    if (names.length > 0) warnings.push(`${text}: ${formatTruncatedList(names)}.`);
   };
   warnOf(
     "The cluster has too few brokers, so these topics get fewer replicas",
@@ -75,8 +81,8 @@ export async function planRestore(
       (topic) => topic.saved.configs["remote.storage.enable"] === "true",
     );
   const fresh = topics.map(({ creation }) => creation).filter(({ name }) => !target.unfinishedRestores.has(name));
-  for (const creations of inRequests(fresh))
-    allSucceeded(await client.admin.topics.create(creations, { validateOnly: true }));
+  for (const creations of splitIntoCreateTopicsRequests(fresh))
+    requireAllSucceeded(await client.admin.topics.create(creations, { validateOnly: true }));
   const hasAcls = selection.topics === undefined && !selection.withoutAcls && manifest.acls.length > 0;
   if (hasAcls && (await client.acls()) === undefined)
     throw new StartError(
@@ -87,11 +93,14 @@ export async function planRestore(
   return { target, topics, schemasToMerge, groups, warnings };
 }
 
-export function selectedTopics({ topics, number }: Manifest, names: readonly string[] | undefined): TopicBackup[] {
+export function selectTopicsToRestore(
+  { topics, number }: BackupManifest,
+  names: readonly string[] | undefined,
+): TopicBackup[] {
   const missing = names?.filter((name) => !topics.some((topic) => topic.name === name)) ?? [];
   if (missing.length > 0)
     throw new StartError(
-      `Backup ${number} does not have ${shortList(missing)}. --list --topics NAME shows the backups with a topic, and --backup NUMBER restores one.`,
+      `Backup ${number} does not have ${formatTruncatedList(missing)}. --list --topics NAME shows the backups with a topic, and --backup NUMBER restores one.`,
     );
   return topics.filter(({ name }) => names?.includes(name) ?? true);
 }
@@ -102,16 +111,16 @@ function refuseExisting(names: readonly string[]): void {
     ? " Connect and SQL create their topics when they start, so start them only after the restore."
     : "";
   throw new StartError(
-    `Nothing is restored, because these topics exist: ${shortList(names)}.\nDelete them, or choose others with --topics.${servers}`,
+    `Nothing is restored, because these topics exist: ${formatTruncatedList(names)}.\nDelete them, or choose others with --topics.${servers}`,
   );
 }
 
 function creationOf(
   { name, partitionCount, replicationFactor, configs: own }: TopicBackup,
-  { id, topicDefaults }: Manifest,
+  { id, topicDefaults }: BackupManifest,
   target: ExportedMetadata,
   brokerCount: number,
-): PlannedTopic["creation"] {
+): TopicRestorePlan["creation"] {
   const pinned = Object.entries(topicDefaults).filter(
     ([key, value]) => pinnedKeys.includes(key) && value !== target.topicDefaults[key],
   );
@@ -122,7 +131,7 @@ function creationOf(
 
 async function groupsToRestore(
   { admin }: BackupClient,
-  manifest: Manifest,
+  manifest: BackupManifest,
   topics: readonly TopicBackup[],
 ): Promise<GroupBackup[]> {
   const names = new Set(topics.map(({ name }) => name));
@@ -135,12 +144,12 @@ async function groupsToRestore(
   );
   if (active.length > 0)
     throw new StartError(
-      `Nothing is restored, because these groups have members: ${shortList(active.map(({ groupId }) => groupId))}.\nStop them, or restore with --without-groups.`,
+      `Nothing is restored, because these groups have members: ${formatTruncatedList(active.map(({ groupId }) => groupId))}.\nStop them, or restore with --without-groups.`,
     );
   return groups;
 }
 
-export interface CheckedRecords {
+export interface VerifiedBackupSummary {
   /** Above every producer id in the records, except those that an earlier restore has moved. */
   readonly producerIdCount: number;
   /** The time of the oldest batch, by topic. */
@@ -148,13 +157,13 @@ export interface CheckedRecords {
 }
 
 /** Reads every object of the topics. Rejects with `StartError` if one is missing or damaged. */
-export async function checkRecords(
+export async function verifyBackupRecords(
   terminal: Terminal,
   location: BackupLocation,
   topics: readonly TopicBackup[],
-): Promise<CheckedRecords> {
-  const total = ` of ${readableSize(sizeOf(topics))}`;
-  const transfer = new Transfer(terminal, location.clock, "Checking", () => total);
+): Promise<VerifiedBackupSummary> {
+  const total = ` of ${readableSize(backupSizeInBytes(topics))}`;
+  const transfer = new ConcurrentTransfer(terminal, location.clock, "Checking", () => total);
   const objects = topics.flatMap(({ name, partitions }) =>
     partitions.flatMap((partition) => partition.objects.map((object) => ({ name, object }))),
   );
@@ -166,7 +175,7 @@ export async function checkRecords(
     for (const { bytes, isLegacy } of storedBatches(batches)) {
       oldest = Math.min(oldest, isLegacy ? 0 : Number(recordBatch.maxTimestamp(bytes, 0)));
       const producerId = isLegacy ? -1 : recordBatch.producerId(bytes, 0);
-      if (producerId < movedProducerIdBase) producerIdCount = Math.max(producerIdCount, producerId + 1);
+      if (producerId < remappedProducerIdBase) producerIdCount = Math.max(producerIdCount, producerId + 1);
     }
     oldestTimestamps.set(name, oldest);
     transfer.add(batches.length);
@@ -177,8 +186,10 @@ export async function checkRecords(
 /** Controllers write at most 10,000 records for a request: one for each topic, partition and setting. */
 const recordsPerRequestMax = 5000;
 
-export function inRequests(creations: readonly PlannedTopic["creation"][]): PlannedTopic["creation"][][] {
-  const requests: PlannedTopic["creation"][][] = [];
+export function splitIntoCreateTopicsRequests(
+  creations: readonly TopicRestorePlan["creation"][],
+): TopicRestorePlan["creation"][][] {
+  const requests: TopicRestorePlan["creation"][][] = [];
   let recordsLeft = 0;
   for (const creation of creations) {
     const records = 1 + (creation.partitions ?? 1) + Object.keys(creation.configs).length;
@@ -194,7 +205,7 @@ export function inRequests(creations: readonly PlannedTopic["creation"][]): Plan
 
 const listedNamesMax = 10;
 
-export function shortList(names: readonly string[]): string {
+export function formatTruncatedList(names: readonly string[]): string {
   const more = names.length - listedNamesMax;
   return names.slice(0, listedNamesMax).join(", ") + (more > 0 ? ` and ${more} more` : "");
 }

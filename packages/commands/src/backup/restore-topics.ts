@@ -10,26 +10,26 @@ import { configResourceType, errorCode } from "@samsa/protocol";
 import { incrementalAlterConfigsRequest } from "@samsa/protocol/messages/incremental-alter-configs-request";
 import { incrementalAlterConfigsResponse } from "@samsa/protocol/messages/incremental-alter-configs-response";
 import { StartError } from "../calling/start-error.ts";
-import { allSucceeded, type BackupClient, type ExportedMetadata } from "./backup-client.ts";
-import { inChunks } from "./restore-metadata.ts";
-import { inRequests, type RestorePlan } from "./restore-plan.ts";
+import { type BackupClient, type ExportedMetadata, requireAllSucceeded } from "./backup-client.ts";
+import { splitIntoChunks } from "./restore-metadata.ts";
+import { type RestorePlan, splitIntoCreateTopicsRequests } from "./restore-plan.ts";
 
 const alterApi = { request: incrementalAlterConfigsRequest, response: incrementalAlterConfigsResponse };
 const operation = { set: 0, delete: 1 };
 const retentionPauseMsMax = 24 * 60 * 60 * 1000;
 
 /** Replaces the topics that an interrupted restore of this backup has left. Resolves with the new ids by name. */
-export async function createTopics(
+export async function createTopicsForRestore(
   client: BackupClient,
   { topics, target }: RestorePlan,
 ): Promise<Map<string, string>> {
   const { admin } = client;
   const creations = topics.map(({ creation }) => creation);
   const unfinished = creations.map(({ name }) => name).filter((name) => target.unfinishedRestores.has(name));
-  for (const names of inChunks(unfinished)) allSucceeded(await admin.topics.delete(names));
+  for (const names of splitIntoChunks(unfinished)) requireAllSucceeded(await admin.topics.delete(names));
   const ids = new Map<string, string>();
-  for (const some of inRequests(creations))
-    for (const { name, id } of allSucceeded(await admin.topics.create(some))) ids.set(name, id);
+  for (const some of splitIntoCreateTopicsRequests(creations))
+    for (const { name, id } of requireAllSucceeded(await admin.topics.create(some))) ids.set(name, id);
   await untilAllBrokersHave(client, (metadata) => hasTopics(metadata, ids));
   return ids;
 }
@@ -38,7 +38,7 @@ export async function createTopics(
  * One request opens up to a thousand topics atomically. Resolves with the topics whose retention is paused, because it
  * would delete restored records before consumers had the time to read them.
  */
-export async function openTopics(
+export async function openRestoredTopicsToClients(
   client: BackupClient,
   { topics, target }: RestorePlan,
   ids: ReadonlyMap<string, string>,
@@ -60,7 +60,7 @@ export async function openTopics(
     }
     return { resourceType: configResourceType.topic, resourceName: name, configs };
   });
-  for (const some of inChunks(resources)) {
+  for (const some of splitIntoChunks(resources)) {
     const deadline = client.deadline();
     const what = "opening the restored topics";
     await client.cluster.persist(what, deadline, async () => {

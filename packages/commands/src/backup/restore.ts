@@ -10,26 +10,26 @@ import {
   parseWholeNumber,
   withKafka,
 } from "../cluster-command/connection.ts";
-import { print } from "../terminal/output.ts";
-import { readableSize, readableTime } from "../terminal/readable.ts";
-import { table } from "../terminal/table.ts";
+import { printResult } from "../terminal/output.ts";
+import { formatTimestamp, readableSize } from "../terminal/readable.ts";
+import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { BackupClient } from "./backup-client.ts";
 import { BackupLocation } from "./backup-location.ts";
-import { type Manifest, sizeOf, type TopicBackup } from "./manifest.ts";
-import { reserveProducerIds, restoreAccess, restoreGroup, restoreSettings } from "./restore-metadata.ts";
+import { ConcurrentTransfer } from "./concurrent-transfer.ts";
+import { type BackupManifest, backupSizeInBytes, type TopicBackup } from "./manifest.ts";
+import { reserveProducerIds, restoreGroup, restoreSecurityMetadata, restoreSettings } from "./restore-metadata.ts";
 import { restorePartition } from "./restore-partition.ts";
 import {
-  checkRecords,
+  formatTruncatedList,
   planRestore,
   type RestorePlan,
   type RestoreSelection,
-  selectedTopics,
-  shortList,
+  selectTopicsToRestore,
+  verifyBackupRecords,
 } from "./restore-plan.ts";
-import { createTopics, openTopics } from "./restore-topics.ts";
-import { latestValues, runningConnectors } from "./saved-records.ts";
-import { Transfer } from "./transfer.ts";
+import { createTopicsForRestore, openRestoredTopicsToClients } from "./restore-topics.ts";
+import { readLatestValuesByKey, readRunningConnectorNames } from "./saved-records.ts";
 
 interface RestoreOptions extends ClusterOptions, RestoreSelection {
   readonly backup?: number;
@@ -40,7 +40,7 @@ interface RestoreOptions extends ClusterOptions, RestoreSelection {
 interface RestoreRun {
   readonly terminal: Terminal;
   readonly location: BackupLocation;
-  readonly manifest: Manifest;
+  readonly manifest: BackupManifest;
   readonly options: RestoreOptions;
 }
 
@@ -76,7 +76,7 @@ export function define(command: Command, terminal: Terminal): void {
   });
 }
 
-async function chosenManifest(location: BackupLocation, requested: number | undefined): Promise<Manifest> {
+async function chosenManifest(location: BackupLocation, requested: number | undefined): Promise<BackupManifest> {
   const numbers = await location.numbers();
   const number = requested ?? numbers.at(-1) ?? 1;
   if (!numbers.includes(number)) {
@@ -93,8 +93,14 @@ async function chosenManifest(location: BackupLocation, requested: number | unde
   );
 }
 
-function summaryOf({ number: backup, timestamp, clusterId }: Manifest, topics: readonly TopicBackup[]) {
-  return { backup, timestamp, clusterId, topics: topics.map(({ name }) => name), sizeInBytes: sizeOf(topics) };
+function summaryOf({ number: backup, timestamp, clusterId }: BackupManifest, topics: readonly TopicBackup[]) {
+  return {
+    backup,
+    timestamp,
+    clusterId,
+    topics: topics.map(({ name }) => name),
+    sizeInBytes: backupSizeInBytes(topics),
+  };
 }
 
 async function list(terminal: Terminal, location: BackupLocation, options: RestoreOptions): Promise<void> {
@@ -105,32 +111,32 @@ async function list(terminal: Terminal, location: BackupLocation, options: Resto
     else if ((options.topics ?? []).every((name) => manifest.topics.some((topic) => topic.name === name)))
       backups.push(summaryOf(manifest, manifest.topics));
   }
-  const rows = table(backups, {
+  const rows = formatTable(backups, {
     BACKUP: ({ backup }) => backup,
-    TIME: ({ timestamp }) => readableTime(timestamp),
+    TIME: ({ timestamp }) => formatTimestamp(timestamp),
     CLUSTER: ({ clusterId }) => clusterId,
     TOPICS: ({ topics }) => topics.length,
     SIZE: ({ sizeInBytes }) => readableSize(sizeInBytes),
   });
-  print(terminal, options, backups, () => rows || `No backups found in ${location.url}.\n`);
+  printResult(terminal, options, backups, () => rows || `No backups found in ${location.url}.\n`);
 }
 
 async function check({ terminal, location, manifest, options }: RestoreRun): Promise<void> {
-  const topics = selectedTopics(manifest, options.topics);
-  await checkRecords(terminal, location, topics);
-  const text = `Backup ${manifest.number} of ${readableTime(manifest.timestamp)} is intact. Topics: ${topics.length}, records: ${readableSize(sizeOf(topics))}.\n`;
-  print(terminal, options, summaryOf(manifest, topics), () => text);
+  const topics = selectTopicsToRestore(manifest, options.topics);
+  await verifyBackupRecords(terminal, location, topics);
+  const text = `Backup ${manifest.number} of ${formatTimestamp(manifest.timestamp)} is intact. Topics: ${topics.length}, records: ${readableSize(backupSizeInBytes(topics))}.\n`;
+  printResult(terminal, options, summaryOf(manifest, topics), () => text);
 }
 
 async function restore(client: BackupClient, run: RestoreRun): Promise<void> {
   const { terminal, location, manifest, options } = run;
   const { topics: planned, schemasToMerge } = await planRestore(client, manifest, options);
-  const checked = await checkRecords(terminal, location, [
+  const checked = await verifyBackupRecords(terminal, location, [
     ...planned.map(({ saved }) => saved),
     ...(schemasToMerge ? [schemasToMerge] : []),
   ]);
   const connectors = new Map<string, string[]>();
-  for (const { saved } of planned) connectors.set(saved.name, await runningConnectors(location, saved));
+  for (const { saved } of planned) connectors.set(saved.name, await readRunningConnectorNames(location, saved));
   // Again, because the check may have taken hours.
   const plan = await planRestore(client, manifest, options);
   const topics = plan.topics.map(({ saved }) => saved);
@@ -142,12 +148,12 @@ async function restore(client: BackupClient, run: RestoreRun): Promise<void> {
   for (const text of plan.warnings) warn(text);
   if (plan.schemasToMerge !== undefined) await mergeSchemas(client, location, plan.schemasToMerge, plan);
   const isWhole = options.topics === undefined;
-  const total = ` of ${readableSize(sizeOf(topics))}`;
-  const transfer = new Transfer(terminal, location.clock, "Restoring", () => total);
+  const total = ` of ${readableSize(backupSizeInBytes(topics))}`;
+  const transfer = new ConcurrentTransfer(terminal, location.clock, "Restoring", () => total);
   let abortedTransactions = 0;
   let pausedRetention: string[];
   try {
-    const ids = await createTopics(client, plan);
+    const ids = await createTopicsForRestore(client, plan);
     const usedProducerIds = await reserveProducerIds(
       client,
       Math.max(checked.producerIdCount, manifest.nextProducerId) + producerIdMargin,
@@ -171,8 +177,13 @@ async function restore(client: BackupClient, run: RestoreRun): Promise<void> {
       abortedTransactions += aborted;
     });
     if (isWhole)
-      await restoreAccess(client, { ...manifest, acls: options.withoutAcls ? [] : manifest.acls }, plan.target, warn);
-    pausedRetention = await openTopics(client, plan, ids, checked.oldestTimestamps);
+      await restoreSecurityMetadata(
+        client,
+        { ...manifest, acls: options.withoutAcls ? [] : manifest.acls },
+        plan.target,
+        warn,
+      );
+    pausedRetention = await openRestoredTopicsToClients(client, plan, ids, checked.oldestTimestamps);
   } catch (error) {
     if (!isUserFacingError(error)) throw error;
     throw new StartError(
@@ -188,8 +199,8 @@ async function restore(client: BackupClient, run: RestoreRun): Promise<void> {
     pausedRetention,
     warnings,
   };
-  print(terminal, options, result, () => {
-    const restored = `Restored backup ${manifest.number} of ${readableTime(manifest.timestamp)}. Topics: ${topics.length}, groups: ${plan.groups.length}, records: ${readableSize(result.sizeInBytes)}.`;
+  printResult(terminal, options, result, () => {
+    const restored = `Restored backup ${manifest.number} of ${formatTimestamp(manifest.timestamp)}. Topics: ${topics.length}, groups: ${plan.groups.length}, records: ${readableSize(result.sizeInBytes)}.`;
     return `${[restored, ...nextSteps(topics, pausedConnectors, pausedRetention)].join("\n")}\n`;
   });
 }
@@ -204,7 +215,7 @@ async function mergeSchemas(
   const isSameRegistry = plan.target.topics.some(({ id }) => id === schemas.id);
   const isNeeded = (key: string) =>
     plan.topics.some(({ saved: { name } }) => key.includes(`"${name}-`) || key.includes(`:${name}-`));
-  const all = Array.from(await latestValues(location, schemas), ([key, value]) => ({ key, value }));
+  const all = Array.from(await readLatestValuesByKey(location, schemas), ([key, value]) => ({ key, value }));
   const saved = isSameRegistry ? all.filter(({ key }) => isNeeded(key)) : all;
   if (saved.length === 0) return;
   const { conflict } = await restoreRegistry(client.kafka, saved);
@@ -238,5 +249,5 @@ function nextSteps(
       "Iceberg tables that still exist are not continued. samsa topics alter TOPIC --table --table-name NAME starts a second table for these topics",
     ],
   ];
-  return steps.filter(([names]) => names.length > 0).map(([names, text]) => `${text}: ${shortList(names)}.`);
+  return steps.filter(([names]) => names.length > 0).map(([names, text]) => `${text}: ${formatTruncatedList(names)}.`);
 }

@@ -33,7 +33,10 @@ async function* committedRecords(location: BackupLocation, topic: TopicBackup): 
 }
 
 /** The latest value of each key, in the order in which they were written. */
-export async function latestValues(location: BackupLocation, topic: TopicBackup): Promise<Map<string, string>> {
+export async function readLatestValuesByKey(
+  location: BackupLocation,
+  topic: TopicBackup,
+): Promise<Map<string, string>> {
   const latest = new Map<string, string>();
   for await (const { key, value } of committedRecords(location, topic)) {
     latest.delete(key);
@@ -43,7 +46,7 @@ export async function latestValues(location: BackupLocation, topic: TopicBackup)
 }
 
 /** The connectors that were running. Connect's topic is recognised by its records, because it can have any name. */
-export async function runningConnectors(location: BackupLocation, topic: TopicBackup): Promise<string[]> {
+export async function readRunningConnectorNames(location: BackupLocation, topic: TopicBackup): Promise<string[]> {
   if (!topic.isCompacted || topic.partitionCount > 1) return [];
   const connectors = new Set<string>();
   const halted = new Set<string>();

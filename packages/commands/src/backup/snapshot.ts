@@ -8,11 +8,11 @@
 import { isDeepStrictEqual } from "node:util";
 import { KafkaError, type TopicPartition } from "@samsa/client";
 import { StartError } from "../calling/start-error.ts";
-import { allSucceeded, type BackupClient, type ExportedMetadata } from "./backup-client.ts";
-import type { BrokerHolds } from "./broker-holds.ts";
+import { type BackupClient, type ExportedMetadata, requireAllSucceeded } from "./backup-client.ts";
 import type { GroupBackup, TopicMetadata } from "./manifest.ts";
+import type { BackupRetentionHolds } from "./retention-holds.ts";
 
-export interface Snapshot {
+export interface ClusterSnapshot {
   readonly timestamp: number;
   readonly metadata: ExportedMetadata;
   readonly groups: readonly GroupBackup[];
@@ -26,11 +26,11 @@ const hasPositions = ({ name, isCompacted }: TopicMetadata) =>
   (isCompacted && /offset/i.test(name)) || /^_samsa-sql-.*-statements$/.test(name);
 const hasSchemas = ({ name, isCompacted }: TopicMetadata) => isCompacted && /schema/i.test(name);
 
-export async function takeSnapshot(client: BackupClient, holds: BrokerHolds): Promise<Snapshot> {
+export async function takeClusterSnapshot(client: BackupClient, holds: BackupRetentionHolds): Promise<ClusterSnapshot> {
   for (let attempt = 1; ; attempt++) {
     const before = await holds.exportMetadata();
     // Finds missing permissions and offline partitions before any commit has to wait.
-    await offsetsAt(client, usableTopics(before), "latest");
+    await listOffsetsByTopicId(client, usableTopics(before), "latest");
     const epochs = await coordinatorEpochs(client, before);
     const snapshot = await holds.whileCommitsPause(() => read(client, holds, before));
     if (snapshot !== undefined && isDeepStrictEqual(await coordinatorEpochs(client, snapshot.metadata), epochs))
@@ -62,24 +62,28 @@ async function listOffsets(
   );
   // The retries end before the timeout, so that the error names the partition that has no leader.
   const admin = kafka.admin({ brokerTimeoutMs: timeoutMs / 2 });
-  return partitions.length === 0 ? [] : allSucceeded(await admin.records.offsets(partitions, at));
+  return partitions.length === 0 ? [] : requireAllSucceeded(await admin.records.offsets(partitions, at));
 }
 
-async function read(client: BackupClient, holds: BrokerHolds, before: ExportedMetadata): Promise<Snapshot> {
+async function read(
+  client: BackupClient,
+  holds: BackupRetentionHolds,
+  before: ExportedMetadata,
+): Promise<ClusterSnapshot> {
   const timestamp = client.cluster.world.clock.nowMs();
   const groups = await readGroups(client, before);
-  const early = await offsetsAt(client, usableTopics(before).filter(hasPositions), "latest");
+  const early = await listOffsetsByTopicId(client, usableTopics(before).filter(hasPositions), "latest");
   const metadata = await holds.exportMetadata();
   const topics = usableTopics(metadata);
   const late = topics.filter(({ id, partitionCount }) => early.get(id)?.length !== partitionCount);
   const ends = new Map([
     ...early,
-    ...(await offsetsAt(
+    ...(await listOffsetsByTopicId(
       client,
       late.filter((topic) => !hasSchemas(topic)),
       "latest",
     )),
-    ...(await offsetsAt(client, late.filter(hasSchemas), "latest")),
+    ...(await listOffsetsByTopicId(client, late.filter(hasSchemas), "latest")),
   ]);
   return {
     timestamp,
@@ -94,7 +98,7 @@ function usableTopics({ topics, unfinishedRestores }: ExportedMetadata): TopicMe
 }
 
 /** Resolves with the offsets of each topic's partitions, by topic id. */
-export async function offsetsAt(
+export async function listOffsetsByTopicId(
   client: BackupClient,
   topics: readonly TopicMetadata[],
   at: "earliest" | "latest",
@@ -109,7 +113,7 @@ async function readGroups({ kafka }: BackupClient, { unfinishedRestores }: Expor
   const listed = await admin.groups.list();
   const idsOf = (isShare: boolean) =>
     listed.filter(({ type }) => (type.toLowerCase() === "share") === isShare).map(({ groupId }) => groupId);
-  const committed = allSucceeded(await admin.groups.offsetsOf(idsOf(false))).map(({ groupId, offsets }) => ({
+  const committed = requireAllSucceeded(await admin.groups.offsetsOf(idsOf(false))).map(({ groupId, offsets }) => ({
     groupId,
     isShareGroup: false,
     // An error here is about the lag alone.
@@ -123,7 +127,7 @@ async function readGroups({ kafka }: BackupClient, { unfinishedRestores }: Expor
     return {
       groupId,
       isShareGroup: true,
-      offsets: allSucceeded(offsets).flatMap(({ topic, partition, startOffset: offset }) =>
+      offsets: requireAllSucceeded(offsets).flatMap(({ topic, partition, startOffset: offset }) =>
         offset === null ? [] : [{ topic, partition, offset, metadata: "" }],
       ),
     };

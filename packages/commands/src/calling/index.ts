@@ -1,3 +1,3 @@
 export { commandPrefix, resolveFromCallerDirectory, shellQuote } from "./invocation.ts";
-export { nearestKey } from "./nearest-key.ts";
-export { firstFailure, isUserFacingError, StartError } from "./start-error.ts";
+export { findMostSimilarName } from "./nearest-key.ts";
+export { isUserFacingError, StartError, unwrapSuppressedError } from "./start-error.ts";

@@ -4,7 +4,7 @@
  */
 import { basename, resolve } from "node:path";
 
-export interface Invocation {
+export interface CommandInvocation {
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly argv: readonly string[];
 }
@@ -15,12 +15,12 @@ export interface Invocation {
  */
 const npmScripts = ["start", "samsa", "npx"];
 
-function isNpmScript({ env }: Invocation): boolean {
+function isNpmScript({ env }: CommandInvocation): boolean {
   return env.npm_package_name === "samsa" && npmScripts.includes(env.npm_lifecycle_event ?? "");
 }
 
 /** Returns the words that precede the sub-command on the caller's command line, such as `npx samsa`. */
-export function commandPrefix(invocation: Invocation = process): string {
+export function commandPrefix(invocation: CommandInvocation = process): string {
   if (isNpmScript(invocation)) return "npx samsa";
   const [node = "node", script = "samsa"] = invocation.argv;
   // The script's path has one of these forms: with npm's symlinks, or without them, where the platform has none.
@@ -29,7 +29,7 @@ export function commandPrefix(invocation: Invocation = process): string {
 }
 
 /** Resolves a path relative to the caller's directory. */
-export function resolveFromCallerDirectory(path: string, invocation: Invocation = process): string {
+export function resolveFromCallerDirectory(path: string, invocation: CommandInvocation = process): string {
   const { INIT_CWD: directory } = invocation.env;
   return isNpmScript(invocation) && directory !== undefined ? resolve(directory, path) : path;
 }

@@ -1,9 +1,9 @@
 /** Typos are recognized, different words are not. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { nearestKey } from "./nearest-key.ts";
+import { findMostSimilarName } from "./nearest-key.ts";
 
-test("nearestKey suggests the closest name within an edit distance of two", () => {
+test("findMostSimilarName suggests the closest name within an edit distance of two", () => {
   const names = ["num.partitions", "num.io.threads", "log.dir", "log.dirs"];
   const cases = [
     ["num.partition", "num.partitions"],
@@ -15,5 +15,5 @@ test("nearestKey suggests the closest name within an edit distance of two", () =
     ["num.i.thre", undefined],
     ["", undefined],
   ] as const;
-  for (const [written, suggestion] of cases) assert.equal(nearestKey(written, names), suggestion, written);
+  for (const [written, suggestion] of cases) assert.equal(findMostSimilarName(written, names), suggestion, written);
 });

@@ -5,7 +5,7 @@ import { editDistance } from "@samsa/client/edit-distance";
 const distanceMax = 2;
 
 /** Returns the most similar name, the first of several; undefined if none is similar. */
-export function nearestKey(written: string, names: Iterable<string>): string | undefined {
+export function findMostSimilarName(written: string, names: Iterable<string>): string | undefined {
   let nearest: string | undefined;
   let leastDistance = distanceMax + 1;
   for (const name of names) {

@@ -1,9 +1,9 @@
 /** These tests show which of several failures a command reports. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { firstFailure, StartError } from "./start-error.ts";
+import { StartError, unwrapSuppressedError } from "./start-error.ts";
 
-test("firstFailure returns the original error when disposal throws as well", () => {
+test("unwrapSuppressedError returns the original error when disposal throws as well", () => {
   const first = new StartError("the disk is full");
   const work = () => {
     using _file = {
@@ -20,6 +20,6 @@ test("firstFailure returns the original error when disposal throws as well", () 
     thrown = error;
   }
   assert.notEqual(thrown, first);
-  assert.equal(firstFailure(thrown), first);
-  assert.equal(firstFailure(first), first);
+  assert.equal(unwrapSuppressedError(thrown), first);
+  assert.equal(unwrapSuppressedError(first), first);
 });

@@ -24,8 +24,8 @@ const namesOfRefusals: ReadonlySet<string> = new Set([
 ]);
 
 /** Returns the original error if its cleanup has failed, too. */
-export function firstFailure(error: unknown): unknown {
-  return Error.isError(error) && "suppressed" in error ? firstFailure(error.suppressed) : error;
+export function unwrapSuppressedError(error: unknown): unknown {
+  return Error.isError(error) && "suppressed" in error ? unwrapSuppressedError(error.suppressed) : error;
 }
 
 /**

@@ -3,7 +3,7 @@
  * --topic orders`.
  */
 import { Argument, type Command, Option } from "commander";
-import { nearestKey } from "../calling/nearest-key.ts";
+import { findMostSimilarName } from "../calling/nearest-key.ts";
 import { StartError } from "../calling/start-error.ts";
 
 export interface ParsedAction<Action> {
@@ -14,7 +14,11 @@ export interface ParsedAction<Action> {
 }
 
 /** `asFlags`: also accept the actions as flags, such as `--describe`, because Kafka's tool does. */
-export function addActions(command: Command, actions: readonly string[], { asFlags }: { asFlags: boolean }): void {
+export function addCommandActions(
+  command: Command,
+  actions: readonly string[],
+  { asFlags }: { asFlags: boolean },
+): void {
   const argument = new Argument("[words...]", "an action and its arguments");
   // Not set with `choices`, which would also check the names after the action; `parseAction` checks the first word.
   argument.argChoices = [...actions];
@@ -37,7 +41,7 @@ export function parseAction<Action extends string>(
   if (word === undefined) return { action: undefined, names };
   const action = actions.find((each) => each === word);
   if (action !== undefined) return { action, names };
-  const nearest = nearestKey(word, actions);
+  const nearest = findMostSimilarName(word, actions);
   const hint = nearest === undefined ? `expected one of: ${actions.join(", ")}` : `did you mean ${nearest}?`;
   throw new StartError(`Unknown action "samsa ${command.name()} ${word}"; ${hint}`);
 }
@@ -47,7 +51,7 @@ function camelCase(name: string): string {
 }
 
 /** Throws `StartError` if the value is missing. */
-export function requiredArgument(value: string | undefined, what: string): string {
+export function requireArgument(value: string | undefined, what: string): string {
   if (value === undefined || value === "") throw new StartError(`Missing argument. Usage: ${what}`);
   return value;
 }

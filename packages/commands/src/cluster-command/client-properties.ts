@@ -3,7 +3,7 @@ import type { KafkaOptions } from "@samsa/client";
 import { createRealWorld, messageOf, silentLogger } from "@samsa/env";
 import { parseJaasConfig, type TokenSource, tokenSource } from "@samsa/metadata/configuration";
 import { StartError } from "../calling/start-error.ts";
-import { saslOptionsOf } from "../logins/oauth-token.ts";
+import { saslOptionsFromLogin } from "../logins/oauth-token.ts";
 import { javaSystemProperty } from "../properties/java-options.ts";
 import { resolveConfigProviders } from "../properties/provided-values.ts";
 import { readProperties } from "../properties/read-properties.ts";
@@ -15,7 +15,7 @@ type Sasl = Exclude<KafkaOptions["sasl"], undefined>;
 const passwordMechanisms = ["PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"] as const;
 
 /** Rejects with `StartError` if a setting is not supported, instead of ignoring it. */
-export function clientOptionsOf(file: string): Promise<Partial<KafkaOptions>> {
+export function clientOptionsFromFile(file: string): Promise<Partial<KafkaOptions>> {
   return resolveConfigProviders(readProperties(file), (properties) => optionsIn(properties, file));
 }
 
@@ -32,7 +32,7 @@ async function optionsIn(properties: Properties, file: string): Promise<Partial<
 }
 
 /** Returns the options without the login, for clients whose users log in themselves. */
-export async function optionsWithoutLogin(file: string): Promise<Pick<KafkaOptions, "tls">> {
+export async function clientOptionsWithoutLogin(file: string): Promise<Pick<KafkaOptions, "tls">> {
   const properties = readProperties(file);
   const isEncrypted = properties.get("security.protocol")?.toUpperCase().endsWith("SSL") === true;
   return isEncrypted ? { tls: await tlsOf(properties) } : {};
@@ -48,7 +48,7 @@ async function tlsOf(properties: Properties): Promise<Tls> {
 
 function saslOf(properties: Properties): Sasl {
   const name = properties.get("sasl.mechanism") ?? "GSSAPI";
-  if (name === "OAUTHBEARER") return saslOptionsOf({ mechanism: name, source: tokenSourceOf(properties) });
+  if (name === "OAUTHBEARER") return saslOptionsFromLogin({ mechanism: name, source: tokenSourceOf(properties) });
   const mechanism = passwordMechanisms.find((each) => each === name);
   if (mechanism === undefined)
     throw new StartError(

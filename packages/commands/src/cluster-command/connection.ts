@@ -5,7 +5,7 @@ import { type Command, InvalidArgumentError, Option } from "commander";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
 import type { OutputOptions } from "../terminal/output.ts";
-import { clientOptionsOf } from "./client-properties.ts";
+import { clientOptionsFromFile } from "./client-properties.ts";
 
 export interface ClusterOptions extends OutputOptions {
   readonly bootstrapServer: string;
@@ -52,7 +52,7 @@ export async function openKafka(options: ClusterOptions, others: Partial<KafkaOp
     allowAutoTopicCreation: false,
     timeoutMs: timeout,
     connectTimeoutMs: Math.min(connectTimeoutMs, timeout),
-    ...(commandConfig === undefined ? {} : await clientOptionsOf(resolveFromCallerDirectory(commandConfig))),
+    ...(commandConfig === undefined ? {} : await clientOptionsFromFile(resolveFromCallerDirectory(commandConfig))),
     ...(options.world === undefined ? {} : { world: options.world }),
     ...others,
     brokers: bootstrapServer,

@@ -4,7 +4,7 @@ import { type Admin, KafkaError } from "@samsa/client";
 type Broker = Awaited<ReturnType<Admin["cluster"]["describe"]>>["brokers"][number];
 
 /** Returns none before Kafka 4.0, which does not report them. */
-export async function fencedBrokersOf({ cluster }: Pick<Admin, "cluster">): Promise<Broker[]> {
+export async function listFencedBrokers({ cluster }: Pick<Admin, "cluster">): Promise<Broker[]> {
   try {
     return (await cluster.describe({ includeFenced: true })).brokers.filter(({ isFenced }) => isFenced);
   } catch (error) {

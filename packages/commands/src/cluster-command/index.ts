@@ -1,2 +1,2 @@
-export { clientOptionsOf, optionsWithoutLogin } from "./client-properties.ts";
+export { clientOptionsFromFile, clientOptionsWithoutLogin } from "./client-properties.ts";
 export { addClusterOptions, type ClusterOptions, parseWholeNumber, withKafka } from "./connection.ts";

@@ -3,9 +3,9 @@
 import { readFileSync } from "node:fs";
 import { messageOf } from "@samsa/env";
 import { StartError } from "../calling/start-error.ts";
-import { textOfFile } from "../properties/file-text.ts";
+import { decodeTextFile } from "../properties/file-text.ts";
 
-export interface JsonListFile<Item> {
+export interface JsonListFormat<Item> {
   /** The key of the list in the file. */
   readonly list: "partitions" | "topics";
   readonly isItem: (value: unknown) => value is Item;
@@ -14,11 +14,11 @@ export interface JsonListFile<Item> {
 }
 
 /** Throws `StartError`, which names what is missing. */
-export function readJsonList<Item>(file: string, { list, isItem, fields }: JsonListFile<Item>): Item[] {
+export function readJsonList<Item>(file: string, { list, isItem, fields }: JsonListFormat<Item>): Item[] {
   const wrong = (reason: string) => new StartError(`${file} is invalid: ${reason}`);
   let content: unknown;
   try {
-    content = JSON.parse(textOfFile(readFileSync(file), "utf-8"));
+    content = JSON.parse(decodeTextFile(readFileSync(file), "utf-8"));
   } catch (error) {
     throw wrong(messageOf(error));
   }

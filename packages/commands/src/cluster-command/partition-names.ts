@@ -3,14 +3,17 @@ import type { Admin, TopicPartition } from "@samsa/client";
 import { StartError } from "../calling/start-error.ts";
 import { chooseTopics } from "./topic-names.ts";
 
-export async function partitionsOf(admin: Pick<Admin, "topics">, texts: readonly string[]): Promise<TopicPartition[]> {
+export async function resolvePartitionArguments(
+  admin: Pick<Admin, "topics">,
+  texts: readonly string[],
+): Promise<TopicPartition[]> {
   const all = await admin.topics.list();
   return texts.flatMap((text) => {
     const colon = text.indexOf(":");
     const [topic] = chooseTopics(all, [colon < 0 ? text : text.slice(0, colon)]);
     if (topic === undefined) return [];
     const existing = topic.partitions.map(({ partition }) => partition);
-    const requested = colon < 0 ? existing : partitionNumbers(text.slice(colon + 1));
+    const requested = colon < 0 ? existing : parsePartitionNumbers(text.slice(colon + 1));
     const missing = requested.find((partition) => !existing.includes(partition));
     if (missing !== undefined)
       throw new StartError(
@@ -21,7 +24,7 @@ export async function partitionsOf(admin: Pick<Admin, "topics">, texts: readonly
 }
 
 /** Parses `0,2`. Throws `StartError`. */
-export function partitionNumbers(text: string): number[] {
+export function parsePartitionNumbers(text: string): number[] {
   return parseNumberList(text) ?? refuse(`"${text}" is not a list of partitions: expected numbers such as 0,2`);
 }
 
@@ -46,7 +49,7 @@ const ruleForm = /^(?<topic>[^:]*)(?::(?:(?<only>\d+)|(?<from>\d*)-(?<to>\d*)))?
  * Returns the partitions that match Kafka's patterns: `orders:0-3,paid:1,:7`. The end of a range is exclusive. Throws
  * `StartError` if none matches.
  */
-export function matchingPartitions(topics: readonly Topic[], patterns: string): TopicPartition[] {
+export function findMatchingPartitions(topics: readonly Topic[], patterns: string): TopicPartition[] {
   const rules = patterns.split(",").map((text) => {
     const { topic, only, from, to } = ruleForm.exec(text)?.groups ?? {};
     if (topic === undefined) throw new StartError(`${text}: expected topic:partition or topic:from-to`);

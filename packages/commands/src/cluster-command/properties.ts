@@ -9,7 +9,7 @@ import { readProperties } from "../properties/read-properties.ts";
  */
 const escapes: Readonly<Record<string, string>> = { "\\t": "\t", "\\n": "\n", "\\r": "\r", "\\0": "\0" };
 
-export function propertiesOf(pairs: readonly string[], file?: string): ReadonlyMap<string, string> {
+export function propertiesFromPairsAndFile(pairs: readonly string[], file?: string): ReadonlyMap<string, string> {
   const given = pairs.map((pair): [string, string] => {
     const equals = pair.indexOf("=");
     if (equals <= 0) throw new StartError(`${pair}: expected key=value`);

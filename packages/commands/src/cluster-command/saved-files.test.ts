@@ -8,9 +8,9 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { readReassignment } from "../reassignment/kafka-json.ts";
-import { linesOf, stripBom } from "../terminal/lines.ts";
-import { clientOptionsOf } from "./client-properties.ts";
+import { readReassignmentFile } from "../reassignment/kafka-json.ts";
+import { readLines, stripBom } from "../terminal/lines.ts";
+import { clientOptionsFromFile } from "./client-properties.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "samsa-saved-"));
 after(() => rmSync(directory, { recursive: true }));
@@ -41,9 +41,9 @@ test("reassignment files and client configuration files are read regardless of e
   );
   const withoutAMark = { "UTF-16 without a mark": (text: string) => Buffer.from(text, "utf16le") };
   for (const [name, save] of Object.entries({ ...savings, ...withoutAMark })) {
-    assert.deepEqual(readReassignment(saved(save(json))).partitions, partitions, name);
+    assert.deepEqual(readReassignmentFile(saved(save(json))).partitions, partitions, name);
     assert.deepEqual(
-      (await clientOptionsOf(saved(save(properties)))).sasl,
+      (await clientOptionsFromFile(saved(save(properties)))).sasl,
       { mechanism: "PLAIN", username: "mia", password: "secret" },
       name,
     );
@@ -57,13 +57,13 @@ test("sasl.jaas.config can come from a config provider, and errors do not reveal
   const login = 'sasl.jaas.config=x required username="mia" password="${env:SAMSA_TEST_LOGIN}";\n';
   const properties = (mechanism: string) =>
     saved(Buffer.from(`${provider}security.protocol=SASL_PLAINTEXT\nsasl.mechanism=${mechanism}\n${login}`));
-  assert.deepEqual((await clientOptionsOf(properties("PLAIN"))).sasl, {
+  assert.deepEqual((await clientOptionsFromFile(properties("PLAIN"))).sasl, {
     mechanism: "PLAIN",
     username: "mia",
     password: "very-secret",
   });
   await assert.rejects(
-    clientOptionsOf(properties("${env:SAMSA_TEST_LOGIN}")),
+    clientOptionsFromFile(properties("${env:SAMSA_TEST_LOGIN}")),
     /sasl\.mechanism=\$\{env:SAMSA_TEST_LOGIN\} is not/,
   );
 });
@@ -73,7 +73,7 @@ async function linesFrom(content: Buffer, chunkBytes: number): Promise<string[]>
     for (let at = 0; at < content.length; at += chunkBytes) yield content.subarray(at, at + chunkBytes);
   }
   const lines: string[] = [];
-  for await (const line of linesOf(stripBom(chunks()))) lines.push(line.toString("latin1"));
+  for await (const line of readLines(stripBom(chunks()))) lines.push(line.toString("latin1"));
   return lines;
 }
 

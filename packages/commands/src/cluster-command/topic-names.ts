@@ -2,7 +2,7 @@
  * Selects topics by name, by several comma-separated names, or by a pattern that must match the whole name, as Kafka's
  * tools do.
  */
-import { nearestKey } from "../calling/nearest-key.ts";
+import { findMostSimilarName } from "../calling/nearest-key.ts";
 import { StartError } from "../calling/start-error.ts";
 
 interface Named {
@@ -26,7 +26,7 @@ export function chooseTopics<Topic extends Named>(topics: readonly Topic[], requ
 }
 
 function noTopic(name: string, topics: readonly Named[]): string {
-  const nearest = nearestKey(
+  const nearest = findMostSimilarName(
     name,
     topics.map((topic) => topic.name),
   );
@@ -37,11 +37,11 @@ function noTopic(name: string, topics: readonly Named[]): string {
 function matching<Topic extends Named>(topics: readonly Topic[], text: string): Topic[] {
   const exact = topics.filter(({ name }) => name === text);
   if (exact.length > 0) return exact;
-  const pattern = anchoredPattern(text);
+  const pattern = compileAnchoredPattern(text);
   return topics.filter(({ name }) => pattern.test(name));
 }
 
-export function anchoredPattern(text: string): RegExp {
+export function compileAnchoredPattern(text: string): RegExp {
   try {
     return new RegExp(`^(?:${text})$`);
   } catch {

@@ -9,7 +9,7 @@ import { apiVersionsRequest } from "@samsa/protocol/messages/api-versions-reques
 import { apiVersionsResponse } from "@samsa/protocol/messages/api-versions-response";
 import type { Command } from "commander";
 import { addClusterOptions, addOutputOptions, type ClusterOptions, withKafka } from "../cluster-command/connection.ts";
-import { print } from "../terminal/output.ts";
+import { printResult } from "../terminal/output.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
 interface ApiVersions {
@@ -32,7 +32,7 @@ export function define(command: Command, terminal: Terminal): void {
       const all = await Promise.all(
         brokers.map(async (broker) => ({ ...broker, apis: await apisOf(kafka, broker.id, options) })),
       );
-      print(terminal, options, all, () =>
+      printResult(terminal, options, all, () =>
         all
           .map(({ host, port, id, rack, isFenced, apis }) => {
             const title = `${host}:${port} (id: ${id} rack: ${rack} isFenced: ${isFenced})`;

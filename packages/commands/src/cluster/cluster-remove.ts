@@ -9,19 +9,19 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Admin } from "@samsa/client";
 import { type BlockedMove, type ClusterLoad, planBalance } from "@samsa/metadata/balancing";
 import { StartError } from "../calling/start-error.ts";
-import { watchReassignment } from "../reassignment/copying.ts";
-import { setCordoned } from "../reassignment/cordon.ts";
-import { describeLoad, type Reassignment, withTargetReplicas } from "../reassignment/describe-load.ts";
-import { showChanges } from "../reassignment/show-changes.ts";
+import { setBrokerCordoned } from "../reassignment/cordon.ts";
+import { describeClusterLoad, type Reassignment, withTargetReplicas } from "../reassignment/describe-load.ts";
+import { showReassignmentChanges } from "../reassignment/show-changes.ts";
 import { partitionName } from "../reassignment/sizes.ts";
-import { type PartitionChange, removeThrottles, setThrottles } from "../reassignment/throttle.ts";
+import { type PartitionChange, removeThrottles, setReplicationThrottles } from "../reassignment/throttle.ts";
+import { watchReassignment } from "../reassignment/watch-reassignment.ts";
 import { promptForConfirmation } from "../terminal/confirm.ts";
-import { type OutputOptions, print, resultOrKafkaError } from "../terminal/output.ts";
+import { type OutputOptions, printResult, resultOrKafkaError } from "../terminal/output.ts";
 import { readableSize } from "../terminal/readable.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { checkVoterRemoval } from "./voter-removal.ts";
 
-export interface RemoveOptions extends OutputOptions {
+export interface RemoveNodeOptions extends OutputOptions {
   readonly replicationFactor?: number;
   readonly throttle?: number;
   readonly force?: true;
@@ -32,7 +32,7 @@ interface Removal {
   readonly terminal: Terminal;
   readonly admin: Admin;
   readonly id: number;
-  readonly options: RemoveOptions;
+  readonly options: RemoveNodeOptions;
 }
 
 /** The most partitions that one request may reassign. */
@@ -42,30 +42,30 @@ const metadataDelayMs = 500;
 
 export async function removeNode(removal: Removal): Promise<void> {
   const { terminal, admin, id, options } = removal;
-  const [load, { voters }] = await Promise.all([describeLoad(admin), admin.cluster.quorum()]);
+  const [load, { voters }] = await Promise.all([describeClusterLoad(admin), admin.cluster.quorum()]);
   const broker = load.brokers.find((each) => each.id === id);
   const voter = voters.find((each) => each.id === id);
   if (broker === undefined && voter === undefined && !load.partitions.some(({ replicas }) => replicas.includes(id)))
     throw new StartError(`Node ${id} is not in the cluster: it has no registration, no vote and no replicas.`);
   const losesVote = voter !== undefined && (await checkVote(removal, voters.length));
   const changes = await planDrain(removal);
-  if (changes.length > 0 && options.json !== true) await showChanges(terminal, admin, changes);
+  if (changes.length > 0 && options.json !== true) await showReassignmentChanges(terminal, admin, changes);
   if (terminal.isTyped && options.yes !== true && !(await promptForConfirmation(terminal, `Remove node ${id}?`)))
     return terminal.writeMessage("Nothing was changed.");
-  if (broker?.isOnline) await setCordoned(admin, id, true);
+  if (broker?.isOnline) await setBrokerCordoned(admin, id, true);
   if (!(await drain(removal)))
     return terminal.writeError(`Node ${id} is not removed yet. The copies go on, and the same command continues.`);
   if (losesVote) await removeVote(removal);
   if (broker !== undefined) {
     // Settings outlast the registration, and would cordon a later node with this id.
-    if (broker.isOnline) await resultOrKafkaError(setCordoned(admin, id, false));
+    if (broker.isOnline) await resultOrKafkaError(setBrokerCordoned(admin, id, false));
     await admin.cluster.unregister(id);
     // A topic may have been created since the last plan.
     if (options.force !== true && (await planDrain(removal)).length > 0)
       throw new StartError(`Node ${id} has got new replicas during its removal. Run the same command again.`);
   }
   const hint = broker?.isOnline ? " Stop it: at its next start it would join again as an empty broker." : "";
-  print(terminal, options, { id }, () => `Node ${id} is removed.${hint}\n`);
+  printResult(terminal, options, { id }, () => `Node ${id} is removed.${hint}\n`);
   if (options.force === true) await reportRemainingReplicas(removal);
   if (losesVote && voters.length === 3)
     terminal.writeMessage(
@@ -119,7 +119,8 @@ async function drain(removal: Removal): Promise<boolean> {
     const isOnlyReassignment = async () =>
       (await admin.partitions.reassignments()).every(({ removing }) => removing.includes(id));
     if (isResumed && throttle === undefined && (await isOnlyReassignment())) await removeThrottles(terminal, admin);
-    const withoutThrottle = throttle === undefined ? [] : await setThrottles(terminal, admin, changes, throttle);
+    const withoutThrottle =
+      throttle === undefined ? [] : await setReplicationThrottles(terminal, admin, changes, throttle);
     const outcomes = await admin.partitions.reassign(changes.map(({ after }) => after));
     const refused = outcomes.find(({ error }) => error !== undefined && error.code !== "UNKNOWN_TOPIC_OR_PARTITION");
     const isShown = terminal.isOutputTty && options.json !== true;
@@ -135,7 +136,7 @@ async function drain(removal: Removal): Promise<boolean> {
 async function planDrain({ admin, id, options }: Removal): Promise<PartitionChange[]> {
   // In this order: the replicas of a reassignment that ends in between are then known all the same.
   const reassignments = await admin.partitions.reassignments();
-  const current = await describeLoad(admin);
+  const current = await describeClusterLoad(admin);
   const isOnline = (broker: number) => current.brokers.some((each) => each.id === broker && each.isOnline);
   // A reassignment to an offline broker is planned again from its original replicas.
   const reverted = (each: Reassignment) => (each.adding.every(isOnline) ? each : { ...each, removing: each.adding });
@@ -162,7 +163,7 @@ async function planDrain({ admin, id, options }: Removal): Promise<PartitionChan
 }
 
 /** Drops the node's replica of partitions that keep at least `replicationFactor` others. */
-function withoutSurplusReplicas(load: ClusterLoad, id: number, { replicationFactor }: RemoveOptions): ClusterLoad {
+function withoutSurplusReplicas(load: ClusterLoad, id: number, { replicationFactor }: RemoveNodeOptions): ClusterLoad {
   if (replicationFactor === undefined) return load;
   if (replicationFactor < 1) throw new StartError("A partition needs at least one replica.");
   const partitions = load.partitions.map((each) =>
@@ -195,7 +196,7 @@ export async function unregisterBroker({ terminal, admin, id, options }: Removal
       `${partitionName(alone)} would have no leader, because only broker ${id} is in sync. samsa cluster remove ${id} copies the replicas first; --force overrides.`,
     );
   await admin.cluster.unregister(id);
-  print(terminal, options, { id }, () => `Broker ${id} is no longer registered.\n`);
+  printResult(terminal, options, { id }, () => `Broker ${id} is no longer registered.\n`);
   if (own.length > 0 && !terminal.isForKafkaScripts)
     terminal.writeMessage(`Partitions still have replicas on it; samsa cluster remove ${id} replaces them.`);
 }

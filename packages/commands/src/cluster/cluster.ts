@@ -1,7 +1,7 @@
 /** `samsa cluster`: kafka-cluster.sh. Prints the cluster's id and its brokers. */
 import type { Command } from "commander";
 import { StartError } from "../calling/start-error.ts";
-import { addActions, parseAction } from "../cluster-command/actions.ts";
+import { addCommandActions, parseAction } from "../cluster-command/actions.ts";
 import {
   addClusterOptions,
   addOutputOptions,
@@ -9,13 +9,13 @@ import {
   parseWholeNumber,
   withAdmin,
 } from "../cluster-command/connection.ts";
-import { fencedBrokersOf } from "../cluster-command/fenced-brokers.ts";
-import { print } from "../terminal/output.ts";
-import { table } from "../terminal/table.ts";
+import { listFencedBrokers } from "../cluster-command/fenced-brokers.ts";
+import { printResult } from "../terminal/output.ts";
+import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { type RemoveOptions, removeNode, unregisterBroker } from "./cluster-remove.ts";
+import { type RemoveNodeOptions, removeNode, unregisterBroker } from "./cluster-remove.ts";
 
-interface ClusterCommandOptions extends ClusterOptions, RemoveOptions {
+interface ClusterCommandOptions extends ClusterOptions, RemoveNodeOptions {
   readonly id?: number;
   readonly includeFencedBrokers?: true;
 }
@@ -23,7 +23,7 @@ interface ClusterCommandOptions extends ClusterOptions, RemoveOptions {
 const actions = ["cluster-id", "list-endpoints", "unregister", "remove"] as const;
 
 export function define(command: Command, terminal: Terminal): void {
-  addActions(command, actions, { asFlags: false });
+  addCommandActions(command, actions, { asFlags: false });
   command
     .option("--id <broker>", "remove, unregister: the id of the node", parseWholeNumber)
     .option(
@@ -51,12 +51,12 @@ export function define(command: Command, terminal: Terminal): void {
       const described = await cluster.describe({ includeFenced: options.includeFencedBrokers === true });
       const { clusterId, brokers } = described;
       const title = `Cluster ID: ${clusterId}\n`;
-      if (action === "cluster-id") return print(terminal, options, { clusterId }, () => title);
+      if (action === "cluster-id") return printResult(terminal, options, { clusterId }, () => title);
       // `list-endpoints` and the list `brokers` in JSON have fenced brokers only on request, like Kafka's tool.
-      const fencedBrokers = action === undefined ? await fencedBrokersOf({ cluster }) : undefined;
+      const fencedBrokers = action === undefined ? await listFencedBrokers({ cluster }) : undefined;
       const shown = new Map([...brokers, ...(fencedBrokers ?? [])].map((broker) => [broker.id, broker]));
       const endpoints = () =>
-        table(
+        formatTable(
           [...shown.values()].toSorted((a, b) => a.id - b.id),
           {
             ID: ({ id }) => id,
@@ -66,7 +66,7 @@ export function define(command: Command, terminal: Terminal): void {
             STATE: ({ isFenced }) => (isFenced ? "fenced" : "serves"),
           },
         );
-      print(terminal, options, { ...described, fencedBrokers }, () =>
+      printResult(terminal, options, { ...described, fencedBrokers }, () =>
         action === undefined ? `${title}${endpoints()}` : endpoints(),
       );
     });

@@ -35,7 +35,7 @@ export function parseEntityOptions(command: Command): ConfigEntities {
 }
 
 /** `quotaEntities` is empty if the command applies to another kind of resource. `rest`: the remaining arguments. */
-export function quotaEntityOf(
+export function parseQuotaEntities(
   options: QuotaEntityOptions,
   { types, names }: ConfigEntities,
   words: readonly string[],

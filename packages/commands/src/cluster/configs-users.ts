@@ -1,10 +1,10 @@
 /** `samsa configs` for users, clients and IP addresses: quotas and SCRAM credentials. */
 import type { Admin, KafkaError } from "@samsa/client";
 import { addressQuotaKeys, clientQuotaKeys } from "@samsa/metadata/quotas";
-import { nearestKey } from "../calling/nearest-key.ts";
+import { findMostSimilarName } from "../calling/nearest-key.ts";
 import { StartError } from "../calling/start-error.ts";
-import { type OutputOptions, print, printErrors, successfulOutcomes } from "../terminal/output.ts";
-import { table } from "../terminal/table.ts";
+import { type OutputOptions, printErrors, printResult, successfulOutcomes } from "../terminal/output.ts";
+import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
 type Entity = Parameters<Admin["quotas"]["alter"]>[0][number]["entity"];
@@ -54,8 +54,8 @@ export async function describeQuotaEntity(
       for (const { mechanism, iterations } of credentials)
         rows.push({ entity: { user }, name: mechanism, value: `iterations=${iterations}` });
   }
-  print(terminal, options, rows, () =>
-    table(rows, { FOR: ({ entity }) => titleOf(entity), KEY: ({ name }) => name, VALUE: ({ value }) => value }),
+  printResult(terminal, options, rows, () =>
+    formatTable(rows, { FOR: ({ entity }) => titleOf(entity), KEY: ({ name }) => name, VALUE: ({ value }) => value }),
   );
 }
 
@@ -97,7 +97,7 @@ export async function alterQuotaEntity(
   if (rates.length + taken.length > 0) outcomes.push(...(await quotas.alter([change])));
   printErrors(terminal, outcomes);
   const isDone = outcomes.every(({ error }) => error === undefined);
-  print(terminal, options, outcomes, () => (isDone ? `Updated the configuration of ${titleOf(entity)}.\n` : ""));
+  printResult(terminal, options, outcomes, () => (isDone ? `Updated the configuration of ${titleOf(entity)}.\n` : ""));
 }
 
 /** Brokers silently ignore the removal of unknown quotas. */
@@ -105,7 +105,7 @@ function refuseUnknownQuotas({ ip }: Entity, keys: readonly string[]): void {
   const known = [...(ip === undefined ? clientQuotaKeys : addressQuotaKeys).keys()];
   const unknown = keys.find((key) => !known.includes(key));
   if (unknown === undefined) return;
-  const nearest = nearestKey(unknown, [...known, ...mechanisms]);
+  const nearest = findMostSimilarName(unknown, [...known, ...mechanisms]);
   throw new StartError(`Unknown setting ${unknown}${nearest === undefined ? "." : `; did you mean ${nearest}?`}`);
 }
 

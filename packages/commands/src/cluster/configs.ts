@@ -2,16 +2,16 @@
 import type { Admin } from "@samsa/client";
 import type { Command } from "commander";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
-import { nearestKey } from "../calling/nearest-key.ts";
+import { findMostSimilarName } from "../calling/nearest-key.ts";
 import { StartError } from "../calling/start-error.ts";
-import { addActions, parseAction, requiredArgument } from "../cluster-command/actions.ts";
+import { addCommandActions, parseAction, requireArgument } from "../cluster-command/actions.ts";
 import { addClusterOptions, addOutputOptions, type ClusterOptions, withAdmin } from "../cluster-command/connection.ts";
-import { configLines } from "../kafka-output/cluster.ts";
+import { formatEntityConfigs } from "../kafka-output/cluster.ts";
 import { readProperties } from "../properties/read-properties.ts";
-import { print, successfulOutcomes } from "../terminal/output.ts";
-import { table } from "../terminal/table.ts";
+import { printResult, successfulOutcomes } from "../terminal/output.ts";
+import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { parseEntityOptions, type QuotaEntityOptions, quotaEntityOf } from "./configs-entities.ts";
+import { parseEntityOptions, parseQuotaEntities, type QuotaEntityOptions } from "./configs-entities.ts";
 import { alterQuotaEntity, describeQuotaEntity } from "./configs-users.ts";
 
 type Resource = Parameters<Admin["configs"]["describe"]>[0][number];
@@ -36,7 +36,7 @@ interface ConfigsOptions extends ClusterOptions, QuotaEntityOptions {
 const actions = ["describe", "alter"] as const;
 const types = ["topic", "broker", "group", "client-metrics", "broker-logger"] as const;
 export function define(command: Command, terminal: Terminal): void {
-  addActions(command, actions, { asFlags: true });
+  addCommandActions(command, actions, { asFlags: true });
   command
     .option(
       "--entity-type <type>",
@@ -67,7 +67,7 @@ export function define(command: Command, terminal: Terminal): void {
   addOutputOptions(command);
   command.action(async (words: readonly string[], options: ConfigsOptions) => {
     const { action, names } = parseAction(command, actions, words);
-    const { quotaEntities, rest: settings } = quotaEntityOf(options, entities, names);
+    const { quotaEntities, rest: settings } = parseQuotaEntities(options, entities, names);
     if (quotaEntities.length > 0) {
       if (action === "alter")
         return withAdmin(options, (admin) =>
@@ -123,7 +123,7 @@ function resourceOf(options: ConfigsOptions, words: readonly string[]): { resour
   const [type, name, ...rest] = words;
   return {
     resource: {
-      type: typeOf(requiredArgument(type, `samsa configs describe TYPE NAME, with a type of ${types.join(", ")}`)),
+      type: typeOf(requireArgument(type, `samsa configs describe TYPE NAME, with a type of ${types.join(", ")}`)),
       name,
     },
     rest,
@@ -142,7 +142,7 @@ const camelCase = (type: Type) =>
 function typeOf(word: string): Type {
   const type = types.find((each) => each === word || `${each}s` === word);
   if (type !== undefined) return type;
-  const nearest = nearestKey(word, types);
+  const nearest = findMostSimilarName(word, types);
   throw new StartError(
     `Unknown type ${word}; ${nearest === undefined ? `expected one of: ${types.join(", ")}` : `did you mean ${nearest}?`}`,
   );
@@ -164,12 +164,12 @@ async function describe(
   const failed = outcomes.flatMap(({ type, name: resource, error }) =>
     error === undefined ? [] : [{ type, resource, error }],
   );
-  print(
+  printResult(
     terminal,
     options,
     [...rows, ...failed],
     () =>
-      table(rows, {
+      formatTable(rows, {
         TYPE: ({ type }) => type,
         NAME: ({ resource }) => (resource === "" ? "(all)" : resource),
         KEY: ({ name }) => name,
@@ -180,7 +180,7 @@ async function describe(
       resources
         .map(({ type, name }) => {
           const own = rows.filter((row) => row.type === type && row.resource === name);
-          return configLines(name === "" ? `the default ${type}` : `${type} ${name}`, own, options);
+          return formatEntityConfigs(name === "" ? `the default ${type}` : `${type} ${name}`, own, options);
         })
         .join(""),
   );
@@ -222,7 +222,7 @@ async function alter(
   if (outcomes[0]?.error?.code === "INVALID_CONFIG") await refuseUnknownKeys(configs, { type, name }, [...set.keys()]);
   const altered = successfulOutcomes(terminal, outcomes);
   const isDone = altered.length > 0;
-  print(
+  printResult(
     terminal,
     options,
     outcomes,
@@ -245,7 +245,7 @@ async function refuseUnknownKeys(
   for (const key of keys) {
     // Brokers report the settings of single listeners only if they are set.
     if (known.length === 0 || known.includes(key) || key.startsWith("listener.name.")) continue;
-    const nearest = nearestKey(key, known);
+    const nearest = findMostSimilarName(key, known);
     throw new StartError(`Unknown setting ${key}${nearest === undefined ? "." : `; did you mean ${nearest}?`}`);
   }
 }

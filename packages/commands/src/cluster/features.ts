@@ -1,7 +1,7 @@
 /** `samsa features`: kafka-features.sh. Shows and changes the feature levels of the cluster. */
 import type { Command } from "commander";
 import { StartError } from "../calling/start-error.ts";
-import { addActions, parseAction } from "../cluster-command/actions.ts";
+import { addCommandActions, parseAction } from "../cluster-command/actions.ts";
 import {
   addClusterOptions,
   addOutputOptions,
@@ -10,17 +10,17 @@ import {
   parseWholeNumber,
   withAdmin,
 } from "../cluster-command/connection.ts";
-import { featureLines } from "../kafka-output/cluster.ts";
-import { print, successfulOutcomes } from "../terminal/output.ts";
-import { table } from "../terminal/table.ts";
+import { formatFeatures } from "../kafka-output/cluster.ts";
+import { printResult, successfulOutcomes } from "../terminal/output.ts";
+import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import {
   checkFeatureName,
+  featureLevelsOfRelease,
   parseFeatureLevel,
-  releaseLevels,
   showFeatureDependencies,
-  showRelease,
-} from "./features-known.ts";
+  showReleaseFeatureLevels,
+} from "./known-features.ts";
 
 interface FeaturesOptions extends ClusterOptions {
   readonly feature?: readonly string[];
@@ -35,7 +35,7 @@ const changes = ["upgrade", "downgrade", "disable"] as const;
 const actions = ["describe", ...changes, "version-mapping", "feature-dependencies"] as const;
 
 export function define(command: Command, terminal: Terminal): void {
-  addActions(command, actions, { asFlags: false });
+  addCommandActions(command, actions, { asFlags: false });
   command
     .option("--feature <name=level>", "upgrade, downgrade, disable: a feature; may be repeated", collectRepeatedOption)
     .option(
@@ -51,7 +51,7 @@ export function define(command: Command, terminal: Terminal): void {
   command.action(async (words: readonly string[], options: FeaturesOptions) => {
     const { action = "describe", names } = parseAction(command, actions, words);
     const features = [...(options.feature ?? []), ...names];
-    if (action === "version-mapping") return showRelease(terminal, options.releaseVersion, options);
+    if (action === "version-mapping") return showReleaseFeatureLevels(terminal, options.releaseVersion, options);
     if (action === "feature-dependencies") return showFeatureDependencies(terminal, features, options);
     if (action === "describe") return describe(terminal, options);
     await change(terminal, action, { ...options, feature: features });
@@ -63,13 +63,13 @@ async function describe(terminal: Terminal, options: FeaturesOptions): Promise<v
     const { nodeId } = options;
     const described = await admin.cluster.features(nodeId === undefined ? {} : { broker: nodeId });
     const shown = () =>
-      table(described.features, {
+      formatTable(described.features, {
         FEATURE: ({ name }) => name,
         LOWEST: ({ supported }) => supported.lowest,
         HIGHEST: ({ supported }) => supported.highest,
         LEVEL: ({ level }) => level,
       });
-    print(terminal, options, described, shown, () => featureLines(described));
+    printResult(terminal, options, described, shown, () => formatFeatures(described));
   });
 }
 
@@ -88,7 +88,9 @@ async function change(terminal: Terminal, action: (typeof changes)[number], opti
     const changed = successfulOutcomes(terminal, outcomes);
     const verb = options.dryRun === true ? "can be" : "was";
     const end = (name: string) => (action === "disable" ? "disabled" : `${action}d to ${levels.get(name)}`);
-    print(terminal, options, outcomes, () => changed.map(({ name }) => `${name} ${verb} ${end(name)}.\n`).join(""));
+    printResult(terminal, options, outcomes, () =>
+      changed.map(({ name }) => `${name} ${verb} ${end(name)}.\n`).join(""),
+    );
   });
 }
 
@@ -104,11 +106,13 @@ function levelsToReach(
     if (feature.length > 0 || metadata !== undefined)
       throw new StartError("--release-version sets the levels of all features; it cannot be combined with others.");
     // An upgrade leaves features unchanged that are disabled in that release.
-    return new Map([...releaseLevels(releaseVersion)].filter(([, level]) => action === "downgrade" || level > 0));
+    return new Map(
+      [...featureLevelsOfRelease(releaseVersion)].filter(([, level]) => action === "downgrade" || level > 0),
+    );
   }
   const levels = new Map<string, number>();
   if (metadata !== undefined) {
-    const [[name, level] = ["", 0]] = releaseLevels(metadata);
+    const [[name, level] = ["", 0]] = featureLevelsOfRelease(metadata);
     levels.set(name, level);
   }
   for (const text of feature) {

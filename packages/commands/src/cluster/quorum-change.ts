@@ -1,7 +1,7 @@
 /** `samsa quorum add-controller` and `remove-controller`: change the voters of the controller quorum. */
 import type { Admin } from "@samsa/client";
 import { StartError } from "../calling/start-error.ts";
-import { type OutputOptions, print } from "../terminal/output.ts";
+import { type OutputOptions, printResult } from "../terminal/output.ts";
 import { formatAddress } from "../terminal/readable.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { checkVoterRemoval } from "./voter-removal.ts";
@@ -34,7 +34,7 @@ export async function addController(
   if (options.dryRun !== true) await admin.cluster.addVoter(voter);
   const endpoints = voter.endpoints.map((endpoint) => `${endpoint.name}://${formatAddress(endpoint)}`).join(", ");
   const begin = options.dryRun === true ? "DRY RUN of adding" : "Added";
-  print(
+  printResult(
     terminal,
     options,
     voter,
@@ -54,7 +54,7 @@ export async function removeController(
   if (options.force !== true) await checkVoterRemoval(admin, id);
   if (options.dryRun !== true) await admin.cluster.removeVoter({ id, directoryId });
   const begin = options.dryRun === true ? "DRY RUN of removing" : "Removed";
-  print(
+  printResult(
     terminal,
     options,
     { id, directoryId },

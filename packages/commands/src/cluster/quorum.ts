@@ -6,7 +6,7 @@ import { type Admin, KafkaError } from "@samsa/client";
 import type { Command } from "commander";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
-import { addActions, parseAction } from "../cluster-command/actions.ts";
+import { addCommandActions, parseAction } from "../cluster-command/actions.ts";
 import {
   addClusterOptions,
   addOutputOptions,
@@ -14,13 +14,13 @@ import {
   parseWholeNumber,
   withAdmin,
 } from "../cluster-command/connection.ts";
-import { quorumReplication, quorumStatus } from "../kafka-output/cluster.ts";
-import { print } from "../terminal/output.ts";
-import { readableDuration, readableTime } from "../terminal/readable.ts";
-import { table } from "../terminal/table.ts";
+import { formatQuorumReplication, formatQuorumStatus } from "../kafka-output/cluster.ts";
+import { printResult } from "../terminal/output.ts";
+import { formatTimestamp, readableDuration } from "../terminal/readable.ts";
+import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { addController, type QuorumChangeOptions, removeController, type VoterConfigReader } from "./quorum-change.ts";
-import { timeOfQuorum } from "./voter-removal.ts";
+import { quorumLeaderTimeMs } from "./voter-removal.ts";
 
 export type { VoterConfigReader } from "./quorum-change.ts";
 
@@ -37,7 +37,7 @@ const silentMsMax = 5000;
 const actions = ["describe", "add-controller", "remove-controller"] as const;
 
 export function define(command: Command, terminal: Terminal, voterOf: VoterConfigReader): void {
-  addActions(command, actions, { asFlags: false });
+  addCommandActions(command, actions, { asFlags: false });
   command
     .option("--status", "describe: the leader and the voters (default)")
     .option("--replication", "describe: the replication progress of each controller and broker")
@@ -63,12 +63,12 @@ export function define(command: Command, terminal: Terminal, voterOf: VoterConfi
       const quorum = await describeQuorum(admin);
       const clusterId = terminal.isForKafkaScripts ? (await admin.cluster.describe()).clusterId : "";
       const isReplication = options.replication === true;
-      print(
+      printResult(
         terminal,
         options,
         quorum,
         () => (isReplication ? replication(quorum, options) : status(quorum)),
-        () => (isReplication ? quorumReplication(quorum) : quorumStatus(clusterId, quorum, Date.now())),
+        () => (isReplication ? formatQuorumReplication(quorum) : formatQuorumStatus(clusterId, quorum, Date.now())),
       );
     });
   });
@@ -90,7 +90,7 @@ async function describeQuorum(admin: Admin): Promise<Quorum> {
 function status(quorum: Quorum): string {
   const { leaderId, leaderEpoch, highWatermark, voters, observers } = quorum;
   const isSilent = ({ lastFetchTimestamp }: Quorum["voters"][number]) =>
-    timeOfQuorum(quorum) - lastFetchTimestamp > silentMsMax;
+    quorumLeaderTimeMs(quorum) - lastFetchTimestamp > silentMsMax;
   const leader = voters.find(({ id }) => id === leaderId);
   const followers = [...voters, ...observers].filter(({ id }) => id !== leaderId);
   const lag = Math.max(
@@ -118,9 +118,9 @@ function replication({ leaderId, voters, observers }: Quorum, { humanReadable }:
     if (timestamp < 0) return "-";
     return humanReadable === true
       ? `${readableDuration(Math.max(0, Date.now() - timestamp))} ago`
-      : readableTime(timestamp);
+      : formatTimestamp(timestamp);
   };
-  return table(rows, {
+  return formatTable(rows, {
     NODE: ({ id }) => id,
     DIRECTORY: ({ directoryId }) => directoryId,
     "LOG-END-OFFSET": ({ logEndOffset }) => logEndOffset,

@@ -8,12 +8,12 @@ import { chooseTopics } from "../cluster-command/topic-names.ts";
 import {
   type OutputOptions,
   type PartialResultError,
-  print,
   printErrors,
+  printResult,
   successfulOutcomes,
 } from "../terminal/output.ts";
-import { readableDuration, readableTime } from "../terminal/readable.ts";
-import { table } from "../terminal/table.ts";
+import { formatTimestamp, readableDuration } from "../terminal/readable.ts";
+import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
 interface HangingOptions extends OutputOptions {
@@ -44,15 +44,15 @@ export async function findHangingTransactions(
   if (missing.length > 0)
     terminal.writeError("Some coordinators did not respond, so their open transactions cannot be checked.");
   const failed = described.filter(({ error }) => error !== undefined);
-  print(terminal, options, [...hanging, ...failed, ...missing], () =>
-    table(hanging, {
+  printResult(terminal, options, [...hanging, ...failed, ...missing], () =>
+    formatTable(hanging, {
       TOPIC: ({ topic }) => topic,
       PARTITION: ({ partition }) => partition,
       "PRODUCER-ID": ({ producerId }) => producerId,
       "PRODUCER-EPOCH": ({ producerEpoch }) => producerEpoch,
       "COORDINATOR-EPOCH": ({ coordinatorEpoch }) => (coordinatorEpoch < 0 ? "-" : coordinatorEpoch),
       "START-OFFSET": ({ transactionStartOffset }) => transactionStartOffset,
-      "LAST-TIMESTAMP": ({ lastTimestamp }) => readableTime(lastTimestamp),
+      "LAST-TIMESTAMP": ({ lastTimestamp }) => formatTimestamp(lastTimestamp),
       DURATION: ({ lastTimestamp }) => readableDuration(Date.now() - lastTimestamp),
     }),
   );

@@ -2,7 +2,7 @@
 import type { Admin } from "@samsa/client";
 import type { Command } from "commander";
 import { StartError } from "../calling/start-error.ts";
-import { addActions, parseAction, requiredArgument } from "../cluster-command/actions.ts";
+import { addCommandActions, parseAction, requireArgument } from "../cluster-command/actions.ts";
 import {
   addClusterOptions,
   addOutputOptions,
@@ -10,10 +10,10 @@ import {
   parseWholeNumber,
   withAdmin,
 } from "../cluster-command/connection.ts";
-import { transactionRows } from "../kafka-output/cluster.ts";
-import { type PartialResultError, print, printErrors, successfulOutcomes } from "../terminal/output.ts";
-import { readableDuration, readableTime } from "../terminal/readable.ts";
-import { table } from "../terminal/table.ts";
+import { formatTransactionList } from "../kafka-output/cluster.ts";
+import { type PartialResultError, printErrors, printResult, successfulOutcomes } from "../terminal/output.ts";
+import { formatTimestamp, readableDuration } from "../terminal/readable.ts";
+import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { findHangingTransactions } from "./transactions-hanging.ts";
 
@@ -42,7 +42,7 @@ const actions = [
 const maxTransactionTimeoutMinutes = 15;
 
 export function define(command: Command, terminal: Terminal): void {
-  addActions(command, actions, { asFlags: false });
+  addCommandActions(command, actions, { asFlags: false });
   command
     .option("--transactionalId, --transactional-id <id>", "describe, forceTerminateTransaction: whose")
     .option("--transactional-id-pattern <pattern>", "list: a pattern that must match the whole transactional id")
@@ -66,7 +66,7 @@ export function define(command: Command, terminal: Terminal): void {
     const { action, names } = parseAction(command, actions, words);
     await withAdmin(options, async (admin) => {
       const id = () =>
-        requiredArgument(options.transactionalId ?? names[0], `samsa transactions ${action} --transactional-id ID`);
+        requireArgument(options.transactionalId ?? names[0], `samsa transactions ${action} --transactional-id ID`);
       if (action === undefined || action === "list") return list(terminal, admin, options);
       if (action === "describe") return describe(terminal, admin, id(), options);
       if (action === "describe-producers") return describeProducers(terminal, admin, options);
@@ -74,7 +74,7 @@ export function define(command: Command, terminal: Terminal): void {
       if (action === "find-hanging") return findHangingTransactions(terminal, admin, options);
       const transactionalId = id();
       await admin.transactions.fence(transactionalId);
-      print(
+      printResult(
         terminal,
         options,
         { transactionalId },
@@ -93,32 +93,32 @@ async function list(terminal: Terminal, admin: Admin, options: TransactionsOptio
     ...(transactionalIdPattern === undefined ? {} : { transactionalIdPattern }),
   });
   printErrors(terminal, missing);
-  print(
+  printResult(
     terminal,
     options,
     [...listed, ...missing],
     () =>
-      table(listed, {
+      formatTable(listed, {
         "TRANSACTIONAL-ID": ({ transactionalId }) => transactionalId,
         COORDINATOR: ({ coordinator }) => coordinator,
         "PRODUCER-ID": ({ producerId }) => producerId,
         "TRANSACTION-STATE": ({ state }) => state,
       }),
-    () => transactionRows(listed),
+    () => formatTransactionList(listed),
   );
 }
 
 async function describe(terminal: Terminal, admin: Admin, id: string, options: TransactionsOptions): Promise<void> {
   const outcomes = await admin.transactions.describe([id]);
   const found = successfulOutcomes(terminal, outcomes);
-  print(terminal, options, outcomes, () =>
-    table(found, {
+  printResult(terminal, options, outcomes, () =>
+    formatTable(found, {
       "TRANSACTIONAL-ID": ({ transactionalId }) => transactionalId,
       "PRODUCER-ID": ({ producerId }) => producerId,
       EPOCH: ({ producerEpoch }) => producerEpoch,
       STATE: ({ state }) => state,
       TIMEOUT: ({ timeoutMs }) => readableDuration(timeoutMs),
-      START: ({ startTimestamp }) => readableTime(startTimestamp),
+      START: ({ startTimestamp }) => formatTimestamp(startTimestamp),
       DURATION: ({ startTimestamp }) => (startTimestamp < 0 ? "-" : readableDuration(Date.now() - startTimestamp)),
       PARTITIONS: ({ partitions }) =>
         partitions.map(({ topic, partition }) => `${topic}-${partition}`).join(",") || "-",
@@ -135,13 +135,13 @@ async function describeProducers(terminal: Terminal, admin: Admin, options: Tran
   const described = await admin.transactions.producers([partitionOf(options)]);
   const producers = successfulOutcomes(terminal, described).flatMap((partition) => partition.producers);
   const failed = described.filter(({ error }) => error !== undefined);
-  print(terminal, options, [...producers, ...failed], () =>
-    table(producers, {
+  printResult(terminal, options, [...producers, ...failed], () =>
+    formatTable(producers, {
       "PRODUCER-ID": ({ producerId }) => producerId,
       EPOCH: ({ producerEpoch }) => producerEpoch,
       "COORDINATOR-EPOCH": ({ coordinatorEpoch }) => (coordinatorEpoch < 0 ? "-" : coordinatorEpoch),
       "LAST-SEQUENCE": ({ lastSequence }) => lastSequence,
-      "LAST-TIMESTAMP": ({ lastTimestamp }) => readableTime(lastTimestamp),
+      "LAST-TIMESTAMP": ({ lastTimestamp }) => formatTimestamp(lastTimestamp),
       "TRANSACTION-START": ({ transactionStartOffset }) => (transactionStartOffset < 0 ? "-" : transactionStartOffset),
     }),
   );
@@ -168,5 +168,5 @@ async function abort(terminal: Terminal, admin: Admin, options: TransactionsOpti
       );
     await admin.transactions.abort({ ...partition, producerId, producerEpoch, coordinatorEpoch });
   }
-  print(terminal, options, partition, () => `Aborted the transaction in ${where}.\n`);
+  printResult(terminal, options, partition, () => `Aborted the transaction in ${where}.\n`);
 }

@@ -42,10 +42,10 @@ export interface PluginSetting {
   readonly documentation: string;
 }
 
-export type Config = Readonly<Record<string, string>>;
+export type ConnectorConfig = Readonly<Record<string, string>>;
 
 /** Where a worker describes the settings of a connector. */
-export function pluginPath(connector: string): string {
+export function pluginConfigPath(connector: string): string {
   return `/connector-plugins/${encodeURIComponent(connector)}/config`;
 }
 
@@ -61,7 +61,7 @@ export class WorkerResponseError extends StartError {
 
 const responseMsMax = 60_000;
 
-export class ConnectService {
+export class ConnectRestClient {
   readonly #url: URL;
   readonly #access: ServerAccess;
 

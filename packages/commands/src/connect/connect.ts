@@ -6,21 +6,21 @@ import { messageOf } from "@samsa/env";
 import { type Command, Option } from "commander";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
-import { propertiesOf } from "../cluster-command/properties.ts";
+import { propertiesFromPairsAndFile } from "../cluster-command/properties.ts";
 import { addServerOptions, findServer, type ServerOptions, serverKinds } from "../servers/find-server.ts";
-import { print } from "../terminal/output.ts";
-import { table } from "../terminal/table.ts";
+import { printResult } from "../terminal/output.ts";
+import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import {
-  type Config,
+  type ConnectorConfig,
   type ConnectorStatus,
-  ConnectService,
+  ConnectRestClient,
   type ListedConnector,
   type PluginSetting,
-  pluginPath,
+  pluginConfigPath,
 } from "./connect-service.ts";
 import { worstConnectorState } from "./connector-state.ts";
-import { connectorTable } from "./connector-table.ts";
+import { formatConnectorTable } from "./connector-table.ts";
 
 interface ConnectOptions extends ServerOptions {
   readonly url?: string;
@@ -40,8 +40,8 @@ export function define(command: Command, terminal: Terminal): void {
     );
     const connectors = Object.values(response);
     const none = "There are no connectors. connect plugins lists the available types.\n";
-    print(terminal, options, connectors, () =>
-      connectors.length === 0 ? none : connectorTable(connectors, Date.now()),
+    printResult(terminal, options, connectors, () =>
+      connectors.length === 0 ? none : formatConnectorTable(connectors, Date.now()),
     );
   });
   addServiceOptions(command.command("add"))
@@ -54,10 +54,10 @@ export function define(command: Command, terminal: Terminal): void {
       await using worker = await opened(called, terminal);
       const { options, service } = worker;
       const { config } = called.opts<{ readonly config?: string }>();
-      const given = { ...configIn(config), ...Object.fromEntries(propertiesOf(pairs)) };
+      const given = { ...configIn(config), ...Object.fromEntries(propertiesFromPairsAndFile(pairs)) };
       await service.request("PUT", `${pathOf(name)}/config`, { ...given, "connector.class": connector });
       const status = await startedStatus(service, name);
-      print(terminal, options, status, () => connectorTable([{ status }], Date.now()));
+      printResult(terminal, options, status, () => formatConnectorTable([{ status }], Date.now()));
       if (worstConnectorState({ status }) === "FAILED") process.exitCode = 1;
     });
   const change = (word: string, description: string, method: string, path: string, message: string) =>
@@ -75,7 +75,7 @@ export function define(command: Command, terminal: Terminal): void {
           const isIdle = state === "STOPPED" || state === "PAUSED";
           lines.push(`${name} ${isIdle ? `is ${state.toLowerCase()}; connect resume continues it` : message}.\n`);
         }
-        print(terminal, options, names, () => lines.join(""));
+        printResult(terminal, options, names, () => lines.join(""));
       });
   change("pause", "pause connectors; they keep their tasks", "PUT", "/pause", "is paused");
   change("resume", "resume paused and stopped connectors", "PUT", "/resume", "is resumed");
@@ -97,8 +97,8 @@ export function define(command: Command, terminal: Terminal): void {
       const { offsets } = await service.request<{
         readonly offsets: readonly { partition: unknown; offset: unknown }[];
       }>("GET", path);
-      print(terminal, options, offsets, () =>
-        table(offsets, {
+      printResult(terminal, options, offsets, () =>
+        formatTable(offsets, {
           PARTITION: ({ partition }) => JSON.stringify(partition),
           OFFSET: ({ offset }) => JSON.stringify(offset),
         }),
@@ -119,7 +119,7 @@ export function define(command: Command, terminal: Terminal): void {
       });
       const idle = response.state === "STARTED" ? "" : ` It begins after connect resume ${name}.`;
       const warning = response.warning === undefined ? "" : `${response.warning}\n`;
-      print(terminal, options, response, () => `The snapshot of ${table} is requested.${idle}\n${warning}`);
+      printResult(terminal, options, response, () => `The snapshot of ${table} is requested.${idle}\n${warning}`);
     });
   addServiceOptions(command.command("plugins"))
     .description("list the connector plug-ins, or the settings of one")
@@ -128,16 +128,16 @@ export function define(command: Command, terminal: Terminal): void {
       await using worker = await opened(called, terminal);
       const { options, service } = worker;
       if (connector !== undefined) {
-        const settings = await service.request<readonly PluginSetting[]>("GET", pluginPath(connector));
-        print(terminal, options, settings, () => settingsTable(settings));
+        const settings = await service.request<readonly PluginSetting[]>("GET", pluginConfigPath(connector));
+        printResult(terminal, options, settings, () => settingsTable(settings));
         return;
       }
       const plugins = await service.request<readonly { class: string; type: string; version: string }[]>(
         "GET",
         "/connector-plugins",
       );
-      print(terminal, options, plugins, () =>
-        table(plugins, {
+      printResult(terminal, options, plugins, () =>
+        formatTable(plugins, {
           CONNECTOR: (each) => each.class,
           TYPE: ({ type }) => type,
           VERSION: ({ version }) => version,
@@ -156,7 +156,7 @@ function addServiceOptions(command: Command): Command {
 async function opened(called: Command, terminal: Terminal) {
   const options: ConnectOptions = { ...called.parent?.opts(), ...called.opts() };
   const found = await findServer(options.url, { kind: serverKinds.connect, options, terminal, urlOption: "--url" });
-  return { ...found, options, service: new ConnectService(found.url, found.access) };
+  return { ...found, options, service: new ConnectRestClient(found.url, found.access) };
 }
 
 function pathOf(name: string): string {
@@ -164,7 +164,7 @@ function pathOf(name: string): string {
 }
 
 /** Waits until the connector runs, or until it is known why not. */
-async function startedStatus(service: ConnectService, name: string): Promise<ConnectorStatus> {
+async function startedStatus(service: ConnectRestClient, name: string): Promise<ConnectorStatus> {
   const endMs = Date.now() + startMsMax;
   for (;;) {
     const status = await service.request<ConnectorStatus>("GET", `${pathOf(name)}/status`);
@@ -175,11 +175,11 @@ async function startedStatus(service: ConnectService, name: string): Promise<Con
 }
 
 /** A file as Kafka Connect's, with the settings alone or in `config`. */
-function configIn(file: string | undefined): Config {
+function configIn(file: string | undefined): ConnectorConfig {
   if (file === undefined) return {};
   const path = resolveFromCallerDirectory(file);
-  if (!/\.json$/i.test(file)) return Object.fromEntries(propertiesOf([], path));
-  const json = jsonIn(readFileSync(path, "utf8"), file) as { readonly config?: Config } & Config;
+  if (!/\.json$/i.test(file)) return Object.fromEntries(propertiesFromPairsAndFile([], path));
+  const json = jsonIn(readFileSync(path, "utf8"), file) as { readonly config?: ConnectorConfig } & ConnectorConfig;
   return typeof json.config === "object" ? json.config : json;
 }
 
@@ -192,7 +192,7 @@ function jsonIn(text: string, where: string): unknown {
 }
 
 function settingsTable(settings: readonly PluginSetting[]): string {
-  return table(settings, {
+  return formatTable(settings, {
     SETTING: ({ name }) => name,
     TYPE: ({ type }) => type.toLowerCase(),
     DEFAULT: ({ required, default_value: defaultValue }) => (required ? "(required)" : (defaultValue ?? "")),

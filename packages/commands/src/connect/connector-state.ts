@@ -17,12 +17,12 @@ export function oldestUnwrittenRecordAgeMs({ progress }: ListedConnector, nowMs:
 }
 
 /** Why the connector or its tasks do not run. */
-export function failureReasonsOf({ status: { connector, tasks } }: ListedConnector): readonly string[] {
+export function connectorFailureReasons({ status: { connector, tasks } }: ListedConnector): readonly string[] {
   return [...new Set([connector, ...tasks].flatMap(({ trace }) => trace ?? []))];
 }
 
 /** How many tasks each worker runs, by its address. */
-export function workersOf({ status: { tasks } }: ListedConnector): ReadonlyMap<string, number> {
+export function countTasksByWorker({ status: { tasks } }: ListedConnector): ReadonlyMap<string, number> {
   const counts = new Map<string, number>();
   for (const { worker_id: worker } of tasks) counts.set(worker, (counts.get(worker) ?? 0) + 1);
   return new Map([...counts].toSorted(([a], [b]) => (a < b ? -1 : 1)));

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { ListedConnector } from "./connect-service.ts";
-import { connectorTable } from "./connector-table.ts";
+import { formatConnectorTable } from "./connector-table.ts";
 
 function connector(name: string, ...workers: readonly string[]): ListedConnector {
   const tasks = workers.map((worker, id) => ({ id, state: "RUNNING", worker_id: worker }));
@@ -11,17 +11,20 @@ function connector(name: string, ...workers: readonly string[]): ListedConnector
 
 test("the connector table lists each connector's workers, unless there is only one worker", () => {
   const rows = connector("rows", "b:8083", "a:8083", "a:8083");
-  const lines = connectorTable([rows, connector("files", "b:8083")], 0).split("\n");
+  const lines = formatConnectorTable([rows, connector("files", "b:8083")], 0).split("\n");
   assert.match(lines[0] ?? "", /TASKS AT$/);
   assert.match(lines[1] ?? "", /a:8083 \(2\), b:8083$/);
   assert.match(lines[2] ?? "", /1 {2}b:8083$/);
-  assert.doesNotMatch(connectorTable([connector("files", "b:8083")], 0), /8083/);
+  assert.doesNotMatch(formatConnectorTable([connector("files", "b:8083")], 0), /8083/);
 });
 
 test("the connector table shows an unknown lag as unknown", () => {
   const unknown = { behind_records: null, behind_bytes: null, behind_ms: null, newest_change_ms: null };
   const shown = (known: object): string =>
-    connectorTable([{ ...connector("rows", "a:8083"), progress: { records: 5, skipped: 1, ...unknown, ...known } }], 0);
+    formatConnectorTable(
+      [{ ...connector("rows", "a:8083"), progress: { records: 5, skipped: 1, ...unknown, ...known } }],
+      0,
+    );
   assert.match(shown({}), /5 +1 +unknown +-$/m);
   assert.match(shown({ behind_records: 0 }), /5 +1 +0 /);
 });

@@ -1,11 +1,16 @@
 /** Connectors as a table, and below it why some of them do not run. */
 import { readableDuration, readableSize } from "../terminal/readable.ts";
-import { type Columns, table } from "../terminal/table.ts";
+import { formatTable, type TableColumns } from "../terminal/table.ts";
 import type { ListedConnector } from "./connect-service.ts";
-import { failureReasonsOf, oldestUnwrittenRecordAgeMs, workersOf, worstConnectorState } from "./connector-state.ts";
+import {
+  connectorFailureReasons,
+  countTasksByWorker,
+  oldestUnwrittenRecordAgeMs,
+  worstConnectorState,
+} from "./connector-state.ts";
 
-export function connectorTable(connectors: readonly ListedConnector[], nowMs: number): string {
-  const states: Columns<ListedConnector> = {
+export function formatConnectorTable(connectors: readonly ListedConnector[], nowMs: number): string {
+  const states: TableColumns<ListedConnector> = {
     NAME: ({ status }) => status.name,
     TYPE: ({ status }) => status.type,
     STATE: worstConnectorState,
@@ -13,19 +18,19 @@ export function connectorTable(connectors: readonly ListedConnector[], nowMs: nu
   };
   // Kafka's workers do not report it.
   const isKnown = connectors.some(({ progress }) => progress !== undefined);
-  const hasSeveralWorkers = new Set(connectors.flatMap((each) => [...workersOf(each).keys()])).size > 1;
-  const shown = table(connectors, {
+  const hasSeveralWorkers = new Set(connectors.flatMap((each) => [...countTasksByWorker(each).keys()])).size > 1;
+  const shown = formatTable(connectors, {
     ...states,
     ...(isKnown ? progressColumns(nowMs) : {}),
     ...(hasSeveralWorkers ? { "TASKS AT": workersInWords } : {}),
   });
   const reasons = connectors.flatMap((each) =>
-    failureReasonsOf(each).map((reason) => `\n${each.status.name}: ${reason}\n`),
+    connectorFailureReasons(each).map((reason) => `\n${each.status.name}: ${reason}\n`),
   );
   return shown + reasons.join("");
 }
 
-function progressColumns(nowMs: number): Columns<ListedConnector> {
+function progressColumns(nowMs: number): TableColumns<ListedConnector> {
   return {
     RECORDS: ({ progress }) => progress?.records ?? "-",
     SKIPPED: ({ progress }) => progress?.skipped ?? "-",
@@ -43,6 +48,6 @@ function progressColumns(nowMs: number): Columns<ListedConnector> {
 
 /** Such as `connect-1:8083 (2), connect-2:8083`. */
 function workersInWords(connector: ListedConnector): string {
-  const workers = [...workersOf(connector)];
+  const workers = [...countTasksByWorker(connector)];
   return workers.map(([worker, tasks]) => (tasks === 1 ? worker : `${worker} (${tasks})`)).join(", ");
 }

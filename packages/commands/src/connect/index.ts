@@ -2,11 +2,16 @@
 
 export { type ServerAccess, serverUrl } from "../sql-prompt/server-request.ts";
 export {
-  type Config,
-  ConnectService,
+  type ConnectorConfig,
+  ConnectRestClient,
   type ListedConnector,
   type PluginSetting,
-  pluginPath,
+  pluginConfigPath,
   WorkerResponseError,
 } from "./connect-service.ts";
-export { failureReasonsOf, oldestUnwrittenRecordAgeMs, workersOf, worstConnectorState } from "./connector-state.ts";
+export {
+  connectorFailureReasons,
+  countTasksByWorker,
+  oldestUnwrittenRecordAgeMs,
+  worstConnectorState,
+} from "./connector-state.ts";

@@ -1,11 +1,11 @@
 /** `samsa groups describe`: shows the partitions, the members or the state of groups. */
 import { type Admin, KafkaError, type TopicPartition } from "@samsa/client";
 import { formatAssignment } from "../cluster-command/partition-names.ts";
-import { groupMembers, groupPositions, groupState } from "../kafka-output/groups.ts";
-import { byPartition } from "../terminal/by-partition.ts";
-import { type OutputOptions, print, printErrors, resultOrKafkaError } from "../terminal/output.ts";
+import { formatGroupMembers, formatGroupOffsets, formatGroupState } from "../kafka-output/groups.ts";
+import { compareTopicPartitions } from "../terminal/by-partition.ts";
+import { type OutputOptions, printErrors, printResult, resultOrKafkaError } from "../terminal/output.ts";
 import { readableDuration } from "../terminal/readable.ts";
-import { table, unknownCell } from "../terminal/table.ts";
+import { formatTable, unknownCell } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
 export interface DescribeGroupOptions extends OutputOptions {
@@ -38,7 +38,7 @@ const dash = (value: string | number | null) => value ?? "-";
 /** If there is no lag, no time is shown. */
 export const formatLagTime = (ms: number | null) => (ms === null || ms === 0 ? "-" : readableDuration(ms));
 /** Returns `unknownCell` instead of the text if its request has failed. */
-export const orUnknown = ({ error }: { readonly error?: KafkaError | undefined }, text: string | number) =>
+export const textOrUnknownCell = ({ error }: { readonly error?: KafkaError | undefined }, text: string | number) =>
   error === undefined ? text : unknownCell;
 
 export async function describeGroups(
@@ -67,12 +67,12 @@ export async function describeGroups(
           (members.length > 0 ? " --members lists its members." : ""),
       );
   const epoch = { "LEADER-EPOCH": ({ leaderEpoch }: Position) => (leaderEpoch < 0 ? "-" : leaderEpoch) };
-  print(
+  printResult(
     terminal,
     options,
     [...positions, ...failed],
     () =>
-      table(positions, {
+      formatTable(positions, {
         GROUP: ({ group }) => group,
         TOPIC: ({ topic }) => topic,
         PARTITION: ({ partition }) => partition,
@@ -80,7 +80,7 @@ export async function describeGroups(
         "CURRENT-OFFSET": ({ offset }) => dash(offset),
         "LOG-END-OFFSET": ({ endOffset }) => endOffset ?? unknownCell,
         LAG: (position) => (position.endOffset === null ? unknownCell : dash(position.lag)),
-        WAITING: (position) => orUnknown(position, formatLagTime(position.waitingMs)),
+        WAITING: (position) => textOrUnknownCell(position, formatLagTime(position.waitingMs)),
         "CONSUMER-ID": ({ memberId }) => dash(memberId),
         HOST: ({ host }) => dash(host),
         "CLIENT-ID": ({ clientId }) => dash(clientId),
@@ -88,7 +88,7 @@ export async function describeGroups(
     () =>
       groups
         .map((group) =>
-          groupPositions(
+          formatGroupOffsets(
             group,
             positions.filter((position) => position.group === group.groupId),
             options,
@@ -136,7 +136,7 @@ async function positionsOf(admin: Admin, { groupId, members }: Group): Promise<P
       const none = { topic, partition, offset: null, leaderEpoch: -1, endOffset, lag: null, waitingMs: null };
       return error === undefined ? none : { ...none, error };
     });
-  return [...offsets, ...unread].toSorted(byPartition).map((position) => {
+  return [...offsets, ...unread].toSorted(compareTopicPartitions).map((position) => {
     const member = owners.find(isSame(position))?.member;
     const reader = {
       memberId: member?.memberId ?? null,
@@ -172,12 +172,12 @@ function showMembers(
     "ACTIVE-TASKS": (member: Member) => tasksOf(member, "active"),
     "STANDBY-TASKS": (member: Member) => tasksOf(member, "standby"),
   };
-  print(
+  printResult(
     terminal,
     options,
     [...members, ...failed],
     () =>
-      table(members, {
+      formatTable(members, {
         GROUP: ({ group }) => group,
         "CONSUMER-ID": ({ memberId }) => memberId,
         HOST: ({ host }) => host,
@@ -186,7 +186,7 @@ function showMembers(
         ...(hasTasks ? tasks : {}),
         ...(options.verbose === true ? assignments : {}),
       }),
-    () => groups.map((group) => groupMembers(group, group.members)).join(""),
+    () => groups.map((group) => formatGroupMembers(group, group.members)).join(""),
   );
 }
 
@@ -207,12 +207,12 @@ function showStates(
     "GROUP-EPOCH": ({ epoch }: Group) => (epoch < 0 ? "-" : epoch),
     "TARGET-ASSIGNMENT-EPOCH": ({ targetEpoch }: Group) => (targetEpoch < 0 ? "-" : targetEpoch),
   };
-  print(
+  printResult(
     terminal,
     options,
     [...groups, ...failed],
     () =>
-      table(groups, {
+      formatTable(groups, {
         GROUP: ({ groupId }) => groupId,
         "COORDINATOR (ID)": ({ coordinator: { host, port, id } }) => `${host}:${port} (${id})`,
         "ASSIGNMENT-STRATEGY": ({ assignor }) => (assignor === "" ? "-" : assignor),
@@ -220,6 +220,6 @@ function showStates(
         ...(options.verbose === true ? epochs : {}),
         "#MEMBERS": ({ members }) => members.length,
       }),
-    () => groups.map(groupState).join(""),
+    () => groups.map(formatGroupState).join(""),
   );
 }

@@ -6,14 +6,14 @@ import { type Admin, KafkaError, type TopicPartition } from "@samsa/client";
 import {
   type OutputOptions,
   type PartialResultError,
-  print,
   printErrors,
+  printResult,
   resultOrKafkaError,
 } from "../terminal/output.ts";
-import { table, unknownCell } from "../terminal/table.ts";
+import { formatTable, unknownCell } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { formatLagTime, orUnknown } from "./groups-describe.ts";
-import { shareLag } from "./share-groups-describe.ts";
+import { formatLagTime, textOrUnknownCell } from "./groups-describe.ts";
+import { fetchShareGroupLag } from "./share-groups-describe.ts";
 
 type ListedGroup = Awaited<ReturnType<Admin["groups"]["list"]>>[number];
 
@@ -33,14 +33,18 @@ interface Counted {
   readonly behind: readonly LaggingPartition[];
 }
 
-export interface OverviewOptions extends OutputOptions {
+export interface GroupsOverviewOptions extends OutputOptions {
   readonly allGroups?: true;
 }
 
 /** More lines would not fit on a screen. */
 const shownMax = 20;
 
-export async function showGroupsOverview(terminal: Terminal, admin: Admin, options: OverviewOptions): Promise<void> {
+export async function showGroupsOverview(
+  terminal: Terminal,
+  admin: Admin,
+  options: GroupsOverviewOptions,
+): Promise<void> {
   const unheard: PartialResultError[] = [];
   const listed = await admin.groups.list({ onMissing: (error) => void unheard.push({ error }) });
   const groups = await counted(admin, listed);
@@ -50,14 +54,14 @@ export async function showGroupsOverview(terminal: Terminal, admin: Admin, optio
   const rows = await withWaits(admin, isCut ? chosen.slice(0, shownMax) : chosen);
   printErrors(terminal, [...unheard, ...rows]);
   const shown = () =>
-    table(rows, {
+    formatTable(rows, {
       GROUP: ({ groupId }) => groupId,
       TYPE: ({ type }) => type,
       STATE: ({ state }) => state,
       LAG: ({ lag }) => lag ?? unknownCell,
-      WAITING: (row) => orUnknown(row, formatLagTime(row.waitingMs)),
+      WAITING: (row) => textOrUnknownCell(row, formatLagTime(row.waitingMs)),
     });
-  print(terminal, options, [...rows, ...unheard], () => (isCut ? `${shown()}${summary(groups)}` : shown()));
+  printResult(terminal, options, [...rows, ...unheard], () => (isCut ? `${shown()}${summary(groups)}` : shown()));
 }
 
 /** Groups with unknown lag come first, because theirs may be the largest. */
@@ -78,7 +82,8 @@ async function counted(admin: Admin, groups: readonly ListedGroup[]): Promise<Co
   return Promise.all(
     groups.map(async (group): Promise<Counted> => {
       // Brokers do not report the offset of the next record for a share group.
-      if (group.type === "share") return { group: { ...group, ...(await shareLag(admin, group.groupId)) }, behind: [] };
+      if (group.type === "share")
+        return { group: { ...group, ...(await fetchShareGroupLag(admin, group.groupId)) }, behind: [] };
       const { offsets = [], error: refusal } = KafkaError.is(found)
         ? { error: found }
         : (offsetsOf.get(group.groupId) ?? {});

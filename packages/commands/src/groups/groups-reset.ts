@@ -6,11 +6,11 @@ import { readFileSync } from "node:fs";
 import type { Admin, OffsetResetTarget, Outcome, TopicPartition } from "@samsa/client";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
-import { partitionsOf } from "../cluster-command/partition-names.ts";
+import { resolvePartitionArguments } from "../cluster-command/partition-names.ts";
 import { formatResetOffsets } from "../kafka-output/groups.ts";
-import { textOfFile } from "../properties/file-text.ts";
-import { type OutputOptions, print, successfulOutcomes } from "../terminal/output.ts";
-import { table } from "../terminal/table.ts";
+import { decodeTextFile } from "../properties/file-text.ts";
+import { type OutputOptions, printResult, successfulOutcomes } from "../terminal/output.ts";
+import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
 /** The offsets of either kind of group: `admin.groups` or `admin.shareGroups`. */
@@ -25,7 +25,7 @@ interface ResetAdmin {
   readonly groups: MovedGroups;
 }
 
-export interface ResetOptions extends OutputOptions {
+export interface ResetOffsetsOptions extends OutputOptions {
   readonly topic?: readonly string[];
   readonly allTopics?: true;
   readonly toEarliest?: true;
@@ -60,7 +60,7 @@ export async function resetOffsets(
   terminal: Terminal,
   admin: ResetAdmin,
   groups: readonly string[],
-  options: ResetOptions,
+  options: ResetOffsetsOptions,
 ): Promise<void> {
   if (options.execute === true && options.dryRun === true)
     throw new StartError("--execute and --dry-run cannot be combined.");
@@ -88,13 +88,13 @@ export async function resetOffsets(
       )
       .join("");
   const shown = () =>
-    table(rows, {
+    formatTable(rows, {
       GROUP: ({ group }) => group,
       TOPIC: ({ topic }) => topic,
       PARTITION: ({ partition }) => partition,
       "NEW-OFFSET": ({ offset }) => offset,
     });
-  print(
+  printResult(
     terminal,
     options,
     rows,
@@ -121,13 +121,15 @@ async function offsetsToSet(
   terminal: Terminal,
   admin: ResetAdmin,
   group: string,
-  options: ResetOptions,
+  options: ResetOffsetsOptions,
 ): Promise<NewOffset[]> {
   const goal = goalOf(options, group);
   if (!("offsets" in goal) && options.allTopics !== true && options.topic === undefined)
     throw new StartError("Missing --topic or --all-topics.");
   const partitions =
-    "offsets" in goal || options.allTopics === true ? undefined : await partitionsOf(admin, options.topic ?? []);
+    "offsets" in goal || options.allTopics === true
+      ? undefined
+      : await resolvePartitionArguments(admin, options.topic ?? []);
   const planned = successfulOutcomes(
     terminal,
     await admin.groups.planOffsets(group, goal, partitions && { partitions }),
@@ -141,7 +143,7 @@ async function offsetsToSet(
   });
 }
 
-function goalOf(options: ResetOptions, group: string): OffsetResetTarget {
+function goalOf(options: ResetOffsetsOptions, group: string): OffsetResetTarget {
   if (options.fromFile !== undefined) return { offsets: offsetsOfFile(options.fromFile, group) };
   if (options.toEarliest === true) return { to: "earliest" };
   if (options.toLatest === true) return { to: "latest" };
@@ -152,7 +154,7 @@ function goalOf(options: ResetOptions, group: string): OffsetResetTarget {
 }
 
 /** Returns milliseconds since the epoch. Times without a time zone are UTC, as in Kafka's tool. */
-function timeOf({ toDatetime, byDuration }: ResetOptions): number {
+function timeOf({ toDatetime, byDuration }: ResetOffsetsOptions): number {
   if (toDatetime !== undefined) {
     const hasZone = /(Z|[+-]\d\d:?\d\d)$/.test(toDatetime);
     const time = Date.parse(hasZone ? toDatetime : `${toDatetime}Z`);
@@ -174,7 +176,7 @@ function timeOf({ toDatetime, byDuration }: ResetOptions): number {
 
 /** Parses a CSV file with topic, partition and offset, preceded by the group if there are several. */
 function offsetsOfFile(file: string, group: string): NewOffset[] {
-  const lines = textOfFile(readFileSync(resolveFromCallerDirectory(file)), "utf-8")
+  const lines = decodeTextFile(readFileSync(resolveFromCallerDirectory(file)), "utf-8")
     .split("\n")
     .filter((line) => line.trim() !== "");
   return lines.flatMap((line) => {

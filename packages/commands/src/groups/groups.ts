@@ -4,9 +4,9 @@ import type { Admin } from "@samsa/client";
 import { messageOf } from "@samsa/env";
 import type { Command } from "commander";
 import { RE2JS } from "re2js";
-import { nearestKey } from "../calling/nearest-key.ts";
+import { findMostSimilarName } from "../calling/nearest-key.ts";
 import { StartError } from "../calling/start-error.ts";
-import { addActions, parseAction, requiredArgument, requireSingleGroup } from "../cluster-command/actions.ts";
+import { addCommandActions, parseAction, requireArgument, requireSingleGroup } from "../cluster-command/actions.ts";
 import {
   addClusterOptions,
   addOutputOptions,
@@ -15,15 +15,15 @@ import {
   parseWholeNumber,
   withAdmin,
 } from "../cluster-command/connection.ts";
-import { partitionsOf } from "../cluster-command/partition-names.ts";
-import { type PartialResultError, print, printErrors, successfulOutcomes } from "../terminal/output.ts";
-import { table } from "../terminal/table.ts";
+import { resolvePartitionArguments } from "../cluster-command/partition-names.ts";
+import { type PartialResultError, printErrors, printResult, successfulOutcomes } from "../terminal/output.ts";
+import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { type DescribeGroupOptions, describeGroups } from "./groups-describe.ts";
 import { showGroupsOverview } from "./groups-overview.ts";
-import { type ResetOptions, resetOffsets } from "./groups-reset.ts";
+import { type ResetOffsetsOptions, resetOffsets } from "./groups-reset.ts";
 
-interface GroupsOptions extends ClusterOptions, DescribeGroupOptions, ResetOptions {
+interface GroupsOptions extends ClusterOptions, DescribeGroupOptions, ResetOffsetsOptions {
   readonly group?: readonly string[];
   readonly allGroups?: true;
   readonly type?: string | true;
@@ -34,7 +34,7 @@ interface GroupsOptions extends ClusterOptions, DescribeGroupOptions, ResetOptio
 const actions = ["list", "describe", "delete", "delete-offsets", "remove-member", "reset-offsets"] as const;
 
 export function define(command: Command, terminal: Terminal): void {
-  addActions(command, actions, { asFlags: true });
+  addCommandActions(command, actions, { asFlags: true });
   command
     .option("--group <name>", "the group; may be repeated", collectRepeatedOption)
     .option("--all-groups", "all groups")
@@ -110,7 +110,7 @@ async function chosen(
   requested: readonly string[],
   { action, isAll }: { readonly action: string; readonly isAll: boolean },
 ): Promise<readonly string[]> {
-  if (!isAll) requiredArgument(requested[0], `samsa groups ${action} NAME`);
+  if (!isAll) requireArgument(requested[0], `samsa groups ${action} NAME`);
   const missing: PartialResultError[] = [];
   const listed = await admin.groups.list({ onMissing: (error) => void missing.push({ error }) });
   const all = listed.flatMap(({ groupId, type }) => (type === "share" ? [] : groupId));
@@ -124,7 +124,7 @@ async function chosen(
     if (listed.some(({ groupId }) => groupId === name))
       throw new StartError(`${name} is a share group: use samsa share-groups.`);
     if (missing.length > 0) continue;
-    const nearest = nearestKey(name, all);
+    const nearest = findMostSimilarName(name, all);
     if (nearest !== undefined) throw new StartError(`Group ${name} does not exist; did you mean ${nearest}?`);
     if (action !== "reset-offsets") throw new StartError(`Group ${name} does not exist.`);
   }
@@ -145,14 +145,14 @@ async function list(terminal: Terminal, admin: Admin, options: GroupsOptions): P
   });
   printErrors(terminal, missing);
   const titled = () =>
-    table(groups, {
+    formatTable(groups, {
       GROUP: ({ groupId }) => groupId,
       ...(type === undefined ? {} : { TYPE: (group: (typeof groups)[number]) => group.type }),
       ...(state === undefined ? {} : { STATE: (group: (typeof groups)[number]) => group.state }),
     });
   // Scripts for Kafka's tool expect one name per line.
   const plain = () => groups.map(({ groupId }) => `${groupId}\n`).join("");
-  print(terminal, options, [...groups, ...missing], state === undefined && type === undefined ? plain : titled);
+  printResult(terminal, options, [...groups, ...missing], state === undefined && type === undefined ? plain : titled);
 }
 
 async function remove(
@@ -163,7 +163,7 @@ async function remove(
 ): Promise<void> {
   const outcomes = await admin.groups.delete(groups);
   const deleted = successfulOutcomes(terminal, outcomes);
-  print(terminal, options, outcomes, () => deleted.map(({ groupId }) => `Deleted group ${groupId}.\n`).join(""));
+  printResult(terminal, options, outcomes, () => deleted.map(({ groupId }) => `Deleted group ${groupId}.\n`).join(""));
 }
 
 async function deleteOffsets(
@@ -174,11 +174,15 @@ async function deleteOffsets(
 ): Promise<void> {
   const group = requireSingleGroup(groups, "Offsets are deleted");
   if (options.topic === undefined) throw new StartError("Missing --topic.");
-  const partitions = await partitionsOf(admin, options.topic);
+  const partitions = await resolvePartitionArguments(admin, options.topic);
   const outcomes = await admin.groups.deleteOffsets(group, partitions);
   const deleted = successfulOutcomes(terminal, outcomes);
-  print(terminal, options, outcomes, () =>
-    table(deleted, { TOPIC: ({ topic }) => topic, PARTITION: ({ partition }) => partition, STATUS: () => "deleted" }),
+  printResult(terminal, options, outcomes, () =>
+    formatTable(deleted, {
+      TOPIC: ({ topic }) => topic,
+      PARTITION: ({ partition }) => partition,
+      STATUS: () => "deleted",
+    }),
   );
 }
 
@@ -195,5 +199,7 @@ async function removeMembers(
     options.member.map((memberId) => ({ memberId })),
   );
   const removed = successfulOutcomes(terminal, outcomes);
-  print(terminal, options, outcomes, () => removed.map(({ memberId }) => `Removed member ${memberId}.\n`).join(""));
+  printResult(terminal, options, outcomes, () =>
+    removed.map(({ memberId }) => `Removed member ${memberId}.\n`).join(""),
+  );
 }

@@ -4,12 +4,12 @@ import { formatAssignment } from "../cluster-command/partition-names.ts";
 import {
   type OutputOptions,
   type PartialResultError,
-  print,
   printErrors,
+  printResult,
   resultOrKafkaError,
   successfulOutcomes,
 } from "../terminal/output.ts";
-import { table, unknownCell } from "../terminal/table.ts";
+import { formatTable, unknownCell } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
 export interface DescribeShareGroupOptions extends OutputOptions {
@@ -35,11 +35,11 @@ export async function showShareGroupsOverview(terminal: Terminal, admin: Admin, 
   const unheard: PartialResultError[] = [];
   const groups = await admin.shareGroups.list({ onMissing: (error) => void unheard.push({ error }) });
   const rows = await Promise.all(
-    groups.map(async (group) => ({ ...group, ...(await shareLag(admin, group.groupId)) })),
+    groups.map(async (group) => ({ ...group, ...(await fetchShareGroupLag(admin, group.groupId)) })),
   );
   printErrors(terminal, [...unheard, ...rows]);
-  print(terminal, options, [...rows, ...unheard], () =>
-    table(rows, {
+  printResult(terminal, options, [...rows, ...unheard], () =>
+    formatTable(rows, {
       GROUP: ({ groupId }) => groupId,
       STATE: ({ state }) => state,
       LAG: ({ lag }) => lag ?? unknownCell,
@@ -50,7 +50,7 @@ export async function showShareGroupsOverview(terminal: Terminal, admin: Admin, 
 /**
  * Returns the number of records that the group has not completed; null if it is not known, with the reason in `error`.
  */
-export async function shareLag(
+export async function fetchShareGroupLag(
   admin: Admin,
   groupId: string,
 ): Promise<{ readonly lag: number | null; readonly error?: KafkaError | undefined }> {
@@ -80,8 +80,8 @@ export async function describeShareGroups(
   const positions = all.flatMap((each): Position[] =>
     "topic" in each ? [{ startOffset: null, leaderEpoch: -1, lag: null, ...each } as Position] : [],
   );
-  print(terminal, options, all, () =>
-    table(positions, {
+  printResult(terminal, options, all, () =>
+    formatTable(positions, {
       GROUP: ({ group }) => group,
       TOPIC: ({ topic }) => topic,
       PARTITION: ({ partition }) => partition,
@@ -104,8 +104,8 @@ async function showMembers(
   );
   type Member = (typeof members)[number];
   const failed = outcomes.flatMap(({ groupId: group, error }) => (error === undefined ? [] : [{ group, error }]));
-  print(terminal, options, [...members, ...failed], () =>
-    table(members, {
+  printResult(terminal, options, [...members, ...failed], () =>
+    formatTable(members, {
       GROUP: ({ group }) => group,
       "CONSUMER-ID": ({ memberId }) => memberId,
       HOST: ({ host }) => host,
@@ -130,8 +130,8 @@ async function showStates(
     "GROUP-EPOCH": ({ epoch }: Group) => epoch,
     "ASSIGNMENT-EPOCH": ({ targetEpoch }: Group) => targetEpoch,
   };
-  print(terminal, options, outcomes, () =>
-    table(groups, {
+  printResult(terminal, options, outcomes, () =>
+    formatTable(groups, {
       GROUP: ({ groupId }) => groupId,
       "COORDINATOR (ID)": ({ coordinator: { host, port, id } }) => `${host}:${port} (${id})`,
       STATE: ({ state }) => state,

@@ -1,9 +1,9 @@
 /** `samsa share-groups`: kafka-share-groups.sh with its options and columns. */
 import type { Admin } from "@samsa/client";
 import type { Command } from "commander";
-import { nearestKey } from "../calling/nearest-key.ts";
+import { findMostSimilarName } from "../calling/nearest-key.ts";
 import { StartError } from "../calling/start-error.ts";
-import { addActions, parseAction, requiredArgument, requireSingleGroup } from "../cluster-command/actions.ts";
+import { addCommandActions, parseAction, requireArgument, requireSingleGroup } from "../cluster-command/actions.ts";
 import {
   addClusterOptions,
   addOutputOptions,
@@ -12,17 +12,17 @@ import {
   parseWholeNumber,
   withAdmin,
 } from "../cluster-command/connection.ts";
-import { type PartialResultError, print, printErrors, successfulOutcomes } from "../terminal/output.ts";
-import { table } from "../terminal/table.ts";
+import { type PartialResultError, printErrors, printResult, successfulOutcomes } from "../terminal/output.ts";
+import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { type ResetOptions, resetOffsets } from "./groups-reset.ts";
+import { type ResetOffsetsOptions, resetOffsets } from "./groups-reset.ts";
 import {
   type DescribeShareGroupOptions,
   describeShareGroups,
   showShareGroupsOverview,
 } from "./share-groups-describe.ts";
 
-interface ShareGroupsOptions extends ClusterOptions, DescribeShareGroupOptions, ResetOptions {
+interface ShareGroupsOptions extends ClusterOptions, DescribeShareGroupOptions, ResetOffsetsOptions {
   readonly group?: readonly string[];
   readonly allGroups?: true;
 }
@@ -30,7 +30,7 @@ interface ShareGroupsOptions extends ClusterOptions, DescribeShareGroupOptions, 
 const actions = ["list", "describe", "delete", "delete-offsets", "reset-offsets"] as const;
 
 export function define(command: Command, terminal: Terminal): void {
-  addActions(command, actions, { asFlags: true });
+  addCommandActions(command, actions, { asFlags: true });
   command
     .option("--group <name>", "the share group; may be repeated", collectRepeatedOption)
     .option("--all-groups", "all share groups")
@@ -82,7 +82,7 @@ async function chosen(
   requested: readonly string[],
   { action, isAll }: { readonly action: string; readonly isAll: boolean },
 ): Promise<readonly string[]> {
-  if (!isAll) requiredArgument(requested[0], `samsa share-groups ${action} NAME`);
+  if (!isAll) requireArgument(requested[0], `samsa share-groups ${action} NAME`);
   const missing: PartialResultError[] = [];
   const listed = await admin.groups.list({ onMissing: (error) => void missing.push({ error }) });
   const all = listed.flatMap(({ groupId, type }) => (type === "share" ? groupId : []));
@@ -96,7 +96,7 @@ async function chosen(
     if (other !== undefined) throw new StartError(`${name} is not a share group: use samsa groups.`);
     // If a broker has not responded, the group may still exist; its coordinator will report that.
     if (missing.length > 0) continue;
-    const nearest = nearestKey(name, all);
+    const nearest = findMostSimilarName(name, all);
     if (nearest !== undefined) throw new StartError(`Share group ${name} does not exist; did you mean ${nearest}?`);
     if (action !== "reset-offsets") throw new StartError(`Share group ${name} does not exist.`);
   }
@@ -110,10 +110,10 @@ async function list(terminal: Terminal, admin: Admin, options: ShareGroupsOption
   const onMissing = (error: PartialResultError["error"]) => void missing.push({ error });
   const groups = await admin.shareGroups.list({ ...(states && { states }), onMissing });
   printErrors(terminal, missing);
-  const titled = () => table(groups, { GROUP: ({ groupId }) => groupId, STATE: (group) => group.state });
+  const titled = () => formatTable(groups, { GROUP: ({ groupId }) => groupId, STATE: (group) => group.state });
   // Scripts for Kafka's tool expect one name per line.
   const plain = () => groups.map(({ groupId }) => `${groupId}\n`).join("");
-  print(terminal, options, [...groups, ...missing], state === undefined ? plain : titled);
+  printResult(terminal, options, [...groups, ...missing], state === undefined ? plain : titled);
 }
 
 async function remove(
@@ -124,7 +124,9 @@ async function remove(
 ): Promise<void> {
   const outcomes = await admin.shareGroups.delete(groups);
   const deleted = successfulOutcomes(terminal, outcomes);
-  print(terminal, options, outcomes, () => deleted.map(({ groupId }) => `Deleted share group ${groupId}.\n`).join(""));
+  printResult(terminal, options, outcomes, () =>
+    deleted.map(({ groupId }) => `Deleted share group ${groupId}.\n`).join(""),
+  );
 }
 
 async function deleteOffsets(
@@ -137,5 +139,7 @@ async function deleteOffsets(
   if (options.topic === undefined) throw new StartError("Missing --topic.");
   const outcomes = await admin.shareGroups.deleteOffsets(group, options.topic);
   const deleted = successfulOutcomes(terminal, outcomes);
-  print(terminal, options, outcomes, () => table(deleted, { TOPIC: ({ topic }) => topic, STATUS: () => "deleted" }));
+  printResult(terminal, options, outcomes, () =>
+    formatTable(deleted, { TOPIC: ({ topic }) => topic, STATUS: () => "deleted" }),
+  );
 }

@@ -4,21 +4,21 @@ import { sleep } from "@samsa/env";
 import { checkNodeStop, type NodeStopCheck, readReplicationState } from "@samsa/health";
 import { StartError } from "../calling/start-error.ts";
 import type { ClusterOptions } from "../cluster-command/connection.ts";
-import { print } from "../terminal/output.ts";
+import { printResult } from "../terminal/output.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
-export interface WithoutNodesOptions extends ClusterOptions {
+export interface NodeStopCheckOptions extends ClusterOptions {
   /** In seconds; true waits without a limit. */
   readonly wait?: number | true;
 }
 
 const pollMs = 1000;
 
-export async function checkWithoutNodes(
+export async function checkNodesCanStop(
   terminal: Terminal,
   kafka: Kafka,
   nodeIds: readonly number[],
-  options: WithoutNodesOptions & { readonly nodeTimeoutMs: number },
+  options: NodeStopCheckOptions & { readonly nodeTimeoutMs: number },
 ): Promise<void> {
   const { clock } = kafka.cluster.world;
   const { wait = 0, nodeTimeoutMs } = options;
@@ -36,7 +36,7 @@ export async function checkWithoutNodes(
     ({ isPermanent, reason }) => `${reason}${isPermanent ? " Waiting does not help." : ""}\n`,
   );
   const verdict = `${subject} may stop${lines.length === 0 ? "" : ", with these effects"}.\n`;
-  print(terminal, options, { nodes: nodeIds, ...check }, () => (check.mayStop ? verdict : "") + lines.join(""));
+  printResult(terminal, options, { nodes: nodeIds, ...check }, () => (check.mayStop ? verdict : "") + lines.join(""));
   if (!check.mayStop) terminal.writeError(`${subject} must not stop now.`);
 }
 

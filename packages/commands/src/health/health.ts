@@ -10,16 +10,16 @@ import {
 } from "@samsa/health";
 import { type Command, InvalidArgumentError } from "commander";
 import { commandPrefix, shellQuote } from "../calling/invocation.ts";
-import { nearestKey } from "../calling/nearest-key.ts";
+import { findMostSimilarName } from "../calling/nearest-key.ts";
 import { StartError } from "../calling/start-error.ts";
 import { addClusterOptions, addOutputOptions, openKafka, parseWholeNumber } from "../cluster-command/connection.ts";
 import { parseNumberList } from "../cluster-command/partition-names.ts";
-import { print } from "../terminal/output.ts";
+import { printResult } from "../terminal/output.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { checkWithoutNodes, type WithoutNodesOptions } from "./health-without.ts";
+import { checkNodesCanStop, type NodeStopCheckOptions } from "./health-without.ts";
 import { readServerWorkloads } from "./server-workloads.ts";
 
-interface HealthOptions extends WithoutNodesOptions {
+interface HealthOptions extends NodeStopCheckOptions {
   readonly without?: readonly number[];
   readonly ignore?: readonly string[];
 }
@@ -40,7 +40,7 @@ export function define(command: Command, terminal: Terminal): void {
     if (ignore !== undefined && without !== undefined) throw new StartError("--ignore cannot be used with --without.");
     const nodeTimeoutMs = timeout * nodeTimeoutShare;
     await using kafka = await openKafka(options);
-    if (without !== undefined) return await checkWithoutNodes(terminal, kafka, without, { ...options, nodeTimeoutMs });
+    if (without !== undefined) return await checkNodesCanStop(terminal, kafka, without, { ...options, nodeTimeoutMs });
     const { clusterId, findings: all } = await findingsOf(terminal, kafka, { ...options, nodeTimeoutMs });
     const connection = connectionArguments(command, options);
     const findings = all
@@ -48,7 +48,12 @@ export function define(command: Command, terminal: Terminal): void {
       .map((each) => runnable(each, connection));
     const count = findings.filter(needsAction).length;
     const summary = count === 0 ? "The cluster is healthy.\n" : "";
-    print(terminal, options, { ok: count === 0, clusterId, findings }, () => findings.map(textOf).join("") + summary);
+    printResult(
+      terminal,
+      options,
+      { ok: count === 0, clusterId, findings },
+      () => findings.map(textOf).join("") + summary,
+    );
     if (count > 0) terminal.writeError(count === 1 ? "1 finding needs action." : `${count} findings need action.`);
   });
 }
@@ -92,7 +97,7 @@ function parseFindingCodes(text: string, previous: readonly string[] = []): stri
   const codes = text.split(",").map((code) => code.trim());
   const unknown = codes.find((code) => !findingCodes.some((known) => known === code));
   if (unknown === undefined) return [...previous, ...codes];
-  const nearest = nearestKey(unknown, findingCodes);
+  const nearest = findMostSimilarName(unknown, findingCodes);
   throw new InvalidArgumentError(
     `Unknown code ${unknown}${nearest === undefined ? "." : `; did you mean ${nearest}?`}`,
   );

@@ -3,16 +3,16 @@ import { type Kafka, KafkaError } from "@samsa/client";
 import type { ClusterState, ServerWorkloads } from "@samsa/health";
 import { StartError } from "../calling/start-error.ts";
 import type { ClusterOptions } from "../cluster-command/connection.ts";
-import { ConnectService, type ListedConnector } from "../connect/connect-service.ts";
-import { failureReasonsOf, worstConnectorState } from "../connect/connector-state.ts";
+import { ConnectRestClient, type ListedConnector } from "../connect/connect-service.ts";
+import { connectorFailureReasons, worstConnectorState } from "../connect/connector-state.ts";
 import {
   type FoundServer,
+  findServerInCluster,
   type ServerKind,
   ServerNotFoundError,
   serverKinds,
-  serverOfCluster,
 } from "../servers/find-server.ts";
-import { TablesService } from "../tables/tables-service.ts";
+import { TablesRestClient } from "../tables/tables-service.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
 interface Caller {
@@ -35,7 +35,7 @@ export async function readServerWorkloads(kafka: Kafka, state: ClusterState, cal
     );
     const results = running.map(async ({ id: brokerId }) => {
       try {
-        await using server = await serverOfCluster(kafka, { ...caller, kind, brokerId });
+        await using server = await findServerInCluster(kafka, { ...caller, kind, brokerId });
         return await read(server);
       } catch (error) {
         if (!(error instanceof StartError) && !KafkaError.is(error)) throw error;
@@ -49,7 +49,7 @@ export async function readServerWorkloads(kafka: Kafka, state: ClusterState, cal
   const [connectors, queries, tables] = await Promise.all([
     fromEach(serverKinds.connect, failedConnectors),
     fromEach(serverKinds.sql, (server) => failedQueries(server, caller.options)),
-    fromEach(serverKinds.tables, ({ url, access }) => new TablesService(url, access).list()),
+    fromEach(serverKinds.tables, ({ url, access }) => new TablesRestClient(url, access).list()),
   ]);
   const withProblemsLast = tables.toSorted((a, b) => Number(a.problem !== null) - Number(b.problem !== null));
   return {
@@ -65,15 +65,15 @@ function lastOfEach<Item>(items: readonly Item[], keyOf: (item: Item) => string)
 }
 
 async function failedConnectors({ url, access }: FoundServer) {
-  const service = new ConnectService(url, access);
+  const service = new ConnectRestClient(url, access);
   const listed = await service.request<Record<string, ListedConnector>>("GET", "/connectors?expand=status");
   return Object.values(listed)
     .filter((connector) => worstConnectorState(connector) === "FAILED")
-    .map((connector) => ({ name: connector.status.name, reason: failureReasonsOf(connector).join(" ") }));
+    .map((connector) => ({ name: connector.status.name, reason: connectorFailureReasons(connector).join(" ") }));
 }
 
 async function failedQueries({ url, access }: FoundServer, { timeout = 0 }: ClusterOptions) {
-  const { SqlService } = await import("../sql-prompt/sql-service.ts");
+  const { SqlRestClient: SqlService } = await import("../sql-prompt/sql-service.ts");
   const session = { properties: new Map(), variables: new Map(), commandSequenceNumber: -1 };
   const [listed] = await new SqlService(url, access).execute("SHOW QUERIES;", session, AbortSignal.timeout(timeout));
   const { queries = [] } = listed as { readonly queries?: readonly ListedQuery[] };

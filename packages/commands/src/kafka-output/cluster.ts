@@ -6,7 +6,7 @@ import { formatTabSeparated, joinLines } from "./kafka-lines.ts";
 type Quorum = Awaited<ReturnType<Admin["cluster"]["quorum"]>>;
 type Replica = Quorum["voters"][number];
 
-export function quorumStatus(clusterId: string | null, quorum: Quorum, nowMs: number): string {
+export function formatQuorumStatus(clusterId: string | null, quorum: Quorum, nowMs: number): string {
   const { leaderId, leaderEpoch, highWatermark, voters, observers } = quorum;
   const leader = voters.find(({ id }) => id === leaderId);
   const followers = voters.filter(({ id }) => id !== leaderId);
@@ -36,7 +36,7 @@ export function quorumStatus(clusterId: string | null, quorum: Quorum, nowMs: nu
   return joinLines(Object.entries(values).map(([name, value]) => `${`${name}:`.padEnd(24)}${value}`));
 }
 
-export function quorumReplication({ leaderId, voters, observers }: Quorum): string {
+export function formatQuorumReplication({ leaderId, voters, observers }: Quorum): string {
   const end = voters.find(({ id }) => id === leaderId)?.logEndOffset ?? 0;
   const row = (replica: Replica, status: string) => [
     replica.id,
@@ -59,7 +59,7 @@ export function quorumReplication({ leaderId, voters, observers }: Quorum): stri
 
 type Features = Awaited<ReturnType<Admin["cluster"]["features"]>>;
 
-export function featureLines({ features, epoch }: Features): string {
+export function formatFeatures({ features, epoch }: Features): string {
   return joinLines(
     features
       .toSorted((a, b) => (a.name < b.name ? -1 : 1))
@@ -74,7 +74,7 @@ export function featureLines({ features, epoch }: Features): string {
   );
 }
 
-export function transactionRows(listed: Awaited<ReturnType<Admin["transactions"]["list"]>>): string {
+export function formatTransactionList(listed: Awaited<ReturnType<Admin["transactions"]["list"]>>): string {
   return formatTabSeparated(
     ["TransactionalId", "Coordinator", "ProducerId", "TransactionState"],
     listed.map(({ transactionalId, coordinator, producerId, state }) => [
@@ -94,7 +94,11 @@ interface ConfigRow {
 }
 
 /** `entity`: a type and a name, such as "topic orders". */
-export function configLines(entity: string, rows: readonly ConfigRow[], { all }: { readonly all?: true }): string {
+export function formatEntityConfigs(
+  entity: string,
+  rows: readonly ConfigRow[],
+  { all }: { readonly all?: true },
+): string {
   return joinLines([
     `${all === true ? "All" : "Dynamic"} configs for ${entity} are:`,
     ...rows.map(({ name, value, isSensitive, synonyms }) => {

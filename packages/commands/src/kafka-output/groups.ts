@@ -38,7 +38,7 @@ function withState({ groupId, state }: Pick<State, "groupId" | "state">, table: 
   return `\n${table}`;
 }
 
-export function groupPositions(
+export function formatGroupOffsets(
   group: Pick<State, "groupId" | "state">,
   positions: readonly Position[],
   { verbose }: { readonly verbose?: true },
@@ -70,7 +70,7 @@ export function groupPositions(
   );
 }
 
-export function groupMembers(group: Pick<State, "groupId" | "state">, members: readonly Member[]): string {
+export function formatGroupMembers(group: Pick<State, "groupId" | "state">, members: readonly Member[]): string {
   const widths = [
     longest([group.groupId]),
     longest(members.map(({ memberId }) => memberId)),
@@ -91,7 +91,7 @@ export function groupMembers(group: Pick<State, "groupId" | "state">, members: r
   );
 }
 
-export function groupState(group: State): string {
+export function formatGroupState(group: State): string {
   const { groupId, coordinator, assignor, state, members } = group;
   const address = `${coordinator.host}:${coordinator.port}  (${coordinator.id})`;
   return withState(

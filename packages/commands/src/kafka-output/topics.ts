@@ -1,6 +1,6 @@
 /** The output formats of kafka-topics.sh, kafka-get-offsets.sh and kafka-log-dirs.sh. */
 import type { Admin, TopicPartition } from "@samsa/client";
-import { byPartition } from "../terminal/by-partition.ts";
+import { compareTopicPartitions } from "../terminal/by-partition.ts";
 import { joinLines } from "./kafka-lines.ts";
 
 interface DescribedTopic {
@@ -11,7 +11,7 @@ interface DescribedTopic {
   readonly changedConfigs: Readonly<Record<string, string>>;
 }
 
-export function describedTopics(topics: readonly DescribedTopic[]): string {
+export function formatTopicDescriptions(topics: readonly DescribedTopic[]): string {
   return joinLines(
     topics.flatMap(({ name, id, partitions, changedConfigs }) => {
       const configs = Object.entries(changedConfigs).map(([key, value]) => `${key}=${value}`);
@@ -28,7 +28,9 @@ export function describedTopics(topics: readonly DescribedTopic[]): string {
   );
 }
 
-export function offsetLines(offsets: readonly (TopicPartition & { readonly offset: number | null })[]): string {
+export function formatPartitionOffsets(
+  offsets: readonly (TopicPartition & { readonly offset: number | null })[],
+): string {
   return joinLines(
     offsets
       .filter(({ offset }) => offset !== null)
@@ -42,7 +44,7 @@ type LogDirectory = Extract<
 >["directories"][number];
 type DescribedDirectory = Extract<LogDirectory, { readonly replicas: unknown }>;
 
-export function logDirectoryLines(
+export function formatLogDirectories(
   brokerIds: readonly number[],
   directories: readonly (Pick<DescribedDirectory, "path" | "replicas"> & { readonly broker: number })[],
 ): string {
@@ -54,12 +56,14 @@ export function logDirectoryLines(
       brokers: Array.from(brokers, ([broker, all]) => ({
         broker,
         logDirs: all.map(({ path, replicas }) => ({
-          partitions: replicas.toSorted(byPartition).map(({ topic, partition, sizeInBytes, offsetLag, isFuture }) => ({
-            partition: `${topic}-${partition}`,
-            size: sizeInBytes,
-            offsetLag,
-            isFuture,
-          })),
+          partitions: replicas
+            .toSorted(compareTopicPartitions)
+            .map(({ topic, partition, sizeInBytes, offsetLag, isFuture }) => ({
+              partition: `${topic}-${partition}`,
+              size: sizeInBytes,
+              offsetLag,
+              isFuture,
+            })),
           error: null,
           logDir: path,
         })),

@@ -1,2 +1,2 @@
-export { saslOptionsOf } from "./oauth-token.ts";
+export { saslOptionsFromLogin } from "./oauth-token.ts";
 export { sendWebRequest } from "./web-request.ts";

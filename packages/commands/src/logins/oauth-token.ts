@@ -11,7 +11,7 @@ const defaultTimeoutMs = 10_000;
 /** A token is reused until this share of its lifetime has passed. */
 const usedShare = 0.8;
 
-export function saslOptionsOf(login: NodeLogin): SaslOptions {
+export function saslOptionsFromLogin(login: NodeLogin): SaslOptions {
   if (login.mechanism !== "OAUTHBEARER") return login;
   const { source } = login;
   return { mechanism: "OAUTHBEARER", token: tokenFrom(source), extensions: Object.fromEntries(source.extensions) };

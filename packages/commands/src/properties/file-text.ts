@@ -17,7 +17,7 @@ export function encodingFromBom(head: Buffer): Encoding | undefined {
 }
 
 /** `unmarked`: the encoding to assume without a byte-order mark. */
-export function textOfFile(content: Buffer, unmarked: "utf-8" | "latin1"): string {
+export function decodeTextFile(content: Buffer, unmarked: "utf-8" | "latin1"): string {
   const encoding = encodingFromBom(content) ?? utf16WithoutMark(content);
   return encoding === undefined ? content.toString(unmarked) : new TextDecoder(encoding).decode(content);
 }

@@ -1,4 +1,4 @@
-export { textOfFile } from "./file-text.ts";
+export { decodeTextFile } from "./file-text.ts";
 export { javaSystemProperty, withAllowedOAuthUrls } from "./java-options.ts";
 export { resolveConfigProviders } from "./provided-values.ts";
-export { listOf, parseProperties, readProperties } from "./read-properties.ts";
+export { parseProperties, readProperties, splitCommaList } from "./read-properties.ts";

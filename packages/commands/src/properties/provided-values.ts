@@ -7,8 +7,8 @@
  */
 import { messageOf } from "@samsa/env";
 import { StartError } from "../calling/start-error.ts";
-import { type ConfigProviderLookup, providerClasses } from "./provider-classes.ts";
-import { listOf } from "./read-properties.ts";
+import { type ConfigProviderLookup, configProvidersByClassName } from "./provider-classes.ts";
+import { splitCommaList } from "./read-properties.ts";
 
 type Settings = ReadonlyMap<string, string>;
 
@@ -71,13 +71,13 @@ function withoutValues(message: string, values: Settings): string {
 
 async function lookupsOf(settings: Settings): Promise<ReadonlyMap<string, ConfigProviderLookup>> {
   const lookups = new Map<string, ConfigProviderLookup>();
-  for (const provider of listOf(settings.get(providersKey))) {
+  for (const provider of splitCommaList(settings.get(providersKey))) {
     const prefix = `${providersKey}.${provider}`;
     const name = settings.get(`${prefix}.class`)?.trim();
-    const open = name === undefined ? () => () => undefined : providerClasses.get(name);
+    const open = name === undefined ? () => () => undefined : configProvidersByClassName.get(name);
     if (open === undefined)
       throw new StartError(
-        `${prefix}.class=${name} is not supported: Java plug-in classes cannot be loaded. Expected one of: ${[...providerClasses.keys()].join(", ")}.`,
+        `${prefix}.class=${name} is not supported: Java plug-in classes cannot be loaded. Expected one of: ${[...configProvidersByClassName.keys()].join(", ")}.`,
       );
     lookups.set(provider, await open((parameter) => settings.get(`${prefix}.param.${parameter}`)));
   }

@@ -7,7 +7,7 @@ import { readFileSync, realpathSync, statSync } from "node:fs";
 import { basename, isAbsolute, join, relative } from "node:path";
 import { messageOf } from "@samsa/env";
 import { StartError } from "../calling/start-error.ts";
-import { textOfFile } from "./file-text.ts";
+import { decodeTextFile } from "./file-text.ts";
 import { parseProperties } from "./read-properties.ts";
 
 /** Returns undefined if the key does not exist. Throws if the source cannot be read. */
@@ -17,7 +17,7 @@ type Parameters = (name: string) => string | undefined;
 type Provider = (parameters: Parameters) => ConfigProviderLookup | Promise<ConfigProviderLookup>;
 
 /** By the class names of Kafka. */
-export const providerClasses: ReadonlyMap<string, Provider> = new Map<string, Provider>([
+export const configProvidersByClassName: ReadonlyMap<string, Provider> = new Map<string, Provider>([
   ["org.apache.kafka.common.config.provider.EnvVarConfigProvider", environment],
   ["org.apache.kafka.common.config.provider.FileConfigProvider", propertiesFile],
   ["org.apache.kafka.common.config.provider.DirectoryConfigProvider", directory],
@@ -48,7 +48,7 @@ function propertiesFile(parameters: Parameters): ConfigProviderLookup {
   const allowed = allowedPaths(parameters("allowed.paths"));
   return (path, key) => {
     const file = path === "" ? undefined : allowed(path);
-    return file === undefined ? undefined : parseProperties(textOfFile(readFileSync(file), "utf-8")).get(key);
+    return file === undefined ? undefined : parseProperties(decodeTextFile(readFileSync(file), "utf-8")).get(key);
   };
 }
 

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { messageOf } from "@samsa/env";
 import { parseLines } from "dot-properties";
 import { StartError } from "../calling/start-error.ts";
-import { textOfFile } from "./file-text.ts";
+import { decodeTextFile } from "./file-text.ts";
 
 /** Parses the text like java.util.Properties; the last of repeated keys wins. */
 export function parseProperties(text: string): Map<string, string> {
@@ -23,14 +23,14 @@ export function parseProperties(text: string): Map<string, string> {
  */
 export function readProperties(file: string, unmarked: "utf-8" | "latin1" = "latin1"): ReadonlyMap<string, string> {
   try {
-    return parseProperties(textOfFile(readFileSync(file), unmarked));
+    return parseProperties(decodeTextFile(readFileSync(file), unmarked));
   } catch (error) {
     throw new StartError(`${file} cannot be read: ${messageOf(error)}`);
   }
 }
 
 /** Splits a comma-separated list. */
-export function listOf(text = ""): readonly string[] {
+export function splitCommaList(text = ""): readonly string[] {
   return text
     .split(",")
     .map((name) => name.trim())

@@ -3,14 +3,14 @@ import type { ClusterLoad } from "@samsa/metadata/balancing";
 import { StartError } from "../calling/start-error.ts";
 import { readableSize } from "../terminal/readable.ts";
 import { partitionName } from "./sizes.ts";
-import { newReplicas, type PartitionChange } from "./throttle.ts";
+import { addedReplicaIds, type PartitionChange } from "./throttle.ts";
 
 /** Throws `StartError` if a target lacks the free space or the remote storage for its new replicas. */
-export function checkTargets({ brokers, partitions }: ClusterLoad, changes: readonly PartitionChange[]): void {
+export function checkTargetBrokers({ brokers, partitions }: ClusterLoad, changes: readonly PartitionChange[]): void {
   const byName = new Map(partitions.map((each) => [partitionName(each), each]));
   for (const { id, usableBytesSum, isOnline, hasRemoteStorage } of brokers) {
     const copies = changes
-      .filter(({ before, after }) => newReplicas(before, after).includes(id))
+      .filter(({ before, after }) => addedReplicaIds(before, after).includes(id))
       .flatMap(({ after }) => byName.get(partitionName(after)) ?? []);
     const tiered = copies.find(({ isTiered }) => isTiered);
     if (tiered !== undefined && isOnline && !hasRemoteStorage)

@@ -20,7 +20,7 @@ export type Reassignment = Awaited<ReturnType<Admin["partitions"]["reassignments
 const trafficSampleMs = 1000;
 
 /** Needs no controller. Every partition is movable, and has no traffic. */
-export async function describeLoad(admin: Admin): Promise<ClusterLoad> {
+export async function describeClusterLoad(admin: Admin): Promise<ClusterLoad> {
   const [topics, brokers] = await Promise.all([admin.topics.list(), describeBrokers(admin)]);
   // Without remote storage no topic is tiered, which saves a request for each topic.
   const all = topics.map(({ name }) => name);
@@ -46,11 +46,13 @@ export async function describeLoad(admin: Admin): Promise<ClusterLoad> {
 }
 
 /** The traffic is the growth of each partition within a second. */
-export async function describeLoadWithTraffic(admin: Admin): Promise<ClusterLoad> {
-  const before = new Map((await describeLoad(admin)).partitions.map((each) => [partitionName(each), each.bytes]));
+export async function describeClusterLoadWithTraffic(admin: Admin): Promise<ClusterLoad> {
+  const before = new Map(
+    (await describeClusterLoad(admin)).partitions.map((each) => [partitionName(each), each.bytes]),
+  );
   const startedMs = performance.now();
   await sleep(trafficSampleMs);
-  const { brokers, partitions } = await describeLoad(admin);
+  const { brokers, partitions } = await describeClusterLoad(admin);
   const seconds = (performance.now() - startedMs) / 1000;
   const grown = partitions.map((each) => {
     const growth = each.bytes - (before.get(partitionName(each)) ?? each.bytes);

@@ -5,7 +5,7 @@ import { partitionName } from "./sizes.ts";
 export type ReplicaDirectory = Parameters<Admin["logDirs"]["move"]>[0][number];
 
 /** The returned function returns undefined for replicas on brokers that do not respond. */
-export async function directoriesOfReplicas(
+export async function loadReplicaDirectoryLookup(
   admin: Admin,
 ): Promise<(partition: TopicPartition, broker: number) => string | undefined> {
   const paths = new Map<string, string>();
@@ -16,7 +16,7 @@ export async function directoriesOfReplicas(
 }
 
 /** Returns the replicas that are not in their target directory yet. `isMoving`: the replica is being copied there. */
-export async function pendingReplicaMoves(
+export async function listPendingLogDirMoves(
   admin: Admin,
   replicas: readonly ReplicaDirectory[],
 ): Promise<(ReplicaDirectory & { readonly isMoving: boolean })[]> {

@@ -12,14 +12,14 @@ interface Written extends PartitionReplicas {
 
 const anyDirectory = "any";
 
-export interface Reassignment {
+export interface ReassignmentFile {
   readonly partitions: readonly PartitionReplicas[];
   /** Replicas with a specific log directory. */
   readonly directories: readonly ReplicaDirectory[];
 }
 
 /** Throws `StartError`. */
-export function readReassignment(file: string): Reassignment {
+export function readReassignmentFile(file: string): ReassignmentFile {
   const written = readJsonList(file, {
     list: "partitions",
     isItem: isWritten,
@@ -46,7 +46,7 @@ export function readReassignment(file: string): Reassignment {
 }
 
 /** Throws `StartError`. */
-export function readTopics(file: string): string[] {
+export function readTopicsToMoveFile(file: string): string[] {
   const topics = readJsonList(file, { list: "topics", isItem: isTopic, fields: "topic" });
   return topics.map(({ topic }) => topic);
 }
@@ -55,7 +55,7 @@ export function readTopics(file: string): string[] {
  * Returns one line, with the keys in Kafka's order. `directoryOf` returns the log directory of a replica; by default
  * the broker chooses.
  */
-export function reassignmentJson(
+export function formatReassignmentJson(
   partitions: readonly PartitionReplicas[],
   directoryOf: (partition: TopicPartition, broker: number) => string | undefined = () => undefined,
 ): string {

@@ -34,7 +34,7 @@ export interface ReplicaMove {
 
 const nothing: ReadonlySet<PartitionAssignment> = new Set();
 
-export class Placement {
+export class ReplicaPlacement {
   readonly partitions: readonly PartitionAssignment[];
   /** The brokers that may get replicas, in order of preference if nothing else decides. */
   readonly brokers: readonly number[];

@@ -11,11 +11,11 @@ import {
   type BrokerWithRack,
   type PartitionAssignment,
   type PartitionReplicas,
-  Placement,
   type ReplicaMove,
+  ReplicaPlacement,
 } from "./placement.ts";
 
-export interface PlanOptions {
+export interface ReassignmentPlanOptions {
   /** The allowed brokers; of several equally good ones the first is chosen. */
   readonly brokers: readonly BrokerWithRack[];
   /** The number of replicas of each partition; by default it stays the same. */
@@ -27,9 +27,9 @@ export interface PlanOptions {
 /** Returns the changed partitions only. There must be at least as many brokers as replicas of a partition. */
 export function planReassignment(
   partitions: readonly PartitionReplicas[],
-  { brokers, replicationFactor, isBalancing }: PlanOptions,
+  { brokers, replicationFactor, isBalancing }: ReassignmentPlanOptions,
 ): PartitionReplicas[] {
-  const placement = new Placement(partitions, brokers);
+  const placement = new ReplicaPlacement(partitions, brokers);
   for (const partition of placement.partitions) {
     const count = typeof replicationFactor === "function" ? replicationFactor(partition.before) : replicationFactor;
     setCount(placement, partition, count ?? partition.before.replicas.length);
@@ -47,7 +47,7 @@ export function planReassignment(
     .filter(({ replicas }, index) => replicas.join() !== partitions[index]?.replicas.join());
 }
 
-function setCount(placement: Placement, partition: PartitionAssignment, count: number): void {
+function setCount(placement: ReplicaPlacement, partition: PartitionAssignment, count: number): void {
   const { brokers, before } = partition;
   while (brokers.size > count) {
     const leader = before.replicas.find((broker) => brokers.has(broker));
@@ -71,7 +71,7 @@ function setCount(placement: Placement, partition: PartitionAssignment, count: n
   }
 }
 
-function spreadOverRacks(placement: Placement, partition: PartitionAssignment): void {
+function spreadOverRacks(placement: ReplicaPlacement, partition: PartitionAssignment): void {
   for (;;) {
     const steps = [...partition.brokers].flatMap((from) =>
       placement.brokers
@@ -84,7 +84,7 @@ function spreadOverRacks(placement: Placement, partition: PartitionAssignment): 
   }
 }
 
-function level(placement: Placement, stepBetween: StepBetween): void {
+function level(placement: ReplicaPlacement, stepBetween: StepBetween): void {
   for (;;) {
     const way = wayDown(placement.brokers, (broker) => placement.replicas.countOf(broker), stepBetween);
     if (way === undefined) return;
@@ -103,7 +103,7 @@ interface Between {
  * Returns a move of a replica that is copied in any case, so another destination costs nothing. A partition that then
  * stays on one of its previous brokers is preferred.
  */
-function copyBetween(placement: Placement, { from, to, taken }: Between): ReplicaMove | undefined {
+function copyBetween(placement: ReplicaPlacement, { from, to, taken }: Between): ReplicaMove | undefined {
   let found: ReplicaMove | undefined;
   for (const partition of placement.copiedTo(from)) {
     const step = { partition, from, to };
@@ -114,7 +114,7 @@ function copyBetween(placement: Placement, { from, to, taken }: Between): Replic
   return found;
 }
 
-function moveBetween(placement: Placement, { from, to, taken }: Between): ReplicaMove | undefined {
+function moveBetween(placement: ReplicaPlacement, { from, to, taken }: Between): ReplicaMove | undefined {
   const partition = placement.replicas.oneToGive(
     from,
     to,
@@ -127,7 +127,7 @@ function moveBetween(placement: Placement, { from, to, taken }: Between): Replic
  * Chooses the leaders, by default the first previous replica that is kept. Leaders of otherwise unchanged partitions
  * only change if `isBalancing` is set.
  */
-function balanceLeaders(placement: Placement, isBalancing: boolean): void {
+function balanceLeaders(placement: ReplicaPlacement, isBalancing: boolean): void {
   const led = new PartitionsByBroker();
   for (const partition of placement.partitions) {
     const { before, brokers } = partition;

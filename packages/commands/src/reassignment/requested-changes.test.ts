@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Admin } from "@samsa/client";
-import { checkTargets } from "./check-targets.ts";
-import { requestedChanges, type TargetOptions } from "./requested-changes.ts";
+import { checkTargetBrokers } from "./check-targets.ts";
+import { resolveRequestedReassignment, type TargetAssignmentOptions } from "./requested-changes.ts";
 
 interface Cluster {
   /** The host of each broker; their ids begin with 1. */
@@ -54,9 +54,9 @@ function adminOf({ hosts, topics, cordoned, bytes = 0, directories = 1, tiered =
   } as unknown as Admin;
 }
 
-async function planOf(cluster: Cluster, options: TargetOptions): Promise<string[]> {
-  const { changes, load } = await requestedChanges(adminOf(cluster), options);
-  checkTargets(load, changes);
+async function planOf(cluster: Cluster, options: TargetAssignmentOptions): Promise<string[]> {
+  const { changes, load } = await resolveRequestedReassignment(adminOf(cluster), options);
+  checkTargetBrokers(load, changes);
   return changes.map(({ after }) => `${after.topic} ${after.replicas.toSorted()}`);
 }
 

@@ -4,15 +4,20 @@ import { type ClusterLoad, planBalance } from "@samsa/metadata/balancing";
 import { StartError } from "../calling/start-error.ts";
 import { parseNumberList } from "../cluster-command/partition-names.ts";
 import { chooseTopics } from "../cluster-command/topic-names.ts";
-import { byPartition } from "../terminal/by-partition.ts";
-import { describeBalancer, describeLoad, describeLoadWithTraffic, withTargetReplicas } from "./describe-load.ts";
-import { readReassignment, readTopics } from "./kafka-json.ts";
+import { compareTopicPartitions } from "../terminal/by-partition.ts";
+import {
+  describeBalancer,
+  describeClusterLoad,
+  describeClusterLoadWithTraffic,
+  withTargetReplicas,
+} from "./describe-load.ts";
+import { readReassignmentFile, readTopicsToMoveFile } from "./kafka-json.ts";
 import type { BrokerWithRack, PartitionReplicas } from "./placement.ts";
 import { planReassignment } from "./plan.ts";
 import { partitionName } from "./sizes.ts";
 import type { PartitionChange } from "./throttle.ts";
 
-export interface TargetOptions {
+export interface TargetAssignmentOptions {
   readonly topics?: string;
   readonly topicsToMoveJsonFile?: string;
   readonly reassignmentJsonFile?: string;
@@ -26,7 +31,7 @@ export interface TargetOptions {
 
 type Topic = Awaited<ReturnType<Admin["topics"]["list"]>>[number];
 
-export interface RequestedChanges {
+export interface RequestedReassignment {
   /** The current replicas of all selected partitions. */
   readonly before: readonly PartitionReplicas[];
   readonly changes: readonly PartitionChange[];
@@ -36,18 +41,21 @@ export interface RequestedChanges {
 }
 
 /** Whether the options describe a new assignment. */
-export function hasTargetAssignment(options: TargetOptions): boolean {
+export function hasTargetAssignment(options: TargetAssignmentOptions): boolean {
   const { reassignmentJsonFile, brokers, removeBroker, replicationFactor, balance } = options;
   return [reassignmentJsonFile, brokers, removeBroker, replicationFactor, balance].some((each) => each !== undefined);
 }
 
 /** Throws `StartError` if the request is impossible. */
-export async function requestedChanges(admin: Admin, options: TargetOptions): Promise<RequestedChanges> {
+export async function resolveRequestedReassignment(
+  admin: Admin,
+  options: TargetAssignmentOptions,
+): Promise<RequestedReassignment> {
   const isBalancerPlan = hasOnlyBalance(options);
   const reassignments = await admin.partitions.reassignments();
   const [topics, measured] = await Promise.all([
     admin.topics.list(),
-    isBalancerPlan ? describeLoadWithTraffic(admin) : describeLoad(admin),
+    isBalancerPlan ? describeClusterLoadWithTraffic(admin) : describeClusterLoad(admin),
   ]);
   const load = withTargetReplicas(measured, reassignments);
   const all = load.partitions.map(({ topic, partition, replicas }) => ({ topic, partition, replicas }));
@@ -76,11 +84,11 @@ export async function requestedChanges(admin: Admin, options: TargetOptions): Pr
   return { before: chosen, changes: changesOf(chosen, plan), withoutLeader, load };
 }
 
-function hasOnlyBalance({ balance, ...others }: TargetOptions): boolean {
+function hasOnlyBalance({ balance, ...others }: TargetAssignmentOptions): boolean {
   return balance === true && !hasTargetAssignment(others) && !hasTopics(others) && others.disableRackAware !== true;
 }
 
-function hasTopics({ topics, topicsToMoveJsonFile }: TargetOptions): boolean {
+function hasTopics({ topics, topicsToMoveJsonFile }: TargetAssignmentOptions): boolean {
   return (topics ?? topicsToMoveJsonFile) !== undefined;
 }
 
@@ -90,7 +98,9 @@ async function balancerPlan(admin: Admin, load: ClusterLoad): Promise<PartitionR
     excludedTopics.includes(each.topic) ? { ...each, mobility: "fixed" as const } : each,
   );
   const { moves } = planBalance({ ...load, partitions }, { isExact: true });
-  return moves.map(({ topic, partition, after }) => ({ topic, partition, replicas: after })).sort(byPartition);
+  return moves
+    .map(({ topic, partition, after }) => ({ topic, partition, replicas: after }))
+    .sort(compareTopicPartitions);
 }
 
 /** The plan prefers the first of equal brokers. Without this order, small topics would all be placed on the same one. */
@@ -106,7 +116,7 @@ function emptiestFirst(brokers: readonly BrokerWithRack[], all: readonly Partiti
  * Returns the number of replicas for each partition. When brokers are emptied, the replication factor is an upper
  * limit, and internal topics keep as many replicas as they can unless they are included.
  */
-function replicaCounts(topics: readonly Topic[], allowed: readonly BrokerWithRack[], options: TargetOptions) {
+function replicaCounts(topics: readonly Topic[], allowed: readonly BrokerWithRack[], options: TargetAssignmentOptions) {
   const { replicationFactor, removeBroker, internal } = options;
   const kept = new Set(topics.filter(({ isInternal }) => isInternal && internal !== true).map(({ name }) => name));
   return (partition: PartitionReplicas): number => {
@@ -122,7 +132,7 @@ function possibleCount({ replicas }: PartitionReplicas, allowed: readonly Broker
   return allowed.filter(({ id, isCordoned }) => isCordoned !== true || replicas.includes(id)).length;
 }
 
-export function partitionsOf({ name, partitions }: Topic): PartitionReplicas[] {
+export function partitionReplicasOfTopic({ name, partitions }: Topic): PartitionReplicas[] {
   return partitions.map(({ partition, replicas }) => ({ topic: name, partition, replicas }));
 }
 
@@ -139,7 +149,7 @@ function checkedFile(
   brokers: readonly { readonly id: number }[],
 ): readonly PartitionReplicas[] {
   const known = new Set(all.map(partitionName));
-  const { partitions: plan } = readReassignment(file);
+  const { partitions: plan } = readReassignmentFile(file);
   for (const partition of plan) {
     if (!known.has(partitionName(partition)))
       throw new StartError(`${file}: partition ${partitionName(partition)} does not exist.`);
@@ -152,16 +162,16 @@ function checkedFile(
  * Returns the named topics. If none is named, returns all topics, or with a new replication factor only non-internal
  * ones, unless `internal` is set or a broker is emptied.
  */
-function chosenTopics(topics: readonly Topic[], options: TargetOptions): Topic[] {
+function chosenTopics(topics: readonly Topic[], options: TargetAssignmentOptions): Topic[] {
   const { topics: names, topicsToMoveJsonFile: file, internal, replicationFactor, removeBroker } = options;
-  const named = [...(names === undefined ? [] : [names]), ...(file === undefined ? [] : readTopics(file))];
+  const named = [...(names === undefined ? [] : [names]), ...(file === undefined ? [] : readTopicsToMoveFile(file))];
   if (named.length > 0) return chooseTopics(topics, named);
   const hasInternal = internal === true || replicationFactor === undefined || removeBroker !== undefined;
   return topics.filter(({ isInternal }) => !isInternal || hasInternal);
 }
 
 /** Without racks, each machine counts as one. `--brokers` may name cordoned brokers. */
-function allowedBrokers(brokers: ClusterLoad["brokers"], options: TargetOptions): BrokerWithRack[] {
+function allowedBrokers(brokers: ClusterLoad["brokers"], options: TargetAssignmentOptions): BrokerWithRack[] {
   const { brokers: list, removeBroker = [], disableRackAware } = options;
   const ids = list === undefined ? brokers.map(({ id }) => id) : parseNumberList(list);
   if (ids === undefined) throw new StartError(`--brokers ${list}: expected ids such as 1,2`);
@@ -187,7 +197,7 @@ function refuseImpossible(
   partitions: readonly PartitionReplicas[],
   allowed: readonly BrokerWithRack[],
   countOf: (partition: PartitionReplicas) => number,
-  { replicationFactor }: TargetOptions,
+  { replicationFactor }: TargetAssignmentOptions,
 ): void {
   if (replicationFactor !== undefined && replicationFactor < 1)
     throw new StartError("A partition needs at least one replica.");

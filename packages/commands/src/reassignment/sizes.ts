@@ -4,7 +4,7 @@ import type { Admin, TopicPartition } from "@samsa/client";
 export type ReplicaSizes = ReadonlyMap<string, ReadonlyMap<number, number>>;
 
 /** Returns the sizes of all replicas, except those on brokers that do not respond. */
-export async function replicaSizes(admin: Admin): Promise<ReplicaSizes> {
+export async function fetchReplicaSizes(admin: Admin): Promise<ReplicaSizes> {
   const sizes = new Map<string, Map<number, number>>();
   for (const { broker, directories = [] } of await admin.logDirs.describe())
     for (const { replicas = [] } of directories)
@@ -17,11 +17,11 @@ export async function replicaSizes(admin: Admin): Promise<ReplicaSizes> {
 }
 
 /** Returns the size of the partition's largest replica. */
-export function sizeOf(sizes: ReplicaSizes, partition: TopicPartition): number {
+export function largestReplicaBytes(sizes: ReplicaSizes, partition: TopicPartition): number {
   return Math.max(0, ...(sizes.get(partitionName(partition))?.values() ?? []));
 }
 
-export function sizeOnBroker(sizes: ReplicaSizes, partition: TopicPartition, broker: number): number {
+export function replicaBytesOnBroker(sizes: ReplicaSizes, partition: TopicPartition, broker: number): number {
   return sizes.get(partitionName(partition))?.get(broker) ?? 0;
 }
 

@@ -26,13 +26,13 @@ const absentCodes: ReadonlySet<string> = new Set(["CONNECTION_FAILED", "TIMED_OU
  * `bytesPerSecond`: the rate of each broker, both incoming and outgoing. Returns the brokers without a throttle because
  * they are unreachable. If a setting is rejected, removes the others and throws `StartError`.
  */
-export async function setThrottles(
+export async function setReplicationThrottles(
   terminal: Terminal,
   admin: Admin,
   changes: readonly PartitionChange[],
   bytesPerSecond: number,
 ): Promise<number[]> {
-  const copied = changes.filter(({ before, after }) => newReplicas(before, after).length > 0);
+  const copied = changes.filter(({ before, after }) => addedReplicaIds(before, after).length > 0);
   const concerned = [...new Set(copied.flatMap(({ before, after }) => [...before.replicas, ...after.replicas]))];
   const existing = (await admin.cluster.describe()).brokers.map(({ id }) => id);
   const rate = Object.fromEntries(rates.map((key) => [key, String(bytesPerSecond)]));
@@ -50,7 +50,7 @@ export async function setThrottles(
         name,
         set: {
           [leaders]: ofTopic.flatMap(({ before }) => replicas(before, before.replicas)).join(),
-          [followers]: ofTopic.flatMap(({ before, after }) => replicas(after, newReplicas(before, after))).join(),
+          [followers]: ofTopic.flatMap(({ before, after }) => replicas(after, addedReplicaIds(before, after))).join(),
         },
       }),
     ),
@@ -68,7 +68,7 @@ export async function setThrottles(
 }
 
 /** If a broker rejects the setting, removes it from the others and rejects with `StartError`. */
-export async function setMoveThrottles(
+export async function setLogDirMoveThrottles(
   terminal: Terminal,
   admin: Admin,
   brokers: readonly number[],
@@ -116,6 +116,6 @@ export async function removeThrottles(
   return successfulOutcomes(terminal, await admin.configs.alter(changes)).length;
 }
 
-export function newReplicas(before: PartitionReplicas, after: PartitionReplicas): number[] {
+export function addedReplicaIds(before: PartitionReplicas, after: PartitionReplicas): number[] {
   return after.replicas.filter((broker) => !before.replicas.includes(broker));
 }

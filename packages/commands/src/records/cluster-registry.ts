@@ -6,9 +6,14 @@ import { type Kafka, KafkaError, type RecordOrigin, type ValueType } from "@sams
 import type { RegistryOptions } from "@samsa/registry/api";
 import { hasSchema, readSchemaPrefix } from "@samsa/registry/value-text";
 import type { LoginOptions } from "../servers/access.ts";
-import { registryOptionsOf, ServerNotFoundError, serverKinds, serverOfCluster } from "../servers/find-server.ts";
+import {
+  findServerInCluster,
+  registryOptionsForServer,
+  ServerNotFoundError,
+  serverKinds,
+} from "../servers/find-server.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { terminalWarningLogger } from "../terminal/warnings.ts";
+import { createTerminalWarningLogger } from "../terminal/warnings.ts";
 import { type DecodedValue, registryValueType } from "./registry-values.ts";
 
 /** Binary keys can look as if each had another schema, and each would cost a request. */
@@ -27,7 +32,7 @@ export function parseRegistryAndTopic(
   return isTopic ? { registry: true, topic: registry } : { registry, topic };
 }
 
-export class ClusterRegistry implements AsyncDisposable {
+export class ClusterSchemaRegistry implements AsyncDisposable {
   readonly #kafka: Kafka;
   readonly #options: LoginOptions;
   readonly #terminal: Terminal;
@@ -43,13 +48,13 @@ export class ClusterRegistry implements AsyncDisposable {
   /** Rejects with `ServerNotFoundError`, `StartError` or the client's error. */
   async find(isOptional = false): Promise<RegistryOptions> {
     const search = { kind: serverKinds.registry, options: this.#options, terminal: this.#terminal, isOptional };
-    const found = await serverOfCluster(this.#kafka, { ...search, urlOption: "--registry URL" });
-    return registryOptionsOf(this.#logins.use(found));
+    const found = await findServerInCluster(this.#kafka, { ...search, urlOption: "--registry URL" });
+    return registryOptionsForServer(this.#logins.use(found));
   }
 
   /** The registry is searched when the first record names a schema. A topic may contain any bytes, so none are refused. */
   values(): ValueType<DecodedValue> {
-    const logger = terminalWarningLogger(this.#terminal);
+    const logger = createTerminalWarningLogger(this.#terminal);
     const unknown = new Set<number | string>();
     let type: ValueType<DecodedValue> | undefined;
     let finding: Promise<void> | undefined;

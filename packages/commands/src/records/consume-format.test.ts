@@ -6,9 +6,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type ConsumedRecord, float32, float64, int32, int64 } from "@samsa/client";
 import { exactNumber } from "@samsa/values";
-import { jsonFormatter, recordFormatter } from "./consume-format.ts";
-import type { ValueType } from "./consume-values.ts";
-import { SchemaValue } from "./registry-values.ts";
+import { createJsonRecordFormatter, createRecordFormatter } from "./consume-format.ts";
+import type { ValueTypeName } from "./consume-values.ts";
+import { SchemaDecodedValue } from "./registry-values.ts";
 
 type Record = ConsumedRecord<Buffer | null, Buffer | null>;
 
@@ -17,13 +17,17 @@ const recordOf = (value: Buffer | null, key: Buffer | null = null) =>
 
 const bytes = (value: string | Buffer | null) => (typeof value === "string" ? Buffer.from(value) : value);
 
-function printed(value: string | Buffer | null, valueType?: ValueType, isOutputTty = false): string {
-  const format = recordFormatter(new Map([["line.separator", ""]]), { isOutputTty, valueType });
+function printed(value: string | Buffer | null, valueType?: ValueTypeName, isOutputTty = false): string {
+  const format = createRecordFormatter(new Map([["line.separator", ""]]), { isOutputTty, valueType });
   return Buffer.from(format(recordOf(bytes(value)))).toString("latin1");
 }
 
-const inJson = (value: string | Buffer | null, valueType?: ValueType, isOutputTty = false): unknown =>
-  (JSON.parse(String(jsonFormatter({ isOutputTty, valueType })(recordOf(bytes(value))))) as { value: unknown }).value;
+const inJson = (value: string | Buffer | null, valueType?: ValueTypeName, isOutputTty = false): unknown =>
+  (
+    JSON.parse(String(createJsonRecordFormatter({ isOutputTty, valueType })(recordOf(bytes(value))))) as {
+      value: unknown;
+    }
+  ).value;
 
 test("consume detects int32, int64 and float64 values by their bytes and prints them as numbers", () => {
   const negative = -42;
@@ -40,8 +44,8 @@ test("consume detects int32, int64 and float64 values by their bytes and prints 
 });
 
 test("consume --json keeps the digits of decimals and the sign of zero in a value with a schema", () => {
-  const value = new SchemaValue([exactNumber("12345678901234567.89"), -0, 2n ** 53n], 1);
-  const line = String(jsonFormatter({ isOutputTty: false })(Object.assign(recordOf(null), { value })));
+  const value = new SchemaDecodedValue([exactNumber("12345678901234567.89"), -0, 2n ** 53n], 1);
+  const line = String(createJsonRecordFormatter({ isOutputTty: false })(Object.assign(recordOf(null), { value })));
   assert.match(line, /"value":\["12345678901234567\.89",-0\.0,"9007199254740992"\]/);
 });
 
@@ -70,6 +74,8 @@ test("on a terminal, consume distinguishes null, empty and malformed text, and n
   assert.equal(onTerminal(Buffer.from("caf\xe9 \x1b[31m", "latin1")), "caf\\xe9 \\u001b[31m");
   assert.equal(onTerminal("ж\u009b31m"), "ж\\u009b31m");
   assert.equal(inJson("\u009b31m", undefined, true), "\u009b31m");
-  assert(!String(jsonFormatter({ isOutputTty: true })(recordOf(bytes("\u009b31m\u{e0001}")))).includes("\u009b"));
+  assert(
+    !String(createJsonRecordFormatter({ isOutputTty: true })(recordOf(bytes("\u009b31m\u{e0001}")))).includes("\u009b"),
+  );
   assert.deepEqual([printed(null), printed("")], ["null", ""]);
 });

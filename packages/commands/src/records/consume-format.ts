@@ -4,9 +4,9 @@ import type { ConsumedRecord } from "@samsa/client";
 import { plainValue } from "@samsa/registry/value-text";
 import { printJson } from "@samsa/values";
 import { StartError } from "../calling/start-error.ts";
-import { readableBytes, withoutControls } from "../terminal/readable.ts";
-import { decodeNumber, type ValueType, valueTypeOfDeserializer } from "./consume-values.ts";
-import { type DecodedValue, SchemaValue } from "./registry-values.ts";
+import { escapeBytesForTerminal, escapeControlCharacters } from "../terminal/readable.ts";
+import { decodeNumber, type ValueTypeName, valueTypeOfDeserializer } from "./consume-values.ts";
+import { type DecodedValue, SchemaDecodedValue } from "./registry-values.ts";
 
 type Record = ConsumedRecord<DecodedValue, DecodedValue>;
 export type RecordFormatter = (record: Record) => string | Buffer;
@@ -32,26 +32,26 @@ const defaults = {
 
 type FormatterKey = keyof typeof defaults;
 
-export const formatterKeys = Object.keys(defaults) as readonly FormatterKey[];
+export const formatterPropertyKeys = Object.keys(defaults) as readonly FormatterKey[];
 
-export interface FormatOptions {
+export interface RecordFormatOptions {
   /**
    * On a terminal, null, empty values, invalid UTF-8 and control characters are made visible; otherwise texts are
    * written unchanged.
    */
   readonly isOutputTty: boolean;
   /** If undefined, the type of values that are not text is guessed. */
-  readonly keyType?: ValueType | undefined;
-  readonly valueType?: ValueType | undefined;
+  readonly keyType?: ValueTypeName | undefined;
+  readonly valueType?: ValueTypeName | undefined;
 }
 
-export function recordFormatter(
+export function createRecordFormatter(
   properties: ReadonlyMap<string, string>,
-  { isOutputTty, keyType, valueType }: FormatOptions,
+  { isOutputTty, keyType, valueType }: RecordFormatOptions,
 ): RecordFormatter {
   for (const key of properties.keys())
-    if (!formatterKeys.some((known) => known === key))
-      throw new StartError(`Unknown formatter property ${key}; expected one of: ${formatterKeys.join(", ")}`);
+    if (!formatterPropertyKeys.some((known) => known === key))
+      throw new StartError(`Unknown formatter property ${key}; expected one of: ${formatterPropertyKeys.join(", ")}`);
   const setting = (key: FormatterKey) => properties.get(key) ?? defaults[key];
   const typeBy = (key: FormatterKey) => (setting(key) === "" ? undefined : valueTypeOfDeserializer(setting(key)));
   const ofKeys = keyType ?? typeBy("key.deserializer");
@@ -59,17 +59,17 @@ export function recordFormatter(
   const ofHeaders = typeBy("headers.deserializer");
   const nothing = setting("null.literal");
   const hasIds = setting("print.schema.ids").toLowerCase() === "true";
-  const shown = (bytes: DecodedValue, type: ValueType | undefined): Buffer => {
+  const shown = (bytes: DecodedValue, type: ValueTypeName | undefined): Buffer => {
     if (bytes === null) return Buffer.from(nothing);
-    if (bytes instanceof SchemaValue) {
+    if (bytes instanceof SchemaDecodedValue) {
       const text = `${printJson(bytes.value)}${hasIds ? `${setting("schema.id.separator")}${bytes.schema}` : ""}`;
-      return Buffer.from(isOutputTty ? withoutControls(text) : text);
+      return Buffer.from(isOutputTty ? escapeControlCharacters(text) : text);
     }
     const number = decodeNumber(bytes, type);
     if (number !== undefined) return Buffer.from(number);
-    return isOutputTty ? Buffer.from(unmistakable(readableBytes(bytes), nothing)) : bytes;
+    return isOutputTty ? Buffer.from(unmistakable(escapeBytesForTerminal(bytes), nothing)) : bytes;
   };
-  const named = (key: string) => Buffer.from(isOutputTty ? withoutControls(key) : key);
+  const named = (key: string) => Buffer.from(isOutputTty ? escapeControlCharacters(key) : key);
   const fields: readonly (readonly [FormatterKey, (record: Record) => Buffer])[] = [
     ["print.timestamp", ({ timestamp }) => Buffer.from(`CreateTime:${timestamp}`)],
     ["print.partition", ({ partition }) => Buffer.from(`Partition:${partition}`)],
@@ -113,23 +113,23 @@ function unmistakable(text: string, nothing: string): string {
 }
 
 /** Formats each record as one line. Bytes that are neither text nor a number become `{"base64": …}`. */
-export function jsonFormatter({ isOutputTty, keyType, valueType }: FormatOptions): RecordFormatter {
+export function createJsonRecordFormatter({ isOutputTty, keyType, valueType }: RecordFormatOptions): RecordFormatter {
   return ({ topic, partition, offset, timestamp, key, value, headerList }) => {
     const headers = headerList.map((header) => ({ key: header.key, value: jsonOf(header.value, undefined) }));
     const shown = { key: jsonOf(key, keyType), value: jsonOf(value, valueType) };
     const schemas = { ...schemaIn("keySchema", key), ...schemaIn("valueSchema", value) };
     const line = printJson({ topic, partition, offset, timestamp, ...shown, ...schemas, headers });
-    return `${isOutputTty ? withoutControls(line) : line}\n`;
+    return `${isOutputTty ? escapeControlCharacters(line) : line}\n`;
   };
 }
 
 function schemaIn(name: string, value: DecodedValue): { readonly [name: string]: number | string } {
-  return value instanceof SchemaValue ? { [name]: value.schema } : {};
+  return value instanceof SchemaDecodedValue ? { [name]: value.schema } : {};
 }
 
-function jsonOf(bytes: DecodedValue, type: ValueType | undefined): unknown {
+function jsonOf(bytes: DecodedValue, type: ValueTypeName | undefined): unknown {
   if (bytes === null) return null;
-  if (bytes instanceof SchemaValue) return plainValue(bytes.value);
+  if (bytes instanceof SchemaDecodedValue) return plainValue(bytes.value);
   const digits = decodeNumber(bytes, type);
   // A number that JSON parsers would change, such as an integer beyond 2^53, is written as a string. So are those in
   // values with a schema.

@@ -8,12 +8,12 @@ import { messageOf } from "@samsa/env";
 import { StartError } from "../calling/start-error.ts";
 
 /** `text` and `bytes` are for data that would wrongly be recognized as a number. */
-export const valueTypes = ["text", "bytes", "int16", "int32", "int64", "float32", "float64"] as const;
+export const valueTypeNames = ["text", "bytes", "int16", "int32", "int64", "float32", "float64"] as const;
 
-export type ValueType = (typeof valueTypes)[number];
+export type ValueTypeName = (typeof valueTypeNames)[number];
 
 /** The deserializer classes of Java, which Kafka's tool accepts by their full names. */
-const ofClasses: ReadonlyMap<string, ValueType> = new Map([
+const ofClasses: ReadonlyMap<string, ValueTypeName> = new Map([
   ["StringDeserializer", "text"],
   ["UUIDDeserializer", "text"],
   ["ByteArrayDeserializer", "bytes"],
@@ -29,7 +29,7 @@ const ofClasses: ReadonlyMap<string, ValueType> = new Map([
 const kafkasClasses = "org.apache.kafka.common.serialization.";
 
 /** Throws `StartError` if the class is not one of Kafka's own. */
-export function valueTypeOfDeserializer(name: string): ValueType {
+export function valueTypeOfDeserializer(name: string): ValueTypeName {
   const type = name.startsWith(kafkasClasses) ? ofClasses.get(name.slice(kafkasClasses.length)) : undefined;
   if (type === undefined)
     throw new StartError(
@@ -42,7 +42,7 @@ export function valueTypeOfDeserializer(name: string): ValueType {
  * Returns the number in decimal; undefined if the bytes are not a number. Without a type it is guessed. Throws
  * `StartError` if the length does not match the type.
  */
-export function decodeNumber(bytes: Buffer, type: ValueType | undefined): string | undefined {
+export function decodeNumber(bytes: Buffer, type: ValueTypeName | undefined): string | undefined {
   if (type === undefined) return guessed(bytes);
   if (type === "text" || type === "bytes") return undefined;
   try {

@@ -14,14 +14,24 @@ import {
   parseWholeNumber,
   withKafka,
 } from "../cluster-command/connection.ts";
-import { propertiesOf } from "../cluster-command/properties.ts";
-import { anchoredPattern, chooseTopics } from "../cluster-command/topic-names.ts";
+import { propertiesFromPairsAndFile } from "../cluster-command/properties.ts";
+import { chooseTopics, compileAnchoredPattern } from "../cluster-command/topic-names.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { terminalWarningLogger } from "../terminal/warnings.ts";
-import { ClusterRegistry, parseRegistryAndTopic, type RegistryOption } from "./cluster-registry.ts";
-import { formatterKeys, jsonFormatter, type RecordFormatter, recordFormatter } from "./consume-format.ts";
-import { type ValueType, valueTypeOfDeserializer, valueTypes } from "./consume-values.ts";
-import { type DecodedValue, registryFromProperties, registryValueType, splitProperties } from "./registry-values.ts";
+import { createTerminalWarningLogger } from "../terminal/warnings.ts";
+import { ClusterSchemaRegistry, parseRegistryAndTopic, type RegistryOption } from "./cluster-registry.ts";
+import {
+  createJsonRecordFormatter,
+  createRecordFormatter,
+  formatterPropertyKeys,
+  type RecordFormatter,
+} from "./consume-format.ts";
+import { type ValueTypeName, valueTypeNames, valueTypeOfDeserializer } from "./consume-values.ts";
+import {
+  type DecodedValue,
+  registryOptionsFromProperties,
+  registryValueType,
+  splitOffRegistryProperties,
+} from "./registry-values.ts";
 
 interface ConsumeOptions extends ClusterOptions {
   readonly topic?: string;
@@ -38,8 +48,8 @@ interface ConsumeOptions extends ClusterOptions {
   readonly property?: readonly string[];
   readonly formatterConfig?: string;
   readonly formatter?: string;
-  readonly key?: ValueType;
-  readonly value?: ValueType;
+  readonly key?: ValueTypeName;
+  readonly value?: ValueTypeName;
   readonly registry?: RegistryOption;
   readonly keyDeserializer?: string;
   readonly valueDeserializer?: string;
@@ -65,9 +75,9 @@ export function define(command: Command, terminal: Terminal): void {
       new Option(
         "--value <type>",
         "the type of values; by default text, or numbers if the bytes look like one",
-      ).choices(valueTypes),
+      ).choices(valueTypeNames),
     )
-    .addOption(new Option("--key <type>", "also print keys, with this type").choices(valueTypes))
+    .addOption(new Option("--key <type>", "also print keys, with this type").choices(valueTypeNames))
     .option("--registry [url]", "decode keys and values by their schemas in the cluster's registry, or in this one")
     .option("--no-registry", "do not decode by schemas, which is the default unless the output is a terminal")
     .option("--group <name>", "join this consumer group, which commits offsets")
@@ -81,7 +91,7 @@ export function define(command: Command, terminal: Terminal): void {
     )
     .option(
       "--formatter-property <key=value>",
-      `the output format: ${formatterKeys.join(", ")}; may be repeated`,
+      `the output format: ${formatterPropertyKeys.join(", ")}; may be repeated`,
       collectRepeatedOption,
     )
     .addOption(new Option("--property <key=value>").argParser(collectRepeatedOption).hideHelp())
@@ -104,8 +114,8 @@ export function define(command: Command, terminal: Terminal): void {
     refuseFormatter(options);
     const { registry, topic } = parseRegistryAndTopic(options.registry, name ?? options.topic, options.include);
     const { key, keyDeserializer, value, valueDeserializer } = options;
-    const [ofRegistry, properties] = splitProperties(
-      propertiesOf(
+    const [ofRegistry, properties] = splitOffRegistryProperties(
+      propertiesFromPairsAndFile(
         [
           ...(key === undefined ? [] : ["print.key=true"]),
           ...(typeof registry !== "string" ? [] : [`schema.registry.url=${registry}`]),
@@ -120,14 +130,14 @@ export function define(command: Command, terminal: Terminal): void {
       keyType: key ?? (keyDeserializer === undefined ? undefined : valueTypeOfDeserializer(keyDeserializer)),
       valueType: value ?? (valueDeserializer === undefined ? undefined : valueTypeOfDeserializer(valueDeserializer)),
     };
-    const format = options.json === true ? jsonFormatter(types) : recordFormatter(properties, types);
+    const format = options.json === true ? createJsonRecordFormatter(types) : createRecordFormatter(properties, types);
     await withKafka(
       options,
       async (kafka) => {
-        await using ofCluster = new ClusterRegistry(kafka, options, terminal);
+        await using ofCluster = new ClusterSchemaRegistry(kafka, options, terminal);
         const address =
-          (await registryFromProperties(ofRegistry)) ?? (registry === true ? await ofCluster.find() : undefined);
-        const requested = address && (await registryValueType(address, terminalWarningLogger(terminal)));
+          (await registryOptionsFromProperties(ofRegistry)) ?? (registry === true ? await ofCluster.find() : undefined);
+        const requested = address && (await registryValueType(address, createTerminalWarningLogger(terminal)));
         // A program that reads the output gets the stored bytes, whichever schemas exist.
         const isAutomatic = registry !== false && terminal.isOutputTty && !terminal.isForKafkaScripts;
         const type = requested ?? (isAutomatic ? ofCluster.values() : undefined);
@@ -139,7 +149,7 @@ export function define(command: Command, terminal: Terminal): void {
         const settings = { ...(await consumerOptions(kafka, topic, options)), ...read };
         await printRecords(terminal, kafka, settings, { ...options, format, isHinted });
       },
-      { logger: terminalWarningLogger(terminal) },
+      { logger: createTerminalWarningLogger(terminal) },
     );
   });
 }
@@ -152,7 +162,10 @@ function refuseFormatter({ formatter }: ConsumeOptions): void {
 }
 
 async function consumerOptions(kafka: Kafka, name: string | undefined, options: ConsumeOptions): Promise<Options> {
-  const properties = propertiesOf([...(options.commandProperty ?? []), ...(options.consumerProperty ?? [])]);
+  const properties = propertiesFromPairsAndFile([
+    ...(options.commandProperty ?? []),
+    ...(options.consumerProperty ?? []),
+  ]);
   const group = options.group ?? properties.get("group.id");
   const isCommitted = (options.isolationLevel ?? properties.get("isolation.level")) === "read_committed";
   const fromStart = options.fromBeginning === true || properties.get("auto.offset.reset") === "earliest";
@@ -165,7 +178,7 @@ async function consumerOptions(kafka: Kafka, name: string | undefined, options: 
   if ((name === undefined) === (include === undefined))
     throw new StartError("Missing topic. Usage: samsa consume TOPIC, or --include PATTERN.");
   if (include !== undefined) {
-    const pattern = anchoredPattern(include);
+    const pattern = compileAnchoredPattern(include);
     if (options.untilEnd === true && !(await kafka.admin().topics.list()).some(({ name }) => pattern.test(name)))
       throw new StartError(`No topic matches ${include}.`);
     return { ...common, topics: pattern, ...(group === undefined ? {} : { group }) };

@@ -27,7 +27,7 @@ type ReaderKey = keyof typeof defaults;
 export const readerPropertyKeys = Object.keys(defaults) as readonly ReaderKey[];
 
 /** Throws `StartError` for an unknown property. The returned parser throws it for a line without a required part. */
-export function lineParser(properties: ReadonlyMap<string, string>): LineParser {
+export function createLineParser(properties: ReadonlyMap<string, string>): LineParser {
   for (const key of properties.keys())
     if (!readerPropertyKeys.some((known) => known === key))
       throw new StartError(`Unknown reader property ${key}; expected one of: ${readerPropertyKeys.join(", ")}`);
@@ -75,7 +75,7 @@ export function lineParser(properties: ReadonlyMap<string, string>): LineParser 
 }
 
 /** Keys stay as they are if the topic has no schema for them. The parser throws `StartError` for a value that does not fit. */
-export function encodedLines(parse: LineParser, writers: KeyValueEncoders): LineParser {
+export function withSchemaEncoding(parse: LineParser, writers: KeyValueEncoders): LineParser {
   return (line, number) => {
     const record = parse(line, number);
     const encoded = (part: "key" | "value"): Buffer | null | undefined => {

@@ -4,7 +4,7 @@ import type { ProducerOptions } from "@samsa/client";
 import { type Command, Option } from "commander";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
-import { requiredArgument } from "../cluster-command/actions.ts";
+import { requireArgument } from "../cluster-command/actions.ts";
 import {
   addClusterOptions,
   type ClusterOptions,
@@ -12,13 +12,13 @@ import {
   parseWholeNumber,
   withKafka,
 } from "../cluster-command/connection.ts";
-import { propertiesOf } from "../cluster-command/properties.ts";
-import { linesOf, stripBom } from "../terminal/lines.ts";
+import { propertiesFromPairsAndFile } from "../cluster-command/properties.ts";
+import { readLines, stripBom } from "../terminal/lines.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { terminalWarningLogger } from "../terminal/warnings.ts";
-import { ClusterRegistry, parseRegistryAndTopic, type RegistryOption } from "./cluster-registry.ts";
-import { encodedLines, lineParser, readerPropertyKeys } from "./produce-lines.ts";
-import { registryFromProperties, schemaEncodersOf, splitProperties } from "./registry-values.ts";
+import { createTerminalWarningLogger } from "../terminal/warnings.ts";
+import { ClusterSchemaRegistry, parseRegistryAndTopic, type RegistryOption } from "./cluster-registry.ts";
+import { createLineParser, readerPropertyKeys, withSchemaEncoding } from "./produce-lines.ts";
+import { loadSchemaEncoders, registryOptionsFromProperties, splitOffRegistryProperties } from "./registry-values.ts";
 
 interface ProduceOptions extends ClusterOptions {
   readonly topic?: string;
@@ -92,12 +92,12 @@ export function define(command: Command, terminal: Terminal): void {
     if (options.lineReader !== undefined)
       throw new StartError("--line-reader is not supported: Java classes cannot be loaded.");
     const { registry, topic: named } = parseRegistryAndTopic(options.registry, name ?? options.topic);
-    const topic = requiredArgument(named, "samsa produce TOPIC");
+    const topic = requireArgument(named, "samsa produce TOPIC");
     const { timeout: lingerMs, requestTimeoutMs, ...cluster } = options;
     // A missing topic is created if the brokers have auto.create.topics.enable, as with Kafka's producer.
     const others = {
       allowAutoTopicCreation: true,
-      logger: terminalWarningLogger(terminal),
+      logger: createTerminalWarningLogger(terminal),
       ...(requestTimeoutMs === undefined ? {} : { requestTimeoutMs }),
     };
     await withKafka(
@@ -106,19 +106,19 @@ export function define(command: Command, terminal: Terminal): void {
         const settings = producerOptions(options, lingerMs);
         const ofReader = [...(options.readerProperty ?? []), ...(options.property ?? [])];
         const ofOption = typeof registry !== "string" ? [] : [`schema.registry.url=${registry}`];
-        const [ofRegistry, properties] = splitProperties(
-          propertiesOf([...ofOption, ...ofReader], options.readerConfig),
+        const [ofRegistry, properties] = splitOffRegistryProperties(
+          propertiesFromPairsAndFile([...ofOption, ...ofReader], options.readerConfig),
         );
-        const parseLine = lineParser(properties);
-        await using ofCluster = new ClusterRegistry(kafka, cluster, terminal);
+        const parseLine = createLineParser(properties);
+        await using ofCluster = new ClusterSchemaRegistry(kafka, cluster, terminal);
         const address =
-          (await registryFromProperties(ofRegistry)) ?? (registry === true ? await ofCluster.find() : undefined);
-        const writers = address && (await schemaEncodersOf(address, topic));
-        const parse = writers === undefined ? parseLine : encodedLines(parseLine, writers);
+          (await registryOptionsFromProperties(ofRegistry)) ?? (registry === true ? await ofCluster.find() : undefined);
+        const writers = address && (await loadSchemaEncoders(address, topic));
+        const parse = writers === undefined ? parseLine : withSchemaEncoding(parseLine, writers);
         await using producer = kafka.producer(settings);
         if (terminal.isTyped) terminal.writeMessage("Each line is sent as a record; Ctrl-D ends the input.");
         let count = 0;
-        for await (const line of linesOf(terminal.isTyped ? terminal.input : stripBom(terminal.input))) {
+        for await (const line of readLines(terminal.isTyped ? terminal.input : stripBom(terminal.input))) {
           const record = parse(line, ++count);
           if (record === undefined) continue;
           const delivery = producer.send(topic, record);
@@ -136,7 +136,10 @@ function producerOptions(
   options: ProduceOptions,
   lingerMs: number | undefined,
 ): ProducerOptions<Buffer | null, Buffer | null> {
-  const properties = propertiesOf([...(options.commandProperty ?? []), ...(options.producerProperty ?? [])]);
+  const properties = propertiesFromPairsAndFile([
+    ...(options.commandProperty ?? []),
+    ...(options.producerProperty ?? []),
+  ]);
   const codec = options.compressionCodec === true ? "gzip" : options.compressionCodec;
   const compression = compressionOf(codec ?? properties.get("compression.type") ?? "none");
   const acks = acksOf(options.requestRequiredAcks ?? properties.get("acks") ?? "all");

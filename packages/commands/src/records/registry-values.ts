@@ -10,7 +10,7 @@ import { hasSchema, readSchemaPrefix } from "@samsa/registry/value-text";
 import { StartError } from "../calling/start-error.ts";
 
 /** A value that was read by its schema. */
-export class SchemaValue {
+export class SchemaDecodedValue {
   readonly value: unknown;
   /** Its ID, or its GUID if the record has that. */
   readonly schema: number | string;
@@ -21,12 +21,12 @@ export class SchemaValue {
   }
 }
 
-export type DecodedValue = Buffer | SchemaValue | null;
+export type DecodedValue = Buffer | SchemaDecodedValue | null;
 
 const ofRegistry = /^(schema\.registry|basic\.auth|bearer\.auth)\./;
 
 /** The properties that say how to reach the registry, and all others. */
-export function splitProperties(
+export function splitOffRegistryProperties(
   properties: ReadonlyMap<string, string>,
 ): readonly [registry: ReadonlyMap<string, string>, others: ReadonlyMap<string, string>] {
   const all = [...properties];
@@ -52,7 +52,7 @@ export async function registryValueType(options: RegistryOptions, logger: Logger
     decode(bytes, origin) {
       if (!hasSchema(bytes, origin)) return bytes;
       try {
-        return new SchemaValue(type.decode(bytes, origin), readSchemaPrefix(bytes, origin).key);
+        return new SchemaDecodedValue(type.decode(bytes, origin), readSchemaPrefix(bytes, origin).key);
       } catch (error) {
         const message = messageOf(error);
         if (!logged.has(message)) logger.warn(`Values that cannot be decoded are printed unchanged: ${message}`);
@@ -69,7 +69,7 @@ export interface KeyValueEncoders {
 }
 
 /** Encodes texts with the newest schemas of the topic. Throws `StartError`. */
-export async function schemaEncodersOf(options: RegistryOptions, topic: string): Promise<KeyValueEncoders> {
+export async function loadSchemaEncoders(options: RegistryOptions, topic: string): Promise<KeyValueEncoders> {
   const { textWriter } = await import("@samsa/registry/text-writer");
   const [key, value] = await Promise.all(["key", "value"].map((part) => textWriter(options, `${topic}-${part}`))).catch(
     (error: unknown) => {
@@ -83,7 +83,7 @@ export async function schemaEncodersOf(options: RegistryOptions, topic: string):
 }
 
 /** Returns undefined if the properties name no registry. Throws `StartError`. */
-export async function registryFromProperties(
+export async function registryOptionsFromProperties(
   properties: ReadonlyMap<string, string>,
 ): Promise<RegistryOptions | undefined> {
   const url = properties.get("schema.registry.url");

@@ -6,7 +6,7 @@ import { messageOf } from "@samsa/env";
 import { plainText } from "@samsa/registry/api";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
-import { textOfFile } from "../properties/file-text.ts";
+import { decodeTextFile } from "../properties/file-text.ts";
 
 export const schemaTypes = ["AVRO", "JSON", "PROTOBUF"] as const;
 export type SchemaTypeName = (typeof schemaTypes)[number];
@@ -30,7 +30,7 @@ export function readSchemaFile(path: string, type: SchemaTypeName | undefined): 
       `${path} does not end in .avsc, .json or .proto. Set its type with --type AVRO, JSON or PROTOBUF.`,
     );
   try {
-    const text = textOfFile(readFileSync(resolveFromCallerDirectory(path)), "utf-8").replaceAll(/\r\n?/g, "\n");
+    const text = decodeTextFile(readFileSync(resolveFromCallerDirectory(path)), "utf-8").replaceAll(/\r\n?/g, "\n");
     const invalidAt = text.indexOf("\ufffd");
     if (invalidAt !== -1) {
       const line = text.slice(0, invalidAt).split("\n").length;

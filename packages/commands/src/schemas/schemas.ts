@@ -3,21 +3,21 @@
 import { createRealWorld, messageOf, silentLogger } from "@samsa/env";
 import { RegistryApi, RegistryError, registrySettings } from "@samsa/registry/api";
 import { type Command, InvalidArgumentError, Option } from "commander";
-import { nearestKey } from "../calling/nearest-key.ts";
+import { findMostSimilarName } from "../calling/nearest-key.ts";
 import { StartError } from "../calling/start-error.ts";
-import { addActions, parseAction, requiredArgument } from "../cluster-command/actions.ts";
+import { addCommandActions, parseAction, requireArgument } from "../cluster-command/actions.ts";
 import { collectRepeatedOption, parseWholeNumber } from "../cluster-command/connection.ts";
 import {
   addServerOptions,
   type FoundServer,
   findServer,
-  registryOptionsOf,
+  registryOptionsForServer,
   type ServerOptions,
   serverKinds,
 } from "../servers/find-server.ts";
 import { promptForConfirmation } from "../terminal/confirm.ts";
-import { print } from "../terminal/output.ts";
-import { table } from "../terminal/table.ts";
+import { printResult } from "../terminal/output.ts";
+import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { readSchemaFile, type SchemaTypeName, schemaTypes } from "./schema-file.ts";
 
@@ -49,7 +49,7 @@ const noLevel = "DEFAULT";
 const defaultTimeoutMs = 30_000;
 
 export function define(command: Command, terminal: Terminal): void {
-  addActions(command, actions, { asFlags: false });
+  addCommandActions(command, actions, { asFlags: false });
   addServerOptions(command, serverKinds.registry)
     .option("--registry <url>", "the address of the registry; by default that of the cluster")
     .option("--version <number>", "show, check, delete: this version of the subject, or latest", versionNumber)
@@ -115,7 +115,7 @@ function registryAt(found: FoundServer, options: SchemasOptions): RegistryReques
     throw new StartError(`${message.replace(/^new Registry: url/, "--registry")}${hint}`, { cause: error });
   };
   try {
-    const settings = registrySettings(registryOptionsOf(found), silentLogger);
+    const settings = registrySettings(registryOptionsForServer(found), silentLogger);
     const api = new RegistryApi(createRealWorld({ logger: silentLogger }), silentLogger, settings);
     // A user sees the first failure at once, and can retry.
     const retry = { forMs: 0, requestMs: options.timeout };
@@ -132,8 +132,8 @@ const run: Readonly<Record<(typeof actions)[number], (context: ActionContext) =>
     const all = await registry<readonly StoredSchema[]>("GET", `/schemas?latestOnly=true${deleted}`);
     const shown = names.length === 0 ? all : all.filter(({ subject }) => names.includes(subject));
     const rows = shown.map(({ subject, version, id, schemaType = "AVRO" }) => ({ subject, version, id, schemaType }));
-    print(terminal, options, rows, () =>
-      table(rows, {
+    printResult(terminal, options, rows, () =>
+      formatTable(rows, {
         SUBJECT: ({ subject }) => subject,
         VERSION: ({ version }) => version,
         ID: ({ id }) => id,
@@ -143,29 +143,29 @@ const run: Readonly<Record<(typeof actions)[number], (context: ActionContext) =>
   },
 
   async show({ terminal, options, names: [name], registry }) {
-    const path = versionPath(requiredArgument(name, "samsa schemas show SUBJECT"), options.version ?? "latest");
+    const path = versionPath(requireArgument(name, "samsa schemas show SUBJECT"), options.version ?? "latest");
     const stored = await registry<StoredSchema>("GET", `${path}${options.deleted === true ? "?deleted=true" : ""}`);
-    print(terminal, options, stored, () => `${readable(stored.schema)}\n`);
+    printResult(terminal, options, stored, () => `${readable(stored.schema)}\n`);
   },
 
   async register({ terminal, options, names: [name, file], registry }) {
-    const subject = requiredArgument(name, "samsa schemas register SUBJECT FILE");
-    const body = bodyOf(requiredArgument(file, "samsa schemas register SUBJECT FILE"), options);
+    const subject = requireArgument(name, "samsa schemas register SUBJECT FILE");
+    const body = bodyOf(requireArgument(file, "samsa schemas register SUBJECT FILE"), options);
     const path = `${subjectPath(subject)}/versions${normalizing(options)}`;
     const { id } = await registry<{ readonly id: number }>("POST", path, body);
     const found = await registry<StoredSchema>("POST", `${subjectPath(subject)}${normalizing(options)}`, body);
     const registered = { subject, version: found.version, id };
-    print(terminal, options, registered, () => `${subject} version ${found.version}, id ${id}\n`);
+    printResult(terminal, options, registered, () => `${subject} version ${found.version}, id ${id}\n`);
   },
 
   async check({ terminal, options, names: [name, file], registry }) {
-    const subject = requiredArgument(name, "samsa schemas check SUBJECT FILE");
-    const body = bodyOf(requiredArgument(file, "samsa schemas check SUBJECT FILE"), options);
+    const subject = requireArgument(name, "samsa schemas check SUBJECT FILE");
+    const body = bodyOf(requireArgument(file, "samsa schemas check SUBJECT FILE"), options);
     const version = options.version === undefined ? "" : `/${encodeURIComponent(options.version)}`;
     const path = `/compatibility${subjectPath(subject)}/versions${version}?verbose=true${options.normalize ? "&normalize=true" : ""}`;
     const response = await registry<CompatibilityResponse>("POST", path, body);
     const { is_compatible: isCompatible, messages = [] } = response;
-    print(terminal, options, response, () => (isCompatible ? `${subject} accepts this schema.\n` : ""));
+    printResult(terminal, options, response, () => (isCompatible ? `${subject} accepts this schema.\n` : ""));
     if (isCompatible) return;
     terminal.writeError(`${subject} does not accept this schema:`);
     for (const message of messages) terminal.writeError(`  ${message}`);
@@ -176,7 +176,7 @@ const run: Readonly<Record<(typeof actions)[number], (context: ActionContext) =>
     const path = isForAll ? "/config" : `/config/${encodeURIComponent(first)}`;
     const requested = (isForAll ? first : second)?.toUpperCase();
     const subject = isForAll || requested !== undefined ? "" : first;
-    const similar = nearestKey(subject.toUpperCase(), levels);
+    const similar = findMostSimilarName(subject.toUpperCase(), levels);
     if (similar !== undefined && !(await registry<readonly string[]>("GET", "/subjects")).includes(subject))
       throw new StartError(`${subject} is neither a subject nor a compatibility level; did you mean ${similar}?`);
     if (requested !== undefined && !isLevel(requested))
@@ -189,11 +189,11 @@ const run: Readonly<Record<(typeof actions)[number], (context: ActionContext) =>
       "GET",
       `${path}?defaultToGlobal=true`,
     );
-    print(terminal, options, { compatibilityLevel }, () => `${compatibilityLevel}\n`);
+    printResult(terminal, options, { compatibilityLevel }, () => `${compatibilityLevel}\n`);
   },
 
   async delete({ terminal, options, names: [name], registry }) {
-    const subject = requiredArgument(name, "samsa schemas delete SUBJECT");
+    const subject = requireArgument(name, "samsa schemas delete SUBJECT");
     const { version } = options;
     const what = version === undefined ? `all versions of ${subject}` : `version ${version} of ${subject}`;
     const isPermanent = options.permanent === true;
@@ -206,7 +206,7 @@ const run: Readonly<Record<(typeof actions)[number], (context: ActionContext) =>
     const deleted = isPermanent ? await registry<unknown>("DELETE", `${path}?permanent=true`) : softly;
     const versions = [deleted].flat();
     const text = () => `Deleted ${versions.map((each) => `${subject} version ${each}`).join(", ")}.\n`;
-    print(terminal, options, { subject, versions }, text);
+    printResult(terminal, options, { subject, versions }, text);
   },
 };
 

@@ -7,8 +7,8 @@ import { readFileSync } from "node:fs";
 import { messageOf } from "@samsa/env";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
-import { clientOptionsOf } from "../cluster-command/client-properties.ts";
-import { readSecret } from "../terminal/secret.ts";
+import { clientOptionsFromFile } from "../cluster-command/client-properties.ts";
+import { promptForSecret } from "../terminal/secret.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
 export interface ServerLogin {
@@ -34,7 +34,9 @@ export async function loginFromOptions(
   // Removes the password from the process list.
   if (options.password !== undefined) process.title = "samsa sql";
   const { sasl, tls } =
-    options.commandConfig === undefined ? {} : await clientOptionsOf(resolveFromCallerDirectory(options.commandConfig));
+    options.commandConfig === undefined
+      ? {}
+      : await clientOptionsFromFile(resolveFromCallerDirectory(options.commandConfig));
   const login = await loginBy(options, terminal, variable);
   const fileLogin = sasl !== undefined && "username" in sasl ? `${sasl.username}:${sasl.password}` : undefined;
   const known = login ?? fileLogin;
@@ -69,7 +71,7 @@ async function passwordOf(
   // Standard input contains the statements if it is not a terminal.
   if (terminal.keyboard === undefined)
     throw new StartError(`Cannot prompt for the password of ${user}: set ${variable} or --password-file.`);
-  return readSecret(terminal, `Password of ${user}:`);
+  return promptForSecret(terminal, `Password of ${user}:`);
 }
 
 function firstLineOf(file: string): string {

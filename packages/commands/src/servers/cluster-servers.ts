@@ -1,28 +1,28 @@
 /** Requests the list of sidecar servers from the brokers of a Samsa cluster. */
 import { type Kafka, KafkaError } from "@samsa/client";
 import {
+  describeServersRequest,
+  describeServersResponse,
   type ServerDescription,
   type ServersOfBroker,
-  serversRequest,
-  serversResponse,
 } from "@samsa/client/connections";
 import { Deadline } from "@samsa/client/internals";
 import { formatAddress } from "../terminal/readable.ts";
 
-export interface ClusterServer extends ServerDescription {
+export interface ServerOnBroker extends ServerDescription {
   readonly brokerId: number;
 }
 
-export interface ClusterBroker {
+export interface BrokerWithServers {
   readonly id: number;
   readonly host: string;
   readonly port: number;
   /** Undefined for a broker of Apache Kafka, and for one that does not respond. */
-  readonly servers: readonly ClusterServer[] | undefined;
+  readonly servers: readonly ServerOnBroker[] | undefined;
   readonly error?: KafkaError;
 }
 
-const api = { request: serversRequest, response: serversResponse, highestVersion: 0 };
+const api = { request: describeServersRequest, response: describeServersResponse, highestVersion: 0 };
 const firstBrokerMsMax = 30_000;
 /** A broker that is down must not delay a command for long. */
 const otherBrokerMsMax = 3000;
@@ -43,14 +43,14 @@ export async function describeServers(
  * Returns all brokers with their servers. The first broker's response is enough if `isEnough` says so; the other brokers
  * are then missing.
  */
-export async function describeBrokers(
+export async function describeBrokersWithServers(
   kafka: Kafka,
   isEnough: (first: ServersOfBroker | undefined) => boolean = () => false,
   timeoutMs?: number,
-): Promise<{ readonly clusterId: string; readonly brokers: readonly ClusterBroker[] }> {
+): Promise<{ readonly clusterId: string; readonly brokers: readonly BrokerWithServers[] }> {
   const { clusterId, brokers: all, ofBroker: first } = await describeServers(kafka, "any", timeoutMs);
   const chosen = isEnough(first) ? all.filter(({ brokerId }) => brokerId === first?.brokerId) : all;
-  const brokers = chosen.map(async ({ brokerId: id, host, port }): Promise<ClusterBroker> => {
+  const brokers = chosen.map(async ({ brokerId: id, host, port }): Promise<BrokerWithServers> => {
     try {
       const own =
         id === first?.brokerId ? first : (await describeServers(kafka, { broker: id }, otherBrokerMsMax)).ofBroker;

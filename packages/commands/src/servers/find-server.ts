@@ -17,7 +17,7 @@ import { StartError } from "../calling/start-error.ts";
 import { openKafka } from "../cluster-command/connection.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { type LoginOptions, loginFromOptions, type ServerLogin } from "./access.ts";
-import { type ClusterBroker, type ClusterServer, describeBrokers } from "./cluster-servers.ts";
+import { type BrokerWithServers, describeBrokersWithServers, type ServerOnBroker } from "./cluster-servers.ts";
 import { createTokenLogin } from "./token-login.ts";
 
 export interface ServerKind {
@@ -109,7 +109,7 @@ export async function findServer(
 ): Promise<FoundServer> {
   const { kind, options } = search;
   const { bootstrapServer } = options;
-  if (url !== undefined) return serverAtAddress(url, search);
+  if (url !== undefined) return findServerAtAddress(url, search);
   if (bootstrapServer !== undefined) return serverOfBrokers(bootstrapServer, search);
   const [hasDefault, hasNode] = await Promise.all([listens(kind.defaultUrl), listens(`tcp://${defaultBrokers}`)]);
   if (!hasDefault && hasNode) return serverOfBrokers(defaultBrokers, search);
@@ -119,29 +119,29 @@ export async function findServer(
     if (found !== undefined && new URL(found.url).port === new URL(kind.defaultUrl).port) return found;
     await found?.[Symbol.asyncDispose]();
   }
-  return serverAtAddress(kind.defaultUrl, search);
+  return findServerAtAddress(kind.defaultUrl, search);
 }
 
 async function serverOfBrokers(bootstrapServer: string, search: Search): Promise<FoundServer> {
   await using stack = new AsyncDisposableStack();
   const kafka = stack.use(await openKafka({ ...search.options, bootstrapServer }));
   await kafka.connect();
-  const found = stack.use(await serverOfCluster(kafka, search));
+  const found = stack.use(await findServerInCluster(kafka, search));
   const owned = stack.move();
   return { ...found, [Symbol.asyncDispose]: () => owned.disposeAsync() };
 }
 
 /** The server at an address that the user has named. */
-export async function serverAtAddress(url: string, { kind, options, terminal }: Search): Promise<FoundServer> {
+export async function findServerAtAddress(url: string, { kind, options, terminal }: Search): Promise<FoundServer> {
   const access = await loginFromOptions(options, terminal, kind.passwordVariable);
   return { url, access, user: access.login?.split(":")[0], [Symbol.asyncDispose]: async () => {} };
 }
 
 /** `kafka` must stay open until the result is disposed. Rejects like `findServer`. */
-export async function serverOfCluster(kafka: Kafka, search: Search): Promise<FoundServer> {
+export async function findServerInCluster(kafka: Kafka, search: Search): Promise<FoundServer> {
   const { kind, urlOption } = search;
   const server = await waitForServer(kafka, search);
-  const found = await serverAtAddress(server.url, search);
+  const found = await findServerAtAddress(server.url, search);
   const { login, ...trust } = found.access;
   if (!server.requiresLogin) return { ...found, access: trust, user: undefined };
   if (!server.url.startsWith("https:") && !isLoopback(new URL(server.url).hostname))
@@ -162,7 +162,7 @@ export async function serverOfCluster(kafka: Kafka, search: Search): Promise<Fou
   };
 }
 
-export function registryOptionsOf({ url, access: { login, ca } }: FoundServer): RegistryOptions {
+export function registryOptionsForServer({ url, access: { login, ca } }: FoundServer): RegistryOptions {
   const [username, ...password] = login?.split(":") ?? [];
   return {
     url,
@@ -177,12 +177,12 @@ type ClusterSearch = Omit<Search, "options" | "terminal">;
 export async function waitForServer(
   kafka: Kafka,
   search: ClusterSearch,
-): Promise<ClusterServer & { readonly url: string }> {
+): Promise<ServerOnBroker & { readonly url: string }> {
   const { kind, waitsForIdle = false, isOptional = false, brokerId } = search;
   const endMs = performance.now() + startWait.msMax;
   let queriesAllBrokers = brokerId !== undefined;
   for (;;) {
-    const { brokers: all } = await describeBrokers(kafka, (first) =>
+    const { brokers: all } = await describeBrokersWithServers(kafka, (first) =>
       first === undefined
         ? isOptional
         : !queriesAllBrokers && first.servers.some(({ name, url }) => name === kind.name && url !== null),
@@ -205,7 +205,7 @@ export async function waitForServer(
   }
 }
 
-function noServer(brokers: readonly ClusterBroker[], { kind, urlOption }: ClusterSearch): ServerNotFoundError {
+function noServer(brokers: readonly BrokerWithServers[], { kind, urlOption }: ClusterSearch): ServerNotFoundError {
   const { name, title, flag } = kind;
   const elsewhere = urlOption === undefined ? "" : `${urlOption} names one that runs elsewhere.`;
   const servers = brokers.flatMap(({ servers: own = [] }) => own.filter((server) => server.name === name));
@@ -240,7 +240,7 @@ function noServer(brokers: readonly ClusterBroker[], { kind, urlOption }: Cluste
 }
 
 /** On another machine, a loopback address would be that of an unrelated program. */
-async function isReachable(kafka: Kafka, url: string, broker: ClusterBroker): Promise<boolean> {
+async function isReachable(kafka: Kafka, url: string, broker: BrokerWithServers): Promise<boolean> {
   if (!isLoopback(new URL(url).hostname) || isLoopback(broker.host)) return true;
   const address = await kafka.cluster.world.network.addressOf(broker.host).catch(() => "");
   return (

@@ -1,11 +1,11 @@
 /** `samsa status`: the brokers of a cluster and their sidecar servers, with addresses and states. */
 import type { Command } from "commander";
 import { addClusterOptions, addOutputOptions, type ClusterOptions, withKafka } from "../cluster-command/connection.ts";
-import { print } from "../terminal/output.ts";
+import { printResult } from "../terminal/output.ts";
 import { formatAddress } from "../terminal/readable.ts";
-import { table } from "../terminal/table.ts";
+import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { type ClusterBroker, describeBrokers } from "./cluster-servers.ts";
+import { type BrokerWithServers, describeBrokersWithServers } from "./cluster-servers.ts";
 
 interface Row {
   readonly name: string;
@@ -20,7 +20,7 @@ export function define(command: Command, terminal: Terminal): void {
   command.action((options: ClusterOptions) =>
     withKafka(options, async (kafka) => {
       const [{ clusterId, brokers }, registered] = await Promise.all([
-        describeBrokers(kafka, undefined, options.timeout),
+        describeBrokersWithServers(kafka, undefined, options.timeout),
         // Brokers before Kafka 4.0 do not report fenced ones.
         kafka
           .admin()
@@ -37,8 +37,8 @@ export function define(command: Command, terminal: Terminal): void {
           address: formatAddress(broker),
         })),
       ];
-      print(terminal, options, { clusterId, servers }, () => {
-        const rows = table(servers, {
+      printResult(terminal, options, { clusterId, servers }, () => {
+        const rows = formatTable(servers, {
           SERVER: ({ name }) => name,
           NODE: ({ node }) => node,
           STATE: ({ state }) => state,
@@ -53,7 +53,7 @@ export function define(command: Command, terminal: Terminal): void {
   );
 }
 
-function rowsOf(broker: ClusterBroker): readonly Row[] {
+function rowsOf(broker: BrokerWithServers): readonly Row[] {
   const { id: node, servers = [], error } = broker;
   return [
     { name: "broker", node, state: error === undefined ? "ready" : "unreachable", address: formatAddress(broker) },

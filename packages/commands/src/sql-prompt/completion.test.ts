@@ -1,7 +1,7 @@
 /** The completions of Tab by context. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { completionsOf } from "./completion.ts";
+import { completeSqlInput } from "./completion.ts";
 
 const names = {
   sources: new Set(["ORDERS", "odd name"]),
@@ -10,7 +10,7 @@ const names = {
   topics: new Set(["orders", "rider-locations"]),
   queries: new Set(["CTAS_TURNOVER_7"]),
 };
-const offered = (before: string) => completionsOf(before, names)[0];
+const offered = (before: string) => completeSqlInput(before, names)[0];
 
 test("the SQL prompt completes keywords and names in the case that was typed", () => {
   assert.deepEqual(offered("SEL"), ["SELECT "]);

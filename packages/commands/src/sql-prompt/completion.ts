@@ -1,6 +1,6 @@
 /** Tab completion: keywords of the language, and names that exist on the server. */
 import { printUnquoted } from "@samsa/values";
-import { fieldOf, type SessionState, type SqlService } from "./sql-service.ts";
+import { getJsonField, type SqlRestClient, type SqlSessionState } from "./sql-service.ts";
 
 const firstWords =
   `ALTER ASSERT CREATE DEFINE DESCRIBE DROP EXPLAIN INSERT LIST PAUSE PRINT RESUME RUN SELECT SET SHOW SPOOL
@@ -40,7 +40,7 @@ const timeoutMs = 1000;
 export type CompletionNames = Readonly<Record<Kind, ReadonlySet<string>>>;
 
 /** Names that the server does not return in time are missing. */
-export async function fetchCompletionNames(service: SqlService, state: SessionState): Promise<CompletionNames> {
+export async function fetchCompletionNames(service: SqlRestClient, state: SqlSessionState): Promise<CompletionNames> {
   const names = {
     sources: new Set(""),
     columns: new Set(""),
@@ -51,8 +51,9 @@ export async function fetchCompletionNames(service: SqlService, state: SessionSt
   const send = async ({ ksql, list, kind, name }: (typeof questions)[number]) => {
     for (const entity of await service.execute(ksql, state, AbortSignal.timeout(timeoutMs)))
       for (const each of itemsOf(entity, list)) {
-        names[kind].add(printUnquoted(fieldOf(each, name) ?? ""));
-        for (const field of itemsOf(each, "fields")) names.columns.add(printUnquoted(fieldOf(field, "name") ?? ""));
+        names[kind].add(printUnquoted(getJsonField(each, name) ?? ""));
+        for (const field of itemsOf(each, "fields"))
+          names.columns.add(printUnquoted(getJsonField(field, "name") ?? ""));
       }
   };
   await Promise.allSettled(questions.map(send));
@@ -60,12 +61,12 @@ export async function fetchCompletionNames(service: SqlService, state: SessionSt
 }
 
 function itemsOf(value: unknown, list: string): readonly unknown[] {
-  const items = fieldOf(value, list);
+  const items = getJsonField(value, list);
   return Array.isArray(items) ? items : [];
 }
 
 /** `typed`: the text before the cursor. Returns the completions of the last word, and that word. */
-export function completionsOf(typed: string, names: CompletionNames): [readonly string[], string] {
+export function completeSqlInput(typed: string, names: CompletionNames): [readonly string[], string] {
   const before = typed.slice(typed.lastIndexOf(";") + 1);
   const [, last = "", word = ""] = /(?:([A-Za-z]+)\s+)?([\w.`'-]*)$/.exec(before) ?? [];
   const kind = kindsBehind.get(last.toUpperCase());

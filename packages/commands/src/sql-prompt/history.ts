@@ -6,13 +6,13 @@ import { dirname, join } from "node:path";
 const entriesMax = 1000;
 
 /** Returns the path in the platform's directory for application state. */
-export function historyFile(env: Readonly<Record<string, string | undefined>> = process.env): string {
+export function sqlHistoryPath(env: Readonly<Record<string, string | undefined>> = process.env): string {
   const directory = env.XDG_STATE_HOME ?? env.LOCALAPPDATA ?? join(homedir(), ".local", "state");
   return join(directory, "samsa", "sql-history");
 }
 
 /** If the file cannot be read or written, the prompt still works, without a saved history. */
-export class History {
+export class SqlHistory {
   /** Newest first. */
   readonly entries: string[] = [];
   readonly #file: string;

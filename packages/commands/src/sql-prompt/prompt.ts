@@ -1,12 +1,12 @@
 /** The interactive prompt: a statement may span several lines and runs when its semicolon is entered. */
 import { inspect } from "node:util";
-import { firstFailure, isUserFacingError } from "../calling/start-error.ts";
+import { isUserFacingError, unwrapSuppressedError } from "../calling/start-error.ts";
 import type { Keyboard } from "../terminal/terminal.ts";
-import { type CompletionNames, completionsOf, fetchCompletionNames } from "./completion.ts";
-import { History, historyFile } from "./history.ts";
+import { type CompletionNames, completeSqlInput, fetchCompletionNames } from "./completion.ts";
+import { SqlHistory, sqlHistoryPath } from "./history.ts";
 import { LineEditor } from "./line-editor.ts";
-import type { Screen } from "./screen.ts";
-import type { SqlService } from "./sql-service.ts";
+import type { PromptScreen } from "./screen.ts";
+import type { SqlRestClient } from "./sql-service.ts";
 import type { SqlSession } from "./sql-session.ts";
 import { type StatementInput, StatementReader } from "./statement-reader.ts";
 
@@ -14,23 +14,23 @@ const help = `Statements end with a semicolon and may span several lines:\n\n  S
 
 interface Prompt {
   readonly keyboard: Keyboard;
-  readonly service: SqlService;
+  readonly service: SqlRestClient;
   readonly session: SqlSession;
-  readonly screen: Screen;
+  readonly screen: PromptScreen;
 }
 
 /** Resolves when the user exits. */
-export async function runPrompt({ keyboard, service, session, screen }: Prompt): Promise<void> {
+export async function runSqlPrompt({ keyboard, service, session, screen }: Prompt): Promise<void> {
   const { version, serviceId } = await service.greet();
   screen.remark(`Connected to ${service.address}, version ${version}, service ${serviceId}. Type help for help.`);
-  const history = new History(historyFile());
+  const history = new SqlHistory(sqlHistoryPath());
   let reader = new StatementReader();
   let names: Promise<CompletionNames> | undefined;
   const editor = new LineEditor(keyboard, {
     history: history.entries,
     async complete(line) {
       names ??= fetchCompletionNames(service, session.state);
-      return completionsOf(reader.begun + line, await names);
+      return completeSqlInput(reader.begun + line, await names);
     },
   });
   const run = async (statement: StatementInput) => {
@@ -39,7 +39,7 @@ export async function runPrompt({ keyboard, service, session, screen }: Prompt):
       await editor.whileBusy((signal) => session.run(statement, signal));
       return true;
     } catch (thrown) {
-      const error = firstFailure(thrown);
+      const error = unwrapSuppressedError(thrown);
       screen.writeMessage(isUserFacingError(error) ? error.message : inspect(error));
       return false;
     }

@@ -1,12 +1,12 @@
 /** The output of the prompt: to a terminal or a pipe, as tables or as JSON, and also to the file of SPOOL. */
 import { closeSync, openSync, writeSync } from "node:fs";
-import { linesWithoutControls } from "../terminal/readable.ts";
+import { escapeControlsKeepingLines } from "../terminal/readable.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
 /** The width of terminals that do not report it. */
 const defaultColumns = 80;
 
-export class Screen {
+export class PromptScreen {
   /** Writes one JSON value per line instead of tables. */
   readonly isJson: boolean;
   readonly #terminal: Terminal;
@@ -24,7 +24,7 @@ export class Screen {
 
   write(text: string): void {
     if (text === "") return;
-    this.#terminal.write(this.#terminal.isOutputTty ? linesWithoutControls(text) : text);
+    this.#terminal.write(this.#terminal.isOutputTty ? escapeControlsKeepingLines(text) : text);
     this.note(text);
   }
 

@@ -1,8 +1,8 @@
 /** One request to a server with an HTTP API, such as a Connect worker. */
 import { createRealWorld, silentLogger } from "@samsa/env";
-import type { SqlAccess } from "./sql-service.ts";
+import type { SqlServerAccess } from "./sql-service.ts";
 
-export type ServerAccess = SqlAccess;
+export type ServerAccess = SqlServerAccess;
 
 export interface ServerRequest {
   readonly method: string;

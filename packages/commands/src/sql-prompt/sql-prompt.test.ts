@@ -6,11 +6,11 @@ import type { ServerResponse } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { callSql, startSqlPrompt, startTestServer, type TestServer } from "../testing/call-sql.ts";
+import { callSqlCommand, type FakeSqlServer, startFakeSqlServer, startSqlPrompt } from "../testing/call-sql.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "samsa-sql-"));
 process.env.XDG_STATE_HOME = directory;
-let server: TestServer;
+let server: FakeSqlServer;
 /** The response of the running push query. */
 let rows: ServerResponse;
 
@@ -30,7 +30,7 @@ const created = {
 const header = '{"header":{"queryId":"q","schema":"`ID` BIGINT KEY, `CITY` STRING, `__proto__` DECIMAL(4, 2)"}}';
 
 before(async () => {
-  server = await startTestServer({
+  server = await startFakeSqlServer({
     "SHOW STREAMS;": JSON.stringify([streams]),
     "CREATE STREAM orders;": JSON.stringify([created]),
     "SELECT * FROM t;": `[${header},\n{"row":{"columns":[9007199254740993,"Oslo",1.10]}},\n{"row":{"columns":[1,"a\\u001b[2J",null]}}]`,
@@ -60,7 +60,7 @@ after(async () => {
 });
 
 test("a pull query prints a table with exact numbers and without raw control characters", async () => {
-  const { code, output, stderr } = await callSql([server.address, "--execute", "SELECT * FROM t;"]);
+  const { code, output, stderr } = await callSqlCommand([server.address, "--execute", "SELECT * FROM t;"]);
   assert.deepEqual([code, stderr], [0, ""]);
   assert.equal(
     output,
@@ -74,14 +74,14 @@ test("a pull query prints a table with exact numbers and without raw control cha
 });
 
 test("a query with unreadable rows prints the server's warning apart from the result", async () => {
-  const { code, output, stderr } = await callSql([server.address, "--execute", "SELECT * FROM bad;"]);
+  const { code, output, stderr } = await callSqlCommand([server.address, "--execute", "SELECT * FROM bad;"]);
   assert.deepEqual([code, output, stderr.trim()], [0, "", "Warning: CITY is INTEGER"]);
 });
 
 test("sql --json prints one object per row and one value per statement result", async () => {
   // The encoding in which the Windows shell writes files.
   const script = Buffer.from("\ufeffSELECT * FROM t;\r\nSHOW STREAMS;", "utf16le");
-  const { output } = await callSql([server.address, "--json"], script);
+  const { output } = await callSqlCommand([server.address, "--json"], script);
   const [first, , third] = output.split("\n");
   assert.equal(first, '{"ID":9007199254740993,"CITY":"Oslo","__proto__":1.10}');
   assert.deepEqual(JSON.parse(third ?? ""), streams);
@@ -89,9 +89,9 @@ test("sql --json prints one object per row and one value per statement result", 
 
 test("a tombstone in a query result is shown as a deleted row", async () => {
   const statement = "SELECT * FROM gone EMIT CHANGES;";
-  const { output } = await callSql([server.address, "-e", statement]);
+  const { output } = await callSqlCommand([server.address, "-e", statement]);
   assert.match(output, /\n3 +deleted +deleted\n$/);
-  const { output: json } = await callSql([server.address, "--json", "-e", statement]);
+  const { output: json } = await callSqlCommand([server.address, "--json", "-e", statement]);
   assert.equal(json, '{"ID":3,"CITY":null,"__proto__":null,"@deleted":true}\n');
 });
 
@@ -99,7 +99,7 @@ test("a SQL script stops at the first error, and the error names the file", asyn
   const file = join(directory, "script.sql");
   writeFileSync(file, Buffer.from("\ufeff-- first; this\r\nCREATE STREAM orders;\r\nWHAT; SHOW STREAMS;", "utf16le"));
   const before = server.requests.length;
-  const { code, output, stderr } = await callSql([server.address, "--file", file]);
+  const { code, output, stderr } = await callSqlCommand([server.address, "--file", file]);
   assert.deepEqual([code, output, stderr], [1, "Stream created\n", `${file}: line 1:1: what is WHAT;`]);
   const requests = server.requests.slice(before);
   assert.deepEqual(
@@ -112,43 +112,43 @@ test("a SQL script stops at the first error, and the error names the file", asyn
 
 test("properties from SET and variables from DEFINE are sent with each later statement", async () => {
   const script = `SET 'auto.offset.reset'='earliest'; SET 'x'='1'; UNSET 'x'; define City='Oslo'; SHOW STREAMS;`;
-  assert.equal((await callSql([server.address, "--define", "day=1"], script)).code, 0);
+  assert.equal((await callSqlCommand([server.address, "--define", "day=1"], script)).code, 0);
   const { streamsProperties, sessionVariables } = server.requests.at(-1) ?? {};
   assert.deepEqual(streamsProperties, { "auto.offset.reset": "earliest" });
   assert.deepEqual(sessionVariables, { day: "1", City: "Oslo" });
-  const wrong = await callSql([server.address], "\n  SET x=1;");
+  const wrong = await callSqlCommand([server.address], "\n  SET x=1;");
   assert.match(wrong.stderr, /^Line 2, column 7: .*\n {4}SET x=1;\n {8}\^$/);
 });
 
 test("a recursive RUN SCRIPT stops at the nesting limit", async () => {
   const file = join(directory, "itself.sql");
   writeFileSync(file, `RUN SCRIPT '${file}';`);
-  const { code, stderr } = await callSql([server.address, "--file", file]);
+  const { code, stderr } = await callSqlCommand([server.address, "--file", file]);
   assert.equal(code, 1);
   assert.match(stderr, /itself\.sql was not run: scripts are nested more than 20 deep\.$/);
 });
 
 test("the SQL prompt shows the lines of PRINT unchanged", async () => {
-  const { output } = await callSql([server.address, "-e", "PRINT orders"]);
+  const { output } = await callSqlCommand([server.address, "-e", "PRINT orders"]);
   assert.equal(output, 'key: 1, value: {"a":1}\nkey: 2\n');
-  const failed = await callSql([server.address, "-e", "PRINT gone"]);
+  const failed = await callSqlCommand([server.address, "-e", "PRINT gone"]);
   assert.deepEqual([failed.code, failed.output, failed.stderr], [1, "key: 1\n", "The topic is gone."]);
 });
 
 test("the SQL prompt takes credentials from the server URL", async () => {
   const [, host] = server.address.split("//");
-  assert.equal((await callSql([`http://mia:se%40cret@${host}`, "-e", "SHOW SECRETS;"])).output, "None.\n");
-  const { stderr } = await callSql([server.address, "-e", "SHOW SECRETS;"]);
+  assert.equal((await callSqlCommand([`http://mia:se%40cret@${host}`, "-e", "SHOW SECRETS;"])).output, "None.\n");
+  const { stderr } = await callSqlCommand([server.address, "-e", "SHOW SECRETS;"]);
   assert.match(stderr, /requires a login: --user NAME/);
 });
 
 test("the SQL prompt reads the password interactively, from a file or from an environment variable", async (context) => {
   const args = [server.address, "--user", "mia", "-e", "SHOW SECRETS;"];
-  assert.match((await callSql(args)).stderr, /Cannot prompt for the password of mia: set SAMSA_SQL_PASSWORD/);
+  assert.match((await callSqlCommand(args)).stderr, /Cannot prompt for the password of mia: set SAMSA_SQL_PASSWORD/);
   const file = join(directory, "password");
   writeFileSync(file, "se@cret\n");
-  assert.equal((await callSql([...args, "--password-file", file])).output, "None.\n");
-  assert.match((await callSql([...args, "-p", "wrong"])).stderr, /rejected the user name or password/);
+  assert.equal((await callSqlCommand([...args, "--password-file", file])).output, "None.\n");
+  assert.match((await callSqlCommand([...args, "-p", "wrong"])).stderr, /rejected the user name or password/);
   const typing = startSqlPrompt(args.slice(0, 3));
   await typing.until("Password of mia:");
   typing.press("se@cret\r");
@@ -162,7 +162,7 @@ test("the SQL prompt reads the password interactively, from a file or from an en
   rmSync(join(directory, "samsa"), { recursive: true });
   process.env.SAMSA_SQL_PASSWORD = "se@cret";
   context.after(() => delete process.env.SAMSA_SQL_PASSWORD);
-  assert.equal((await callSql(args)).output, "None.\n");
+  assert.equal((await callSqlCommand(args)).output, "None.\n");
 });
 
 test("a pull query on a non-materialized table prints a one-time hint that it reads the whole topic", async () => {
@@ -179,14 +179,14 @@ test("a pull query on a non-materialized table prints a one-time hint that it re
   assert.equal(server.requests.length, requests + 1);
   typing.press("exit\r");
   assert.equal(await typing.ended, 0);
-  await callSql([server.address, "-e", statement]);
+  await callSqlCommand([server.address, "-e", statement]);
   assert.equal(server.requests.length, requests + 2, "scripts ask for nothing else");
   // Deletes the history for the next tests.
   rmSync(join(directory, "samsa"), { recursive: true });
 });
 
 test("an unreachable address, or one that is not a SQL server, gets a one-line error", async () => {
-  const absent = await callSql(["127.0.0.1:1", "-e", "SHOW STREAMS;"]);
+  const absent = await callSqlCommand(["127.0.0.1:1", "-e", "SHOW STREAMS;"]);
   assert.equal(absent.code, 1);
   assert.match(
     absent.stderr,

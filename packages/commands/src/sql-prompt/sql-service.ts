@@ -1,11 +1,11 @@
 /** A client for the HTTP API of SQL servers, Samsa's or ksqlDB's: one statement per request, with streamed rows. */
-import { createRealWorld, type HttpStream, readResponse, silentLogger } from "@samsa/env";
+import { createRealWorld, type HttpStreamResponse, readHttpResponse, silentLogger } from "@samsa/env";
 import { parseExactJson, printUnquoted } from "@samsa/values";
 import { commandPrefix } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
 
 /** The part of a session that is sent with each statement. */
-export interface SessionState {
+export interface SqlSessionState {
   readonly properties: ReadonlyMap<string, string>;
   readonly variables: ReadonlyMap<string, string>;
   /** The last statement of this session that changed the server's state: it is executed before the next one. */
@@ -16,7 +16,7 @@ export interface SessionState {
 const partLengthMax = 64 * 1024 * 1024;
 const greetingTimeoutMs = 10_000;
 
-export interface SqlAccess {
+export interface SqlServerAccess {
   /** `name:password` */
   readonly login?: string;
   /** The trusted CAs; by default those of the platform. */
@@ -25,14 +25,14 @@ export interface SqlAccess {
   readonly checksHost?: boolean;
 }
 
-export class SqlService {
+export class SqlRestClient {
   readonly #http = createRealWorld({ logger: silentLogger }).http;
   readonly #url: URL;
-  readonly #access: SqlAccess;
+  readonly #access: SqlServerAccess;
   readonly #headers: Readonly<Record<string, string>>;
 
   /** `localhost:8088` is sufficient. Throws `StartError` if the address is invalid. */
-  constructor(address: string, access: SqlAccess = {}, headers: Readonly<Record<string, string>> = {}) {
+  constructor(address: string, access: SqlServerAccess = {}, headers: Readonly<Record<string, string>> = {}) {
     const written = /^https?:\/\//i.test(address) ? address : `http://${address}`;
     const url = URL.parse(written);
     if (url === null)
@@ -50,11 +50,11 @@ export class SqlService {
   /** Returns the server's version and service id, and checks the connection and the login. */
   async greet(): Promise<{ readonly version: string; readonly serviceId: string }> {
     const signal = AbortSignal.timeout(greetingTimeoutMs);
-    const info = fieldOf(await this.#requestJson("info", undefined, signal), "KsqlServerInfo");
+    const info = getJsonField(await this.#requestJson("info", undefined, signal), "KsqlServerInfo");
     if (info === undefined) throw new StartError(`${this.address} responds, but is not a SQL server.`);
     // The request above needs no login, so this one checks it.
     await this.checkProperty("auto.offset.reset", signal);
-    return { version: String(fieldOf(info, "version")), serviceId: String(fieldOf(info, "ksqlServiceId")) };
+    return { version: String(getJsonField(info, "version")), serviceId: String(getJsonField(info, "ksqlServiceId")) };
   }
 
   /** Rejects if the property cannot be set. */
@@ -63,13 +63,13 @@ export class SqlService {
   }
 
   /** Runs any statements other than SELECT and PRINT, and returns their results. */
-  async execute(ksql: string, state: SessionState, signal: AbortSignal): Promise<readonly unknown[]> {
+  async execute(ksql: string, state: SqlSessionState, signal: AbortSignal): Promise<readonly unknown[]> {
     const response = await this.#requestJson("ksql", bodyOf(ksql, state), signal);
     return Array.isArray(response) ? response : [response];
   }
 
   /** Runs a SELECT. Yields the header, the rows and possibly a final message, grouped as they arrive. */
-  async *query(ksql: string, state: SessionState, signal: AbortSignal): AsyncGenerator<readonly unknown[]> {
+  async *query(ksql: string, state: SqlSessionState, signal: AbortSignal): AsyncGenerator<readonly unknown[]> {
     // Some servers send the end of a row's line together with the next row, which may take long.
     const isWhole = (rest: string) => rest.endsWith("}") && objectIn(rest) !== undefined;
     for await (const lines of this.#lines(ksql, state, signal, isWhole))
@@ -77,11 +77,11 @@ export class SqlService {
   }
 
   /** Runs a PRINT and yields its lines. */
-  async *print(ksql: string, state: SessionState, signal: AbortSignal): AsyncGenerator<string> {
+  async *print(ksql: string, state: SqlSessionState, signal: AbortSignal): AsyncGenerator<string> {
     for await (const lines of this.#lines(ksql, state, signal, () => false))
       for (const line of lines) {
         // Later errors are sent as JSON; no other line begins with a brace.
-        const failure = line.startsWith("{") ? fieldOf(objectIn(line), "message") : undefined;
+        const failure = line.startsWith("{") ? getJsonField(objectIn(line), "message") : undefined;
         if (failure !== undefined) throw new StartError(printUnquoted(failure));
         if (line.trim() !== "") yield line;
       }
@@ -90,7 +90,7 @@ export class SqlService {
   /** Ends when the signal is aborted. `isWhole`: whether an unfinished line already contains everything. */
   async *#lines(
     ksql: string,
-    state: SessionState,
+    state: SqlSessionState,
     signal: AbortSignal,
     isWhole: (rest: string) => boolean,
   ): AsyncGenerator<readonly string[]> {
@@ -119,7 +119,7 @@ export class SqlService {
     return this.#contentOf(await this.#request(path, body, signal));
   }
 
-  #request(path: string, body: string | undefined, signal: AbortSignal): Promise<HttpStream> {
+  #request(path: string, body: string | undefined, signal: AbortSignal): Promise<HttpStreamResponse> {
     const url = new URL(path, `${this.#url.href.replace(/\/$/, "")}/`);
     const { login, ca, checksHost = true } = this.#access;
     const headers = {
@@ -134,8 +134,8 @@ export class SqlService {
   }
 
   /** Returns the parsed body. Throws `StartError` with the server's message if the statement has failed. */
-  async #contentOf(response: HttpStream): Promise<unknown> {
-    const { body } = await readResponse(response, partLengthMax).catch((error: NodeJS.ErrnoException) => {
+  async #contentOf(response: HttpStreamResponse): Promise<unknown> {
+    const { body } = await readHttpResponse(response, partLengthMax).catch((error: NodeJS.ErrnoException) => {
       throw error.code === undefined ? new StartError(`${this.address}: ${error.message}.`) : this.#explained(error);
     });
     const written = body.toString();
@@ -147,7 +147,7 @@ export class SqlService {
     const content = parsed(written);
     if (content === undefined) throw new StartError(`${this.address} responds, but is not a SQL server.`);
     if (response.status === 200) return content;
-    const message = fieldOf(content, "message");
+    const message = getJsonField(content, "message");
     throw new StartError(typeof message === "string" ? message : `${this.address} responded with ${written}`);
   }
 
@@ -163,7 +163,7 @@ export class SqlService {
   }
 }
 
-function bodyOf(ksql: string, { properties, variables, commandSequenceNumber }: SessionState): string {
+function bodyOf(ksql: string, { properties, variables, commandSequenceNumber }: SqlSessionState): string {
   return JSON.stringify({
     ksql,
     streamsProperties: Object.fromEntries(properties),
@@ -185,7 +185,7 @@ function parsed(written: string): unknown {
   }
 }
 
-export function fieldOf(value: unknown, name: string): unknown {
+export function getJsonField(value: unknown, name: string): unknown {
   return typeof value === "object" && value !== null && Object.hasOwn(value, name)
     ? (value as { readonly [name: string]: unknown })[name]
     : undefined;

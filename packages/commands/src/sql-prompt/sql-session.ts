@@ -7,11 +7,11 @@ import { parseStatements } from "@samsa/sql/statements";
 import { withVariables } from "@samsa/sql/variables";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { isUserFacingError, StartError } from "../calling/start-error.ts";
-import { textOfFile } from "../properties/file-text.ts";
-import { textOfResult } from "./results/entity.ts";
-import { showRows } from "./results/rows.ts";
-import type { Screen } from "./screen.ts";
-import { fieldOf, type SessionState, type SqlService } from "./sql-service.ts";
+import { decodeTextFile } from "../properties/file-text.ts";
+import { formatKsqlEntityOrJson } from "./results/entity.ts";
+import { showQueryRows } from "./results/rows.ts";
+import type { PromptScreen } from "./screen.ts";
+import { getJsonField, type SqlRestClient, type SqlSessionState } from "./sql-service.ts";
 import { type StatementInput, StatementReader } from "./statement-reader.ts";
 
 /** The maximum depth of scripts that run scripts, which stops a script that runs itself. */
@@ -24,8 +24,8 @@ const ownStatement = /^(?:SET|UNSET|DEFINE|UNDEFINE|RUN|SPOOL)\b/i;
 const lookUp = /\bFROM\s+(`[^`]+`|"[^"]+"|\w+)(?:\s+(?:AS\s+)?\w+)?\s+WHERE\b/i;
 
 export class SqlSession {
-  readonly #service: SqlService;
-  readonly #screen: Screen;
+  readonly #service: SqlRestClient;
+  readonly #screen: PromptScreen;
   readonly #properties = new Map<string, string>();
   readonly #variables = new Map<string, string>();
   /** The sources of earlier look-ups, as they were written. */
@@ -33,12 +33,12 @@ export class SqlSession {
   #commandSequenceNumber = -1;
   #scriptDepth = 0;
 
-  constructor(service: SqlService, screen: Screen) {
+  constructor(service: SqlRestClient, screen: PromptScreen) {
     this.#service = service;
     this.#screen = screen;
   }
 
-  get state(): SessionState {
+  get state(): SqlSessionState {
     const [properties, variables] = [this.#properties, this.#variables];
     return { properties, variables, commandSequenceNumber: this.#commandSequenceNumber };
   }
@@ -60,7 +60,7 @@ export class SqlSession {
   async runFile(path: string, signal: AbortSignal): Promise<void> {
     if (this.#scriptDepth === scriptDepthMax)
       throw new StartError(`${path} was not run: scripts are nested more than ${scriptDepthMax} deep.`);
-    const script = textOfFile(readFileSync(resolveFromCallerDirectory(path)), "utf-8");
+    const script = decodeTextFile(readFileSync(resolveFromCallerDirectory(path)), "utf-8");
     this.#scriptDepth++;
     try {
       await this.runText(script, signal);
@@ -122,7 +122,7 @@ export class SqlSession {
 
   async #select(text: string, signal: AbortSignal): Promise<void> {
     const isPush = /\bEMIT\b/i.test(text);
-    const count = await showRows(this.#screen, this.#service.query(text, this.state, signal), isPush);
+    const count = await showQueryRows(this.#screen, this.#service.query(text, this.state, signal), isPush);
     this.#screen.remark(count === 1 ? "1 row" : `${count} rows`);
     if (!isPush && this.#screen.isWatched) await this.#hintOnLookUp(text, signal);
   }
@@ -136,9 +136,9 @@ export class SqlSession {
     if (name === undefined || this.#lookedUp.has(name)) return;
     this.#lookedUp.add(name);
     const described = await this.#service.execute(`DESCRIBE ${name};`, this.state, signal).catch(() => []);
-    const source = fieldOf(described[0], "sourceDescription");
-    const queries = fieldOf(source, "writeQueries");
-    if (fieldOf(source, "type") !== "TABLE" || !Array.isArray(queries) || queries.length > 0) return;
+    const source = getJsonField(described[0], "sourceDescription");
+    const queries = getJsonField(source, "writeQueries");
+    if (getJsonField(source, "type") !== "TABLE" || !Array.isArray(queries) || queries.length > 0) return;
     this.#screen.remark(
       `No query writes the table ${name}, so each lookup reads its whole topic. CREATE TABLE … AS SELECT * FROM ${name}; creates a table with a store for fast lookups.`,
     );
@@ -155,7 +155,7 @@ export class SqlSession {
       throw error;
     });
     for (const entity of entities) {
-      const sequenceNumber = fieldOf(entity, "commandSequenceNumber");
+      const sequenceNumber = getJsonField(entity, "commandSequenceNumber");
       if (typeof sequenceNumber === "number")
         this.#commandSequenceNumber = Math.max(this.#commandSequenceNumber, sequenceNumber);
       this.#show(entity);
@@ -163,10 +163,10 @@ export class SqlSession {
   }
 
   #show(entity: unknown): void {
-    const text = textOfResult(entity, this.#screen.width);
+    const text = formatKsqlEntityOrJson(entity, this.#screen.width);
     this.#screen.write(this.#screen.isJson ? `${JSON.stringify(entity)}\n` : text);
-    const warnings = fieldOf(entity, "warnings");
+    const warnings = getJsonField(entity, "warnings");
     if (Array.isArray(warnings))
-      for (const warning of warnings) this.#screen.writeMessage(`Warning: ${String(fieldOf(warning, "message"))}`);
+      for (const warning of warnings) this.#screen.writeMessage(`Warning: ${String(getJsonField(warning, "message"))}`);
   }
 }

@@ -5,24 +5,24 @@ import { createRealWorld, silentLogger } from "@samsa/env";
 import { createFunctionRegistry, readTestFile, runTest, SqlError, type TestOutcome } from "@samsa/sql";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
-import { textOfFile } from "../properties/file-text.ts";
+import { decodeTextFile } from "../properties/file-text.ts";
 import { loadCustomFunctions } from "./custom-functions.ts";
 
-export interface TestFileOutcome extends TestOutcome {
+export interface SqlTestFileOutcome extends TestOutcome {
   readonly file: string;
 }
 
 /** `directory`: contains user-defined functions. */
-export async function runTestFiles(
+export async function runSqlTestFiles(
   paths: readonly string[],
   directory: string | undefined,
-  done: (outcome: TestFileOutcome) => void,
-): Promise<TestFileOutcome[]> {
+  done: (outcome: SqlTestFileOutcome) => void,
+): Promise<SqlTestFileOutcome[]> {
   const files = paths.flatMap((path) => filesAt(resolveFromCallerDirectory(path)));
   if (files.length === 0) throw new StartError("No test files found; their names end with .sql.");
   const own = directory === undefined ? [] : await loadCustomFunctions(directory);
   const functions = createFunctionRegistry(createRealWorld({ logger: silentLogger }), own);
-  const outcomes: TestFileOutcome[] = [];
+  const outcomes: SqlTestFileOutcome[] = [];
   for (const path of files) {
     const file = relative(resolveFromCallerDirectory("."), path);
     for (const test of testsOf(path, file)) {
@@ -40,7 +40,7 @@ function textOfScript(testFile: string, script: string): string {
 }
 
 function textOf(path: string): string {
-  return textOfFile(readFileSync(path), "utf-8");
+  return decodeTextFile(readFileSync(path), "utf-8");
 }
 
 function testsOf(path: string, file: string): ReturnType<typeof readTestFile> {

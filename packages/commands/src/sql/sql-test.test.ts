@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { callSql } from "../testing/call-sql.ts";
+import { callSqlCommand } from "../testing/call-sql.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "samsa-sql-test-"));
 after(() => rmSync(directory, { recursive: true }));
@@ -35,7 +35,7 @@ CREATE STREAM far AS SELECT * FROM nowhere;
     `import { scalar } from ${JSON.stringify(library)};
 export const distance = scalar("DISTANCE", ["DOUBLE", "DOUBLE"], "DOUBLE", (a: number, b: number) => Math.hypot(a, b));`,
   );
-  const { output, stderr } = await callSql(["test", directory, "--functions", directory]);
+  const { output, stderr } = await callSqlCommand(["test", directory, "--functions", directory]);
   assert.match(
     output,
     /^✔ distances\n✖ another value \(.*points\.sql\)\n {4}Line 9, column 34: X of record 1 of POINTS is 3\.0, not 4\./,
@@ -69,19 +69,19 @@ ${asserted}
 RUN SCRIPT 'endless.sql';
 `,
   );
-  const { output } = await callSql(["test", folder]);
+  const { output } = await callSqlCommand(["test", folder]);
   assert.match(output, /^✔ a script\n✔ bare\n✖ wrapped .*\n.*WRAP_SINGLE_VALUE of S is true\./);
   assert.match(output, /✖ without end .*\n.*Scripts are nested more than 10 deep/);
 });
 
 test("sql test rejects invalid test files and names the file", async () => {
   writeFileSync(join(directory, "empty.sql"), "SELECT 1;");
-  const { code, stderr } = await callSql(["test", join(directory, "empty.sql")]);
+  const { code, stderr } = await callSqlCommand(["test", join(directory, "empty.sql")]);
   assert.equal(code, 1);
   assert.match(stderr, /empty\.sql contains no test\. A test starts with a line such as --@test:/);
   writeFileSync(join(directory, "empty.sql"), "--@tests: a");
   assert.match(
-    (await callSql(["test", join(directory, "empty.sql")])).stderr,
+    (await callSqlCommand(["test", join(directory, "empty.sql")])).stderr,
     /unknown directive --@tests\. Did you mean test\?/,
   );
 });
@@ -92,6 +92,6 @@ test("sql test --json prints one JSON value per test", async () => {
     file,
     `--@test: a row\n${points}\nINSERT INTO points VALUES ('a', 3, 4);\nASSERT VALUES points (x) VALUES (3);`,
   );
-  const { output } = await callSql(["test", file, "--json"]);
+  const { output } = await callSqlCommand(["test", file, "--json"]);
   assert.equal((JSON.parse(output) as { readonly name: string }).name, "a row");
 });

@@ -2,7 +2,7 @@
 import type { Command } from "commander";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import type { TestFileOutcome } from "./sql-test-files.ts";
+import type { SqlTestFileOutcome } from "./sql-test-files.ts";
 
 interface SqlTestOptions {
   readonly functions?: string;
@@ -19,7 +19,7 @@ export function define(command: Command, terminal: Terminal): void {
   command.action(async (paths: readonly string[]) => {
     // `samsa sql` also has the option --json, and commander assigns it there.
     const options = command.optsWithGlobals<SqlTestOptions>();
-    const { runTestFiles } = await import("./sql-test-files.ts");
+    const { runSqlTestFiles: runTestFiles } = await import("./sql-test-files.ts");
     const outcomes = await runTestFiles(paths, options.functions, (outcome) => {
       if (options.json === true) terminal.write(`${JSON.stringify(outcome)}\n`);
       else writeOutcome(outcome, terminal);
@@ -30,7 +30,7 @@ export function define(command: Command, terminal: Terminal): void {
   });
 }
 
-function writeOutcome({ name, file, failure, otherMessage }: TestFileOutcome, terminal: Terminal): void {
+function writeOutcome({ name, file, failure, otherMessage }: SqlTestFileOutcome, terminal: Terminal): void {
   terminal.write(`${failure === undefined ? "✔" : "✖"} ${name}${failure === undefined ? "" : ` (${file})`}\n`);
   const detail =
     failure ??

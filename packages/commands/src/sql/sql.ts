@@ -4,14 +4,14 @@
 
 import { type Command, Option } from "commander";
 import { collectRepeatedOption } from "../cluster-command/connection.ts";
-import { propertiesOf } from "../cluster-command/properties.ts";
+import { propertiesFromPairsAndFile } from "../cluster-command/properties.ts";
 import { addServerOptions, findServer, type ServerOptions, serverKinds } from "../servers/find-server.ts";
-import { runPrompt } from "../sql-prompt/prompt.ts";
-import { Screen } from "../sql-prompt/screen.ts";
-import { SqlService } from "../sql-prompt/sql-service.ts";
+import { runSqlPrompt } from "../sql-prompt/prompt.ts";
+import { PromptScreen } from "../sql-prompt/screen.ts";
+import { SqlRestClient } from "../sql-prompt/sql-service.ts";
 import { SqlSession } from "../sql-prompt/sql-session.ts";
 import { StatementReader } from "../sql-prompt/statement-reader.ts";
-import { linesOf, stripBom } from "../terminal/lines.ts";
+import { readLines, stripBom } from "../terminal/lines.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { define as defineTest } from "./sql-test.ts";
 
@@ -42,13 +42,13 @@ export function define(command: Command, terminal: Terminal): void {
       terminal,
       urlOption: "The argument ADDRESS",
     });
-    const service = new SqlService(found.url, found.access);
-    const screen = new Screen(terminal, options.json === true);
+    const service = new SqlRestClient(found.url, found.access);
+    const screen = new PromptScreen(terminal, options.json === true);
     const session = new SqlSession(service, screen);
-    for (const [name, value] of propertiesOf(options.define ?? [])) session.define(name, value);
+    for (const [name, value] of propertiesFromPairsAndFile(options.define ?? [])) session.define(name, value);
     const { keyboard } = terminal;
     if (keyboard !== undefined && options.execute === undefined && options.file === undefined)
-      return await runPrompt({ keyboard, service, session, screen });
+      return await runSqlPrompt({ keyboard, service, session, screen });
     const stop = new AbortController();
     const ignoreNoMore = terminal.onInterrupt(() => stop.abort());
     if (options.execute !== undefined) await session.runText(options.execute, stop.signal);
@@ -61,7 +61,7 @@ export function define(command: Command, terminal: Terminal): void {
 /** Runs each statement as soon as it is complete. */
 async function runLines(session: SqlSession, input: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void> {
   const reader = new StatementReader();
-  for await (const line of linesOf(stripBom(input)))
+  for await (const line of readLines(stripBom(input)))
     for (const statement of reader.add(`${line}\n`)) {
       await session.run(statement, signal);
       if (signal.aborted) return;

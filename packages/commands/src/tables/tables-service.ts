@@ -46,7 +46,7 @@ export class CatalogResponseError extends StartError {
   }
 }
 
-export class TablesService {
+export class TablesRestClient {
   readonly #url: URL;
   readonly #access: ServerAccess;
 

@@ -12,11 +12,11 @@ import {
   serverKinds,
 } from "../servers/find-server.ts";
 import { promptForConfirmation } from "../terminal/confirm.ts";
-import { print } from "../terminal/output.ts";
+import { printResult } from "../terminal/output.ts";
 import { readableSize } from "../terminal/readable.ts";
-import { table, unknownCell } from "../terminal/table.ts";
+import { formatTable, unknownCell } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { CatalogUnreachableError, type TableState, TablesService } from "./tables-service.ts";
+import { CatalogUnreachableError, type TableState, TablesRestClient } from "./tables-service.ts";
 
 interface TablesOptions extends ServerOptions {
   readonly url?: string;
@@ -33,14 +33,14 @@ export function define(command: Command, terminal: Terminal): void {
           return undefined;
         throw error;
       });
-      const service = found && new TablesService(found.url, found.access);
+      const service = found && new TablesRestClient(found.url, found.access);
       const tables =
         (await service?.list().catch((error: unknown) => {
           if (error instanceof CatalogUnreachableError) throw new StartError(`${error.message} ${creationHint()}`);
           throw error;
         })) ?? [];
       const chosen = names.length === 0 ? tables : names.map((name) => tableCalled(name, tables));
-      print(terminal, options, chosen, () =>
+      printResult(terminal, options, chosen, () =>
         service === undefined || chosen.length === 0
           ? `There are no tables. ${creationHint()}\n`
           : shown(chosen, attachLine(service.address, found?.user)),
@@ -54,12 +54,12 @@ export function define(command: Command, terminal: Terminal): void {
     .action(async (name: string, _: unknown, called: Command) => {
       const options = called.optsWithGlobals<TablesOptions>();
       await using found = await findCatalog(options, terminal);
-      const service = new TablesService(found.url, found.access);
+      const service = new TablesRestClient(found.url, found.access);
       const { rows, topic } = tableCalled(name, await service.list());
       const question = `The table ${name} has ${rows} rows. Only rows that are still in the topic ${topic} are restored. Rebuild it?`;
       if (options.yes !== true && !(await promptForConfirmation(terminal, question))) return;
       const rebuilt = await service.rebuild(topic);
-      print(
+      printResult(
         terminal,
         options,
         rebuilt,
@@ -89,7 +89,7 @@ function tableCalled(name: string, tables: readonly TableState[]): TableState {
 }
 
 function shown(tables: readonly TableState[], duckdbLine: string): string {
-  const rows = table(tables, {
+  const rows = formatTable(tables, {
     TABLE: ({ name }) => name,
     TOPIC: ({ topic }) => topic,
     ROWS: (each) => each.rows,

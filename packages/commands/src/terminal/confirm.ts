@@ -1,11 +1,11 @@
 /** Prompts for a confirmation. */
-import { linesOf } from "./lines.ts";
+import { readLines } from "./lines.ts";
 import type { Terminal } from "./terminal.ts";
 
 /** Returns false if the input is not a terminal. */
 export async function promptForConfirmation(terminal: Terminal, question: string): Promise<boolean> {
   if (!terminal.isTyped) return false;
   terminal.writeMessage(`${question} (yes or no)`);
-  for await (const line of linesOf(terminal.input)) return /^y(es)?$/i.test(line.toString().trim());
+  for await (const line of readLines(terminal.input)) return /^y(es)?$/i.test(line.toString().trim());
   return false;
 }

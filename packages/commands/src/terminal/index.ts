@@ -1,2 +1,2 @@
-export { formatAddress, linesWithoutControls } from "./readable.ts";
+export { escapeControlsKeepingLines, formatAddress } from "./readable.ts";
 export { processTerminal, type Terminal } from "./terminal.ts";

@@ -4,7 +4,7 @@ import { encodingFromBom } from "../properties/file-text.ts";
 const lineFeed = 0x0a;
 const carriageReturn = 0x0d;
 
-export async function* linesOf(input: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer> {
+export async function* readLines(input: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer> {
   let begun: Buffer[] = [];
   for await (const chunk of input) {
     const bytes = Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length);

@@ -3,7 +3,7 @@
  * item.
  */
 import { KafkaError } from "@samsa/client";
-import { linesWithoutControls } from "./readable.ts";
+import { escapeControlsKeepingLines } from "./readable.ts";
 import type { Terminal } from "./terminal.ts";
 
 export interface OutputOptions {
@@ -11,7 +11,7 @@ export interface OutputOptions {
 }
 
 /** `text` ends with a line feed; "" prints nothing. `kafkaText`: the output of Kafka's tool, if that differs. */
-export function print(
+export function printResult(
   terminal: Terminal,
   options: OutputOptions,
   value: unknown,
@@ -20,7 +20,7 @@ export function print(
 ): void {
   const shown = terminal.isForKafkaScripts ? kafkaText : text;
   const written = options.json === true ? `${toJson(value)}\n` : shown();
-  terminal.write(terminal.isOutputTty ? linesWithoutControls(written) : written);
+  terminal.write(terminal.isOutputTty ? escapeControlsKeepingLines(written) : written);
 }
 
 function toJson(value: unknown): string {

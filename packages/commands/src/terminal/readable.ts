@@ -3,7 +3,7 @@ import { isUtf8 } from "node:buffer";
 
 export { readableDuration, readableSize } from "@samsa/env";
 
-export function readableTime(timestampMs: number): string {
+export function formatTimestamp(timestampMs: number): string {
   return timestampMs < 0 ? "-" : new Date(timestampMs).toISOString();
 }
 
@@ -12,12 +12,12 @@ const shortEscapes: Readonly<Record<string, string>> = { "\n": "\\n", "\r": "\\r
 const hidden = /[\p{Cc}\p{Cf}\u2028\u2029]/gu;
 
 /** Escapes characters that would move a terminal's cursor, or change its colours or title. */
-export function withoutControls(text: string): string {
+export function escapeControlCharacters(text: string): string {
   return text.replace(hidden, (character) => shortEscapes[character] ?? escaped(character));
 }
 
-/** Like `withoutControls`, but keeps line feeds and tabs. */
-export function linesWithoutControls(text: string): string {
+/** Like `escapeControlCharacters`, but keeps line feeds and tabs. */
+export function escapeControlsKeepingLines(text: string): string {
   return text.replace(hidden, (character) =>
     character === "\n" || character === "\t" ? character : escaped(character),
   );
@@ -31,14 +31,14 @@ function escaped(character: string): string {
     .join("");
 }
 
-/** Like `withoutControls`, but writes bytes that are not valid UTF-8 as `\xff`. */
-export function readableBytes(bytes: Buffer): string {
-  if (isUtf8(bytes)) return withoutControls(bytes.toString());
+/** Like `escapeControlCharacters`, but writes bytes that are not valid UTF-8 as `\xff`. */
+export function escapeBytesForTerminal(bytes: Buffer): string {
+  if (isUtf8(bytes)) return escapeControlCharacters(bytes.toString());
   const parts: string[] = [];
   for (let at = 0; at < bytes.length; ) {
     const character = bytes.subarray(at, at + lengthOf(bytes[at] ?? 0));
     const isWhole = isUtf8(character);
-    parts.push(isWhole ? withoutControls(character.toString()) : `\\x${bytes.toString("hex", at, at + 1)}`);
+    parts.push(isWhole ? escapeControlCharacters(character.toString()) : `\\x${bytes.toString("hex", at, at + 1)}`);
     at += isWhole ? character.length : 1;
   }
   return parts.join("");

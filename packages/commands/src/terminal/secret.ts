@@ -2,11 +2,11 @@
 import { createInterface } from "node:readline";
 import { Writable } from "node:stream";
 import { StartError } from "../calling/start-error.ts";
-import { linesOf } from "./lines.ts";
+import { readLines } from "./lines.ts";
 import type { Terminal } from "./terminal.ts";
 
 /** Throws `StartError` if the input is empty. */
-export async function readSecret(terminal: Terminal, question: string): Promise<string> {
+export async function promptForSecret(terminal: Terminal, question: string): Promise<string> {
   const secret = await (terminal.keyboard === undefined
     ? firstLine(terminal)
     : typed(terminal, question, terminal.keyboard.keys));
@@ -15,7 +15,7 @@ export async function readSecret(terminal: Terminal, question: string): Promise<
 }
 
 async function firstLine(terminal: Terminal): Promise<string> {
-  for await (const line of linesOf(terminal.input)) return line.toString();
+  for await (const line of readLines(terminal.input)) return line.toString();
   return "";
 }
 

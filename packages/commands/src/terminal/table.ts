@@ -1,7 +1,7 @@
 /** Formats aligned tables, with numbers on the right and text on the left. */
-import { withoutControls } from "./readable.ts";
+import { escapeControlCharacters } from "./readable.ts";
 
-export type Columns<Row> = Readonly<Record<string, (row: Row) => string | number>>;
+export type TableColumns<Row> = Readonly<Record<string, (row: Row) => string | number>>;
 
 /** Replaces a value that a broker has not reported. The reason is printed to standard error. */
 export const unknownCell = "unknown";
@@ -12,10 +12,10 @@ const numberPattern = /^-?\d+(\.\d+)?( [A-Za-z]+)?$/;
 const placeholders: ReadonlySet<string> = new Set(["-", unknownCell]);
 
 /** Returns the table with a header line and a final line feed; an empty string if there are no rows. */
-export function table<Row>(rows: readonly Row[], columns: Columns<Row>): string {
+export function formatTable<Row>(rows: readonly Row[], columns: TableColumns<Row>): string {
   if (rows.length === 0) return "";
   const all = Object.entries(columns).map(([title, cellOf]) => {
-    const cells = rows.map((row) => withoutControls(String(cellOf(row))));
+    const cells = rows.map((row) => escapeControlCharacters(String(cellOf(row))));
     const isNumeric =
       cells.some((cell) => numberPattern.test(cell)) &&
       cells.every((cell) => placeholders.has(cell) || numberPattern.test(cell));

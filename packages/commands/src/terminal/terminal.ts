@@ -1,7 +1,7 @@
 /** The input and output of a command: the process's own streams, or a test's. */
 import { constants } from "node:os";
 import type { WriteStream } from "node:tty";
-import { linesWithoutControls } from "./readable.ts";
+import { escapeControlsKeepingLines } from "./readable.ts";
 
 export interface Terminal {
   /** The output is a terminal, so control characters in it must be escaped. */
@@ -55,9 +55,9 @@ export const processTerminal: Terminal = {
     if (process.stdout.listenerCount("error") === 0) process.stdout.on("error", () => process.exit());
     process.stdout.write(text);
   },
-  writeMessage: (line) => console.error(linesWithoutControls(line)),
+  writeMessage: (line) => console.error(escapeControlsKeepingLines(line)),
   writeError(line) {
-    console.error(linesWithoutControls(line));
+    console.error(escapeControlsKeepingLines(line));
     process.exitCode = 1;
   },
   onInterrupt(stop) {

@@ -5,7 +5,7 @@
 import type { Logger } from "@samsa/env";
 import type { Terminal } from "./terminal.ts";
 
-export function terminalWarningLogger(terminal: Terminal): Logger {
+export function createTerminalWarningLogger(terminal: Terminal): Logger {
   const logger: Logger = {
     debug() {},
     info() {},

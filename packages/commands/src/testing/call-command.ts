@@ -4,7 +4,7 @@ import { Command } from "commander";
 import { addClusterCommands, type ClusterCommand } from "../cluster-commands.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
-export interface CallOptions {
+export interface CallCommandOptions {
   /** Without it, the arguments say which cluster is meant. */
   readonly brokers?: string;
   /** For a simulated cluster. */
@@ -25,7 +25,15 @@ export interface CommandResult {
 }
 
 export async function callCommand(
-  { brokers, world, input = "", isOutputTty = false, isForKafkaScripts = false, onLine, interrupted }: CallOptions,
+  {
+    brokers,
+    world,
+    input = "",
+    isOutputTty = false,
+    isForKafkaScripts = false,
+    onLine,
+    interrupted,
+  }: CallCommandOptions,
   args: readonly string[],
   commands?: Readonly<Record<string, ClusterCommand>>,
 ): Promise<CommandResult> {

@@ -24,13 +24,13 @@ interface Request {
  */
 type ResponseBody = string | ((response: ServerResponse, request: IncomingMessage) => void);
 
-export interface TestServer extends AsyncDisposable {
+export interface FakeSqlServer extends AsyncDisposable {
   readonly address: string;
   readonly requests: readonly Request[];
 }
 
 /** `responses`: the response to each statement. */
-export async function startTestServer(responses: Readonly<Record<string, ResponseBody>>): Promise<TestServer> {
+export async function startFakeSqlServer(responses: Readonly<Record<string, ResponseBody>>): Promise<FakeSqlServer> {
   const requests: Request[] = [];
   const server = createServer(async (request, response) => {
     const path = request.url ?? "";
@@ -63,7 +63,7 @@ interface Ended {
 }
 
 /** Runs the command with piped input. */
-export async function callSql(args: readonly string[], input: string | Buffer = ""): Promise<Ended> {
+export async function callSqlCommand(args: readonly string[], input: string | Buffer = ""): Promise<Ended> {
   const messages: string[] = [];
   const output: string[] = [];
   const terminal: Terminal = {

@@ -5,8 +5,8 @@ import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
 import { addClusterOptions, addOutputOptions, type ClusterOptions, withAdmin } from "../cluster-command/connection.ts";
 import { readJsonList } from "../cluster-command/json-file.ts";
-import { print, successfulOutcomes } from "../terminal/output.ts";
-import { table } from "../terminal/table.ts";
+import { printResult, successfulOutcomes } from "../terminal/output.ts";
+import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
 interface DeleteRecordsOptions extends ClusterOptions {
@@ -43,8 +43,8 @@ export function define(command: Command, terminal: Terminal): void {
     await withAdmin(options, async (admin) => {
       const outcomes = await admin.records.delete(offsets);
       const deleted = successfulOutcomes(terminal, outcomes);
-      print(terminal, options, outcomes, () =>
-        table(deleted, {
+      printResult(terminal, options, outcomes, () =>
+        formatTable(deleted, {
           TOPIC: ({ topic }) => topic,
           PARTITION: ({ partition }) => partition,
           "LOW-WATERMARK": ({ lowWatermark }) => lowWatermark,

@@ -8,9 +8,9 @@ import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
 import { addClusterOptions, addOutputOptions, type ClusterOptions, withAdmin } from "../cluster-command/connection.ts";
 import { readJsonList } from "../cluster-command/json-file.ts";
-import { parseNumberList, partitionsOf } from "../cluster-command/partition-names.ts";
-import { print, successfulOutcomes } from "../terminal/output.ts";
-import { table } from "../terminal/table.ts";
+import { parseNumberList, resolvePartitionArguments } from "../cluster-command/partition-names.ts";
+import { printResult, successfulOutcomes } from "../terminal/output.ts";
+import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
 interface ElectOptions extends ClusterOptions {
@@ -48,8 +48,8 @@ export function define(command: Command, terminal: Terminal): void {
       const partitions = await chosen(admin, args, options);
       const outcomes = await admin.partitions.electLeaders(partitions, { election });
       const settled = successfulOutcomes(terminal, outcomes);
-      print(terminal, options, outcomes, () =>
-        table(settled, {
+      printResult(terminal, options, outcomes, () =>
+        formatTable(settled, {
           TOPIC: ({ topic }) => topic,
           PARTITION: ({ partition }) => partition,
           LEADER: ({ isElected }) => (isElected ? "elected" : "already the leader"),
@@ -90,7 +90,7 @@ async function chosen(
       : readJsonList(file, { list: "partitions", isItem: isPartition, fields: "topic and partition" });
   return [
     ...ofFile.map((each) => ({ topic: each.topic, partition: each.partition })),
-    ...(await partitionsOf(admin, texts)),
+    ...(await resolvePartitionArguments(admin, texts)),
   ];
 }
 

@@ -1,15 +1,15 @@
 /** `samsa log-dirs`: kafka-log-dirs.sh. Shows the log directories of brokers, their free space and their replicas. */
 import type { Command } from "commander";
 import { StartError } from "../calling/start-error.ts";
-import { addActions, parseAction } from "../cluster-command/actions.ts";
+import { addCommandActions, parseAction } from "../cluster-command/actions.ts";
 import { addClusterOptions, addOutputOptions, type ClusterOptions, withAdmin } from "../cluster-command/connection.ts";
-import { fencedBrokersOf } from "../cluster-command/fenced-brokers.ts";
+import { listFencedBrokers } from "../cluster-command/fenced-brokers.ts";
 import { parseNumberList } from "../cluster-command/partition-names.ts";
 import { chooseTopics } from "../cluster-command/topic-names.ts";
-import { logDirectoryLines } from "../kafka-output/topics.ts";
-import { type PartialResultError, print, successfulOutcomes } from "../terminal/output.ts";
+import { formatLogDirectories } from "../kafka-output/topics.ts";
+import { type PartialResultError, printResult, successfulOutcomes } from "../terminal/output.ts";
 import { readableSize } from "../terminal/readable.ts";
-import { table } from "../terminal/table.ts";
+import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
 interface LogDirsOptions extends ClusterOptions {
@@ -20,7 +20,7 @@ interface LogDirsOptions extends ClusterOptions {
 const actions = ["describe"] as const;
 
 export function define(command: Command, terminal: Terminal): void {
-  addActions(command, actions, { asFlags: true });
+  addCommandActions(command, actions, { asFlags: true });
   command
     .option("--broker-list <ids>", "only these brokers, such as 1,2")
     .option("--topic-list <names>", "describe: only replicas of these topics, such as orders,paid");
@@ -45,12 +45,12 @@ export function define(command: Command, terminal: Terminal): void {
       }));
       if (terminal.isForKafkaScripts && options.json !== true)
         return terminal.write(
-          logDirectoryLines(
+          formatLogDirectories(
             brokers.map(({ broker }) => broker),
             directories,
           ),
         );
-      const fenced = options.brokerList === undefined ? await fencedBrokersOf(admin) : [];
+      const fenced = options.brokerList === undefined ? await listFencedBrokers(admin) : [];
       for (const { id } of fenced) terminal.writeMessage(`Broker ${id} is down, so its log directories are missing.`);
       if (action === undefined && requested === undefined)
         return showDirectories(terminal, directories, failed, options);
@@ -89,8 +89,8 @@ function showDirectories(
     replicas: replicas.length,
     sizeInBytes: replicas.reduce((sum, { sizeInBytes }) => sum + sizeInBytes, 0),
   }));
-  print(terminal, options, [...rows, ...failed], () =>
-    table(rows, {
+  printResult(terminal, options, [...rows, ...failed], () =>
+    formatTable(rows, {
       BROKER: ({ broker }) => broker,
       DIRECTORY: ({ path }) => path,
       REPLICAS: ({ replicas }) => replicas,
@@ -119,8 +119,8 @@ function showReplicas(
   options: LogDirsOptions,
 ): void {
   const sorted = replicas.toSorted((a, b) => b.sizeInBytes - a.sizeInBytes);
-  print(terminal, options, [...sorted, ...failed], () =>
-    table(sorted, {
+  printResult(terminal, options, [...sorted, ...failed], () =>
+    formatTable(sorted, {
       BROKER: ({ broker }) => broker,
       DIRECTORY: ({ path }) => path,
       TOPIC: ({ topic }) => topic,

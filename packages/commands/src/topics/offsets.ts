@@ -5,11 +5,11 @@ import type { Admin, TopicPartition } from "@samsa/client";
 import type { Command } from "commander";
 import { StartError } from "../calling/start-error.ts";
 import { addClusterOptions, addOutputOptions, type ClusterOptions, withAdmin } from "../cluster-command/connection.ts";
-import { matchingPartitions, partitionNumbers } from "../cluster-command/partition-names.ts";
+import { findMatchingPartitions, parsePartitionNumbers } from "../cluster-command/partition-names.ts";
 import { chooseTopics } from "../cluster-command/topic-names.ts";
-import { offsetLines } from "../kafka-output/topics.ts";
-import { print, printErrors } from "../terminal/output.ts";
-import { table, unknownCell } from "../terminal/table.ts";
+import { formatPartitionOffsets } from "../kafka-output/topics.ts";
+import { printErrors, printResult } from "../terminal/output.ts";
+import { formatTable, unknownCell } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
 interface OffsetsOptions extends ClusterOptions {
@@ -73,8 +73,8 @@ async function chosen(admin: Admin, names: readonly string[], options: OffsetsOp
   const all = (await admin.topics.list()).filter(
     ({ isInternal }) => !(isInternal && options.excludeInternalTopics === true),
   );
-  if (options.topicPartitions !== undefined) return matchingPartitions(all, options.topicPartitions);
-  const requested = options.partitions === undefined ? undefined : partitionNumbers(options.partitions);
+  if (options.topicPartitions !== undefined) return findMatchingPartitions(all, options.topicPartitions);
+  const requested = options.partitions === undefined ? undefined : parsePartitionNumbers(options.partitions);
   const topics = chooseTopics(all, [...names, ...(options.topic === undefined ? [] : [options.topic])]);
   return topics.flatMap(({ name: topic, partitions }) =>
     partitions
@@ -101,19 +101,19 @@ async function showEnds(
     return { topic, partition, earliest: start.offset, latest: end.offset, records: end.offset - start.offset };
   });
   printErrors(terminal, rows);
-  print(
+  printResult(
     terminal,
     options,
     rows,
     () =>
-      table(rows, {
+      formatTable(rows, {
         TOPIC: ({ topic }) => topic,
         PARTITION: ({ partition }) => partition,
         EARLIEST: ({ earliest }) => earliest ?? unknownCell,
         LATEST: ({ latest }) => latest ?? unknownCell,
         RECORDS: ({ records }) => records ?? unknownCell,
       }),
-    () => offsetLines(rows.map(({ topic, partition, latest: offset }) => ({ topic, partition, offset }))),
+    () => formatPartitionOffsets(rows.map(({ topic, partition, latest: offset }) => ({ topic, partition, offset }))),
   );
 }
 
@@ -132,16 +132,16 @@ async function showOffsets(
     .map(({ topic, partition, offset, error }) =>
       error === undefined ? { topic, partition, offset } : { topic, partition, offset: null, error },
     );
-  print(
+  printResult(
     terminal,
     options,
     rows,
     () =>
-      table(rows, {
+      formatTable(rows, {
         TOPIC: ({ topic }) => topic,
         PARTITION: ({ partition }) => partition,
         OFFSET: ({ offset }) => offset ?? unknownCell,
       }),
-    () => offsetLines(rows),
+    () => formatPartitionOffsets(rows),
   );
 }

@@ -8,7 +8,7 @@ import type { ClusterLoad } from "@samsa/metadata/balancing";
 import type { Command } from "commander";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
-import { addActions, parseAction } from "../cluster-command/actions.ts";
+import { addCommandActions, parseAction } from "../cluster-command/actions.ts";
 import {
   addClusterOptions,
   addOutputOptions,
@@ -16,28 +16,37 @@ import {
   parseWholeNumber,
   withAdmin,
 } from "../cluster-command/connection.ts";
-import { checkTargets } from "../reassignment/check-targets.ts";
-import { watchReassignment } from "../reassignment/copying.ts";
-import { setCordoned } from "../reassignment/cordon.ts";
+import { checkTargetBrokers } from "../reassignment/check-targets.ts";
+import { setBrokerCordoned } from "../reassignment/cordon.ts";
 import { balancerMoveOf, describeBalancer } from "../reassignment/describe-load.ts";
-import { directoriesOfReplicas, pendingReplicaMoves, type ReplicaDirectory } from "../reassignment/directories.ts";
-import { readReassignment, reassignmentJson } from "../reassignment/kafka-json.ts";
+import {
+  listPendingLogDirMoves,
+  loadReplicaDirectoryLookup,
+  type ReplicaDirectory,
+} from "../reassignment/directories.ts";
+import { formatReassignmentJson, readReassignmentFile } from "../reassignment/kafka-json.ts";
 import {
   hasTargetAssignment,
-  partitionsOf,
-  requestedChanges,
-  type TargetOptions,
+  partitionReplicasOfTopic,
+  resolveRequestedReassignment,
+  type TargetAssignmentOptions,
 } from "../reassignment/requested-changes.ts";
-import { showChanges } from "../reassignment/show-changes.ts";
+import { showReassignmentChanges } from "../reassignment/show-changes.ts";
 import { partitionName } from "../reassignment/sizes.ts";
-import { type PartitionChange, removeThrottles, setMoveThrottles, setThrottles } from "../reassignment/throttle.ts";
-import { byPartition } from "../terminal/by-partition.ts";
+import {
+  type PartitionChange,
+  removeThrottles,
+  setLogDirMoveThrottles,
+  setReplicationThrottles,
+} from "../reassignment/throttle.ts";
+import { watchReassignment } from "../reassignment/watch-reassignment.ts";
+import { compareTopicPartitions } from "../terminal/by-partition.ts";
 import { promptForConfirmation } from "../terminal/confirm.ts";
-import { print, successfulOutcomes } from "../terminal/output.ts";
-import { table } from "../terminal/table.ts";
+import { printResult, successfulOutcomes } from "../terminal/output.ts";
+import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
-interface ReassignOptions extends ClusterOptions, TargetOptions {
+interface ReassignOptions extends ClusterOptions, TargetAssignmentOptions {
   readonly brokerList?: string;
   readonly throttle?: number;
   readonly replicaAlterLogDirsThrottle?: number;
@@ -65,7 +74,7 @@ const actions = ["list", "verify", "cancel", "generate", "execute"] as const;
 export function define(command: Command, terminal: Terminal): void {
   const path = (value: string) => resolveFromCallerDirectory(value);
   const ids = (value: string, previous: readonly number[] = []) => [...previous, parseWholeNumber(value)];
-  addActions(command, actions, { asFlags: true });
+  addCommandActions(command, actions, { asFlags: true });
   command
     .option("--topics <names>", "the topics, such as orders,paid, or a pattern")
     .option("--brokers <ids>", "the target brokers, such as 1,2,3")
@@ -110,11 +119,11 @@ export function define(command: Command, terminal: Terminal): void {
 async function list({ terminal, admin, options }: Run): Promise<void> {
   if (options.topics !== undefined)
     throw new StartError("Specify a change: --brokers, --replication-factor, --balance or --remove-broker.");
-  const found = (await admin.partitions.reassignments()).toSorted(byPartition);
+  const found = (await admin.partitions.reassignments()).toSorted(compareTopicPartitions);
   const balancer = await describeBalancer(admin);
   const ids = (brokers: readonly number[]) => (brokers.length === 0 ? "-" : brokers.join());
-  print(terminal, options, found, () =>
-    table(found, {
+  printResult(terminal, options, found, () =>
+    formatTable(found, {
       TOPIC: ({ topic }) => topic,
       PARTITION: ({ partition }) => partition,
       REPLICAS: ({ replicas }) => ids(replicas),
@@ -130,15 +139,18 @@ async function list({ terminal, admin, options }: Run): Promise<void> {
  * Like `--generate` of Kafka's tool: prints the current and the proposed assignment, both in the format of its files.
  */
 async function generate({ terminal, admin, options }: Run): Promise<void> {
-  const { before, changes } = await requestedChanges(admin, {
+  const { before, changes } = await resolveRequestedReassignment(admin, {
     ...options,
     ...(hasTargetAssignment(options) ? {} : { balance: true }),
   });
   const changed = new Map(changes.map(({ after }) => [partitionName(after), after]));
   const proposed = before.map((each) => changed.get(partitionName(each)) ?? each);
-  const texts = [reassignmentJson(before, await directoriesOfReplicas(admin)), reassignmentJson(proposed)] as const;
+  const texts = [
+    formatReassignmentJson(before, await loadReplicaDirectoryLookup(admin)),
+    formatReassignmentJson(proposed),
+  ] as const;
   const value = { current: JSON.parse(texts[0]), proposed: JSON.parse(texts[1]) };
-  print(
+  printResult(
     terminal,
     options,
     value,
@@ -151,14 +163,14 @@ async function generate({ terminal, admin, options }: Run): Promise<void> {
 async function execute(run: Run): Promise<void> {
   const { terminal, admin, options } = run;
   if (options.reassignmentJsonFile === undefined) throw new StartError("--execute requires --reassignment-json-file.");
-  const { before, changes, load } = await requestedChanges(admin, options);
+  const { before, changes, load } = await resolveRequestedReassignment(admin, options);
   await refuseAnother(run);
-  if (options.force !== true) checkTargets(load, changes);
+  if (options.force !== true) checkTargetBrokers(load, changes);
   const directories = replicaDirectoriesOf(options);
   if (changes.length + directories.length === 0) return terminal.writeMessage(nothingToDo);
   if (options.json !== true)
     terminal.write(
-      `Current partition replica assignment\n\n${reassignmentJson(before, await directoriesOfReplicas(admin))}\n\n` +
+      `Current partition replica assignment\n\n${formatReassignmentJson(before, await loadReplicaDirectoryLookup(admin))}\n\n` +
         "Save this to use as the --reassignment-json-file option during rollback\n",
     );
   const { begun } = changes.length === 0 ? { begun: [] } : await begin(run, changes);
@@ -171,13 +183,13 @@ async function execute(run: Run): Promise<void> {
       (each) => `Successfully started moving ${partitionName(each)} on broker ${each.broker} to ${each.path}\n`,
     ),
   ];
-  print(terminal, options, [...begun, ...moved], () => sentences.join(""));
+  printResult(terminal, options, [...begun, ...moved], () => sentences.join(""));
   if ((options.throttle ?? options.replicaAlterLogDirsThrottle) !== undefined) terminal.writeMessage(throttlesStay);
 }
 
 async function reassign(run: Run): Promise<void> {
   const { terminal, admin, options } = run;
-  const { changes: requested, withoutLeader, load } = await requestedChanges(admin, options);
+  const { changes: requested, withoutLeader, load } = await resolveRequestedReassignment(admin, options);
   await refuseAnother(run);
   const directories = replicaDirectoriesOf(options);
   const changes = requested.filter(({ before }) => !withoutLeader.has(partitionName(before)));
@@ -186,10 +198,10 @@ async function reassign(run: Run): Promise<void> {
       terminal.writeError(
         `${partitionName(before)} has no leader, so it cannot be copied from ${before.replicas.join()}.`,
       );
-  if (options.force !== true) checkTargets(load, changes);
+  if (options.force !== true) checkTargetBrokers(load, changes);
   if (requested.length + directories.length === 0) terminal.writeMessage(nothingToDo);
-  if (options.json === true) terminal.write(`${reassignmentJson(changes.map(({ after }) => after))}\n`);
-  else if (changes.length > 0) await showChanges(terminal, admin, changes);
+  if (options.json === true) terminal.write(`${formatReassignmentJson(changes.map(({ after }) => after))}\n`);
+  else if (changes.length > 0) await showReassignmentChanges(terminal, admin, changes);
   if (changes.length + directories.length === 0) return;
   if (options.yes !== true && !(await promptForConfirmation(terminal, "Start this reassignment?")))
     return terminal.writeMessage("Nothing was changed; --yes starts without confirmation.");
@@ -215,7 +227,7 @@ async function protectFromBalancer({ terminal, admin, options }: Run, { brokers 
   const isForAllTopics = (options.topics ?? options.topicsToMoveJsonFile) === undefined;
   const emptied = isForAllTopics ? (options.removeBroker ?? []) : [];
   for (const { id } of brokers.filter((each) => emptied.includes(each.id) && each.isOnline && !each.isCordoned)) {
-    await setCordoned(admin, id, true);
+    await setBrokerCordoned(admin, id, true);
     terminal.writeMessage(
       `Broker ${id} is cordoned, so that the balancer leaves it empty. To undo that: samsa configs alter broker ${id} --delete-config cordoned.log.dirs`,
     );
@@ -232,12 +244,12 @@ async function moveBetweenDirectories(
 ): Promise<readonly ReplicaDirectory[]> {
   const { replicaAlterLogDirsThrottle: bytesPerSecond } = options;
   const brokers = directories.map(({ broker }) => broker);
-  if (bytesPerSecond !== undefined) await setMoveThrottles(terminal, admin, brokers, bytesPerSecond);
+  if (bytesPerSecond !== undefined) await setLogDirMoveThrottles(terminal, admin, brokers, bytesPerSecond);
   return successfulOutcomes(terminal, await admin.logDirs.move(directories));
 }
 
 function replicaDirectoriesOf({ reassignmentJsonFile: file }: ReassignOptions) {
-  return file === undefined ? [] : readReassignment(file).directories;
+  return file === undefined ? [] : readReassignmentFile(file).directories;
 }
 
 /**
@@ -262,7 +274,8 @@ async function refuseAnother({ admin, options }: Run): Promise<void> {
 
 async function begin({ terminal, admin, options }: Run, changes: readonly PartitionChange[]) {
   const { throttle, disallowReplicationFactorChange } = options;
-  const withoutThrottle = throttle === undefined ? [] : await setThrottles(terminal, admin, changes, throttle);
+  const withoutThrottle =
+    throttle === undefined ? [] : await setReplicationThrottles(terminal, admin, changes, throttle);
   let begun: readonly TopicPartition[] = [];
   try {
     const outcomes = await admin.partitions.reassign(
@@ -297,7 +310,9 @@ async function finish({ terminal, admin, options }: Run, changes: readonly Parti
 async function replicasAfter(admin: Admin, changes: readonly PartitionChange[]): Promise<Map<string, string>> {
   for (const deadlineMs = performance.now() + metadataDelayMsMax; ; await sleep(100)) {
     const topics = await admin.topics.list();
-    const now = new Map(topics.flatMap(partitionsOf).map((each) => [partitionName(each), each.replicas.join()]));
+    const now = new Map(
+      topics.flatMap(partitionReplicasOfTopic).map((each) => [partitionName(each), each.replicas.join()]),
+    );
     const isDone = changes.every(({ after }) => now.get(partitionName(after)) === after.replicas.join());
     if (isDone || performance.now() > deadlineMs) return now;
   }
@@ -305,11 +320,11 @@ async function replicasAfter(admin: Admin, changes: readonly PartitionChange[]):
 
 async function verify({ terminal, admin, options }: Run): Promise<void> {
   const topics = await admin.topics.list();
-  const now = new Map(topics.flatMap(partitionsOf).map((each) => [partitionName(each), each.replicas]));
+  const now = new Map(topics.flatMap(partitionReplicasOfTopic).map((each) => [partitionName(each), each.replicas]));
   const inProgress = (await admin.partitions.reassignments()).map(partitionName);
   const file = options.reassignmentJsonFile;
-  const { partitions: requested, directories } = file === undefined ? noReassignment : readReassignment(file);
-  const elsewhere = await pendingReplicaMoves(admin, directories);
+  const { partitions: requested, directories } = file === undefined ? noReassignment : readReassignmentFile(file);
+  const elsewhere = await listPendingLogDirMoves(admin, directories);
   inProgress.push(...elsewhere.filter(({ isMoving }) => isMoving).map(partitionName));
   const rows = requested.map(({ topic, partition, replicas }) => {
     const present = now.get(partitionName({ topic, partition })) ?? [];
@@ -322,8 +337,8 @@ async function verify({ terminal, admin, options }: Run): Promise<void> {
         : "elsewhere";
     return { topic, partition, replicas: present, wanted: replicas, state };
   });
-  print(terminal, options, rows, () =>
-    table(rows, {
+  printResult(terminal, options, rows, () =>
+    formatTable(rows, {
       TOPIC: ({ topic }) => topic,
       PARTITION: ({ partition }) => partition,
       REPLICAS: ({ replicas }) => replicas.join() || "-",
@@ -343,7 +358,7 @@ async function verify({ terminal, admin, options }: Run): Promise<void> {
 
 async function cancel({ terminal, admin, options }: Run): Promise<void> {
   const { reassignmentJsonFile: file } = options;
-  const named = file === undefined ? undefined : new Set(readReassignment(file).partitions.map(partitionName));
+  const named = file === undefined ? undefined : new Set(readReassignmentFile(file).partitions.map(partitionName));
   const inProgress = await admin.partitions.reassignments();
   const chosen = inProgress.filter((each) => named?.has(partitionName(each)) ?? true);
   if (chosen.length === 0) terminal.writeMessage(noneInProgress);
@@ -351,7 +366,7 @@ async function cancel({ terminal, admin, options }: Run): Promise<void> {
     chosen.map(({ topic, partition }) => ({ topic, partition, replicas: null })),
   );
   const cancelled = successfulOutcomes(terminal, outcomes);
-  print(
+  printResult(
     terminal,
     options,
     outcomes,

@@ -43,13 +43,13 @@ const permissions =
   "Restoring them needs READ, WRITE and DESCRIBE_CONFIGS for the topic _schemas, and WRITE for the transactional id schema-registry-_schemas.";
 
 /** Whether the user lacks a permission for the schemas. The recovery itself only needs one for the cluster. */
-export function isSchemasDenied(error: unknown): boolean {
+export function isSchemaAuthorizationError(error: unknown): boolean {
   if (!KafkaError.is(error)) return false;
   return error.code === "TOPIC_AUTHORIZATION_FAILED" || error.code === "TRANSACTIONAL_ID_AUTHORIZATION_FAILED";
 }
 
 export function schemaRestoreError(error: unknown): StartError {
-  const hint = isSchemasDenied(error) ? `${permissions} ${withoutSchemas}` : withoutSchemas;
+  const hint = isSchemaAuthorizationError(error) ? `${permissions} ${withoutSchemas}` : withoutSchemas;
   return new StartError(`The schemas cannot be restored, so no topic is recovered: ${messageOf(error)}\n${hint}`);
 }
 

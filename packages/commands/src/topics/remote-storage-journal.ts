@@ -10,7 +10,7 @@ export interface JournalReport extends JournalStatus {
   readonly downloadBytes: number;
 }
 
-export function journalReportOf(status: JournalStatus): JournalReport {
+export function buildJournalReport(status: JournalStatus): JournalReport {
   const perDay = (count: number): number => Math.round((count * dayMs) / Math.max(1, status.countedMs));
   return {
     ...status,

@@ -10,13 +10,13 @@ import {
 } from "@samsa/protocol/messages/recover-topics-response";
 import { StartError } from "../calling/start-error.ts";
 import { type ClusterOptions, withAdmin } from "../cluster-command/connection.ts";
-import { print } from "../terminal/output.ts";
-import { readableSize, readableTime } from "../terminal/readable.ts";
-import { table } from "../terminal/table.ts";
+import { printResult } from "../terminal/output.ts";
+import { formatTimestamp, readableSize } from "../terminal/readable.ts";
+import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { isSchemasDenied, recoverSchemas, schemaRestoreError } from "./recover-schemas.ts";
+import { isSchemaAuthorizationError, recoverSchemas, schemaRestoreError } from "./recover-schemas.ts";
 
-export interface RecoverOptions extends ClusterOptions {
+export interface RecoverTopicsOptions extends ClusterOptions {
   readonly all?: true;
   readonly withoutSchemas?: true;
 }
@@ -56,7 +56,11 @@ interface StoredTopic {
 }
 
 /** Without names and `--all`, nothing is changed. */
-export async function recover(terminal: Terminal, names: readonly string[], options: RecoverOptions): Promise<void> {
+export async function recoverTopics(
+  terminal: Terminal,
+  names: readonly string[],
+  options: RecoverTopicsOptions,
+): Promise<void> {
   if (options.all === true && names.length > 0) throw new StartError("--all and names of topics cannot be combined.");
   const validateOnly = options.all !== true && names.length === 0;
   await withAdmin(options, async (admin, kafka) => {
@@ -65,7 +69,7 @@ export async function recover(terminal: Terminal, names: readonly string[], opti
     if (!validateOnly && options.withoutSchemas !== true) {
       const listing = { ...request, validateOnly: true, includeSchemas: true };
       const { topics, schemas } = await repeat(terminal, kafka, listing, options).catch((error: unknown) => {
-        throw isSchemasDenied(error) ? schemaRestoreError(error) : error;
+        throw isSchemaAuthorizationError(error) ? schemaRestoreError(error) : error;
       });
       const recoverable = topics.filter(({ state }) => states[state] === "recoverable");
       withSchemas = await recoverSchemas(terminal, kafka, { topics: recoverable, schemas });
@@ -78,7 +82,7 @@ export async function recover(terminal: Terminal, names: readonly string[], opti
       partitions.map(({ partition }) => ({ topic, partition })),
     );
     const offsets = readable.length === 0 ? [] : await admin.records.offsets(readable, "earliest");
-    print(terminal, options, topics, () => shown(topics, validateOnly));
+    printResult(terminal, options, topics, () => shown(topics, validateOnly));
     for (const { topic, state, error } of validateOnly ? [] : topics) {
       if (error !== null) terminal.writeError(`${topic}: ${error}.`);
       else if (state === "present" && options.all !== true) terminal.writeError(`${topic}: ${presentText}.`);
@@ -170,12 +174,12 @@ function topicOf(topic: RecoverTopicsResponseRecoveredTopic): StoredTopic {
 
 function shown(topics: readonly StoredTopic[], validateOnly: boolean): string {
   if (topics.length === 0) return "There are no topics in remote storage.\n";
-  const rows = table(topics, {
+  const rows = formatTable(topics, {
     TOPIC: ({ topic }) => topic,
     PARTITIONS: ({ partitions }) => partitions.length || "-",
     RECORDS: ({ records, partitions }) => (partitions.length === 0 ? "-" : records),
     SIZE: ({ sizeInBytes, partitions }) => (partitions.length === 0 ? "-" : readableSize(sizeInBytes)),
-    "UP TO": ({ upToMs }) => readableTime(upToMs),
+    "UP TO": ({ upToMs }) => formatTimestamp(upToMs),
     STATE: ({ state, error }) => {
       if (state === "present") return presentText;
       return validateOnly && error !== null ? error : state;

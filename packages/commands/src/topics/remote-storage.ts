@@ -6,11 +6,11 @@ import { StartError } from "../calling/start-error.ts";
 import { addClusterOptions, addOutputOptions, withAdmin } from "../cluster-command/connection.ts";
 import { chooseTopics } from "../cluster-command/topic-names.ts";
 import { describeServers } from "../servers/cluster-servers.ts";
-import { print, printErrors, successfulOutcomes } from "../terminal/output.ts";
-import { table, unknownCell } from "../terminal/table.ts";
+import { printErrors, printResult, successfulOutcomes } from "../terminal/output.ts";
+import { formatTable, unknownCell } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { formatJournalReport, journalReportOf } from "./remote-storage-journal.ts";
-import { type RecoverOptions, recover } from "./remote-storage-recover.ts";
+import { buildJournalReport, formatJournalReport } from "./remote-storage-journal.ts";
+import { type RecoverTopicsOptions, recoverTopics } from "./remote-storage-recover.ts";
 
 const recoverWord = "recover";
 const restoreWord = "restore";
@@ -31,7 +31,7 @@ export interface RestoreResult {
 
 type Restore = (store: string, directory: string) => Promise<RestoreResult>;
 
-interface RemoteStorageOptions extends RecoverOptions {
+interface RemoteStorageOptions extends RecoverTopicsOptions {
   readonly journal?: true;
 }
 
@@ -48,7 +48,7 @@ export function define(command: Command, terminal: Terminal, restore?: Restore):
   addClusterOptions(command);
   addOutputOptions(command);
   command.action(async (names: readonly string[], options: RemoteStorageOptions) => {
-    if (names[0] === recoverWord) return recover(terminal, names.slice(1), options);
+    if (names[0] === recoverWord) return recoverTopics(terminal, names.slice(1), options);
     if (options.all === true) throw new StartError("--all is only for samsa remote-storage recover.");
     if (options.withoutSchemas === true)
       throw new StartError("--without-schemas is only for samsa remote-storage recover.");
@@ -57,17 +57,17 @@ export function define(command: Command, terminal: Terminal, restore?: Restore):
       return runRestore(terminal, restore, names.slice(1), options);
     await withAdmin(options, async (admin, kafka) => {
       const status = (await describeServers(kafka, "any")).ofBroker?.journal;
-      const journal = status && journalReportOf(status);
+      const journal = status && buildJournalReport(status);
       if (options.journal === true) {
         if (journal === undefined)
           throw new StartError("The node is not diskless, or this user may not describe the cluster.");
-        return print(terminal, options, journal, () => formatJournalReport(journal));
+        return printResult(terminal, options, journal, () => formatJournalReport(journal));
       }
       if (journal !== undefined && options.json !== true) terminal.write(`${formatJournalReport(journal)}\n`);
       const partitions = await tieredPartitions(terminal, admin, names);
       const rows = await stateOf(kafka, admin, partitions);
       printErrors(terminal, rows);
-      print(terminal, options, rows, () =>
+      printResult(terminal, options, rows, () =>
         rows.length === 0
           ? "No topic uses remote storage. `samsa topics create NAME --keep-forever` creates one.\n"
           : shown(rows),
@@ -80,13 +80,13 @@ async function runRestore(
   terminal: Terminal,
   restore: Restore,
   [store, directory, ...rest]: readonly string[],
-  options: RecoverOptions,
+  options: RecoverTopicsOptions,
 ): Promise<void> {
   if (store === undefined || directory === undefined || rest.length > 0)
     throw new StartError("Usage: samsa remote-storage restore <folder or s3://BUCKET/PREFIX> <directory>");
   const result = await restore(store, directory);
   const what = `${result.files} files (${readableSize(result.sizeInBytes)}), up to journal object ${result.lastObject}`;
-  print(terminal, options, result, () => `Restored ${what}, to ${result.directory}.\n`);
+  printResult(terminal, options, result, () => `Restored ${what}, to ${result.directory}.\n`);
 }
 
 async function tieredPartitions(terminal: Terminal, admin: Admin, names: readonly string[]): Promise<TopicPartition[]> {
@@ -155,7 +155,7 @@ async function agesOfUncopied(kafka: Kafka, rows: readonly PartitionState[]): Pr
 }
 
 function shown(rows: readonly PartitionState[]): string {
-  return table(rows, {
+  return formatTable(rows, {
     TOPIC: ({ topic }) => topic,
     PARTITION: ({ partition }) => partition,
     EARLIEST: ({ earliest }) => earliest ?? unknownCell,

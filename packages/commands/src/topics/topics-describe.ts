@@ -1,11 +1,11 @@
 /** `samsa topics describe`: shows partitions with their leaders and replicas, and the configuration of the topic. */
 import type { Admin } from "@samsa/client";
-import { describedTopics } from "../kafka-output/topics.ts";
-import { type OutputOptions, print, successfulOutcomes } from "../terminal/output.ts";
-import { table } from "../terminal/table.ts";
+import { formatTopicDescriptions } from "../kafka-output/topics.ts";
+import { type OutputOptions, printResult, successfulOutcomes } from "../terminal/output.ts";
+import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
-export interface DescribeFilters {
+export interface DescribeTopicsFilters {
   readonly topicsWithOverrides?: true;
   readonly unavailablePartitions?: true;
   readonly underReplicatedPartitions?: true;
@@ -15,7 +15,7 @@ export interface DescribeFilters {
 }
 
 /** With one of these filters, `describe` is implied. */
-export function isFiltered(filters: DescribeFilters): boolean {
+export function hasDescribeFilter(filters: DescribeTopicsFilters): boolean {
   return [
     filters.unavailablePartitions,
     filters.underReplicatedPartitions,
@@ -41,7 +41,7 @@ export async function describeTopics(
   terminal: Terminal,
   admin: Admin,
   topics: readonly Topic[],
-  options: DescribeFilters & OutputOptions,
+  options: DescribeTopicsFilters & OutputOptions,
 ): Promise<void> {
   const all = await withConfigs(terminal, admin, topics);
   const chosen = all
@@ -51,14 +51,14 @@ export async function describeTopics(
       partitions: topic.partitions.filter((partition) => isRequested(partition, topic, options)),
     }))
     .filter(({ partitions }) => partitions.length > 0);
-  print(
+  printResult(
     terminal,
     options,
     chosen.map(({ minInSyncReplicas: _, changedConfigs: __, ...topic }) => topic),
     () => chosen.map(textOf).join("\n"),
-    () => describedTopics(chosen),
+    () => formatTopicDescriptions(chosen),
   );
-  if (chosen.length === 0 && isFiltered(options)) terminal.writeMessage("No matching partitions.");
+  if (chosen.length === 0 && hasDescribeFilter(options)) terminal.writeMessage("No matching partitions.");
   if (chosen.length > 0 && options.exitCode === true) terminal.writeError("There are matching partitions.");
 }
 
@@ -81,7 +81,11 @@ async function withConfigs(terminal: Terminal, admin: Admin, topics: readonly To
 }
 
 /** A partition that matches any of the filters is shown, as in Kafka's tool. */
-function isRequested(partition: Partition, { minInSyncReplicas }: TopicWithConfigs, filters: DescribeFilters): boolean {
+function isRequested(
+  partition: Partition,
+  { minInSyncReplicas }: TopicWithConfigs,
+  filters: DescribeTopicsFilters,
+): boolean {
   const inSync = partition.inSyncReplicas.length;
   const verdicts = [
     filters.unavailablePartitions && partition.leader < 0,
@@ -96,7 +100,7 @@ function textOf({ name, id, partitions, configs }: TopicWithConfigs): string {
   const settings = Object.entries(configs).map(([key, value]) => `${key}=${value}`);
   const title = [`Topic ${name}`, `id ${id}`, ...settings].join("  ");
   const list = (brokers: readonly number[]) => (brokers.length === 0 ? "-" : brokers.join(","));
-  return `${title}\n${table(partitions, {
+  return `${title}\n${formatTable(partitions, {
     PARTITION: ({ partition }) => partition,
     LEADER: ({ leader }) => (leader < 0 ? "none" : leader),
     REPLICAS: ({ replicas }) => list(replicas),

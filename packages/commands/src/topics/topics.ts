@@ -2,7 +2,7 @@
 import type { Admin } from "@samsa/client";
 import type { Command } from "commander";
 import { StartError } from "../calling/start-error.ts";
-import { addActions, parseAction, requiredArgument } from "../cluster-command/actions.ts";
+import { addCommandActions, parseAction, requireArgument } from "../cluster-command/actions.ts";
 import {
   addClusterOptions,
   addOutputOptions,
@@ -12,20 +12,20 @@ import {
   withAdmin,
 } from "../cluster-command/connection.ts";
 import { chooseTopics } from "../cluster-command/topic-names.ts";
-import { print, successfulOutcomes } from "../terminal/output.ts";
-import { table } from "../terminal/table.ts";
+import { printResult, successfulOutcomes } from "../terminal/output.ts";
+import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { type DescribeFilters, describeTopics, isFiltered } from "./topics-describe.ts";
+import { type DescribeTopicsFilters, describeTopics, hasDescribeFilter } from "./topics-describe.ts";
 import {
   addTableOptions,
-  type TableOptions,
-  tableChange,
-  tableConfigs,
+  addUnsupportedTableHint,
+  type TopicTableOptions,
+  tableConfigChanges,
+  topicConfigsForTable,
   waitForTable,
-  withTableHint,
 } from "./with-table.ts";
 
-interface TopicsOptions extends Omit<ClusterOptions, "commandConfig">, DescribeFilters, TableOptions {
+interface TopicsOptions extends Omit<ClusterOptions, "commandConfig">, DescribeTopicsFilters, TopicTableOptions {
   readonly topic?: readonly string[];
   readonly topicId?: string;
   readonly partitions?: number;
@@ -51,7 +51,7 @@ const keepForeverConfigs = {
 const actions = ["list", "describe", "create", "alter", "delete"] as const;
 
 export function define(command: Command, terminal: Terminal): void {
-  addActions(command, actions, { asFlags: true });
+  addCommandActions(command, actions, { asFlags: true });
   command
     .option("--topic <name>", "the topic, or a pattern except for create", collectRepeatedOption)
     .option("--topic-id <id>", "describe: the topic id")
@@ -88,7 +88,7 @@ export function define(command: Command, terminal: Terminal): void {
     const requested = [...(options.topic ?? []), ...names];
     if (options.deleteConfig !== undefined)
       throw new StartError("--delete-config is not supported; use samsa configs alter topic NAME --delete-config KEY");
-    if (options.exitCode === true && !isFiltered(options))
+    if (options.exitCode === true && !hasDescribeFilter(options))
       throw new StartError("--exit-code requires a filter, such as --under-replicated.");
     await withAdmin(options, async (admin) => {
       if (action === "create") await create(terminal, admin, requested, options);
@@ -98,7 +98,7 @@ export function define(command: Command, terminal: Terminal): void {
         await show(
           terminal,
           admin,
-          { action: action ?? (isFiltered(options) ? "describe" : undefined), requested },
+          { action: action ?? (hasDescribeFilter(options) ? "describe" : undefined), requested },
           options,
         );
     });
@@ -122,12 +122,12 @@ async function show(
   // Scripts for Kafka's tool expect one name per line.
   const names = () => rows.map(({ name }) => `${name}\n`).join("");
   const overview = () =>
-    table(rows, {
+    formatTable(rows, {
       TOPIC: ({ name }) => name,
       PARTITIONS: ({ partitions }) => partitions,
       REPLICAS: ({ replicationFactor }) => replicationFactor,
     });
-  print(terminal, options, rows, action === "list" ? names : overview);
+  printResult(terminal, options, rows, action === "list" ? names : overview);
 }
 
 async function existing(
@@ -160,12 +160,12 @@ async function create(
   names: readonly string[],
   options: TopicsOptions,
 ): Promise<void> {
-  requiredArgument(names[0], "samsa topics create NAME");
+  requireArgument(names[0], "samsa topics create NAME");
   const { partitions, replicationFactor, ifNotExists } = options;
   const assignments = assignmentsOf(options);
   const configs = {
     ...(options.keepForever === true ? keepForeverConfigs : {}),
-    ...tableConfigs(options, names),
+    ...topicConfigsForTable(options, names),
     ...Object.fromEntries((options.config ?? []).map(keyAndValue)),
   };
   const outcomes = await admin.topics.create(
@@ -178,8 +178,8 @@ async function create(
     })),
   );
   const counted = outcomes.filter(({ error }) => !(ifNotExists === true && error?.code === "TOPIC_ALREADY_EXISTS"));
-  const created = successfulOutcomes(terminal, counted.map(withTableHint));
-  print(terminal, options, counted, () => created.map(({ name }) => `Created topic ${name}.\n`).join(""));
+  const created = successfulOutcomes(terminal, counted.map(addUnsupportedTableHint));
+  printResult(terminal, options, counted, () => created.map(({ name }) => `Created topic ${name}.\n`).join(""));
   if (options.table === true) for (const { name } of created) await addTable(terminal, admin, name, options);
 }
 
@@ -189,7 +189,7 @@ async function alter(
   requested: readonly string[],
   options: TopicsOptions,
 ): Promise<void> {
-  requiredArgument(requested[0], "samsa topics alter NAME --partitions NUMBER");
+  requireArgument(requested[0], "samsa topics alter NAME --partitions NUMBER");
   const { partitions } = options;
   if (options.keepForever === true) {
     if (partitions !== undefined) throw new StartError("--keep-forever and --partitions cannot be combined.");
@@ -199,7 +199,7 @@ async function alter(
     if (partitions !== undefined) throw new StartError("--table and --partitions cannot be combined.");
     return alterTables(terminal, admin, requested, options);
   }
-  tableConfigs(options, requested);
+  topicConfigsForTable(options, requested);
   if (partitions === undefined) throw new StartError("Missing --partitions; use samsa configs to change settings.");
   const assignments = assignmentsOf(options);
   const topics = await existing(admin, requested, options);
@@ -212,7 +212,7 @@ async function alter(
     })),
   );
   const altered = successfulOutcomes(terminal, outcomes);
-  print(terminal, options, outcomes, () =>
+  printResult(terminal, options, outcomes, () =>
     altered.map(({ name }) => `Topic ${name} has ${partitions} partitions.\n`).join(""),
   );
 }
@@ -229,12 +229,12 @@ async function alterTables(
 ): Promise<void> {
   const topics = await existing(admin, requested, options);
   const names = topics.map(({ name }) => name);
-  const change = tableChange(options, names);
+  const change = tableConfigChanges(options, names);
   const outcomes = await admin.configs.alter(names.map((name) => ({ type: "topic" as const, name, ...change })));
-  const altered = successfulOutcomes(terminal, outcomes.map(withTableHint));
+  const altered = successfulOutcomes(terminal, outcomes.map(addUnsupportedTableHint));
   if (options.table === true) for (const { name } of altered) await addTable(terminal, admin, name, options);
   else
-    print(terminal, options, outcomes, () =>
+    printResult(terminal, options, outcomes, () =>
       altered
         .map(
           ({ name }) => `Topic ${name} is no longer written to a table. The table's files remain.\n${resumeWarning}\n`,
@@ -246,7 +246,7 @@ async function alterTables(
 async function addTable(terminal: Terminal, admin: Admin, topic: string, options: TopicsOptions): Promise<void> {
   const made = await waitForTable({ terminal, admin }, topic, options);
   if (made !== undefined && options.json !== true)
-    print(terminal, options, made, () => `The table ${made.name} is at ${made.location}.\n`);
+    printResult(terminal, options, made, () => `The table ${made.name} is at ${made.location}.\n`);
 }
 
 async function keepForever(
@@ -259,7 +259,9 @@ async function keepForever(
   const changes = topics.map(({ name }) => ({ type: "topic" as const, name, set: keepForeverConfigs }));
   const outcomes = await admin.configs.alter(changes);
   const altered = successfulOutcomes(terminal, outcomes);
-  print(terminal, options, outcomes, () => altered.map(({ name }) => `Topic ${name} is kept for ever.\n`).join(""));
+  printResult(terminal, options, outcomes, () =>
+    altered.map(({ name }) => `Topic ${name} is kept for ever.\n`).join(""),
+  );
 }
 
 async function remove(
@@ -268,12 +270,12 @@ async function remove(
   requested: readonly string[],
   options: TopicsOptions,
 ): Promise<void> {
-  requiredArgument(requested[0], "samsa topics delete NAME");
+  requireArgument(requested[0], "samsa topics delete NAME");
   const topics = await existing(admin, requested, options);
-  if (topics.length === 0) return print(terminal, options, [], () => "");
+  if (topics.length === 0) return printResult(terminal, options, [], () => "");
   const outcomes = await admin.topics.delete(topics.map(({ name }) => name));
   const deleted = successfulOutcomes(terminal, outcomes);
-  print(terminal, options, outcomes, () => deleted.map(({ name }) => `Deleted topic ${name}.\n`).join(""));
+  printResult(terminal, options, outcomes, () => deleted.map(({ name }) => `Deleted topic ${name}.\n`).join(""));
 }
 
 function assignmentsOf({ replicaAssignment }: TopicsOptions): number[][] | undefined {

@@ -10,15 +10,15 @@ import { StartError } from "../calling/start-error.ts";
 import {
   type FoundServer,
   findServer,
+  findServerAtAddress,
   ServerNotFoundError,
   type ServerOptions,
-  serverAtAddress,
   serverKinds,
 } from "../servers/find-server.ts";
-import { CatalogUnreachableError, type TableState, TablesService } from "../tables/tables-service.ts";
+import { CatalogUnreachableError, type TableState, TablesRestClient } from "../tables/tables-service.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
-export interface TableOptions extends ServerOptions {
+export interface TopicTableOptions extends ServerOptions {
   readonly bootstrapServer: string;
   /** False for --no-table. */
   readonly table?: boolean;
@@ -57,8 +57,8 @@ export function addTableOptions(command: Command): void {
 }
 
 /** Returns the topic's configuration. Throws `StartError` if the options contradict each other. */
-export function tableConfigs(
-  { table, latest, columns, tableName, replaceTable }: TableOptions,
+export function topicConfigsForTable(
+  { table, latest, columns, tableName, replaceTable }: TopicTableOptions,
   topics: readonly string[],
 ): Readonly<Record<string, string>> {
   const [topic = "", ...others] = topics;
@@ -85,21 +85,23 @@ function checkedColumns(columns: string): string {
   }
 }
 
-/** Returns the config changes that turn a topic's table on or off. Throws like `tableConfigs`. */
-export function tableChange(
-  options: TableOptions,
+/** Returns the config changes that turn a topic's table on or off. Throws like `topicConfigsForTable`. */
+export function tableConfigChanges(
+  options: TopicTableOptions,
   topics: readonly string[],
 ): {
   readonly set: Readonly<Record<string, string>>;
   readonly remove: readonly string[];
 } {
-  const set = tableConfigs(options, topics);
+  const set = topicConfigsForTable(options, topics);
   // The listed columns remain, because they determine how the next records are read.
   return { set, remove: [tableNameKey, tableLatestKey].filter((key) => set[key] === undefined) };
 }
 
 /** Apache Kafka's controllers refuse settings that they do not know. */
-export function withTableHint<Outcome extends { readonly error?: KafkaError | undefined }>(outcome: Outcome): Outcome {
+export function addUnsupportedTableHint<Outcome extends { readonly error?: KafkaError | undefined }>(
+  outcome: Outcome,
+): Outcome {
   const message = outcome.error?.message;
   if (outcome.error === undefined || message?.includes("Unknown topic config name: samsa.table.") !== true)
     return outcome;
@@ -112,14 +114,14 @@ export function withTableHint<Outcome extends { readonly error?: KafkaError | un
 export async function waitForTable(
   { terminal, admin }: { readonly terminal: Terminal; readonly admin: Admin },
   topic: string,
-  options: TableOptions,
+  options: TopicTableOptions,
 ): Promise<TableState | undefined> {
   await using found = await findCatalog(options, terminal);
   if (found === undefined) {
     if (options.replaceTable === true) terminal.writeMessage(notReplaced(options.tableName ?? topic));
     return undefined;
   }
-  const service = new TablesService(found.url, found.access);
+  const service = new TablesRestClient(found.url, found.access);
   const endMs = Date.now() + waitMsMax;
   let isReplaced = false;
   // The server may still list a deleted topic of the same name.
@@ -167,14 +169,14 @@ export async function waitForTable(
 }
 
 /** Resolves to undefined, with a warning, if the cluster has no catalog that this command can use. */
-async function findCatalog(options: TableOptions, terminal: Terminal): Promise<FoundServer | undefined> {
+async function findCatalog(options: TopicTableOptions, terminal: Terminal): Promise<FoundServer | undefined> {
   const search = { kind: serverKinds.tables, options, terminal, urlOption: "--tables-url", waitsForIdle: true };
   try {
     return await findServer(options.tablesUrl, search);
   } catch (error) {
     if (!(error instanceof ServerNotFoundError)) throw error;
     // Brokers of earlier releases do not report their catalog.
-    if (error.reason === "unknown") return serverAtAddress(search.kind.defaultUrl, search);
+    if (error.reason === "unknown") return findServerAtAddress(search.kind.defaultUrl, search);
     terminal.writeMessage(`Cannot check whether the table exists: ${error.message}`);
     return undefined;
   }
@@ -197,7 +199,7 @@ function otherTypes({ name }: TableState): string {
 }
 
 /** Resolves to undefined if the user is not authorized, for example because the login has no password. */
-async function tablesOf(service: TablesService, terminal: Terminal): Promise<readonly TableState[] | undefined> {
+async function tablesOf(service: TablesRestClient, terminal: Terminal): Promise<readonly TableState[] | undefined> {
   try {
     return await service.list();
   } catch (error) {
@@ -209,7 +211,7 @@ async function tablesOf(service: TablesService, terminal: Terminal): Promise<rea
   }
 }
 
-async function refusalToRebuild(service: TablesService, topic: string): Promise<string | undefined> {
+async function refusalToRebuild(service: TablesRestClient, topic: string): Promise<string | undefined> {
   try {
     await service.rebuild(topic, { upgrade: true });
     return undefined;

@@ -1,6 +1,6 @@
 /** One of Connect's compacted topics, replayed into the state that it stores. */
 import type { Kafka } from "@samsa/client";
-import { kafkaReplaySource, ReplayedTopic } from "@samsa/client/internals";
+import { createKafkaReplaySource, ReplayedTopic } from "@samsa/client/internals";
 import type { Logger } from "@samsa/env";
 import { ConnectError, messageWithCauses } from "../connect-error.ts";
 
@@ -28,7 +28,7 @@ export function storageTopic(kafka: Kafka, logger: Logger, settings: TopicSettin
     );
   };
   return new ReplayedTopic({
-    source: kafkaReplaySource(kafka, { ...settings, configs: { "cleanup.policy": "compact" }, check }),
+    source: createKafkaReplaySource(kafka, { ...settings, configs: { "cleanup.policy": "compact" }, check }),
     clock: kafka.cluster.world.clock,
     logger,
     replay({ key, value, partition }) {

@@ -1,5 +1,5 @@
 /** The levels of the worker's loggers, and when they were changed. */
-import { type Clock, type LoggerLevel, type LoggerLevels, loggerLevels, rootLogger } from "@samsa/env";
+import { type Clock, type LoggerLevel, type LoggerLevels, loggerLevels, rootLoggerName } from "@samsa/env";
 
 export interface LoggerInfo {
   readonly level: LoggerLevel;
@@ -18,8 +18,8 @@ export class WorkerLoggers {
   }
 
   get names(): readonly string[] {
-    const others = [...(this.#levels?.names ?? [])].filter((name) => name !== rootLogger);
-    return [rootLogger, ...others.toSorted()];
+    const others = [...(this.#levels?.names ?? [])].filter((name) => name !== rootLoggerName);
+    return [rootLoggerName, ...others.toSorted()];
   }
 
   shown(name: string): LoggerInfo {
@@ -29,7 +29,7 @@ export class WorkerLoggers {
   /** Also changes the loggers below this one. Returns the names of all. */
   set(name: string, level: LoggerLevel): readonly string[] {
     const below = this.names.filter((each) => each === name || each.startsWith(`${name}.`));
-    const changed = name === rootLogger ? this.names : below.length === 0 ? [name] : below;
+    const changed = name === rootLoggerName ? this.names : below.length === 0 ? [name] : below;
     for (const each of changed) {
       this.#levels?.set(each, level);
       this.#changedMs.set(each, this.#clock.nowMs());

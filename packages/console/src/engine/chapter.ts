@@ -1,7 +1,7 @@
 /** What a chapter defines for the engine: a cluster, a scenario, and the user's actions. */
 import type { SimulatedClusterOptions } from "@samsa/broker/simulated";
 import type { MessageSnapshot } from "./frame.ts";
-import type { Stage } from "./stage.ts";
+import type { SimulationEnvironment } from "./stage.ts";
 
 export interface ChapterScenario<State> {
   /** The user's actions by name. If one rejects, its message is shown, and the run continues. */
@@ -17,5 +17,5 @@ export interface Chapter<State> {
   /** Which messages are drawn; all by default. */
   readonly shows?: (message: MessageSnapshot) => boolean;
   /** Resolves when the scenario is set up. */
-  readonly begin: (stage: Stage) => Promise<ChapterScenario<State>>;
+  readonly begin: (stage: SimulationEnvironment) => Promise<ChapterScenario<State>>;
 }

@@ -20,7 +20,7 @@ export function decodeRecordSnapshots(bytes: Buffer): RecordSnapshot[] {
 }
 
 /** Returns the position of the value of the record with this offset, in uncompressed bytes. */
-export function valuePosition(bytes: Buffer, wanted: number): number | undefined {
+export function findValueBytePosition(bytes: Buffer, wanted: number): number | undefined {
   let position: number | undefined;
   for (let at = 0; position === undefined && at < bytes.length; at = endOfBatch(bytes, at)) {
     forEachRecord(bytes, at, { decompressedBytesMax: inflatedBytesMax }, ({ offset, valueStart }) => {

@@ -66,7 +66,7 @@ export interface SourceReference {
 }
 
 /** An event in one or more sentences, with the code that caused it and the equivalent command for a real cluster. */
-export interface Explanation {
+export interface EventExplanation {
   readonly text: string;
   readonly code?: SourceReference;
   readonly command?: string;
@@ -74,13 +74,13 @@ export interface Explanation {
   readonly isPause?: boolean;
 }
 
-export interface Frame<State = unknown> {
+export interface SimulationFrame<State = unknown> {
   readonly atMs: number;
   readonly nodes: readonly NodeSnapshot[];
   readonly replicas: readonly ReplicaSnapshot[];
   readonly messages: readonly MessageSnapshot[];
   /** The last explanation. */
-  readonly explanation: Explanation | undefined;
+  readonly explanation: EventExplanation | undefined;
   /** The number of explanations so far, which distinguishes a repeated text from an old one. */
   readonly explanationCount: number;
   /** The number of the user's actions so far. */

@@ -1,13 +1,13 @@
 /** The engine of the introduction: a simulated cluster that runs in a browser and in Node. */
 export { chapters } from "./chapters/index.ts";
 export type {
-  Explanation,
-  Frame,
+  EventExplanation,
   MessageSnapshot,
   NodeSnapshot,
   RecordSnapshot,
   ReplicaSnapshot,
+  SimulationFrame,
   SourceReference,
 } from "./frame.ts";
-export { type ReaderAction, readActions } from "./reader-action.ts";
-export { type EngineRequest, type EngineResponse, Session } from "./session.ts";
+export { decodeUserActions, type UserAction } from "./reader-action.ts";
+export { type SimulationRequest, type SimulationResponse, SimulationSession } from "./session.ts";

@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Chapter } from "./chapter.ts";
-import type { Explanation, Frame } from "./frame.ts";
-import { Run } from "./run.ts";
+import type { EventExplanation, SimulationFrame } from "./frame.ts";
+import { ChapterSimulation } from "./run.ts";
 
 /** Four lines on a phone, with and without the button that ends a pause. */
 const charactersMax = 140;
@@ -12,9 +12,9 @@ const pauseCharactersMax = 90;
 const root = join(import.meta.dirname, "../../../..");
 
 export interface PlayedChapter<State> {
-  readonly run: Run<State>;
-  readonly frames: readonly Frame<State>[];
-  readonly last: Frame<State>;
+  readonly run: ChapterSimulation<State>;
+  readonly frames: readonly SimulationFrame<State>[];
+  readonly last: SimulationFrame<State>;
 }
 
 export type PlayedAction = readonly [name: string, argument?: string];
@@ -25,7 +25,7 @@ export async function playChapter<State>(
   actions: readonly PlayedAction[],
   { seed = 1, eachMsMax = 120_000 }: { readonly seed?: number; readonly eachMsMax?: number } = {},
 ): Promise<PlayedChapter<State>> {
-  const run = await Run.begin(chapter, seed);
+  const run = await ChapterSimulation.begin(chapter, seed);
   const frames = await run.advance(run.nowMs);
   for (const [name, argument = ""] of actions) {
     frames.push(...(await run.act(name, argument)));
@@ -38,7 +38,7 @@ export async function playChapter<State>(
   return { run, frames, last };
 }
 
-function checkExplanation({ text, isPause = false, code }: Explanation): void {
+function checkExplanation({ text, isPause = false, code }: EventExplanation): void {
   assert(text.length <= (isPause ? pauseCharactersMax : charactersMax), `too long for a phone: ${text}`);
   if (code !== undefined) checkCode(code);
 }

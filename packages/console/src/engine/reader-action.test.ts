@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import { readActions, writeActions } from "./reader-action.ts";
-import { Session } from "./session.ts";
+import { decodeUserActions, encodeUserActions } from "./reader-action.ts";
+import { SimulationSession } from "./session.ts";
 
 const action = fc.record(
   {
@@ -17,23 +17,23 @@ const action = fc.record(
 test("the introduction's user actions survive a round trip through the URL", () => {
   fc.assert(
     fc.property(fc.array(action), (actions) => {
-      const text = writeActions(actions);
+      const text = encodeUserActions(actions);
       assert.match(text, /^[\w.~%!'()*-]*$/);
-      assert.deepEqual(readActions(text), actions);
+      assert.deepEqual(decodeUserActions(text), actions);
     }),
   );
 });
 
 test("invalid actions in the introduction's URL are ignored", () => {
-  assert.deepEqual(readActions("soon.append.a~12.append.%E0~7.flip.3~~-1.flip"), [
+  assert.deepEqual(decodeUserActions("soon.append.a~12.append.%E0~7.flip.3~~-1.flip"), [
     { atMs: 7, name: "flip", argument: "3" },
   ]);
 });
 
 test("the introduction replays an action from its URL at once if the simulation is idle", async () => {
   const asked = { call: "begin", chapter: "log", seed: 1, untilMs: 0 } as const;
-  const session = new Session();
+  const session = new SimulationSession();
   const { nowMs } = await session.answer({ ...asked, actions: [] });
-  const { actions } = await session.answer({ ...asked, actions: readActions("999999999.append.late~5.nothing") });
+  const { actions } = await session.answer({ ...asked, actions: decodeUserActions("999999999.append.late~5.nothing") });
   assert.deepEqual(actions, [{ atMs: Math.ceil(nowMs), name: "append", argument: "late" }]);
 });

@@ -1,5 +1,5 @@
 /** An action of the user with its time, and its form in the URL: `1200.append.hello~1340.flip.3`. */
-export interface ReaderAction {
+export interface UserAction {
   /** Integer milliseconds of virtual time. */
   readonly atMs: number;
   readonly name: string;
@@ -7,17 +7,17 @@ export interface ReaderAction {
 }
 
 /** Keeps the URL short enough to share. */
-export const readerActionsMax = 200;
+export const userActionsMax = 200;
 
-export function writeActions(actions: readonly ReaderAction[]): string {
+export function encodeUserActions(actions: readonly UserAction[]): string {
   return actions
     .map(({ atMs, name, argument }) => [atMs, name, ...(argument === "" ? [] : [escapeText(argument)])].join("."))
     .join("~");
 }
 
 /** Ignores invalid actions, since anybody can edit a URL. */
-export function readActions(text: string): ReaderAction[] {
-  return text.split("~", readerActionsMax).flatMap((part) => {
+export function decodeUserActions(text: string): UserAction[] {
+  return text.split("~", userActionsMax).flatMap((part) => {
     const [, at, name, argument] = /^(\d{1,9})\.([a-zA-Z]+)(?:\.([^.]*))?$/.exec(part) ?? [];
     if (at === undefined || name === undefined) return [];
     try {

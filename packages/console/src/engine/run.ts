@@ -6,11 +6,11 @@
  */
 import { messageOf } from "@samsa/env";
 import type { Chapter, ChapterScenario } from "./chapter.ts";
-import type { Frame } from "./frame.ts";
+import type { SimulationFrame } from "./frame.ts";
 import { MessagesInFlight } from "./messages-in-flight.ts";
-import { type ReaderAction, readerActionsMax } from "./reader-action.ts";
+import { type UserAction, userActionsMax } from "./reader-action.ts";
 import { ReplicaSnapshots } from "./replica-snapshots.ts";
-import { Stage } from "./stage.ts";
+import { SimulationEnvironment } from "./stage.ts";
 
 /** The maximum virtual time of a run. */
 const runMsMax = 600_000;
@@ -19,17 +19,17 @@ const framesOfCallMax = 500;
 const eventsOfStartMax = 1_000_000;
 const eventsOfMomentMax = 100_000;
 
-export interface AdvanceOptions {
+export interface SimulationAdvanceOptions {
   readonly framesMax?: number;
   readonly isPausing?: boolean;
 }
 
-export class Run<State = unknown> {
+export class ChapterSimulation<State = unknown> {
   readonly #chapter: Chapter<State>;
-  readonly #stage: Stage;
+  readonly #stage: SimulationEnvironment;
   readonly #messages: MessagesInFlight;
   readonly #replicas: ReplicaSnapshots;
-  readonly actions: ReaderAction[] = [];
+  readonly actions: UserAction[] = [];
   #play: ChapterScenario<State> | undefined;
   #actionsUnderWay = 0;
   #isEndExplained = false;
@@ -37,14 +37,14 @@ export class Run<State = unknown> {
 
   private constructor(chapter: Chapter<State>, seed: number) {
     this.#chapter = chapter;
-    this.#stage = new Stage(seed, chapter.cluster);
+    this.#stage = new SimulationEnvironment(seed, chapter.cluster);
     this.#messages = new MessagesInFlight(() => this.#stage.simulation.nowMs);
     this.#replicas = new ReplicaSnapshots(this.#stage.cluster);
   }
 
   /** Resolves when the chapter is set up. */
-  static async begin<State>(chapter: Chapter<State>, seed: number): Promise<Run<State>> {
-    const run = new Run(chapter, seed);
+  static async begin<State>(chapter: Chapter<State>, seed: number): Promise<ChapterSimulation<State>> {
+    const run = new ChapterSimulation(chapter, seed);
     const { simulation, cluster } = run.#stage;
     simulation.network.observe(run.#messages);
     const begun = cluster.start().then(() => chapter.begin(run.#stage));
@@ -82,8 +82,8 @@ export class Run<State = unknown> {
    */
   async advance(
     untilMs: number,
-    { framesMax = framesOfCallMax, isPausing = false }: AdvanceOptions = {},
-  ): Promise<Frame<State>[]> {
+    { framesMax = framesOfCallMax, isPausing = false }: SimulationAdvanceOptions = {},
+  ): Promise<SimulationFrame<State>[]> {
     const frames = this.#changed();
     const count = this.#stage.explanationCount;
     const isPaused = (): boolean =>
@@ -101,7 +101,7 @@ export class Run<State = unknown> {
   /**
    * Runs an action at that time, which is the next whole millisecond by default. Earlier events are processed first.
    */
-  async act(name: string, argument: string, atMs = Math.ceil(this.nowMs)): Promise<Frame<State>[]> {
+  async act(name: string, argument: string, atMs = Math.ceil(this.nowMs)): Promise<SimulationFrame<State>[]> {
     const frames = this.#changed();
     while (!this.isQuiet && (await this.#takeMoment(atMs))) frames.push(...this.#changed());
     // Time does not pass while the run is quiet, whatever times a manipulated URL contains.
@@ -130,11 +130,11 @@ export class Run<State = unknown> {
     await this.#stage.simulation.run({ untilMs: this.nowMs, eventsMax: eventsOfMomentMax });
   }
 
-  #begin(action: ReaderAction): void {
+  #begin(action: UserAction): void {
     const work = this.#play?.actions[action.name];
     if (work === undefined) return;
-    if (this.actions.length >= readerActionsMax) {
-      this.#stage.explain(`After ${readerActionsMax} actions this run is full. Start over.`);
+    if (this.actions.length >= userActionsMax) {
+      this.#stage.explain(`After ${userActionsMax} actions this run is full. Start over.`);
       return;
     }
     this.actions.push(action);
@@ -144,13 +144,13 @@ export class Run<State = unknown> {
       .finally(() => this.#actionsUnderWay--);
   }
 
-  get #shownMessages(): Frame["messages"] {
+  get #shownMessages(): SimulationFrame["messages"] {
     const { shows = () => true } = this.#chapter;
     return this.#messages.all.filter(shows);
   }
 
   /** Returns the current frame, if it differs from the last one. */
-  #changed(): Frame<State>[] {
+  #changed(): SimulationFrame<State>[] {
     const { explanation, explanationCount, done, outcomes } = this.#stage;
     const play = this.#play;
     if (play === undefined) return [];

@@ -4,7 +4,7 @@ import type { ChapterScenario } from "./chapter.ts";
 type Actions = ChapterScenario<unknown>["actions"];
 
 /** Each action starts when the previous one has settled. */
-export function serializeActions(actions: Actions): Actions {
+export function runActionsInSequence(actions: Actions): Actions {
   let last: Promise<void> = Promise.resolve();
   const waiting = (work: Actions[string]) => (argument: string) => {
     const begun = last.then(() => work(argument));

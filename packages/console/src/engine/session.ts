@@ -1,51 +1,51 @@
 /** The engine's side of a figure: one run at a time, which is restarted when the user goes back in time. */
 import { chapters } from "./chapters/index.ts";
-import type { Frame } from "./frame.ts";
-import type { ReaderAction } from "./reader-action.ts";
-import { Run } from "./run.ts";
+import type { SimulationFrame } from "./frame.ts";
+import type { UserAction } from "./reader-action.ts";
+import { ChapterSimulation } from "./run.ts";
 
-export type EngineRequest =
+export type SimulationRequest =
   /** Restarts the run, repeats these actions, and advances to `untilMs`. */
   | {
       readonly call: "begin";
       readonly chapter: string;
       readonly seed: number;
-      readonly actions: readonly ReaderAction[];
+      readonly actions: readonly UserAction[];
       readonly untilMs: number;
     }
   /** Ends early at an explanation that the user has to read. */
   | { readonly call: "advance"; readonly untilMs: number; readonly framesMax: number }
   | { readonly call: "act"; readonly name: string; readonly argument: string };
 
-export interface EngineResponse {
+export interface SimulationResponse {
   /** The new frames; after `begin` all of them. */
-  readonly frames: readonly Frame[];
+  readonly frames: readonly SimulationFrame[];
   readonly nowMs: number;
-  readonly actions: readonly ReaderAction[];
+  readonly actions: readonly UserAction[];
   readonly isQuiet: boolean;
   readonly isOver: boolean;
   readonly traceHash: string;
 }
 
-export class Session {
-  #run: Run | undefined;
+export class SimulationSession {
+  #run: ChapterSimulation | undefined;
 
-  async answer(asked: EngineRequest): Promise<EngineResponse> {
+  async answer(asked: SimulationRequest): Promise<SimulationResponse> {
     const frames = asked.call === "begin" ? await this.#begin(asked) : await this.#goOn(asked);
     const run = this.#running;
     const { nowMs, isQuiet, isOver, traceHash } = run;
     return { frames, nowMs, actions: [...run.actions], isQuiet, isOver, traceHash };
   }
 
-  get #running(): Run {
+  get #running(): ChapterSimulation {
     if (this.#run === undefined) throw new Error("No run has begun.");
     return this.#run;
   }
 
-  async #begin({ chapter, seed, actions, untilMs }: EngineRequest & { call: "begin" }): Promise<Frame[]> {
+  async #begin({ chapter, seed, actions, untilMs }: SimulationRequest & { call: "begin" }): Promise<SimulationFrame[]> {
     const wanted = chapters[chapter];
     if (wanted === undefined) throw new Error(`There is no chapter ${chapter}.`);
-    const run = await Run.begin(wanted, seed);
+    const run = await ChapterSimulation.begin(wanted, seed);
     this.#run = run;
     const frames = await run.advance(run.nowMs);
     for (const { name, argument, atMs } of actions) frames.push(...(await run.act(name, argument, atMs)));
@@ -53,7 +53,7 @@ export class Session {
     return frames;
   }
 
-  #goOn(asked: Exclude<EngineRequest, { call: "begin" }>): Promise<Frame[]> {
+  #goOn(asked: Exclude<SimulationRequest, { call: "begin" }>): Promise<SimulationFrame[]> {
     const run = this.#running;
     return asked.call === "act"
       ? run.act(asked.name, asked.argument)

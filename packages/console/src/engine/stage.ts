@@ -6,18 +6,18 @@ import { SimulatedCluster, type SimulatedClusterOptions } from "@samsa/broker/si
 import { Kafka, type KafkaOptions } from "@samsa/client";
 import { sleep } from "@samsa/env";
 import { createSimulation, type Simulation } from "@samsa/env/simulated";
-import type { Explanation } from "./frame.ts";
+import type { EventExplanation } from "./frame.ts";
 
 /** The network latency is long enough to watch the messages. */
 const latencyUs = { min: 40_000, max: 60_000 };
 const lookAgainMs = 5;
 
-export class Stage {
+export class SimulationEnvironment {
   readonly simulation: Simulation;
   readonly cluster: SimulatedCluster;
   readonly done = new Set<string>();
   readonly outcomes: Record<string, string> = {};
-  explanation: Explanation | undefined;
+  explanation: EventExplanation | undefined;
   explanationCount = 0;
 
   constructor(seed: number, options: SimulatedClusterOptions) {
@@ -46,13 +46,13 @@ export class Stage {
     while (!condition()) await this.sleep(lookAgainMs);
   }
 
-  explain(text: string, more: Omit<Explanation, "text"> = {}): void {
+  explain(text: string, more: Omit<EventExplanation, "text"> = {}): void {
     this.explanation = { text, ...more };
     this.explanationCount++;
   }
 
   /** Explains what has just happened in the middle of an action. The page continues when the user tells it to. */
-  async tell(text: string, more: Omit<Explanation, "text" | "isPause"> = {}): Promise<void> {
+  async tell(text: string, more: Omit<EventExplanation, "text" | "isPause"> = {}): Promise<void> {
     this.explain(text, { ...more, isPause: true });
     // What happens next belongs to another frame.
     await this.sleep(1);

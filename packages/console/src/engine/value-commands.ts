@@ -1,21 +1,21 @@
 /** The commands in a log, such as `+2`, `×3` and `−1`, and the value V that results from them. */
 /** Maximum length of the user's input; longer input is truncated. */
-export const wordCharactersMax = 24;
+export const inputCharactersMax = 24;
 
-export interface ValueCommand {
+export interface ArithmeticCommand {
   readonly sign: "+" | "−" | "×";
   readonly number: number;
 }
 
 /** Returns undefined for a word that is not a command. */
-export function readCommand(text: string): ValueCommand | undefined {
+export function parseArithmeticCommand(text: string): ArithmeticCommand | undefined {
   const [, sign, digits] = /^([+−×*x-])\s?(\d{1,4})$/.exec(text.trim()) ?? [];
   if (sign === undefined) return undefined;
   return { sign: sign === "+" ? "+" : sign === "−" || sign === "-" ? "−" : "×", number: Number(digits) };
 }
 
-export function applyCommand(value: number, text: string): number {
-  const command = readCommand(text);
+export function applyArithmeticCommand(value: number, text: string): number {
+  const command = parseArithmeticCommand(text);
   if (command === undefined) return value;
   const { sign, number } = command;
   if (sign === "+") return value + number;
@@ -23,5 +23,5 @@ export function applyCommand(value: number, text: string): number {
 }
 
 export function valueAfterCommands(texts: readonly string[]): number {
-  return texts.reduce(applyCommand, 0);
+  return texts.reduce(applyArithmeticCommand, 0);
 }

@@ -1,9 +1,9 @@
 /** A consumer on its own host that follows the commands in a log, and has the resulting value V. */
 import { type Kafka, text } from "@samsa/client";
-import type { Stage } from "./stage.ts";
-import { applyCommand } from "./value-commands.ts";
+import type { SimulationEnvironment } from "./stage.ts";
+import { applyArithmeticCommand } from "./value-commands.ts";
 
-export interface ValueReaderOptions {
+export interface ArithmeticConsumerOptions {
   readonly host: string;
   readonly topic: string;
   /** The first offset to read; 0 by default. */
@@ -15,14 +15,14 @@ export interface ValueReaderOptions {
   readonly follow?: (value: number, command: string) => number;
 }
 
-export class ValueReader {
+export class ArithmeticConsumer {
   /** The initial value, and the value after each entry. */
   readonly values: number[];
   readonly #from: number;
   readonly #kafka: Kafka;
   #waiting: { readonly end: number; readonly resolve: () => void }[] = [];
 
-  constructor(stage: Stage, options: ValueReaderOptions) {
+  constructor(stage: SimulationEnvironment, options: ArithmeticConsumerOptions) {
     this.#from = options.from ?? 0;
     this.values = [options.value ?? 0];
     this.#kafka = stage.client(options.host);
@@ -48,8 +48,8 @@ export class ValueReader {
     return this.#kafka.close();
   }
 
-  async #read(stage: Stage, options: ValueReaderOptions): Promise<void> {
-    const { topic, entryMs = 0, follow: obey = applyCommand } = options;
+  async #read(stage: SimulationEnvironment, options: ArithmeticConsumerOptions): Promise<void> {
+    const { topic, entryMs = 0, follow: obey = applyArithmeticCommand } = options;
     const partitions = [{ topic, partition: 0, offset: this.#from }];
     for await (const { value } of this.#kafka.consumer({ partitions, value: text })) {
       if (entryMs > 0) await stage.sleep(entryMs);

@@ -1,34 +1,34 @@
 /** The routes that the page uses for the cluster: `POST /api/<operation>`, `/live` for updates, and downloads. */
 import type { FastifyInstance } from "fastify";
 import { Value } from "typebox/value";
-import { failureOf, type RequiredPermissions, statusOf, withHint } from "./failure.ts";
+import { addPermissionHint, httpStatusForError, type RequiredPermissions, toErrorDto } from "./failure.ts";
 import { serveFeeds } from "./feeds-of-page.ts";
-import { feeds } from "./live/index.ts";
-import type { AnyOperation } from "./operation.ts";
-import { operations } from "./operations/index.ts";
-import { serveRecords } from "./records/record-download.ts";
-import { serveExports } from "./selection/export-download.ts";
+import { liveFeeds } from "./live/index.ts";
+import type { UntypedApiOperation } from "./operation.ts";
+import { apiOperations } from "./operations/index.ts";
+import { registerRecordDownloadRoutes } from "./records/record-download.ts";
+import { registerExportRoutes } from "./selection/export-download.ts";
 import type { ContextResolver, SessionResolver } from "./sign-in/access.ts";
 import { insecurePasswordError } from "./sign-in/sign-in-error.ts";
 
-export function serveCluster(server: FastifyInstance, sessionOf: SessionResolver): void {
+export function registerClusterRoutes(server: FastifyInstance, sessionOf: SessionResolver): void {
   const contextOf: ContextResolver = (request) => sessionOf(request).context;
-  for (const [name, operation] of Object.entries(operations)) addOperation(server, name, operation, contextOf);
+  for (const [name, operation] of Object.entries(apiOperations)) addOperation(server, name, operation, contextOf);
   server.get("/live", { websocket: true }, (socket, request) => {
     const { context, ended } = sessionOf(request);
     const close = () => socket.close();
     ended.addEventListener("abort", close);
     socket.on("close", () => ended.removeEventListener("abort", close));
-    serveFeeds(socket, context, feeds);
+    serveFeeds(socket, context, liveFeeds);
   });
-  serveRecords(server, contextOf);
-  serveExports(server, contextOf);
+  registerRecordDownloadRoutes(server, contextOf);
+  registerExportRoutes(server, contextOf);
 }
 
 function addOperation(
   server: FastifyInstance,
   name: string,
-  operation: AnyOperation,
+  operation: UntypedApiOperation,
   contextOf: ContextResolver,
 ): void {
   server.post(`/api/${name}`, async (request, reply) => {
@@ -44,9 +44,13 @@ function addOperation(
       const result = await operation.handle(context, request.body as never);
       // A write operation returns the errors of the individual changes.
       const isRefusals = operation.access === "write" && Array.isArray(result);
-      return { result: isRefusals ? result.map((refusal) => withHint(refusal, needs, context.userName)) : result };
+      return {
+        result: isRefusals ? result.map((refusal) => addPermissionHint(refusal, needs, context.userName)) : result,
+      };
     } catch (error) {
-      return reply.code(statusOf(error)).send({ error: withHint(failureOf(error), needs, context.userName) });
+      return reply
+        .code(httpStatusForError(error))
+        .send({ error: addPermissionHint(toErrorDto(error), needs, context.userName) });
     }
   });
 }

@@ -10,7 +10,7 @@ export function requireConnectWorker({ connect }: ConsoleContext): ConnectWorker
 
 const texts = Type.Record(Type.String(), Type.String());
 
-export const newConnector = Type.Object({
+export const newConnectorSchema = Type.Object({
   connector: Type.String(),
   plugin: Type.String({ minLength: 1 }),
   settings: texts,
@@ -18,16 +18,16 @@ export const newConnector = Type.Object({
   passwords: texts,
 });
 
-export const editedConnector = Type.Object({
-  ...newConnector.properties,
+export const editedConnectorSchema = Type.Object({
+  ...newConnectorSchema.properties,
   /** The passwords that remain as they are, by the names of their settings. */
   kept: Type.Array(Type.String()),
 });
 
-type Input = Static<typeof newConnector>;
+type Input = Static<typeof newConnectorSchema>;
 
 /** A reference such as `${env:NAME}` is no secret. */
-export function hasPassword({ passwords }: Input): boolean {
+export function hasLiteralPassword({ passwords }: Input): boolean {
   return Object.values(passwords).some((value) => !/^\$\{[^}]*\}$/.test(value));
 }
 

@@ -182,14 +182,14 @@ export interface SignedInUser {
 }
 
 /** The clusters that one page shows, each below an address of its own. */
-export interface Clusters {
+export interface ClusterList {
   readonly names: readonly string[];
   /** The cluster of this console. */
   readonly here: string;
 }
 
 /** The dependencies that all users share. */
-export interface SharedContext {
+export interface SharedConsoleContext {
   readonly clock: Clock;
   /** The bootstrap servers for the commands on the page. */
   readonly bootstrapServers: string;
@@ -213,12 +213,12 @@ export interface SharedContext {
   /** The same for the SQL server. */
   readonly sqlFor?: ((kafka: Kafka, user?: SignedInUser) => SqlServer) | undefined;
   /** Undefined if the page shows one cluster. */
-  readonly clusters?: Clusters | undefined;
+  readonly clusters?: ClusterList | undefined;
   /** The name of the file with the login, for the commands on the page. */
   readonly loginFile?: string | undefined;
 }
 
-export interface ConsoleContext extends SharedContext {
+export interface ConsoleContext extends SharedConsoleContext {
   readonly kafka: Kafka;
   readonly admin: Admin;
   readonly registry?: SchemaRegistry | undefined;

@@ -16,7 +16,7 @@ const pieceBytes = 131_072;
 const blockBytes = 4096;
 const bytesOfTurn = 1_048_576;
 
-export interface DiskTimes {
+export interface DiskBenchmarkResult {
   readonly writeInOrderMs: number;
   readonly writeAtRandomMs: number;
   readonly readInOrderMs: number;
@@ -25,7 +25,7 @@ export interface DiskTimes {
 
 type Call = (file: number, bytes: Buffer, offset: number, length: number, position: number) => number;
 
-export async function measureDiskTimes(clock: Clock): Promise<DiskTimes> {
+export async function runDiskBenchmark(clock: Clock): Promise<DiskBenchmarkResult> {
   const directory = await mkdtemp(join(tmpdir(), "samsa-disk-"));
   try {
     const file = openSync(join(directory, "blocks"), "wx+");
@@ -35,7 +35,7 @@ export async function measureDiskTimes(clock: Clock): Promise<DiskTimes> {
   }
 }
 
-async function measureFile(file: number, clock: Clock): Promise<DiskTimes> {
+async function measureFile(file: number, clock: Clock): Promise<DiskBenchmarkResult> {
   const turn = (): Promise<void> => new Promise((resolve) => clock.defer(resolve));
   const sync = promisify(fdatasync);
 

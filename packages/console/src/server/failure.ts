@@ -6,7 +6,7 @@
 import { KafkaError } from "@samsa/client";
 import { messageOf } from "@samsa/env";
 
-export interface Failure {
+export interface ErrorDto {
   readonly code: string;
   readonly message: string;
   /** The arguments of the `samsa` command that solves the problem. */
@@ -33,19 +33,19 @@ export function errorMessageOf(error: unknown): string {
   return messageOf(error);
 }
 
-export function failureOf(error: unknown): Failure {
+export function toErrorDto(error: unknown): ErrorDto {
   return { code: KafkaError.is(error) ? error.code : "UNEXPECTED", message: errorMessageOf(error) };
 }
 
 /** The HTTP status for an operation that has failed with this error. */
-export function statusOf(error: unknown): number {
+export function httpStatusForError(error: unknown): number {
   if (!KafkaError.is(error)) return 500;
   if (Object.hasOwn(notAllowed, error.code)) return 403;
   return error.retriable ? 503 : 422;
 }
 
 /** `userName` is the user who was refused, if known. */
-export function withHint(failure: Failure, needs: RequiredPermissions, userName = "NAME"): Failure {
+export function addPermissionHint(failure: ErrorDto, needs: RequiredPermissions, userName = "NAME"): ErrorDto {
   const [kind] = notAllowed[failure.code] ?? [];
   const [operation, name] = (kind && needs[kind]) ?? [];
   if (kind === undefined || operation === undefined) return failure;

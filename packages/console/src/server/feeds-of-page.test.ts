@@ -7,10 +7,10 @@ import { Type } from "typebox";
 import type { WebSocket } from "ws";
 import type { ConsoleContext } from "./context.ts";
 import { serveFeeds } from "./feeds-of-page.ts";
-import { feed } from "./operation.ts";
+import { defineLiveFeed } from "./operation.ts";
 
 /** Counts until the page stops it, and then says where it has stopped. */
-const count = feed({
+const count = defineLiveFeed({
   access: "write",
   input: Type.Object({}),
   async run(_, __, push: (state: string) => void, signal) {

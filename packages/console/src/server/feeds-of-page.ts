@@ -11,8 +11,8 @@ import type { Static, TSchema } from "typebox";
 import { Value } from "typebox/value";
 import type { WebSocket } from "ws";
 import type { ConsoleContext } from "./context.ts";
-import { failureOf } from "./failure.ts";
-import type { AnyFeed } from "./operation.ts";
+import { toErrorDto } from "./failure.ts";
+import type { UntypedLiveFeed } from "./operation.ts";
 
 /** More than any page uses. */
 const feedsMax = 50;
@@ -39,7 +39,11 @@ interface OpenFeed {
   close(): void;
 }
 
-export function serveFeeds(socket: WebSocket, context: ConsoleContext, feeds: Readonly<Record<string, AnyFeed>>): void {
+export function serveFeeds(
+  socket: WebSocket,
+  context: ConsoleContext,
+  feeds: Readonly<Record<string, UntypedLiveFeed>>,
+): void {
   const open = new Map<number, OpenFeed>();
   const send = (message: object): void => {
     if (socket.bufferedAmount > unsentBytesMax) socket.terminate();
@@ -103,7 +107,12 @@ function messageOf(text: string): Message {
   }
 }
 
-function follow(feed: AnyFeed, input: unknown, context: ConsoleContext, send: (response: object) => void): OpenFeed {
+function follow(
+  feed: UntypedLiveFeed,
+  input: unknown,
+  context: ConsoleContext,
+  send: (response: object) => void,
+): OpenFeed {
   const ending = new AbortController();
   let isClosed = false;
   let isTaken = true;
@@ -121,7 +130,7 @@ function follow(feed: AnyFeed, input: unknown, context: ConsoleContext, send: (r
     sendWaiting();
   };
   feed.run(context, input as never, push, ending.signal).catch((error: unknown) => {
-    if (!isClosed) send({ error: failureOf(error) });
+    if (!isClosed) send({ error: toErrorDto(error) });
   });
   return {
     taken() {

@@ -4,10 +4,10 @@
  * an allowed name, and requests that can change something or stay open must have the console's own origin.
  */
 import type { FastifyInstance, FastifyRequest } from "fastify";
-import { foreignHost } from "./foreign-host.ts";
+import { findDisallowedHost } from "./foreign-host.ts";
 
 /** `allowedHosts` are further names of the console. One with a port is that of a proxy. */
-export function originGuard(server: FastifyInstance, allowedHosts: readonly string[]): void {
+export function registerOriginCheck(server: FastifyInstance, allowedHosts: readonly string[]): void {
   const allowed = allowedHosts.map((name) => name.toLowerCase());
   const origins = new Set(allowed.flatMap(originsOf));
   server.addHook("onRequest", async (request, reply) => {
@@ -25,7 +25,7 @@ function hostOf({ headers }: FastifyRequest): string {
 }
 
 function foreignName(request: FastifyRequest, names: readonly string[]): string | undefined {
-  const name = foreignHost(request.headers, names);
+  const name = findDisallowedHost(request.headers, names);
   if (name === undefined) return undefined;
   return `The console does not accept the host name ${name}. Add it to samsa.console.hosts, or open the page by the machine's address.`;
 }

@@ -6,12 +6,12 @@ export type {
   RemoteStorageInfo,
   SchemaReader,
   SegmentInfo,
-  SharedContext,
+  SharedConsoleContext,
   SignedInUser,
   TablesCatalog,
 } from "./context.ts";
-export { feeds } from "./live/index.ts";
-export { offlineIntroduction } from "./offline-introduction.ts";
+export { liveFeeds } from "./live/index.ts";
+export { buildOfflineIntroduction } from "./offline-introduction.ts";
 export type { SchemaRegistry } from "./schema-registry.ts";
 export { type ConsoleServerOptions, createConsoleServer } from "./server.ts";
 export type { PersistentQuerySummary, SqlOutput, SqlRunOptions, SqlServer } from "./sql-server.ts";

@@ -21,7 +21,7 @@ interface Operation<Input extends TSchema, Output> {
  * Any operation, for callers that validate the input with its schema. Comparing the exact types would slow down the
  * compiler.
  */
-export interface AnyOperation {
+export interface UntypedApiOperation {
   readonly access: "read" | "write";
   hasSecrets?(input: never): boolean;
   readonly input: TSchema;
@@ -30,7 +30,9 @@ export interface AnyOperation {
 }
 
 /** Lets the compiler infer the types of an operation. */
-export function operation<Input extends TSchema, Output>(definition: Operation<Input, Output>): typeof definition {
+export function defineApiOperation<Input extends TSchema, Output>(
+  definition: Operation<Input, Output>,
+): typeof definition {
   return definition;
 }
 
@@ -39,7 +41,7 @@ export function operation<Input extends TSchema, Output>(definition: Operation<I
  * page has not received yet, unless the feed combines them with `join`. When the page stops a feed, the signal aborts,
  * and the states until `run` ends are still sent.
  */
-export interface Feed<Input extends TSchema, State> {
+export interface LiveFeed<Input extends TSchema, State> {
   /** A feed that writes reports the progress of a long change. A read-only console refuses it. */
   readonly access?: "write";
   readonly input: Input;
@@ -50,7 +52,7 @@ export interface Feed<Input extends TSchema, State> {
 }
 
 /** Any feed, for callers that validate the input with its schema. */
-export interface AnyFeed {
+export interface UntypedLiveFeed {
   readonly access?: "write";
   readonly input: TSchema;
   run(context: ConsoleContext, input: never, push: (state: unknown) => void, signal: AbortSignal): Promise<void>;
@@ -58,6 +60,6 @@ export interface AnyFeed {
 }
 
 /** Lets the compiler infer the types of a feed. */
-export function feed<Input extends TSchema, State>(definition: Feed<Input, State>): typeof definition {
+export function defineLiveFeed<Input extends TSchema, State>(definition: LiveFeed<Input, State>): typeof definition {
   return definition;
 }

@@ -2,21 +2,21 @@
 import { KafkaError } from "@samsa/client";
 import { type Static, Type } from "typebox";
 
-export const schemaInput = Type.Object({
+export const newSchemaInputSchema = Type.Object({
   subject: Type.String({ minLength: 1 }),
   schemaType: Type.Enum(["AVRO", "JSON", "PROTOBUF"]),
   schema: Type.String(),
   references: Type.Array(Type.Object({ name: Type.String(), subject: Type.String(), version: Type.Integer() })),
 });
 
-export type NewSchema = Static<typeof schemaInput>;
+export type NewSchema = Static<typeof newSchemaInputSchema>;
 
 export interface RegisteredSchema extends NewSchema {
   readonly version: number;
   readonly id: number;
 }
 
-export interface SchemaCheck {
+export interface SchemaCheckResult {
   readonly outcome: "compatible" | "incompatible" | "invalid";
   /** The registry's reasons. */
   readonly messages: readonly string[];
@@ -32,7 +32,7 @@ export interface SchemaRegistry {
   /** Returns the subject's level, or else the registry's default. */
   compatibility(subject: string): Promise<string>;
   setCompatibility(subject: string, level: string): Promise<void>;
-  check(schema: NewSchema): Promise<SchemaCheck>;
+  check(schema: NewSchema): Promise<SchemaCheckResult>;
   /** Returns the version, which is an earlier one if the subject has the schema already. */
   register(schema: NewSchema): Promise<number>;
 }

@@ -9,7 +9,7 @@ import { after, test } from "node:test";
 import { brotliCompressSync } from "node:zlib";
 import { Kafka } from "@samsa/client";
 import { createRealWorld, silentLogger } from "@samsa/env";
-import { operations } from "./operations/index.ts";
+import { apiOperations } from "./operations/index.ts";
 import { createConsoleServer } from "./server.ts";
 
 const pagesDirectory = mkdtempSync(join(tmpdir(), "samsa-pages-"));
@@ -169,7 +169,7 @@ test("a body that is too large is refused before it is read", async () => {
 test("a read-only console rejects every write operation, whatever its input", async () => {
   await using console = await serve({ isReadOnly: true });
   const headers = { host: "localhost", origin: "http://localhost", ...json };
-  for (const [name, { access }] of Object.entries(operations)) {
+  for (const [name, { access }] of Object.entries(apiOperations)) {
     const response = await console.ask(headers, { method: "POST", path: `/api/${name}`, body: '"no input"' });
     assert.equal(response.statusCode, access === "write" ? refused : letThrough, name);
   }

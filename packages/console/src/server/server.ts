@@ -8,14 +8,14 @@ import { join } from "node:path";
 import fastifyStatic from "@fastify/static";
 import fastifyWebsocket from "@fastify/websocket";
 import Fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from "fastify";
-import { serveCluster } from "./cluster-routes.ts";
+import { registerClusterRoutes } from "./cluster-routes.ts";
 import { serveCompressedAssets } from "./compressed-assets.ts";
-import type { ConsoleContext, SharedContext } from "./context.ts";
-import { originGuard } from "./guard.ts";
-import { engineScript } from "./offline-introduction.ts";
-import { requireSession, sharedSession } from "./sign-in/access.ts";
-import { type Authenticator, Sessions } from "./sign-in/sessions.ts";
-import { serveSignIn } from "./sign-in/sign-in-routes.ts";
+import type { ConsoleContext, SharedConsoleContext } from "./context.ts";
+import { registerOriginCheck } from "./guard.ts";
+import { readSimulationScript } from "./offline-introduction.ts";
+import { createSharedSessionResolver, requireSession } from "./sign-in/access.ts";
+import { type Authenticator, SessionStore } from "./sign-in/sessions.ts";
+import { registerSignInRoutes } from "./sign-in/sign-in-routes.ts";
 
 /** Enough for a produced record with the brokers' default size limit, in base64. */
 const bodyBytesMax = 16 * 1024 * 1024;
@@ -56,7 +56,7 @@ interface OneLogin {
 /** Each user signs in. */
 interface OwnLogins {
   readonly people: Authenticator;
-  readonly surroundings: SharedContext;
+  readonly surroundings: SharedConsoleContext;
 }
 
 export type ConsoleServerOptions = PageOptions & (OneLogin | OwnLogins);
@@ -76,12 +76,15 @@ export async function createConsoleServer(options: ConsoleServerOptions): Promis
   });
   // Registered before the guard, because it closes the sockets of rejected WebSockets.
   await server.register(fastifyWebsocket, { options: { maxPayload: 1024 * 1024 } });
-  originGuard(server, allowedHosts);
-  const sessions = "people" in options ? new Sessions(options.people, options.surroundings) : options.context;
+  registerOriginCheck(server, allowedHosts);
+  const sessions = "people" in options ? new SessionStore(options.people, options.surroundings) : options.context;
   const { clusters } = "people" in options ? options.surroundings : options.context;
-  serveSignIn(server, sessions instanceof Sessions ? sessions : undefined, clusters);
+  registerSignInRoutes(server, sessions instanceof SessionStore ? sessions : undefined, clusters);
   await server.register(async (inside) => {
-    serveCluster(inside, sessions instanceof Sessions ? requireSession(inside, sessions) : sharedSession(sessions));
+    registerClusterRoutes(
+      inside,
+      sessions instanceof SessionStore ? requireSession(inside, sessions) : createSharedSessionResolver(sessions),
+    );
   });
   // One route for each file, because the URL of a view may have characters that are invalid in a file name.
   await server.register(fastifyStatic, { root: pagesDirectory, wildcard: false, index: false });
@@ -91,7 +94,7 @@ export async function createConsoleServer(options: ConsoleServerOptions): Promis
   server.get("/introduction", (request, reply) => sendPage(request, reply, introduction));
   let engine: string | undefined;
   server.get("/introduction/engine.js", (_, reply) => {
-    engine ??= engineScript(pagesDirectory);
+    engine ??= readSimulationScript(pagesDirectory);
     return reply.type("text/javascript; charset=utf-8").send(engine);
   });
   // Every other path is a view of the page, except for files of a page that is older than this server.

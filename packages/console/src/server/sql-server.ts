@@ -10,7 +10,7 @@ export interface SqlSource {
 }
 
 /** The names that the editor completes. */
-export interface SqlNames {
+export interface SqlCompletionNames {
   readonly sources: readonly SqlSource[];
   readonly functions: readonly string[];
   readonly keywords: readonly string[];
@@ -58,7 +58,7 @@ export interface SqlRunOptions {
 export interface SqlServer {
   /** The URL for the commands on the page, without a login. */
   readonly address: string;
-  names(): Promise<SqlNames>;
+  names(): Promise<SqlCompletionNames>;
   queries(): Promise<readonly PersistentQuerySummary[]>;
   /** Runs the statements in order, until one fails. */
   run(statements: string, options: SqlRunOptions): AsyncIterable<SqlOutput>;

@@ -7,4 +7,4 @@ export function messageOf(error: unknown): string {
   return error.message === "" && Array.isArray(errors) ? errors.map(messageOf).join(", ") : error.message;
 }
 
-export const errorOf = (error: unknown): Error => (Error.isError(error) ? error : new Error(String(error)));
+export const toError = (error: unknown): Error => (Error.isError(error) ? error : new Error(String(error)));

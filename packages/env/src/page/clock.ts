@@ -8,7 +8,7 @@ import type { Clock, Timer } from "../clock.ts";
 
 const timeoutMsMax = 2 ** 31 - 1;
 
-export const pageClock: Clock = {
+export const browserClock: Clock = {
   nowMs: () => Date.now(),
   monotonicMs: () => performance.now(),
   setTimer(delayMs, callback) {

@@ -1,7 +1,7 @@
 /** The network of a web page, which can only open WebSockets. */
-import type { Connection, ConnectionOwner, Destination, Listener, Network } from "../network.ts";
+import type { ConnectDestination, Connection, ConnectionOwner, Listener, Network } from "../network.ts";
 import { WebSocketConnection } from "../real/web-socket.ts";
-import { pageClock } from "./clock.ts";
+import { browserClock } from "./clock.ts";
 
 interface EventSource<Event extends string> {
   addEventListener(type: Event, listener: () => void): void;
@@ -16,10 +16,10 @@ interface PageGlobal extends EventSource<"online"> {
 const tickMs = 2000;
 const sleepMsMin = 10_000;
 
-export class PageNetwork implements Network {
+export class BrowserNetwork implements Network {
   #connections = 0;
 
-  connect(address: Destination, owner: ConnectionOwner): Connection {
+  connect(address: ConnectDestination, owner: ConnectionOwner): Connection {
     const { url } = address;
     if (url === undefined)
       throw Object.assign(
@@ -28,7 +28,7 @@ export class PageNetwork implements Network {
         ),
         { code: "ERR_NO_TCP" },
       );
-    return new WebSocketConnection(++this.#connections, { ...address, url }, { clock: pageClock, owner });
+    return new WebSocketConnection(++this.#connections, { ...address, url }, { clock: browserClock, owner });
   }
 
   watch(listener: () => void): () => void {

@@ -1,16 +1,16 @@
 /** The real world of a web page: its clock, its randomness, and WebSockets. A page has no files and no threads. */
 import type { Logger } from "../logger.ts";
 import type { World } from "../world.ts";
-import { pageClock } from "./clock.ts";
-import { PageNetwork } from "./network.ts";
-import { pageRandom } from "./random.ts";
+import { browserClock } from "./clock.ts";
+import { BrowserNetwork } from "./network.ts";
+import { browserRandom } from "./random.ts";
 
 export function createRealWorld({ logger }: { readonly logger: Logger }): World {
   return {
-    clock: pageClock,
-    random: pageRandom,
+    clock: browserClock,
+    random: browserRandom,
     files: missing("files"),
-    network: new PageNetwork(),
+    network: new BrowserNetwork(),
     http: missing("HTTP client"),
     threads: missing("threads"),
     logger,

@@ -10,11 +10,11 @@
 import assert from "node:assert";
 import fs from "node:fs";
 import net from "node:net";
-import type { Connection, ConnectionOwner, SocketFactory, TlsOptions, WritePart } from "../network.ts";
+import type { BufferOrFileRange, Connection, ConnectionOwner, SocketFactory, TlsOptions } from "../network.ts";
 import { realClock } from "./clock.ts";
-import { RangeWrites } from "./range-writes.ts";
-import { descriptorOf, detachSocketHandle, handleOf, sentBytes } from "./socket-handle.ts";
-import { systemCalls } from "./system-calls.ts";
+import { FileRangeWriteQueue } from "./range-writes.ts";
+import { bytesAcceptedByKernel, detachSocketHandle, fileDescriptorOfHandle, socketHandleOf } from "./socket-handle.ts";
+import { loadZeroCopySystemCalls } from "./system-calls.ts";
 import { connectTls } from "./tls.ts";
 import type { TlsListener } from "./tls-listener.ts";
 
@@ -38,7 +38,7 @@ export class RealConnection implements Connection {
   /** The TCP socket below an accepted TLS socket: only it knows the progress of a large write. */
   #carrier: net.Socket | undefined;
   #writtenNow = 0;
-  #rangeWrites: RangeWrites | undefined;
+  #rangeWrites: FileRangeWriteQueue | undefined;
   /** The callbacks of writes that the kernel accepted immediately. */
   #written: ((error?: null) => void)[] = [];
   readonly #callWritten = (): void => {
@@ -247,14 +247,16 @@ export class RealConnection implements Connection {
   }
 
   get sentBytes(): number {
-    return this.#writtenNow + (this.#rangeWrites?.directBytes ?? 0) + sentBytes(this.#carrier ?? this.#socket);
+    return (
+      this.#writtenNow + (this.#rangeWrites?.directBytes ?? 0) + bytesAcceptedByKernel(this.#carrier ?? this.#socket)
+    );
   }
 
   get sendsRanges(): boolean {
-    return !this.#isEncrypted && this.#opened && this.#descriptorNow() >= 0 && systemCalls() !== undefined;
+    return !this.#isEncrypted && this.#opened && this.#descriptorNow() >= 0 && loadZeroCopySystemCalls() !== undefined;
   }
 
-  write(parts: readonly WritePart[], done?: Done): void {
+  write(parts: readonly BufferOrFileRange[], done?: Done): void {
     const socket = this.#socket;
     const written = (error?: Error | null): void => {
       // Writes that `destroy` has aborted call back without an error.
@@ -264,7 +266,7 @@ export class RealConnection implements Connection {
     };
     if (this.#rangeWrites?.isEmpty === false || !areBuffers(parts)) {
       assert(!this.#isEncrypted, "file ranges cannot be sent over TLS");
-      this.#rangeWrites ??= new RangeWrites(socket);
+      this.#rangeWrites ??= new FileRangeWriteQueue(socket);
       // After `close` nothing else would call back.
       if (socket.destroyed) this.#callWrittenLater(written);
       else this.#rangeWrites.add(parts, written);
@@ -313,10 +315,10 @@ export class RealConnection implements Connection {
    * that.
    */
   #descriptorNow(): number {
-    const handle = handleOf(this.#socket);
+    const handle = socketHandleOf(this.#socket);
     if (handle !== this.#knownHandle) {
       this.#knownHandle = handle;
-      this.#descriptor = descriptorOf(handle);
+      this.#descriptor = fileDescriptorOfHandle(handle);
     }
     return this.#descriptor;
   }
@@ -345,7 +347,7 @@ const nothing = Buffer.alloc(0);
 /** Up to this size, joining the parts is cheaper than writing them one by one. */
 const joinedBytesMax = 8 * 1024;
 
-function areBuffers(parts: readonly WritePart[]): parts is readonly Buffer[] {
+function areBuffers(parts: readonly BufferOrFileRange[]): parts is readonly Buffer[] {
   return parts.every(ArrayBuffer.isView);
 }
 

@@ -6,7 +6,7 @@
  */
 import assert from "node:assert";
 import { type File, type FileRange, FileSystemError } from "../file-system.ts";
-import { systemCalls } from "./system-calls.ts";
+import { loadZeroCopySystemCalls } from "./system-calls.ts";
 
 /** The most bytes of one `sendfile`, and of one read ahead. */
 const stepBytesMax = 1024 * 1024;
@@ -24,7 +24,7 @@ let detaching = 0;
 let scratch: Buffer | undefined;
 
 /** A socket whose stream has no queued data. */
-export interface RangeSocket {
+export interface FileRangeSocket {
   /** Throws if the socket is closed. */
   descriptor(): number;
   /** The kernel has accepted these bytes, bypassing the stream. */
@@ -33,7 +33,7 @@ export interface RangeSocket {
   write(bytes: Buffer): Promise<void>;
 }
 
-export interface RangeSource {
+export interface FileRangeSource {
   readonly file: File;
   readonly descriptor: number;
   /** The ranges that still use the descriptor. */
@@ -43,7 +43,7 @@ export interface RangeSource {
 export class RealFileRange implements FileRange {
   readonly length: number;
   zeroCopyBytes = 0;
-  readonly #source: RangeSource;
+  readonly #source: FileRangeSource;
   readonly #failed: (error: FileSystemError) => void;
   readonly #end: number;
   /** The next byte to send. */
@@ -51,7 +51,7 @@ export class RealFileRange implements FileRange {
   /** The unsent bytes, after the file was closed. */
   #detached: Promise<Buffer> | undefined;
 
-  constructor(source: RangeSource, position: number, length: number, failed: (error: FileSystemError) => void) {
+  constructor(source: FileRangeSource, position: number, length: number, failed: (error: FileSystemError) => void) {
     this.length = length;
     this.#source = source;
     this.#failed = failed;
@@ -83,8 +83,8 @@ export class RealFileRange implements FileRange {
     }
   }
 
-  async sendTo(socket: RangeSocket): Promise<void> {
-    const calls = systemCalls();
+  async sendTo(socket: FileRangeSocket): Promise<void> {
+    const calls = loadZeroCopySystemCalls();
     assert(calls !== undefined, "file ranges require the zero-copy system calls");
     const { descriptor, ranges } = this.#source;
     try {

@@ -1,9 +1,9 @@
 /** The real file system: `node:fs`, with every error as `FileSystemError`. */
 import fs from "node:fs";
 import { dirname, resolve } from "node:path";
-import type { File, FileLock, FileStatus, FileSystem, ReplaceOptions } from "../file-system.ts";
+import type { File, FileLock, FileStatus, FileSystem, ReplaceFileOptions } from "../file-system.ts";
 import { RealFile } from "./file.ts";
-import { codeOf, fileSystemError } from "./file-system-error.ts";
+import { errorCodeOf, fileSystemError } from "./file-system-error.ts";
 import { lockFile } from "./lock.ts";
 
 type Mode = "read" | "write" | "create";
@@ -32,7 +32,7 @@ export const realFileSystem: FileSystem = {
     try {
       return statusOf(await fs.promises.stat(path, { bigint: true }));
     } catch (cause) {
-      if (codeOf(cause) === "ENOENT") return undefined;
+      if (errorCodeOf(cause) === "ENOENT") return undefined;
       throw fileSystemError("status", path, cause);
     }
   },
@@ -70,7 +70,7 @@ export const realFileSystem: FileSystem = {
 
   readWholeNow: (path) => attemptNow("read", path, () => fs.readFileSync(path)),
 
-  async replace(path: string, content: Buffer | string, options: ReplaceOptions = {}): Promise<void> {
+  async replace(path: string, content: Buffer | string, options: ReplaceFileOptions = {}): Promise<void> {
     const temporary = `${path}.tmp`;
     if (options.quickly === true) {
       await attempt("replace", path, () => writeQuickly(temporary, content));
@@ -172,7 +172,7 @@ async function makeOneDirectory(path: string): Promise<boolean> {
     // For an existing directory, the error depends on the platform: EEXIST, EISDIR, EPERM, EROFS.
     const status = await fs.promises.stat(path).catch(() => undefined);
     if (status?.isDirectory() === true) return true;
-    if (codeOf(error) !== "ENOENT" || dirname(path) === path) throw error;
+    if (errorCodeOf(error) !== "ENOENT" || dirname(path) === path) throw error;
     return false;
   }
 }

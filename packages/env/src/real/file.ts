@@ -11,8 +11,8 @@ import type { File, FileRange, FileSystemError } from "../file-system.ts";
 import { RealFileRange } from "./file-range.ts";
 import { fileSystemError } from "./file-system-error.ts";
 import { SentBytesAttribute } from "./sent-bytes-attribute.ts";
-import { systemCalls } from "./system-calls.ts";
-import { readLimiter } from "./thread-pool.ts";
+import { loadZeroCopySystemCalls } from "./system-calls.ts";
+import { fileReadLimiter } from "./thread-pool.ts";
 
 type Kind = "read" | "write" | "sync";
 
@@ -127,7 +127,7 @@ export class RealFile implements File {
 
   read(target: Buffer, position: number, done: (error: FileSystemError | undefined, bytesRead: number) => void): void {
     this.#enqueue("read", position, position + target.length, (finished) =>
-      readLimiter.enter((leave) =>
+      fileReadLimiter.enter((leave) =>
         this.#readAll(target, position, 0, (error, bytesRead) => {
           leave();
           finished();
@@ -152,7 +152,7 @@ export class RealFile implements File {
 
   readCached(target: Buffer, position: number): number | undefined {
     this.#assertFree(position, position + target.length);
-    const calls = systemCalls();
+    const calls = loadZeroCopySystemCalls();
     if (calls?.readWithoutWaiting(this.#descriptor, target, position)) return target.length;
     // Some file systems, such as overlayfs, refuse the first call. This way costs ten times as much.
     return calls?.isCached(this.#descriptor, position, target.length) ? this.readNow(target, position) : undefined;

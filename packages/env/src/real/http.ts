@@ -4,15 +4,15 @@
  */
 import type { Agent, IncomingMessage } from "node:http";
 import type { RequestOptions } from "node:https";
-import { type HttpPool, type HttpStream, type HttpStreamRequest, timeoutError } from "../http.ts";
+import { type HttpConnectionPool, type HttpStreamRequest, type HttpStreamResponse, httpTimeoutError } from "../http.ts";
 import type { TlsOptions } from "../network.ts";
-import { trustOptions } from "./trust-anchors.ts";
+import { tlsTrustOptions } from "./trust-anchors.ts";
 
 const headerBytesMax = 64 * 1024;
-const plainAgents = new WeakMap<HttpPool, Agent>();
-const encryptedAgents = new WeakMap<HttpPool, Agent>();
+const plainAgents = new WeakMap<HttpConnectionPool, Agent>();
+const encryptedAgents = new WeakMap<HttpConnectionPool, Agent>();
 
-export function sendWithNodeHttp(request: HttpStreamRequest, signal: AbortSignal): Promise<HttpStream> {
+export function sendWithNodeHttp(request: HttpStreamRequest, signal: AbortSignal): Promise<HttpStreamResponse> {
   const { url, body, idleTimeoutMs } = request;
   return new Promise((resolve, reject) => {
     let received: IncomingMessage | undefined;
@@ -27,7 +27,7 @@ export function sendWithNodeHttp(request: HttpStreamRequest, signal: AbortSignal
       sent.destroy(error);
     };
     signal.addEventListener("abort", () => fail(new Error("the request was aborted")), { once: true });
-    if (idleTimeoutMs !== undefined) sent.on("timeout", () => fail(timeoutError(idleTimeoutMs)));
+    if (idleTimeoutMs !== undefined) sent.on("timeout", () => fail(httpTimeoutError(idleTimeoutMs)));
     // As a Buffer, because Node would encode the headers like a text that follows them.
     sent.on("error", (error) => reject(withMessage(error))).end(typeof body === "string" ? Buffer.from(body) : body);
   });
@@ -70,12 +70,12 @@ function agentOf({ url, pool, tls }: HttpStreamRequest): Agent | false | undefin
 }
 
 function encryptionOf({ ca, checksHost = true, ...others }: TlsOptions): RequestOptions {
-  return { ...others, ...trustOptions(ca), ...(checksHost ? {} : { checkServerIdentity: () => undefined }) };
+  return { ...others, ...tlsTrustOptions(ca), ...(checksHost ? {} : { checkServerIdentity: () => undefined }) };
 }
 
-function headersOf({ headers }: IncomingMessage): HttpStream["headers"] {
+function headersOf({ headers }: IncomingMessage): HttpStreamResponse["headers"] {
   const { "set-cookie": _, ...texts } = headers;
-  return texts as HttpStream["headers"];
+  return texts as HttpStreamResponse["headers"];
 }
 
 /** The AggregateError for a host with several addresses has no message. */

@@ -11,9 +11,9 @@ import dns from "node:dns";
 import net from "node:net";
 import type { Logger } from "../logger.ts";
 import type {
+  ConnectDestination,
   Connection,
   ConnectionOwner,
-  Destination,
   Listener,
   Network,
   SocketFactory,
@@ -68,7 +68,7 @@ export class RealNetwork implements Network {
     });
   }
 
-  connect(address: Destination, owner: ConnectionOwner): Connection {
+  connect(address: ConnectDestination, owner: ConnectionOwner): Connection {
     const { tls, url } = address;
     if (url !== undefined)
       return new WebSocketConnection(++this.#connections, { ...address, url }, { clock: realClock, owner });

@@ -12,10 +12,10 @@ import { type TestContext, test } from "node:test";
 import fc from "fast-check";
 import type { FileRange } from "../file-system.ts";
 import { silentLogger } from "../logger.ts";
-import type { Connection, WritePart } from "../network.ts";
+import type { BufferOrFileRange, Connection } from "../network.ts";
 import { realFileSystem } from "./file-system.ts";
 import { RealNetwork } from "./network.ts";
-import { systemCalls } from "./system-calls.ts";
+import { loadZeroCopySystemCalls } from "./system-calls.ts";
 
 const megabyte = 1024 * 1024;
 /** More than the buffers of two sockets hold. */
@@ -55,7 +55,7 @@ async function connected() {
   const connection = await opened.promise;
   await listener.close();
   assert.equal(connection.sendsRanges, true);
-  const write = (...parts: WritePart[]): void =>
+  const write = (...parts: BufferOrFileRange[]): void =>
     connection.write(parts, (error) => {
       events.push(error === undefined ? "sent" : "failed");
       for (const part of parts) if (!Buffer.isBuffer(part)) part.release();
@@ -185,7 +185,7 @@ test("a file used with sendfile counts as sent to its end if its extended attrib
   const withoutFfi = ["--no-experimental-ffi", "--input-type=module", "--eval", program, sent.path, unsent.path];
   assert.equal(String(execFileSync(process.execPath, withoutFfi)), `${content.length},0\n`);
 
-  const failing = context.mock.method(systemCalls() ?? assert.fail(), "sentAttribute", () => undefined);
+  const failing = context.mock.method(loadZeroCopySystemCalls() ?? assert.fail(), "sentAttribute", () => undefined);
   assert.deepEqual([sentUpToOf(sent.path), sentUpToOf(unsent.path)], [content.length, 0]);
   const again = realFileSystem.openNow(sent.path, "write");
   again.range(0, 9000, assert.ifError)?.release();
@@ -196,7 +196,7 @@ test("a file used with sendfile counts as sent to its end if its extended attrib
 
 test("a file offers no zero-copy range if its file system lacks extended attributes or the sticky bit", (context) => {
   const { path, file } = fileOf(context);
-  const refusing = context.mock.method(systemCalls() ?? assert.fail(), "setSentAttribute", () => false);
+  const refusing = context.mock.method(loadZeroCopySystemCalls() ?? assert.fail(), "setSentAttribute", () => false);
   assert.equal(file.range(0, 5000, assert.ifError), undefined);
   assert.deepEqual([file.sentUpTo(), sentUpToOf(path)], [0, 0]);
   refusing.mock.restore();
@@ -231,7 +231,7 @@ for (const closer of ["owner", "peer"] as const) {
 
 test("loading sendfile through node:ffi prints no warning, and a Node without node:ffi works without it", () => {
   const module = JSON.stringify(import.meta.resolve("./system-calls.ts"));
-  const program = `console.log(typeof (await import(${module})).systemCalls())`;
+  const program = `console.log(typeof (await import(${module})).loadZeroCopySystemCalls())`;
   const run = (...flags: string[]): string => {
     const { stdout, stderr } = spawnSync(process.execPath, [...flags, "--input-type=module", "--eval", program]);
     return `${stdout}${stderr}`;

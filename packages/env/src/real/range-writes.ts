@@ -7,19 +7,19 @@
  */
 import assert from "node:assert";
 import type net from "node:net";
-import type { WritePart } from "../network.ts";
-import { type RangeSocket, RealFileRange } from "./file-range.ts";
-import { descriptorOf, handleOf } from "./socket-handle.ts";
-import { systemCalls } from "./system-calls.ts";
+import type { BufferOrFileRange } from "../network.ts";
+import { type FileRangeSocket, RealFileRange } from "./file-range.ts";
+import { fileDescriptorOfHandle, socketHandleOf } from "./socket-handle.ts";
+import { loadZeroCopySystemCalls } from "./system-calls.ts";
 
 interface Write {
-  readonly parts: readonly WritePart[];
+  readonly parts: readonly BufferOrFileRange[];
   readonly written: () => void;
 }
 
 const nothing = Buffer.alloc(0);
 
-export class RangeWrites implements RangeSocket {
+export class FileRangeWriteQueue implements FileRangeSocket {
   /** The bytes that neither the stream nor the kernel has yet. */
   queuedBytes = 0;
   /** The bytes that the kernel has accepted without the stream. */
@@ -37,7 +37,7 @@ export class RangeWrites implements RangeSocket {
   }
 
   /** `written` is called once, and never synchronously: when the parts are sent, or by `closed`. */
-  add(parts: readonly WritePart[], written: () => void): void {
+  add(parts: readonly BufferOrFileRange[], written: () => void): void {
     for (const part of parts) this.queuedBytes += part.length;
     this.#writes.push({ parts, written });
     if (this.#writes.length === 1) void this.#sendAll();
@@ -74,7 +74,7 @@ export class RangeWrites implements RangeSocket {
     else if (socket.readableEnded) socket.end();
   }
 
-  async #send(parts: readonly WritePart[]): Promise<void> {
+  async #send(parts: readonly BufferOrFileRange[]): Promise<void> {
     if (this.#socket.writableLength > 0 || !this.#socket.writable) await this.write(nothing);
     let buffers: Buffer[] = [];
     for (const part of parts) {
@@ -95,7 +95,7 @@ export class RangeWrites implements RangeSocket {
     const header = buffers.pop();
     await this.#writeAll(buffers);
     if (header === undefined) return;
-    const sent = systemCalls()?.sendAhead(this.descriptor(), header) ?? 0;
+    const sent = loadZeroCopySystemCalls()?.sendAhead(this.descriptor(), header) ?? 0;
     this.sentDirectly(sent);
     if (sent < header.length) await this.write(header.subarray(sent));
   }
@@ -108,7 +108,7 @@ export class RangeWrites implements RangeSocket {
   }
 
   descriptor(): number {
-    const descriptor = this.#socket.destroyed ? -1 : descriptorOf(handleOf(this.#socket));
+    const descriptor = this.#socket.destroyed ? -1 : fileDescriptorOfHandle(socketHandleOf(this.#socket));
     if (descriptor < 0) throw new Error("The connection was closed");
     return descriptor;
   }

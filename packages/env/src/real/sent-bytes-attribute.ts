@@ -7,7 +7,7 @@
  * unknown.
  */
 import fs from "node:fs";
-import { systemCalls } from "./system-calls.ts";
+import { loadZeroCopySystemCalls } from "./system-calls.ts";
 
 const stickyBit = 0o1000;
 const permissionBits = 0o7777;
@@ -24,7 +24,7 @@ export class SentBytesAttribute {
 
   /** If the position is unknown, the whole file counts as sent. Throws the error of `fstat`. */
   read(): number {
-    this.#position ??= systemCalls()?.sentAttribute(this.#descriptor);
+    this.#position ??= loadZeroCopySystemCalls()?.sentAttribute(this.#descriptor);
     if (this.#position === undefined) {
       const { mode, size } = fs.fstatSync(this.#descriptor);
       this.#position = (mode & stickyBit) === 0 ? 0 : size;
@@ -37,7 +37,7 @@ export class SentBytesAttribute {
     const known = this.read();
     if (this.#isStored && position <= known) return true;
     const raised = Math.max(known, position);
-    if (!systemCalls()?.setSentAttribute(this.#descriptor, raised)) return false;
+    if (!loadZeroCopySystemCalls()?.setSentAttribute(this.#descriptor, raised)) return false;
     this.#position = raised;
     this.#isStored ||= setStickyBit(this.#descriptor);
     return this.#isStored;

@@ -4,7 +4,7 @@
 import type net from "node:net";
 
 /** Returns null if the socket is closed. A plain property access, which V8 can optimize. */
-export function handleOf(socket: net.Socket): unknown {
+export function socketHandleOf(socket: net.Socket): unknown {
   return (socket as unknown as { readonly _handle: unknown })._handle;
 }
 
@@ -13,7 +13,7 @@ export function handleOf(socket: net.Socket): unknown {
  * it. Returns undefined, and changes nothing, if this version of Node has other handles.
  */
 export function detachSocketHandle(socket: net.Socket): object | undefined {
-  const handle = handleOf(socket);
+  const handle = socketHandleOf(socket);
   if (typeof handle !== "object" || handle === null) return undefined;
   if (!("useUserBuffer" in handle) || typeof handle.useUserBuffer !== "function") return undefined;
   Reflect.set(socket, "_handle", null);
@@ -30,7 +30,7 @@ export function tcpSocketOf(socket: net.Socket): net.Socket {
  * Returns the file descriptor of a socket's handle; -1 if it is closed, or if this platform or version of Node has
  * none.
  */
-export function descriptorOf(handle: unknown): number {
+export function fileDescriptorOfHandle(handle: unknown): number {
   return typeof handle === "object" && handle !== null && "fd" in handle && typeof handle.fd === "number"
     ? handle.fd
     : -1;
@@ -40,8 +40,8 @@ export function descriptorOf(handle: unknown): number {
  * Returns how many bytes the kernel has accepted, including part of a write in progress if this version of Node reports
  * that.
  */
-export function sentBytes(socket: net.Socket): number {
-  const handle = handleOf(socket);
+export function bytesAcceptedByKernel(socket: net.Socket): number {
+  const handle = socketHandleOf(socket);
   if (typeof handle === "object" && handle !== null && "writeQueueSize" in handle && "bytesWritten" in handle) {
     const { writeQueueSize, bytesWritten } = handle;
     if (typeof writeQueueSize === "number" && typeof bytesWritten === "number") return bytesWritten - writeQueueSize;
@@ -57,7 +57,7 @@ const brokenRecord = Buffer.from([0x17, 0x03, 0x03, 0x00, 0x20, ...Buffer.alloc(
  * function for it, but OpenSSL sends an alert when it reads an invalid record.
  */
 export function sendTlsAlert(socket: net.Socket): void {
-  const handle = handleOf(socket);
+  const handle = socketHandleOf(socket);
   if (typeof handle === "object" && handle !== null && "receive" in handle && typeof handle.receive === "function") {
     handle.receive(brokenRecord);
   }

@@ -3,7 +3,7 @@
  * a failure it makes the ordinary call, which reports the cause.
  */
 
-export interface SystemCalls {
+export interface ZeroCopySystemCalls {
   /** Returns how many bytes the socket has accepted; 0 if it is full, and after any error. */
   sendFile(socket: number, file: number, position: number, length: number): number;
   /** Like `sendFile`, for bytes that should share a packet with what is sent next. */
@@ -27,15 +27,15 @@ const MAP_SHARED = 1;
 const attributeName = "user.samsa.sent";
 const MAP_FAILED = 2n ** 64n - 1n;
 
-let loaded: { readonly calls: SystemCalls | undefined } | undefined;
+let loaded: { readonly calls: ZeroCopySystemCalls | undefined } | undefined;
 
 /** Returns undefined on other systems than 64-bit Linux, and if Node has no `node:ffi` or does not permit it. */
-export function systemCalls(): SystemCalls | undefined {
+export function loadZeroCopySystemCalls(): ZeroCopySystemCalls | undefined {
   loaded ??= { calls: process.platform === "linux" && architectures.includes(process.arch) ? load() : undefined };
   return loaded.calls;
 }
 
-function load(): SystemCalls | undefined {
+function load(): ZeroCopySystemCalls | undefined {
   const { emitWarning } = process;
   // Node warns that the module is experimental, which the user has not chosen and cannot change.
   process.emitWarning = () => {};
@@ -49,7 +49,7 @@ function load(): SystemCalls | undefined {
   }
 }
 
-function bind(ffi: typeof import("node:ffi")): SystemCalls {
+function bind(ffi: typeof import("node:ffi")): ZeroCopySystemCalls {
   const { functions: libc } = ffi.dlopen(null, {
     getpagesize: { arguments: [], return: "i32" },
     sendfile: { arguments: ["i32", "i32", "pointer", "u64"], return: "i64" },

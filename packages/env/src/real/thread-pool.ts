@@ -6,7 +6,7 @@
  * Invariant: at most half of the threads read files and at most a quarter compute (but at least one each); the others
  * are for writes, syncs and directory operations.
  */
-import type { PoolCallback, ThreadPool, ThreadPoolTask } from "../thread-pool.ts";
+import type { ThreadPool, ThreadPoolCallback, ThreadPoolTask } from "../thread-pool.ts";
 
 /** As in libuv: four threads by default, at most 1024. */
 const threads = Math.min(Math.max(1, Number(process.env.UV_THREADPOOL_SIZE ?? 4) || 4), 1024);
@@ -65,12 +65,12 @@ export class ThreadPoolLimiter {
   }
 }
 
-export const readLimiter = new ThreadPoolLimiter(threads / 2);
+export const fileReadLimiter = new ThreadPoolLimiter(threads / 2);
 
 const computingLane = new ThreadPoolLimiter(threads / 4);
 
 export const realThreadPool: ThreadPool = {
-  run<T>(work: ThreadPoolTask<T>, done: PoolCallback<T>): void {
+  run<T>(work: ThreadPoolTask<T>, done: ThreadPoolCallback<T>): void {
     computingLane.enter((leave) =>
       work.start((error, result) => {
         leave();

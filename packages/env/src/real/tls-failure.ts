@@ -16,7 +16,7 @@ const reasons: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Returns undefined if the client has merely disconnected. */
-export function handshakeFailure(error: Error): string | undefined {
+export function describeHandshakeFailure(error: Error): string | undefined {
   const code = "code" in error ? error.code : undefined;
   if (code === "ECONNRESET" || code === "EPIPE") return undefined;
   const reason = "reason" in error && typeof error.reason === "string" ? error.reason : undefined;
@@ -24,7 +24,7 @@ export function handshakeFailure(error: Error): string | undefined {
 }
 
 /** `error` is Node's error code for a certificate. */
-export function certificateFailure(error: unknown): string {
+export function describeCertificateFailure(error: unknown): string {
   const code = String(Error.isError(error) && "code" in error ? error.code : error);
   return certificateReasons.get(code) ?? code;
 }
@@ -47,7 +47,7 @@ const rsaKeyBitsMin = 1024;
 const brokenSignatures = ["02", "03", "04"].map((last) => Buffer.from(`06092a864886f70d0101${last}`, "hex"));
 
 /** Returns why a trusted certificate is too weak to prove anything: it could be forged. The limits are Java's. */
-export function certificateWeakness(certificate: X509Certificate | undefined): string | undefined {
+export function describeCertificateWeakness(certificate: X509Certificate | undefined): string | undefined {
   for (let next = certificate; next !== undefined; next = next.issuerCertificate) {
     // The last certificate of the chain is trusted itself, so its signature does not matter.
     if (next.checkIssued(next)) return undefined;

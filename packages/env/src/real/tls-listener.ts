@@ -16,8 +16,8 @@ import type { TlsListenerOptions } from "../network.ts";
 import { realClock } from "./clock.ts";
 import { sendTlsAlert, tcpSocketOf } from "./socket-handle.ts";
 import { setImmediate } from "./timers.ts";
-import { certificateFailure, certificateWeakness, handshakeFailure } from "./tls-failure.ts";
-import { allowPartialTrustChain, trustOptions } from "./trust-anchors.ts";
+import { describeCertificateFailure, describeCertificateWeakness, describeHandshakeFailure } from "./tls-failure.ts";
+import { allowPartialTrustChain, tlsTrustOptions } from "./trust-anchors.ts";
 
 /** The time from accepting the connection to the end of the handshake. */
 const handshakeMsMax = 30_000;
@@ -73,7 +73,7 @@ export class TlsListener {
     });
     allowPartialTrustChain(this.#server);
     this.#server.on("secureConnection", (socket) => this.#judge(socket));
-    this.#server.on("tlsClientError", (error, socket) => this.#fail(socket, handshakeFailure(error)));
+    this.#server.on("tlsClientError", (error, socket) => this.#fail(socket, describeHandshakeFailure(error)));
   }
 
   renew(options: TlsListenerOptions): void {
@@ -145,7 +145,9 @@ export class TlsListener {
     if (client === undefined) return void socket.destroy();
     const shown = this.#clientAuth === "none" ? undefined : socket.getPeerX509Certificate();
     const isShown = shown !== undefined;
-    const failure = socket.authorized ? certificateWeakness(shown) : certificateFailure(socket.authorizationError);
+    const failure = socket.authorized
+      ? describeCertificateWeakness(shown)
+      : describeCertificateFailure(socket.authorizationError);
     if (isShown && failure !== undefined) {
       this.#refuse(socket, `its certificate is rejected: ${failure}`);
     } else if (!isShown && this.#clientAuth === "required") {
@@ -207,11 +209,11 @@ function contextOptions(options: TlsListenerOptions) {
   const { ca, cert, key, passphrase, clientAuth, minVersion, maxVersion } = options;
   const { DEFAULT_CIPHERS: defaults } = process.getBuiltinModule("node:tls");
   const requested = options.ciphers ?? defaults;
-  // By default OpenSSL refuses RSA keys of 1,024 bits and SHA-1, which Java accepts; `certificateWeakness` refuses weaker ones.
+  // By default OpenSSL refuses RSA keys of 1,024 bits and SHA-1, which Java accepts; `describeCertificateWeakness` refuses weaker ones.
   // The security level is part of the cipher list for TLS 1.2, so it cannot be set if that is empty.
   const takesOld = clientAuth !== "none" && requested.split(":").some((name) => !name.startsWith("TLS_"));
   const ciphers = takesOld ? `${requested}:@SECLEVEL=0` : options.ciphers;
-  return { ...trustOptions(ca), cert, key, passphrase, ciphers, minVersion, maxVersion };
+  return { ...tlsTrustOptions(ca), cert, key, passphrase, ciphers, minVersion, maxVersion };
 }
 
 /** Identifies a connection by both of its addresses, for the TCP and the TLS socket alike. */

@@ -14,7 +14,7 @@ const utcTimeTag = 0x17;
 export type CertificateAuthorities = string | Buffer | readonly (string | Buffer)[];
 
 /** Returns Node's options `ca` and `allowPartialTrustChain`. Without authorities, Node uses its defaults. */
-export function trustOptions(ca: CertificateAuthorities | undefined): {
+export function tlsTrustOptions(ca: CertificateAuthorities | undefined): {
   readonly ca?: (string | Buffer)[];
   readonly allowPartialTrustChain?: true;
 } {

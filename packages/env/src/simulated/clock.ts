@@ -9,16 +9,16 @@ const epochMs = 1_767_225_600_000;
 const noopTimer: Timer = { cancel() {} };
 
 /** The error of a host's wall clock. */
-export interface ClockError {
+export interface ClockSkew {
   aheadMs: number;
 }
 
 export class SimulatedClock implements Clock {
   readonly #timeline: Timeline;
   readonly #process: HostProcess;
-  readonly #error: ClockError;
+  readonly #error: ClockSkew;
 
-  constructor(timeline: Timeline, process: HostProcess, error: ClockError) {
+  constructor(timeline: Timeline, process: HostProcess, error: ClockSkew) {
     this.#timeline = timeline;
     this.#process = process;
     this.#error = error;

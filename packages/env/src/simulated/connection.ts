@@ -7,7 +7,7 @@
  */
 import assert from "node:assert";
 import { FileSystemError } from "../file-system.ts";
-import type { Connection, ConnectionOwner, WritePart } from "../network.ts";
+import type { BufferOrFileRange, Connection, ConnectionOwner } from "../network.ts";
 import { SimulatedFileRange } from "./file-range.ts";
 import type { SimulatedInternet } from "./internet.ts";
 import { networkError } from "./network-error.ts";
@@ -18,7 +18,7 @@ import type { HostProcess } from "./timeline.ts";
 type Done = (error: Error | undefined) => void;
 
 interface QueuedPart {
-  readonly bytes: WritePart;
+  readonly bytes: BufferOrFileRange;
   left: number;
   readonly done: Done | undefined;
 }
@@ -180,7 +180,7 @@ export class SimulatedConnection implements Connection {
     this.#unofferedBytes = 0;
   }
 
-  write(parts: readonly WritePart[], done?: Done): void {
+  write(parts: readonly BufferOrFileRange[], done?: Done): void {
     const { timeline } = this.#internet;
     timeline.trace.text("write");
     if (this.#arrived.some((item) => item.kind === "reset")) this.fail("EPIPE");
@@ -194,7 +194,7 @@ export class SimulatedConnection implements Connection {
     this.#pump();
   }
 
-  #enqueue(bytes: WritePart, done: Done | undefined): void {
+  #enqueue(bytes: BufferOrFileRange, done: Done | undefined): void {
     this.#queue.push({ bytes, left: bytes.length, done });
     this.queuedBytes += bytes.length;
   }
@@ -327,7 +327,7 @@ export class SimulatedConnection implements Connection {
   }
 }
 
-function pieceOf(part: WritePart, from: number, to: number): Buffer | FileSystemError {
+function pieceOf(part: BufferOrFileRange, from: number, to: number): Buffer | FileSystemError {
   if (!(part instanceof SimulatedFileRange)) return (part as Buffer).subarray(from, to);
   try {
     return part.take(from, to);

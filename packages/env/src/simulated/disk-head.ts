@@ -4,7 +4,7 @@
  */
 import type { FileNode } from "./disk-node.ts";
 
-export interface SeekTime {
+export interface DiskSeekTime {
   /** The rotational latency before any block but the next one. */
   readonly turnUs: number;
   /** The seek time per megabyte of distance. */
@@ -12,7 +12,7 @@ export interface SeekTime {
 }
 
 /** Byte positions. */
-export interface HeadMovement {
+export interface DiskHeadMovement {
   readonly from: number;
   readonly to: number;
   readonly leavesUs: number;
@@ -22,12 +22,17 @@ export interface HeadMovement {
 const megabyte = 1_048_576;
 
 export class DiskHead {
-  way: HeadMovement = { from: 0, to: 0, leavesUs: 0, arrivesUs: 0 };
+  way: DiskHeadMovement = { from: 0, to: 0, leavesUs: 0, arrivesUs: 0 };
   #file: FileNode | undefined;
   #position = 0;
 
   /** Moves the head across a part of a file, and returns the delay until it gets there. */
-  move(file: FileNode, part: { readonly from: number; readonly to: number }, nowUs: number, seek: SeekTime): number {
+  move(
+    file: FileNode,
+    part: { readonly from: number; readonly to: number },
+    nowUs: number,
+    seek: DiskSeekTime,
+  ): number {
     const before = this.#position;
     const isNext = file === this.#file && part.from === before;
     const distance = Math.abs(part.from - before) / megabyte;

@@ -12,7 +12,7 @@ import assert from "node:assert";
 import { FileSystemError } from "../file-system.ts";
 import { type CrashLosses, DirectoryNode, type DiskNode, FileNode, type UnsyncedWritePolicy } from "./disk-node.ts";
 import type { Prng } from "./prng.ts";
-import { pageBytes } from "./sparse-bytes.ts";
+import { sparsePageSizeBytes } from "./sparse-bytes.ts";
 import type { HostProcess } from "./timeline.ts";
 
 interface NameChange {
@@ -30,7 +30,7 @@ interface Location {
   readonly name: string;
 }
 
-export class Disk {
+export class SimulatedDisk {
   capacityBytes = 1024 ** 4;
   root = new DirectoryNode();
   readonly locks = new Map<FileNode, HostProcess>();
@@ -41,7 +41,7 @@ export class Disk {
   #crashes = 0;
 
   get freePages(): number {
-    return Math.max(0, Math.floor(this.capacityBytes / pageBytes) - this.#usedPages);
+    return Math.max(0, Math.floor(this.capacityBytes / sparsePageSizeBytes) - this.#usedPages);
   }
 
   find(path: string): DiskNode | undefined {

@@ -12,7 +12,7 @@ interface Port {
 let channel: MessageChannel | undefined;
 let waiting: (() => void)[] = [];
 
-export function drain(): Promise<void> {
+export function drainMicrotasks(): Promise<void> {
   const { port1, port2 } = open();
   return new Promise((resolve) => {
     waiting.push(resolve);

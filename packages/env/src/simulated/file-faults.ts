@@ -1,7 +1,7 @@
 /** Decides which operations on a simulated disk fail or are slow, by a test's rules, which are tried in order. */
-import type { SeekTime } from "./disk-head.ts";
+import type { DiskSeekTime } from "./disk-head.ts";
 import type { FaultKind } from "./faults.ts";
-import type { Prng, Range } from "./prng.ts";
+import type { IntegerRange, Prng } from "./prng.ts";
 
 /** The operations of the file system interface, including their synchronous forms. */
 export type FileOperation =
@@ -42,14 +42,14 @@ export interface ActiveFileFault {
 /** May be changed at any time. */
 export interface DiskConditions {
   /** The delay of operations in the thread pool; synchronous ones take no time. */
-  latencyUs: Range;
+  latencyUs: IntegerRange;
   /** If set, reads and writes also take the seek time of the disk's head. */
-  seek?: SeekTime;
+  seek?: DiskSeekTime;
   slowProbability: number;
-  slowMs: Range;
+  slowMs: IntegerRange;
 }
 
-export function faultlessDisk(): DiskConditions {
+export function faultlessDiskConditions(): DiskConditions {
   return { latencyUs: { min: 20, max: 200 }, slowProbability: 0, slowMs: { min: 5, max: 1000 } };
 }
 

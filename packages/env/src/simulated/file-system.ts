@@ -5,15 +5,15 @@ import {
   type FileStatus,
   type FileSystem,
   FileSystemError,
-  type ReplaceOptions,
+  type ReplaceFileOptions,
 } from "../file-system.ts";
 import type { SimulatedClock } from "./clock.ts";
-import type { Disk } from "./disk.ts";
+import type { SimulatedDisk } from "./disk.ts";
 import type { DiskHead } from "./disk-head.ts";
 import { DirectoryNode, type FileNode } from "./disk-node.ts";
 import { SimulatedFile } from "./file.ts";
 import { type DiskConditions, type FileFaults, type FileOperation, faultKindOf } from "./file-faults.ts";
-import { pageBytes } from "./sparse-bytes.ts";
+import { sparsePageSizeBytes } from "./sparse-bytes.ts";
 import type { HostProcess, Timeline } from "./timeline.ts";
 
 type Mode = "read" | "write" | "create";
@@ -27,7 +27,7 @@ export interface PendingWrite {
 
 /** The files of a host, which survive its processes. */
 export interface HostFiles {
-  readonly disk: Disk;
+  readonly disk: SimulatedDisk;
   readonly head: DiskHead;
   readonly faults: FileFaults;
   readonly conditions: DiskConditions;
@@ -47,7 +47,7 @@ export class SimulatedFileSystem implements FileSystem {
     this.#clock = clock;
   }
 
-  get #disk(): Disk {
+  get #disk(): SimulatedDisk {
     return this.files.disk;
   }
 
@@ -84,7 +84,7 @@ export class SimulatedFileSystem implements FileSystem {
     const node = this.#disk.find(path);
     if (node === undefined) return undefined;
     const isDirectory = node instanceof DirectoryNode;
-    return { size: isDirectory ? pageBytes : node.current.size, isDirectory, modifiedMs: node.modifiedMs };
+    return { size: isDirectory ? sparsePageSizeBytes : node.current.size, isDirectory, modifiedMs: node.modifiedMs };
   }
 
   list(path: string): Promise<string[]> {
@@ -156,7 +156,7 @@ export class SimulatedFileSystem implements FileSystem {
     return content;
   }
 
-  async replace(path: string, content: Buffer | string, options: ReplaceOptions = {}): Promise<void> {
+  async replace(path: string, content: Buffer | string, options: ReplaceFileOptions = {}): Promise<void> {
     const temporary = `${path}.tmp`;
     const bytes = Buffer.from(content);
     if (options.quickly === true) await this.#writeQuickly(temporary, bytes);
@@ -200,7 +200,7 @@ export class SimulatedFileSystem implements FileSystem {
   space(path: string): Promise<{ totalBytes: number; usableBytes: number }> {
     return this.call("space", path, () => ({
       totalBytes: this.#disk.capacityBytes,
-      usableBytes: this.#disk.freePages * pageBytes,
+      usableBytes: this.#disk.freePages * sparsePageSizeBytes,
     }));
   }
 

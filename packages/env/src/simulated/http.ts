@@ -2,11 +2,11 @@
  * HTTP between simulated hosts. A request and its response each are one line of JSON on a connection of the simulated
  * network, so they have its latency and its faults.
  */
-import type { HttpResponse, HttpStream, HttpStreamRequest, HttpTransport } from "../http.ts";
+import type { HttpResponse, HttpStreamRequest, HttpStreamResponse, HttpTransport } from "../http.ts";
 import type { Connection, ConnectionOwner, Listener, Network } from "../network.ts";
 import { networkError } from "./network-error.ts";
 
-export interface SimulatedRequest {
+export interface SimulatedHttpRequest {
   readonly method: string;
   /** With its query. */
   readonly path: string;
@@ -17,9 +17,9 @@ export interface SimulatedRequest {
 const lineFeed = 0x0a;
 const readBytes = 16 * 1024;
 
-export function simulatedTransport(network: Network): HttpTransport {
+export function createSimulatedHttpTransport(network: Network): HttpTransport {
   return ({ method, url, headers = {}, body = "" }: HttpStreamRequest, signal: AbortSignal) =>
-    new Promise<HttpStream>((resolve, reject) => {
+    new Promise<HttpStreamResponse>((resolve, reject) => {
       const request = { method, path: url.pathname + url.search, headers, body: Buffer.from(body) };
       const connection = network.connect(
         { host: url.hostname, port: Number(url.port) || 80, tls: url.protocol === "https:" ? {} : undefined },
@@ -40,10 +40,10 @@ export function simulatedTransport(network: Network): HttpTransport {
 export function serveSimulatedHttp(
   network: Network,
   port: number,
-  respond: (request: SimulatedRequest) => Promise<HttpResponse>,
+  respond: (request: SimulatedHttpRequest) => Promise<HttpResponse>,
 ): Promise<Listener> {
   return network.listen({ host: "0.0.0.0", port }, (connection) => ({
-    ...messageReader<SimulatedRequest>((request) => {
+    ...messageReader<SimulatedHttpRequest>((request) => {
       respond(request).then(
         (response) => write(connection, response),
         () => connection.destroy(),

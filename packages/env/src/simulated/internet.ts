@@ -8,19 +8,19 @@ import { SimulatedConnection } from "./connection.ts";
 import { isLoopback, NetworkHost } from "./network-host.ts";
 import type { NetworkObserver } from "./network-observer.ts";
 import { Pipe } from "./pipe.ts";
-import type { Range } from "./prng.ts";
+import type { IntegerRange } from "./prng.ts";
 import type { HostProcess, Timeline } from "./timeline.ts";
 
 /** May be changed at any time. Probabilities are per segment. */
 export interface NetworkConditions {
-  latencyUs: Range;
+  latencyUs: IntegerRange;
   /** Between two ends on the same host. */
-  loopbackLatencyUs: Range;
+  loopbackLatencyUs: IntegerRange;
   delayProbability: number;
-  delayMs: Range;
+  delayMs: IntegerRange;
   /** The segment is lost; its connection fails after a while. */
   dropProbability: number;
-  dropStallMs: Range;
+  dropStallMs: IntegerRange;
   /** The segment arrives in pieces. */
   splitProbability: number;
   /** The probability that a connection attempt is refused. */

@@ -1,5 +1,12 @@
 /** The network interface of one simulated host, for one run of its process. */
-import type { Connection, ConnectionOwner, Destination, Listener, Network, TlsListenerOptions } from "../network.ts";
+import type {
+  ConnectDestination,
+  Connection,
+  ConnectionOwner,
+  Listener,
+  Network,
+  TlsListenerOptions,
+} from "../network.ts";
 import { SimulatedConnection } from "./connection.ts";
 import type { SimulatedInternet } from "./internet.ts";
 import { networkError } from "./network-error.ts";
@@ -42,7 +49,7 @@ export class SimulatedNetwork implements Network {
   }
 
   /** Also connects directly to a destination that has a URL. */
-  connect(address: Destination, owner: ConnectionOwner): Connection {
+  connect(address: ConnectDestination, owner: ConnectionOwner): Connection {
     if (address.tls !== undefined) throw noTls();
     const from = this.#host;
     const to = this.#internet.find(address.host, from);

@@ -22,7 +22,7 @@ interface Ports {
   readonly remotePort: number;
 }
 
-export interface PipeEnds {
+export interface PipeCallbacks {
   /** Called at the receiving host. */
   arrived(item: PipeEvent): void;
   /** Called at the sending host if an item cannot arrive. */
@@ -34,7 +34,7 @@ export class Pipe {
   readonly to: NetworkHost;
   readonly #ports: Ports;
   readonly #internet: SimulatedInternet;
-  readonly #ends: PipeEnds;
+  readonly #ends: PipeCallbacks;
   #lastArrivalUs = 0;
   #dropped = false;
   #held: PipeEvent[] = [];
@@ -44,7 +44,7 @@ export class Pipe {
     internet: SimulatedInternet,
     hosts: { from: NetworkHost; to: NetworkHost },
     ports: Ports,
-    ends: PipeEnds,
+    ends: PipeCallbacks,
   ) {
     this.#internet = internet;
     this.from = hosts.from;

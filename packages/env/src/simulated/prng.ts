@@ -59,7 +59,7 @@ export class Prng {
   }
 
   /** Returns an integer from `range.min` to `range.max`, inclusive. */
-  within(range: Range): number {
+  within(range: IntegerRange): number {
     return range.min + this.integer(range.max - range.min + 1);
   }
 
@@ -76,7 +76,7 @@ export class Prng {
 }
 
 /** Integers, both ends inclusive. */
-export interface Range {
+export interface IntegerRange {
   readonly min: number;
   readonly max: number;
 }

@@ -9,11 +9,11 @@ import assert from "node:assert";
 import { createHttp } from "../http.ts";
 import { type Logger, silentLogger } from "../logger.ts";
 import type { World } from "../world.ts";
-import { type ClockError, SimulatedClock } from "./clock.ts";
-import { Disk } from "./disk.ts";
-import { DiskHead, type HeadMovement } from "./disk-head.ts";
+import { type ClockSkew, SimulatedClock } from "./clock.ts";
+import { SimulatedDisk } from "./disk.ts";
+import { DiskHead, type DiskHeadMovement } from "./disk-head.ts";
 import { DirectoryNode, FileNode, type UnsyncedWritePolicy } from "./disk-node.ts";
-import { drain } from "./drain.ts";
+import { drainMicrotasks } from "./drain.ts";
 import type { FaultCounts } from "./faults.ts";
 import {
   type ActiveFileFault,
@@ -21,10 +21,10 @@ import {
   type FileFault,
   FileFaults,
   type FileOperation,
-  faultlessDisk,
+  faultlessDiskConditions,
 } from "./file-faults.ts";
 import { type HostFiles, SimulatedFileSystem } from "./file-system.ts";
-import { simulatedTransport } from "./http.ts";
+import { createSimulatedHttpTransport } from "./http.ts";
 import { type NetworkConditions, SimulatedInternet } from "./internet.ts";
 import { SimulatedNetwork } from "./network.ts";
 import type { NetworkHost } from "./network-host.ts";
@@ -43,7 +43,7 @@ export interface SimulationOptions {
   readonly logger?: (host: string) => Logger;
 }
 
-export interface RunOptions {
+export interface SimulationRunOptions {
   /** Called once before and after each event: returns true to end the run. Also the place to check invariants. */
   readonly until?: () => boolean;
   /** The most events in this run. */
@@ -58,11 +58,11 @@ export interface RunOptions {
 export type RunStopReason = "until" | "idle" | "time" | "events";
 
 /** Gives tests access to a host's disk, which survives the host's processes. */
-export interface FileControl {
+export interface SimulatedDiskControl {
   readonly conditions: DiskConditions;
   capacityBytes: number;
   /** The last movement of the disk's head, if the conditions have a `seek`. */
-  readonly headMovement: HeadMovement;
+  readonly headMovement: DiskHeadMovement;
   /** Makes operations fail. */
   fail(fault: FileFault): ActiveFileFault;
   /** Makes the next such operation fail. */
@@ -82,7 +82,7 @@ export interface FileControl {
   flipBit(path: string, position: number): void;
 }
 
-export interface NetworkControl {
+export interface SimulatedNetworkControl {
   readonly conditions: NetworkConditions;
   /** Blocks the connection from `from` to `to`, and the opposite direction unless `oneWay` is set. */
   partition(from: string, to: string, options?: { oneWay?: boolean }): void;
@@ -100,14 +100,14 @@ interface Host {
   readonly name: string;
   readonly network: NetworkHost;
   readonly files: HostFiles;
-  readonly control: FileControl;
-  readonly clockError: ClockError;
+  readonly control: SimulatedDiskControl;
+  readonly clockError: ClockSkew;
   process: HostProcess;
   world: World;
 }
 
 export class Simulation {
-  readonly network: NetworkControl;
+  readonly network: SimulatedNetworkControl;
   readonly #timeline: Timeline;
   readonly #internet: SimulatedInternet;
   readonly #logger: (host: string) => Logger;
@@ -140,7 +140,7 @@ export class Simulation {
     return this.#host(name).world;
   }
 
-  files(host: string): FileControl {
+  files(host: string): SimulatedDiskControl {
     return this.#host(host).control;
   }
 
@@ -197,18 +197,18 @@ export class Simulation {
 
   /** Runs one event and all promise callbacks that it causes. Returns false if there is none. */
   async step(): Promise<boolean> {
-    await drain();
+    await drainMicrotasks();
     if (!this.#timeline.takeNext()) return false;
-    await drain();
+    await drainMicrotasks();
     return true;
   }
 
-  async run(options: RunOptions): Promise<RunStopReason> {
+  async run(options: SimulationRunOptions): Promise<RunStopReason> {
     const timeline = this.#timeline;
     const { forMs = Number.POSITIVE_INFINITY, untilMs = Number.POSITIVE_INFINITY } = options;
     const { nowUs } = timeline;
     const untilUs = Math.min(nowUs + Math.ceil(forMs * 1000), Math.max(nowUs, Math.round(untilMs * 1000)));
-    await drain();
+    await drainMicrotasks();
     for (let events = 0; ; events++) {
       if (options.until?.()) return "until";
       const nextUs = timeline.nextUs ?? Number.POSITIVE_INFINITY;
@@ -218,12 +218,12 @@ export class Simulation {
       }
       if (events === options.eventsMax) return "events";
       if (!timeline.takeNext()) return "idle";
-      await drain();
+      await drainMicrotasks();
     }
   }
 
   /** Runs until the promise is settled, and returns its result. Fails if the simulation ends before. */
-  async settle<T>(promise: Promise<T>, options: Omit<RunOptions, "until">): Promise<T> {
+  async settle<T>(promise: Promise<T>, options: Omit<SimulationRunOptions, "until">): Promise<T> {
     let isSettled = false;
     const settled = (): void => {
       isSettled = true;
@@ -239,10 +239,10 @@ export class Simulation {
     if (known !== undefined) return known;
     const process: HostProcess = { host: name, alive: true };
     const files: HostFiles = {
-      disk: new Disk(),
+      disk: new SimulatedDisk(),
       head: new DiskHead(),
       faults: new FileFaults(),
-      conditions: faultlessDisk(),
+      conditions: faultlessDiskConditions(),
       pendingWrites: new Set(),
     };
     const network = this.#internet.addHost(name, process);
@@ -258,7 +258,7 @@ export class Simulation {
     process: HostProcess,
     network: NetworkHost,
     files: HostFiles,
-    clockError: ClockError,
+    clockError: ClockSkew,
   ): World {
     const clock = new SimulatedClock(this.#timeline, process, clockError);
     const connections = new SimulatedNetwork(this.#internet, network);
@@ -267,7 +267,7 @@ export class Simulation {
       random: new SimulatedRandom(this.#timeline.prng),
       files: new SimulatedFileSystem(this.#timeline, process, files, clock),
       network: connections,
-      http: createHttp(clock, simulatedTransport(connections)),
+      http: createHttp(clock, createSimulatedHttpTransport(connections)),
       threads: new SimulatedThreadPool(this.#timeline, process),
       logger: this.#logger(name),
       countsFrom,
@@ -289,7 +289,7 @@ export class Simulation {
     return host;
   }
 
-  #networkControl(): NetworkControl {
+  #networkControl(): SimulatedNetworkControl {
     const internet = this.#internet;
     const cut = (from: string, to: string, oneWay: boolean): void => {
       internet.cut(from, to);
@@ -316,7 +316,7 @@ export class Simulation {
   }
 }
 
-class DiskControl implements FileControl {
+class DiskControl implements SimulatedDiskControl {
   readonly #files: HostFiles;
 
   constructor(files: HostFiles) {
@@ -327,7 +327,7 @@ class DiskControl implements FileControl {
     return this.#files.conditions;
   }
 
-  get headMovement(): HeadMovement {
+  get headMovement(): DiskHeadMovement {
     return this.#files.head.way;
   }
 

@@ -2,7 +2,7 @@
  * The content of a simulated file. Pages that were never written read as zeros and need no memory, so an index
  * preallocated to 10 MB costs nothing.
  */
-export const pageBytes = 4096;
+export const sparsePageSizeBytes = 4096;
 
 export class SparseBytes {
   size = 0;
@@ -16,13 +16,13 @@ export class SparseBytes {
     let done = 0;
     while (done < bytes.length) {
       const at = position + done;
-      const number = Math.floor(at / pageBytes);
+      const number = Math.floor(at / sparsePageSizeBytes);
       let page = this.#pages.get(number);
       if (page === undefined) {
-        page = Buffer.alloc(pageBytes);
+        page = Buffer.alloc(sparsePageSizeBytes);
         this.#pages.set(number, page);
       }
-      done += bytes.copy(page, at % pageBytes, done);
+      done += bytes.copy(page, at % sparsePageSizeBytes, done);
     }
     if (bytes.length > 0) this.size = Math.max(this.size, position + bytes.length);
   }
@@ -33,9 +33,9 @@ export class SparseBytes {
     let done = 0;
     while (done < length) {
       const at = position + done;
-      const from = at % pageBytes;
-      const count = Math.min(pageBytes - from, length - done);
-      const page = this.#pages.get(Math.floor(at / pageBytes));
+      const from = at % sparsePageSizeBytes;
+      const count = Math.min(sparsePageSizeBytes - from, length - done);
+      const page = this.#pages.get(Math.floor(at / sparsePageSizeBytes));
       if (page === undefined) target.fill(0, done, done + count);
       else page.copy(target, done, from, from + count);
       done += count;
@@ -52,10 +52,10 @@ export class SparseBytes {
   /** Shortens the content, or extends it with zeros. */
   truncate(size: number): void {
     if (size < this.size) {
-      const last = Math.floor(size / pageBytes);
+      const last = Math.floor(size / sparsePageSizeBytes);
       for (const number of this.#pages.keys()) if (number > last) this.#pages.delete(number);
-      if (size % pageBytes === 0) this.#pages.delete(last);
-      else this.#pages.get(last)?.fill(0, size % pageBytes);
+      if (size % sparsePageSizeBytes === 0) this.#pages.delete(last);
+      else this.#pages.get(last)?.fill(0, size % sparsePageSizeBytes);
     }
     this.size = size;
   }
@@ -63,8 +63,12 @@ export class SparseBytes {
   /** Returns how many of these bytes can be written with at most `pages` additional pages. */
   writableBytes(length: number, position: number, pages: number): number {
     let left = pages;
-    for (let at = position; at < position + length; at = (Math.floor(at / pageBytes) + 1) * pageBytes) {
-      if (this.#pages.has(Math.floor(at / pageBytes))) continue;
+    for (
+      let at = position;
+      at < position + length;
+      at = (Math.floor(at / sparsePageSizeBytes) + 1) * sparsePageSizeBytes
+    ) {
+      if (this.#pages.has(Math.floor(at / sparsePageSizeBytes))) continue;
       if (left-- === 0) return at - position;
     }
     return length;

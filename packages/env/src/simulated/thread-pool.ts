@@ -2,7 +2,7 @@
  * The thread pool of a simulated host: runs the work synchronously when its duration is over. A process that has ended
  * meanwhile is not called back.
  */
-import type { PoolCallback, ThreadPool, ThreadPoolTask } from "../thread-pool.ts";
+import type { ThreadPool, ThreadPoolCallback, ThreadPoolTask } from "../thread-pool.ts";
 import type { HostProcess, Timeline } from "./timeline.ts";
 
 const workUs = { min: 50, max: 3000 };
@@ -16,7 +16,7 @@ export class SimulatedThreadPool implements ThreadPool {
     this.#process = process;
   }
 
-  run<T>(work: ThreadPoolTask<T>, done: PoolCallback<T>): void {
+  run<T>(work: ThreadPoolTask<T>, done: ThreadPoolCallback<T>): void {
     if (!this.#process.alive) return;
     this.#timeline.schedule(this.#process, "thread pool", this.#timeline.prng.within(workUs), () => {
       let result: T;

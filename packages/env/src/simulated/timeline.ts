@@ -7,9 +7,9 @@
  * host, kind and generator state of every event.
  */
 import assert from "node:assert";
-import { type FaultCounts, type FaultKind, noFaults } from "./faults.ts";
+import { type FaultCounts, type FaultKind, zeroFaultCounts } from "./faults.ts";
 import type { Prng } from "./prng.ts";
-import { Trace } from "./trace.ts";
+import { EventTraceHash } from "./trace.ts";
 
 /** One run of a host's process, from its start until it is killed or crashes. */
 export interface HostProcess {
@@ -55,8 +55,8 @@ const compactionEventsMin = 1024;
 
 export class Timeline {
   readonly prng: Prng;
-  readonly trace = new Trace();
-  readonly faults: FaultCounts = noFaults();
+  readonly trace = new EventTraceHash();
+  readonly faults: FaultCounts = zeroFaultCounts();
   nowUs = 0;
   eventsTaken = 0;
   #scheduled = 0;

@@ -2,7 +2,7 @@
  * A running hash of all events, so that two runs with the same seed can be compared by one value. Not cryptographic:
  * two 32-bit lanes of multiply and rotate.
  */
-export class Trace {
+export class EventTraceHash {
   #high = 0x811c9dc5 | 0;
   #low = 0x27d4eb2f | 0;
   readonly #words = new Map<string, number>();

@@ -1,6 +1,6 @@
 /** Log directories that have failed, are full, or will be full soon. */
 import type { DiskHealth } from "@samsa/client/connections";
-import { isDiskLow, readableDuration, readableSize } from "@samsa/env";
+import { isDiskSpaceLow, readableDuration, readableSize } from "@samsa/env";
 import type { ClusterState, LogDirectory } from "../state/cluster-state.ts";
 import { type Finding, finding } from "./finding.ts";
 import { downBrokerIds, impactOn } from "./replicas.ts";
@@ -36,7 +36,7 @@ export function brokersWithFailedDisks({ brokers, logDirectories }: ClusterState
 function diskWithoutReport({ path, totalBytes = -1, usableBytes = -1, replicas = [] }: LogDirectory): DiskHealth[] {
   if (totalBytes < 0) return [];
   const space = { totalBytes, usableBytes, logBytes: sizeOf(replicas), secondsLeft: null };
-  return [{ path, ...space, reserveBytes: 0, state: isDiskLow(space) ? "low" : "ok" }];
+  return [{ path, ...space, reserveBytes: 0, state: isDiskSpaceLow(space) ? "low" : "ok" }];
 }
 
 function sizeOf(replicas: Replicas): number {

@@ -5,7 +5,7 @@
  * sync. So the metadata comes from a broker that no other one lists as fenced.
  */
 import { type Admin, type Kafka, KafkaError } from "@samsa/client";
-import { serversRequest, serversResponse } from "@samsa/client/connections";
+import { describeServersRequest, describeServersResponse } from "@samsa/client/connections";
 import { Deadline } from "@samsa/client/internals";
 import { machineOf } from "@samsa/metadata/balancing";
 import { metadataRequest } from "@samsa/protocol/messages/metadata-request";
@@ -24,7 +24,7 @@ interface ProbedBroker extends BrokerState {
   readonly unfencedIds?: readonly number[];
 }
 
-const serversApi = { request: serversRequest, response: serversResponse, highestVersion: 0 };
+const serversApi = { request: describeServersRequest, response: describeServersResponse, highestVersion: 0 };
 const metadataApi = { request: metadataRequest, response: metadataResponse };
 
 /** Rejects with the client's error if no broker responds. */

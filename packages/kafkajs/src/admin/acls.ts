@@ -6,10 +6,10 @@ import { deleteAclsResponse } from "@samsa/protocol/messages/delete-acls-respons
 import { describeAclsRequest } from "@samsa/protocol/messages/describe-acls-request";
 import { describeAclsResponse } from "@samsa/protocol/messages/describe-acls-response";
 import type { AclAdministration, AclFilter } from "../api/admin.ts";
-import { check, checkEnum, checkList } from "../common/arguments.ts";
+import { checkArgument, checkEnumArgument, checkListArgument } from "../common/arguments.ts";
 import { AclOperationTypes, AclPermissionTypes, AclResourceTypes, ResourcePatternTypes } from "../common/constants.ts";
-import { checkResponses } from "../common/translated-errors.ts";
-import type { Session } from "../connection/session.ts";
+import { throwFirstResponseError } from "../common/translated-errors.ts";
+import type { ClientSession } from "../connection/session.ts";
 
 const createApi = { request: createAclsRequest, response: createAclsResponse };
 const describeApi = { request: describeAclsRequest, response: describeAclsResponse };
@@ -17,11 +17,14 @@ const deleteApi = { request: deleteAclsRequest, response: deleteAclsResponse };
 
 function checkAcl(acl: AclFilter, { isFilter }: { readonly isFilter: boolean }): void {
   for (const name of ["principal", "host", "resourceName"] as const)
-    check(typeof acl[name] === "string" || (isFilter && acl[name] === undefined), `${name} of an ACL must be a string`);
-  checkEnum(acl.operation, "operation", AclOperationTypes);
-  checkEnum(acl.permissionType, "permissionType", AclPermissionTypes);
-  checkEnum(acl.resourceType, "resourceType", AclResourceTypes);
-  checkEnum(acl.resourcePatternType, "resourcePatternType", ResourcePatternTypes);
+    checkArgument(
+      typeof acl[name] === "string" || (isFilter && acl[name] === undefined),
+      `${name} of an ACL must be a string`,
+    );
+  checkEnumArgument(acl.operation, "operation", AclOperationTypes);
+  checkEnumArgument(acl.permissionType, "permissionType", AclPermissionTypes);
+  checkEnumArgument(acl.resourceType, "resourceType", AclResourceTypes);
+  checkEnumArgument(acl.resourcePatternType, "resourcePatternType", ResourcePatternTypes);
 }
 
 function filterOf(filter: AclFilter) {
@@ -42,11 +45,11 @@ function withPatternType<Resource extends { readonly patternType: number }>({ pa
 }
 
 /** The declared results have more fields than those of kafkajs, hence the casts. */
-export function aclAdministration(session: Session): AclAdministration {
+export function createAclAdministration(session: ClientSession): AclAdministration {
   const target = "controller";
   return {
     async createAcls({ acl }) {
-      checkList(acl, "acl", { mayBeEmpty: false });
+      checkListArgument(acl, "acl", { mayBeEmpty: false });
       for (const entry of acl) checkAcl(entry, { isFilter: false });
       const message = () => ({ creations: acl });
       const { results } = await session.request({
@@ -55,19 +58,19 @@ export function aclAdministration(session: Session): AclAdministration {
         message,
         statuses: (response) => response.results,
       });
-      checkResponses(results, "creating ACLs");
+      throwFirstResponseError(results, "creating ACLs");
       return true;
     },
 
     async describeAcls(filter) {
       const message = filterOf(filter);
       const response = await session.request({ target, api: describeApi, message: () => message });
-      checkResponses([response], "describing ACLs");
+      throwFirstResponseError([response], "describing ACLs");
       return { resources: response.resources.map(withPatternType) } as never;
     },
 
     async deleteAcls({ filters }) {
-      checkList(filters, "filters", { mayBeEmpty: false });
+      checkListArgument(filters, "filters", { mayBeEmpty: false });
       const message = { filters: filters.map(filterOf) };
       const { filterResults } = await session.request({
         target,
@@ -75,7 +78,10 @@ export function aclAdministration(session: Session): AclAdministration {
         message: () => message,
         statuses: (response) => response.filterResults,
       });
-      checkResponses([...filterResults, ...filterResults.flatMap(({ matchingAcls }) => matchingAcls)], "deleting ACLs");
+      throwFirstResponseError(
+        [...filterResults, ...filterResults.flatMap(({ matchingAcls }) => matchingAcls)],
+        "deleting ACLs",
+      );
       return {
         filterResponses: filterResults.map((each) => ({
           ...each,

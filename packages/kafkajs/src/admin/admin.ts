@@ -1,22 +1,22 @@
 /** The admin client of kafkajs. It sends Kafka's requests itself, because its results are their responses. */
 import type { Admin } from "../api/admin.ts";
 import type { AdminEvents } from "../api/events.ts";
-import type { Emitter } from "../common/events.ts";
-import type { Session } from "../connection/session.ts";
-import { aclAdministration } from "./acls.ts";
-import { configAdministration } from "./configs.ts";
-import { groupAdministration } from "./groups.ts";
-import { offsetAdministration } from "./offsets.ts";
-import { topicAdministration } from "./topics.ts";
+import type { InstrumentationEmitter } from "../common/events.ts";
+import type { ClientSession } from "../connection/session.ts";
+import { createAclAdministration } from "./acls.ts";
+import { createConfigAdministration } from "./configs.ts";
+import { createGroupAdministration } from "./groups.ts";
+import { createOffsetAdministration } from "./offsets.ts";
+import { createTopicAdministration } from "./topics.ts";
 
-export function createAdmin(session: Session, events: Emitter): Admin {
+export function createAdmin(session: ClientSession, events: InstrumentationEmitter): Admin {
   const logger = session.settings.logger.namespace("Admin");
   return {
-    ...topicAdministration(session),
-    ...offsetAdministration(session),
-    ...groupAdministration(session),
-    ...configAdministration(session),
-    ...aclAdministration(session),
+    ...createTopicAdministration(session),
+    ...createOffsetAdministration(session),
+    ...createGroupAdministration(session),
+    ...createConfigAdministration(session),
+    ...createAclAdministration(session),
     async connect() {
       await session.connect();
       events.emit("CONNECT");

@@ -1,35 +1,35 @@
 /** Describes and replaces the configurations of topics and brokers. */
-import type { Target } from "@samsa/client/internals";
+import type { RequestTarget } from "@samsa/client/internals";
 import { alterConfigsRequest } from "@samsa/protocol/messages/alter-configs-request";
 import { alterConfigsResponse } from "@samsa/protocol/messages/alter-configs-response";
 import { describeConfigsRequest } from "@samsa/protocol/messages/describe-configs-request";
 import { describeConfigsResponse } from "@samsa/protocol/messages/describe-configs-response";
 import type { ConfigAdministration, ResourceConfigQuery } from "../api/admin.ts";
-import { check, checkEnum, checkList, checkName } from "../common/arguments.ts";
+import { checkArgument, checkEnumArgument, checkListArgument, checkNameArgument } from "../common/arguments.ts";
 import { ConfigResourceTypes, ConfigSource } from "../common/constants.ts";
-import { checkResponses } from "../common/translated-errors.ts";
-import type { Session } from "../connection/session.ts";
+import { throwFirstResponseError } from "../common/translated-errors.ts";
+import type { ClientSession } from "../connection/session.ts";
 
 const describeApi = { request: describeConfigsRequest, response: describeConfigsResponse };
 const alterApi = { request: alterConfigsRequest, response: alterConfigsResponse };
 const brokerTypes: readonly number[] = [ConfigResourceTypes.BROKER, ConfigResourceTypes.BROKER_LOGGER];
 
 /** Validates the resources, and groups them by the broker that is responsible for them. */
-function byTarget<Resource extends ResourceConfigQuery>(resources: readonly Resource[]): [Target, Resource[]][] {
-  checkList(resources, "resources", { mayBeEmpty: false });
+function byTarget<Resource extends ResourceConfigQuery>(resources: readonly Resource[]): [RequestTarget, Resource[]][] {
+  checkListArgument(resources, "resources", { mayBeEmpty: false });
   for (const { type, name } of resources) {
-    checkEnum(type, "the type of a resource", ConfigResourceTypes);
-    checkName(name, "the name of a resource");
+    checkEnumArgument(type, "the type of a resource", ConfigResourceTypes);
+    checkNameArgument(name, "the name of a resource");
   }
   const byBroker = Map.groupBy(resources, ({ type, name }) => (brokerTypes.includes(type) ? Number(name) : undefined));
   return Array.from(byBroker, ([broker, own]) => [broker === undefined ? "controller" : { broker }, own]);
 }
 
-export function configAdministration(session: Session): ConfigAdministration {
+export function createConfigAdministration(session: ClientSession): ConfigAdministration {
   return {
     async describeConfigs({ resources, includeSynonyms }) {
       const targets = byTarget(resources);
-      for (const { configNames } of resources) checkList(configNames ?? [], "configNames");
+      for (const { configNames } of resources) checkListArgument(configNames ?? [], "configNames");
       const describing = targets.map(([target, own]) => {
         const requested = own.map(({ type, name, configNames }) => ({
           resourceType: type,
@@ -43,7 +43,7 @@ export function configAdministration(session: Session): ConfigAdministration {
         });
       });
       const results = (await Promise.all(describing)).flatMap((response) => response.results);
-      checkResponses(results, "describing configurations");
+      throwFirstResponseError(results, "describing configurations");
       const described = results.map(({ configs, ...resource }) => ({
         ...resource,
         configEntries: configs.map(({ name, value, readOnly, configSource, isSensitive, synonyms }) => ({
@@ -67,9 +67,9 @@ export function configAdministration(session: Session): ConfigAdministration {
     async alterConfigs({ resources, validateOnly }) {
       const targets = byTarget(resources);
       for (const { configEntries } of resources) {
-        checkList(configEntries, "configEntries");
+        checkListArgument(configEntries, "configEntries");
         const isValid = configEntries.every(({ name, value }) => typeof name === "string" && typeof value === "string");
-        check(isValid, "each of configEntries must have a name and a value that are strings");
+        checkArgument(isValid, "each of configEntries must have a name and a value that are strings");
       }
       const altering = targets.map(([target, own]) => {
         const requested = own.map(({ type, name, configEntries }) => ({
@@ -81,7 +81,7 @@ export function configAdministration(session: Session): ConfigAdministration {
         return session.request({ target, api: alterApi, message, statuses: ({ responses }) => responses });
       });
       const results = (await Promise.all(altering)).flatMap(({ responses }) => responses);
-      checkResponses(results, "altering configurations");
+      throwFirstResponseError(results, "altering configurations");
       return { resources: results };
     },
   };

@@ -6,15 +6,15 @@ import { listGroupsRequest } from "@samsa/protocol/messages/list-groups-request"
 import { listGroupsResponse } from "@samsa/protocol/messages/list-groups-response";
 import type { GroupAdministration } from "../api/admin.ts";
 import { KafkaJSDeleteGroupsError } from "../api/errors.ts";
-import { check, checkList } from "../common/arguments.ts";
-import { checkResponses, errorOfResponse } from "../common/translated-errors.ts";
+import { checkArgument, checkListArgument } from "../common/arguments.ts";
+import { protocolErrorFromResponse, throwFirstResponseError } from "../common/translated-errors.ts";
 import { describeGroup } from "../connection/describe-group.ts";
-import type { Session } from "../connection/session.ts";
+import type { ClientSession } from "../connection/session.ts";
 
 const listApi = { request: listGroupsRequest, response: listGroupsResponse };
 const deleteApi = { request: deleteGroupsRequest, response: deleteGroupsResponse };
 
-export function groupAdministration(session: Session): GroupAdministration {
+export function createGroupAdministration(session: ClientSession): GroupAdministration {
   return {
     async listGroups() {
       const brokers = await session.call(async (cluster, deadline) => {
@@ -26,7 +26,7 @@ export function groupAdministration(session: Session): GroupAdministration {
           session.request({ target: { broker }, api: listApi, message: () => ({}), statuses: (whole) => [whole] }),
         ),
       );
-      checkResponses(responses, "listing groups");
+      throwFirstResponseError(responses, "listing groups");
       return {
         groups: responses.flatMap(({ groups }) =>
           groups.map(({ groupId, protocolType }) => ({ groupId, protocolType })),
@@ -39,8 +39,8 @@ export function groupAdministration(session: Session): GroupAdministration {
     }),
 
     async deleteGroups(groupIds) {
-      checkList(groupIds, "groupIds");
-      check(
+      checkListArgument(groupIds, "groupIds");
+      checkArgument(
         groupIds.every((groupId) => typeof groupId === "string"),
         "each of groupIds must be a string",
       );
@@ -58,7 +58,7 @@ export function groupAdministration(session: Session): GroupAdministration {
         .map((each) => ({
           groupId: each.groupId,
           errorCode: each.errorCode,
-          error: errorOfResponse(each, `deleting group ${each.groupId}`),
+          error: protocolErrorFromResponse(each, `deleting group ${each.groupId}`),
         }));
       if (failed.length > 0)
         throw new KafkaJSDeleteGroupsError(failed.map(({ error }) => error.message).join("; "), failed);

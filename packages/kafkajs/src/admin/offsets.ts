@@ -7,39 +7,40 @@ import { offsetFetchRequest } from "@samsa/protocol/messages/offset-fetch-reques
 import { offsetFetchResponse } from "@samsa/protocol/messages/offset-fetch-response";
 import type { FetchOffsetsPartition, OffsetAdministration, SeekEntry } from "../api/admin.ts";
 import { KafkaJSBrokerNotFound, KafkaJSDeleteTopicRecordsError, KafkaJSNonRetriableError } from "../api/errors.ts";
-import { check, checkList, checkName, offsetNumber } from "../common/arguments.ts";
-import { specialOffset } from "../common/constants.ts";
-import { offsetsToCommit } from "../common/offsets.ts";
-import { retrying } from "../common/retries.ts";
-import { checkResponses, errorOfResponse } from "../common/translated-errors.ts";
+import { checkArgument, checkListArgument, checkNameArgument, parseOffset } from "../common/arguments.ts";
+import { specialOffsets } from "../common/constants.ts";
+import { parseOffsetsToCommit } from "../common/offsets.ts";
+import { runWithRetries } from "../common/retries.ts";
+import { protocolErrorFromResponse, throwFirstResponseError } from "../common/translated-errors.ts";
 import { describeGroup } from "../connection/describe-group.ts";
-import { logOffsets, partitionsOf, requestMetadata } from "../connection/metadata.ts";
-import type { Session } from "../connection/session.ts";
+import { fetchPartitionNumbers, listPartitionOffsets, requestMetadata } from "../connection/metadata.ts";
+import type { ClientSession } from "../connection/session.ts";
 
 /** The next version has a list of groups. */
 const offsetFetchApi = { request: offsetFetchRequest, response: offsetFetchResponse, highestVersion: 7 };
 const deleteRecordsApi = { request: deleteRecordsRequest, response: deleteRecordsResponse };
 const deleteTimeoutMs = 5000;
 
-export function offsetAdministration(session: Session): OffsetAdministration {
+export function createOffsetAdministration(session: ClientSession): OffsetAdministration {
   const fetchTopicOffsets: OffsetAdministration["fetchTopicOffsets"] = async (topic) => {
-    checkName(topic, "topic");
-    const partitions = await retrying(session.retry, () => partitionsOf(session, topic));
+    checkNameArgument(topic, "topic");
+    const partitions = await runWithRetries(session.retry, () => fetchPartitionNumbers(session, topic));
     // In this order no start is after its end.
-    const starts = await logOffsets(session, topic, partitions, specialOffset.earliest);
-    const ends = await logOffsets(session, topic, partitions, specialOffset.latest);
+    const starts = await listPartitionOffsets(session, topic, partitions, specialOffsets.earliest);
+    const ends = await listPartitionOffsets(session, topic, partitions, specialOffsets.latest);
     return ends.map((end, index) => ({ ...end, high: end.offset, low: starts[index]?.offset ?? end.offset }));
   };
 
   const setOffsets: OffsetAdministration["setOffsets"] = async ({ groupId, topic, partitions }) => {
-    checkName(groupId, "groupId");
-    checkName(topic, "topic");
-    checkList(partitions, "partitions", { mayBeEmpty: false });
-    const offsets = offsetsToCommit([{ topic, partitions }], specialOffset.earliest);
-    const existing = await partitionsOf(session, topic);
-    for (const { partition } of offsets) check(existing.includes(partition), `${topic} has no partition ${partition}`);
+    checkNameArgument(groupId, "groupId");
+    checkNameArgument(topic, "topic");
+    checkListArgument(partitions, "partitions", { mayBeEmpty: false });
+    const offsets = parseOffsetsToCommit([{ topic, partitions }], specialOffsets.earliest);
+    const existing = await fetchPartitionNumbers(session, topic);
+    for (const { partition } of offsets)
+      checkArgument(existing.includes(partition), `${topic} has no partition ${partition}`);
     const { state } = await describeGroup(session, groupId);
-    check(state === "Empty" || state === "Dead", `group ${groupId} must have no members, but it is ${state}`);
+    checkArgument(state === "Empty" || state === "Dead", `group ${groupId} must have no members, but it is ${state}`);
     const commit = { group: { groupId, memberId: "", instanceId: null, generation: -1 }, offsets, isAwaited: true };
     await session.call((cluster, deadline) => commitOffsets(cluster, () => commit, deadline));
   };
@@ -48,7 +49,7 @@ export function offsetAdministration(session: Session): OffsetAdministration {
     const logs = new Map((await fetchTopicOffsets(topic)).map((log) => [log.partition, log]));
     const partitions = committed.map((each) => {
       const log = logs.get(each.partition);
-      const resolved = Number(each.offset) === specialOffset.earliest ? log?.low : log?.high;
+      const resolved = Number(each.offset) === specialOffsets.earliest ? log?.low : log?.high;
       return Number(each.offset) < 0 ? { ...each, offset: resolved ?? each.offset } : each;
     });
     await setOffsets({ groupId, topic, partitions });
@@ -59,37 +60,37 @@ export function offsetAdministration(session: Session): OffsetAdministration {
     fetchTopicOffsets,
     setOffsets,
     async fetchTopicOffsetsByTimestamp(topic, timestamp) {
-      checkName(topic, "topic");
-      const partitions = await retrying(session.retry, () => partitionsOf(session, topic));
-      return logOffsets(session, topic, partitions, Number(timestamp ?? specialOffset.latest));
+      checkNameArgument(topic, "topic");
+      const partitions = await runWithRetries(session.retry, () => fetchPartitionNumbers(session, topic));
+      return listPartitionOffsets(session, topic, partitions, Number(timestamp ?? specialOffsets.latest));
     },
     async fetchOffsets({ groupId, topics, resolveOffsets }) {
-      checkName(groupId, "groupId");
-      checkList(topics ?? [], "topics");
+      checkNameArgument(groupId, "groupId");
+      checkListArgument(topics ?? [], "topics");
       const committed = await groupOffsets(session, groupId, topics ?? []);
       return resolveOffsets
         ? Promise.all(committed.map(({ topic, partitions }) => resolveAndCommit(groupId, topic, partitions)))
         : committed;
     },
     async resetOffsets({ groupId, topic, earliest }) {
-      checkName(groupId, "groupId");
-      checkName(topic, "topic");
-      const offset = String(earliest ? specialOffset.earliest : specialOffset.latest);
-      const partitions = (await partitionsOf(session, topic)).map((partition) => ({ partition, offset }));
+      checkNameArgument(groupId, "groupId");
+      checkNameArgument(topic, "topic");
+      const offset = String(earliest ? specialOffsets.earliest : specialOffsets.latest);
+      const partitions = (await fetchPartitionNumbers(session, topic)).map((partition) => ({ partition, offset }));
       await setOffsets({ groupId, topic, partitions });
     },
     async deleteTopicRecords({ topic, partitions }) {
-      checkName(topic, "topic");
-      checkList(partitions, "partitions", { mayBeEmpty: false });
-      await retrying(session.retry, () => deleteRecords(session, topic, partitions));
+      checkNameArgument(topic, "topic");
+      checkListArgument(partitions, "partitions", { mayBeEmpty: false });
+      await runWithRetries(session.retry, () => deleteRecords(session, topic, partitions));
     },
   };
 }
 
 /** No topics stand for all that have offsets. Negative offsets are returned as they were committed. */
-async function groupOffsets(session: Session, groupId: string, names: readonly string[]) {
+async function groupOffsets(session: ClientSession, groupId: string, names: readonly string[]) {
   const requested = await Promise.all(
-    names.map(async (name) => ({ name, partitionIndexes: await partitionsOf(session, name) })),
+    names.map(async (name) => ({ name, partitionIndexes: await fetchPartitionNumbers(session, name) })),
   );
   const message = () => ({ groupId, topics: names.length === 0 ? null : requested });
   const response = await session.request({
@@ -98,7 +99,7 @@ async function groupOffsets(session: Session, groupId: string, names: readonly s
     message,
     statuses: (whole) => [whole],
   });
-  checkResponses(
+  throwFirstResponseError(
     [response, ...response.topics.flatMap(({ partitions }) => partitions)],
     `fetching the offsets of group ${groupId}`,
   );
@@ -112,7 +113,7 @@ async function groupOffsets(session: Session, groupId: string, names: readonly s
   }));
 }
 
-async function deleteRecords(session: Session, topic: string, entries: readonly SeekEntry[]): Promise<void> {
+async function deleteRecords(session: ClientSession, topic: string, entries: readonly SeekEntry[]): Promise<void> {
   const [metadata] = (await requestMetadata(session, [topic])).topics;
   const leaderOf = ({ partition }: SeekEntry) =>
     metadata?.partitions.find((each) => each.partitionIndex === partition)?.leaderId ?? -1;
@@ -125,7 +126,7 @@ async function deleteRecords(session: Session, topic: string, entries: readonly 
   const deleting = Array.from(byLeader, async ([broker, led]) => {
     const partitions = led.map(({ partition, offset }) => ({
       partitionIndex: partition,
-      offset: offsetNumber(offset, specialOffset.latest),
+      offset: parseOffset(offset, specialOffsets.latest),
     }));
     const message = () => ({ topics: [{ name: topic, partitions }], timeoutMs: deleteTimeoutMs });
     const response = await session.request({ target: { broker }, api: deleteRecordsApi, message });
@@ -135,7 +136,7 @@ async function deleteRecords(session: Session, topic: string, entries: readonly 
     return failed.map((each) => ({
       partition: each.partitionIndex,
       offset: led.find(({ partition }) => partition === each.partitionIndex)?.offset ?? "",
-      error: errorOfResponse(each, `deleting records of ${topic}-${each.partitionIndex}`),
+      error: protocolErrorFromResponse(each, `deleting records of ${topic}-${each.partitionIndex}`),
     }));
   });
   const partitions = (await Promise.all(deleting)).flat();

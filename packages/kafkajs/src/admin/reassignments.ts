@@ -6,17 +6,17 @@ import { listPartitionReassignmentsRequest } from "@samsa/protocol/messages/list
 import { listPartitionReassignmentsResponse } from "@samsa/protocol/messages/list-partition-reassignments-response";
 import type { TopicAdministration } from "../api/admin.ts";
 import { KafkaJSAggregateError, KafkaJSAlterPartitionReassignmentsError } from "../api/errors.ts";
-import { check, checkTopicEntries } from "../common/arguments.ts";
-import { checkResponses, errorOfResponse } from "../common/translated-errors.ts";
-import type { Session } from "../connection/session.ts";
+import { checkArgument, checkTopicEntries } from "../common/arguments.ts";
+import { protocolErrorFromResponse, throwFirstResponseError } from "../common/translated-errors.ts";
+import type { ClientSession } from "../connection/session.ts";
 
 function checkNumbers(numbers: unknown, name: string): void {
   const isValid = Array.isArray(numbers) && numbers.every((each) => typeof each === "number" && each >= 0);
-  check(isValid, `${name} must be numbers of at least 0`);
+  checkArgument(isValid, `${name} must be numbers of at least 0`);
 }
 
-export function reassignmentAdministration(
-  session: Session,
+export function createReassignmentAdministration(
+  session: ClientSession,
   defaultTimeoutMs: number,
 ): Pick<TopicAdministration, "alterPartitionReassignments" | "listPartitionReassignments"> {
   return {
@@ -42,13 +42,17 @@ export function reassignmentAdministration(
       const response = await session.request({ target: "controller", api, message, statuses: (whole) => [whole] });
       const what = "reassigning partitions";
       if (response.errorCode !== errorCode.NONE)
-        throw new KafkaJSAlterPartitionReassignmentsError(errorOfResponse(response, what));
+        throw new KafkaJSAlterPartitionReassignmentsError(protocolErrorFromResponse(response, what));
       const errors = response.responses.flatMap(({ name, partitions }) =>
         partitions
           .filter((each) => each.errorCode !== errorCode.NONE)
           .map(
             (each) =>
-              new KafkaJSAlterPartitionReassignmentsError(errorOfResponse(each, what), name, each.partitionIndex),
+              new KafkaJSAlterPartitionReassignmentsError(
+                protocolErrorFromResponse(each, what),
+                name,
+                each.partitionIndex,
+              ),
           ),
       );
       if (errors.length > 0) throw new KafkaJSAggregateError(errors.map((error) => error.message).join("; "), errors);
@@ -61,7 +65,7 @@ export function reassignmentAdministration(
       const api = { request: listPartitionReassignmentsRequest, response: listPartitionReassignmentsResponse };
       const message = () => ({ topics: selected, timeoutMs: timeout });
       const response = await session.request({ target: "controller", api, message, statuses: (whole) => [whole] });
-      checkResponses([response], "listing reassignments");
+      throwFirstResponseError([response], "listing reassignments");
       // kafkajs declares `topic` and `partitionIndex`, but returns `name` and `partition`.
       return {
         topics: response.topics.map(({ name, partitions }) => ({

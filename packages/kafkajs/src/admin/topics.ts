@@ -8,20 +8,20 @@ import { deleteTopicsRequest } from "@samsa/protocol/messages/delete-topics-requ
 import { deleteTopicsResponse } from "@samsa/protocol/messages/delete-topics-response";
 import type { ITopicConfig, TopicAdministration } from "../api/admin.ts";
 import { KafkaJSAggregateError, KafkaJSCreateTopicError, KafkaJSTimeout } from "../api/errors.ts";
-import { check, checkList, checkName, checkTopicEntries } from "../common/arguments.ts";
-import { retrying } from "../common/retries.ts";
-import { checkResponses, errorOfResponse } from "../common/translated-errors.ts";
+import { checkArgument, checkListArgument, checkNameArgument, checkTopicEntries } from "../common/arguments.ts";
+import { runWithRetries } from "../common/retries.ts";
+import { protocolErrorFromResponse, throwFirstResponseError } from "../common/translated-errors.ts";
 import { partitionsInResponse, requestMetadata } from "../connection/metadata.ts";
-import type { Session } from "../connection/session.ts";
-import { reassignmentAdministration } from "./reassignments.ts";
+import type { ClientSession } from "../connection/session.ts";
+import { createReassignmentAdministration } from "./reassignments.ts";
 
 const controllerTimeoutMs = 5000;
 const leadersMsMax = 10_000;
 const leadersIntervalMs = 100;
 
-export function topicAdministration(session: Session): TopicAdministration {
+export function createTopicAdministration(session: ClientSession): TopicAdministration {
   return {
-    ...reassignmentAdministration(session, controllerTimeoutMs),
+    ...createReassignmentAdministration(session, controllerTimeoutMs),
     listTopics: async () => (await requestMetadata(session, [])).topics.map(({ name }) => name ?? ""),
 
     async createTopics({ topics, validateOnly, timeout, waitForLeaders = true }) {
@@ -43,7 +43,8 @@ export function topicAdministration(session: Session): TopicAdministration {
         .sort((a, b) => a.name.localeCompare(b.name));
       if (failed.some((each) => each.errorCode !== errorCode.TOPIC_ALREADY_EXISTS)) {
         const errors = failed.map(
-          (each) => new KafkaJSCreateTopicError(errorOfResponse(each, `creating topic ${each.name}`), each.name),
+          (each) =>
+            new KafkaJSCreateTopicError(protocolErrorFromResponse(each, `creating topic ${each.name}`), each.name),
         );
         throw new KafkaJSAggregateError(errors.map((error) => error.message).join("; "), errors);
       }
@@ -54,7 +55,7 @@ export function topicAdministration(session: Session): TopicAdministration {
     },
 
     async createPartitions({ topicPartitions, validateOnly, timeout = controllerTimeoutMs }) {
-      checkList(topicPartitions, "topicPartitions", { mayBeEmpty: false });
+      checkListArgument(topicPartitions, "topicPartitions", { mayBeEmpty: false });
       checkTopicEntries(topicPartitions, "topicPartitions");
       const topics = topicPartitions.map(({ topic, count, assignments }) => ({
         name: topic,
@@ -69,21 +70,21 @@ export function topicAdministration(session: Session): TopicAdministration {
         message,
         statuses: (response) => response.results,
       });
-      checkResponses(results, "creating partitions");
+      throwFirstResponseError(results, "creating partitions");
       // kafkajs declares a boolean and returns nothing.
       return undefined as never;
     },
 
     async deleteTopics({ topics, timeout = controllerTimeoutMs }) {
-      checkList(topics, "topics");
-      check(
+      checkListArgument(topics, "topics");
+      checkArgument(
         topics.every((topic) => typeof topic === "string"),
         "each of topics must be a string",
       );
       // The next version has another list, for topic ids.
       const api = { request: deleteTopicsRequest, response: deleteTopicsResponse, highestVersion: 5 };
       let left = topics;
-      await retrying(session.retry, async () => {
+      await runWithRetries(session.retry, async () => {
         const message = () => ({ topicNames: left, timeoutMs: timeout });
         const { responses } = await session.request({
           target: "controller",
@@ -92,14 +93,14 @@ export function topicAdministration(session: Session): TopicAdministration {
           statuses: (response) => response.responses,
         });
         left = responses.filter((each) => each.errorCode !== errorCode.NONE).map(({ name }) => name ?? "");
-        checkResponses(responses, `deleting ${left.join(", ")}`);
+        throwFirstResponseError(responses, `deleting ${left.join(", ")}`);
       }).finally(() => {
         for (const topic of topics) session.client?.cluster.removed(topic);
       });
     },
 
     async fetchTopicMetadata({ topics = [] } = { topics: [] }) {
-      for (const topic of topics) checkName(topic, "each of topics");
+      for (const topic of topics) checkNameArgument(topic, "each of topics");
       const response = await requestMetadata(session, topics);
       return {
         topics: response.topics.map((topic) => ({ name: topic.name ?? "", partitions: partitionsInResponse(topic) })),
@@ -120,9 +121,9 @@ export function topicAdministration(session: Session): TopicAdministration {
 
 function creatableTopic({ topic, numPartitions, replicationFactor, replicaAssignment, configEntries }: ITopicConfig) {
   const configs = configEntries ?? [];
-  checkList(configs, `configEntries of ${topic}`);
+  checkListArgument(configs, `configEntries of ${topic}`);
   const isValid = configs.every((entry) => typeof entry?.name === "string" && typeof entry.value === "string");
-  check(isValid, `each of the configEntries of ${topic} must have a name and a value that are strings`);
+  checkArgument(isValid, `each of the configEntries of ${topic} must have a name and a value that are strings`);
   return {
     name: topic,
     numPartitions: Number(numPartitions ?? -1),
@@ -136,7 +137,7 @@ function creatableTopic({ topic, numPartitions, replicationFactor, replicaAssign
 }
 
 /** Brokers learn of a new topic a moment after the controller has responded. */
-function awaitLeaders(session: Session, names: readonly string[], timeoutMs: number): Promise<void> {
+function awaitLeaders(session: ClientSession, names: readonly string[], timeoutMs: number): Promise<void> {
   const endMs = performance.now() + timeoutMs;
   return session.call(async (cluster, deadline) => {
     for (;;) {

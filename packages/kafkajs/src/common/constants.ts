@@ -44,4 +44,4 @@ export const AclPermissionTypes = numbered("ANY", "DENY", "ALLOW");
 export const ResourcePatternTypes = numbered("ANY", "MATCH", "LITERAL", "PREFIXED");
 
 /** The offsets that stand for the ends of a log. */
-export const specialOffset = { latest: -1, earliest: -2 } as const;
+export const specialOffsets = { latest: -1, earliest: -2 } as const;

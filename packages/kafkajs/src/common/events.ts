@@ -2,7 +2,7 @@
 import { messageOf } from "@samsa/env";
 import type { Logger, Untyped } from "../api/basics.ts";
 import type { ConnectionEvents } from "../api/events.ts";
-import { check } from "./arguments.ts";
+import { checkArgument } from "./arguments.ts";
 
 type Listener = (event: Untyped) => unknown;
 type EventKey<Events> = keyof Events & string;
@@ -17,7 +17,7 @@ export const connectionEventKeys = [
 
 let nextId = 0;
 
-export class Emitter<Events extends ConnectionEvents = ConnectionEvents> {
+export class InstrumentationEmitter<Events extends ConnectionEvents = ConnectionEvents> {
   /** The names of the events by their keys, such as `consumer.group_join` for `GROUP_JOIN`. */
   readonly names: Readonly<Record<string, string>>;
   readonly #logger: Logger;
@@ -32,7 +32,7 @@ export class Emitter<Events extends ConnectionEvents = ConnectionEvents> {
 
   readonly on = (name: string, listener: Listener): (() => void) => {
     const names = Object.values(this.names);
-    check(names.includes(name), `there is no event ${name}; expected one of ${names.join(", ")}`);
+    checkArgument(names.includes(name), `there is no event ${name}; expected one of ${names.join(", ")}`);
     const entry = { listener };
     const current = () => this.#listeners.get(name) ?? [];
     this.#listeners.set(name, [...current(), entry]);

@@ -48,7 +48,7 @@ export function createLogger(level: number = logLevel.INFO, create: logCreator =
   return named(undefined, undefined);
 }
 
-export function clientLoggerOf({ error, warn, info, debug }: Logger): ClientLogger {
+export function toSamsaLogger({ error, warn, info, debug }: Logger): ClientLogger {
   const logger: ClientLogger = { error, warn, info, debug, child: () => logger };
   return logger;
 }

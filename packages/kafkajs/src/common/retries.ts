@@ -2,7 +2,7 @@
 import { setTimeout } from "node:timers/promises";
 import type { RetryOptions } from "../api/basics.ts";
 import { KafkaJSNonRetriableError, KafkaJSNumberOfRetriesExceeded } from "../api/errors.ts";
-import { check } from "./arguments.ts";
+import { checkArgument } from "./arguments.ts";
 
 export type RetryPolicy = Readonly<Required<Omit<RetryOptions, "restartOnFailure">>>;
 
@@ -19,10 +19,10 @@ const longestMs = 2_000_000_000;
 /** From this retry on, all backoffs count as the longest one. */
 const summedRetriesMax = 100;
 
-export function retryPolicy(options: RetryOptions | undefined): RetryPolicy {
+export function resolveRetryPolicy(options: RetryOptions | undefined): RetryPolicy {
   const entries = Object.entries(defaults).map(([name, byDefault]) => {
     const value = Number(options?.[name as keyof RetryPolicy] ?? byDefault);
-    check(value >= 0, `retry.${name} must be a number of at least 0`);
+    checkArgument(value >= 0, `retry.${name} must be a number of at least 0`);
     return [name, value];
   });
   return Object.fromEntries(entries);
@@ -48,21 +48,21 @@ export function retryBudgetMs(policy: RetryPolicy): number {
   return Math.min(sumMs, longestMs);
 }
 
-export function retriesExceeded(policy: RetryPolicy, error: Error): KafkaJSNumberOfRetriesExceeded {
+export function retriesExceededError(policy: RetryPolicy, error: Error): KafkaJSNumberOfRetriesExceeded {
   const retryCount = policy.retries;
   return new KafkaJSNumberOfRetriesExceeded(error, { retryCount, retryTime: retryBackoffMs(policy, retryCount) });
 }
 
 /** Returns the error with which the retries end, or undefined if there is another one. */
-export function finalError(policy: RetryPolicy, retryCount: number, thrown: unknown): Error | undefined {
+export function errorIfNoRetryLeft(policy: RetryPolicy, retryCount: number, thrown: unknown): Error | undefined {
   const error = thrown as Error & { readonly retriable?: unknown };
   if (error?.retriable === false || bugNames.has(error?.name))
     return new KafkaJSNonRetriableError(error, { cause: error.cause ?? error });
-  return retryCount < policy.retries ? undefined : retriesExceeded(policy, error);
+  return retryCount < policy.retries ? undefined : retriesExceededError(policy, error);
 }
 
 /** Retries errors that are `retriable`, and throws all others as they are. */
-export async function retrying<Result>(
+export async function runWithRetries<Result>(
   policy: RetryPolicy,
   attempt: () => Promise<Result>,
   signal?: AbortSignal,
@@ -72,7 +72,7 @@ export async function retrying<Result>(
       return await attempt();
     } catch (error) {
       if ((error as { readonly retriable?: unknown })?.retriable !== true) throw error;
-      if (retryCount >= policy.retries) throw retriesExceeded(policy, error as Error);
+      if (retryCount >= policy.retries) throw retriesExceededError(policy, error as Error);
       await setTimeout(retryBackoffMs(policy, retryCount), undefined, { signal }).catch(() => Promise.reject(error));
     }
   }

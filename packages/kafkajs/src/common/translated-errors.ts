@@ -8,7 +8,7 @@ import {
   KafkaJSRequestTimeoutError,
   KafkaJSSASLAuthenticationError,
 } from "../api/errors.ts";
-import { type RetryPolicy, retriesExceeded } from "./retries.ts";
+import { type RetryPolicy, retriesExceededError } from "./retries.ts";
 
 /** kafkajs has the names that these codes had in early versions of Kafka. */
 const earlyNames: Readonly<Record<string, string>> = {
@@ -28,7 +28,7 @@ export function protocolError(responseCode: number, message: string): KafkaJSPro
 }
 
 /** `what` names the request. */
-export function errorOfResponse(
+export function protocolErrorFromResponse(
   { errorCode: code, errorMessage }: { readonly errorCode: number; readonly errorMessage?: string | null },
   what: string,
 ): KafkaJSProtocolError {
@@ -36,29 +36,33 @@ export function errorOfResponse(
 }
 
 /** Throws the first error of the responses. */
-export function checkResponses(responses: readonly Parameters<typeof errorOfResponse>[0][], what: string): void {
-  for (const response of responses) if (response.errorCode !== errorCode.NONE) throw errorOfResponse(response, what);
+export function throwFirstResponseError(
+  responses: readonly Parameters<typeof protocolErrorFromResponse>[0][],
+  what: string,
+): void {
+  for (const response of responses)
+    if (response.errorCode !== errorCode.NONE) throw protocolErrorFromResponse(response, what);
 }
 
 /** Errors that are not the client's are returned as they are. */
-export function translated(error: unknown, policy: RetryPolicy): Error {
+export function toKafkaJSError(error: unknown, policy: RetryPolicy): Error {
   if (!KafkaError.is(error)) return error as Error;
   const { code, message, cause } = error;
   if (code === "SASL_AUTHENTICATION_FAILED") return new KafkaJSSASLAuthenticationError(message, { cause });
   if (code === "CONNECTION_FAILED") return new KafkaJSConnectionError(message, systemCodeOf(cause));
   if (code === "TIMED_OUT")
     return KafkaError.is(cause)
-      ? retriesExceeded(policy, translated(cause, policy))
+      ? retriesExceededError(policy, toKafkaJSError(cause, policy))
       : new KafkaJSRequestTimeoutError(message);
   if (Object.hasOwn(errors, code)) return protocolError(errors[code as keyof typeof errors].code, message);
   return new KafkaJSNonRetriableError(message, { cause });
 }
 
 /** For an error after which the client has already retried. */
-export function translatedAfterRetries(error: unknown, policy: RetryPolicy): Error {
-  const result = translated(error, policy);
+export function toKafkaJSErrorAfterRetries(error: unknown, policy: RetryPolicy): Error {
+  const result = toKafkaJSError(error, policy);
   return KafkaError.is(error) && error.retriable && "retriable" in result && result.retriable
-    ? retriesExceeded(policy, result)
+    ? retriesExceededError(policy, result)
     : result;
 }
 

@@ -1,10 +1,10 @@
 /** The options of `new Kafka`, with kafkajs's defaults. */
 import type { Logger } from "../api/basics.ts";
 import type { KafkaConfig } from "../api/configuration.ts";
-import { check, numberOption } from "../common/arguments.ts";
+import { checkArgument, parseIntegerOption } from "../common/arguments.ts";
 import { createLogger } from "../common/logger.ts";
-import { type RetryPolicy, retryPolicy } from "../common/retries.ts";
-import { checkSasl } from "./sasl.ts";
+import { type RetryPolicy, resolveRetryPolicy } from "../common/retries.ts";
+import { checkSaslMechanism } from "./sasl.ts";
 
 export interface ConnectionSettings {
   readonly config: KafkaConfig;
@@ -16,18 +16,18 @@ export interface ConnectionSettings {
   readonly requestTimeoutMs: number;
 }
 
-export function connectionSettings(config: KafkaConfig): ConnectionSettings {
+export function resolveConnectionSettings(config: KafkaConfig): ConnectionSettings {
   const { sasl, socketFactory, enforceRequestTimeout = true } = config;
-  if (sasl) checkSasl(sasl);
-  check(!socketFactory || typeof socketFactory === "function", "socketFactory must be a function");
+  if (sasl) checkSaslMechanism(sasl);
+  checkArgument(!socketFactory || typeof socketFactory === "function", "socketFactory must be a function");
   const requestTimeout = enforceRequestTimeout ? config.requestTimeout : Number.POSITIVE_INFINITY;
   return {
     config: { ...config },
     logger: createLogger(config.logLevel, config.logCreator),
     clientId: String(config.clientId ?? "kafkajs"),
-    retry: retryPolicy(config.retry),
-    connectionTimeoutMs: numberOption(config.connectionTimeout, "connectionTimeout", 1000),
-    authenticationTimeoutMs: numberOption(config.authenticationTimeout, "authenticationTimeout", 10_000),
-    requestTimeoutMs: numberOption(requestTimeout, "requestTimeout", 30_000),
+    retry: resolveRetryPolicy(config.retry),
+    connectionTimeoutMs: parseIntegerOption(config.connectionTimeout, "connectionTimeout", 1000),
+    authenticationTimeoutMs: parseIntegerOption(config.authenticationTimeout, "authenticationTimeout", 10_000),
+    requestTimeoutMs: parseIntegerOption(requestTimeout, "requestTimeout", 30_000),
   };
 }

@@ -2,13 +2,13 @@
 import { describeGroupsRequest } from "@samsa/protocol/messages/describe-groups-request";
 import { describeGroupsResponse } from "@samsa/protocol/messages/describe-groups-response";
 import type { ConsumerGroupState, GroupDescription } from "../api/basics.ts";
-import { checkResponses } from "../common/translated-errors.ts";
-import type { Session } from "./session.ts";
+import { throwFirstResponseError } from "../common/translated-errors.ts";
+import type { ClientSession } from "./session.ts";
 
 /** Later versions respond with an error instead of the state `Dead`. */
 const api = { request: describeGroupsRequest, response: describeGroupsResponse, highestVersion: 5 };
 
-export async function describeGroup(session: Session, groupId: string): Promise<GroupDescription> {
+export async function describeGroup(session: ClientSession, groupId: string): Promise<GroupDescription> {
   const message = () => ({ groups: [groupId] });
   const { groups } = await session.request({
     target: { group: groupId },
@@ -16,7 +16,7 @@ export async function describeGroup(session: Session, groupId: string): Promise<
     message,
     statuses: (response) => response.groups,
   });
-  checkResponses(groups, `describing group ${groupId}`);
+  throwFirstResponseError(groups, `describing group ${groupId}`);
   const [description] = groups.map(({ errorCode, groupState, protocolType, protocolData, members }) => ({
     errorCode,
     groupId,

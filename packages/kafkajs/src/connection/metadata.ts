@@ -1,18 +1,18 @@
 /** The metadata of topics and the offsets of their logs, in the shapes of kafkajs. */
-import { offsetsForTimestamp, type TopicInfo } from "@samsa/client/internals";
+import { listOffsetsForTimestamp, type TopicInfo } from "@samsa/client/internals";
 import { errorCode } from "@samsa/protocol";
 import { metadataRequest } from "@samsa/protocol/messages/metadata-request";
 import { type MetadataResponse, metadataResponse } from "@samsa/protocol/messages/metadata-response";
 import type { PartitionMetadata, PartitionOffset } from "../api/basics.ts";
-import { checkResponses } from "../common/translated-errors.ts";
-import type { Session } from "./session.ts";
+import { throwFirstResponseError } from "../common/translated-errors.ts";
+import type { ClientSession } from "./session.ts";
 
 const api = { request: metadataRequest, response: metadataResponse };
 const converted = new WeakMap<TopicInfo, PartitionMetadata[]>();
 
 /** Sends a request. No topics stand for all. Rejects with the first error of a topic. */
 export async function requestMetadata(
-  session: Session,
+  session: ClientSession,
   topics: readonly string[],
   mayCreate = false,
 ): Promise<MetadataResponse> {
@@ -21,7 +21,7 @@ export async function requestMetadata(
     allowAutoTopicCreation: mayCreate,
   };
   const response = await session.request({ target: "any", api, message: () => message });
-  for (const topic of response.topics) checkResponses([topic], `requesting metadata of topic ${topic.name}`);
+  for (const topic of response.topics) throwFirstResponseError([topic], `requesting metadata of topic ${topic.name}`);
   return response;
 }
 
@@ -54,21 +54,21 @@ export function partitionMetadataOf(topic: TopicInfo): PartitionMetadata[] {
 }
 
 /** Returns the numbers of the topic's current partitions. */
-export async function partitionsOf(session: Session, topic: string): Promise<number[]> {
+export async function fetchPartitionNumbers(session: ClientSession, topic: string): Promise<number[]> {
   const { topics } = await requestMetadata(session, [topic]);
   return topics.flatMap(({ partitions }) => partitions.map((each) => each.partitionIndex)).sort((a, b) => a - b);
 }
 
-/** Returns the offsets for a timestamp or a `specialOffset`, in the order of the partitions. */
-export function logOffsets(
-  session: Session,
+/** Returns the offsets for a timestamp or a `specialOffsets`, in the order of the partitions. */
+export function listPartitionOffsets(
+  session: ClientSession,
   topic: string,
   partitions: readonly number[],
   timestamp: number,
 ): Promise<PartitionOffset[]> {
   return session.call(async (cluster, deadline) => {
     const requested = partitions.map((partition) => ({ topic, partition }));
-    const found = await offsetsForTimestamp(cluster, requested, timestamp, { isReadCommitted: true, deadline });
+    const found = await listOffsetsForTimestamp(cluster, requested, timestamp, { isReadCommitted: true, deadline });
     return found
       .map(({ partition, offset }) => ({ partition, offset: String(offset) }))
       .sort((a, b) => a.partition - b.partition);

@@ -8,24 +8,24 @@ import type {
   SaslAuthenticateArgs,
 } from "../api/configuration.ts";
 import { KafkaJSSASLAuthenticationError } from "../api/errors.ts";
-import { check, checkName } from "../common/arguments.ts";
+import { checkArgument, checkNameArgument } from "../common/arguments.ts";
 
 const lengthBytes = 4;
 const passwordMechanisms = ["PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"] as const;
 const builtIn: readonly string[] = [...passwordMechanisms, "OAUTHBEARER", "AWS"];
 
 /** Refuses a mechanism that is neither built in nor provided. Missing credentials fail the connection, as in kafkajs. */
-export function checkSasl(sasl: SASLOptions | Mechanism): void {
-  checkName(sasl.mechanism, "sasl.mechanism");
+export function checkSaslMechanism(sasl: SASLOptions | Mechanism): void {
+  checkNameArgument(sasl.mechanism, "sasl.mechanism");
   const isKnown = providerOf(sasl) !== undefined || builtIn.includes(sasl.mechanism.toUpperCase());
-  check(isKnown, `sasl.mechanism ${sasl.mechanism} requires sasl.authenticationProvider`);
+  checkArgument(isKnown, `sasl.mechanism ${sasl.mechanism} requires sasl.authenticationProvider`);
 }
 
 function providerOf(sasl: SASLOptions | Mechanism): Mechanism["authenticationProvider"] | undefined {
   return (sasl as Partial<Mechanism>).authenticationProvider ?? undefined;
 }
 
-export function loginOf(sasl: SASLOptions | Mechanism, logger: Logger): NonNullable<KafkaOptions["sasl"]> {
+export function toSamsaSaslOptions(sasl: SASLOptions | Mechanism, logger: Logger): NonNullable<KafkaOptions["sasl"]> {
   const mechanism = sasl.mechanism.toUpperCase();
   if (providerOf(sasl) !== undefined) return providedLogin(sasl as Mechanism, logger);
   const fields: Readonly<Record<string, unknown>> = sasl;

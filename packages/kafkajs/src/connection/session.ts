@@ -3,30 +3,30 @@
  * need a broker connect by themselves.
  */
 import { Kafka as Client, type ClientRequestEvent, KafkaError } from "@samsa/client";
-import type { Api, RequestBuilder } from "@samsa/client/connections";
-import { type Cluster, Deadline, type Target } from "@samsa/client/internals";
+import type { ApiDefinition, RequestBuilder } from "@samsa/client/connections";
+import { type Cluster, Deadline, type RequestTarget } from "@samsa/client/internals";
 import { messageOf } from "@samsa/env";
 import { apiKey, errorCode } from "@samsa/protocol";
 import { KafkaJSConnectionError } from "../api/errors.ts";
-import { check, checkList, numberOption } from "../common/arguments.ts";
-import type { Emitter } from "../common/events.ts";
-import { clientLoggerOf } from "../common/logger.ts";
-import { type RetryPolicy, retryBudgetMs, retrying } from "../common/retries.ts";
-import { translated } from "../common/translated-errors.ts";
+import { checkArgument, checkListArgument, parseIntegerOption } from "../common/arguments.ts";
+import type { InstrumentationEmitter } from "../common/events.ts";
+import { toSamsaLogger } from "../common/logger.ts";
+import { type RetryPolicy, retryBudgetMs, runWithRetries } from "../common/retries.ts";
+import { toKafkaJSError } from "../common/translated-errors.ts";
 import type { ConnectionSettings } from "./connection-settings.ts";
-import { loginOf } from "./sasl.ts";
-import { socketsOf } from "./sockets.ts";
+import { toSamsaSaslOptions } from "./sasl.ts";
+import { adaptSocketFactory } from "./sockets.ts";
 
-export interface SessionOptions {
+export interface ClientSessionOptions {
   readonly retry: RetryPolicy;
-  readonly events: Pick<Emitter, "emit">;
+  readonly events: Pick<InstrumentationEmitter, "emit">;
   readonly metadataMaxAge?: number | undefined;
   readonly allowAutoTopicCreation?: boolean | undefined;
 }
 
-export interface SessionRequest<Request, Response> {
-  readonly target: Target;
-  readonly api: Api<Request, Response>;
+export interface ClientSessionRequest<Request, Response> {
+  readonly target: RequestTarget;
+  readonly api: ApiDefinition<Request, Response>;
   readonly message: RequestBuilder<Request>;
   /** Returns the parts of the response that have error codes. */
   readonly statuses?: (response: Response) => readonly { readonly errorCode: number }[];
@@ -42,7 +42,7 @@ const redirectCodes: ReadonlySet<number> = new Set([
 /** The limit for calls that the client retries by itself, even if requests have no timeout. */
 const callTimeoutMsMax = 120_000;
 
-export class Session {
+export class ClientSession {
   readonly settings: ConnectionSettings;
   readonly retry: RetryPolicy;
   readonly mayCreateTopics: boolean;
@@ -50,18 +50,18 @@ export class Session {
   readonly timeoutMs: number;
   /** Undefined unless the session is connected. */
   client: Client | undefined;
-  readonly #events: SessionOptions["events"];
+  readonly #events: ClientSessionOptions["events"];
   readonly #metadataAgeMsMax: number;
   #connecting: { readonly done: Promise<Client>; readonly ending: AbortController } | undefined;
   #requests = 0;
 
-  constructor(settings: ConnectionSettings, options: SessionOptions) {
+  constructor(settings: ConnectionSettings, options: ClientSessionOptions) {
     this.settings = settings;
     this.retry = options.retry;
     this.mayCreateTopics = Boolean(options.allowAutoTopicCreation ?? true);
     this.timeoutMs = Math.min(settings.requestTimeoutMs, callTimeoutMsMax);
     this.#events = options.events;
-    this.#metadataAgeMsMax = numberOption(options.metadataMaxAge, "metadataMaxAge", 300_000, 0);
+    this.#metadataAgeMsMax = parseIntegerOption(options.metadataMaxAge, "metadataMaxAge", 300_000, 0);
   }
 
   connect(): Promise<Client> {
@@ -91,12 +91,17 @@ export class Session {
     try {
       return await work(cluster, new Deadline(cluster.world.clock, this.timeoutMs));
     } catch (error) {
-      throw translated(error, this.retry);
+      throw toKafkaJSError(error, this.retry);
     }
   }
 
   /** Retries lost connections and redirects for as long as the backoffs of `retry` take together. */
-  request<Request, Response>({ target, api, message, statuses }: SessionRequest<Request, Response>): Promise<Response> {
+  request<Request, Response>({
+    target,
+    api,
+    message,
+    statuses,
+  }: ClientSessionRequest<Request, Response>): Promise<Response> {
     const what = api.request.name.replace(/Request$/, "");
     return this.call((cluster) => {
       const { clock } = cluster.world;
@@ -114,7 +119,7 @@ export class Session {
   async #openWithRetries(signal: AbortSignal): Promise<Client> {
     const firstResult = [await this.#brokers()];
     const open = async () => this.#open(firstResult.pop() ?? (await this.#brokers()), signal);
-    return retrying(this.settings.retry, open, signal);
+    return runWithRetries(this.settings.retry, open, signal);
   }
 
   async #open(brokers: readonly string[], signal: AbortSignal): Promise<Client> {
@@ -130,7 +135,7 @@ export class Session {
     } catch (error) {
       await client?.close();
       if (!signal.aborted) this.settings.logger.namespace("Connection").error(`Connecting failed: ${messageOf(error)}`);
-      throw translated(error, this.settings.retry);
+      throw toKafkaJSError(error, this.settings.retry);
     }
   }
 
@@ -140,15 +145,15 @@ export class Session {
     return new Client({
       brokers,
       ...(typeof config.brokers === "function" && { resolveBrokers: () => firstResult.pop() ?? this.#brokers() }),
-      ...(config.sasl && { sasl: loginOf(config.sasl, logger) }),
+      ...(config.sasl && { sasl: toSamsaSaslOptions(config.sasl, logger) }),
       clientId,
-      createSocket: socketsOf(config, connectionTimeoutMs),
+      createSocket: adaptSocketFactory(config, connectionTimeoutMs),
       connectTimeoutMs: connectionTimeoutMs + authenticationTimeoutMs,
       requestTimeoutMs,
       timeoutMs: this.timeoutMs,
       metadataAgeMsMax: this.#metadataAgeMsMax,
       allowAutoTopicCreation: this.mayCreateTopics,
-      logger: clientLoggerOf(logger.namespace("Client")),
+      logger: toSamsaLogger(logger.namespace("Client")),
       onRequest: (event) => this.#report(event),
     });
   }
@@ -161,8 +166,8 @@ export class Session {
     } catch (error) {
       throw new KafkaJSConnectionError(`the function in brokers has failed: ${messageOf(error)}`);
     }
-    checkList(list, "brokers", { mayBeEmpty: false });
-    check(
+    checkListArgument(list, "brokers", { mayBeEmpty: false });
+    checkArgument(
       list.every((each) => typeof each === "string" && each !== ""),
       "brokers must contain only addresses",
     );

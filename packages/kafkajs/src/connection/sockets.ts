@@ -13,7 +13,7 @@ function openSocket({ host, port, ssl, onConnect }: ISocketFactoryArgs): net.Soc
   return socket.setKeepAlive(true, keepAliveMs).setNoDelay(true);
 }
 
-export function socketsOf({ ssl, socketFactory }: KafkaConfig, timeoutMs: number): SocketFactory {
+export function adaptSocketFactory({ ssl, socketFactory }: KafkaConfig, timeoutMs: number): SocketFactory {
   const create: ISocketFactory = socketFactory ?? openSocket;
   return ({ host, port, onConnect }) => {
     let isConnected = false;

@@ -9,7 +9,7 @@ import type {
   MemberMetadata,
   PartitionAssigner,
 } from "../api/consumer.ts";
-import { check } from "../common/arguments.ts";
+import { checkArgument } from "../common/arguments.ts";
 
 const noBytes = Buffer.alloc(0);
 
@@ -81,7 +81,7 @@ const roundRobin: PartitionAssigner = ({ cluster }) => ({
     const memberIds = members.map(({ memberId }) => memberId).sort();
     return memberIds.slice(0, partitions.length).map((memberId, index) => {
       const own = partitions.filter((_, turn) => turn % memberIds.length === index);
-      const assignment = assignmentOf(own.map(({ topic, partitionId }) => ({ topic, partition: partitionId })));
+      const assignment = toKafkaJSAssignment(own.map(({ topic, partitionId }) => ({ topic, partition: partitionId })));
       return {
         memberId,
         memberAssignment: memberAssignment.encode({ version: this.version, assignment, userData: noBytes }),
@@ -92,7 +92,7 @@ const roundRobin: PartitionAssigner = ({ cluster }) => ({
 
 export const PartitionAssigners = { roundRobin };
 
-export function assignmentOf(
+export function toKafkaJSAssignment(
   partitions: readonly { readonly topic: string; readonly partition: number }[],
 ): Assignment {
   const byTopic = Map.groupBy(partitions, ({ topic }) => topic);
@@ -101,12 +101,12 @@ export function assignmentOf(
 
 export function checkAssigner(assigner: Assigner): Assigner {
   const isValid = assigner?.name && typeof assigner.assign === "function" && typeof assigner.protocol === "function";
-  check(isValid, "each of partitionAssigners must return { name, protocol, assign }");
+  checkArgument(isValid, "each of partitionAssigners must return { name, protocol, assign }");
   return assigner;
 }
 
 /** `topics` are in the order of their subscription, on which assignments depend. Each join waits for `beforeJoin`. */
-export function assignorOf(
+export function toSamsaAssignor(
   assigner: Assigner,
   topics: readonly string[],
   beforeJoin: () => Promise<void>,

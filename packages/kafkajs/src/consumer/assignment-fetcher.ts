@@ -5,17 +5,22 @@
  * at the resolved offset without any wait for a prefetch, and it is never older than one fetch.
  */
 import type { Kafka as Client } from "@samsa/client";
-import { Fetcher, NewPartitions, type PartitionState, Positions } from "@samsa/client/consumer-parts";
+import {
+  Fetcher,
+  NewPartitionDetector,
+  type PartitionState,
+  StartPositionResolver,
+} from "@samsa/client/consumer-parts";
 import { Deadline } from "@samsa/client/internals";
 import { messageOf } from "@samsa/env";
 import type { EventsOfConsumer } from "../api/events.ts";
-import { specialOffset } from "../common/constants.ts";
-import type { Emitter } from "../common/events.ts";
-import type { AssignedPartition, Generation } from "./generation.ts";
+import { specialOffsets } from "../common/constants.ts";
+import type { InstrumentationEmitter } from "../common/events.ts";
+import type { AssignedPartition, GroupGeneration } from "./generation.ts";
 
 export interface AssignmentFetcherOptions {
   readonly context: ReturnType<Client["consumerContext"]>;
-  readonly events: Emitter<EventsOfConsumer>;
+  readonly events: InstrumentationEmitter<EventsOfConsumer>;
   /** Whether each topic is read from its beginning. */
   readonly topics: ReadonlyMap<string, boolean>;
   /**
@@ -23,7 +28,7 @@ export interface AssignmentFetcherOptions {
    * a crash, so that nothing is skipped before the first commit. Undefined without `autoCommit`.
    */
   readonly firstPositions: Map<string, number> | undefined;
-  readonly generation: () => Generation | undefined;
+  readonly generation: () => GroupGeneration | undefined;
   readonly mayFetch: () => boolean;
   /** Whether the partition has a batch or a `seek` that is not handled yet. */
   readonly hasWork: (partition: AssignedPartition) => boolean;
@@ -39,8 +44,8 @@ const uncutWaitMs = 500;
 export class AssignmentFetcher {
   readonly #options: AssignmentFetcherOptions;
   /** Undefined without `autoCommit`: a member that never commits would read them again after each rebalance. */
-  readonly #newPartitions: NewPartitions | undefined;
-  readonly #positions: Positions;
+  readonly #newPartitions: NewPartitionDetector | undefined;
+  readonly #positions: StartPositionResolver;
   readonly #fetcher: Fetcher;
   /** The brokers that have not responded to their last fetch. */
   readonly #fetchingBrokers = new Set<number | undefined>();
@@ -54,8 +59,9 @@ export class AssignmentFetcher {
       options.arrived(assigned(state));
     };
     this.#newPartitions =
-      options.firstPositions && new NewPartitions({ cluster: context.cluster, subscription: () => [...topics.keys()] });
-    this.#positions = new Positions({
+      options.firstPositions &&
+      new NewPartitionDetector({ cluster: context.cluster, subscription: () => [...topics.keys()] });
+    this.#positions = new StartPositionResolver({
       ...context,
       failed,
       newPartitions: this.#newPartitions,
@@ -160,7 +166,7 @@ export class AssignmentFetcher {
     });
     firstPositions?.delete(name);
     partition.reset();
-    this.#replaceCommitted(partition, topics.get(topic) ? specialOffset.earliest : specialOffset.latest);
+    this.#replaceCommitted(partition, topics.get(topic) ? specialOffsets.earliest : specialOffsets.latest);
     this.#positions.wake();
   }
 

@@ -9,27 +9,27 @@ import type { Logger } from "../api/basics.ts";
 import type { EachBatchHandler, EachMessageHandler } from "../api/consumer.ts";
 import { KafkaJSError } from "../api/errors.ts";
 import type { EventsOfConsumer } from "../api/events.ts";
-import { offsetNumber } from "../common/arguments.ts";
-import type { Emitter } from "../common/events.ts";
+import { parseOffset } from "../common/arguments.ts";
+import type { InstrumentationEmitter } from "../common/events.ts";
 import { protocolError } from "../common/translated-errors.ts";
-import type { Session } from "../connection/session.ts";
+import type { ClientSession } from "../connection/session.ts";
 import { FetchedBatch } from "./batch.ts";
-import type { RunSettings } from "./consumer-settings.ts";
-import type { AssignedPartition, Generation } from "./generation.ts";
-import type { Heartbeats } from "./heartbeats.ts";
+import type { ConsumerRunSettings } from "./consumer-settings.ts";
+import type { AssignedPartition, GroupGeneration } from "./generation.ts";
+import type { HeartbeatWaiters } from "./heartbeats.ts";
 
-export interface BatchContext {
-  readonly session: Session;
-  readonly run: RunSettings;
-  readonly events: Emitter<EventsOfConsumer>;
+export interface BatchHandlerContext {
+  readonly session: ClientSession;
+  readonly run: ConsumerRunSettings;
+  readonly events: InstrumentationEmitter<EventsOfConsumer>;
   readonly logger: Logger;
-  readonly heartbeats: Heartbeats;
-  readonly generation: Generation;
+  readonly heartbeats: HeartbeatWaiters;
+  readonly generation: GroupGeneration;
   /**
    * Undefined until the batch has ended, and then the current generation. Programs that work in the background keep
    * the functions of a batch, even through rebalances.
    */
-  readonly laterGeneration: () => Generation | undefined;
+  readonly laterGeneration: () => GroupGeneration | undefined;
   readonly partition: AssignedPartition;
   readonly isRunning: () => boolean;
   /** Whether a `seek` waits for the end of the batch. */
@@ -37,7 +37,7 @@ export interface BatchContext {
   readonly pause: () => () => void;
 }
 
-export async function handleBatch(context: BatchContext): Promise<void> {
+export async function runBatchHandler(context: BatchHandlerContext): Promise<void> {
   const { run, events, generation, partition } = context;
   const batch = new FetchedBatch(partition, context.session.retry);
   const startedMs = Date.now();
@@ -63,7 +63,7 @@ export async function handleBatch(context: BatchContext): Promise<void> {
 }
 
 async function handleMessages(
-  context: BatchContext,
+  context: BatchHandlerContext,
   batch: FetchedBatch,
   eachMessage: EachMessageHandler,
 ): Promise<void> {
@@ -87,7 +87,11 @@ async function handleMessages(
   }
 }
 
-async function handleWhole(context: BatchContext, batch: FetchedBatch, eachBatch: EachBatchHandler): Promise<void> {
+async function handleWhole(
+  context: BatchHandlerContext,
+  batch: FetchedBatch,
+  eachBatch: EachBatchHandler,
+): Promise<void> {
   const { partition, pause, isRunning, isStale } = context;
   const generation = () => context.laterGeneration() ?? context.generation;
   const lastMessageOffset = Number(batch.messages.at(-1)?.offset);
@@ -96,7 +100,7 @@ async function handleWhole(context: BatchContext, batch: FetchedBatch, eachBatch
     await eachBatch({
       batch,
       resolveOffset(given) {
-        const offset = offsetNumber(given, -1);
+        const offset = parseOffset(given, -1);
         // The last message stands for the transaction markers after it.
         const next = offset === lastMessageOffset ? endOffset : offset + 1;
         generation().partition(partition)?.resolve(next);
@@ -118,7 +122,7 @@ async function handleWhole(context: BatchContext, batch: FetchedBatch, eachBatch
 }
 
 /** This is the `heartbeat` of handlers. Its rejection ends a long batch when the group rebalances. */
-async function checkMembership({ heartbeats, generation, laterGeneration }: BatchContext): Promise<void> {
+async function checkMembership({ heartbeats, generation, laterGeneration }: BatchHandlerContext): Promise<void> {
   if (laterGeneration() !== undefined) return;
   if (heartbeats.isOverdue(performance.now())) await heartbeats.next();
   if (generation.state === "lost")
@@ -129,7 +133,12 @@ async function checkMembership({ heartbeats, generation, laterGeneration }: Batc
 }
 
 /** What was resolved before the error is committed. */
-async function reportFailure(context: BatchContext, handler: string, offset: string, error: unknown): Promise<void> {
+async function reportFailure(
+  context: BatchHandlerContext,
+  handler: string,
+  offset: string,
+  error: unknown,
+): Promise<void> {
   const { topic, partition } = context.partition;
   if (!(error instanceof KafkaJSError))
     context.logger.error(`${handler} has failed`, { topic, partition, offset, stack: (error as Error)?.stack, error });

@@ -3,7 +3,7 @@ import type { RawRecord } from "@samsa/client/internals";
 import type { IHeaders, KafkaMessage } from "../api/basics.ts";
 import type { Batch } from "../api/consumer.ts";
 import type { RetryPolicy } from "../common/retries.ts";
-import { translated } from "../common/translated-errors.ts";
+import { toKafkaJSError } from "../common/translated-errors.ts";
 import type { AssignedPartition } from "./generation.ts";
 
 export class FetchedBatch implements Batch {
@@ -30,7 +30,7 @@ export class FetchedBatch implements Batch {
         this.messages.push(messageOf(record));
       lastOffset = source.progress.doneOffset - 1;
     } catch (error) {
-      if (this.messages.length === 0) throw translated(error, retry);
+      if (this.messages.length === 0) throw toKafkaJSError(error, retry);
       lastOffset = Number(this.messages.at(-1)?.offset);
       source.seek(lastOffset + 1);
     }

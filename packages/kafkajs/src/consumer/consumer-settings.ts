@@ -1,27 +1,27 @@
 /** The options of a consumer and of its `run`, with kafkajs's defaults. */
 import type { ConsumerOptions } from "@samsa/client";
 import type { ConsumerConfig, ConsumerRunConfig, EachBatchHandler, EachMessageHandler } from "../api/consumer.ts";
-import { check, numberOption } from "../common/arguments.ts";
+import { checkArgument, parseIntegerOption } from "../common/arguments.ts";
 
-export type GroupSettings = ConsumerOptions<never, never> & {
+export type ConsumerGroupSettings = ConsumerOptions<never, never> & {
   readonly group: string;
   readonly heartbeatIntervalMs: number;
 };
 
-export function groupSettings(config: ConsumerConfig): GroupSettings {
-  check(config.groupId, "groupId must be a non-empty string");
-  const sessionTimeoutMs = numberOption(config.sessionTimeout, "sessionTimeout", 30_000);
-  const heartbeatIntervalMs = numberOption(config.heartbeatInterval, "heartbeatInterval", 3000);
-  check(heartbeatIntervalMs < sessionTimeoutMs, "heartbeatInterval must be less than sessionTimeout");
+export function resolveConsumerGroupSettings(config: ConsumerConfig): ConsumerGroupSettings {
+  checkArgument(config.groupId, "groupId must be a non-empty string");
+  const sessionTimeoutMs = parseIntegerOption(config.sessionTimeout, "sessionTimeout", 30_000);
+  const heartbeatIntervalMs = parseIntegerOption(config.heartbeatInterval, "heartbeatInterval", 3000);
+  checkArgument(heartbeatIntervalMs < sessionTimeoutMs, "heartbeatInterval must be less than sessionTimeout");
   return {
     group: String(config.groupId),
     sessionTimeoutMs,
     heartbeatIntervalMs,
-    rebalanceTimeoutMs: numberOption(config.rebalanceTimeout, "rebalanceTimeout", 60_000),
-    fetchBytesMin: numberOption(config.minBytes, "minBytes", 1, 0),
-    fetchBytesMax: numberOption(config.maxBytes, "maxBytes", 10_485_760),
-    fetchPartitionBytesMax: numberOption(config.maxBytesPerPartition, "maxBytesPerPartition", 1_048_576),
-    fetchWaitMsMax: numberOption(config.maxWaitTimeInMs, "maxWaitTimeInMs", 5000, 0),
+    rebalanceTimeoutMs: parseIntegerOption(config.rebalanceTimeout, "rebalanceTimeout", 60_000),
+    fetchBytesMin: parseIntegerOption(config.minBytes, "minBytes", 1, 0),
+    fetchBytesMax: parseIntegerOption(config.maxBytes, "maxBytes", 10_485_760),
+    fetchPartitionBytesMax: parseIntegerOption(config.maxBytesPerPartition, "maxBytesPerPartition", 1_048_576),
+    fetchWaitMsMax: parseIntegerOption(config.maxWaitTimeInMs, "maxWaitTimeInMs", 5000, 0),
     // Nothing is prefetched, so `maxBytes` for each broker is the limit.
     bufferBytes: Number.MAX_SAFE_INTEGER,
     isolation: config.readUncommitted ? "read_uncommitted" : "read_committed",
@@ -29,7 +29,7 @@ export function groupSettings(config: ConsumerConfig): GroupSettings {
   };
 }
 
-export interface RunSettings {
+export interface ConsumerRunSettings {
   readonly eachMessage: EachMessageHandler | undefined;
   readonly eachBatch: EachBatchHandler | undefined;
   readonly resolvesBatches: boolean;
@@ -40,15 +40,15 @@ export interface RunSettings {
   readonly commitThreshold: number;
 }
 
-export function runSettings(config: ConsumerRunConfig = {}): RunSettings {
+export function resolveConsumerRunSettings(config: ConsumerRunConfig = {}): ConsumerRunSettings {
   const { autoCommit = true, eachBatchAutoResolve = true } = config;
   const limit = (name: "autoCommitInterval" | "autoCommitThreshold") =>
-    (config[name] ?? null) === null ? Number.POSITIVE_INFINITY : numberOption(config[name], name, 0, 0);
+    (config[name] ?? null) === null ? Number.POSITIVE_INFINITY : parseIntegerOption(config[name], name, 0, 0);
   return {
     eachMessage: config.eachMessage || undefined,
     eachBatch: config.eachBatch || undefined,
     resolvesBatches: Boolean(eachBatchAutoResolve),
-    concurrency: numberOption(config.partitionsConsumedConcurrently, "partitionsConsumedConcurrently", 1),
+    concurrency: parseIntegerOption(config.partitionsConsumedConcurrently, "partitionsConsumedConcurrently", 1),
     autoCommit: Boolean(autoCommit),
     commitIntervalMs: limit("autoCommitInterval"),
     commitThreshold: limit("autoCommitThreshold"),

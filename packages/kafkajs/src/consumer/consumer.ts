@@ -10,19 +10,25 @@ import type {
 } from "../api/consumer.ts";
 import { KafkaJSNonRetriableError } from "../api/errors.ts";
 import type { ConsumerEvents, EventsOfConsumer } from "../api/events.ts";
-import { check, checkList, checkName, offsetNumber, partitionNumber } from "../common/arguments.ts";
-import { specialOffset } from "../common/constants.ts";
-import { connectionEventKeys, type Emitter } from "../common/events.ts";
-import { offsetsToCommit, type TransactionalCommits } from "../common/offsets.ts";
-import { retrying } from "../common/retries.ts";
-import type { ClusterView } from "../connection/cluster-view.ts";
+import {
+  checkArgument,
+  checkListArgument,
+  checkNameArgument,
+  parseOffset,
+  parsePartitionNumber,
+} from "../common/arguments.ts";
+import { specialOffsets } from "../common/constants.ts";
+import { connectionEventKeys, type InstrumentationEmitter } from "../common/events.ts";
+import { parseOffsetsToCommit, type TransactionalCommitListeners } from "../common/offsets.ts";
+import { runWithRetries } from "../common/retries.ts";
 import { describeGroup } from "../connection/describe-group.ts";
+import type { KafkaJSCluster } from "../connection/kafkajs-cluster.ts";
 import { requestMetadata } from "../connection/metadata.ts";
-import type { Session } from "../connection/session.ts";
+import type { ClientSession } from "../connection/session.ts";
 import { checkAssigner, PartitionAssigners } from "./assigners.ts";
-import { groupSettings, runSettings } from "./consumer-settings.ts";
-import { checkSelections } from "./paused-topics.ts";
-import { Runs } from "./runs.ts";
+import { ConsumerRunSupervisor } from "./consumer-run-supervisor.ts";
+import { resolveConsumerGroupSettings, resolveConsumerRunSettings } from "./consumer-settings.ts";
+import { checkTopicSelections } from "./paused-topics.ts";
 
 const { isRegExp } = types;
 
@@ -40,32 +46,32 @@ export const consumerEventKeys = [
   ...(["FETCH_START", "FETCH", "START_BATCH_PROCESS", "END_BATCH_PROCESS"] as const),
 ];
 
-export interface ConsumerParts {
+export interface ConsumerDependencies {
   readonly config: ConsumerConfig;
-  readonly session: Session;
-  readonly cluster: ClusterView;
-  readonly events: Emitter<EventsOfConsumer>;
-  readonly commits: TransactionalCommits;
+  readonly session: ClientSession;
+  readonly cluster: KafkaJSCluster;
+  readonly events: InstrumentationEmitter<EventsOfConsumer>;
+  readonly commits: TransactionalCommitListeners;
   readonly restartOnFailure: ((error: Error) => Promise<boolean>) | undefined;
 }
 
 /** Tracers replace the methods of the result, and call them without `this`. */
-export function createConsumer(parts: ConsumerParts): Consumer {
+export function createConsumer(parts: ConsumerDependencies): Consumer {
   const { config, session, cluster, events } = parts;
-  const group = groupSettings(config);
+  const group = resolveConsumerGroupSettings(config);
   const logger = session.settings.logger.namespace("Consumer");
   const { partitionAssigners = [PartitionAssigners.roundRobin] } = config;
-  checkList(partitionAssigners, "partitionAssigners", { mayBeEmpty: false });
+  checkListArgument(partitionAssigners, "partitionAssigners", { mayBeEmpty: false });
   const assigners = partitionAssigners.map((create) =>
     checkAssigner(create({ groupId: group.group, logger, cluster })),
   );
   /** Whether each subscribed topic is read from its beginning. */
   const topics = new Map<string, boolean>();
-  const runs = new Runs({ ...parts, logger, groupId: group.group });
+  const runs = new ConsumerRunSupervisor({ ...parts, logger, groupId: group.group });
   const setPaused =
     (isPaused: boolean) =>
     (selections: TopicSelection[] = []) => {
-      checkSelections(selections);
+      checkTopicSelections(selections);
       runs.required().setPaused(selections, isPaused);
     };
   return {
@@ -74,7 +80,7 @@ export function createConsumer(parts: ConsumerParts): Consumer {
       events.emit("CONNECT");
     },
     async subscribe(subscription) {
-      check(runs.current === undefined, "a running consumer cannot subscribe");
+      checkArgument(runs.current === undefined, "a running consumer cannot subscribe");
       const given = topicsIn(subscription);
       // Names count at once, because programs call `run` without awaiting this, or after ignoring its error.
       const names = given.some(isRegExp) ? await matchingTopics(given, session) : (given as string[]);
@@ -83,7 +89,7 @@ export function createConsumer(parts: ConsumerParts): Consumer {
     },
     async run(runConfig) {
       if (runs.current !== undefined) return logger.warn("The consumer is already running", { groupId: group.group });
-      const run = runSettings(runConfig);
+      const run = resolveConsumerRunSettings(runConfig);
       await runs.run({
         ...parts,
         logger,
@@ -99,11 +105,11 @@ export function createConsumer(parts: ConsumerParts): Consumer {
     async commitOffsets(offsets = []) {
       const byTopic = topicOffsetsOf(offsets);
       const running = runs.required();
-      await retrying(session.retry, () => running.commit(byTopic)).catch(rejectedCommit);
+      await runWithRetries(session.retry, () => running.commit(byTopic)).catch(rejectedCommit);
     },
     seek({ topic, partition, offset }) {
-      checkName(topic, "topic");
-      const position = [topic, partitionNumber(partition), offsetNumber(offset, specialOffset.earliest)] as const;
+      checkNameArgument(topic, "topic");
+      const position = [topic, parsePartitionNumber(partition), parseOffset(offset, specialOffsets.earliest)] as const;
       runs.required().seek(...position);
     },
     pause: setPaused(true),
@@ -117,7 +123,7 @@ export function createConsumer(parts: ConsumerParts): Consumer {
 }
 
 function topicOffsetsOf(offsets: readonly TopicPartitionOffsetAndMetadata[]) {
-  const valid = offsetsToCommit(offsets.map((entry) => ({ topic: entry.topic, partitions: [entry] })));
+  const valid = parseOffsetsToCommit(offsets.map((entry) => ({ topic: entry.topic, partitions: [entry] })));
   return Array.from(
     Map.groupBy(valid, ({ topic }) => topic),
     ([topic, ofTopic]) => ({
@@ -136,26 +142,26 @@ function rejectedCommit(error: Error): never {
 }
 
 function topicsIn(subscription: Partial<ConsumerSubscribeTopic & ConsumerSubscribeTopics>): (string | RegExp)[] {
-  check(subscription.topic || subscription.topics, "subscribe requires topics");
+  checkArgument(subscription.topic || subscription.topics, "subscribe requires topics");
   const given = subscription.topics ?? [subscription.topic];
-  checkList(given, "topics");
-  check(
+  checkListArgument(given, "topics");
+  checkArgument(
     given.every((each) => typeof each === "string" || isRegExp(each)),
     "each topic must be a string or a RegExp",
   );
   return given as (string | RegExp)[];
 }
 
-async function matchingTopics(given: readonly (string | RegExp)[], session: Session): Promise<string[]> {
+async function matchingTopics(given: readonly (string | RegExp)[], session: ClientSession): Promise<string[]> {
   const existing = (await requestMetadata(session, [])).topics.map(({ name }) => name ?? "");
   return given.flatMap((each) => (typeof each === "string" ? each : existing.filter((name) => name.search(each) >= 0)));
 }
 
 /** Rejects if a topic does not exist and is not created. A topic that is being created is reported as missing first. */
-async function findTopics(names: readonly string[], session: Session): Promise<void> {
+async function findTopics(names: readonly string[], session: ClientSession): Promise<void> {
   if (names.length === 0) return;
   const request = () => requestMetadata(session, names, session.mayCreateTopics);
-  await (session.mayCreateTopics ? retrying(session.retry, request) : request()).catch((error: Error) => {
+  await (session.mayCreateTopics ? runWithRetries(session.retry, request) : request()).catch((error: Error) => {
     throw (error.cause as Error | undefined)?.name === "KafkaJSProtocolError" ? error.cause : error;
   });
 }

@@ -5,10 +5,10 @@
  *
  * Invariant: a partition never has two jobs at once, even if they belong to different generations.
  */
-import { finalError, type RetryPolicy, retryBackoffMs } from "../common/retries.ts";
+import { errorIfNoRetryLeft, type RetryPolicy, retryBackoffMs } from "../common/retries.ts";
 import type { AssignedPartition } from "./generation.ts";
 
-export interface DispatcherOptions {
+export interface BatchDispatcherOptions {
   readonly concurrency: number;
   readonly retry: RetryPolicy;
   /** Returns undefined if the partition has nothing to do. The job begins after this turn of microtasks. */
@@ -27,8 +27,8 @@ const groupErrorTypes = new Set([
   "NOT_COORDINATOR_FOR_GROUP",
 ]);
 
-export class Dispatcher {
-  readonly #options: DispatcherOptions;
+export class BatchDispatcher {
+  readonly #options: BatchDispatcherOptions;
   readonly #waiting = new Set<AssignedPartition>();
   /** The running jobs by the names of their partitions. They never reject. */
   readonly #jobs = new Map<string, Promise<void>>();
@@ -37,7 +37,7 @@ export class Dispatcher {
   #retryCount = 0;
   #state: "new" | "running" | "stopped" = "new";
 
-  constructor(options: DispatcherOptions) {
+  constructor(options: BatchDispatcherOptions) {
     this.#options = options;
   }
 
@@ -103,7 +103,7 @@ export class Dispatcher {
     const errors = this.#errors.splice(0);
     const counted = errors.filter((error) => !groupErrorTypes.has((error as { readonly type: string })?.type));
     if (counted.length < errors.length) doubted();
-    const final = counted.length === 0 ? undefined : finalError(retry, this.#retryCount, counted[0]);
+    const final = counted.length === 0 ? undefined : errorIfNoRetryLeft(retry, this.#retryCount, counted[0]);
     if (final !== undefined) {
       this.stop();
       crashed(final);

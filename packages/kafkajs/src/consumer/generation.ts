@@ -9,11 +9,11 @@ import { PartitionState } from "@samsa/client/consumer-parts";
 import { commitOffsets } from "@samsa/client/internals";
 import type { TopicOffsets } from "../api/basics.ts";
 import type { EventsOfConsumer } from "../api/events.ts";
-import { check } from "../common/arguments.ts";
-import type { Emitter } from "../common/events.ts";
-import { offsetsToCommit } from "../common/offsets.ts";
-import type { Session } from "../connection/session.ts";
-import type { RunSettings } from "./consumer-settings.ts";
+import { checkArgument } from "../common/arguments.ts";
+import type { InstrumentationEmitter } from "../common/events.ts";
+import { parseOffsetsToCommit } from "../common/offsets.ts";
+import type { ClientSession } from "../connection/session.ts";
+import type { ConsumerRunSettings } from "./consumer-settings.ts";
 
 export class AssignedPartition extends PartitionState {
   /** The offset of the next record for the handler; undefined while it is unknown. */
@@ -48,28 +48,28 @@ export class AssignedPartition extends PartitionState {
   }
 }
 
-export interface GenerationOptions {
-  readonly session: Session;
-  readonly events: Emitter<EventsOfConsumer>;
-  readonly run: RunSettings;
+export interface GroupGenerationOptions {
+  readonly session: ClientSession;
+  readonly events: InstrumentationEmitter<EventsOfConsumer>;
+  readonly run: ConsumerRunSettings;
   readonly identity: GroupIdentity;
   readonly partitions: readonly TopicPartition[];
   /** Called when a commit has ended that may have delayed the first fetch of a partition. */
   readonly commitEnded: () => void;
 }
 
-export class Generation {
+export class GroupGeneration {
   readonly identity: GroupIdentity;
   readonly partitions: readonly AssignedPartition[];
   /** `revoked` while the group waits for the running handlers; `lost` when it no longer does. */
   state: "active" | "revoked" | "lost" = "active";
   hasFailedCommit = false;
-  readonly #options: GenerationOptions;
+  readonly #options: GroupGenerationOptions;
   readonly #byName: ReadonlyMap<string, AssignedPartition>;
   #lastCommit: Promise<unknown> = Promise.resolve();
   #committedMs = performance.now();
 
-  constructor(options: GenerationOptions) {
+  constructor(options: GroupGenerationOptions) {
     this.#options = options;
     this.identity = options.identity;
     this.#byName = new Map(
@@ -122,7 +122,7 @@ export class Generation {
 
   /** Commits the given offsets, or else the resolved ones. */
   async commit(given?: TopicOffsets[]): Promise<void> {
-    const following = offsetsToCommit(given ?? [])
+    const following = parseOffsetsToCommit(given ?? [])
       .flatMap((each) => this.partition(each) ?? [])
       .filter(({ followsCommits }) => followsCommits);
     for (const partition of following) partition.pendingCommits++;
@@ -175,7 +175,7 @@ export class Generation {
     const topics = given ?? this.uncommitted();
     if (topics.length > 0) {
       if (given === undefined) this.hasFailedCommit = true;
-      const offsets = offsetsToCommit(topics);
+      const offsets = parseOffsetsToCommit(topics);
       await this.#send(offsets);
       this.markCommitted(offsets);
       if (given === undefined) this.hasFailedCommit = false;
@@ -193,7 +193,7 @@ export class Generation {
 
   async #send(offsets: readonly OffsetToCommit[]): Promise<void> {
     // A late commit must not open connections that nobody closes.
-    check(this.#options.session.client !== undefined, "the consumer is disconnected");
+    checkArgument(this.#options.session.client !== undefined, "the consumer is disconnected");
     const commit = { group: this.identity, offsets, isAwaited: true };
     await this.#options.session.call((cluster, deadline) => commitOffsets(cluster, () => commit, deadline));
   }

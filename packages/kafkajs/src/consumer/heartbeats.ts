@@ -3,7 +3,7 @@
  * never wait for anything would delay. And a member whose heartbeats fail must not continue, because others may already
  * have its partitions.
  */
-export class Heartbeats {
+export class HeartbeatWaiters {
   readonly #intervalMs: number;
   #dueMs = Number.POSITIVE_INFINITY;
   #next = Promise.withResolvers<void>();

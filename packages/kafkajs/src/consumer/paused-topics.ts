@@ -1,6 +1,6 @@
 /** The topics and partitions that the program has paused. A pause lasts through rebalances. */
 import type { TopicSelection } from "../api/consumer.ts";
-import { check, checkName, partitionNumber } from "../common/arguments.ts";
+import { checkArgument, checkNameArgument, parsePartitionNumber } from "../common/arguments.ts";
 
 interface TopicPause {
   readonly isPaused: boolean;
@@ -8,12 +8,12 @@ interface TopicPause {
   readonly exceptions: Set<number>;
 }
 
-export function checkSelections(selections: readonly TopicSelection[]): void {
+export function checkTopicSelections(selections: readonly TopicSelection[]): void {
   for (const selection of selections) {
-    checkName(selection?.topic, "topic");
+    checkNameArgument(selection?.topic, "topic");
     const { partitions = [] } = selection;
-    check(Array.isArray(partitions), "partitions must be an array");
-    for (const partition of partitions) partitionNumber(partition);
+    checkArgument(Array.isArray(partitions), "partitions must be an array");
+    for (const partition of partitions) parsePartitionNumber(partition);
   }
 }
 

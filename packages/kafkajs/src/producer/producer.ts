@@ -3,35 +3,35 @@ import type { Kafka as Client } from "@samsa/client";
 import { KafkaJSError } from "../api/errors.ts";
 import type { ProducerEvents } from "../api/events.ts";
 import type { Producer, ProducerBatch, ProducerConfig, Sender, Transaction } from "../api/producer.ts";
-import { check, numberOption } from "../common/arguments.ts";
-import type { Emitter } from "../common/events.ts";
-import type { TransactionalCommits } from "../common/offsets.ts";
+import { checkArgument, parseIntegerOption } from "../common/arguments.ts";
+import type { InstrumentationEmitter } from "../common/events.ts";
+import type { TransactionalCommitListeners } from "../common/offsets.ts";
 import { retryBackoffMs, retryBudgetMs } from "../common/retries.ts";
-import type { ClusterView } from "../connection/cluster-view.ts";
-import type { Session } from "../connection/session.ts";
+import type { KafkaJSCluster } from "../connection/kafkajs-cluster.ts";
+import type { ClientSession } from "../connection/session.ts";
 import { Partitioners } from "./partitioners.ts";
-import { batchSettingsOf, messagesByTopic } from "./records.ts";
+import { groupMessagesByTopic, resolveBatchSettings } from "./records.ts";
 import { SendQueue } from "./send-queue.ts";
 import { beginTransaction } from "./transaction.ts";
 
-export interface ProducerParts {
+export interface ProducerDependencies {
   readonly config: ProducerConfig;
-  readonly session: Session;
+  readonly session: ClientSession;
   /** Tracers read it. */
-  readonly cluster: ClusterView;
-  readonly events: Emitter;
-  readonly commits: TransactionalCommits;
+  readonly cluster: KafkaJSCluster;
+  readonly events: InstrumentationEmitter;
+  readonly commits: TransactionalCommitListeners;
 }
 
 /** Wraps the function through which all messages go, for tracers that rewrite a file of the package. */
 type SendWrapper = (sendBatch: Sender["sendBatch"]) => Sender["sendBatch"];
 
 /** Tracers replace the methods of the result, and call them without `this`. */
-export function createProducer(parts: ProducerParts, wrap: SendWrapper = (sendBatch) => sendBatch): Producer {
+export function createProducer(parts: ProducerDependencies, wrap: SendWrapper = (sendBatch) => sendBatch): Producer {
   const { config, session, events, commits } = parts;
   const { retry } = session;
   const idempotent = Boolean(config.idempotent);
-  check(!idempotent || retry.retries >= 1, "an idempotent producer requires retry.retries of at least 1");
+  checkArgument(!idempotent || retry.retries >= 1, "an idempotent producer requires retry.retries of at least 1");
   const logger = session.settings.logger.namespace("Producer");
   const queueOf = sendQueues(parts);
   let state: "connected" | "disconnecting" | "disconnected" = "disconnected";
@@ -42,9 +42,9 @@ export function createProducer(parts: ProducerParts, wrap: SendWrapper = (sendBa
 
   const senderOf = (queue: () => SendQueue | undefined, isIdempotent: boolean): Sender => {
     const sendBatch = wrap(async (batch: ProducerBatch) => {
-      const byTopic = messagesByTopic(batch);
-      const settings = batchSettingsOf(batch, isIdempotent);
-      check(state !== "disconnecting", "the producer is disconnecting");
+      const byTopic = groupMessagesByTopic(batch);
+      const settings = resolveBatchSettings(batch, isIdempotent);
+      checkArgument(state !== "disconnecting", "the producer is disconnecting");
       const target = queue();
       // Programs compare this text to decide whether they connect again.
       if (state === "disconnected" || target === undefined) throw new KafkaJSError("The producer is disconnected");
@@ -70,7 +70,7 @@ export function createProducer(parts: ProducerParts, wrap: SendWrapper = (sendBa
     async connect() {
       if (disconnecting !== undefined) await disconnecting;
       const client = await session.connect();
-      check(disconnecting === undefined, "the producer is disconnecting");
+      checkArgument(disconnecting === undefined, "the producer is disconnecting");
       plain ??= queueOf(client, undefined);
       state = "connected";
       events.emit("CONNECT");
@@ -82,8 +82,11 @@ export function createProducer(parts: ProducerParts, wrap: SendWrapper = (sendBa
       return disconnecting;
     },
     async transaction() {
-      check(config.transactionalId, "transactions require the option transactionalId");
-      check(current?.isActive() !== true, "the producer already has an open transaction; commit or abort it first");
+      checkArgument(config.transactionalId, "transactions require the option transactionalId");
+      checkArgument(
+        current?.isActive() !== true,
+        "the producer already has an open transaction; commit or abort it first",
+      );
       current = { isActive: () => true };
       try {
         const client = await session.connect();
@@ -108,12 +111,12 @@ export function createProducer(parts: ProducerParts, wrap: SendWrapper = (sendBa
 function sendQueues({
   config,
   session,
-}: ProducerParts): (client: Client, transactionalId: string | undefined) => SendQueue {
+}: ProducerDependencies): (client: Client, transactionalId: string | undefined) => SendQueue {
   const { retry } = session;
   const partitioner = (config.createPartitioner ?? Partitioners.DefaultPartitioner)();
-  check(typeof partitioner === "function", "createPartitioner must return a function");
-  const transactionTimeoutMs = numberOption(config.transactionTimeout, "transactionTimeout", 60_000);
-  const requestsPerBrokerMax = numberOption(
+  checkArgument(typeof partitioner === "function", "createPartitioner must return a function");
+  const transactionTimeoutMs = parseIntegerOption(config.transactionTimeout, "transactionTimeout", 60_000);
+  const requestsPerBrokerMax = parseIntegerOption(
     config.maxInFlightRequests,
     "maxInFlightRequests",
     Number.POSITIVE_INFINITY,

@@ -1,22 +1,25 @@
 /** Validates the arguments of a send, and converts its messages to the client's records. */
-import type { BatchSettings, UnitRecord } from "@samsa/client/internals";
+import type { AtomicUnitRecord, BatchSettings } from "@samsa/client/internals";
 import { BoundedMap } from "@samsa/env";
 import type { IHeaders, Message } from "../api/basics.ts";
 import type { ProducerBatch } from "../api/producer.ts";
-import { check, checkList, checkName, numberOption } from "../common/arguments.ts";
+import { checkArgument, checkListArgument, checkNameArgument, parseIntegerOption } from "../common/arguments.ts";
 
 /** By the numbers of `CompressionTypes`. */
 const codecs = ["none", "gzip", "snappy", "lz4", "zstd"] as const;
 /** Sends share a batch only if they have the same object. */
 const sharedSettings = new BoundedMap<string, BatchSettings>(100);
 
-export function batchSettingsOf(batch: ProducerBatch, isIdempotent: boolean): BatchSettings {
+export function resolveBatchSettings(batch: ProducerBatch, isIdempotent: boolean): BatchSettings {
   const acks = Number(batch.acks ?? -1);
   const compression = codecs[batch.compression ?? 0];
-  const replicationTimeoutMs = numberOption(batch.timeout, "timeout", 30_000, 0);
-  check(acks === -1 || !isIdempotent, "idempotent producers and transactions require acks: -1");
-  check(acks === -1 || acks === 0 || acks === 1, `acks is ${batch.acks}; expected -1, 0 or 1`);
-  check(typeof compression === "string", `compression is ${batch.compression}; expected one of CompressionTypes`);
+  const replicationTimeoutMs = parseIntegerOption(batch.timeout, "timeout", 30_000, 0);
+  checkArgument(acks === -1 || !isIdempotent, "idempotent producers and transactions require acks: -1");
+  checkArgument(acks === -1 || acks === 0 || acks === 1, `acks is ${batch.acks}; expected -1, 0 or 1`);
+  checkArgument(
+    typeof compression === "string",
+    `compression is ${batch.compression}; expected one of CompressionTypes`,
+  );
   const key = `${acks} ${compression} ${replicationTimeoutMs}`;
   const settings = sharedSettings.get(key) ?? { acks, compression, replicationTimeoutMs };
   sharedSettings.set(key, settings);
@@ -24,12 +27,12 @@ export function batchSettingsOf(batch: ProducerBatch, isIdempotent: boolean): Ba
 }
 
 /** Returns copies of the lists, because programs reuse them while a send waits for its topic. */
-export function messagesByTopic({ topicMessages = [] }: ProducerBatch): Map<string, Message[]> {
+export function groupMessagesByTopic({ topicMessages = [] }: ProducerBatch): Map<string, Message[]> {
   const byTopic = new Map<string, Message[]>();
   for (const { topic, messages } of topicMessages) {
-    checkName(topic, "topic");
-    checkList(messages, "messages");
-    check(
+    checkNameArgument(topic, "topic");
+    checkListArgument(messages, "messages");
+    checkArgument(
       messages.every(({ value }) => value !== undefined),
       `a message for ${topic} has no value; use null for none`,
     );
@@ -39,10 +42,10 @@ export function messagesByTopic({ topicMessages = [] }: ProducerBatch): Map<stri
 }
 
 /** Throws a TypeError if a key, value or header is neither a string nor bytes. */
-export function recordOf({ key, value, headers, timestamp }: Message, nowMs: number): UnitRecord {
+export function messageToRecord({ key, value, headers, timestamp }: Message, nowMs: number): AtomicUnitRecord {
   const timestampMs = Math.trunc(Number(timestamp || nowMs));
   if (!Number.isSafeInteger(timestampMs))
-    check(false, `the timestamp is ${timestamp}; expected milliseconds since 1970`);
+    checkArgument(false, `the timestamp is ${timestamp}; expected milliseconds since 1970`);
   return {
     key: bytesOf(key ?? null, "key"),
     value: bytesOf(value, "value"),
@@ -51,7 +54,7 @@ export function recordOf({ key, value, headers, timestamp }: Message, nowMs: num
   };
 }
 
-function headerListOf(headers: IHeaders): UnitRecord["headers"] {
+function headerListOf(headers: IHeaders): AtomicUnitRecord["headers"] {
   const list: { key: string; value: string | Uint8Array | null }[] = [];
   for (const [key, values] of Object.entries(headers))
     for (const value of Array.isArray(values) ? values : [values]) list.push({ key, value: bytesOf(value, "header") });

@@ -6,19 +6,19 @@
  * topic, sends nothing, and delays only later sends to its own topics.
  */
 import type { Producer as ClientProducer } from "@samsa/client";
-import type { BatchSettings, Cluster, TopicInfo, UnitRecord } from "@samsa/client/internals";
+import type { AtomicUnitRecord, BatchSettings, Cluster, TopicInfo } from "@samsa/client/internals";
 import { messageOf } from "@samsa/env";
 import type { Message } from "../api/basics.ts";
 import { KafkaJSError, KafkaJSNonRetriableError } from "../api/errors.ts";
 import type { ICustomPartitioner, RecordMetadata } from "../api/producer.ts";
-import { retrying } from "../common/retries.ts";
-import { translatedAfterRetries } from "../common/translated-errors.ts";
+import { runWithRetries } from "../common/retries.ts";
+import { toKafkaJSErrorAfterRetries } from "../common/translated-errors.ts";
 import { partitionMetadataOf, requestMetadata } from "../connection/metadata.ts";
-import type { Session } from "../connection/session.ts";
-import { recordOf } from "./records.ts";
+import type { ClientSession } from "../connection/session.ts";
+import { messageToRecord } from "./records.ts";
 
 export interface SendQueueOptions {
-  readonly session: Session;
+  readonly session: ClientSession;
   readonly cluster: Cluster;
   readonly producer: ClientProducer<never, never>;
   readonly partitioner: ReturnType<ICustomPartitioner>;
@@ -29,7 +29,7 @@ type MessagesByTopic = ReadonlyMap<string, readonly Message[]>;
 interface Unit {
   readonly topic: TopicInfo;
   readonly partition: number;
-  readonly records: readonly UnitRecord[];
+  readonly records: readonly AtomicUnitRecord[];
 }
 
 /** Further sends are refused while so many bytes are not acknowledged. */
@@ -55,7 +55,7 @@ export class SendQueue {
       const results = await sending;
       return settings.acks === 0 ? [] : results;
     } catch (error) {
-      throw translatedAfterRetries(error, this.#options.session.retry);
+      throw toKafkaJSErrorAfterRetries(error, this.#options.session.retry);
     } finally {
       this.#pending.delete(sending);
     }
@@ -106,9 +106,11 @@ export class SendQueue {
 
   async #requestTopic(name: string): Promise<void> {
     const { session } = this.#options;
-    await retrying(session.retry, () => requestMetadata(session, [name], session.mayCreateTopics)).catch((error) => {
-      throw error.name === "KafkaJSProtocolError" ? new KafkaJSNonRetriableError(error, { cause: error }) : error;
-    });
+    await runWithRetries(session.retry, () => requestMetadata(session, [name], session.mayCreateTopics)).catch(
+      (error) => {
+        throw error.name === "KafkaJSProtocolError" ? new KafkaJSNonRetriableError(error, { cause: error }) : error;
+      },
+    );
     await session.call(async (cluster, deadline) => {
       const isKnown = cluster.metadata.topics.has(name);
       await cluster.topic(name, deadline, "write");
@@ -141,11 +143,11 @@ export class SendQueue {
     const topic = this.#options.cluster.metadata.topics.get(name);
     if (topic === undefined) throw new KafkaJSError(`topic ${name} was deleted`);
     const partitionMetadata = partitionMetadataOf(topic);
-    const byPartition = new Map<number, UnitRecord[]>();
+    const byPartition = new Map<number, AtomicUnitRecord[]>();
     const nowMs = Date.now();
     for (const message of messages) {
       const partition = this.#partitionOf({ topic: name, partitionMetadata, message }, topic.partitions.length);
-      const record = recordOf(message, nowMs);
+      const record = messageToRecord(message, nowMs);
       if (byPartition.get(partition)?.push(record) === undefined) byPartition.set(partition, [record]);
     }
     return Array.from(byPartition, ([partition, records]) => ({ topic, partition, records })).sort(

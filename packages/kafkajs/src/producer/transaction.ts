@@ -2,17 +2,17 @@
 import assert from "node:assert";
 import type { Transaction as ClientTransaction } from "@samsa/client";
 import type { Sender, Transaction } from "../api/producer.ts";
-import { check } from "../common/arguments.ts";
-import { offsetsToCommit, type TransactionalCommits } from "../common/offsets.ts";
+import { checkArgument } from "../common/arguments.ts";
+import { parseOffsetsToCommit, type TransactionalCommitListeners } from "../common/offsets.ts";
 import type { RetryPolicy } from "../common/retries.ts";
-import { translated } from "../common/translated-errors.ts";
+import { toKafkaJSError } from "../common/translated-errors.ts";
 import type { SendQueue } from "./send-queue.ts";
 
 export interface TransactionOptions {
   readonly queue: SendQueue;
   readonly sender: Sender;
   readonly retry: RetryPolicy;
-  readonly commits: TransactionalCommits;
+  readonly commits: TransactionalCommitListeners;
 }
 
 export async function beginTransaction({ queue, sender, retry, commits }: TransactionOptions): Promise<Transaction> {
@@ -27,7 +27,7 @@ export async function beginTransaction({ queue, sender, retry, commits }: Transa
     })
     .catch((error: unknown) => {
       isActive = false;
-      if (error !== abortReason) throw translated(error, retry);
+      if (error !== abortReason) throw toKafkaJSError(error, retry);
     });
   ended.catch(opened.reject);
   const transaction = await opened.promise;
@@ -35,7 +35,7 @@ export async function beginTransaction({ queue, sender, retry, commits }: Transa
   const whileActive =
     <Given extends unknown[], Result>(method: (...given: Given) => Promise<Result>) =>
     async (...given: Given): Promise<Result> => {
-      check(isActive, "the transaction has already ended");
+      checkArgument(isActive, "the transaction has already ended");
       return method(...given);
     };
   /** Sends that wait for their topic must not slip into the next transaction. */
@@ -51,12 +51,12 @@ export async function beginTransaction({ queue, sender, retry, commits }: Transa
     sendBatch: whileActive(sender.sendBatch),
     sendOffsets: whileActive(async ({ consumerGroupId: groupId, topics }) => {
       assert(groupId && topics, "sendOffsets requires consumerGroupId and topics");
-      const offsets = offsetsToCommit(topics);
+      const offsets = parseOffsetsToCommit(topics);
       // The call does not say which member has read the records.
       const group = { groupId, memberId: "", instanceId: null, generation: -1 };
       await transaction
         .commitOffsets(group, offsets)
-        .catch((error: unknown) => Promise.reject(translated(error, retry)));
+        .catch((error: unknown) => Promise.reject(toKafkaJSError(error, retry)));
       for (const listener of commits) listener(groupId, offsets);
     }),
     commit: end(decision.resolve),

@@ -1,5 +1,5 @@
 /** The folder or the bucket with all tables, by the URLs that Iceberg's files contain. */
-import { contentOf, type ObjectStore, ObjectStoreError, type StoredObject } from "@samsa/env";
+import { type ObjectStore, ObjectStoreError, objectContentFromBytes, type StoredObject } from "@samsa/env";
 
 export interface WarehouseOptions {
   readonly store: ObjectStore;
@@ -73,7 +73,7 @@ export class Warehouse {
   }
 
   write(url: string, bytes: Buffer): Promise<void> {
-    return this.#store.put(this.#keyOf(url), contentOf(bytes));
+    return this.#store.put(this.#keyOf(url), objectContentFromBytes(bytes));
   }
 
   /** Resolves to false if there is such an object, which can be this one: see `ObjectStore.putNew`. */

@@ -3,7 +3,7 @@
  * that no other node writes. For a reader it commits to every table.
  */
 import type { Kafka } from "@samsa/client";
-import { DiskTimeLeft, type Logger, type Timer, type World } from "@samsa/env";
+import { DiskFullForecast, type Logger, type Timer, type World } from "@samsa/env";
 import { LakeError } from "../lake-error.ts";
 import { keysInMemoryMax } from "../latest/key-index.ts";
 import type { TableTopic } from "../table/table-metadata.ts";
@@ -68,7 +68,7 @@ const lagMax = 50_000;
 export class Tables {
   readonly #options: TablesOptions;
   readonly #logger: Logger;
-  readonly #disks: DiskTimeLeft;
+  readonly #disks: DiskFullForecast;
   /** By topic: two topics can name the same table, which belongs to one of them. */
   #kept: ReadonlyMap<string, Kept> = new Map();
   #timer: Timer | undefined;
@@ -79,7 +79,7 @@ export class Tables {
   constructor(options: TablesOptions) {
     this.#options = options;
     this.#logger = options.world.logger.child("Tables");
-    this.#disks = new DiskTimeLeft({
+    this.#disks = new DiskFullForecast({
       world: options.world,
       logger: this.#logger,
       directories: () => options.logDirectories ?? [],

@@ -1,5 +1,5 @@
 /** Measures the disk of a log directory, sets its reserve, and warns while it fills. */
-import { type DiskUsage, isDiskLow, readableDuration, readableSize, type World } from "@samsa/env";
+import { type DiskUsage, isDiskSpaceLow, readableDuration, readableSize, type World } from "@samsa/env";
 import type { LogDirectory } from "./log-directory.ts";
 
 /** The value of `samsa.disk.reserve.bytes` that selects the automatic reserve. */
@@ -71,7 +71,7 @@ export class DiskMonitor {
     // A short burst says nothing about the next day.
     const trend = this.#samples.length < samplesMax / 2 ? null : secondsLeft([...this.#samples, now], reserveBytes);
     const usage = { totalBytes, usableBytes, logBytes, secondsLeft: trend };
-    const isLow = isDiskLow(usage) || usableBytes < 2 * reserveBytes;
+    const isLow = isDiskSpaceLow(usage) || usableBytes < 2 * reserveBytes;
     const recent = isLow ? secondsLeft([...this.#samples.slice(-recentSamples), now], reserveBytes) : null;
     const state = reserve.isFull ? "full" : isLow ? "low" : "ok";
     const disk = { ...usage, path, reserveBytes, state, secondsLeft: recent ?? trend } as const;

@@ -2,16 +2,16 @@
 
 import { KafkaError } from "@samsa/client";
 import {
-  anyOfRules,
-  atLeast,
-  callback,
   checkOptions,
-  listOf,
+  functionRule,
+  listRule,
+  minimumRule,
   type OptionRules,
-  object,
-  required,
-  secretText,
-  text,
+  objectRule,
+  requiredRule,
+  secretStringRule,
+  stringRule,
+  unionRule,
 } from "@samsa/client/internals";
 import type { Logger, TlsOptions, World } from "@samsa/env";
 
@@ -41,17 +41,21 @@ export interface RegistryOptions {
 const defaultPort = ":8081";
 
 const rules: OptionRules<RegistryOptions> = {
-  url: required(
-    anyOfRules('the address of a registry, as "http://localhost:8081", or a list of them', text, listOf(text)),
+  url: requiredRule(
+    unionRule(
+      'the address of a registry, as "http://localhost:8081", or a list of them',
+      stringRule,
+      listRule(stringRule),
+    ),
   ),
-  username: text,
-  password: secretText,
-  token: { ...anyOfRules("a string or a function", text, callback), isSecret: true },
-  headers: object,
-  tls: object,
-  timeoutMs: atLeast(0),
-  logger: object,
-  world: object,
+  username: stringRule,
+  password: secretStringRule,
+  token: { ...unionRule("a string or a function", stringRule, functionRule), isSecret: true },
+  headers: objectRule,
+  tls: objectRule,
+  timeoutMs: minimumRule(0),
+  logger: objectRule,
+  world: objectRule,
 };
 
 export interface RegistrySettings {

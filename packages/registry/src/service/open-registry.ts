@@ -1,7 +1,7 @@
 /** Opens a registry on a Kafka cluster. */
 
 import { Kafka, type KafkaOptions } from "@samsa/client";
-import { loggerOf } from "@samsa/client/internals";
+import { loggerFromOptions } from "@samsa/client/internals";
 import { createRealWorld, messageOf } from "@samsa/env";
 import { schemasTopicDefault } from "../state/subject-name.ts";
 import { RegistryLog } from "../storage/registry-log.ts";
@@ -21,7 +21,7 @@ export interface OpenRegistryOptions extends KafkaOptions {
 /** Resolves when all existing schemas are loaded. */
 export async function openRegistry(options: OpenRegistryOptions): Promise<Registry> {
   const { topic = schemasTopicDefault, groupId = "schema-registry", sessionTimeoutMs = 10_000, ...given } = options;
-  const logger = loggerOf(given);
+  const logger = loggerFromOptions(given);
   const world = given.world ?? createRealWorld({ logger });
   const kafka = new Kafka({ clientId: "samsa-registry", ...given, allowAutoTopicCreation: false, world, logger });
   try {

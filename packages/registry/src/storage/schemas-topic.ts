@@ -1,6 +1,6 @@
 /** The topic `_schemas`, with the operations that the log needs. Tests use one in memory. */
 import type { Kafka } from "@samsa/client";
-import { Deadline, type FencedWriter, kafkaReplaySource, type ReplaySource } from "@samsa/client/internals";
+import { createKafkaReplaySource, Deadline, type FencedWriter, type ReplaySource } from "@samsa/client/internals";
 import type { StoredRecord } from "../records/stored-record.ts";
 import { RegistryError } from "../registry-error.ts";
 
@@ -20,7 +20,7 @@ export function kafkaSchemasTopic(kafka: Kafka, name: string): SchemasTopic {
   const deadline = () => new Deadline(kafka.cluster.world.clock, storingMsMax);
   const configs = { "cleanup.policy": "compact" };
   return {
-    ...kafkaReplaySource(kafka, { name, partitions: 1, configs, check: (topic) => checkTopic(name, topic) }),
+    ...createKafkaReplaySource(kafka, { name, partitions: 1, configs, check: (topic) => checkTopic(name, topic) }),
     takeOver: () => writer.takeOver(deadline()),
     append: (records) => writer.append(records, deadline()),
   };

@@ -3,7 +3,7 @@
  * command definitions.
  */
 
-import { nearestKey, StartError } from "@samsa/commands/calling";
+import { findMostSimilarName, StartError } from "@samsa/commands/calling";
 import type { Terminal } from "@samsa/commands/terminal";
 import type { Command } from "commander";
 
@@ -22,7 +22,7 @@ const shells = Object.keys(scripts) as (keyof typeof scripts)[];
 export function completion(terminal: Terminal, program: Command, shell: string | undefined): void {
   const known = shells.find((each) => each === shell);
   if (known === undefined) {
-    const nearest = nearestKey(shell ?? "", shells);
+    const nearest = findMostSimilarName(shell ?? "", shells);
     const hint = nearest === undefined ? `expected one of: ${shells.join(", ")}` : `did you mean ${nearest}?`;
     throw new StartError(
       shell === undefined ? `Missing shell: ${shells.join(", ")}` : `No completion for ${shell}; ${hint}`,

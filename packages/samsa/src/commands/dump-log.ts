@@ -15,7 +15,7 @@ import {
   verifyPath,
 } from "@samsa/log/inspect";
 import { groupRecords, shareRecords, transactionRecords } from "@samsa/protocol/coordinator-records";
-import { coordinatorRecordFormatter } from "../dump-log/coordinator-record-formatter.ts";
+import { createCoordinatorRecordFormatter } from "../dump-log/coordinator-record-formatter.ts";
 import { checkpointSuffix, dumpBatches, type OffsetGaps } from "../dump-log/dump-batches.ts";
 import {
   dumpOffsetIndex,
@@ -29,7 +29,7 @@ import { dumpProducerSnapshot } from "../dump-log/dump-producers.ts";
 import { formatRemoteLogRecord } from "../dump-log/format-remote-log-record.ts";
 import { LineWriter } from "../dump-log/line-writer.ts";
 import { formatMetadataRecord, formatPlainRecord, type RecordFormatter } from "../dump-log/record-contents.ts";
-import { reportLines } from "../dump-log/verify-report.ts";
+import { formatVerificationReport } from "../dump-log/verify-report.ts";
 
 export interface DumpLogOptions {
   readonly files: string;
@@ -77,7 +77,7 @@ export async function verifyLogs(paths: readonly string[]): Promise<number> {
           `${path}: the broker is running or was not stopped cleanly; an incomplete batch at the end is only reported as a note`,
         );
     }
-    for (const line of reportLines(found)) writer.line(line);
+    for (const line of formatVerificationReport(found)) writer.line(line);
     return found.problems.length === 0 ? 0 : 1;
   } catch (error) {
     if (!(error instanceof FileSystemError)) throw error;
@@ -125,11 +125,11 @@ export async function dumpLog(options: DumpLogOptions): Promise<number> {
 
 /** If several decoders are requested, the first one in Kafka's order is used. */
 function decoderOf(options: DumpLogOptions): RecordFormatter {
-  if (options.offsetsDecoder === true) return coordinatorRecordFormatter(groupRecords);
-  if (options.transactionLogDecoder === true) return coordinatorRecordFormatter(transactionRecords);
+  if (options.offsetsDecoder === true) return createCoordinatorRecordFormatter(groupRecords);
+  if (options.transactionLogDecoder === true) return createCoordinatorRecordFormatter(transactionRecords);
   if (options.clusterMetadataDecoder === true) return formatMetadataRecord;
   if (options.remoteLogMetadataDecoder === true) return formatRemoteLogRecord;
-  if (options.shareGroupStateDecoder === true) return coordinatorRecordFormatter(shareRecords);
+  if (options.shareGroupStateDecoder === true) return createCoordinatorRecordFormatter(shareRecords);
   return formatPlainRecord;
 }
 

@@ -2,7 +2,7 @@
 import { define as defineQuorum } from "@samsa/commands/quorum";
 import type { Terminal } from "@samsa/commands/terminal";
 import type { Command } from "commander";
-import { voterFromConfigFile } from "../storage/voter-of-file.ts";
+import { voterFromConfigFile } from "../storage/voter-from-config-file.ts";
 
 export function define(command: Command, terminal: Terminal): void {
   defineQuorum(command, terminal, voterFromConfigFile);

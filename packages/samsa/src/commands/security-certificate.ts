@@ -8,7 +8,7 @@ export interface SecurityCertificateOptions {
 }
 
 /** Rejects with `StartError`. */
-export async function securityCertificate(
+export async function runSecurityCertificate(
   name: string,
   { directory, host = [] }: SecurityCertificateOptions,
 ): Promise<void> {

@@ -1,6 +1,6 @@
 /** `samsa security init`: everything for a secured node, in one step. */
 import { relative, resolve } from "node:path";
-import { writeSecureFiles } from "../security/secure-files.ts";
+import { writeSecurityFiles } from "../security/secure-files.ts";
 
 export interface SecurityInitOptions {
   readonly host?: readonly string[];
@@ -8,8 +8,8 @@ export interface SecurityInitOptions {
 }
 
 /** Rejects with `StartError`. */
-export async function securityInit(directory: string, { host = [], port }: SecurityInitOptions): Promise<void> {
-  await writeSecureFiles({ directory: resolve(directory), hosts: host, port });
+export async function runSecurityInit(directory: string, { host = [], port }: SecurityInitOptions): Promise<void> {
+  await writeSecurityFiles({ directory: resolve(directory), hosts: host, port });
   const shown = relative("", resolve(directory)) || ".";
   const address = `${host[0] ?? "127.0.0.1"}:${port}`;
   console.log(

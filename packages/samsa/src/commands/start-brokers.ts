@@ -6,19 +6,25 @@
 import { dirname, join, resolve } from "node:path";
 import { commandPrefix, StartError } from "@samsa/commands/calling";
 import { createRealWorld, type Logger, type World } from "@samsa/env";
-import { addressKeys, flagsOf, type RequestedServers, serverTable, tablesLocationKey } from "@samsa/servers";
+import {
+  formatServerFlags,
+  type RequestedServers,
+  serverAddressKeys,
+  serverDefinitions,
+  tablesLocationKey,
+} from "@samsa/servers";
 import { startNodeProcess } from "@samsa/servers/node-process";
 import { stopOnSignals } from "@samsa/servers/stop-on-signals";
-import { Supervisor } from "@samsa/servers/supervisor";
-import { brokerPort, localHost } from "../local-cluster/cluster-file.ts";
-import { commonSettingsOf, defaultCommonSettings } from "../local-cluster/common-settings.ts";
+import { NodeProcessSupervisor } from "@samsa/servers/supervisor";
+import { brokerPort, loopbackAddress } from "../local-cluster/cluster-file.ts";
+import { defaultSharedNodeSettings, readSharedNodeSettings } from "../local-cluster/common-settings.ts";
 import { rejectPerNodeKeys } from "../local-cluster/node-settings.ts";
-import { openCluster } from "../local-cluster/open-cluster.ts";
+import { openLocalCluster } from "../local-cluster/open-cluster.ts";
 import { parseOverrides } from "../settings/server-properties.ts";
-import { joinBrokers } from "../start/join-brokers.ts";
+import { joinBrokersToCluster } from "../start/join-brokers.ts";
 import { finishJoining, type JoinRequest } from "../start/join-cluster.ts";
 import type { StartOptions } from "./start.ts";
-import { joinRequestOf } from "./start-join.ts";
+import { joinRequestFromOptions } from "./start-join.ts";
 
 const defaultDirectory = "data";
 
@@ -48,10 +54,10 @@ async function prepareOwnCluster(
   const directory = all.findLast(([key]) => key === "log.dirs" || key === "log.dir")?.[1] ?? directoryFor(file);
   const overrides = all.filter(([key]) => key !== "log.dirs" && key !== "log.dir");
   rejectPerNodeKeys(overrides);
-  const common = file === undefined ? defaultCommonSettings : await commonSettingsOf(file);
+  const common = file === undefined ? defaultSharedNodeSettings : await readSharedNodeSettings(file);
   const requested = { brokers: options.brokers, port: options.port, overrides, common };
-  const { cluster, nodes, added } = await openCluster(world, directory, requested);
-  const bootstrap = nodes.map(({ id }) => `${localHost}:${brokerPort(cluster.port, id)}`).join();
+  const { cluster, nodes, added } = await openLocalCluster(world, directory, requested);
+  const bootstrap = nodes.map(({ id }) => `${loopbackAddress}:${brokerPort(cluster.port, id)}`).join();
   const defaultLocation =
     file === undefined ? "tables" : request.names.includes("all") ? join(dirname(file), "tables") : undefined;
   return {
@@ -70,7 +76,7 @@ async function prepareOwnCluster(
 }
 
 async function prepareJoiningNodes(world: World, joining: JoinRequest, count: number): Promise<PreparedNodes> {
-  const files = await joinBrokers(world, joining, count);
+  const files = await joinBrokersToCluster(world, joining, count);
   const [firstFile] = files.values();
   return {
     files,
@@ -98,11 +104,15 @@ export async function runBrokers(
   const { files, overrides, tablesLocation, allReady } =
     options.join === undefined
       ? await prepareOwnCluster(world, file, options, request)
-      : await prepareJoiningNodes(world, joinRequestOf(file, { ...options, join: options.join }), options.brokers);
+      : await prepareJoiningNodes(
+          world,
+          joinRequestFromOptions(file, { ...options, join: options.join }),
+          options.brokers,
+        );
   const [firstNode] = files.keys();
   const given = overrides.flatMap(([key, value]) => ["--override", `${key}=${value}`]);
   const audit = options.auditLevel === undefined ? [] : ["--audit-level", options.auditLevel];
-  const supervisor = new Supervisor({
+  const supervisor = new NodeProcessSupervisor({
     clock: world.clock,
     logger,
     nodes: [...files.keys()],
@@ -147,6 +157,6 @@ function serverArgs(
       : isTablesFlag
         ? ["--tables", location]
         : ["--override", `${tablesLocationKey}=${location}`];
-  if (isFirst) return [...tables, ...flagsOf(request)];
-  return [...tables, ...serverTable.flatMap((server) => ["--override", `${addressKeys(server).port}=-1`])];
+  if (isFirst) return [...tables, ...formatServerFlags(request)];
+  return [...tables, ...serverDefinitions.flatMap((server) => ["--override", `${serverAddressKeys(server).port}=-1`])];
 }

@@ -15,7 +15,7 @@ function directoriesIn(list: string): string[] {
 }
 
 /** Throws `StartError`. */
-export function joinRequestOf(
+export function joinRequestFromOptions(
   file: string | undefined,
   options: StartOptions & { readonly join: string },
 ): JoinRequest {

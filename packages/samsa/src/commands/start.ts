@@ -9,26 +9,26 @@ import { isUserFacingError, StartError } from "@samsa/commands/calling";
 import { formatAddress } from "@samsa/commands/terminal";
 import { createRealWorld, type Logger, type World } from "@samsa/env";
 import { auditLoggerName, type BrokerConfig, logDirectories } from "@samsa/metadata/configuration";
-import { metricsSettingsOf, NodeServers, requestedServersOf } from "@samsa/servers";
+import { metricsSettingsOf, parseRequestedServers, SidecarServers } from "@samsa/servers";
 import { idleRatioOfProcess } from "@samsa/servers/idle-ratio";
-import { type LogFormat, type LogLevel, type LogLines, logToOutput } from "@samsa/servers/log-lines";
-import { machineNameFor } from "@samsa/servers/machine-name";
+import { createStdoutLogWriter, type LogFormat, type LogLevel, type LogWriter } from "@samsa/servers/log-lines";
+import { resolveMachineName } from "@samsa/servers/machine-name";
 import { openMonitoringPort } from "@samsa/servers/open-watch-port";
-import { sendReady, stopOnSignals } from "@samsa/servers/stop-on-signals";
+import { sendReadyToParent, stopOnSignals } from "@samsa/servers/stop-on-signals";
 import type { DisklessNode } from "../diskless/run-diskless.ts";
 import { growDescriptorTable } from "../process/descriptor-table.ts";
-import { setFlagsForLongRun } from "../process/engine-flags.ts";
+import { setV8FlagsForServer } from "../process/engine-flags.ts";
 import { keepHeapHeadroom } from "../process/heap-headroom.ts";
-import { nodeConfigOf } from "../settings/node-config.ts";
+import { buildNodeConfig } from "../settings/node-config.ts";
 import { openAccessWarnings } from "../settings/open-access.ts";
 import { remoteStorageSettings } from "../settings/remote-storage.ts";
-import { auditLevelOf, disklessKey, isDiskless } from "../settings/samsa-keys.ts";
+import { auditLogLevelOf, disklessEnableKey, isDiskless } from "../settings/samsa-keys.ts";
 import { parseOverrides } from "../settings/server-properties.ts";
-import { explainFailures } from "../start/start-failure.ts";
-import { startSettings } from "../start/start-settings.ts";
-import { type PrepareOptions, prepareDirectories } from "../storage/prepare-directories.ts";
+import { explainStartFailures } from "../start/start-failure.ts";
+import { loadStartSettings } from "../start/start-settings.ts";
+import { type PrepareDirectoriesOptions, prepareLogDirectories } from "../storage/prepare-directories.ts";
 
-/** The options for servers are read with `requestedServersOf`. */
+/** The options for servers are read with `parseRequestedServers`. */
 export interface StartOptions {
   readonly override?: readonly string[];
   readonly fromEnvironment?: true;
@@ -53,12 +53,12 @@ export interface StartOptions {
 }
 
 /** Resolves with the exit code when the node has stopped. Throws `StartError` for errors that the user can fix. */
-export async function start(file: string | undefined, given: StartOptions): Promise<number> {
+export async function runStartCommand(file: string | undefined, given: StartOptions): Promise<number> {
   const startedMs = performance.now();
-  const logger = logToOutput(given.logLevel, given.logFormat);
+  const logger = createStdoutLogWriter(given.logLevel, given.logFormat);
   try {
-    const request = requestedServersOf(given);
-    const diskless = given.diskless === true ? [`${disklessKey}=true`] : [];
+    const request = parseRequestedServers(given);
+    const diskless = given.diskless === true ? [`${disklessEnableKey}=true`] : [];
     const override = [...request.overrides, ...(given.override ?? []), ...diskless];
     const options = withRemoteStorage({ ...given, override });
     const run = { logger, startedMs, requested: request.names };
@@ -78,7 +78,7 @@ export async function start(file: string | undefined, given: StartOptions): Prom
       return await runBrokers(file, { ...options, brokers }, request, logger);
     }
     if (join === undefined) return await runNode(file, options, run);
-    const [{ joinRequestOf }, { joinCluster }] = await Promise.all([
+    const [{ joinRequestFromOptions: joinRequestOf }, { joinCluster }] = await Promise.all([
       import("./start-join.ts"),
       import("../start/join-cluster.ts"),
     ]);
@@ -97,7 +97,7 @@ function logFailure(logger: Logger, error: unknown): void {
 }
 
 interface Run {
-  readonly logger: LogLines;
+  readonly logger: LogWriter;
   readonly startedMs: number;
   /** The names of the servers that flags have requested. */
   readonly requested: readonly string[];
@@ -108,7 +108,7 @@ async function runNode(
   options: StartOptions,
   { logger, startedMs, requested }: Run,
 ): Promise<number> {
-  const { config, warnings, prepare } = await startSettings({
+  const { config, warnings, prepare } = await loadStartSettings({
     file,
     overrides: options.override ?? [],
     environment: options.fromEnvironment ? process.env : undefined,
@@ -119,9 +119,9 @@ async function runNode(
   for (const warning of [...warnings, ...openAccessWarnings(config, requested)]) logger.warn(warning);
   if (prepare.configFile === undefined && !options.fromEnvironment) logDefaults(logger, config);
   logUnexpected(logger);
-  const auditLevel = options.auditLevel ?? auditLevelOf(config.layers.fixed) ?? options.logLevel;
+  const auditLevel = options.auditLevel ?? auditLogLevelOf(config.layers.fixed) ?? options.logLevel;
   const world = createRealWorld({ logger: logger.withLevel(auditLoggerName, auditLevel) });
-  const servers = new NodeServers({
+  const servers = new SidecarServers({
     ...{ world, config, requested },
     folder: dirname(resolve(logDirectories(config)[0] ?? "")),
     log: { logFormat: options.logFormat, logLevel: options.logLevel },
@@ -138,7 +138,7 @@ async function runNode(
       startedMs,
     });
   if (!isDiskless(config.layers.fixed)) return serve();
-  const { runDiskless } = await import("../diskless/run-diskless.ts");
+  const { runDisklessNode: runDiskless } = await import("../diskless/run-diskless.ts");
   return runDiskless(world, config, { clusterId: prepare.clusterId, servers, serve });
 }
 
@@ -150,7 +150,7 @@ interface Serving extends NodeStart, Pick<Run, "logger" | "startedMs"> {
 /** Resolves with the exit code. */
 async function serveUntilStopped(world: World, config: BrokerConfig, serving: Serving): Promise<number> {
   const { servers, file, options, logger, startedMs } = serving;
-  const node = await explainFailures(world, config, () => startedNode(world, config, serving));
+  const node = await explainStartFailures(world, config, () => startedNode(world, config, serving));
   if (node === undefined) {
     logger.info("The node was stopped during its start");
     return 0;
@@ -163,13 +163,13 @@ async function serveUntilStopped(world: World, config: BrokerConfig, serving: Se
   });
   // Testcontainers and other programs that start Apache Kafka's image wait for this text.
   if (options.fromEnvironment) logger.info("Kafka Server started: Transitioning from RECOVERY to RUNNING");
-  sendReady();
+  sendReadyToParent();
   if (options.join !== undefined) {
     const cluster = { bootstrap: options.join, commandConfig: options.commandConfig };
     const { finishJoining } = await import("../start/join-cluster.ts");
     void finishJoining(world, cluster, options.controller === true ? file : undefined);
   }
-  setFlagsForLongRun();
+  setV8FlagsForServer();
   keepHeapHeadroom();
   // The console's port loads the metrics only for the first scrape, which would measure that work alone.
   idleRatioOfProcess();
@@ -190,7 +190,7 @@ function withRemoteStorage(options: StartOptions): StartOptions {
 }
 
 /** Opens the metrics port. If that fails, the node keeps running without it. */
-async function openWatch(node: Node, servers: NodeServers, config: BrokerConfig, logger: Logger): Promise<void> {
+async function openWatch(node: Node, servers: SidecarServers, config: BrokerConfig, logger: Logger): Promise<void> {
   const settings = metricsSettingsOf(config.layers.fixed);
   try {
     const port = await openMonitoringPort(settings, { node: servers.watched(node), config });
@@ -212,8 +212,8 @@ function nameProcess(config: BrokerConfig): void {
 }
 
 interface NodeStart {
-  readonly prepare: PrepareOptions;
-  readonly servers: NodeServers;
+  readonly prepare: PrepareDirectoriesOptions;
+  readonly servers: SidecarServers;
   readonly diskless: DisklessNode | undefined;
 }
 
@@ -226,10 +226,10 @@ async function startedNode(
   // The broker's modules load while the directories are being read.
   const [{ createNode }, machineName] = await Promise.all([
     import("@samsa/broker"),
-    machineNameFor(config),
-    prepareDirectories(world, config, prepare),
+    resolveMachineName(config),
+    prepareLogDirectories(world, config, prepare),
   ]);
-  const nodeConfig = nodeConfigOf(config, machineName, servers.tablesLocation);
+  const nodeConfig = buildNodeConfig(config, machineName, servers.tablesLocation);
   const { remoteStorage } = nodeConfig;
   const node = await createNode(world, {
     ...nodeConfig,

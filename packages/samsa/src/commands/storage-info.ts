@@ -3,18 +3,22 @@
 import { StartError } from "@samsa/commands/calling";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { readServerProperties } from "../settings/read-server-properties.ts";
-import { explainFailures } from "../start/start-failure.ts";
-import { clusterIdOf, type FoundDirectory, findDirectories } from "../storage/log-directories.ts";
+import { explainStartFailures } from "../start/start-failure.ts";
+import {
+  clusterIdOfDirectories,
+  type InspectedLogDirectory,
+  inspectLogDirectories,
+} from "../storage/log-directories.ts";
 
 /** Returns the exit code: 1 if there is a problem with a directory. */
-export async function storageInfo(options: { readonly config: string }): Promise<number> {
+export async function runStorageInfo(options: { readonly config: string }): Promise<number> {
   const { config, warnings } = await readServerProperties(options.config);
   for (const warning of warnings) console.error(warning);
   const world = createRealWorld({ logger: silentLogger });
-  const directories = await explainFailures(world, config, () => findDirectories(world, config));
+  const directories = await explainStartFailures(world, config, () => inspectLogDirectories(world, config));
   const problems = directories.flatMap(problemOf);
   try {
-    clusterIdOf(directories, config.number("node.id"));
+    clusterIdOfDirectories(directories, config.number("node.id"));
   } catch (error) {
     if (!(error instanceof StartError)) throw error;
     problems.push(error.message);
@@ -33,7 +37,7 @@ export async function storageInfo(options: { readonly config: string }): Promise
   return problems.length > 0 ? 1 : 0;
 }
 
-function problemOf({ path, exists, properties, failure }: FoundDirectory): string[] {
+function problemOf({ path, exists, properties, failure }: InspectedLogDirectory): string[] {
   if (failure !== undefined) return [`${path} cannot be read: ${failure.message}`];
   if (!exists) return [`${path} does not exist`];
   return properties === undefined ? [`${path} is not formatted.`] : [];

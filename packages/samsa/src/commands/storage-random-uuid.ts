@@ -3,6 +3,6 @@
 import { randomBytes } from "node:crypto";
 import { randomUuid } from "@samsa/protocol";
 
-export function storageRandomUuid(): void {
+export function runStorageRandomUuid(): void {
   console.log(randomUuid(randomBytes(16)));
 }

@@ -3,10 +3,10 @@ import { createServer } from "node:net";
 import { resolve } from "node:path";
 import { createNode, type NodeConfig } from "@samsa/broker";
 import { StartError } from "@samsa/commands/calling";
-import { disklessCacheMarkName, type World } from "@samsa/env";
+import { disklessCacheMarkerFile, type World } from "@samsa/env";
 import type { BrokerConfig } from "@samsa/metadata/configuration";
 import { tablesLocationKey } from "@samsa/servers";
-import { clusterIdOf, findDirectories } from "../storage/log-directories.ts";
+import { clusterIdOfDirectories, inspectLogDirectories } from "../storage/log-directories.ts";
 
 /** Throws `StartError`. `tablesLocation`: where the node would write tables. */
 export function checkDisklessSettings(
@@ -33,7 +33,7 @@ export function checkDisklessSettings(
     throw new StartError(`The tables are inside the log directory ${directory}, which each start discards.`);
 }
 
-export interface PlannedNode {
+export interface PlannedDisklessNode {
   readonly node: NodeConfig;
   /** The id that the cluster must have, if one is configured. */
   readonly clusterId: string | undefined;
@@ -42,15 +42,15 @@ export interface PlannedNode {
 }
 
 /** The directory has the journal's state, or is about to be uploaded. Rejects with an error for the user. */
-export async function checkBeforeFence(
+export async function checkBeforeFencingJournal(
   world: World,
   config: BrokerConfig,
-  { node, clusterId, addresses }: PlannedNode,
+  { node, clusterId, addresses }: PlannedDisklessNode,
 ): Promise<void> {
   const directory = node.metadataLogDirectory;
-  clusterIdOf(await findDirectories(world, config), node.nodeId, clusterId);
+  clusterIdOfDirectories(await inspectLogDirectories(world, config), node.nodeId, clusterId);
   const names = (await world.files.list(directory)).filter((name) => name !== ".lock" && name !== "lost+found");
-  if (names.length > 0 && !names.includes("meta.properties") && !names.includes(disklessCacheMarkName))
+  if (names.length > 0 && !names.includes("meta.properties") && !names.includes(disklessCacheMarkerFile))
     throw new StartError(
       `The log directory ${directory} is not empty (${names[0]}) and has no meta.properties. A diskless node would make it a cache, which each start discards. Choose another with --override log.dirs=…`,
     );

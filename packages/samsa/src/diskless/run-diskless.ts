@@ -7,27 +7,27 @@ import { StartError } from "@samsa/commands/calling";
 import { type DisklessDirectory, openDisklessDirectory } from "@samsa/diskless";
 import type { World } from "@samsa/env";
 import type { BrokerConfig } from "@samsa/metadata/configuration";
-import { metricsSettingsOf, type NodeServers } from "@samsa/servers";
-import { machineNameFor } from "@samsa/servers/machine-name";
+import { metricsSettingsOf, type SidecarServers } from "@samsa/servers";
+import { resolveMachineName } from "@samsa/servers/machine-name";
 import { openMonitoringPort } from "@samsa/servers/open-watch-port";
-import { nodeConfigOf } from "../settings/node-config.ts";
+import { buildNodeConfig } from "../settings/node-config.ts";
 import { disklessSettingsOf } from "../settings/samsa-keys.ts";
-import { explainFailures } from "../start/start-failure.ts";
-import { checkBeforeFence, checkDisklessSettings } from "./diskless-checks.ts";
+import { explainStartFailures } from "../start/start-failure.ts";
+import { checkBeforeFencingJournal, checkDisklessSettings } from "./diskless-checks.ts";
 
 /** What the start of the node needs from the journal. */
 export type DisklessNode = Pick<DisklessDirectory, "world" | "store" | "beginStop">;
 
-export interface DisklessRun {
+export interface DisklessRunOptions {
   /** The id that the cluster must have, if one is configured. */
   readonly clusterId: string | undefined;
-  readonly servers: NodeServers;
+  readonly servers: SidecarServers;
   /** Runs the node, and resolves with the exit code. It calls `beginStop` when a signal stops the node. */
   readonly serve: (diskless: DisklessNode) => Promise<number>;
 }
 
 /** Resolves with the exit code. */
-export async function runDiskless(world: World, config: BrokerConfig, run: DisklessRun): Promise<number> {
+export async function runDisklessNode(world: World, config: BrokerConfig, run: DisklessRunOptions): Promise<number> {
   const { servers } = run;
   const starting = "The node is downloading its directory, or waiting for the store.";
   const directory = await whileNotReady(config, servers, starting, () => openDirectory(world, config, run));
@@ -55,9 +55,9 @@ export async function runDiskless(world: World, config: BrokerConfig, run: Diskl
   return 0;
 }
 
-async function openDirectory(world: World, config: BrokerConfig, run: DisklessRun): Promise<DisklessDirectory> {
+async function openDirectory(world: World, config: BrokerConfig, run: DisklessRunOptions): Promise<DisklessDirectory> {
   const { servers, clusterId } = run;
-  const node = nodeConfigOf(config, await machineNameFor(config), servers.tablesLocation);
+  const node = buildNodeConfig(config, await resolveMachineName(config), servers.tablesLocation);
   checkDisklessSettings(config, node, servers.tablesLocation);
   const { remoteStorage, tablesFolder } = node;
   if (remoteStorage === undefined)
@@ -66,16 +66,16 @@ async function openDirectory(world: World, config: BrokerConfig, run: DisklessRu
   if (tablesFolder !== undefined && store.location.startsWith("s3://"))
     world.logger.warn(`The tables are in ${tablesFolder}, which is not in the journal: that folder needs a volume`);
   const addresses = [...node.listeners, ...servers.requiredAddresses.filter((each) => each !== servers.healthAddress)];
-  const beforeFence = (): Promise<void> => checkBeforeFence(world, config, { node, clusterId, addresses });
+  const beforeFence = (): Promise<void> => checkBeforeFencingJournal(world, config, { node, clusterId, addresses });
   const options = { store, prefix: remoteStorage.prefix, directory: node.metadataLogDirectory, beforeFence };
   const settings = disklessSettingsOf(config.layers.fixed);
-  return explainFailures(world, config, () => openDisklessDirectory(world, { ...options, ...settings }));
+  return explainStartFailures(world, config, () => openDisklessDirectory(world, { ...options, ...settings }));
 }
 
 /** Responds to liveness and readiness probes during `work`, while no node does. */
 async function whileNotReady<T>(
   config: BrokerConfig,
-  { healthAddress }: NodeServers,
+  { healthAddress }: SidecarServers,
   reason: string,
   work: () => Promise<T>,
 ): Promise<T> {

@@ -13,7 +13,7 @@ import {
   readMessageSet,
   recordBatch,
 } from "@samsa/protocol/records";
-import { type DumpOptions, inflatedBytesMax } from "./dump-options.ts";
+import { type DumpOptions, decompressedBatchBytesMax } from "./dump-options.ts";
 import type { RecordContents } from "./record-contents.ts";
 
 const codecNames = ["none", "gzip", "snappy", "lz4", "zstd"];
@@ -30,7 +30,7 @@ function codecName(attributes: number): string {
 }
 
 /** `position`: the batch's position in the file. Throws `ProtocolError`. */
-export function batchLine(b: Buffer, at: number, position: number): string {
+export function formatBatchLine(b: Buffer, at: number, position: number): string {
   return recordBatch.magic(b, at) < 2 ? oldBatchLine(b, at, position) : newBatchLine(b, at, position);
 }
 
@@ -43,7 +43,7 @@ function newBatchLine(b: Buffer, at: number, position: number): string {
     ` count: ${recordBatch.recordCount(b, at)} baseSequence: ${baseSequence} lastSequence: ${recordBatch.lastSequence(b, at)}` +
     ` producerId: ${recordBatch.producerId(b, at)} producerEpoch: ${recordBatch.producerEpoch(b, at)}` +
     ` partitionLeaderEpoch: ${recordBatch.partitionLeaderEpoch(b, at)} isTransactional: ${recordBatch.isTransactional(b, at)}` +
-    ` isControl: ${recordBatch.isControl(b, at)} deleteHorizonMs: ${optionalLong(horizon)} position: ${position}` +
+    ` isControl: ${recordBatch.isControl(b, at)} deleteHorizonMs: ${formatOptionalLong(horizon)} position: ${position}` +
     ` ${timestampName(b, at)}: ${recordBatch.maxTimestamp(b, at)} size: ${recordBatch.sizeInBytes(b, at)} magic: ${recordBatch.magic(b, at)}` +
     ` compresscodec: ${codec} crc: ${recordBatch.crc(b, at)} isvalid: ${recordBatch.isCrcValid(b, at)}`
   );
@@ -73,7 +73,7 @@ function timestampName(b: Buffer, at: number): string {
 }
 
 /** An optional long in the format of Java's `OptionalLong`. */
-export function optionalLong(value: Int64 | undefined): string {
+export function formatOptionalLong(value: Int64 | undefined): string {
   return value === undefined ? "OptionalLong.empty" : `OptionalLong[${value}]`;
 }
 
@@ -91,7 +91,7 @@ export function forEachRecordLine(
 ): void {
   if (recordBatch.magic(b, at) < 2) {
     const bytes = b.subarray(at, at + recordBatch.sizeInBytes(b, at));
-    for (const message of readMessageSet(bytes, { decompressedBytesMax: inflatedBytesMax })) {
+    for (const message of readMessageSet(bytes, { decompressedBytesMax: decompressedBatchBytesMax })) {
       visit(message.offset, oldRecordLine(message, options));
     }
     return;
@@ -102,7 +102,7 @@ export function forEachRecordLine(
     baseOffset: recordBatch.baseOffset(b, at),
     baseSequence: recordBatch.baseSequence(b, at),
   };
-  forEachRecord(b, at, { decompressedBytesMax: inflatedBytesMax }, (record) =>
+  forEachRecord(b, at, { decompressedBytesMax: decompressedBatchBytesMax }, (record) =>
     visit(record.offset, recordLine(record, batch, options)),
   );
 }

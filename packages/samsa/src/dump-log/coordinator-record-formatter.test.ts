@@ -8,10 +8,10 @@ import { consumerGroupMemberMetadataValue } from "@samsa/protocol/messages/consu
 import { consumerProtocolSubscription } from "@samsa/protocol/messages/consumer-protocol-subscription";
 import { groupMetadataKey } from "@samsa/protocol/messages/group-metadata-key";
 import { groupMetadataValue } from "@samsa/protocol/messages/group-metadata-value";
-import { coordinatorRecordFormatter } from "./coordinator-record-formatter.ts";
+import { createCoordinatorRecordFormatter } from "./coordinator-record-formatter.ts";
 import { DumpError } from "./dump-options.ts";
 
-const decode = coordinatorRecordFormatter(groupRecords);
+const decode = createCoordinatorRecordFormatter(groupRecords);
 
 function numbered<T>(number: number, codec: MessageCodec<T>, version: number, message: Encodable<T>): Buffer {
   return Buffer.concat([Buffer.from([0, number]), encodeMessage(codec, version, message)]);
@@ -68,6 +68,6 @@ test("dump-log reports tombstones, unknown types and unreadable records, and sto
   ] as const)
     assert.match(contents(key, value).key ?? "", /^Error at offset 7, skipping\. /);
   assert.throws(() => contents(null, groupKey), DumpError);
-  const another = coordinatorRecordFormatter(transactionRecords)({ offset: 1, key: groupKey, value: null });
+  const another = createCoordinatorRecordFormatter(transactionRecords)({ offset: 1, key: groupKey, value: null });
   assert.equal(another.key, "Unknown record type 2 at offset 1, skipping.");
 });

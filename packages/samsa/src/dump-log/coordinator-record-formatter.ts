@@ -15,7 +15,7 @@ const keyVersion = 0;
 const numberBytes = 2;
 
 /** The decoder throws `DumpError` for a record without a key, which also ends Kafka's tool. */
-export function coordinatorRecordFormatter(records: CoordinatorRecords): RecordFormatter {
+export function createCoordinatorRecordFormatter(records: CoordinatorRecords): RecordFormatter {
   return ({ offset, key, value }) => {
     if (key === null)
       throw new DumpError(

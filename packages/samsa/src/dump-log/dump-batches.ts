@@ -4,8 +4,8 @@
  */
 import { bootstrapCheckpointName, logSuffix, scanFile } from "@samsa/log/inspect";
 import { ProtocolError } from "@samsa/protocol";
-import { batchLine, forEachRecordLine } from "./batch-text.ts";
-import { baseOffsetOf, type DumpContext, DumpError, fileNameOf, withFile } from "./dump-options.ts";
+import { forEachRecordLine, formatBatchLine } from "./batch-text.ts";
+import { baseOffsetFromFileName, type DumpContext, DumpError, fileNameOf, withOpenFile } from "./dump-options.ts";
 
 export const checkpointSuffix = ".checkpoint";
 
@@ -18,10 +18,10 @@ export async function dumpBatches(path: string, tools: DumpContext): Promise<Off
   print(titleOf(path));
   const gaps: OffsetGaps = new Map();
   let lastOffset = -1;
-  await withFile(files, path, async (file, size) => {
+  await withOpenFile(files, path, async (file, size) => {
     const to = Math.min(size, options.bytesMax);
     const scanned = await scanFile(pool, file, { from: 0, to }, (b, at, position) => {
-      print(batchLine(b, at, position));
+      print(formatBatchLine(b, at, position));
       if (!options.isDeep) return undefined;
       forEachRecordLine(b, at, options, (offset, line) => {
         // As in Kafka's tool, the first offset is compared with -1, so a segment that is not the first of its log is
@@ -45,7 +45,7 @@ export async function dumpBatches(path: string, tools: DumpContext): Promise<Off
 
 function titleOf(path: string): string {
   const name = fileNameOf(path);
-  if (name.endsWith(logSuffix)) return `Log starting offset: ${baseOffsetOf(path)}`;
+  if (name.endsWith(logSuffix)) return `Log starting offset: ${baseOffsetFromFileName(path)}`;
   if (name === bootstrapCheckpointName) return "KRaft bootstrap snapshot";
   const match = /^(\d{20})-(\d{10})/.exec(name);
   if (match === null) throw new DumpError(`${path}: not the name of a snapshot`);

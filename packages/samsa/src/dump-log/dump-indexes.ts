@@ -13,12 +13,12 @@ import {
 import type { Int64 } from "@samsa/protocol";
 import { forEachRecord, readMessageSet, recordBatch } from "@samsa/protocol/records";
 import {
-  baseOffsetOf,
+  baseOffsetFromFileName,
   type DumpContext,
   DumpError,
-  inflatedBytesMax,
+  decompressedBatchBytesMax,
   siblingSegmentFile,
-  withFile,
+  withOpenFile,
 } from "./dump-options.ts";
 
 /** Offset in the index → offset in the log. */
@@ -45,9 +45,9 @@ function isEnd(offset: number, baseOffset: number, index: number): boolean {
 /** Rejects with `DumpError`, `FileSystemError`. */
 export async function dumpOffsetIndex(path: string, tools: DumpContext): Promise<IndexMismatches> {
   const { files, options, print } = tools;
-  const baseOffset = baseOffsetOf(path);
+  const baseOffset = baseOffsetFromFileName(path);
   const mismatches: IndexMismatches = new Map();
-  await withFile(files, siblingSegmentFile(path, logSuffix), async (log, logSize) => {
+  await withOpenFile(files, siblingSegmentFile(path, logSuffix), async (log, logSize) => {
     const content = await files.readWhole(path);
     const entries = offsetEntries(content, baseOffset);
     if (entries.length === 0) {
@@ -99,9 +99,9 @@ export interface TimeIndexErrors {
 /** Rejects with `DumpError`, `FileSystemError`. */
 export async function dumpTimeIndex(path: string, tools: DumpContext): Promise<TimeIndexErrors> {
   const { files, options, print } = tools;
-  const baseOffset = baseOffsetOf(path);
+  const baseOffset = baseOffsetFromFileName(path);
   const errors: TimeIndexErrors = { mismatched: [], outOfOrder: [], notFound: [] };
-  await withFile(files, siblingSegmentFile(path, logSuffix), async (log, logSize) => {
+  await withOpenFile(files, siblingSegmentFile(path, logSuffix), async (log, logSize) => {
     const positions = offsetEntries(await files.readWhole(siblingSegmentFile(path, offsetIndexSuffix)), baseOffset);
     const entries = timeEntries(await files.readWhole(path), baseOffset);
     if (options.indexSanityOnly) {
@@ -171,7 +171,7 @@ function maxTimestampOf(b: Buffer, at: number): Int64 {
   const note = ({ timestamp }: { readonly timestamp: Int64 }): void => {
     if (timestamp > max) max = timestamp;
   };
-  const options = { decompressedBytesMax: inflatedBytesMax };
+  const options = { decompressedBytesMax: decompressedBatchBytesMax };
   if (recordBatch.magic(b, at) === 2) forEachRecord(b, at, options, note);
   else readMessageSet(b.subarray(at, at + recordBatch.sizeInBytes(b, at)), options).forEach(note);
   return max;

@@ -32,9 +32,9 @@ export class DumpError extends Error {
  * The maximum decompressed size of a batch. Kafka's tool has no limit; this one keeps a crafted batch from exhausting
  * the memory.
  */
-export const inflatedBytesMax = 1024 * 1024 * 1024;
+export const decompressedBatchBytesMax = 1024 * 1024 * 1024;
 
-export async function withFile<T>(files: FileSystem, path: string, use: (file: File, size: number) => Promise<T>) {
+export async function withOpenFile<T>(files: FileSystem, path: string, use: (file: File, size: number) => Promise<T>) {
   const file = await files.open(path, "read");
   try {
     return await use(file, await file.size());
@@ -44,7 +44,7 @@ export async function withFile<T>(files: FileSystem, path: string, use: (file: F
 }
 
 /** Parses the digits at the beginning of the file name. Throws `DumpError`. */
-export function baseOffsetOf(path: string): number {
+export function baseOffsetFromFileName(path: string): number {
   const [digits = ""] = fileNameOf(path).split(".");
   if (!/^-?\d+$/.test(digits)) throw new DumpError(`${path}: the name does not begin with an offset`);
   return Number(digits);

@@ -1,6 +1,6 @@
 /** Dumps `.snapshot` files: the state of a partition's producers at an offset. */
 import { decodeProducerSnapshot, firstSequenceOf } from "@samsa/log/inspect";
-import { optionalLong } from "./batch-text.ts";
+import { formatOptionalLong } from "./batch-text.ts";
 import type { DumpContext } from "./dump-options.ts";
 
 /** Returns false if the snapshot is corrupt. */
@@ -10,7 +10,7 @@ export async function dumpProducerSnapshot(path: string, { files, print }: DumpC
     const first = producer.transactionFirstOffset;
     let line =
       `producerId: ${producer.producerId} producerEpoch: ${producer.epoch} coordinatorEpoch: ${producer.coordinatorEpoch}` +
-      ` currentTxnFirstOffset: ${optionalLong(first < 0 ? undefined : first)} lastTimestamp: ${producer.lastTimestamp}`;
+      ` currentTxnFirstOffset: ${formatOptionalLong(first < 0 ? undefined : first)} lastTimestamp: ${producer.lastTimestamp}`;
     if (producer.lastBatch !== undefined) {
       const { lastSequence, lastOffset, offsetDelta } = producer.lastBatch;
       const firstSequence = firstSequenceOf(lastSequence, offsetDelta);

@@ -1,7 +1,7 @@
 /** Formats the report of `dump-log --verify`: one line for each finding, then how much was checked. */
 import type { Finding, Verification } from "@samsa/log/inspect";
 
-export function reportLines(found: Verification): string[] {
+export function formatVerificationReport(found: Verification): string[] {
   const { problems, notes, untold } = found;
   const lines = [
     ...notes.map((finding) => `note: ${findingText(finding)}`),

@@ -8,7 +8,7 @@ import { parseProperties } from "@samsa/commands/properties";
 import type { World } from "@samsa/env";
 import { randomUuid } from "@samsa/protocol";
 import type { InitialVoter } from "@samsa/raft";
-import { initialVotersText, parseInitialVoters } from "../storage/initial-voters.ts";
+import { formatInitialVoters, parseInitialVoters } from "../storage/initial-voters.ts";
 import { clusterFileName } from "../storage/log-directories.ts";
 
 export interface LocalCluster {
@@ -21,15 +21,15 @@ export interface LocalCluster {
   readonly voters: readonly InitialVoter[];
 }
 
-export interface ClusterRequest {
+export interface LocalClusterRequest {
   readonly brokers: number;
   readonly port: number | undefined;
   /** The port of a new cluster if none is requested. */
   readonly fallbackPort?: number | undefined;
 }
 
-export const localHost = "127.0.0.1";
-export const controllerListener = "CONTROLLER";
+export const loopbackAddress = "127.0.0.1";
+export const controllerListenerName = "CONTROLLER";
 const defaultPort = 9092;
 /** The offset of controller ports from client ports, which leaves room for more brokers. */
 const controllerPorts = 1000;
@@ -47,7 +47,7 @@ const targetVoterCount = 3;
  */
 export function resolveLocalCluster(
   found: LocalCluster | undefined,
-  request: ClusterRequest,
+  request: LocalClusterRequest,
   newId: () => string,
 ): LocalCluster {
   const { brokers, port = found?.port ?? request.fallbackPort ?? defaultPort } = request;
@@ -59,7 +59,7 @@ export function resolveLocalCluster(
     const voters = ids.map((nodeId) => ({
       nodeId,
       directoryId: newId(),
-      endpoints: [{ name: controllerListener, host: localHost, port: controllerPort(port, nodeId) }],
+      endpoints: [{ name: controllerListenerName, host: loopbackAddress, port: controllerPort(port, nodeId) }],
     }));
     return { clusterId: newId(), brokers, port, voters };
   }
@@ -86,7 +86,7 @@ export function listenerPort(firstPort: number, nodeId: number, index: number): 
 }
 
 /** Returns undefined if there is no cluster yet. */
-export async function readCluster({ files }: World, directory: string): Promise<LocalCluster | undefined> {
+export async function readLocalClusterFile({ files }: World, directory: string): Promise<LocalCluster | undefined> {
   const path = `${directory}/${clusterFileName}`;
   if ((await files.status(path)) === undefined) return undefined;
   const values = parseProperties((await files.readWhole(path)).toString("latin1"));
@@ -94,15 +94,15 @@ export async function readCluster({ files }: World, directory: string): Promise<
   const [brokers, port] = [Number(values.get("brokers")), Number(values.get("port"))];
   if (clusterId === undefined || voters === undefined || !Number.isInteger(brokers) || !Number.isInteger(port))
     throw new StartError(`${path} is corrupt: it must contain cluster.id, initial.controllers, brokers and port.`);
-  return { clusterId, brokers, port, voters: parseInitialVoters(voters, controllerListener) };
+  return { clusterId, brokers, port, voters: parseInitialVoters(voters, controllerListenerName) };
 }
 
-export async function writeCluster({ files }: World, directory: string, cluster: LocalCluster): Promise<void> {
+export async function writeLocalClusterFile({ files }: World, directory: string, cluster: LocalCluster): Promise<void> {
   const { clusterId, brokers, port, voters } = cluster;
   const lines = [
     "# The cluster of samsa start --brokers; each node has a directory next to this file.",
     `cluster.id=${clusterId}`,
-    `initial.controllers=${initialVotersText(voters)}`,
+    `initial.controllers=${formatInitialVoters(voters)}`,
     `brokers=${brokers}`,
     `port=${port}`,
   ];

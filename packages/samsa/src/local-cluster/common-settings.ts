@@ -5,14 +5,14 @@
 import type { NodeConfig } from "@samsa/broker";
 import { readProperties } from "@samsa/commands/properties";
 import { readListeners } from "@samsa/metadata/configuration";
-import { withJaasFile } from "../settings/jaas-file.ts";
-import { nodeConfigOf } from "../settings/node-config.ts";
-import { resolveAndValidate } from "../settings/read-server-properties.ts";
-import { withCurrentKeys } from "../settings/renamed-keys.ts";
-import { checkedProperties } from "../settings/server-properties.ts";
-import { controllerListener, localHost } from "./cluster-file.ts";
+import { withJaasFileSettings } from "../settings/jaas-file.ts";
+import { buildNodeConfig } from "../settings/node-config.ts";
+import { resolveServerProperties } from "../settings/read-server-properties.ts";
+import { replaceDeprecatedKeys } from "../settings/renamed-keys.ts";
+import { validateServerProperties } from "../settings/server-properties.ts";
+import { controllerListenerName, loopbackAddress } from "./cluster-file.ts";
 
-export interface CommonListener {
+export interface SharedNodeListener {
   readonly name: string;
   /** Empty for all addresses. */
   readonly host: string;
@@ -20,11 +20,11 @@ export interface CommonListener {
   readonly advertisedHost?: string | undefined;
 }
 
-export interface CommonSettings {
+export interface SharedNodeSettings {
   /** The unresolved texts: each node resolves the variables of `config.providers` itself. */
   readonly settings: ReadonlyMap<string, string>;
   /** The first one is for clients. */
-  readonly listeners: readonly CommonListener[];
+  readonly listeners: readonly SharedNodeListener[];
   readonly controllerListener: string;
   /** The port of the first node if none is requested. */
   readonly port: number | undefined;
@@ -33,7 +33,7 @@ export interface CommonSettings {
 }
 
 /** Keys that differ between nodes, or that locate the other nodes. */
-export const perNodeKeys: readonly string[] = [
+export const perNodeConfigKeys: readonly string[] = [
   "node.id",
   "broker.id",
   "process.roles",
@@ -46,32 +46,32 @@ export const perNodeKeys: readonly string[] = [
 ];
 const directoryKeys = ["log.dir", "log.dirs"];
 
-export const defaultCommonSettings: CommonSettings = {
+export const defaultSharedNodeSettings: SharedNodeSettings = {
   settings: new Map(),
-  listeners: [{ name: "PLAINTEXT", host: localHost }],
-  controllerListener,
+  listeners: [{ name: "PLAINTEXT", host: loopbackAddress }],
+  controllerListener: controllerListenerName,
   port: undefined,
   logins: undefined,
 };
 
 /** Rejects with `StartError`. */
-export async function commonSettingsOf(file: string): Promise<CommonSettings> {
-  const written = new Map(withCurrentKeys(readProperties(file)));
-  const { config } = await resolveAndValidate(written, (all) =>
-    checkedProperties(withJaasFile(all, process.env.KAFKA_OPTS)),
+export async function readSharedNodeSettings(file: string): Promise<SharedNodeSettings> {
+  const written = new Map(replaceDeprecatedKeys(readProperties(file)));
+  const { config } = await resolveServerProperties(written, (all) =>
+    validateServerProperties(withJaasFileSettings(all, process.env.KAFKA_OPTS)),
   );
   const all = readListeners(config);
   const brokers = all.listeners.filter(({ name }) => !all.controllerListenerNames.includes(name));
   const isAdvertised = written.has("advertised.listeners");
   return {
-    settings: new Map([...written].filter(([key]) => ![...perNodeKeys, ...directoryKeys].includes(key))),
+    settings: new Map([...written].filter(([key]) => ![...perNodeConfigKeys, ...directoryKeys].includes(key))),
     listeners: brokers.map((listener) => ({
       name: listener.name,
       host: listener.host,
       advertisedHost: isAdvertised ? all.advertisedBroker.find(({ name }) => name === listener.name)?.host : undefined,
     })),
-    controllerListener: all.controllerListenerNames[0] ?? controllerListener,
+    controllerListener: all.controllerListenerNames[0] ?? controllerListenerName,
     port: brokers[0]?.port,
-    logins: nodeConfigOf(config).ownLogins,
+    logins: buildNodeConfig(config).ownLogins,
   };
 }

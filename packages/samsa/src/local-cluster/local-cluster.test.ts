@@ -12,14 +12,14 @@ import { createInterface, type Interface } from "node:readline";
 import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
 import { Kafka } from "@samsa/client";
-import { clientOptionsOf } from "@samsa/commands/connection";
-import { isFree } from "@samsa/servers/free-ports";
-import { writeSecureFiles } from "../security/secure-files.ts";
-import { checkedProperties } from "../settings/server-properties.ts";
-import { propertiesText } from "../settings/write-properties.ts";
+import { clientOptionsFromFile } from "@samsa/commands/connection";
+import { isPortFree } from "@samsa/servers/free-ports";
+import { writeSecurityFiles } from "../security/secure-files.ts";
+import { validateServerProperties } from "../settings/server-properties.ts";
+import { formatProperties } from "../settings/write-properties.ts";
 import { controllerPort, resolveLocalCluster } from "./cluster-file.ts";
-import { commonSettingsOf } from "./common-settings.ts";
-import { nodeSettings } from "./node-settings.ts";
+import { readSharedNodeSettings } from "./common-settings.ts";
+import { localClusterNodeSettings } from "./node-settings.ts";
 
 const newId = () => "lbHplrggQCCqJvuSEr6Fnw";
 
@@ -27,7 +27,7 @@ test("a local cluster has three voters, or one with fewer than three nodes, and 
   const rolesOf = (brokers: number) => {
     const cluster = resolveLocalCluster(undefined, { brokers, port: undefined }, newId);
     return Array.from({ length: brokers }, (_, index) => {
-      const { config, warnings } = checkedProperties(nodeSettings(cluster, index + 1, "/data"));
+      const { config, warnings } = validateServerProperties(localClusterNodeSettings(cluster, index + 1, "/data"));
       assert.deepEqual(warnings, []);
       return config.list("process.roles").length;
     });
@@ -64,11 +64,11 @@ test("a configuration file sets listeners and security for all local nodes, each
     "log.dirs": "/elsewhere",
     "ssl.keystore.location": "/node.p12",
   };
-  writeFileSync(file, propertiesText(Object.entries(written)));
-  const common = await commonSettingsOf(file);
+  writeFileSync(file, formatProperties(Object.entries(written)));
+  const common = await readSharedNodeSettings(file);
   const cluster = resolveLocalCluster(undefined, { brokers: 3, port: undefined, fallbackPort: common.port }, newId);
-  const settings = nodeSettings(cluster, 2, "/data/node-2", common);
-  const { config } = checkedProperties(settings);
+  const settings = localClusterNodeSettings(cluster, 2, "/data/node-2", common);
+  const { config } = validateServerProperties(settings);
   assert.deepEqual(config.list("listeners"), ["CLIENTS://:5001", "NODES://127.0.0.1:7001", "VOTES://127.0.0.1:6001"]);
   assert.deepEqual(config.list("advertised.listeners"), ["CLIENTS://kafka.example:5001", "NODES://127.0.0.1:7001"]);
   const kept = ["listener.security.protocol.map", "inter.broker.listener.name", "ssl.keystore.location"] as const;
@@ -81,7 +81,7 @@ async function firstOfFreePorts(count: number): Promise<number> {
   for (let port = 20_000 + (process.pid % 10_000); ; port += count) {
     const ports = Array.from({ length: count }, (_, index) => port + index);
     const free = await Promise.all(
-      ports.flatMap((each) => [each, controllerPort(each, 1)]).map((each) => isFree("127.0.0.1", each)),
+      ports.flatMap((each) => [each, controllerPort(each, 1)]).map((each) => isPortFree("127.0.0.1", each)),
     );
     if (free.every((each) => each)) return port;
   }
@@ -159,7 +159,7 @@ async function copiesEachPartition(kafka: Kafka): Promise<void> {
 test("the configuration from security init starts a secured cluster with remote storage in a directory", async (context) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-secured-"));
   const port = await firstOfFreePorts(2);
-  await writeSecureFiles({ directory: join(directory, "secure"), hosts: [], port });
+  await writeSecurityFiles({ directory: join(directory, "secure"), hosts: [], port });
   const settings = ["samsa.console.port=-1", "remote.log.manager.task.interval.ms=200"];
   const overrides = settings.flatMap((setting) => ["--override", setting]);
   const cluster = start(
@@ -171,7 +171,7 @@ test("the configuration from security init starts a secured cluster with remote 
     rmSync(directory, { recursive: true, force: true });
   });
   await waitForLine(cluster, "All nodes are ready");
-  const options = await clientOptionsOf(join(directory, "secure/client.properties"));
+  const options = await clientOptionsFromFile(join(directory, "secure/client.properties"));
   await using kafka = new Kafka({ ...options, brokers: `127.0.0.1:${port + 1}` });
   const admin = kafka.admin();
   await admin.topics.create([{ name: "orders", partitions: 1 }]);

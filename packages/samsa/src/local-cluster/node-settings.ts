@@ -3,14 +3,14 @@
 import { StartError } from "@samsa/commands/calling";
 import { formatAddress } from "@samsa/commands/terminal";
 import { targetReplicationFactor } from "../settings/one-node-defaults.ts";
-import { controllerPort, type LocalCluster, listenerPort, localHost } from "./cluster-file.ts";
-import { type CommonSettings, defaultCommonSettings, perNodeKeys } from "./common-settings.ts";
+import { controllerPort, type LocalCluster, listenerPort, loopbackAddress } from "./cluster-file.ts";
+import { defaultSharedNodeSettings, perNodeConfigKeys, type SharedNodeSettings } from "./common-settings.ts";
 
-export function nodeSettings(
+export function localClusterNodeSettings(
   cluster: LocalCluster,
   nodeId: number,
   directory: string,
-  common: CommonSettings = defaultCommonSettings,
+  common: SharedNodeSettings = defaultSharedNodeSettings,
 ): ReadonlyMap<string, string> {
   const { port, voters, brokers } = cluster;
   const isController = voters.some((voter) => voter.nodeId === nodeId);
@@ -20,8 +20,8 @@ export function nodeSettings(
   const advertised = common.listeners.flatMap(({ name, advertisedHost }, index) =>
     advertisedHost === undefined ? [] : [`${name}://${address(advertisedHost, index)}`],
   );
-  if (isController) listeners.push(`${common.controllerListener}://${localHost}:${controllerPort(port, nodeId)}`);
-  const controllers = voters.map((voter) => `${localHost}:${controllerPort(port, voter.nodeId)}`);
+  if (isController) listeners.push(`${common.controllerListener}://${loopbackAddress}:${controllerPort(port, nodeId)}`);
+  const controllers = voters.map((voter) => `${loopbackAddress}:${controllerPort(port, voter.nodeId)}`);
   return new Map([
     ...common.settings,
     ["node.id", String(nodeId)],
@@ -53,7 +53,7 @@ export function replicationSettings(brokers: number): [string, string][] {
 
 /** Throws `StartError`. */
 export function rejectPerNodeKeys(overrides: readonly (readonly [key: string, value: string])[]): void {
-  const own = overrides.find(([key]) => perNodeKeys.includes(key));
+  const own = overrides.find(([key]) => perNodeConfigKeys.includes(key));
   if (own === undefined) return;
   const hint = own[0].endsWith("listeners") ? " --port sets the first node's port." : "";
   throw new StartError(`--override ${own[0]}: this setting is different on each node.${hint}`);

@@ -7,42 +7,42 @@ import { StartError } from "@samsa/commands/calling";
 import type { World } from "@samsa/env";
 import { makeLogDirectory } from "@samsa/log";
 import type { MetadataRecord } from "@samsa/metadata";
-import { isFree } from "@samsa/servers/free-ports";
-import { resolveAndValidate } from "../settings/read-server-properties.ts";
+import { isPortFree } from "@samsa/servers/free-ports";
+import { resolveServerProperties } from "../settings/read-server-properties.ts";
 import { writeProperties } from "../settings/write-properties.ts";
 import { formatStorage } from "../storage/format-storage.ts";
-import { scramUserOf } from "../storage/scram-users.ts";
+import { scramUserRecordForLogin } from "../storage/scram-users.ts";
 import {
   brokerPort,
-  type ClusterRequest,
   controllerPort,
   type LocalCluster,
-  localHost,
+  type LocalClusterRequest,
+  loopbackAddress,
   newUuid,
-  readCluster,
+  readLocalClusterFile,
   resolveLocalCluster,
-  writeCluster,
+  writeLocalClusterFile,
 } from "./cluster-file.ts";
-import type { CommonSettings } from "./common-settings.ts";
-import { nodeSettings } from "./node-settings.ts";
+import type { SharedNodeSettings } from "./common-settings.ts";
+import { localClusterNodeSettings } from "./node-settings.ts";
 
-export interface OpenedCluster {
+export interface OpenedLocalCluster {
   readonly cluster: LocalCluster;
   readonly nodes: readonly { readonly id: number; readonly configFile: string }[];
   /** The ids of new nodes in a cluster that already existed. */
   readonly added: readonly number[];
 }
 
-export async function openCluster(
+export async function openLocalCluster(
   world: World,
   path: string,
-  request: ClusterRequest & {
+  request: LocalClusterRequest & {
     readonly overrides: readonly (readonly [key: string, value: string])[];
-    readonly common: CommonSettings;
+    readonly common: SharedNodeSettings;
   },
-): Promise<OpenedCluster> {
+): Promise<OpenedLocalCluster> {
   const directory = resolve(path);
-  const found = await readCluster(world, directory);
+  const found = await readLocalClusterFile(world, directory);
   if (found === undefined) await refuseSingleNode(world, directory);
   const { common } = request;
   const cluster = resolveLocalCluster(found, { ...request, fallbackPort: common.port }, () => newUuid(world));
@@ -52,13 +52,13 @@ export async function openCluster(
   const users = scramUsersOf(common, world);
   if (found === undefined) await refuseUsedPorts(cluster);
   await makeLogDirectory(world.files, directory);
-  await writeCluster(world, directory, cluster);
+  await writeLocalClusterFile(world, directory, cluster);
   const nodes: { id: number; configFile: string }[] = [];
   for (let id = 1; id <= cluster.brokers; id++) {
     const data = `${directory}/node-${id}`;
-    const settings = nodeSettings(cluster, id, data, common);
+    const settings = localClusterNodeSettings(cluster, id, data, common);
     // An invalid override is reported once here, and not by each node.
-    const { config } = await resolveAndValidate(new Map([...settings, ...request.overrides]));
+    const { config } = await resolveServerProperties(new Map([...settings, ...request.overrides]));
     const isFirst = cluster.voters.some((voter) => voter.nodeId === id);
     await formatStorage(
       world,
@@ -88,7 +88,7 @@ export async function openCluster(
 async function refuseUsedPorts({ brokers, port, voters }: LocalCluster): Promise<void> {
   const ports = Array.from({ length: brokers }, (_, index) => brokerPort(port, index + 1));
   for (const each of [...ports, ...voters.map(({ nodeId }) => controllerPort(port, nodeId))])
-    if (!(await isFree(localHost, each)))
+    if (!(await isPortFree(loopbackAddress, each)))
       throw new StartError(`Port ${each} is in use (another Kafka or Samsa?). Choose another with --port NUMBER.`);
 }
 
@@ -102,8 +102,8 @@ async function refuseSingleNode(world: World, directory: string): Promise<void> 
 }
 
 /** Brokers that log in to each other with SCRAM need their user from the first start. */
-function scramUsersOf({ logins }: CommonSettings, { random }: World): MetadataRecord[] {
+function scramUsersOf({ logins }: SharedNodeSettings, { random }: World): MetadataRecord[] {
   const login = logins?.atBrokers;
   if (login === undefined || login.mechanism === "PLAIN" || !("username" in login)) return [];
-  return [scramUserOf(login, random)];
+  return [scramUserRecordForLogin(login, random)];
 }

@@ -5,7 +5,7 @@ import type { JwksEndpoint } from "@samsa/metadata/configuration";
 
 const timeoutMs = 10_000;
 
-export function readTokenKeys({ url, tls }: JwksEndpoint): Promise<string> {
+export function readJwks({ url, tls }: JwksEndpoint): Promise<string> {
   if (url.toLowerCase().startsWith("file:")) return readFile(new URL(url), "utf8");
   return sendWebRequest({ url, tls, timeoutMs, headers: { accept: "application/json" } });
 }

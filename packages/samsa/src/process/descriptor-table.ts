@@ -8,7 +8,7 @@
  */
 import fs from "node:fs";
 import { promisify } from "node:util";
-import { openFilesLimit } from "./open-files.ts";
+import { processOpenFilesLimit } from "./open-files.ts";
 
 /** Enough for hundreds of partitions and connections. */
 const descriptorCount = 1024;
@@ -18,7 +18,7 @@ const openInPool = promisify(fs.open);
 export async function growDescriptorTable(): Promise<void> {
   // If the limit is low, all descriptors are left to the node. Other platforms have no such table, and no limit is
   // known there.
-  if ((openFilesLimit() ?? 0) <= descriptorCount) return;
+  if ((processOpenFilesLimit() ?? 0) <= descriptorCount) return;
   // One more than half: this does not fit into a table of half the size.
   const opening = Array.from({ length: descriptorCount / 2 + 1 }, () => openInPool("/dev/null", "r"));
   for (const opened of await Promise.allSettled(opening)) {

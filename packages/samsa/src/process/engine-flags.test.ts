@@ -18,9 +18,9 @@ function stderrOf(module: string, call: string): string {
   return stderr;
 }
 
-test("V8 accepts all flags that setFlagsForLongRun sets", () => {
+test("V8 accepts all flags that setV8FlagsForServer sets", () => {
   assert.match(stderrOf("node:v8", `setFlagsFromString("--no-such-flag")`), /no-such-flag/, "it would be seen");
-  assert.equal(stderrOf("./engine-flags.ts", "setFlagsForLongRun()"), "");
+  assert.equal(stderrOf("./engine-flags.ts", "setV8FlagsForServer()"), "");
 });
 
 test("V8 accepts the flag that sets heap growth", () => {
@@ -62,7 +62,7 @@ function idleProcess(context: TestContext, before: string) {
 
 test("V8 runs no memory-reducing garbage collection in an idle node", { timeout: 60_000 }, async (context) => {
   const name = JSON.stringify(join(import.meta.dirname, "engine-flags.ts"));
-  const node = idleProcess(context, `require(${name}).setFlagsForLongRun();`);
+  const node = idleProcess(context, `require(${name}).setV8FlagsForServer();`);
   await node.waitForLine("idle");
   // This process becomes idle later than the node: when V8 collects its garbage, it would have collected the node's.
   await idleProcess(context, "").waitForLine("collected");

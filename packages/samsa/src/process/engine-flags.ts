@@ -24,6 +24,6 @@ const flags = [
   `--gc-memory-reducer-start-delay-ms=${neverMs}`,
 ];
 
-export function setFlagsForLongRun(): void {
+export function setV8FlagsForServer(): void {
   for (const flag of flags) setFlagsFromString(flag);
 }

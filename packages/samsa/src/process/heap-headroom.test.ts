@@ -4,36 +4,36 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { HeapGrowth, headroomBytes } from "./heap-headroom.ts";
+import { HeapGrowthCalculator, heapHeadroomBytes } from "./heap-headroom.ts";
 
 const mb = 1024 * 1024;
 
-test("HeapGrowth lets a small heap grow by about the headroom, whatever its live size", () => {
-  for (const liveBytes of [8 * mb, 14 * mb, 20 * mb, headroomBytes]) {
-    const percent = new HeapGrowth().update(liveBytes) ?? 0;
+test("HeapGrowthCalculator lets a small heap grow by about the headroom, whatever its live size", () => {
+  for (const liveBytes of [8 * mb, 14 * mb, 20 * mb, heapHeadroomBytes]) {
+    const percent = new HeapGrowthCalculator().update(liveBytes) ?? 0;
     const growth = (liveBytes * percent) / 100;
-    assert(growth <= headroomBytes, `${liveBytes} bytes grow by ${growth}`);
-    assert(growth > headroomBytes - liveBytes / 2, `${liveBytes} bytes grow by ${growth}`);
+    assert(growth <= heapHeadroomBytes, `${liveBytes} bytes grow by ${growth}`);
+    assert(growth > heapHeadroomBytes - liveBytes / 2, `${liveBytes} bytes grow by ${growth}`);
   }
 });
 
-test("HeapGrowth leaves a heap larger than the headroom to V8's defaults", () => {
-  const growth = new HeapGrowth();
+test("HeapGrowthCalculator leaves a heap larger than the headroom to V8's defaults", () => {
+  const growth = new HeapGrowthCalculator();
   assert.notEqual(growth.update(14 * mb), undefined);
   assert.equal(growth.update(60 * mb), undefined, "it may be garbage yet");
   assert.equal(growth.update(100 * mb), 0, "garbage alone cannot be so much");
   assert.equal(growth.update(101 * mb), undefined, "it is not told twice");
 });
 
-test("HeapGrowth restores V8's defaults after the heap has stayed large for 60 samples", () => {
-  const growth = new HeapGrowth();
+test("HeapGrowthCalculator restores V8's defaults after the heap has stayed large for 60 samples", () => {
+  const growth = new HeapGrowthCalculator();
   growth.update(14 * mb);
   const updates = Array.from({ length: 60 }, () => growth.update(50 * mb));
   assert.deepEqual(updates, [...new Array(59).fill(undefined), 0]);
 });
 
-test("HeapGrowth does not count uncollected garbage as live memory", () => {
-  const growth = new HeapGrowth();
+test("HeapGrowthCalculator does not count uncollected garbage as live memory", () => {
+  const growth = new HeapGrowthCalculator();
   const percent = growth.update(14 * mb);
   assert.notEqual(percent, undefined);
   for (const used of [20, 27, 33, 40, 44]) assert.equal(growth.update(used * mb), undefined);

@@ -3,14 +3,14 @@
  *
  * By default V8 lets a heap of 14 MB grow by about 8 MB, including external memory (buffers), and marks it again every
  * few seconds. For 12 to 20 ms its helper threads then compete with clients and broker for the cores, and at the end
- * the event loop is blocked for 2 to 6 ms. A heap with more than `headroomBytes` of live objects is left to V8's defaults.
+ * the event loop is blocked for 2 to 6 ms. A heap with more than `heapHeadroomBytes` of live objects is left to V8's defaults.
  *
  * Only the command line does this: programs that embed `startNode` configure their own process.
  */
 import { getHeapStatistics, setFlagsFromString } from "node:v8";
 
 /** The number of bytes by which a small heap may grow. V8 adds the young generation to it. */
-export const headroomBytes = 32 * 1024 * 1024;
+export const heapHeadroomBytes = 32 * 1024 * 1024;
 /** The largest size of the young generation. */
 const youngBytes = 16 * 1024 * 1024;
 const intervalMs = 1000;
@@ -24,7 +24,7 @@ const stepPercent = 25;
 
 /** Adjusts the heap until the process exits; the timer does not keep the process alive. */
 export function keepHeapHeadroom(): void {
-  const growth = new HeapGrowth();
+  const growth = new HeapGrowthCalculator();
   const sample = (): void => {
     const percent = growth.update(getHeapStatistics().used_heap_size);
     if (percent !== undefined) setFlagsFromString(`--heap-growing-percent=${percent}`);
@@ -34,7 +34,7 @@ export function keepHeapHeadroom(): void {
 }
 
 /** Calculates by what percentage of its live objects a heap may grow. */
-export class HeapGrowth {
+export class HeapGrowthCalculator {
   #used: number[] = [];
   #percent = 0;
 
@@ -42,7 +42,7 @@ export class HeapGrowth {
   update(usedBytes: number): number | undefined {
     // The heap is larger than the live objects, their room and the young generation together, so there are more live
     // objects now.
-    if (usedBytes > Math.min(...this.#used) + headroomBytes + youngBytes) this.#used = [];
+    if (usedBytes > Math.min(...this.#used) + heapHeadroomBytes + youngBytes) this.#used = [];
     this.#used.push(usedBytes);
     if (this.#used.length > sampleCount) this.#used.shift();
     const percent = percentOf(Math.min(...this.#used));
@@ -53,6 +53,6 @@ export class HeapGrowth {
 }
 
 function percentOf(liveBytes: number): number {
-  if (liveBytes > headroomBytes) return 0;
-  return Math.floor((headroomBytes * 100) / liveBytes / stepPercent) * stepPercent;
+  if (liveBytes > heapHeadroomBytes) return 0;
+  return Math.floor((heapHeadroomBytes * 100) / liveBytes / stepPercent) * stepPercent;
 }

@@ -10,14 +10,14 @@ const openFilesMaxDefault = 4096;
 const openFilesMaxHighest = 100_000;
 
 /** Returns three quarters of the process's limit. */
-export function openFilesMax(limits = ownLimits()): number {
-  const limit = openFilesLimit(limits);
+export function openFilesBudget(limits = ownLimits()): number {
+  const limit = processOpenFilesLimit(limits);
   if (limit === undefined) return openFilesMaxDefault;
   return Math.max(1, Math.min(openFilesMaxHighest, Math.floor(limit * 0.75)));
 }
 
 /** Returns the limit on file descriptors of this process; undefined if the platform does not report it. */
-export function openFilesLimit(limits = ownLimits()): number | undefined {
+export function processOpenFilesLimit(limits = ownLimits()): number | undefined {
   const limit = /^Max open files +(\d+)/m.exec(limits)?.[1];
   return limit === undefined ? undefined : Number(limit);
 }

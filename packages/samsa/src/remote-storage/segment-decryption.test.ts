@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { recordedFiles } from "@samsa/tiered/testing";
-import { segmentDecryption } from "./segment-decryption.ts";
+import { createSegmentDecryption } from "./segment-decryption.ts";
 
 test("chunks that Apache Kafka has encrypted are decrypted with the private key", () => {
   const files = recordedFiles();
@@ -14,8 +14,8 @@ test("chunks that Apache Kafka has encrypted are decrypted with the private key"
   };
   const indexes = files.get(name.replace("rsm-manifest", "indexes")) ?? Buffer.alloc(0);
   const { position, size } = segmentIndexes.leaderEpoch;
-  const decrypt = segmentDecryption(new Map([["key1", key]]))(encryption);
+  const decrypt = createSegmentDecryption(new Map([["key1", key]]))(encryption);
   assert.equal(decrypt(indexes.subarray(position, position + size)).toString(), "0\n1\n0 0\n");
   assert.throws(() => decrypt(indexes.subarray(0, 60 - 1)));
-  assert.throws(() => segmentDecryption(new Map())(encryption), /no key pair key1/);
+  assert.throws(() => createSegmentDecryption(new Map())(encryption), /no key pair key1/);
 });

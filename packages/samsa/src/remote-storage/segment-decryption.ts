@@ -9,7 +9,7 @@ const nonceBytes = 12;
 const tagBytes = 16;
 
 /** `privateKeys`: in PEM, by the names of the key pairs. */
-export function segmentDecryption(privateKeys: ReadonlyMap<string, string>): Decryption {
+export function createSegmentDecryption(privateKeys: ReadonlyMap<string, string>): Decryption {
   return ({ dataKey, aad }) => {
     const colon = dataKey.indexOf(":");
     const name = dataKey.slice(0, colon);

@@ -6,7 +6,7 @@ import { realNowMs } from "@samsa/env";
 import forge from "node-forge";
 
 /** Both in PEM. */
-export interface Identity {
+export interface CertificateAndKey {
   readonly cert: string;
   readonly key: string;
 }
@@ -20,7 +20,7 @@ export interface CertificateRequest {
   /** The certificate can sign others (a CA). */
   readonly isAuthority?: true;
   /** Signs the certificate; self-signed if undefined. */
-  readonly issuer?: Identity;
+  readonly issuer?: CertificateAndKey;
 }
 
 const keyBits = 2048;
@@ -31,7 +31,7 @@ const earlierMs = 3_600_000;
 const dnsName = 2;
 const ipAddress = 7;
 
-export async function makeCertificate(request: CertificateRequest): Promise<Identity> {
+export async function makeCertificate(request: CertificateRequest): Promise<CertificateAndKey> {
   const { name, days, hosts = [], isAuthority = false, issuer } = request;
   // The library's own key generation takes seconds.
   const { privateKey, publicKey } = await promisify(generateKeyPair)("rsa", {

@@ -16,8 +16,8 @@ import { describeValidation } from "@samsa/connect";
 import { openTestWorker, until } from "@samsa/connect/testing";
 import { createRealWorld } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
-import { allowedPathResolver } from "@samsa/servers/allowed-files";
-import { objectStoresOf } from "@samsa/servers/object-stores";
+import { createAllowedPathResolver } from "@samsa/servers/allowed-files";
+import { createObjectStoreOpener } from "@samsa/servers/object-stores";
 import { startNode } from "../start/start-node.ts";
 import { SecretLeakDetector } from "./secret-leak-detector.ts";
 
@@ -42,12 +42,12 @@ async function plant(context: TestContext, seed: number): Promise<void> {
   const lines: string[] = [];
   const note = (...line: readonly unknown[]): void => void lines.push(JSON.stringify(line));
   const logger = { debug: note, info: note, warn: note, error: note, child: () => logger };
-  const allowedPath = allowedPathResolver([files]);
+  const allowedPath = createAllowedPathResolver([files]);
   await using node = await startNode();
   await using opened = await openTestWorker(node.bootstrapServers, {
     logger,
     secrets: { env: () => secret, file: async () => undefined },
-    access: { allowedPath, openObjectStore: objectStoresOf(createRealWorld({ logger }), allowedPath, {}) },
+    access: { allowedPath, openObjectStore: createObjectStoreOpener(createRealWorld({ logger }), allowedPath, {}) },
   });
   const { worker, kafka } = opened;
   // With an unknown setting the worker does not connect to what a configuration names.

@@ -11,7 +11,7 @@ import { Kafka } from "@samsa/client";
 import { until } from "@samsa/connect/testing";
 import { silentLogger } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
-import { feedNames, openAllServers, type Route } from "@samsa/servers/all-servers";
+import { consoleFeedNames, openAllServers, type ServerRoute } from "@samsa/servers/all-servers";
 import { startNode } from "../start/start-node.ts";
 import { SecretLeakDetector } from "./secret-leak-detector.ts";
 
@@ -90,7 +90,7 @@ const parameters: Readonly<Record<string, string>> = {
 };
 const tablePath = "namespaces/kafka/tables/pay";
 
-function bodiesOf({ server, path }: Route): readonly object[] {
+function bodiesOf({ server, path }: ServerRoute): readonly object[] {
   if (server === "console") return [{ ...consoleInput, ...consoleInputs[path.slice("/api/".length)] }];
   if (server === "tables") return [{}, { updates: [{ action: "remove-snapshot-ref", "ref-name": "main" }] }];
   if (server === "connect") return [{ level: "DEBUG", topics: "other" }];
@@ -100,7 +100,7 @@ function bodiesOf({ server, path }: Route): readonly object[] {
   return queries.map((sql) => ({ sql, ksql: sql, queryId: "none", target: "pay" }));
 }
 
-function urlsOf({ server, path }: Route): readonly string[] {
+function urlsOf({ server, path }: ServerRoute): readonly string[] {
   const url = path.replace(/:(\w+)/g, (_, name: string) => parameters[name] ?? "0");
   if (url === "/v1/*") return ["config", "namespaces/kafka/tables", tablePath].map((each) => `/v1/${each}`);
   if (url === "/connectors") return [`${url}?expand=info&expand=status&expand=progress&expand=counts`];
@@ -121,7 +121,7 @@ async function followFeeds(address: string, cookie: string): Promise<string | un
     ...{ statements: "SELECT * FROM pay;", fromBeginning: true },
     ...(feed === "copyRecords" && { to: "pay" }),
   });
-  const waiting = new Set(feedNames.keys());
+  const waiting = new Set(consoleFeedNames.keys());
   let text = "";
   await new Promise<void>((resolve) => {
     socket.onmessage = ({ data }) => {
@@ -129,7 +129,8 @@ async function followFeeds(address: string, cookie: string): Promise<string | un
       waiting.delete(JSON.parse(data).id);
       if (waiting.size === 0) resolve();
     };
-    for (const [id, feed] of feedNames.entries()) socket.send(JSON.stringify({ id, feed, input: inputOf(feed) }));
+    for (const [id, feed] of consoleFeedNames.entries())
+      socket.send(JSON.stringify({ id, feed, input: inputOf(feed) }));
   });
   socket.close();
   return text;

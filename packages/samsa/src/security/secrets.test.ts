@@ -16,10 +16,10 @@ import { formatLoginModule, loginModules } from "@samsa/metadata/configuration";
 import { randomUuid } from "@samsa/protocol";
 import { allClusterCommands } from "../cluster-commands.ts";
 import { oneNodeSettingsForPort } from "../settings/one-node-defaults.ts";
-import { checkedProperties } from "../settings/server-properties.ts";
+import { validateServerProperties } from "../settings/server-properties.ts";
 import { type RunningNode, startNode } from "../start/start-node.ts";
 import { formatStorage } from "../storage/format-storage.ts";
-import { scramUser } from "../storage/scram-users.ts";
+import { parseScramUserRecord } from "../storage/scram-users.ts";
 import { SecretLeakDetector } from "./secret-leak-detector.ts";
 
 const secrets = {
@@ -74,13 +74,15 @@ after(async () => {
 /** The stored SCRAM credentials are secret, too, because they allow the password to be guessed. */
 async function formatWithUser(name: string, password: string): Promise<void> {
   const world = createRealWorld({ logger: silentLogger });
-  const user = scramUser(`SCRAM-SHA-256=[name=${name},password=${password}]`, world.random);
+  const user = parseScramUserRecord(`SCRAM-SHA-256=[name=${name},password=${password}]`, world.random);
   assert(user.type === "UserScramCredentialRecord");
   const { storedKey, serverKey } = user.message;
   assert(storedKey !== undefined && serverKey !== undefined);
   search.add("a stored key", storedKey);
   search.add("a server key", serverKey);
-  const { config } = checkedProperties(new Map([...oneNodeSettingsForPort(0), ["log.dirs", join(directory, "data")]]));
+  const { config } = validateServerProperties(
+    new Map([...oneNodeSettingsForPort(0), ["log.dirs", join(directory, "data")]]),
+  );
   const clusterId = randomUuid(world.random.bytes(16));
   const format = { config, clusterId, voters: undefined, ignoreFormatted: false, features: new Map(), users: [user] };
   await formatStorage(world, format, (line) => void lines.push(line));

@@ -8,16 +8,16 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { connect, createServer } from "node:tls";
-import { clientOptionsOf } from "@samsa/commands/connection";
+import { clientOptionsFromFile } from "@samsa/commands/connection";
 import forge from "node-forge";
-import { writeCertificate, writeSecureFiles } from "./secure-files.ts";
+import { writeCertificate, writeSecurityFiles } from "./secure-files.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "samsa-secure-"));
 after(() => rmSync(directory, { recursive: true }));
 const [first, second] = [join(directory, "first"), join(directory, "second")];
 const read = (directory: string, file: string) => readFileSync(join(directory, file), "utf8");
 for (const [at, directory] of [first, second].entries())
-  await writeSecureFiles({ directory, hosts: [], port: 9092 + 10 * at });
+  await writeSecurityFiles({ directory, hosts: [], port: 9092 + 10 * at });
 
 test("certificates of two CAs can share one truststore, for two clusters or for CA rotation", async () => {
   const ca = [read(second, "ca.pem"), read(first, "ca.pem")];
@@ -50,7 +50,7 @@ test("generated certificates have authority key identifiers and key usages (RFC 
 test("the admin's client.properties is self-contained and works from any directory", async () => {
   const elsewhere = join(directory, "elsewhere.properties");
   renameSync(join(first, "client.properties"), elsewhere);
-  const { tls } = await clientOptionsOf(elsewhere);
+  const { tls } = await clientOptionsFromFile(elsewhere);
   assert(typeof tls === "object");
   assert.equal(new X509Certificate(String(tls.cert)).subject, "CN=admin");
   assert.equal(new X509Certificate(String(tls.ca)).raw.equals(new X509Certificate(read(first, "ca.pem")).raw), true);
@@ -72,7 +72,7 @@ test("security certificate renews a certificate with its old and additional host
     join(first, "shop.pem"),
     join(first, "shop.properties"),
   ]);
-  const { tls } = await clientOptionsOf(join(first, "shop.properties"));
+  const { tls } = await clientOptionsFromFile(join(first, "shop.properties"));
   assert(typeof tls === "object" && new X509Certificate(String(tls.cert)).subject === "CN=shop");
   for (const name of ["ca", "../node"])
     await assert.rejects(writeCertificate(first, name, []), /not a valid certificate name/);

@@ -12,12 +12,12 @@ import { createRealWorld, silentLogger } from "@samsa/env";
 import { loginModules } from "@samsa/metadata/configuration";
 import { randomUuid } from "@samsa/protocol";
 import { oneNodeSettingsForPort, oneReplicaSettings } from "../settings/one-node-defaults.ts";
-import { checkedProperties } from "../settings/server-properties.ts";
-import { propertiesText } from "../settings/write-properties.ts";
+import { validateServerProperties } from "../settings/server-properties.ts";
+import { formatProperties } from "../settings/write-properties.ts";
 import { formatStorage } from "../storage/format-storage.ts";
-import { type Identity, makeCertificate } from "./make-certificate.ts";
+import { type CertificateAndKey, makeCertificate } from "./make-certificate.ts";
 
-export interface SecureFilesRequest {
+export interface SecurityFilesOptions {
   /** An absolute path. */
   readonly directory: string;
   /**
@@ -43,7 +43,7 @@ const tokenKeyBytes = 32;
 const superUsers = ["super.users", `User:${administrator};User:${nodeUser}`] as const;
 
 /** Rejects with `StartError` if one of the files already exists. */
-export async function writeSecureFiles(request: SecureFilesRequest): Promise<void> {
+export async function writeSecurityFiles(request: SecurityFilesOptions): Promise<void> {
   const { directory, hosts } = request;
   await mkdir(directory, { recursive: true, mode: 0o700 });
   const world = createRealWorld({ logger: silentLogger });
@@ -75,14 +75,14 @@ export async function writeSecureFiles(request: SecureFilesRequest): Promise<voi
     ],
   ];
   for (const [file, text] of files) await writeNew(join(directory, file), text);
-  const { config } = checkedProperties(settings);
+  const { config } = validateServerProperties(settings);
   const clusterId = randomUuid(world.random.bytes(16));
   const format = { config, clusterId, voters: "standalone", ignoreFormatted: false, features: new Map() } as const;
   await formatStorage(world, format, () => {});
 }
 
 /**
- * Creates a certificate again, or one for another client, signed by the CA that `writeSecureFiles` has left in the
+ * Creates a certificate again, or one for another client, signed by the CA that `writeSecurityFiles` has left in the
  * directory. A node's certificate keeps its hosts and gets `hosts` in addition. Returns the paths of the files. Rejects
  * with `StartError`.
  */
@@ -132,7 +132,7 @@ async function writeNew(path: string, text: string): Promise<void> {
   }
 }
 
-function nodeSettings({ directory, hosts, port }: SecureFilesRequest): ReadonlyMap<string, string> {
+function nodeSettings({ directory, hosts, port }: SecurityFilesOptions): ReadonlyMap<string, string> {
   const [host] = hosts;
   const listenersAt = (address: string) =>
     `SSL://${address}:${port},USERS://${address}:${port + 2},CONTROLLER://${address}:${port + 1}`;
@@ -164,7 +164,7 @@ function nodeSettings({ directory, hosts, port }: SecureFilesRequest): ReadonlyM
 }
 
 /** Contains the certificates themselves, so that the file works on any machine. */
-function clientSettings({ key, cert }: Identity, authority: string): [string, string][] {
+function clientSettings({ key, cert }: CertificateAndKey, authority: string): [string, string][] {
   return [
     ["security.protocol", "SSL"],
     ["ssl.keystore.type", "PEM"],
@@ -185,5 +185,5 @@ function storeSettings(directory: string, keystore: string): [string, string][] 
 }
 
 function textOf(settings: Iterable<readonly [string, string]>): string {
-  return propertiesText(Array.from(settings, ([key, value]): [string, string] => [key, value]));
+  return formatProperties(Array.from(settings, ([key, value]): [string, string] => [key, value]));
 }

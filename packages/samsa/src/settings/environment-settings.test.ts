@@ -4,11 +4,15 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { clusterIdOfEnvironment, environmentSettings, variablesAsSettings } from "./environment-settings.ts";
-import { checkedProperties } from "./server-properties.ts";
+import {
+  clusterIdFromEnvironment,
+  convertVariablesToSettings,
+  settingsFromEnvironment,
+} from "./environment-settings.ts";
+import { validateServerProperties } from "./server-properties.ts";
 
 test("KAFKA_ variable names map to configuration keys with dots, underscores and dashes", () => {
-  const settings = variablesAsSettings({
+  const settings = convertVariablesToSettings({
     KAFKA_NUM_PARTITIONS: "3",
     KAFKA_A_B__C___D____E_____F: "x",
     KAFKA_KAFKA_X: "1",
@@ -28,19 +32,19 @@ test("KAFKA_ variable names map to configuration keys with dots, underscores and
 });
 
 test("Bitnami's variable names are accepted, and Kafka's take precedence", () => {
-  const settings = variablesAsSettings({
+  const settings = convertVariablesToSettings({
     KAFKA_NUM_PARTITIONS: "3",
     KAFKA_CFG_NUM_PARTITIONS: "5",
     KAFKA_CFG_PROCESS_ROLES: "broker",
     KAFKA_KRAFT_CLUSTER_ID: "MkU3OEVBNTcwNTJENDM2Qk",
   });
   assert.deepEqual(Object.fromEntries(settings), { "num.partitions": "3", "process.roles": "broker" });
-  assert.equal(clusterIdOfEnvironment({ KAFKA_KRAFT_CLUSTER_ID: "b" }), "b");
-  assert.equal(clusterIdOfEnvironment({ CLUSTER_ID: "a", KAFKA_KRAFT_CLUSTER_ID: "b" }), "a");
+  assert.equal(clusterIdFromEnvironment({ KAFKA_KRAFT_CLUSTER_ID: "b" }), "b");
+  assert.equal(clusterIdFromEnvironment({ CLUSTER_ID: "a", KAFKA_KRAFT_CLUSTER_ID: "b" }), "a");
 });
 
 const shown = (environment: Record<string, string>, file?: ReadonlyMap<string, string>) => {
-  const { config } = checkedProperties(environmentSettings(environment, file), { unknownKeys: "refused" });
+  const { config } = validateServerProperties(settingsFromEnvironment(environment, file), { unknownKeys: "refused" });
   return ["process.roles", "listeners", "advertised.listeners", "log.dirs"].map((name) => config.list(name).join());
 };
 
@@ -76,7 +80,7 @@ test("with KAFKA_PROCESS_ROLES set, no single-node defaults apply except log.dir
     whole.KAFKA_ADVERTISED_LISTENERS,
     "data",
   ]);
-  const { config } = checkedProperties(environmentSettings(whole));
+  const { config } = validateServerProperties(settingsFromEnvironment(whole));
   assert.equal(config.number("offsets.topic.replication.factor"), 3);
 });
 
@@ -85,7 +89,7 @@ test("environment variables override the configuration file", () => {
     ["num.partitions", "7"],
     ["log.dir", "/elsewhere"],
   ]);
-  const { config } = checkedProperties(environmentSettings({ KAFKA_NUM_PARTITIONS: "3" }, file));
+  const { config } = validateServerProperties(settingsFromEnvironment({ KAFKA_NUM_PARTITIONS: "3" }, file));
   assert.equal(config.number("num.partitions"), 3);
   assert.deepEqual(shown({}, file).at(-1), "");
 });

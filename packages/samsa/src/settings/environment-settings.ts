@@ -35,7 +35,7 @@ const notKeys: ReadonlySet<string> = new Set([
 type Settings = ReadonlyMap<string, string>;
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-export function clusterIdOfEnvironment(environment: Environment): string | undefined {
+export function clusterIdFromEnvironment(environment: Environment): string | undefined {
   return environment.CLUSTER_ID ?? environment[bitnamiClusterId];
 }
 
@@ -43,7 +43,7 @@ export function clusterIdOfEnvironment(environment: Environment): string | undef
  * Kafka's image writes the variables to a .properties file, so backslashes in values are escape characters there, and
  * here too.
  */
-export function variablesAsSettings(environment: Environment): Settings {
+export function convertVariablesToSettings(environment: Environment): Settings {
   const names = Object.entries(environment).filter(
     ([name]) => name.startsWith(prefix) && name !== prefix && !notKeys.has(name) && !isSecretFileVariable(name),
   );
@@ -76,8 +76,8 @@ const oneNodeForOthers: Settings = new Map([
 ]);
 
 /** `file`: the settings of the configuration file, if there is one. */
-export function environmentSettings(environment: Environment, file: Settings = new Map()): Settings {
-  const given = new Map([...file, ...variablesAsSettings(environment)]);
+export function settingsFromEnvironment(environment: Environment, file: Settings = new Map()): Settings {
+  const given = new Map([...file, ...convertVariablesToSettings(environment)]);
   const isWhole = given.has("process.roles");
   const base = new Map(isWhole ? dataDirectory : oneNodeForOthers);
   if (given.has("log.dir")) base.delete("log.dirs");

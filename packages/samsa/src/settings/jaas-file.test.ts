@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { withJaasFile } from "./jaas-file.ts";
+import { withJaasFileSettings } from "./jaas-file.ts";
 import { oneNodeSettings } from "./one-node-defaults.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "samsa-jaas-"));
@@ -22,7 +22,7 @@ const settings = new Map([
 function added(text: string): ReadonlyMap<string, string> {
   const file = join(directory, "server.conf");
   writeFileSync(file, text);
-  const all = withJaasFile(settings, `-Xmx1G -Djava.security.auth.login.config=${file} -Dx=y`);
+  const all = withJaasFileSettings(settings, `-Xmx1G -Djava.security.auth.login.config=${file} -Dx=y`);
   return new Map([...all].filter(([key]) => key.startsWith("listener.name.")));
 }
 
@@ -42,7 +42,7 @@ test("a listener's JAAS section overrides KafkaServer, and sasl.jaas.config over
       ["listener.name.b.scram-sha-512.sasl.jaas.config", scram],
     ]),
   );
-  assert.equal(withJaasFile(settings, "-Xmx1G"), settings);
+  assert.equal(withJaasFileSettings(settings, "-Xmx1G"), settings);
 });
 
 test("an invalid JAAS file is reported with its name and the position, but without secrets", () => {
@@ -52,7 +52,7 @@ test("an invalid JAAS file is reported with its name and the position, but witho
     (error) => message.test(String(error)) && !String(error).includes("secret"),
   );
   assert.throws(
-    () => withJaasFile(settings, "-Djava.security.auth.login.config=/nowhere"),
+    () => withJaasFileSettings(settings, "-Djava.security.auth.login.config=/nowhere"),
     /\/nowhere.* cannot be read/,
   );
 });

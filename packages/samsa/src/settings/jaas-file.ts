@@ -5,7 +5,7 @@
 
 import { readFileSync } from "node:fs";
 import { StartError } from "@samsa/commands/calling";
-import { javaSystemProperty, textOfFile } from "@samsa/commands/properties";
+import { decodeTextFile, javaSystemProperty } from "@samsa/commands/properties";
 import { messageOf } from "@samsa/env";
 import {
   BrokerConfig,
@@ -20,7 +20,7 @@ import {
 type Settings = ReadonlyMap<string, string>;
 
 /** `javaOptions`: the value of KAFKA_OPTS. Throws `StartError`, which names the file and never its content. */
-export function withJaasFile(settings: Settings, javaOptions = ""): Settings {
+export function withJaasFileSettings(settings: Settings, javaOptions = ""): Settings {
   const file = javaSystemProperty(javaOptions, "java.security.auth.login.config");
   if (file === undefined) return settings;
   const sections = sectionsOf(file);
@@ -37,7 +37,7 @@ export function withJaasFile(settings: Settings, javaOptions = ""): Settings {
 
 function sectionsOf(file: string): ReadonlyMap<string, readonly LoginModule[]> {
   try {
-    return parseJaasFile(textOfFile(readFileSync(file), "utf-8"));
+    return parseJaasFile(decodeTextFile(readFileSync(file), "utf-8"));
   } catch (error) {
     const reason = messageOf(error);
     throw new StartError(`The JAAS file ${file} in KAFKA_OPTS cannot be read: ${reason}`);

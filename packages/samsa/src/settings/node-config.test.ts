@@ -3,12 +3,12 @@ import assert from "node:assert/strict";
 import { hostname } from "node:os";
 import { resolve } from "node:path";
 import { test } from "node:test";
-import { nodeConfigOf } from "./node-config.ts";
+import { buildNodeConfig } from "./node-config.ts";
 import { oneNodeSettings } from "./one-node-defaults.ts";
-import { checkedProperties } from "./server-properties.ts";
+import { validateServerProperties } from "./server-properties.ts";
 
 const nodeConfigWith = (settings: Record<string, string>) =>
-  nodeConfigOf(checkedProperties(new Map([...oneNodeSettings, ...Object.entries(settings)])).config);
+  buildNodeConfig(validateServerProperties(new Map([...oneNodeSettings, ...Object.entries(settings)])).config);
 
 test("without a configuration file, a node is broker and controller on 127.0.0.1:9092 and 9093", () => {
   const config = nodeConfigWith({});

@@ -4,7 +4,7 @@ import { hostname } from "node:os";
 import { resolve } from "node:path";
 import type { AdvertisedListener, Endpoint, NodeConfig, NodeRole } from "@samsa/broker";
 import { StartError } from "@samsa/commands/calling";
-import { saslOptionsOf } from "@samsa/commands/logins";
+import { saslOptionsFromLogin } from "@samsa/commands/logins";
 import {
   type BrokerConfig,
   type BrokerListeners,
@@ -19,21 +19,21 @@ import {
 } from "@samsa/metadata/configuration";
 import { tablesLocationKey } from "@samsa/servers";
 import { isWildcardAddress } from "@samsa/servers/machine-name";
-import { readTokenKeys } from "../logins/token-keys.ts";
-import { openFilesMax } from "../process/open-files.ts";
-import { remoteStorageOf } from "./remote-storage.ts";
+import { readJwks } from "../logins/token-keys.ts";
+import { openFilesBudget } from "../process/open-files.ts";
+import { parseRemoteStorageConfig } from "./remote-storage.ts";
 import { diskReserveBytesOf, replicationFactorMaxOf, scrubConfigOf, sendfileBytesMinOf } from "./samsa-keys.ts";
 
 /**
- * `config` must be validated (`checkedProperties`). `machineName`: advertised for listeners that are bound to all
+ * `config` must be validated (`validateServerProperties`). `machineName`: advertised for listeners that are bound to all
  * addresses. `tablesLocation`: where the node writes tables, which joining nodes must learn also if no setting names it.
  */
-export function nodeConfigOf(config: BrokerConfig, machineName = hostname(), tablesLocation?: string): NodeConfig {
+export function buildNodeConfig(config: BrokerConfig, machineName = hostname(), tablesLocation?: string): NodeConfig {
   const properties = new Map(config.layers.fixed);
   if (tablesLocation !== undefined) properties.set(tablesLocationKey, tablesLocation);
   const listeners = readListeners(config);
   const directories = logDirectories(config).map((path) => resolve(path));
-  const remoteStorage = remoteStorageOf(config);
+  const remoteStorage = parseRemoteStorageConfig(config);
   return {
     nodeId: config.number("node.id"),
     roles: config.list("process.roles").map(roleOf),
@@ -45,7 +45,7 @@ export function nodeConfigOf(config: BrokerConfig, machineName = hostname(), tab
     controllerListenerNames: listeners.controllerListenerNames,
     interBrokerListenerName: listeners.interBrokerListenerName,
     ownLogins: ownLoginsOf(config, listeners),
-    readTokenKeys,
+    readTokenKeys: readJwks,
     encryptedAt: encryptedAt(listeners),
     quorumVoters: parseQuorumVoters(config.list("controller.quorum.voters")).filter((voter) => voter !== undefined),
     quorumBootstrapServers: parseBootstrapServers(config.list("controller.quorum.bootstrap.servers")).filter(
@@ -87,7 +87,7 @@ function roleOf(role: string): NodeRole {
 function ownLoginsOf(config: BrokerConfig, listeners: BrokerListeners): Required<NodeConfig>["ownLogins"] {
   try {
     const { atBrokers, atControllers } = nodeLogins(config, listeners);
-    const options = (login: NodeLogin | undefined) => (login === undefined ? undefined : saslOptionsOf(login));
+    const options = (login: NodeLogin | undefined) => (login === undefined ? undefined : saslOptionsFromLogin(login));
     return { atBrokers: options(atBrokers), atControllers: options(atControllers) };
   } catch (error) {
     throw Error.isError(error) ? new StartError(error.message) : error;
@@ -141,7 +141,7 @@ function quorumSettings(config: BrokerConfig): Pick<NodeConfig, "quorum" | "meta
 function logSettings(config: BrokerConfig): Pick<NodeConfig, "logs" | "topics"> {
   return {
     logs: {
-      openFilesMax: openFilesMax(),
+      openFilesMax: openFilesBudget(),
       flushCheckIntervalMs: unlimited(config.number("log.flush.scheduler.interval.ms")),
       recoveryPointCheckpointIntervalMs: config.number("log.flush.offset.checkpoint.interval.ms"),
       logStartOffsetCheckpointIntervalMs: config.number("log.flush.start.offset.checkpoint.interval.ms"),

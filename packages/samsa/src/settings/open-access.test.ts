@@ -6,17 +6,17 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { readListeners } from "@samsa/metadata/configuration";
 import { isLoopback } from "@samsa/servers/open-listener";
-import { environmentSettings } from "./environment-settings.ts";
+import { settingsFromEnvironment } from "./environment-settings.ts";
 import { oneNodeSettings, oneNodeSettingsForPort } from "./one-node-defaults.ts";
 import { openAccessWarnings } from "./open-access.ts";
-import { checkedProperties } from "./server-properties.ts";
+import { validateServerProperties } from "./server-properties.ts";
 
 /** Returns the part of the warning that lists what is open. */
 function openAt(
   settings: Iterable<readonly [string, string]>,
   requested?: Parameters<typeof openAccessWarnings>[1],
 ): string | undefined {
-  const [warning, ...others] = openAccessWarnings(checkedProperties(new Map(settings)).config, requested);
+  const [warning, ...others] = openAccessWarnings(validateServerProperties(new Map(settings)).config, requested);
   assert.deepEqual(others, []);
   if (warning !== undefined) assert.match(warning, / security init configures a secured node \(docs\//);
   return /reach (.+) without authentication/.exec(warning ?? "")?.[1];
@@ -26,7 +26,7 @@ const openWith = (settings: Record<string, string>, requested?: Parameters<typeo
 
 test("by default, the listeners and the sidecar servers bind to loopback", () => {
   for (const settings of [oneNodeSettings, oneNodeSettingsForPort(9192)]) {
-    const { listeners } = readListeners(checkedProperties(settings).config);
+    const { listeners } = readListeners(validateServerProperties(settings).config);
     const hosts = listeners.map(({ host }) => host);
     assert(hosts.every(isLoopback), hosts.join());
     assert.equal(openAt(settings, ["all"]), undefined);
@@ -63,7 +63,7 @@ test("a configuration file without listeners binds to all interfaces, as in Kafk
 test("the container image binds to all interfaces", () => {
   const image = { KAFKA_SAMSA_CONSOLE_HOST: "0.0.0.0" };
   assert.equal(
-    openAt(environmentSettings(image)),
+    openAt(settingsFromEnvironment(image)),
     "PLAINTEXT (port 9092), CONTROLLER (port 9093), the console (port 9080)",
   );
 });

@@ -4,7 +4,7 @@
 
 import { commandPrefix } from "@samsa/commands/calling";
 import { type BrokerConfig, readListeners } from "@samsa/metadata/configuration";
-import { exposedServers } from "@samsa/servers";
+import { listServersWithoutLogin } from "@samsa/servers";
 import { allowsAnonymous, anonymousHasFullAccess, isLoopback } from "@samsa/servers/open-listener";
 
 /**
@@ -14,7 +14,7 @@ import { allowsAnonymous, anonymousHasFullAccess, isLoopback } from "@samsa/serv
 export function openAccessWarnings(config: BrokerConfig, requested: readonly string[] = []): readonly string[] {
   if (!anonymousHasFullAccess(config)) return [];
   const unguarded = readListeners(config).listeners.filter((listener) => allowsAnonymous(config, listener));
-  const servers = exposedServers(config, requested);
+  const servers = listServersWithoutLogin(config, requested);
   const open = [...unguarded, ...servers].filter(({ host }) => !isLoopback(host));
   if (open.length === 0) return [];
   const endpoints = open.map(({ name, port }) => `${name} (port ${port})`).join(", ");

@@ -8,8 +8,8 @@ import type { RemoteStorageConfig } from "@samsa/broker";
 import { StartError } from "@samsa/commands/calling";
 import { messageOf, type ObjectStore, ObjectStoreError, type World } from "@samsa/env";
 import { type BrokerConfig, remoteStorageManager } from "@samsa/metadata/configuration";
-import { locateStore, type S3Settings, type StoreLocation } from "@samsa/stores";
-import { segmentDecryption } from "../remote-storage/segment-decryption.ts";
+import { parseStoreLocation, type S3Settings, type StoreLocation } from "@samsa/stores";
+import { createSegmentDecryption } from "../remote-storage/segment-decryption.ts";
 
 const folderBackend = "io.aiven.kafka.tieredstorage.storage.filesystem.FileSystemStorage";
 const s3Backend = "io.aiven.kafka.tieredstorage.storage.s3.S3Storage";
@@ -34,7 +34,7 @@ export function remoteStorageSettings(location: string): ReadonlyMap<string, str
 }
 
 /** Returns undefined unless remote storage is enabled. Throws `StartError` if its settings cannot be served. */
-export function remoteStorageOf(
+export function parseRemoteStorageConfig(
   config: BrokerConfig,
   environment: Readonly<Record<string, string | undefined>> = process.env,
 ): RemoteStorageConfig | undefined {
@@ -65,7 +65,7 @@ function openerOf(
   if (backend === folderBackend) {
     const folder = text("storage.root");
     if (folder === undefined) throw missing("storage.root");
-    return locateStore(resolve(folder), { environment }).open;
+    return parseStoreLocation(resolve(folder), { environment }).open;
   }
   if (backend === s3Backend) {
     const bucket = text("storage.s3.bucket.name");
@@ -83,9 +83,9 @@ function openerOf(
 }
 
 /** `subject` begins the message of the `StartError`. */
-function located(subject: string, ...request: Parameters<typeof locateStore>): StoreLocation {
+function located(subject: string, ...request: Parameters<typeof parseStoreLocation>): StoreLocation {
   try {
-    return locateStore(...request);
+    return parseStoreLocation(...request);
   } catch (error) {
     throw error instanceof ObjectStoreError ? new StartError(`${subject}${error.message}.`) : error;
   }
@@ -121,7 +121,7 @@ function decryptionOf(text: (key: string) => string | undefined): RemoteStorageC
       throw new StartError(`rsm.config.${setting}=${file} cannot be read: ${reason}`);
     }
   }
-  return segmentDecryption(keys);
+  return createSegmentDecryption(keys);
 }
 
 function missing(key: string): StartError {

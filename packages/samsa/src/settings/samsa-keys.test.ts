@@ -4,20 +4,20 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { startSettings } from "../start/start-settings.ts";
-import { nodeConfigOf } from "./node-config.ts";
+import { loadStartSettings } from "../start/start-settings.ts";
+import { buildNodeConfig } from "./node-config.ts";
 import { oneNodeSettings } from "./one-node-defaults.ts";
-import { auditLevelOf } from "./samsa-keys.ts";
-import { checkedProperties } from "./server-properties.ts";
+import { auditLogLevelOf } from "./samsa-keys.ts";
+import { validateServerProperties } from "./server-properties.ts";
 import { writeProperties } from "./write-properties.ts";
 
 const settings = (own: Record<string, string>) => new Map([...oneNodeSettings, ...Object.entries(own)]);
 
 test("log scrubbing is enabled at a low rate by default", () => {
   const scrubOf = (own: Record<string, string>) => {
-    const { config, warnings } = checkedProperties(settings(own), { unknownKeys: "refused" });
+    const { config, warnings } = validateServerProperties(settings(own), { unknownKeys: "refused" });
     assert.deepEqual(warnings, []);
-    return nodeConfigOf(config).logs.scrub;
+    return buildNodeConfig(config).logs.scrub;
   };
   assert.deepEqual(scrubOf({}), { intervalMs: 604_800_000, bytesPerSecondMax: 4_194_304 });
   assert.deepEqual(
@@ -30,18 +30,21 @@ test("log scrubbing is enabled at a low rate by default", () => {
 test("an out-of-range value and a misspelled samsa.* key are rejected by name", () => {
   for (const value of ["often", "-2", "1.5", ""])
     assert.throws(
-      () => checkedProperties(settings({ "samsa.log.scrub.interval.ms": value })),
+      () => validateServerProperties(settings({ "samsa.log.scrub.interval.ms": value })),
       /samsa\.log\.scrub\.interval\.ms/,
     );
-  assert.throws(() => checkedProperties(settings({ "samsa.log.scrub.max.bytes.per.second": "0" })), /at least 1/);
-  const { warnings } = checkedProperties(settings({ "samsa.log.scrub.intervall.ms": "5" }));
+  assert.throws(
+    () => validateServerProperties(settings({ "samsa.log.scrub.max.bytes.per.second": "0" })),
+    /at least 1/,
+  );
+  const { warnings } = validateServerProperties(settings({ "samsa.log.scrub.intervall.ms": "5" }));
   assert.match(warnings[0] ?? "", /did you mean samsa\.log\.scrub\.interval\.ms\?/);
 });
 
 test("the audit log may have a level of its own", () => {
   const levelOf = (own: Record<string, string>) => {
-    const { config } = checkedProperties(settings(own), { unknownKeys: "refused" });
-    return auditLevelOf(config.layers.fixed);
+    const { config } = validateServerProperties(settings(own), { unknownKeys: "refused" });
+    return auditLogLevelOf(config.layers.fixed);
   };
   assert.deepEqual([levelOf({}), levelOf({ "samsa.audit.level": "DEBUG" })], [undefined, "debug"]);
   assert.throws(
@@ -56,18 +59,18 @@ test("samsa.tables.place sets samsa.tables.location, and the later source wins u
   const old = settings({ "samsa.tables.place": "/file" });
   const file = join(directory, "server.properties");
   await writeProperties(file, "", new Map([...old].filter(([key]) => key !== "samsa.tables.location")));
-  const folderOf = async (request: Partial<Parameters<typeof startSettings>[0]>) => {
-    const { config, warnings } = await startSettings({
+  const folderOf = async (request: Partial<Parameters<typeof loadStartSettings>[0]>) => {
+    const { config, warnings } = await loadStartSettings({
       file: undefined,
       overrides: [],
       environment: undefined,
       ...request,
     });
     assert.deepEqual(warnings, []);
-    return nodeConfigOf(config).tablesFolder;
+    return buildNodeConfig(config).tablesFolder;
   };
   const environment = { KAFKA_SAMSA_TABLES_PLACE: "/variable" };
-  assert.equal(nodeConfigOf(checkedProperties(old, { unknownKeys: "refused" }).config).tablesFolder, "/file");
+  assert.equal(buildNodeConfig(validateServerProperties(old, { unknownKeys: "refused" }).config).tablesFolder, "/file");
   assert.equal(await folderOf({ file }), "/file");
   assert.equal(await folderOf({ overrides: ["samsa.tables.place=/override"] }), "/override");
   assert.equal(await folderOf({ environment }), "/variable");
@@ -78,6 +81,6 @@ test("samsa.tables.place sets samsa.tables.location, and the later source wins u
 test("a node reports its default tables directory to joining nodes", () => {
   const own = settings({});
   own.delete("samsa.tables.location");
-  const { tablesFolder, properties } = nodeConfigOf(checkedProperties(own).config, "host", "/implicit");
+  const { tablesFolder, properties } = buildNodeConfig(validateServerProperties(own).config, "host", "/implicit");
   assert.deepEqual([tablesFolder, properties?.get("samsa.tables.location")], ["/implicit", "/implicit"]);
 });

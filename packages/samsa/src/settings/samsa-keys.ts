@@ -6,7 +6,13 @@
 import { StartError } from "@samsa/commands/calling";
 import { defaultScrubConfig, type ScrubConfig } from "@samsa/log";
 import { balancerEnableKey, balancerKeys } from "@samsa/metadata/balancing";
-import { commonServerKeys, keysOfServer, numberOf, type SettingKey, serverTable } from "@samsa/servers";
+import {
+  commonServerSettingKeys,
+  readIntegerSetting,
+  type SettingDefinition,
+  serverDefinitions,
+  settingKeysOfServer,
+} from "@samsa/servers";
 import { type LogLevel, logLevels } from "@samsa/servers/log-lines";
 
 const scrubIntervalKey = "samsa.log.scrub.interval.ms";
@@ -14,7 +20,7 @@ const scrubRateKey = "samsa.log.scrub.max.bytes.per.second";
 const sendfileBytesMinKey = "samsa.sendfile.min.bytes";
 export const replicationFactorMaxKey = "samsa.default.replication.factor.max";
 const diskReserveKey = "samsa.disk.reserve.bytes";
-export const disklessKey = "samsa.diskless.enable";
+export const disklessEnableKey = "samsa.diskless.enable";
 const disklessIntervalKey = "samsa.diskless.interval.ms";
 const checkpointObjectsKey = "samsa.diskless.checkpoint.objects";
 const auditLevelKey = "samsa.audit.level";
@@ -69,7 +75,7 @@ const numberKeys = [
 ];
 const keys = new Map(numberKeys.map((definition) => [definition.key, definition]));
 
-export const nodeKeys: readonly SettingKey[] = [
+export const samsaNodeSettingKeys: readonly SettingDefinition[] = [
   ...numberKeys,
   ...balancerKeys
     .filter(({ key }) => key === balancerEnableKey)
@@ -79,46 +85,46 @@ export const nodeKeys: readonly SettingKey[] = [
       description:
         "Whether formatting enables [the balancer](../clusters.md#the-balancer) for a new cluster. Afterwards only the cluster-wide setting counts.",
     })),
-  { key: disklessKey, description: "`true` keeps all data in remote storage, like `--diskless`." },
+  { key: disklessEnableKey, description: "`true` keeps all data in remote storage, like `--diskless`." },
   { key: auditLevelKey, description: "The minimum level of the audit log; by default that of the node's log." },
 ];
 
 export const samsaKeyNames: readonly string[] = [
-  ...nodeKeys,
-  ...commonServerKeys,
-  ...serverTable.flatMap(keysOfServer),
+  ...samsaNodeSettingKeys,
+  ...commonServerSettingKeys,
+  ...serverDefinitions.flatMap(settingKeysOfServer),
 ].map(({ key }) => key);
 
 /** Throws `StartError` if a value is not an integer in range. */
 export function scrubConfigOf(settings: ReadonlyMap<string, string>): ScrubConfig {
-  const intervalMs = numberOf(settings, scrubIntervalKey, keys.get(scrubIntervalKey));
+  const intervalMs = readIntegerSetting(settings, scrubIntervalKey, keys.get(scrubIntervalKey));
   return {
     intervalMs: intervalMs < 0 ? Number.POSITIVE_INFINITY : intervalMs,
-    bytesPerSecondMax: numberOf(settings, scrubRateKey, keys.get(scrubRateKey)),
+    bytesPerSecondMax: readIntegerSetting(settings, scrubRateKey, keys.get(scrubRateKey)),
   };
 }
 
 /** Throws `StartError` if the value is not an integer in range. */
 export function diskReserveBytesOf(settings: ReadonlyMap<string, string>): number {
-  return numberOf(settings, diskReserveKey, keys.get(diskReserveKey));
+  return readIntegerSetting(settings, diskReserveKey, keys.get(diskReserveKey));
 }
 
 /** Returns undefined if `sendfile` is disabled. Throws `StartError` if the value is not an integer in range. */
 export function sendfileBytesMinOf(settings: ReadonlyMap<string, string>): number | undefined {
-  const bytes = numberOf(settings, sendfileBytesMinKey, keys.get(sendfileBytesMinKey));
+  const bytes = readIntegerSetting(settings, sendfileBytesMinKey, keys.get(sendfileBytesMinKey));
   return bytes < 0 ? undefined : bytes;
 }
 
 /** Throws `StartError` if the value is not an integer in range. */
 export function replicationFactorMaxOf(settings: ReadonlyMap<string, string>): number {
-  return numberOf(settings, replicationFactorMaxKey, keys.get(replicationFactorMaxKey));
+  return readIntegerSetting(settings, replicationFactorMaxKey, keys.get(replicationFactorMaxKey));
 }
 
 /** Throws `StartError` if the value is neither true nor false. */
 export function isDiskless(settings: ReadonlyMap<string, string>): boolean {
-  const text = settings.get(disklessKey)?.trim().toLowerCase() ?? "false";
+  const text = settings.get(disklessEnableKey)?.trim().toLowerCase() ?? "false";
   if (text !== "true" && text !== "false")
-    throw new StartError(`Invalid value ${text} for configuration ${disklessKey}: expected true or false`);
+    throw new StartError(`Invalid value ${text} for configuration ${disklessEnableKey}: expected true or false`);
   return text === "true";
 }
 
@@ -128,13 +134,13 @@ export function disklessSettingsOf(settings: ReadonlyMap<string, string>): {
   readonly checkpointObjects: number;
 } {
   return {
-    intervalMs: numberOf(settings, disklessIntervalKey, keys.get(disklessIntervalKey)),
-    checkpointObjects: numberOf(settings, checkpointObjectsKey, keys.get(checkpointObjectsKey)),
+    intervalMs: readIntegerSetting(settings, disklessIntervalKey, keys.get(disklessIntervalKey)),
+    checkpointObjects: readIntegerSetting(settings, checkpointObjectsKey, keys.get(checkpointObjectsKey)),
   };
 }
 
 /** Returns undefined if the audit log has no level of its own. Throws `StartError` if the level is unknown. */
-export function auditLevelOf(settings: ReadonlyMap<string, string>): LogLevel | undefined {
+export function auditLogLevelOf(settings: ReadonlyMap<string, string>): LogLevel | undefined {
   const text = settings.get(auditLevelKey)?.trim().toLowerCase();
   const level = logLevels.find((each) => each === text);
   if (text !== undefined && level === undefined)

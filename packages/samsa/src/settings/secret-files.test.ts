@@ -4,8 +4,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { startSettings } from "../start/start-settings.ts";
-import { environmentSettings } from "./environment-settings.ts";
+import { loadStartSettings } from "../start/start-settings.ts";
+import { settingsFromEnvironment } from "./environment-settings.ts";
 import { secretFileSettings } from "./secret-files.ts";
 
 test("environment variables name the keystore and truststore files and their password files", (context) => {
@@ -26,7 +26,7 @@ test("environment variables name the keystore and truststore files and their pas
     ["ssl.keystore.password", "sec\\ret"],
     ["ssl.key.password", "sec\\ret"],
   ]);
-  const settings = environmentSettings(environment);
+  const settings = settingsFromEnvironment(environment);
   assert.deepEqual(
     [...settings.keys()].filter((key) => key.startsWith("ssl.")),
     ["ssl.client.auth"],
@@ -39,7 +39,7 @@ test("environment variables name the keystore and truststore files and their pas
 test("keystore file variables are read only if a listener uses TLS", async () => {
   const start = (listeners: string) => {
     const environment = { KAFKA_ADVERTISED_LISTENERS: listeners, KAFKA_SSL_KEYSTORE_FILENAME: "samsa-none" };
-    return startSettings({ file: undefined, overrides: [], environment });
+    return loadStartSettings({ file: undefined, overrides: [], environment });
   };
   await start("PLAINTEXT://localhost:9092");
   await assert.rejects(start("SSL://localhost:9092"), /: \/etc\/kafka\/secrets\/samsa-none cannot be read/);

@@ -11,10 +11,10 @@ import { StartError } from "@samsa/commands/calling";
 import { parseProperties } from "@samsa/commands/properties";
 import { oneNodeSettings } from "./one-node-defaults.ts";
 import { readServerProperties } from "./read-server-properties.ts";
-import { checkedProperties, parseOverrides } from "./server-properties.ts";
+import { parseOverrides, validateServerProperties } from "./server-properties.ts";
 
 const withDefaults = (settings: Record<string, string>) =>
-  checkedProperties(new Map([...oneNodeSettings, ...Object.entries(settings)]));
+  validateServerProperties(new Map([...oneNodeSettings, ...Object.entries(settings)]));
 
 test("properties files support separators, line continuations, escapes and comments, and the last duplicate wins", () => {
   const text = [
@@ -101,7 +101,7 @@ test("unknown keys cause a warning, except keys of listeners and plug-ins", () =
   assert(!warnings[1]?.includes("did you mean"));
   const settings = new Map([...oneNodeSettings, ["log.retntion.ms", "5"]]);
   assert.throws(
-    () => checkedProperties(settings, { unknownKeys: "refused" }),
+    () => validateServerProperties(settings, { unknownKeys: "refused" }),
     new StartError(`${unknown}; did you mean log.retention.ms?`),
   );
 });
@@ -109,7 +109,7 @@ test("unknown keys cause a warning, except keys of listeners and plug-ins", () =
 test("a misspelled required key is reported with a suggestion", () => {
   const settings = new Map([...oneNodeSettings].filter(([name]) => name !== "controller.listener.names"));
   settings.set("controller.listener.name", "CONTROLLER");
-  assert.throws(() => checkedProperties(settings), {
+  assert.throws(() => validateServerProperties(settings), {
     name: "StartError",
     message: /\ncontroller\.listener\.name is not a configuration key .*; did you mean controller\.listener\.names\?$/,
   });

@@ -6,7 +6,7 @@
  * Invariant: the returned configuration is valid and needs no unsupported feature.
  */
 
-import { nearestKey, StartError } from "@samsa/commands/calling";
+import { findMostSimilarName, StartError } from "@samsa/commands/calling";
 import {
   allowedLocationKeys,
   authorizerKeys,
@@ -18,7 +18,7 @@ import {
   unsupportedFeaturesOf,
 } from "@samsa/metadata/configuration";
 import { checkServerSettings } from "@samsa/servers";
-import { withCurrentKeys } from "./renamed-keys.ts";
+import { replaceDeprecatedKeys } from "./renamed-keys.ts";
 import { replicationFactorMaxOf, samsaKeyNames, scrubConfigOf, sendfileBytesMinOf } from "./samsa-keys.ts";
 
 export interface ServerProperties {
@@ -33,15 +33,15 @@ export function parseOverrides(overrides: readonly string[]): [string, string][]
     if (equals <= 0) throw new StartError(`--override ${override}: expected key=value`);
     return [override.slice(0, equals).trim(), override.slice(equals + 1)];
   });
-  return withCurrentKeys(entries);
+  return replaceDeprecatedKeys(entries);
 }
 
 /** Throws `StartError` with the key, the invalid value and the allowed ones. */
-export function checkedProperties(
+export function validateServerProperties(
   written: ReadonlyMap<string, string>,
   options: { readonly unknownKeys?: "warned of" | "refused" } = {},
 ): ServerProperties {
-  const settings = new Map(withCurrentKeys(written));
+  const settings = new Map(replaceDeprecatedKeys(written));
   const config = BrokerConfig.ofFile(settings);
   const error = config.firstError() ?? unbuilt(config) ?? brokerConfigError(config);
   const unknown = unknownKeys(settings);
@@ -94,7 +94,7 @@ function unknownKeys(settings: ReadonlyMap<string, string>): UnknownKey[] {
     .filter((name) => !keysOfNoTable.includes(listenerKey(name) ?? name))
     .filter((name) => !plugInPrefixes.some((prefix) => name.startsWith(prefix)))
     .map((name) => {
-      const suggestion = nearestKey(name, [...known.keys(), ...keysOfNoTable]);
+      const suggestion = findMostSimilarName(name, [...known.keys(), ...keysOfNoTable]);
       return { name, hint: suggestion === undefined || suggestion === name ? "" : `; did you mean ${suggestion}?` };
     });
 }

@@ -9,7 +9,7 @@ export async function writeProperties(
   settings: Iterable<readonly [string, string]>,
 ): Promise<void> {
   const temporary = `${path}.tmp`;
-  const text = propertiesText([
+  const text = formatProperties([
     `# ${heading}`,
     ...Array.from(settings, ([key, value]): [string, string] => [key, value]),
   ]);
@@ -18,6 +18,6 @@ export async function writeProperties(
 }
 
 /** Strings become comments, pairs become settings. */
-export function propertiesText(lines: readonly (string | [string, string])[]): string {
+export function formatProperties(lines: readonly (string | [string, string])[]): string {
   return `${stringify([...lines], { keySep: "=", lineWidth: null })}\n`;
 }

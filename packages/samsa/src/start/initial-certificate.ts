@@ -26,7 +26,7 @@ export async function makeInitialCertificate(): Promise<InitialCertificate> {
 }
 
 /** The client listener uses TLS; no login is required. */
-export function encryptedListeners(port: number): [string, string][] {
+export function tlsListenerSettings(port: number): [string, string][] {
   return [
     ["listeners", `SSL://127.0.0.1:${port},CONTROLLER://127.0.0.1:0`],
     ["listener.security.protocol.map", "SSL:SSL,CONTROLLER:SSL"],

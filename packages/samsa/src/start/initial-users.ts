@@ -40,7 +40,7 @@ export function settingsForUsers(
 }
 
 /** Returns the client options for the first user's login. */
-export function loginOf(users: Users = {}): Pick<NodeClientOptions, "sasl"> {
+export function firstUserLoginOptions(users: Users = {}): Pick<NodeClientOptions, "sasl"> {
   const [first] = Object.entries(users);
   return first === undefined ? {} : { sasl: { mechanism: "PLAIN", username: first[0], password: first[1] } };
 }

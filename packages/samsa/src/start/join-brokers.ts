@@ -12,7 +12,11 @@ const listenerPort = /:(\d+)(?=\s*(,|$))/g;
  * Returns the configuration file of each broker by its id. Each has a subdirectory in every directory of the request.
  * Only the first one can be a voter, because the votes of one machine would fail together.
  */
-export async function joinBrokers(world: World, request: JoinRequest, count: number): Promise<Map<number, string>> {
+export async function joinBrokersToCluster(
+  world: World,
+  request: JoinRequest,
+  count: number,
+): Promise<Map<number, string>> {
   if (count < 1 || count > brokersMax) throw new StartError(`--brokers ${count}: expected 1 to ${brokersMax}`);
   const [first = ""] = request.directories.map((directory) => resolve(directory));
   if ((await world.files.status(`${first}/meta.properties`)) !== undefined)

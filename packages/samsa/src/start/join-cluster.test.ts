@@ -8,7 +8,7 @@ import { Kafka } from "@samsa/client";
 import { readProperties } from "@samsa/commands/properties";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { makeCertificate } from "../security/make-certificate.ts";
-import { propertiesText } from "../settings/write-properties.ts";
+import { formatProperties } from "../settings/write-properties.ts";
 import { joinCluster } from "./join-cluster.ts";
 import { type RunningNode, startNode } from "./start-node.ts";
 
@@ -47,7 +47,7 @@ const logger = { ...silentLogger, warn: (line: string) => void warnings.push(lin
 
 function joined(name: string, properties: Readonly<Record<string, string>>, overrides: [string, string][] = []) {
   const commandConfig = join(directory, `${name}.properties`);
-  writeFileSync(commandConfig, propertiesText(Object.entries(properties)));
+  writeFileSync(commandConfig, formatProperties(Object.entries(properties)));
   return joinCluster(createRealWorld({ logger }), {
     bootstrap: first.bootstrapServers,
     commandConfig,

@@ -12,16 +12,16 @@ import { describeServers } from "@samsa/commands/servers";
 import type { Logger, World } from "@samsa/env";
 import { BrokerConfig } from "@samsa/metadata/configuration";
 import { randomUuid } from "@samsa/protocol";
-import { freePort } from "@samsa/servers/free-ports";
+import { findFreePort } from "@samsa/servers/free-ports";
 import { isLoopback } from "@samsa/servers/open-listener";
 import { replicationSettings } from "../local-cluster/node-settings.ts";
 import { autoReplicationFactorSetting } from "../settings/one-node-defaults.ts";
-import { resolveAndValidate } from "../settings/read-server-properties.ts";
+import { resolveServerProperties } from "../settings/read-server-properties.ts";
 import { writeProperties } from "../settings/write-properties.ts";
 import { formatStorage } from "../storage/format-storage.ts";
-import { voterFromConfigFile } from "../storage/voter-of-file.ts";
-import { inheritedDefaults, inheritedTableSettings } from "./join-defaults.ts";
-import { checkCertificateHost, joinSecurityOf } from "./join-security.ts";
+import { voterFromConfigFile } from "../storage/voter-from-config-file.ts";
+import { fetchInheritedDefaults, fetchInheritedTableSettings } from "./join-defaults.ts";
+import { checkCertificateHost, resolveJoinSecuritySettings } from "./join-security.ts";
 
 export interface JoinRequest {
   /** Bootstrap servers of the cluster. */
@@ -73,7 +73,7 @@ export async function joinCluster(world: World, request: JoinRequest): Promise<s
   for (const [key, value] of request.overrides)
     if (key.endsWith("listeners")) settings.set(key, value.split(",").filter(isKept).join());
   const others = request.overrides.filter(([key]) => !key.endsWith("listeners"));
-  const { config } = await resolveAndValidate(new Map([...settings, ...others]));
+  const { config } = await resolveServerProperties(new Map([...settings, ...others]));
   await checkCertificateHost(config);
   const format = { config, clusterId, voters: undefined, ignoreFormatted: false, features: new Map<string, number>() };
   await formatStorage(world, format, (line) => world.logger.debug(line));
@@ -124,12 +124,12 @@ async function settingsToJoin(world: World, admin: Admin, request: JoinRequest) 
   const controllerListener = controllers[0]?.name ?? "CONTROLLER";
   const broker = brokers.find(({ isFenced }) => !isFenced)?.id ?? nodeId;
   const overrides = new Map(request.overrides);
-  const security = await joinSecurityOf(admin, broker, { file: request.commandConfig, overrides });
+  const security = await resolveJoinSecuritySettings(admin, broker, { file: request.commandConfig, overrides });
   const isLocal = brokers.every(({ host }) => isLoopback(host));
   const settings = new Map([
     ...security.settings,
-    ...(await inheritedDefaults(admin, broker, overrides)),
-    ...(await inheritedTableSettings(world, admin, { broker, isLocal, overrides })),
+    ...(await fetchInheritedDefaults(admin, broker, overrides)),
+    ...(await fetchInheritedTableSettings(world, admin, { broker, isLocal, overrides })),
     ["node.id", String(nodeId)],
     ["process.roles", request.isController ? "broker,controller" : "broker"],
     ["listeners", await listenersFor(request, isLocal, { ...security, controllerListener })],
@@ -160,10 +160,10 @@ async function listenersFor(
 ): Promise<string> {
   const host = isLocal ? "127.0.0.1" : "";
   const listeners: string[] = [];
-  let next = port ?? (await freePort(host, Math.max(firstPort - 1, ...(siblings?.ports ?? [])) + 1));
+  let next = port ?? (await findFreePort(host, Math.max(firstPort - 1, ...(siblings?.ports ?? [])) + 1));
   for (const name of [...names.listeners, ...(isController ? [names.controllerListener] : [])]) {
     listeners.push(`${name}://${host}:${next}`);
-    next = await freePort(host, next + 1);
+    next = await findFreePort(host, next + 1);
   }
   return listeners.join();
 }

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { tmpdir } from "node:os";
 import { test } from "node:test";
 import { createRealWorld, silentLogger } from "@samsa/env";
-import { inheritedTableSettings } from "./join-defaults.ts";
+import { fetchInheritedTableSettings } from "./join-defaults.ts";
 
 test("a joining node inherits the tables directory only if it also has the broker's samsa.tables.registry", async () => {
   const configs = [
@@ -14,7 +14,7 @@ test("a joining node inherits the tables directory only if it also has the broke
   const warnings: string[] = [];
   const world = createRealWorld({ logger: { ...silentLogger, warn: (message) => warnings.push(message) } });
   const inherited = (overrides: Map<string, string>) =>
-    inheritedTableSettings(world, admin as never, { broker: 1, isLocal: true, overrides });
+    fetchInheritedTableSettings(world, admin as never, { broker: 1, isLocal: true, overrides });
   assert.deepEqual(await inherited(new Map()), new Map());
   assert.match(warnings.join(), /lacks samsa\.tables\.registry/);
   await inherited(new Map([["samsa.tables.location", "s3://lake/tables"]]));

@@ -15,7 +15,7 @@ const sharedKeys: readonly string[] = [
 const tableNameKey = "samsa.table.name";
 
 /** Returns the broker's own values. Cluster-wide ones apply to a new node anyway. */
-export async function inheritedDefaults(admin: Admin, broker: number, overrides: Settings): Promise<Settings> {
+export async function fetchInheritedDefaults(admin: Admin, broker: number, overrides: Settings): Promise<Settings> {
   const [outcome] = await admin.configs.describe([{ type: "broker", name: String(broker) }]);
   if (outcome?.error !== undefined) throw outcome.error;
   const defaults = new Map<string, string>();
@@ -32,7 +32,7 @@ export async function inheritedDefaults(admin: Admin, broker: number, overrides:
  * Returns the broker's folder of tables if it is on this machine. Otherwise warns if the node needs a location: a bucket
  * or a catalog also needs credentials, which no broker reveals.
  */
-export async function inheritedTableSettings(
+export async function fetchInheritedTableSettings(
   { files, logger }: Pick<World, "files" | "logger">,
   admin: Admin,
   { broker, isLocal, overrides }: { readonly broker: number; readonly isLocal: boolean; readonly overrides: Settings },

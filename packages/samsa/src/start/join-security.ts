@@ -7,7 +7,7 @@ import { X509Certificate } from "node:crypto";
 import { isIP } from "node:net";
 import type { Admin } from "@samsa/client";
 import { StartError } from "@samsa/commands/calling";
-import { listOf, readProperties } from "@samsa/commands/properties";
+import { readProperties, splitCommaList } from "@samsa/commands/properties";
 import { createRealWorld, messageOf, silentLogger } from "@samsa/env";
 import {
   BrokerConfig,
@@ -19,11 +19,11 @@ import {
   readListeners,
   usesSasl,
 } from "@samsa/metadata/configuration";
-import { isWildcardAddress, machineNameFor } from "@samsa/servers/machine-name";
+import { isWildcardAddress, resolveMachineName } from "@samsa/servers/machine-name";
 
 type Settings = ReadonlyMap<string, string>;
 
-export interface JoinSecurity {
+export interface JoinSecuritySettings {
   /** The listeners for clients and brokers. */
   readonly listeners: readonly string[];
   readonly settings: Settings;
@@ -61,11 +61,11 @@ const superUsersKey = "super.users";
 const beginsWithOne = (key: string, starts: readonly string[]) => starts.some((start) => key.startsWith(start));
 
 /** `file`: the `--command-config` file. Rejects with `StartError`, which names the missing settings. */
-export async function joinSecurityOf(
+export async function resolveJoinSecuritySettings(
   admin: Admin,
   broker: number,
   { file, overrides }: { readonly file: string | undefined; readonly overrides: Settings },
-): Promise<JoinSecurity> {
+): Promise<JoinSecuritySettings> {
   const described = await settingsOf(admin, broker);
   const all = readListeners(BrokerConfig.ofFile(described));
   const listeners = all.listeners.map(({ name }) => name).filter((name) => !all.controllerListenerNames.includes(name));
@@ -125,7 +125,7 @@ function loginsOf(own: Settings, described: Settings, all: BrokerListeners): [st
   return wanting.flatMap((listener) => {
     const prefix = `listener.name.${listener.toLowerCase()}`;
     const key = "sasl.enabled.mechanisms";
-    const used = [...listOf(described.get(`${prefix}.${key}`) ?? described.get(key)), ...between];
+    const used = [...splitCommaList(described.get(`${prefix}.${key}`) ?? described.get(key)), ...between];
     return Object.entries(loginModules)
       .filter(([mechanism]) => used.includes(mechanism) && isPasswordMechanism(mechanism))
       .map(([mechanism, name]): [string, string] => {
@@ -171,7 +171,7 @@ export async function checkCertificateHost(config: BrokerConfig): Promise<void> 
   });
   if (cert === undefined) return;
   const certificate = new X509Certificate(cert);
-  const machineName = await machineNameFor(config);
+  const machineName = await resolveMachineName(config);
   for (const { host: advertised } of encrypted) {
     const host = isWildcardAddress(advertised) ? machineName : advertised;
     if ((isIP(host) === 0 ? certificate.checkHost(host) : certificate.checkIP(host)) !== undefined) continue;

@@ -3,15 +3,17 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createRealWorld, FileSystemError, silentLogger } from "@samsa/env";
 import { oneNodeSettings } from "../settings/one-node-defaults.ts";
-import { checkedProperties } from "../settings/server-properties.ts";
-import { explainFailures } from "./start-failure.ts";
+import { validateServerProperties } from "../settings/server-properties.ts";
+import { explainStartFailures } from "./start-failure.ts";
 
 const world = createRealWorld({ logger: silentLogger });
-const { config } = checkedProperties(new Map([...oneNodeSettings, ["log.dirs", "/x,/x/inner"]]));
+const { config } = validateServerProperties(new Map([...oneNodeSettings, ["log.dirs", "/x,/x/inner"]]));
 
 async function messageOf(options: { code: string; operation: string; path: string }): Promise<string> {
   const error = new FileSystemError(options);
-  const failed = await explainFailures(world, config, () => Promise.reject(error)).catch((caught: unknown) => caught);
+  const failed = await explainStartFailures(world, config, () => Promise.reject(error)).catch(
+    (caught: unknown) => caught,
+  );
   assert(Error.isError(failed));
   if (failed !== error) assert.equal(failed.cause, error);
   return failed.message;
@@ -35,7 +37,7 @@ test("a file system error in a log directory is reported with the directory, the
     assert.equal(await messageOf({ operation, path, code }), `The log directory ${sentence}`);
 });
 
-test("explainFailures passes unknown errors through unchanged", async () => {
+test("explainStartFailures passes unknown errors through unchanged", async () => {
   assert.equal(await messageOf({ operation: "read", path: "/x/a", code: "EIO" }), "read /x/a: EIO");
   assert.equal(await messageOf({ operation: "read", path: "/xy", code: "EACCES" }), "read /xy: EACCES");
 });

@@ -10,7 +10,7 @@ import { metadataLogDirectory } from "../settings/node-config.ts";
 /**
  * Returns the result of `work`. Errors with a known explanation are replaced by a `StartError`. `config` must be valid.
  */
-export async function explainFailures<T>(world: World, config: BrokerConfig, work: () => Promise<T>): Promise<T> {
+export async function explainStartFailures<T>(world: World, config: BrokerConfig, work: () => Promise<T>): Promise<T> {
   try {
     return await work();
   } catch (error) {

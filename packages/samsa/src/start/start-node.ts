@@ -10,23 +10,29 @@ import { checkCall } from "@samsa/client/internals";
 import { StartError } from "@samsa/commands/calling";
 import { formatAddress } from "@samsa/commands/terminal";
 import { createRealWorld, type Logger, realNowMs, type World, wallClockUnderFakeTimers } from "@samsa/env";
-import { addressKeys, metricsKeys, metricsSettingsOf, NodeServers, serverTable } from "@samsa/servers";
-import { createLogLines } from "@samsa/servers/log-lines";
-import { machineNameFor } from "@samsa/servers/machine-name";
+import {
+  metricsSettingKeys,
+  metricsSettingsOf,
+  SidecarServers,
+  serverAddressKeys,
+  serverDefinitions,
+} from "@samsa/servers";
+import { createLogWriter } from "@samsa/servers/log-lines";
+import { resolveMachineName } from "@samsa/servers/machine-name";
 import { openMonitoringPort } from "@samsa/servers/open-watch-port";
 import { functions } from "../generated/calls.ts";
-import { nodeConfigOf } from "../settings/node-config.ts";
+import { buildNodeConfig } from "../settings/node-config.ts";
 import { oneReplicaSettings } from "../settings/one-node-defaults.ts";
 import { openAccessWarnings } from "../settings/open-access.ts";
-import { resolveAndValidate } from "../settings/read-server-properties.ts";
-import { checkedProperties } from "../settings/server-properties.ts";
-import { prepareDirectories } from "../storage/prepare-directories.ts";
+import { resolveServerProperties } from "../settings/read-server-properties.ts";
+import { validateServerProperties } from "../settings/server-properties.ts";
+import { prepareLogDirectories } from "../storage/prepare-directories.ts";
 import { makeTemporaryDirectory } from "../storage/temporary-directory.ts";
-import { encryptedListeners, type InitialCertificate, makeInitialCertificate } from "./initial-certificate.ts";
+import { type InitialCertificate, makeInitialCertificate, tlsListenerSettings } from "./initial-certificate.ts";
 import { createInitialTopics } from "./initial-topics.ts";
-import { addScramUsers, loginOf, settingsForUsers } from "./initial-users.ts";
+import { addScramUsers, firstUserLoginOptions, settingsForUsers } from "./initial-users.ts";
 import type { NodeClientOptions } from "./node-client-options.ts";
-import { explainFailures } from "./start-failure.ts";
+import { explainStartFailures } from "./start-failure.ts";
 
 export interface StartNodeOptions {
   /** The port for clients on 127.0.0.1; a free one by default. For other listeners, set the property `listeners`. */
@@ -101,8 +107,10 @@ export interface RunningNode extends AsyncDisposable {
 function requestedServers(options: StartNodeOptions): readonly string[] {
   const { properties = {}, consolePort = -1 } = options;
   const flags = new Map(Object.entries({ ...options, ...(consolePort >= 0 && { console: true }) }));
-  return serverTable
-    .filter((server) => flags.get(server.name) === true || Number(properties[addressKeys(server).port] ?? -1) >= 0)
+  return serverDefinitions
+    .filter(
+      (server) => flags.get(server.name) === true || Number(properties[serverAddressKeys(server).port] ?? -1) >= 0,
+    )
     .map(({ name }) => name);
 }
 
@@ -134,11 +142,11 @@ function settingsOf(
     ["group.initial.rebalance.delay.ms", "0"],
     // Tests rely on the replicas that they have assigned.
     ["samsa.balancer.enable", "false"],
-    ...serverTable.map((server) => [addressKeys(server).port, hasPort(server.name) ? "0" : "-1"] as const),
-    ...(consolePort === undefined ? [] : [[addressKeys({ name: "console" }).port, String(consolePort)] as const]),
-    [metricsKeys.port, String(metricsPort)],
+    ...serverDefinitions.map((server) => [serverAddressKeys(server).port, hasPort(server.name) ? "0" : "-1"] as const),
+    ...(consolePort === undefined ? [] : [[serverAddressKeys({ name: "console" }).port, String(consolePort)] as const]),
+    [metricsSettingKeys.port, String(metricsPort)],
     ...oneReplicaSettings,
-    ...(certificate === undefined ? [] : [...encryptedListeners(port), ...certificate.settings]),
+    ...(certificate === undefined ? [] : [...tlsListenerSettings(port), ...certificate.settings]),
     ...(users === undefined ? [] : settingsForUsers(users, { port, isEncrypted: certificate !== undefined })),
     ...Object.entries(properties),
   ]);
@@ -147,12 +155,14 @@ function settingsOf(
 /** Servers are other processes, and a node that followed a test's fake `Date` would reject their timestamps. */
 function worldFor(settings: ReadonlyMap<string, string>, logger: Logger): World {
   const world = createRealWorld({ logger });
-  const hasWriter = serverTable.some((server) => server.actsAsNode && settings.get(addressKeys(server).port) !== "-1");
+  const hasWriter = serverDefinitions.some(
+    (server) => server.actsAsNode && settings.get(serverAddressKeys(server).port) !== "-1",
+  );
   return { ...world, clock: { ...world.clock, nowMs: hasWriter ? realNowMs : wallClockUnderFakeTimers() } };
 }
 
 const warningsOnly = (): Logger =>
-  createLogLines({
+  createLogWriter({
     level: "warn",
     format: "pretty",
     colors: false,
@@ -177,23 +187,23 @@ export async function startNode(options: StartNodeOptions = {}): Promise<Running
   try {
     const certificate = options.tls === true ? await makeInitialCertificate() : undefined;
     const requested = settingsOf(options, directory, certificate);
-    const { config, warnings } = await resolveAndValidate(requested, (settings) =>
-      checkedProperties(settings, { unknownKeys: "refused" }),
+    const { config, warnings } = await resolveServerProperties(requested, (settings) =>
+      validateServerProperties(settings, { unknownKeys: "refused" }),
     );
     for (const warning of [...warnings, ...openAccessWarnings(config)]) logger.warn(warning);
     const world = worldFor(requested, logger);
-    const servers = new NodeServers({
+    const servers = new SidecarServers({
       ...{ world, config, log: undefined },
       requested: requestedServers(options),
       folder: temporary?.siblingPath ?? `${resolve(directory)}-servers`,
       howToSet: (setting) => `the property ${setting}`,
     });
     const nodeConfig = {
-      ...nodeConfigOf(config, await machineNameFor(config), servers.tablesLocation),
+      ...buildNodeConfig(config, await resolveMachineName(config), servers.tablesLocation),
       describeServers: () => servers.describe(),
     };
-    const node = await explainFailures(world, config, async () => {
-      await prepareDirectories(world, config, { formatEmpty: true, configFile: undefined });
+    const node = await explainStartFailures(world, config, async () => {
+      await prepareLogDirectories(world, config, { formatEmpty: true, configFile: undefined });
       const created = await createNode(world, nodeConfig);
       await created.start();
       return created;
@@ -206,7 +216,11 @@ export async function startNode(options: StartNodeOptions = {}): Promise<Running
     await createInitialTopics(node, topics).catch(orStop);
     const broker = node.listeners.find(({ name }) => name === nodeConfig.interBrokerListenerName);
     const bootstrapServers = broker === undefined ? "" : formatAddress(broker.advertised);
-    const clientOptions = { brokers: bootstrapServers, ...certificate?.clientOptions, ...loginOf(options.users) };
+    const clientOptions = {
+      brokers: bootstrapServers,
+      ...certificate?.clientOptions,
+      ...firstUserLoginOptions(options.users),
+    };
     if (options.users !== undefined) await addScramUsers(clientOptions, options.users).catch(orStop);
     await servers.start(node).catch(orStop);
     const { urls } = servers;

@@ -5,21 +5,25 @@
 import { existsSync } from "node:fs";
 import { readProperties, withAllowedOAuthUrls } from "@samsa/commands/properties";
 import { tablesLocationKey } from "@samsa/servers";
-import { clusterIdOfEnvironment, type Environment, environmentSettings } from "../settings/environment-settings.ts";
-import { withJaasFile } from "../settings/jaas-file.ts";
+import {
+  clusterIdFromEnvironment,
+  type Environment,
+  settingsFromEnvironment,
+} from "../settings/environment-settings.ts";
+import { withJaasFileSettings } from "../settings/jaas-file.ts";
 import { oneNodeSettings, oneNodeSettingsForPort } from "../settings/one-node-defaults.ts";
-import { resolveAndValidate } from "../settings/read-server-properties.ts";
-import { withCurrentKeys } from "../settings/renamed-keys.ts";
+import { resolveServerProperties } from "../settings/read-server-properties.ts";
+import { replaceDeprecatedKeys } from "../settings/renamed-keys.ts";
 import { isDiskless } from "../settings/samsa-keys.ts";
 import { secretFileSettings } from "../settings/secret-files.ts";
-import { checkedProperties, parseOverrides, type ServerProperties } from "../settings/server-properties.ts";
-import { parseFormatOptions } from "../storage/format-request.ts";
-import type { PrepareOptions } from "../storage/prepare-directories.ts";
+import { parseOverrides, type ServerProperties, validateServerProperties } from "../settings/server-properties.ts";
+import { parseStorageFormatOptions } from "../storage/format-request.ts";
+import type { PrepareDirectoriesOptions } from "../storage/prepare-directories.ts";
 
 /** Where users mount their configuration file in Apache Kafka's Docker image. */
 const mountedFile = "/mnt/shared/config/server.properties";
 
-export interface SettingsRequest {
+export interface StartSettingsSources {
   readonly file: string | undefined;
   readonly overrides: readonly string[];
   /** Undefined if environment variables are ignored. */
@@ -31,12 +35,12 @@ export interface SettingsRequest {
 }
 
 /** Rejects with `StartError`. */
-export async function startSettings(
-  request: SettingsRequest,
-): Promise<ServerProperties & { readonly prepare: PrepareOptions }> {
+export async function loadStartSettings(
+  request: StartSettingsSources,
+): Promise<ServerProperties & { readonly prepare: PrepareDirectoriesOptions }> {
   const { environment, overrides } = request;
   const file = request.file ?? (environment !== undefined && existsSync(mountedFile) ? mountedFile : undefined);
-  const ofFile = file === undefined ? undefined : new Map(withCurrentKeys(readProperties(file)));
+  const ofFile = file === undefined ? undefined : new Map(replaceDeprecatedKeys(readProperties(file)));
   const ofOneNode = request.port === undefined ? oneNodeSettings : oneNodeSettingsForPort(request.port);
   const settings = environment === undefined ? (ofFile ?? ofOneNode) : settingsOfContainer(environment, ofFile);
   const overridden = new Map(parseOverrides(overrides));
@@ -50,20 +54,22 @@ export async function startSettings(
   }
   const formatArguments = environment?.STORAGE_FORMAT_ARGS;
   return {
-    ...(await resolveAndValidate(written, (all) => checkedProperties(withJaasFile(all, request.javaOptions)))),
+    ...(await resolveServerProperties(written, (all) =>
+      validateServerProperties(withJaasFileSettings(all, request.javaOptions)),
+    )),
     // The volume of a new container is formatted automatically, because nobody can do it before the start.
     prepare: {
       formatEmpty: file === undefined || environment !== undefined || isDiskless(written),
       configFile: file,
-      clusterId: environment === undefined ? undefined : clusterIdOfEnvironment(environment),
-      format: formatArguments === undefined ? undefined : parseFormatOptions(formatArguments),
+      clusterId: environment === undefined ? undefined : clusterIdFromEnvironment(environment),
+      format: formatArguments === undefined ? undefined : parseStorageFormatOptions(formatArguments),
     },
   };
 }
 
 /** Like Apache Kafka's image, reads keystores only if a listener uses TLS. */
 function settingsOfContainer(environment: Environment, file: ReadonlyMap<string, string> | undefined) {
-  const settings = new Map(withCurrentKeys(environmentSettings(environment, file)));
+  const settings = new Map(replaceDeprecatedKeys(settingsFromEnvironment(environment, file)));
   const isEncrypted = ["listeners", "advertised.listeners", "listener.security.protocol.map"].some((key) =>
     settings.get(key)?.includes("SSL"),
   );

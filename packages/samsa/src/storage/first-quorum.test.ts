@@ -3,13 +3,13 @@ import assert from "node:assert/strict";
 import { hostname } from "node:os";
 import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
-import { checkedProperties } from "../settings/server-properties.ts";
+import { validateServerProperties } from "../settings/server-properties.ts";
 import { refuseOtherControllers } from "./first-quorum.ts";
-import { parseFormatOptions } from "./format-request.ts";
-import { prepareDirectories } from "./prepare-directories.ts";
+import { parseStorageFormatOptions } from "./format-request.ts";
+import { prepareLogDirectories } from "./prepare-directories.ts";
 
 const configFor = (settings: Record<string, string>) =>
-  checkedProperties(
+  validateServerProperties(
     new Map(
       Object.entries({
         "node.id": "1",
@@ -52,14 +52,14 @@ test("explicit storage format options override the check of the bootstrap server
   const simulation = createSimulation({ seed: 1 });
   const world = simulation.world("host");
   const prepare = (directory: string, options: string) =>
-    prepareDirectories(
+    prepareLogDirectories(
       world,
       configFor({
         listeners: "PLAINTEXT://127.0.0.1:9092,CONTROLLER://127.0.0.1:9093",
         "log.dirs": directory,
         "controller.quorum.bootstrap.servers": "kafka-1:9093,kafka-2:9093",
       }),
-      { formatEmpty: true, configFile: undefined, format: parseFormatOptions(options) },
+      { formatEmpty: true, configFile: undefined, format: parseStorageFormatOptions(options) },
     );
   const work = async () => {
     await prepare("/alone", " --standalone  --feature share.version=1 ");
@@ -69,5 +69,5 @@ test("explicit storage format options override the check of the bootstrap server
     await assert.rejects(prepare("/none", ""), /you must specify one of the following/);
   };
   await simulation.settle(work(), { eventsMax: 10_000 });
-  assert.throws(() => parseFormatOptions("--stand-alone"), { name: "StartError", message: /stand-alone/ });
+  assert.throws(() => parseStorageFormatOptions("--stand-alone"), { name: "StartError", message: /stand-alone/ });
 });

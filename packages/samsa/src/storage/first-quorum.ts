@@ -14,7 +14,7 @@ interface Server {
 }
 
 /** Returns the first of `controller.quorum.bootstrap.servers` that is not this node. */
-export async function otherController(
+export async function findOtherController(
   config: BrokerConfig,
   addressesOf = resolvedAddresses,
 ): Promise<Server | undefined> {
@@ -25,7 +25,7 @@ export async function otherController(
 
 /** Throws `StartError` if `controller.quorum.bootstrap.servers` names other nodes. */
 export async function refuseOtherControllers(config: BrokerConfig, addressesOf = resolvedAddresses): Promise<void> {
-  const server = await otherController(config, addressesOf);
+  const server = await findOtherController(config, addressesOf);
   if (server !== undefined) {
     throw new StartError(
       `controller.quorum.bootstrap.servers contains ${server.host}:${server.port}, which is not this node, so this controller cannot determine ` +

@@ -5,11 +5,11 @@ import type { World } from "@samsa/env";
 import { lowestMetadataVersion } from "@samsa/metadata";
 import type { BrokerConfig } from "@samsa/metadata/configuration";
 import { kafkaReleases, levelsOfRelease, metadataFeature, metadataVersionName } from "@samsa/metadata/releases";
-import type { FormatRequest } from "./format-storage.ts";
+import type { StorageFormatRequest } from "./format-storage.ts";
 import { parseInitialVoters } from "./initial-voters.ts";
-import { scramUser } from "./scram-users.ts";
+import { parseScramUserRecord } from "./scram-users.ts";
 
-export interface FormatOptions {
+export interface StorageFormatOptions {
   readonly standalone?: boolean | undefined;
   /** False for --no-initial-controllers. */
   readonly initialControllers?: string | boolean | undefined;
@@ -20,18 +20,18 @@ export interface FormatOptions {
 }
 
 /** Throws `StartError`. */
-export function formatRequest(
+export function buildStorageFormatRequest(
   world: World,
   node: { readonly config: BrokerConfig; readonly clusterId: string },
-  options: FormatOptions,
-): FormatRequest {
+  options: StorageFormatOptions,
+): StorageFormatRequest {
   const voters = votersOf(node.config, options);
   const isDynamic = voters !== undefined || options.initialControllers === false;
   return {
     ...node,
     voters,
     ignoreFormatted: options.ignoreFormatted === true,
-    users: (options.addScram ?? []).map((text) => scramUser(text, world.random)),
+    users: (options.addScram ?? []).map((text) => parseScramUserRecord(text, world.random)),
     features: new Map([...levelsOf(options.releaseVersion), ...featureLevels(options.feature ?? [], isDynamic)]),
   };
 }
@@ -42,7 +42,7 @@ const several = { type: "string", multiple: true } as const;
  * Parses options as typed on the command line, for example `--standalone --feature share.version=1`. Throws
  * `StartError`.
  */
-export function parseFormatOptions(text: string): FormatOptions {
+export function parseStorageFormatOptions(text: string): StorageFormatOptions {
   try {
     const { values } = parseArgs({
       args: text.split(/\s+/).filter((word) => word !== ""),
@@ -68,7 +68,10 @@ export function parseFormatOptions(text: string): FormatOptions {
   }
 }
 
-function votersOf(config: BrokerConfig, { standalone, initialControllers }: FormatOptions): FormatRequest["voters"] {
+function votersOf(
+  config: BrokerConfig,
+  { standalone, initialControllers }: StorageFormatOptions,
+): StorageFormatRequest["voters"] {
   const isController = config.list("process.roles").includes("controller");
   const hasStaticVoters = config.list("controller.quorum.voters").length > 0;
   if (standalone === true && !isController) throw new StartError("You can only use --standalone on a controller.");

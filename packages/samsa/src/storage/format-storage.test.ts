@@ -7,14 +7,17 @@ import { readMetaProperties } from "@samsa/log";
 import { metadataRecordSerde } from "@samsa/metadata";
 import { readBootstrapCheckpoint } from "@samsa/raft";
 import { oneNodeSettings } from "../settings/one-node-defaults.ts";
-import { checkedProperties } from "../settings/server-properties.ts";
-import { type FormatRequest, formatStorage } from "./format-storage.ts";
-import { initialVotersText, parseInitialVoters } from "./initial-voters.ts";
-import { prepareDirectories } from "./prepare-directories.ts";
+import { validateServerProperties } from "../settings/server-properties.ts";
+import { formatStorage, type StorageFormatRequest } from "./format-storage.ts";
+import { formatInitialVoters, parseInitialVoters } from "./initial-voters.ts";
+import { prepareLogDirectories } from "./prepare-directories.ts";
 
 const configWith = (settings: Record<string, string>) =>
-  checkedProperties(new Map([...oneNodeSettings, ...Object.entries(settings)])).config;
-const requestFor = (settings: Record<string, string>, more: Partial<FormatRequest> = {}): FormatRequest => ({
+  validateServerProperties(new Map([...oneNodeSettings, ...Object.entries(settings)])).config;
+const requestFor = (
+  settings: Record<string, string>,
+  more: Partial<StorageFormatRequest> = {},
+): StorageFormatRequest => ({
   config: configWith(settings),
   clusterId: "MkU3OEVBNTcwNTJENDM2Qk",
   voters: "standalone",
@@ -74,7 +77,7 @@ test("with --initial-controllers, each listed node gets its directory id from th
   const ids = ["lbHplrggQCCqJvuSEr6Fnw", "uDbUF5egIW_PTq71tZCcXA"];
   const list = `1@one:9093:${ids[0]},2@[::1]:9094:${ids[1]}`;
   const voters = parseInitialVoters(list, "CONTROLLER");
-  assert.equal(initialVotersText(voters), list);
+  assert.equal(formatInitialVoters(voters), list);
   const lines = await inSimulation(async (world, print) => {
     for (const nodeId of [1, 2, 3]) {
       const settings = { "log.dirs": `/d${nodeId}`, "node.id": String(nodeId) };
@@ -161,7 +164,7 @@ const withoutFile = { formatEmpty: true, configFile: undefined };
 test("start suggests storage format for unformatted storage, or formats it if there is no configuration file", async () => {
   await inSimulation(async (world, print) => {
     const strict = { formatEmpty: false, configFile: "my.properties" };
-    await assert.rejects(prepareDirectories(world, configWith({ "log.dirs": "/d1" }), strict), (error: Error) => {
+    await assert.rejects(prepareLogDirectories(world, configWith({ "log.dirs": "/d1" }), strict), (error: Error) => {
       assert.match(error.message, /No readable meta\.properties files found: \/d1 is not formatted/);
       assert.match(error.message, / storage format --config my\.properties --cluster-id .* --standalone$/);
       return true;
@@ -169,7 +172,7 @@ test("start suggests storage format for unformatted storage, or formats it if th
     await formatStorage(world, requestFor({ "log.dirs": "/d1" }), print);
     // The disk of /d2 may not be mounted: files written there now would be hidden, or hide its data.
     await world.files.makeDirectory("/d2");
-    await assert.rejects(prepareDirectories(world, configWith(twoDirectories), strict), (error: Error) => {
+    await assert.rejects(prepareLogDirectories(world, configWith(twoDirectories), strict), (error: Error) => {
       assert.match(
         error.message,
         /^No meta\.properties found in \/d2, while .* cluster MkU3OEVBNTcwNTJENDM2Qk\. Is its disk/,
@@ -181,9 +184,9 @@ test("start suggests storage format for unformatted storage, or formats it if th
       return true;
     });
     assert.deepEqual(await world.files.list("/d2"), []);
-    await prepareDirectories(world, configWith(twoDirectories), withoutFile);
+    await prepareLogDirectories(world, configWith(twoDirectories), withoutFile);
     assert.equal((await readMetaProperties(world, "/d2"))?.clusterId, "MkU3OEVBNTcwNTJENDM2Qk");
-    await prepareDirectories(world, configWith({ "log.dirs": "/e" }), withoutFile);
+    await prepareLogDirectories(world, configWith({ "log.dirs": "/e" }), withoutFile);
     assert.equal((await readMetaProperties(world, "/e"))?.nodeId, 1);
   });
 });
@@ -193,7 +196,7 @@ test("start without a configuration file formats a directory only if it is empty
     await world.files.makeDirectory("/fresh");
     for (const name of [".gitkeep", "bootstrap.checkpoint", "meta.properties.tmp"])
       await world.files.replace(`/fresh/${name}`, "");
-    await prepareDirectories(world, configWith({ "log.dirs": "/fresh" }), withoutFile);
+    await prepareLogDirectories(world, configWith({ "log.dirs": "/fresh" }), withoutFile);
     for (const path of [
       "/own/photo.jpg",
       "/lost/__cluster_metadata-0/00000000000000000000.log",
@@ -202,13 +205,16 @@ test("start without a configuration file formats a directory only if it is empty
       const directory = path.slice(0, path.indexOf("/", 1));
       await world.files.makeDirectory(path.slice(0, path.lastIndexOf("/")));
       await world.files.replace(path, "x");
-      await assert.rejects(prepareDirectories(world, configWith({ "log.dirs": directory }), withoutFile), {
+      await assert.rejects(prepareLogDirectories(world, configWith({ "log.dirs": directory }), withoutFile), {
         name: "StartError",
         message: new RegExp(`^The log directory ${directory} is not empty \\(${path.split("/")[2]}\\) and has no meta`),
       });
-      await assert.rejects(prepareDirectories(world, configWith({ "log.dirs": `/fresh,${directory}` }), withoutFile), {
-        message: /is not empty|^Found unexpected metadata location/,
-      });
+      await assert.rejects(
+        prepareLogDirectories(world, configWith({ "log.dirs": `/fresh,${directory}` }), withoutFile),
+        {
+          message: /is not empty|^Found unexpected metadata location/,
+        },
+      );
     }
   });
 });
@@ -217,9 +223,9 @@ test("start fails if the metadata log is in a directory other than metadata.log.
   await inSimulation(async (world, print) => {
     const strict = { formatEmpty: false, configFile: "my.properties" };
     await formatStorage(world, requestFor(twoDirectories), print);
-    await prepareDirectories(world, configWith(twoDirectories), strict);
+    await prepareLogDirectories(world, configWith(twoDirectories), strict);
     for (const moved of [{ "log.dirs": "/d2,/d1" }, { ...twoDirectories, "metadata.log.dir": "/d2" }])
-      await assert.rejects(prepareDirectories(world, configWith(moved), strict), {
+      await assert.rejects(prepareLogDirectories(world, configWith(moved), strict), {
         name: "StartError",
         message:
           /^Found unexpected metadata location in data directory \/d1\/__cluster_metadata-0 \(the configured metadata directory is \/d2\)/,
@@ -234,7 +240,7 @@ test("an unreadable log directory fails the start only if it is the metadata dir
   const strict = { formatEmpty: false, configFile: "my.properties" };
   const apart = { "log.dirs": "/d2,/d3", "metadata.log.dir": "/d1" };
   await settle(formatStorage(world, requestFor(apart), () => {}));
-  const prepare = () => settle(prepareDirectories(world, configWith(apart), strict));
+  const prepare = () => settle(prepareLogDirectories(world, configWith(apart), strict));
   const fail = (under: string) => simulation.files("host").fail({ operations: ["status", "read"], under });
   const first = fail("/d2");
   await prepare();

@@ -12,11 +12,16 @@ import type { BrokerConfig } from "@samsa/metadata/configuration";
 import { metadataVersionName } from "@samsa/metadata/releases";
 import { configResourceType, randomUuid } from "@samsa/protocol";
 import { formatMetadataDirectory, type InitialVoter, writeInitialVoters } from "@samsa/raft";
-import { machineNameFor } from "@samsa/servers/machine-name";
+import { resolveMachineName } from "@samsa/servers/machine-name";
 import { controllerEndpoints, metadataLogDirectory } from "../settings/node-config.ts";
-import { checkDirectoriesReadable, clusterIdOf, type FoundDirectory, findDirectories } from "./log-directories.ts";
+import {
+  checkDirectoriesReadable,
+  clusterIdOfDirectories,
+  type InspectedLogDirectory,
+  inspectLogDirectories,
+} from "./log-directories.ts";
 
-export interface FormatRequest {
+export interface StorageFormatRequest {
   readonly config: BrokerConfig;
   readonly clusterId: string;
   /**
@@ -35,20 +40,20 @@ export interface FormatRequest {
 /** Reports its progress line by line. Throws `StartError`. */
 export async function formatStorage(
   world: World,
-  request: FormatRequest,
+  request: StorageFormatRequest,
   print: (line: string) => void,
 ): Promise<void> {
   const { config, clusterId } = request;
   const nodeId = config.number("node.id");
   const records = [...bootstrapRecords(request.features), ...(request.users ?? []), ...balancerRecords(config)];
-  const directories = await findDirectories(world, config);
+  const directories = await inspectLogDirectories(world, config);
   checkDirectoriesReadable(directories);
   const formatted = directories.filter(({ properties }) => properties !== undefined);
   if (!request.ignoreFormatted && formatted[0] !== undefined)
     throw new StartError(
       `Log directory ${formatted[0].path} is already formatted. Use --ignore-formatted to ignore this directory and format the others.`,
     );
-  clusterIdOf(formatted, nodeId, clusterId);
+  clusterIdOfDirectories(formatted, nodeId, clusterId);
   const fresh = directories.filter((directory) => directory.properties === undefined);
   if (fresh.length === 0) {
     print("All of the log directories are already formatted.");
@@ -60,8 +65,8 @@ export async function formatStorage(
 
 async function formatDirectory(
   world: World,
-  { config, clusterId, voters }: FormatRequest,
-  { path }: FoundDirectory,
+  { config, clusterId, voters }: StorageFormatRequest,
+  { path }: InspectedLogDirectory,
   records: readonly MetadataRecord[],
   print: (line: string) => void,
 ): Promise<void> {
@@ -84,7 +89,7 @@ async function formatDirectory(
   });
   if (ofMetadata && voters !== undefined) {
     const alone = async () => [
-      { nodeId, directoryId, endpoints: controllerEndpoints(config, await machineNameFor(config)) },
+      { nodeId, directoryId, endpoints: controllerEndpoints(config, await resolveMachineName(config)) },
     ];
     await writeInitialVoters(world, path, voters === "standalone" ? await alone() : voters);
   }

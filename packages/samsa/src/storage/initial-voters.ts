@@ -22,7 +22,7 @@ export function parseInitialVoters(text: string, listener: string): InitialVoter
   return voters;
 }
 
-export function initialVotersText(voters: readonly InitialVoter[]): string {
+export function formatInitialVoters(voters: readonly InitialVoter[]): string {
   return voters
     .map(({ nodeId, directoryId, endpoints: [endpoint] }) => {
       const host = endpoint?.host ?? "";

@@ -13,7 +13,7 @@ import { metadataLogDirectory } from "../settings/node-config.ts";
 /** Located above the directories of the nodes of one cluster (`samsa start --brokers`). */
 export const clusterFileName = "cluster.properties";
 
-export interface FoundDirectory {
+export interface InspectedLogDirectory {
   readonly path: string;
   readonly exists: boolean;
   /** Undefined if the directory is not formatted or cannot be read. */
@@ -23,12 +23,12 @@ export interface FoundDirectory {
 }
 
 /** Returns all log directories and the metadata log directory, without duplicates, sorted. */
-export async function findDirectories(world: World, config: BrokerConfig): Promise<FoundDirectory[]> {
+export async function inspectLogDirectories(world: World, config: BrokerConfig): Promise<InspectedLogDirectory[]> {
   const paths = new Set([...logDirectories(config).map((path) => resolve(path)), metadataLogDirectory(config)]);
   return Promise.all([...paths].sort().map((path) => findDirectory(world, path)));
 }
 
-async function findDirectory(world: World, path: string): Promise<FoundDirectory> {
+async function findDirectory(world: World, path: string): Promise<InspectedLogDirectory> {
   try {
     const status = await world.files.status(path);
     if (status === undefined) return { path, exists: false, properties: undefined, failure: undefined };
@@ -41,7 +41,7 @@ async function findDirectory(world: World, path: string): Promise<FoundDirectory
 }
 
 /** Throws the `FileSystemError` of the first directory that could not be read. */
-export function checkDirectoriesReadable(directories: readonly FoundDirectory[]): void {
+export function checkDirectoriesReadable(directories: readonly InspectedLogDirectory[]): void {
   for (const { failure } of directories) if (failure !== undefined) throw failure;
 }
 
@@ -49,8 +49,8 @@ export function checkDirectoriesReadable(directories: readonly FoundDirectory[])
  * Returns the cluster id of the formatted directories. Throws `StartError` if they belong to different clusters, or to
  * another node.
  */
-export function clusterIdOf(
-  directories: readonly FoundDirectory[],
+export function clusterIdOfDirectories(
+  directories: readonly InspectedLogDirectory[],
   nodeId: number,
   expectedClusterId?: string,
 ): string | undefined {

@@ -6,24 +6,24 @@
  */
 import { resolve } from "node:path";
 import { commandPrefix, StartError, shellQuote } from "@samsa/commands/calling";
-import { disklessCacheMarkName, type World } from "@samsa/env";
+import { disklessCacheMarkerFile, type World } from "@samsa/env";
 import { bootstrapCheckpointName, makeLogDirectory, metadataLogDirectoryName, writeMetaProperties } from "@samsa/log";
 import { type BrokerConfig, logDirectories } from "@samsa/metadata/configuration";
 import { randomUuid } from "@samsa/protocol";
 import { metadataLogDirectory } from "../settings/node-config.ts";
-import { disklessKey, isDiskless } from "../settings/samsa-keys.ts";
-import { otherController, refuseOtherControllers } from "./first-quorum.ts";
-import { type FormatOptions, formatRequest } from "./format-request.ts";
+import { disklessEnableKey, isDiskless } from "../settings/samsa-keys.ts";
+import { findOtherController, refuseOtherControllers } from "./first-quorum.ts";
+import { buildStorageFormatRequest, type StorageFormatOptions } from "./format-request.ts";
 import { formatStorage } from "./format-storage.ts";
 import {
   checkDirectoriesReadable,
   clusterFileName,
-  clusterIdOf,
-  type FoundDirectory,
-  findDirectories,
+  clusterIdOfDirectories,
+  type InspectedLogDirectory,
+  inspectLogDirectories,
 } from "./log-directories.ts";
 
-export interface PrepareOptions {
+export interface PrepareDirectoriesOptions {
   /** Format the directories if none of them is formatted yet. */
   readonly formatEmpty: boolean;
   /** The path for the command in the error message. */
@@ -34,21 +34,25 @@ export interface PrepareOptions {
    */
   readonly clusterId?: string | undefined;
   /** The options of `storage format`. If undefined, a controller becomes the only voter. */
-  readonly format?: FormatOptions | undefined;
+  readonly format?: StorageFormatOptions | undefined;
 }
 
 /** Throws `StartError`, or `LogDirectoryError` for a corrupt meta.properties. */
-export async function prepareDirectories(world: World, config: BrokerConfig, options: PrepareOptions): Promise<void> {
-  const directories = await findDirectories(world, config);
+export async function prepareLogDirectories(
+  world: World,
+  config: BrokerConfig,
+  options: PrepareDirectoriesOptions,
+): Promise<void> {
+  const directories = await inspectLogDirectories(world, config);
   if (world.journal === undefined) await refuseDiskless(world, config, directories);
-  const clusterId = clusterIdOf(directories, config.number("node.id"));
+  const clusterId = clusterIdOfDirectories(directories, config.number("node.id"));
   if (clusterId === undefined && options.formatEmpty) {
     checkDirectoriesReadable(directories);
     for (const directory of directories) await refuseInUse(world, directory);
     await formatFresh(world, config, options);
     return;
   }
-  clusterIdOf(directories, config.number("node.id"), options.clusterId);
+  clusterIdOfDirectories(directories, config.number("node.id"), options.clusterId);
   const metadataDirectory = metadataLogDirectory(config);
   const metadata = directories.filter(({ path }) => path === metadataDirectory);
   const data = dataDirectories(directories, config);
@@ -67,10 +71,15 @@ export async function prepareDirectories(world: World, config: BrokerConfig, opt
 }
 
 /** A cache may be behind its store or ahead of it, and the next diskless start would discard what is written to it. */
-async function refuseDiskless(world: World, config: BrokerConfig, found: readonly FoundDirectory[]): Promise<void> {
-  if (isDiskless(config.layers.fixed)) throw new StartError(`${disklessKey}=true is only supported by samsa start.`);
+async function refuseDiskless(
+  world: World,
+  config: BrokerConfig,
+  found: readonly InspectedLogDirectory[],
+): Promise<void> {
+  if (isDiskless(config.layers.fixed))
+    throw new StartError(`${disklessEnableKey}=true is only supported by samsa start.`);
   for (const { path, exists, failure } of found) {
-    if (!exists || failure !== undefined || !(await world.files.status(`${path}/${disklessCacheMarkName}`))) continue;
+    if (!exists || failure !== undefined || !(await world.files.status(`${path}/${disklessCacheMarkerFile}`))) continue;
     throw new StartError(
       `${path} is the cache of a diskless node. Start with --diskless, or make it an ordinary directory: ${commandPrefix()} remote-storage restore STORE ${shellQuote(path)}`,
     );
@@ -78,7 +87,7 @@ async function refuseDiskless(world: World, config: BrokerConfig, found: readonl
 }
 
 /** Excludes a directory that contains only the metadata log. */
-function dataDirectories(directories: readonly FoundDirectory[], config: BrokerConfig): FoundDirectory[] {
+function dataDirectories(directories: readonly InspectedLogDirectory[], config: BrokerConfig): InspectedLogDirectory[] {
   const paths = new Set(logDirectories(config).map((path) => resolve(path)));
   return directories.filter(({ path }) => paths.has(path));
 }
@@ -86,7 +95,7 @@ function dataDirectories(directories: readonly FoundDirectory[], config: BrokerC
 /** Formats an additional directory of a node that runs without a configuration file. */
 async function join(
   world: World,
-  directory: FoundDirectory,
+  directory: InspectedLogDirectory,
   owner: { readonly clusterId: string; readonly nodeId: number },
 ): Promise<void> {
   const { path } = directory;
@@ -107,7 +116,7 @@ const namesOfFormatting: ReadonlySet<string> = new Set([bootstrapCheckpointName,
  * Refuses a directory that is not empty. Without a configuration file the user has not chosen it explicitly: its files
  * may belong to a project, or to a node that has lost its meta.properties.
  */
-async function refuseInUse(world: World, { path, exists }: FoundDirectory): Promise<void> {
+async function refuseInUse(world: World, { path, exists }: InspectedLogDirectory): Promise<void> {
   if (!exists) return;
   const names = await world.files.list(path);
   const others: string[] = [];
@@ -150,11 +159,15 @@ function mayVoteAlone(config: BrokerConfig): boolean {
   return config.list("process.roles").includes("controller") && config.list("controller.quorum.voters").length === 0;
 }
 
-async function formatFresh(world: World, config: BrokerConfig, options: PrepareOptions): Promise<void> {
+async function formatFresh(world: World, config: BrokerConfig, options: PrepareDirectoriesOptions): Promise<void> {
   const clusterId = options.clusterId ?? randomUuid(world.random.bytes(16));
   const isAlone = options.format === undefined && mayVoteAlone(config);
   if (isAlone) await refuseOtherControllers(config);
-  const request = formatRequest(world, { config, clusterId }, { standalone: isAlone || undefined, ...options.format });
+  const request = buildStorageFormatRequest(
+    world,
+    { config, clusterId },
+    { standalone: isAlone || undefined, ...options.format },
+  );
   await formatStorage(world, request, (line) => world.logger.debug(line));
   world.logger.info("Formatted the empty data directory", {
     directory: metadataLogDirectory(config),
@@ -168,7 +181,7 @@ async function formatHint(
   config: BrokerConfig,
   { clusterId, configFile }: { readonly clusterId: string | undefined; readonly configFile: string | undefined },
 ): Promise<string> {
-  const hasOthers = mayVoteAlone(config) && (await otherController(config)) !== undefined;
+  const hasOthers = mayVoteAlone(config) && (await findOtherController(config)) !== undefined;
   const standalone = hasOthers ? " --no-initial-controllers" : mayVoteAlone(config) ? " --standalone" : "";
   const file = shellQuote(configFile ?? "server.properties");
   const samsa = commandPrefix();

@@ -2,19 +2,25 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
-import { scramUser } from "./scram-users.ts";
+import { parseScramUserRecord } from "./scram-users.ts";
 
 const { random } = createSimulation({ seed: 1 }).world("node");
 
 test("--add-scram accepts a password or a salted password, and matches the example of RFC 7677", () => {
   const salt = "W22ZaJ0SNY7soEsUEjb6gQ==";
   const storedKey = "WG5d8oPm3OtcPnkdi4Uo7BkeZkBFzpcXkuLmtbsT4qY=";
-  const byPassword = scramUser(`SCRAM-SHA-256=[name=user,password="pencil",salt=${salt},iterations=4096]`, random);
+  const byPassword = parseScramUserRecord(
+    `SCRAM-SHA-256=[name=user,password="pencil",salt=${salt},iterations=4096]`,
+    random,
+  );
   assert.equal(byPassword.type, "UserScramCredentialRecord");
   assert(byPassword.type === "UserScramCredentialRecord");
   assert.equal(byPassword.message.storedKey.toString("base64"), storedKey);
   const salted = "xKSVEDI6tPlSysH6mUQZOeeOp01r6B3fcJbodRPcYV0=";
-  assert.deepEqual(scramUser(`SCRAM-SHA-256=[name=user,saltedpassword=${salted},salt=${salt}]`, random), byPassword);
+  assert.deepEqual(
+    parseScramUserRecord(`SCRAM-SHA-256=[name=user,saltedpassword=${salted},salt=${salt}]`, random),
+    byPassword,
+  );
 });
 
 test("an invalid --add-scram value is reported without its secret", () => {
@@ -30,7 +36,7 @@ test("an invalid --add-scram value is reported without its secret", () => {
   ];
   for (const text of wrong)
     assert.throws(
-      () => scramUser(text, random),
+      () => parseScramUserRecord(text, random),
       (error) => String(error).startsWith("StartError: ") && !String(error).includes("secret"),
       text,
     );

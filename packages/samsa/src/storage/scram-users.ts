@@ -14,7 +14,7 @@ const saltBytes = 24;
 const known: readonly string[] = ["name", "password", "saltedpassword", "salt", "iterations"];
 
 /** Throws `StartError`. */
-export function scramUser(text: string, random: Random): MetadataRecord {
+export function parseScramUserRecord(text: string, random: Random): MetadataRecord {
   const [, name = "", inside] = /^\s*([^=]*)=\[(.*)\]\s*$/s.exec(text) ?? [];
   if (inside === undefined) throw new StartError("--add-scram: expected SCRAM-SHA-256=[name=USER,password=PASSWORD].");
   const [mechanism, hash] = [...scramHashes].find(([, each]) => each.name === name) ?? [];
@@ -46,7 +46,7 @@ export function scramUser(text: string, random: Random): MetadataRecord {
 }
 
 /** Creates the user with which a node logs in to other nodes. `mechanism` must be supported. */
-export function scramUserOf(
+export function scramUserRecordForLogin(
   {
     mechanism,
     username,

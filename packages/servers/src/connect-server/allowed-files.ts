@@ -6,7 +6,7 @@ import type { Secrets } from "@samsa/connect";
 import { ConfigurationRefused } from "@samsa/connect/connector";
 
 /** Relative paths in configurations belong to the first folder. A symlink in a folder is followed: its owner has set it. */
-export function allowedPathResolver(folders: readonly string[]): (path: string) => Promise<string> {
+export function createAllowedPathResolver(folders: readonly string[]): (path: string) => Promise<string> {
   const roots = folders.map((folder) => resolve(folder));
   return async (path) => {
     const [first] = roots;
@@ -25,7 +25,7 @@ export function allowedPathResolver(folders: readonly string[]): (path: string) 
 }
 
 /** `files`: paths, or NAME=PATH. Throws `StartError` if a variable is not set or a file cannot be read. */
-export function secretsOf(variables: readonly string[], files: readonly string[]): Secrets {
+export function loadConnectorSecrets(variables: readonly string[], files: readonly string[]): Secrets {
   const values = new Map(
     variables.map((name) => {
       const value = process.env[name];

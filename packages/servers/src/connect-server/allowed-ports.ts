@@ -5,7 +5,7 @@ import { ConfigurationRefused, type ListenAddress } from "@samsa/connect/connect
 const portMax = 65_535;
 
 /** `written`: ports, or HOST:PORT, with an IPv6 address in brackets. Throws `StartError` if one is neither. */
-export function allowedAddressResolver(written: readonly string[]): (port: number) => ListenAddress {
+export function createAllowedAddressResolver(written: readonly string[]): (port: number) => ListenAddress {
   const addresses = new Map(written.map(addressIn).map((address) => [address.port, address]));
   return (port) => {
     const found = addresses.get(port);

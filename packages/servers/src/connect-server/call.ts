@@ -10,17 +10,17 @@ export interface RestResponse {
   readonly location?: string;
 }
 
-export function ok(body: unknown): RestResponse {
+export function okResponse(body: unknown): RestResponse {
   return { status: 200, body };
 }
 
-export const noContent: RestResponse = { status: 204, body: null };
-export const accepted: RestResponse = { status: 202, body: null };
+export const noContentResponse: RestResponse = { status: 204, body: null };
+export const acceptedResponse: RestResponse = { status: 202, body: null };
 
 /** Queries all other workers. Returns the responses of those that respond soon. */
 export type QueryOtherWorkers = <Found>(path: string) => Promise<readonly Found[]>;
 
-export class ConnectCall {
+export class ConnectRestRequest {
   readonly worker: Worker;
   readonly look: QueryOtherWorkers;
   readonly #request: FastifyRequest;
@@ -54,14 +54,14 @@ export class ConnectCall {
   get body(): JsonObject {
     const { body: given } = this.#request;
     // kc sends a configuration to validate as a JSON text within a JSON text.
-    const body = typeof given === "string" ? parsedBody(given) : given;
+    const body = typeof given === "string" ? parseJsonBody(given) : given;
     if (typeof body === "object" && body !== null && !Array.isArray(body)) return asJsonObject(body);
     throw new ConnectError(500, "The request needs a JSON object as its body.");
   }
 }
 
 /** Throws ConnectError. */
-export function parsedBody(text: string): unknown {
+export function parseJsonBody(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch (error) {
@@ -70,7 +70,11 @@ export function parsedBody(text: string): unknown {
   }
 }
 
-export type Method = "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
-export type Route = (method: Method, path: string, respond: (call: ConnectCall) => Promise<RestResponse>) => void;
+export type HttpMethod = "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
+export type AddRoute = (
+  method: HttpMethod,
+  path: string,
+  respond: (call: ConnectRestRequest) => Promise<RestResponse>,
+) => void;
 /** Adds the routes of one subject. */
-export type RegisterRoutes = (route: Route) => void;
+export type RegisterRoutes = (route: AddRoute) => void;

@@ -1,7 +1,7 @@
 /** The Connect worker of a node, and what its connectors may use on the machine. */
-import { listOf } from "@samsa/commands/properties";
-import { defineServer, missingServerIfTopicExists } from "../definition/define-server.ts";
-import { passwordAccess } from "../definition/password-access.ts";
+import { splitCommaList } from "@samsa/commands/properties";
+import { createMissingServerWarning, defineServer } from "../definition/define-server.ts";
+import { passwordAccessRule } from "../definition/password-access.ts";
 
 export interface ConnectSettings {
   /** Folders for the files of connectors. */
@@ -53,9 +53,9 @@ export const connectServer = defineServer<ConnectSettings>({
   uses: ["registry"],
   actsAsNode: true,
   settings: (properties) =>
-    Object.fromEntries(Object.entries(options).map(([name, { key }]) => [name, listOf(properties.get(key))])),
-  access: passwordAccess("connect", "run samsa connect worker --command-config FILE, which uses a single user"),
-  missing: missingServerIfTopicExists(
+    Object.fromEntries(Object.entries(options).map(([name, { key }]) => [name, splitCommaList(properties.get(key))])),
+  access: passwordAccessRule("connect", "run samsa connect worker --command-config FILE, which uses a single user"),
+  missing: createMissingServerWarning(
     "connect-configs",
     "The cluster has the topics of Kafka Connect, but this node runs no Connect worker. Unless one runs elsewhere, no connector runs. --connect starts it",
   ),

@@ -6,7 +6,7 @@ export interface ConnectLimits {
   readonly requestMsMax: number;
 }
 
-export const defaultLimits: ConnectLimits = {
+export const defaultConnectLimits: ConnectLimits = {
   bodyBytesMax: 1024 * 1024,
   connectionsMax: 1000,
   requestMsMax: 60_000,

@@ -4,8 +4,8 @@ import { once } from "node:events";
 import { createServer, type IncomingHttpHeaders } from "node:http";
 import type { AddressInfo } from "node:net";
 import { test } from "node:test";
-import { contentOf, createRealWorld, silentLogger } from "@samsa/env";
-import { objectStoresOf } from "./object-stores.ts";
+import { createRealWorld, objectContentFromBytes, silentLogger } from "@samsa/env";
+import { createObjectStoreOpener } from "./object-stores.ts";
 
 test("the worker's session token is sent only with its own access key, and keys are confined to their bucket or folder", async () => {
   const received: IncomingHttpHeaders[] = [];
@@ -16,13 +16,13 @@ test("the worker's session token is sent only with its own access key, and keys 
   await once(server.listen(0, "127.0.0.1"), "listening");
   const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const environment = { AWS_ACCESS_KEY_ID: "worker", AWS_SECRET_ACCESS_KEY: "1", AWS_SESSION_TOKEN: "token" };
-  const open = objectStoresOf(createRealWorld({ logger: silentLogger }), async (path) => path, environment);
+  const open = createObjectStoreOpener(createRealWorld({ logger: silentLogger }), async (path) => path, environment);
   const bucket = { bucket: "archive", endpoint, region: undefined, isPathStyle: true };
   const stores = [
     await open({ ...bucket, accessKeyId: undefined, secretAccessKey: undefined }),
     await open({ ...bucket, accessKeyId: "own", secretAccessKey: "2" }),
   ];
-  for (const store of stores) await store.put("a..b/c", contentOf(Buffer.from("x")));
+  for (const store of stores) await store.put("a..b/c", objectContentFromBytes(Buffer.from("x")));
   for (const store of [...stores, await open({ folder: "archive" })])
     await assert.rejects(store.get("a/../../other/b"), { problem: "refused" });
   assert.deepEqual(

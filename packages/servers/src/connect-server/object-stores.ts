@@ -2,18 +2,19 @@
 import type { MachineAccess } from "@samsa/connect/connector";
 import { ConfigurationRefused } from "@samsa/connect/connector";
 import { messageOf, type World } from "@samsa/env";
-import { type Environment, locateStore } from "@samsa/stores";
+import { type Environment, parseStoreLocation } from "@samsa/stores";
 
-export function objectStoresOf(
+export function createObjectStoreOpener(
   world: World,
   allowedPath: MachineAccess["allowedPath"],
   environment: Environment = process.env,
 ): MachineAccess["openObjectStore"] {
   return async (location) => {
-    if ("folder" in location) return locateStore(await allowedPath(location.folder), { environment }).open(world);
+    if ("folder" in location)
+      return parseStoreLocation(await allowedPath(location.folder), { environment }).open(world);
     const s3 = () => ({ ...location, isPathStyle: location.endpoint === undefined ? undefined : location.isPathStyle });
     try {
-      return locateStore(`s3://${location.bucket}`, { environment, s3 }).open(world);
+      return parseStoreLocation(`s3://${location.bucket}`, { environment, s3 }).open(world);
     } catch (error) {
       throw new ConfigurationRefused(`${messageOf(error)}.`);
     }

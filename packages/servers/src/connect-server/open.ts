@@ -7,33 +7,33 @@ import type { Logger } from "@samsa/env";
 import packageJson from "../../package.json" with { type: "json" };
 import { listenAt } from "../http-security/api-server.ts";
 import type { ServerCommandOptions } from "../server-setup/server-command.ts";
-import type { OpenServer, ServerContext, SiblingServer } from "../server-setup/setup.ts";
-import { advertisedHost } from "../settings/machine-name.ts";
-import { allowedPathResolver, secretsOf } from "./allowed-files.ts";
-import { allowedAddressResolver } from "./allowed-ports.ts";
+import type { OpenedServer, ServerContext, SiblingServer } from "../server-setup/setup.ts";
+import { resolveAdvertisedHost } from "../settings/machine-name.ts";
+import { createAllowedPathResolver, loadConnectorSecrets } from "./allowed-files.ts";
+import { createAllowedAddressResolver } from "./allowed-ports.ts";
 import { loadCustomPlugins } from "./custom-connectors.ts";
 import type { ConnectSettings } from "./definition.ts";
 import { createAuthenticator } from "./login.ts";
-import { objectStoresOf } from "./object-stores.ts";
+import { createObjectStoreOpener } from "./object-stores.ts";
 import { createConnectServer } from "./server.ts";
-import { workerProperties } from "./worker-properties.ts";
+import { readWorkerProperties } from "./worker-properties.ts";
 
 const { version } = packageJson;
 
 export async function open(
   { world, host, own, sessions, certificate, siblings, http }: ServerContext,
   options: ConnectSettings & Pick<ServerCommandOptions, "commandConfig" | "endpoint">,
-): Promise<OpenServer> {
+): Promise<OpenedServer> {
   const { commandConfig, endpoint } = options;
-  const properties = workerProperties(commandConfig);
+  const properties = readWorkerProperties(commandConfig);
   const custom = await loadCustomPlugins(options.connectors ?? [], options.files ?? []);
   const plugins = new Plugins([...custom.connectors, ...builtInConnectors(version)], version, custom.transforms);
-  const secrets = secretsOf(options.secretEnv ?? [], options.secretFile ?? []);
-  const allowedPath = allowedPathResolver(options.files ?? []);
+  const secrets = loadConnectorSecrets(options.secretEnv ?? [], options.secretFile ?? []);
+  const allowedPath = createAllowedPathResolver(options.files ?? []);
   const access = {
     allowedPath,
-    openObjectStore: objectStoresOf(world, allowedPath),
-    allowedAddress: allowedAddressResolver(options.webhooks ?? []),
+    openObjectStore: createObjectStoreOpener(world, allowedPath),
+    allowedAddress: createAllowedAddressResolver(options.webhooks ?? []),
   };
   const registry = registrySettingsOf(siblings.get("registry"));
   const worker = new Worker({ ...properties, connection: own, world, plugins, secrets, access, registry });
@@ -46,7 +46,7 @@ export async function open(
   return {
     listen: (address) => listenAt(server, address),
     async ready(bound) {
-      const workerId = endpoint ?? formatAddress({ host: await advertisedHost(host), port: bound });
+      const workerId = endpoint ?? formatAddress({ host: await resolveAdvertisedHost(host), port: bound });
       worker.join({ workerId, url: `${certificate === undefined ? "http" : "https"}://${workerId}` });
       const connectors = worker.names.length;
       return { message: "The Connect worker is ready", connectors, signIn: sessions !== undefined };

@@ -9,16 +9,16 @@ import {
   type RequestToForward,
 } from "../http-security/forward-request.ts";
 
-export const jsonType = "application/json";
+export const jsonMediaType = "application/json";
 /** A request with this header is not forwarded again. */
-export const forwardedHeader = "samsa-connect-forwarded";
+export const connectForwardedHeader = "samsa-connect-forwarded";
 
 /** As long as a change may take. */
 const changeMsMax = 60_000;
 /** Longer than a worker needs, unless it is frozen or lost. */
 const lookMsMax = 2000;
 
-export class OtherWorkers {
+export class PeerWorkerClient {
   readonly #tls: (() => TlsOptions) | undefined;
 
   /** `tls`: the trusted certificates; undefined for workers without HTTPS. */
@@ -62,7 +62,13 @@ export class OtherWorkers {
     { url, timeoutMs }: { readonly url: string; readonly timeoutMs: number },
     user: ForwardedUser,
   ): Promise<ForwardedResponse> {
-    const how = { tls: this.#tls, timeoutMs, hidesPasswords: true, contentType: jsonType, forwardedHeader };
+    const how = {
+      tls: this.#tls,
+      timeoutMs,
+      hidesPasswords: true,
+      contentType: jsonMediaType,
+      forwardedHeader: connectForwardedHeader,
+    };
     return forwardRequest(request, body, url, how, user);
   }
 }

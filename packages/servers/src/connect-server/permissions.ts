@@ -10,17 +10,17 @@ import { describeClusterResponse } from "@samsa/protocol/messages/describe-clust
 
 /** With Kafka's numbers of these operations. */
 const operations = { ALTER: 7, DESCRIBE: 8 } as const;
-export type Permission = keyof typeof operations;
+export type ConnectPermission = keyof typeof operations;
 
-export type Permissions = (permission: Permission) => Promise<void>;
+export type ConnectAuthorizer = (permission: ConnectPermission) => Promise<void>;
 
-export const allPermissions: Permissions = async () => {};
+export const allowAllAuthorizer: ConnectAuthorizer = async () => {};
 
 const api = { request: describeClusterRequest, response: describeClusterResponse, highestVersion: 0 };
 const responseTimeoutMs = 10_000;
 
 /** `kafka` is logged in as the user. Rejects with a 403 that names the missing permission. */
-export function permissionsOf(user: string, kafka: Kafka): Permissions {
+export function createConnectAuthorizer(user: string, kafka: Kafka): ConnectAuthorizer {
   return async (permission) => {
     const { cluster } = kafka;
     const deadline = new Deadline(cluster.world.clock, responseTimeoutMs);

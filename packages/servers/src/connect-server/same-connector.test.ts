@@ -11,8 +11,8 @@ import { silentLogger } from "@samsa/env";
 import { openService } from "@samsa/sql";
 import { startNode } from "samsa";
 import { allClusterCommands } from "samsa/cluster-commands";
-import { connectWorkers } from "../console/upstream/connect-worker.ts";
-import { connectRequesterFactory } from "../sql-server/connect-requester.ts";
+import { createConnectUpstream } from "../console/upstream/connect-worker.ts";
+import { createConnectClientFactory } from "../sql-server/connect-requester.ts";
 import { createAuthenticator } from "./login.ts";
 import { createConnectServer } from "./server.ts";
 
@@ -51,7 +51,7 @@ test("a connector created in each of four ways has the same configuration, and a
     logFormat: "json",
     logLevel: "info",
   } as const;
-  const requester = connectRequesterFactory({ ...location, commandConfig: file });
+  const requester = createConnectClientFactory({ ...location, commandConfig: file });
   assert.ok(requester !== undefined);
   await using sql = await openService({
     brokers: node.bootstrapServers,
@@ -60,7 +60,7 @@ test("a connector created in each of four ways has the same configuration, and a
     // The deprecated name of `sendToConnect` keeps working.
     askConnect: requester(),
   });
-  const { connect: page } = connectWorkers({ url }, false);
+  const { connect: page } = createConnectUpstream({ url }, false);
   assert.ok(page !== undefined);
 
   const waysOf = (plugin: string, topic: string) => ({

@@ -3,17 +3,24 @@
 import { ConnectError, NotOwnerError, type Worker } from "@samsa/connect";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import { createApiServer, type HttpOptions } from "../http-security/api-server.ts";
-import { ConnectCall, ok, parsedBody, type QueryOtherWorkers, type RestResponse, type Route } from "./call.ts";
+import {
+  type AddRoute,
+  ConnectRestRequest,
+  okResponse,
+  parseJsonBody,
+  type QueryOtherWorkers,
+  type RestResponse,
+} from "./call.ts";
 import { serveConnectors } from "./endpoints/connectors.ts";
 import { serveLoggers } from "./endpoints/loggers.ts";
-import { serveOffsets } from "./endpoints/offsets.ts";
+import { serveConnectorOffsets } from "./endpoints/offsets.ts";
 import { servePlugins } from "./endpoints/plugins.ts";
-import { serveStates } from "./endpoints/states.ts";
+import { serveConnectorStates } from "./endpoints/states.ts";
 import { errorResponseOf } from "./failure.ts";
-import { type ConnectLimits, defaultLimits } from "./limits.ts";
+import { type ConnectLimits, defaultConnectLimits } from "./limits.ts";
 import type { Authenticator } from "./login.ts";
-import { forwardedHeader, jsonType, OtherWorkers } from "./other-workers.ts";
-import { redactForViewer } from "./viewer-responses.ts";
+import { connectForwardedHeader, jsonMediaType, PeerWorkerClient } from "./other-workers.ts";
+import { redactSecretsForViewer } from "./viewer-responses.ts";
 
 export interface ConnectServerOptions extends HttpOptions {
   /** Not closed together with the server. */
@@ -28,7 +35,7 @@ const kafkaVersion = "4.3.1";
 
 export function createConnectServer(options: ConnectServerOptions): FastifyInstance {
   const { worker, authenticate, certificate, version, limits: ownLimits = {} } = options;
-  const limits = { ...defaultLimits, ...ownLimits };
+  const limits = { ...defaultConnectLimits, ...ownLimits };
   const { server, sessionOf, textOf } = createApiServer({
     ...options,
     realm: "connect",
@@ -36,19 +43,19 @@ export function createConnectServer(options: ConnectServerOptions): FastifyInsta
     router: { maxParamLength: 3000, ignoreTrailingSlash: true },
     publicRoutes: ["/health"],
     logIn: authenticate,
-    contentType: jsonType,
-    parseBody: (text) => (text.trim() === "" ? undefined : parsedBody(text)),
+    contentType: jsonMediaType,
+    parseBody: (text) => (text.trim() === "" ? undefined : parseJsonBody(text)),
     errorResponse(error) {
       const { status, failure } = errorResponseOf(error);
       return { status, body: JSON.stringify(failure) };
     },
     notFound: () => "HTTP 404 Not Found",
   });
-  const others = new OtherWorkers(certificate && (() => certificate.clientTls));
+  const others = new PeerWorkerClient(certificate && (() => certificate.clientTls));
   const locationAt = (request: FastifyRequest, path: string): string =>
     `${certificate === undefined ? "http" : "https"}://${request.host}${path}`;
   const passOn = async (request: FastifyRequest, reply: FastifyReply, { worker: other }: NotOwnerError) => {
-    if (request.headers[forwardedHeader] !== undefined)
+    if (request.headers[connectForwardedHeader] !== undefined)
       throw new ConnectError(409, "The workers are electing a leader. Try again in a few seconds.");
     if (other.url === worker.group.own?.url)
       throw new ConnectError(
@@ -62,9 +69,9 @@ export function createConnectServer(options: ConnectServerOptions): FastifyInsta
     reply.code(status);
     const location = headers.location === undefined ? null : URL.parse(headers.location);
     if (location !== null) reply.header("location", locationAt(request, location.pathname));
-    return body === "" ? reply.send() : reply.header("content-type", jsonType).send(Buffer.from(body));
+    return body === "" ? reply.send() : reply.header("content-type", jsonMediaType).send(Buffer.from(body));
   };
-  const route: Route = (method, url, respond) => {
+  const route: AddRoute = (method, url, respond) => {
     server.route({
       method,
       url,
@@ -73,13 +80,13 @@ export function createConnectServer(options: ConnectServerOptions): FastifyInsta
         const session = sessionOf(request);
         await session.permissions(method === "GET" ? "DESCRIBE" : "ALTER");
         const look: QueryOtherWorkers = (path) => {
-          const isForwarded = request.headers[forwardedHeader] !== undefined;
+          const isForwarded = request.headers[connectForwardedHeader] !== undefined;
           const workers = worker.group.workers.filter(({ url: each }) => each !== worker.group.own?.url);
           return others.look(path, isForwarded ? [] : workers, request, session.user);
         };
         let responded: RestResponse;
         try {
-          responded = await respond(new ConnectCall(request, worker, look));
+          responded = await respond(new ConnectRestRequest(request, worker, look));
         } catch (error) {
           if (error instanceof NotOwnerError) return passOn(request, reply, error);
           throw error;
@@ -87,18 +94,19 @@ export function createConnectServer(options: ConnectServerOptions): FastifyInsta
         const { status, location } = responded;
         const body =
           method === "GET"
-            ? await redactForViewer(session.permissions, responded.body, worker.plugins)
+            ? await redactSecretsForViewer(session.permissions, responded.body, worker.plugins)
             : responded.body;
         reply.code(status);
         if (location !== undefined) reply.header("location", locationAt(request, location));
         if (body === null) return reply.send();
-        return reply.header("content-type", jsonType).send(Buffer.from(JSON.stringify(body)));
+        return reply.header("content-type", jsonMediaType).send(Buffer.from(JSON.stringify(body)));
       },
     });
   };
-  for (const serve of [serveConnectors, serveStates, serveOffsets, servePlugins, serveLoggers]) serve(route);
+  for (const serve of [serveConnectors, serveConnectorStates, serveConnectorOffsets, servePlugins, serveLoggers])
+    serve(route);
   route("GET", "/", async () =>
-    ok({ version: kafkaVersion, commit: `samsa-${version}`, kafka_cluster_id: await worker.clusterId() }),
+    okResponse({ version: kafkaVersion, commit: `samsa-${version}`, kafka_cluster_id: await worker.clusterId() }),
   );
   server.get("/health", async () => ({
     status: "healthy",

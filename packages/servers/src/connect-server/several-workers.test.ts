@@ -9,9 +9,9 @@ import { source } from "@samsa/connect/connector";
 import { openTestWorker, until } from "@samsa/connect/testing";
 import { createRealWorld, silentLogger, sleep } from "@samsa/env";
 import { startNode } from "samsa";
-import { clusterLogin } from "../http-security/cluster-login.ts";
+import { createClusterLogin } from "../http-security/cluster-login.ts";
 import { UserSessions } from "../http-security/user-sessions.ts";
-import { freePort } from "../process/free-ports.ts";
+import { findFreePort } from "../process/free-ports.ts";
 import { LogLevels } from "../process/log-levels.ts";
 import { createAuthenticator } from "./login.ts";
 import { createConnectServer } from "./server.ts";
@@ -53,7 +53,7 @@ test("every worker serves every request with the user's permissions, and tasks m
   ]);
   const world = createRealWorld({ logger: silentLogger });
   const serve = async (from: number) => {
-    const port = await freePort("127.0.0.1", from);
+    const port = await findFreePort("127.0.0.1", from);
     const opened = await openTestWorker(node.clientOptions, {
       connectors: { counter },
       port,
@@ -62,7 +62,7 @@ test("every worker serves every request with the user's permissions, and tasks m
     });
     const sessions = new UserSessions({
       clock: world.clock,
-      logIn: clusterLogin(() => ({ brokers: node.bootstrapServers })),
+      logIn: createClusterLogin(() => ({ brokers: node.bootstrapServers })),
     });
     const { worker } = opened;
     const server = createConnectServer({ worker, authenticate: createAuthenticator(sessions), version: "test" });

@@ -3,13 +3,17 @@
  * of topics that the user may not read. Both are found in any response, so that no route can forget them.
  */
 import { type JsonObject, type Plugins, toStringMap, withoutSecrets } from "@samsa/connect";
-import type { Permissions } from "./permissions.ts";
+import type { ConnectAuthorizer } from "./permissions.ts";
 
 const hiddenTrace =
   "The cause is only shown to users with ALTER on the cluster, because it may contain data of records.";
 
 /** `plugins`: undefined if the worker is another process; then secrets are recognized by their names alone. */
-export async function redactForViewer<Body>(permissions: Permissions, body: Body, plugins?: Plugins): Promise<Body> {
+export async function redactSecretsForViewer<Body>(
+  permissions: ConnectAuthorizer,
+  body: Body,
+  plugins?: Plugins,
+): Promise<Body> {
   const mayAlter = await permissions("ALTER").then(
     () => true,
     () => false,

@@ -13,7 +13,7 @@ export interface WorkerProperties {
 }
 
 /** Throws `StartError` if a number is wrong. */
-export function workerProperties(file: string | undefined): WorkerProperties {
+export function readWorkerProperties(file: string | undefined): WorkerProperties {
   const properties = file === undefined ? new Map<string, string>() : readProperties(file);
   const numberOf = (key: string): number | undefined => {
     const text = properties.get(key)?.trim();

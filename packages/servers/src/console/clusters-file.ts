@@ -33,7 +33,7 @@ export interface NamedCluster {
 }
 
 /** Throws `StartError` if something is missing or cannot be meant. */
-export function clustersOfFile(file: string): readonly NamedCluster[] {
+export function readClustersFile(file: string): readonly NamedCluster[] {
   const clusters = Array.from(readProperties(file, "utf-8"), ([name, path]): NamedCluster => {
     // Browsers resolve "." and ".." as parts of an address.
     if (name === "" || name === "." || name === ".." || name.length > nameMax)

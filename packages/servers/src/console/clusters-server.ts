@@ -16,7 +16,7 @@ interface Location {
 }
 
 /** `consoles` is by name; the first one is shown at `/`. `create` creates a server for HTTPS. */
-export async function createClustersServer(
+export async function createMultiClusterServer(
   consoles: ReadonlyMap<string, Console>,
   create: (response: RequestListener) => Server = createServer,
 ): Promise<Server> {

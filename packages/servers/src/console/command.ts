@@ -9,27 +9,27 @@ import { resolveFromCallerDirectory, StartError } from "@samsa/commands/calling"
 import {
   addClusterOptions,
   type ClusterOptions,
-  clientOptionsOf,
-  optionsWithoutLogin,
+  clientOptionsFromFile,
+  clientOptionsWithoutLogin,
   parseWholeNumber,
   withKafka,
 } from "@samsa/commands/connection";
-import { listOf } from "@samsa/commands/properties";
+import { splitCommaList } from "@samsa/commands/properties";
 import { formatAddress, type Terminal } from "@samsa/commands/terminal";
-import { offlineIntroduction } from "@samsa/console/server";
+import { buildOfflineIntroduction } from "@samsa/console/server";
 import { createRealWorld } from "@samsa/env";
 import type { Command } from "commander";
-import { certificateOfFile } from "../http-security/certificate-of-file.ts";
-import { type ClusterLoginFunction, clusterLogin } from "../http-security/cluster-login.ts";
-import { httpsServer } from "../http-security/https-server.ts";
+import { loadCertificateFromProperties } from "../http-security/certificate-of-file.ts";
+import { type ClusterLoginFunction, createClusterLogin } from "../http-security/cluster-login.ts";
+import { createHttpsServer } from "../http-security/https-server.ts";
 import { isLoopback } from "../http-security/open-listener.ts";
 import type { ServerCertificate } from "../http-security/server-certificate.ts";
-import { logToOutput } from "../process/log-lines.ts";
-import { clusterFileName, clustersOfFile, type NamedCluster } from "./clusters-file.ts";
-import { createClustersServer } from "./clusters-server.ts";
+import { createStdoutLogWriter } from "../process/log-lines.ts";
+import { clusterFileName, type NamedCluster, readClustersFile } from "./clusters-file.ts";
+import { createMultiClusterServer } from "./clusters-server.ts";
 import { consoleServer } from "./definition.ts";
 import { type ConsoleHttpServerOptions, createConsoleHttpServer } from "./http-server.ts";
-import { pagesDirectory } from "./pages-directory.ts";
+import { consolePagesDirectory } from "./pages-directory.ts";
 
 interface ConsoleOptions extends ClusterOptions {
   readonly port: number;
@@ -50,7 +50,7 @@ export function define(command: Command, terminal: Terminal): void {
   command
     .option("--port <number>", "the port of the console", parseWholeNumber, consoleServer.defaultPort)
     .option("--host <address>", "the address to bind to; 0.0.0.0 for all", "127.0.0.1")
-    .option("--hosts <list>", "comma-separated additional host names that browsers may use", listOf)
+    .option("--hosts <list>", "comma-separated additional host names that browsers may use", splitCommaList)
     .option("--read-only", "do not allow changes to the cluster")
     .option("--sign-in", "require users to log in with their user of the cluster, and apply its permissions")
     .option("--no-sign-in", "give everybody who can open the console the permissions of the user in --command-config")
@@ -72,7 +72,7 @@ export function define(command: Command, terminal: Terminal): void {
   addClusterOptions(command);
   command.action(async (options: ConsoleOptions) => {
     if (options.introduction !== undefined) {
-      writeFileSync(options.introduction, offlineIntroduction(pagesDirectory(terminal.writeMessage)));
+      writeFileSync(options.introduction, buildOfflineIntroduction(consolePagesDirectory(terminal.writeMessage)));
       terminal.writeMessage(`The introduction is in ${options.introduction}. Open it in a browser.`);
       return;
     }
@@ -94,7 +94,7 @@ export function define(command: Command, terminal: Terminal): void {
         throw new StartError(
           "--clusters cannot be combined with --tables: write samsa.tables.url=URL into the client.properties of the tables' cluster.",
         );
-      await serveClusters(clustersOfFile(options.clusters), options, terminal);
+      await serveClusters(readClustersFile(options.clusters), options, terminal);
       return;
     }
     if (options.signIn === undefined) await refuseToLend(options);
@@ -106,15 +106,15 @@ export function define(command: Command, terminal: Terminal): void {
 
 /** Users log in with their own credentials, and only the encryption comes from the file. */
 async function loginOf({ commandConfig, bootstrapServer: brokers }: ClusterOptions): Promise<ClusterLoginFunction> {
-  const encryption = commandConfig === undefined ? {} : await optionsWithoutLogin(commandConfig);
+  const encryption = commandConfig === undefined ? {} : await clientOptionsWithoutLogin(commandConfig);
   const connection = { clientId: "samsa", allowAutoTopicCreation: false, ...encryption, brokers };
-  return clusterLogin(() => connection);
+  return createClusterLogin(() => connection);
 }
 
 /** Refuses to expose the configured login to other machines unless that is explicitly allowed. */
 async function refuseToLend({ host, commandConfig }: ConsoleOptions): Promise<void> {
   if (commandConfig === undefined || isLoopback(host)) return;
-  const { sasl, tls } = await clientOptionsOf(commandConfig);
+  const { sasl, tls } = await clientOptionsFromFile(commandConfig);
   if (sasl === undefined && (typeof tls !== "object" || tls.cert === undefined)) return;
   throw new StartError(
     `Everybody who can reach ${host} would have the permissions of the user in ${commandConfig}. --sign-in requires users to log in, --no-sign-in accepts the risk.`,
@@ -133,7 +133,7 @@ async function pageOf(
     ...{ login, isReadOnly: options.readOnly ?? false, inside: undefined, ...ofSeveral },
     certificate: ofSeveral.clusters === undefined ? await certificateOf(options) : undefined,
     bootstrapServers: options.bootstrapServer,
-    pagesDirectory: pagesDirectory(terminal.writeMessage),
+    pagesDirectory: consolePagesDirectory(terminal.writeMessage),
     allowedHosts: options.hosts ?? [],
     registry: options.registry === undefined ? undefined : { url: options.registry },
     connect: options.connect === undefined ? undefined : { url: options.connect },
@@ -144,8 +144,8 @@ async function pageOf(
 }
 
 async function certificateOf({ httpsConfig }: ConsoleOptions): Promise<ServerCertificate | undefined> {
-  const world = createRealWorld({ logger: logToOutput("info", "pretty") });
-  return httpsConfig === undefined ? undefined : certificateOfFile(httpsConfig, world);
+  const world = createRealWorld({ logger: createStdoutLogWriter("info", "pretty") });
+  return httpsConfig === undefined ? undefined : loadCertificateFromProperties(httpsConfig, world);
 }
 
 /** Each cluster has its own client, which connects when somebody opens the cluster's page. */
@@ -176,15 +176,15 @@ async function serveClusters(
         : clients.use(
             new Kafka({
               ...{ clientId: "samsa", allowAutoTopicCreation: false, brokers: bootstrapServers },
-              ...(await clientOptionsOf(file)),
+              ...(await clientOptionsFromFile(file)),
             }),
           );
     const ofSeveral = { clusters: { names, here: name }, loginFile: clusterFileName(cluster) };
     consoles.set(name, await pageOf(login, own, terminal, ofSeveral));
   }
   const certificate = await certificateOf(options);
-  const create = certificate && ((response: RequestListener) => httpsServer(certificate, response));
-  await serve(await createClustersServer(consoles, create), options, terminal);
+  const create = certificate && ((response: RequestListener) => createHttpsServer(certificate, response));
+  await serve(await createMultiClusterServer(consoles, create), options, terminal);
 }
 
 async function serve(server: ConsoleProcess | Server, options: ConsoleOptions, terminal: Terminal): Promise<void> {

@@ -8,7 +8,7 @@ import type { Timer, World } from "@samsa/env";
 import type { AttachedServer } from "../definition/define-server.ts";
 import type { MessageToConsole, MessageToNode, PartitionSegments } from "./console-messages.ts";
 
-export const idleMs = 5 * 60_000;
+export const consoleIdleTimeoutMs = 5 * 60_000;
 /** Browsers retry constantly, and a start that has just failed would mostly fail again. */
 const pauseAfterFailureMs = 5000;
 /** The maximum number of connections that wait while the process starts. */
@@ -79,7 +79,9 @@ export class ConsoleConnections {
 
   #stopLater(): void {
     this.#idle?.cancel();
-    this.#idle = this.#server.world.clock.setTimer(idleMs, () => this.#server.stop(), { background: true });
+    this.#idle = this.#server.world.clock.setTimer(consoleIdleTimeoutMs, () => this.#server.stop(), {
+      background: true,
+    });
   }
 
   async #responseTo(message: Extract<MessageToNode, { readonly topic: string }>): Promise<MessageToConsole> {

@@ -5,15 +5,15 @@ export type MessageToConsole =
   /** Sent together with a browser's connection. `head`: the bytes already read from it, in base64. */
   | { readonly kind: "connection"; readonly head: string }
   | { readonly kind: "segments"; readonly id: number; readonly partitions: readonly PartitionSegments[] }
-  | { readonly kind: "stored"; readonly id: number; readonly partitions: readonly StoredPartition[] }
-  | { readonly kind: "acquired"; readonly id: number; readonly partitions: readonly AcquiredRecords[] };
+  | { readonly kind: "stored"; readonly id: number; readonly partitions: readonly RemoteStoredPartition[] }
+  | { readonly kind: "acquired"; readonly id: number; readonly partitions: readonly AcquiredRecordCount[] };
 
 /** The number of records that members of a share group are working on. */
-export type AcquiredRecords = readonly [partition: number, records: number];
+export type AcquiredRecordCount = readonly [partition: number, records: number];
 
 export type PartitionSegments = readonly [partition: number, segments: readonly SegmentInfo[]];
 
-export type StoredPartition = readonly [partition: number, stored: RemoteStorageInfo];
+export type RemoteStoredPartition = readonly [partition: number, stored: RemoteStorageInfo];
 
 export type MessageToNode =
   | { readonly kind: "segments" | "stored"; readonly id: number; readonly topic: string }

@@ -1,9 +1,9 @@
 /** The console of a node. The node listens on its port, and the first connection starts its process. */
 import { StartError } from "@samsa/commands/calling";
 import { defineServer } from "../definition/define-server.ts";
-import { listenerForUsers } from "../http-security/login-listener.ts";
+import { findListenerForUsers } from "../http-security/login-listener.ts";
 import { isLoopback } from "../http-security/open-listener.ts";
-import { flagOf } from "../settings/setting-values.ts";
+import { readBooleanSetting } from "../settings/setting-values.ts";
 
 export interface ConsoleSettings {
   readonly isReadOnly: boolean;
@@ -22,9 +22,9 @@ export const consoleServer = defineServer<ConsoleSettings>({
   ],
   uses: ["registry", "connect", "sql", "tables"],
   actsAsNode: false,
-  settings: (properties) => ({ isReadOnly: flagOf(properties, readOnlyKey) }),
+  settings: (properties) => ({ isReadOnly: readBooleanSetting(properties, readOnlyKey) }),
   access(config, { host }) {
-    const listener = listenerForUsers(config, host);
+    const listener = findListenerForUsers(config, host);
     if (listener === undefined)
       throw new StartError(
         "no listener supports logins with a password. samsa console --command-config FILE runs one with a single user",

@@ -6,11 +6,11 @@
  * read-ahead, and it is paused after each read.
  */
 import type { ServerOpts, Socket } from "node:net";
-import { monitoringPaths } from "../watching/watch-paths.ts";
-import type { MonitoringOptions } from "../watching/watch-requests.ts";
+import { monitoringPaths } from "../watching/monitoring-paths.ts";
+import type { MonitoringOptions } from "../watching/monitoring-server.ts";
 
 /** Options for a server whose connections are passed to `readFirstBytes`. */
-export const peekServerOptions: ServerOpts = { pauseOnConnect: true, highWaterMark: 0 };
+export const firstBytesServerOptions: ServerOpts = { pauseOnConnect: true, highWaterMark: 0 };
 
 /** Long, because browsers open connections before they need them. */
 const silenceMs = 60_000;
@@ -60,11 +60,11 @@ export function refuseWhileStarting(connection: Socket, head: Buffer): void {
 }
 
 /** Serves requests for metrics and health; the code for that is loaded with the first connection. */
-export function monitoringHandler(options: MonitoringOptions): (connection: Socket, head: Buffer) => void {
+export function createMonitoringHandler(options: MonitoringOptions): (connection: Socket, head: Buffer) => void {
   let server: Promise<import("node:http").Server> | undefined;
   return (connection, head) => {
     connection.on("error", () => connection.destroy());
-    server ??= import("../watching/watch-requests.ts").then(({ createMonitoringServer }) =>
+    server ??= import("../watching/monitoring-server.ts").then(({ createMonitoringServer }) =>
       createMonitoringServer(options),
     );
     void server.then((http) => {

@@ -3,10 +3,10 @@
  * user.
  */
 import type { Kafka } from "@samsa/client";
-import { createConsoleServer, type NodeInternals, type SharedContext } from "@samsa/console/server";
+import { createConsoleServer, type NodeInternals, type SharedConsoleContext } from "@samsa/console/server";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import type { ClusterLoginFunction } from "../http-security/cluster-login.ts";
-import { httpsServer } from "../http-security/https-server.ts";
+import { createHttpsServer } from "../http-security/https-server.ts";
 import type { ServerCertificate } from "../http-security/server-certificate.ts";
 import { UserSessions } from "../http-security/user-sessions.ts";
 import type { ConsoleConnectOptions } from "./upstream/connect-worker.ts";
@@ -35,7 +35,7 @@ export interface ConsoleHttpServerOptions {
   readonly tables?: ConsoleTablesOptions | undefined;
   readonly pagesDirectory: string;
   readonly allowedHosts: readonly string[];
-  readonly clusters?: SharedContext["clusters"];
+  readonly clusters?: SharedConsoleContext["clusters"];
   readonly loginFile?: string | undefined;
 }
 
@@ -46,17 +46,18 @@ export async function createConsoleHttpServer(
   const { bootstrapServers, inside, isReadOnly, registry, connect, sql, tables, clusters, loginFile } = options;
   const { clock } = createRealWorld({ logger: silentLogger });
   const signsIn = typeof login === "function";
-  const schemas = registry && (await import("./upstream/schema-reader.ts")).schemaReaders(registry, signsIn);
-  const workers = connect && (await import("./upstream/connect-worker.ts")).connectWorkers(connect, signsIn);
-  const catalogs = tables && (await import("./upstream/tables-catalog.ts")).tablesCatalogs(tables, signsIn);
-  const registries = registry && (await import("./upstream/schema-registry.ts")).schemaRegistries(registry);
-  const sqlServers = sql && (await import("./upstream/sql-server.ts")).sqlServers(sql);
+  const schemas =
+    registry && (await import("./upstream/schema-reader.ts")).createSchemaReaderUpstream(registry, signsIn);
+  const workers = connect && (await import("./upstream/connect-worker.ts")).createConnectUpstream(connect, signsIn);
+  const catalogs = tables && (await import("./upstream/tables-catalog.ts")).createTablesUpstream(tables, signsIn);
+  const registries = registry && (await import("./upstream/schema-registry.ts")).createRegistryUpstream(registry);
+  const sqlServers = sql && (await import("./upstream/sql-server.ts")).createSqlUpstream(sql);
   const surroundings = {
     ...{ clock, bootstrapServers, inside, isReadOnly, clusters, loginFile },
     ...{ ...schemas, ...workers, ...catalogs, ...registries, ...sqlServers },
   };
   const createServer =
-    certificate && ((handler: Parameters<typeof httpsServer>[1]) => httpsServer(certificate, handler));
+    certificate && ((handler: Parameters<typeof createHttpsServer>[1]) => createHttpsServer(certificate, handler));
   const page = { pagesDirectory, allowedHosts, createServer };
   if (typeof login === "function") {
     const sessions = new UserSessions({ clock, logIn: login });

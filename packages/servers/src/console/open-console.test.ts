@@ -8,7 +8,7 @@ import { test } from "node:test";
 import { silentLogger } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
 import { startNode } from "samsa";
-import { ConsoleConnections, idleMs } from "./console-connections.ts";
+import { ConsoleConnections, consoleIdleTimeoutMs } from "./console-connections.ts";
 
 const started: ChildProcess[] = [];
 subscribe("child_process", (message) => void started.push((message as { readonly process: ChildProcess }).process));
@@ -95,10 +95,10 @@ test("the console process stops when idle, and the next connection restarts it",
     page.ready();
     // This report was sent before the process had the connection.
     await page.receive({ kind: "idle", taken: 0 });
-    await pass(idleMs + 1);
+    await pass(consoleIdleTimeoutMs + 1);
     assert.deepEqual(events.splice(0), ["start", "connection"]);
     await page.receive({ kind: "idle", taken: 1 });
-    await pass(idleMs + 1);
+    await pass(consoleIdleTimeoutMs + 1);
     assert.deepEqual(events.splice(0), ["stop"]);
   }
 });

@@ -6,10 +6,10 @@ import { metricsSettingsOf } from "../settings/metrics-settings.ts";
 import { ConsoleConnections } from "./console-connections.ts";
 import type { MessageToNode } from "./console-messages.ts";
 import {
+  createMonitoringHandler,
+  firstBytesServerOptions,
   isMonitoringRequest,
   isTlsHandshake,
-  monitoringHandler,
-  peekServerOptions,
   readFirstBytes,
   redirectToHttps,
   refuseWhileStarting,
@@ -21,12 +21,12 @@ export async function openConsole(attached: AttachedServer<unknown>): Promise<No
   const { host, hosts } = address;
   const { isHttps } = attached.access();
   const { token } = metricsSettingsOf(config.layers.fixed);
-  const watch = monitoringHandler({
+  const watch = createMonitoringHandler({
     node: watched,
     access: { token, isSecured: metricsRequireToken(config, host), names: hosts },
   });
   const connections = new ConsoleConnections(attached);
-  const server = createServer(peekServerOptions, (connection) =>
+  const server = createServer(firstBytesServerOptions, (connection) =>
     readFirstBytes(connection, (head) => {
       if (isMonitoringRequest(head)) watch(connection, head);
       else if (attached.node.listeners.length === 0) refuseWhileStarting(connection, head);

@@ -2,24 +2,24 @@
 import type { Socket } from "node:net";
 import { Kafka, type KafkaOptions } from "@samsa/client";
 import type { NodeInternals } from "@samsa/console/server";
-import { clusterLogin } from "../http-security/cluster-login.ts";
-import type { NodeChannel, OpenServer, ServerContext } from "../server-setup/setup.ts";
-import { monitoringPaths } from "../watching/watch-paths.ts";
+import { createClusterLogin } from "../http-security/cluster-login.ts";
+import type { NodeIpcChannel, OpenedServer, ServerContext } from "../server-setup/setup.ts";
+import { monitoringPaths } from "../watching/monitoring-paths.ts";
 import type { MessageToConsole, MessageToNode } from "./console-messages.ts";
 import type { ConsoleSettings } from "./definition.ts";
 import { createConsoleHttpServer } from "./http-server.ts";
-import { pagesDirectory } from "./pages-directory.ts";
+import { consolePagesDirectory } from "./pages-directory.ts";
 
 /** More than a few browsers with many tabs need. */
 const connectionsMax = 500;
 
-export async function open(context: ServerContext, { isReadOnly }: ConsoleSettings): Promise<OpenServer> {
+export async function open(context: ServerContext, { isReadOnly }: ConsoleSettings): Promise<OpenedServer> {
   const { node, world, users, voucher, certificate, siblings, hosts } = context;
   if (node === undefined) throw new Error("This console needs a node.");
   const connection = (): KafkaOptions => ({ clientId: "samsa", allowAutoTopicCreation: false, ...users.connection() });
   const [registry, connect, sql, tables] = ["registry", "connect", "sql", "tables"].map((name) => siblings.get(name));
   const server = await createConsoleHttpServer({
-    login: users.requiresLogin ? clusterLogin(connection, voucher) : new Kafka(connection()),
+    login: users.requiresLogin ? createClusterLogin(connection, voucher) : new Kafka(connection()),
     ...{ isReadOnly, certificate, allowedHosts: hosts },
     bootstrapServers: String(connection().brokers),
     inside: insideOf(node),
@@ -32,7 +32,7 @@ export async function open(context: ServerContext, { isReadOnly }: ConsoleSettin
       address: tables.publicUrl,
       isListening: tables.isListening,
     },
-    pagesDirectory: pagesDirectory((line) => world.logger.info(line)),
+    pagesDirectory: consolePagesDirectory((line) => world.logger.info(line)),
   });
   // A browser may request these paths on a connection that it opened for the console. The redirect closes that
   // connection, so the browser opens another one, which the node serves itself.
@@ -66,7 +66,7 @@ export async function open(context: ServerContext, { isReadOnly }: ConsoleSettin
   return { close: async () => {} };
 }
 
-function insideOf(node: NodeChannel): NodeInternals {
+function insideOf(node: NodeIpcChannel): NodeInternals {
   const pending = new Map<number, (partitions: Iterable<readonly [number, never]>) => void>();
   let lastId = 0;
   node.onMessage((message: MessageToConsole) => {

@@ -6,11 +6,11 @@ import { execFileSync } from "node:child_process";
 import { globSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { packedDirectory } from "../process/own-files.ts";
+import { installedPackageDirectory } from "../process/package-paths.ts";
 
 /** `log` is called before a build, which takes some seconds. */
-export function pagesDirectory(log: (line: string) => void): string {
-  const packed = packedDirectory();
+export function consolePagesDirectory(log: (line: string) => void): string {
+  const packed = installedPackageDirectory();
   if (packed !== undefined) return join(packed, "console");
   const folder = fileURLToPath(new URL("../../../console", import.meta.url));
   const built = join(folder, "built");

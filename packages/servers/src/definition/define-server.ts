@@ -7,8 +7,8 @@ import type { Node } from "@samsa/broker";
 import type { World } from "@samsa/env";
 import type { BrokerConfig } from "@samsa/metadata/configuration";
 import type { LoginListener } from "../http-security/login-listener.ts";
-import type { Properties, SettingKey } from "../settings/setting-values.ts";
-import type { MonitoringOptions } from "../watching/watch-requests.ts";
+import type { Properties, SettingDefinition } from "../settings/setting-values.ts";
+import type { MonitoringOptions } from "../watching/monitoring-server.ts";
 
 /** `Settings` is sent to the server's process, so it must be plain data. */
 export interface ServerDefinition<Settings = unknown> {
@@ -23,9 +23,9 @@ export interface ServerDefinition<Settings = unknown> {
   /** The description of `samsa start --NAME`. A server without a flag runs by default. */
   readonly flag?: string;
   /** Further options of `samsa start`. Each sets a key, and starts the server. */
-  readonly options?: readonly StartOption[];
+  readonly options?: readonly ServerStartOption[];
   /** Its keys besides `port`, `host`, `hosts` and those of `options`. */
-  readonly keys?: readonly SettingKey[];
+  readonly keys?: readonly SettingDefinition[];
   /** The servers of the same node whose addresses it needs. They are started before it. */
   readonly uses?: readonly string[];
   /** Whether it gets the node's own login for the cluster. */
@@ -35,7 +35,7 @@ export interface ServerDefinition<Settings = unknown> {
   /** The path of its WebSockets, if its address is `ws://…`. */
   readonly webSocketPath?: string;
   /** Returns undefined if the server does not run with these properties. Throws `StartError` for an invalid value. */
-  settings(properties: Properties, context: SettingsContext): Settings | undefined;
+  settings(properties: Properties, context: ServerSettingsContext): Settings | undefined;
   /** Throws `StartError` if users could not log in safely. */
   access(config: BrokerConfig, address: ServerAddress, settings: Settings): ServerAccess;
   /** Returns a warning if the cluster has data of this server. It is only called if the server does not run. */
@@ -44,7 +44,7 @@ export interface ServerDefinition<Settings = unknown> {
   attach?(server: AttachedServer<Settings>): NodeAttachment | Promise<NodeAttachment>;
 }
 
-export interface StartOption extends SettingKey {
+export interface ServerStartOption extends SettingDefinition {
   /** As for commander, such as `--files <folder>`. */
   readonly flags: string;
   /** Further sentences for the reference, which the help omits. */
@@ -54,7 +54,7 @@ export interface StartOption extends SettingKey {
   readonly isList?: boolean;
 }
 
-export interface SettingsContext {
+export interface ServerSettingsContext {
   /** The folder for files of the servers. It is not a log directory, because Kafka allows only partitions there. */
   readonly folder: string;
   readonly logDirectories: readonly string[];
@@ -118,11 +118,11 @@ export function defineServer<Settings>(definition: ServerDefinition<Settings>): 
 }
 
 /** The keys that every server has. */
-export function addressKeys({ name }: Pick<ServerDefinition, "name">): Record<keyof ServerAddress, string> {
+export function serverAddressKeys({ name }: Pick<ServerDefinition, "name">): Record<keyof ServerAddress, string> {
   return { host: `samsa.${name}.host`, port: `samsa.${name}.port`, hosts: `samsa.${name}.hosts` };
 }
 
 /** Returns `missing` for a server that stores its data in this topic. */
-export function missingServerIfTopicExists(topic: string, warning: string): (node: Node) => string | undefined {
+export function createMissingServerWarning(topic: string, warning: string): (node: Node) => string | undefined {
   return (node) => (node.inspect()?.image.topics.topic(topic) === undefined ? undefined : warning);
 }

@@ -13,19 +13,19 @@ interface Endpoint {
 }
 
 /** A listener of the node: the address that the cluster reports for it, and the one on this machine. */
-export interface LocalRoute {
+export interface LocalListenerRoute {
   readonly advertised: Endpoint;
   readonly local: Endpoint;
 }
 
-export interface SiblingUrls {
+export interface SiblingServerUrls {
   /** For this machine. */
   readonly url: string;
   /** For other machines, if they can reach the server. */
   readonly publicUrl: string;
 }
 
-export interface SetupMessage {
+export interface ServerSetupMessage {
   readonly kind: "setup";
   readonly settings: unknown;
   readonly address: ServerAddress;
@@ -43,20 +43,20 @@ export interface SetupMessage {
     | { readonly brokers: string; readonly isEncrypted: boolean; readonly requiresLogin: boolean }
     | undefined;
   readonly voucher: NodeCredential | undefined;
-  readonly routes: readonly LocalRoute[];
+  readonly routes: readonly LocalListenerRoute[];
   /** The running servers among those that it uses, by name. */
-  readonly siblings: ReadonlyMap<string, SiblingUrls>;
+  readonly siblings: ReadonlyMap<string, SiblingServerUrls>;
   /** The names of the servers that listen now. */
   readonly listening: readonly string[];
 }
 
 /** Sent after each change. */
-export interface ListeningMessage {
+export interface ServerListeningMessage {
   readonly kind: "listening servers";
   readonly listening: readonly string[];
 }
 
-export interface FailureMessage {
+export interface ServerFailureMessage {
   readonly kind: "failed";
   readonly message: string;
   /** The system's error code, if the port cannot be opened. */
@@ -71,4 +71,4 @@ export type MessageFromServer =
   | { readonly kind: "listening"; readonly port: number }
   /** One line of the log, in JSON. */
   | { readonly kind: "log"; readonly line: string }
-  | FailureMessage;
+  | ServerFailureMessage;

@@ -1,14 +1,14 @@
 /** The access rule of the servers whose clients log in with HTTP Basic, and which act as the node in the cluster. */
 import { StartError } from "@samsa/commands/calling";
 import { authorizerSettings, readListeners } from "@samsa/metadata/configuration";
-import { listenerForUsers } from "../http-security/login-listener.ts";
+import { findListenerForUsers } from "../http-security/login-listener.ts";
 import { isLoopback } from "../http-security/open-listener.ts";
-import { addressKeys, type ServerDefinition } from "./define-server.ts";
+import { type ServerDefinition, serverAddressKeys } from "./define-server.ts";
 
 /** `remedy`: what to do if the node has no listener for passwords. */
-export function passwordAccess(name: string, remedy: string): ServerDefinition["access"] {
+export function passwordAccessRule(name: string, remedy: string): ServerDefinition["access"] {
   return (config, { host, port }) => {
-    const listener = listenerForUsers(config, host);
+    const listener = findListenerForUsers(config, host);
     if (port < 0) return { listener, isHttps: false };
     const { interBrokerListenerName, protocolOf } = readListeners(config);
     // Without a login all requests run as the node's user, so this must be the user that clients have anyway.
@@ -21,7 +21,7 @@ export function passwordAccess(name: string, remedy: string): ServerDefinition["
     const isHttps = listener.requiresLogin && !isLoopback(host);
     if (isHttps && listener.withCertificate === undefined)
       throw new StartError(
-        `passwords would be sent unencrypted, because the node has no certificate for HTTPS. ${addressKeys({ name }).host}=127.0.0.1 restricts the server to this machine`,
+        `passwords would be sent unencrypted, because the node has no certificate for HTTPS. ${serverAddressKeys({ name }).host}=127.0.0.1 restricts the server to this machine`,
       );
     return { listener, isHttps };
   };

@@ -1,7 +1,7 @@
 /** Which web pages may connect, by the texts that users write into a configuration. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { allowsOrigin, readOrigins } from "./allowed-origins.ts";
+import { isOriginAllowed, parseAllowedOrigins } from "./allowed-origins.ts";
 
 for (const { written, origin, isAllowed } of [
   { written: "https://shop.example", origin: "https://shop.example", isAllowed: true },
@@ -18,12 +18,15 @@ for (const { written, origin, isAllowed } of [
   { written: "*", origin: "null", isAllowed: true },
 ]) {
   test(`${written} ${isAllowed ? "allows" : "rejects"} the origin ${origin}`, () => {
-    assert.equal(allowsOrigin(readOrigins([written]), origin), isAllowed);
+    assert.equal(isOriginAllowed(parseAllowedOrigins([written]), origin), isAllowed);
   });
 }
 
 for (const written of ["shop.example", "https://shop.example/page", "https://", "https:// a"]) {
   test(`${written} is rejected as an invalid origin`, () => {
-    assert.throws(() => readOrigins([written]), /is not the origin of a web page, such as https:\/\/shop\.example/);
+    assert.throws(
+      () => parseAllowedOrigins([written]),
+      /is not the origin of a web page, such as https:\/\/shop\.example/,
+    );
   });
 }

@@ -13,7 +13,7 @@ export const anyOrigin = "*";
  * Reads origins such as `https://shop.example`, `https://*.shop.example` and `*`. Throws `StartError` for a text that is
  * none.
  */
-export function readOrigins(texts: readonly string[]): readonly string[] {
+export function parseAllowedOrigins(texts: readonly string[]): readonly string[] {
   return texts.map((text) => {
     const written = text.trim().toLowerCase().replace(/\/$/, "");
     if (written !== anyOrigin && !originForm.test(written))
@@ -23,8 +23,8 @@ export function readOrigins(texts: readonly string[]): readonly string[] {
   });
 }
 
-/** `allowed`: from `readOrigins`; if it is empty, the pages of this machine are allowed. */
-export function allowsOrigin(allowed: readonly string[], origin: string | undefined): boolean {
+/** `allowed`: from `parseAllowedOrigins`; if it is empty, the pages of this machine are allowed. */
+export function isOriginAllowed(allowed: readonly string[], origin: string | undefined): boolean {
   // Programs other than browsers send none. They could send any, so it would prove nothing.
   if (origin === undefined) return true;
   const written = origin.toLowerCase();

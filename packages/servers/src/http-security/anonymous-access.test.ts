@@ -11,8 +11,8 @@ import { mock, test } from "node:test";
 import { Kafka } from "@samsa/client";
 import { createSimulation } from "@samsa/env/simulated";
 import { startNode } from "samsa";
-import { checkedProperties } from "samsa/server-properties";
-import { listenerForUsers } from "./login-listener.ts";
+import { validateServerProperties } from "samsa/server-properties";
+import { findListenerForUsers } from "./login-listener.ts";
 import { metricsRequireToken } from "./open-listener.ts";
 
 const standardAuthorizer = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
@@ -70,7 +70,7 @@ function drawNode() {
     listeners,
     superUsers,
     allowsWithoutAcl,
-    config: checkedProperties(new Map(Object.entries(properties))).config,
+    config: validateServerProperties(new Map(Object.entries(properties))).config,
   };
 }
 
@@ -87,7 +87,7 @@ test("the console and metrics admit anonymous clients exactly when the Kafka lis
     if (reached.length === 0) continue;
     const isLetIn = reached.some((each) => !each.protocol.startsWith("SASL") && wantsNoCertificate(each));
     const mayDoAll = superUsers === undefined || superUsers.endsWith("ANONYMOUS");
-    const sessions = listenerForUsers(config, host);
+    const sessions = findListenerForUsers(config, host);
     const what = JSON.stringify({ listeners, superUsers, allowsWithoutAcl, host });
     const signsIn = listeners.some((each) => each.protocol.startsWith("SASL") && wantsNoCertificate(each));
     // Without a login, ACLs for single hosts cannot be applied, so the console is only served to this machine.

@@ -6,7 +6,7 @@ import { createServer, type RequestListener, type Server } from "node:http";
 import Fastify, { type FastifyInstance, type FastifyRequest } from "fastify";
 import { crossOriginError } from "./cross-origin.ts";
 import { HttpError } from "./http-error.ts";
-import { httpsServer } from "./https-server.ts";
+import { createHttpsServer } from "./https-server.ts";
 import type { ServerCertificate } from "./server-certificate.ts";
 
 export interface HttpOptions {
@@ -68,7 +68,8 @@ export function createApiServer<Session extends Disposable>(options: ApiServerOp
     schemaController: { compilersFactory: { buildValidator: notNeeded, buildSerializer: notNeeded } },
     serverFactory: (listener) => {
       const http =
-        options.createServer?.(listener) ?? (certificate ? httpsServer(certificate, listener) : createServer(listener));
+        options.createServer?.(listener) ??
+        (certificate ? createHttpsServer(certificate, listener) : createServer(listener));
       http.maxConnections = limits.connectionsMax;
       http.requestTimeout = limits.requestMsMax ?? 0;
       return http;

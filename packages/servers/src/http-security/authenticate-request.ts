@@ -1,10 +1,10 @@
 /** Logs in the user of a request with HTTP Basic, against the cluster's own users. */
 import type { FastifyRequest } from "fastify";
-import { basicCredentials } from "./basic-credentials.ts";
+import { parseBasicCredentials } from "./basic-credentials.ts";
 import type { Credentials } from "./cluster-login.ts";
 import { forwardedForHeader } from "./forwarded-for-header.ts";
 import { HttpError } from "./http-error.ts";
-import { LoginError, loginErrorStatus } from "./login-error.ts";
+import { httpStatusByLoginError, LoginError } from "./login-error.ts";
 import type { UserSession, UserSessions } from "./user-sessions.ts";
 
 export interface RequestSession extends UserSession {
@@ -17,7 +17,7 @@ export interface RequestSession extends UserSession {
 export async function authenticateRequest(
   sessions: UserSessions,
   { headers, socket }: Pick<FastifyRequest, "headers" | "socket">,
-  credentials: Credentials | undefined = basicCredentials(headers.authorization ?? ""),
+  credentials: Credentials | undefined = parseBasicCredentials(headers.authorization ?? ""),
 ): Promise<RequestSession> {
   if (credentials === undefined)
     throw new HttpError(401, "Log in with the name and the password of a user of the cluster.");
@@ -25,7 +25,7 @@ export async function authenticateRequest(
   const session = await sessions
     .enter({ ...credentials, forwardedFor }, socket.remoteAddress)
     .catch((error: unknown) => {
-      throw error instanceof LoginError ? new HttpError(loginErrorStatus[error.code], error.message) : error;
+      throw error instanceof LoginError ? new HttpError(httpStatusByLoginError[error.code], error.message) : error;
     });
   const { sasl } = session.user.options;
   return {

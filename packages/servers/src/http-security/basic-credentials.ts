@@ -2,7 +2,7 @@
 import type { Credentials } from "./cluster-login.ts";
 
 /** Returns undefined if the header contains no credentials. */
-export function basicCredentials(authorization: string): Credentials | undefined {
+export function parseBasicCredentials(authorization: string): Credentials | undefined {
   const [scheme = "", encoded = ""] = authorization.split(" ");
   if (scheme.toLowerCase() !== "basic") return undefined;
   const text = Buffer.from(encoded, "base64").toString();

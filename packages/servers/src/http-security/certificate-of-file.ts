@@ -6,23 +6,23 @@
 import { StartError } from "@samsa/commands/calling";
 import { readProperties } from "@samsa/commands/properties";
 import { messageOf, type World } from "@samsa/env";
-import { type CertificateTexts, certificateTexts, ServerCertificate } from "./server-certificate.ts";
+import { type CertificatePems, ServerCertificate, toCertificatePems } from "./server-certificate.ts";
 
 /** How often the keystore is checked for changes. */
 const fileCheckMs = 5000;
 
 /** Throws `StartError`, which names the invalid setting. */
-export async function certificateOfFile(
+export async function loadCertificateFromProperties(
   path: string,
   { clock, files, logger }: Pick<World, "clock" | "files" | "logger">,
 ): Promise<ServerCertificate> {
   const { readClientTls } = await import("@samsa/metadata/tls");
   const properties = readProperties(path);
-  const read = async (): Promise<CertificateTexts> => {
+  const read = async (): Promise<CertificatePems> => {
     const tls = await readClientTls(files, (name) => properties.get(name));
     if (tls.key === undefined || tls.cert === undefined)
       throw new StartError(`${path} contains no certificate: ssl.keystore.location is not set.`);
-    return certificateTexts(tls);
+    return toCertificatePems(tls);
   };
   const store = properties.get("ssl.keystore.location")?.trim() ?? "";
   const stateOfStore = async () => {

@@ -2,21 +2,21 @@
 import type { ChildProcess } from "node:child_process";
 import type { Node } from "@samsa/broker";
 import type { TlsListenerOptions } from "@samsa/env";
-import { type CertificateTexts, certificateTexts, ServerCertificate } from "./server-certificate.ts";
+import { type CertificatePems, ServerCertificate, toCertificatePems } from "./server-certificate.ts";
 
 interface CertificateMessage {
   readonly kind: "certificate";
-  readonly texts: CertificateTexts;
+  readonly texts: CertificatePems;
 }
 
 /** The node's side. */
-export class CertificateOfNode {
+export class NodeCertificatePublisher {
   readonly #processes = new Set<ChildProcess>();
   #message: CertificateMessage | undefined;
 
   /** The certificate of one listener; undefined if the listener does not use TLS. */
-  static of(node: Pick<Node, "shareCertificate">, listener: string): CertificateOfNode | undefined {
-    const shared = new CertificateOfNode();
+  static of(node: Pick<Node, "shareCertificate">, listener: string): NodeCertificatePublisher | undefined {
+    const shared = new NodeCertificatePublisher();
     const certificate = node.shareCertificate(listener, (renewed) => shared.#renew(renewed));
     if (certificate === undefined) return undefined;
     shared.#renew(certificate);
@@ -33,7 +33,7 @@ export class CertificateOfNode {
   }
 
   #renew(certificate: TlsListenerOptions): void {
-    this.#message = { kind: "certificate", texts: certificateTexts(certificate) };
+    this.#message = { kind: "certificate", texts: toCertificatePems(certificate) };
     for (const child of this.#processes) this.#send(child);
   }
 
@@ -44,7 +44,7 @@ export class CertificateOfNode {
 }
 
 /** The child process's side. Resolves when the node has sent the certificate. */
-export function certificateFromNode(): Promise<ServerCertificate> {
+export function receiveCertificateFromNode(): Promise<ServerCertificate> {
   return new Promise((resolve) => {
     let certificate: ServerCertificate | undefined;
     process.on("message", (message: Partial<CertificateMessage>) => {

@@ -3,14 +3,14 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Logger, silentLogger } from "@samsa/env";
 import { startNode } from "samsa";
-import { clusterLogin } from "./cluster-login.ts";
+import { createClusterLogin } from "./cluster-login.ts";
 
 test("users log in with PLAIN and SCRAM, and get the same error for a wrong name and a wrong password", async () => {
   const warnings: string[] = [];
   const logger: Logger = { ...silentLogger, warn: (line) => void warnings.push(line), child: () => logger };
   await using node = await startNode({ users: { anna: "secret" }, tls: true, logger });
   const { sasl: _, ...connection } = node.clientOptions;
-  const logIn = clusterLogin(() => connection);
+  const logIn = createClusterLogin(() => connection);
   const { kafka } = await logIn({ name: "anna", password: "secret" });
   await using _closed = kafka;
   const ben = { name: "ben", password: "other" };

@@ -1,6 +1,6 @@
 /** Logs a user in to the cluster with a name and a password, by any mechanism that the cluster supports. */
 import { Kafka, KafkaError, type KafkaOptions } from "@samsa/client";
-import { type NodeCredential, forwardedFor as proofOf } from "@samsa/client/connections";
+import { type NodeCredential, signForwardedFor as proofOf } from "@samsa/client/connections";
 import { describeServers, parseTokenUserName } from "@samsa/commands/servers";
 import { silentLogger } from "@samsa/env";
 import { LoginError } from "./login-error.ts";
@@ -32,7 +32,7 @@ export type ClusterLoginFunction = (credentials: Credentials, before?: LoginResu
  * `connection` returns how to connect to the cluster, and is called for each login. With `voucher`, ACLs for single
  * hosts apply to the user's address, otherwise to that of this machine.
  */
-export function clusterLogin(connection: () => KafkaOptions, voucher?: NodeCredential): ClusterLoginFunction {
+export function createClusterLogin(connection: () => KafkaOptions, voucher?: NodeCredential): ClusterLoginFunction {
   // Mechanisms that do not send the password come first, and before them the one that worked last.
   let mechanisms = ["SCRAM-SHA-512", "SCRAM-SHA-256", "PLAIN"] as const as readonly (
     | "SCRAM-SHA-512"

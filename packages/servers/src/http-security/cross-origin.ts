@@ -3,7 +3,7 @@
  * read it by pointing a domain of theirs to this machine (DNS rebinding).
  */
 import type { IncomingHttpHeaders } from "node:http";
-import { foreignHost } from "@samsa/console/foreign-host";
+import { findDisallowedHost } from "@samsa/console/foreign-host";
 
 interface CheckedRequest {
   readonly method: string;
@@ -18,6 +18,6 @@ export function crossOriginError(
 ): string | undefined {
   if (headers.origin !== undefined && method !== "GET" && method !== "HEAD")
     return `This request comes from a web page (${headers.origin}). Web pages of other sites may not change anything here.`;
-  const name = foreignHost(headers, ownNames);
+  const name = findDisallowedHost(headers, ownNames);
   return name && `This server does not accept the host name ${name}. Add it to ${hostsSetting}, or use the IP address.`;
 }

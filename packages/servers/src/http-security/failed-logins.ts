@@ -15,7 +15,7 @@ interface Failures {
   readonly passwords: Set<string>;
 }
 
-export class FailedLogins {
+export class FailedLoginLimiter {
   readonly #clock: Clock;
   readonly #failures = new BoundedMap<string, Failures>(entriesMax);
 

@@ -6,8 +6,8 @@ import type { AddressInfo } from "node:net";
 import { type TestContext, test } from "node:test";
 import { makeInitialCertificate } from "samsa/initial-certificate";
 import { type ForwardOptions, forwardRequest } from "./forward-request.ts";
-import { httpsServer } from "./https-server.ts";
-import { certificateTexts, ServerCertificate } from "./server-certificate.ts";
+import { createHttpsServer } from "./https-server.ts";
+import { ServerCertificate, toCertificatePems } from "./server-certificate.ts";
 
 const defaultValue: ForwardOptions = {
   tls: undefined,
@@ -35,8 +35,8 @@ async function serve(context: TestContext, make: (response: RequestListener) => 
 test("a forwarded request's login, address and path are sent only to a server with a trusted certificate", async (context) => {
   const { tls } = (await makeInitialCertificate()).clientOptions;
   assert(tls !== undefined);
-  const certificate = new ServerCertificate(certificateTexts(tls));
-  const { asked: requested, port } = await serve(context, (response) => httpsServer(certificate, response));
+  const certificate = new ServerCertificate(toCertificatePems(tls));
+  const { asked: requested, port } = await serve(context, (response) => createHttpsServer(certificate, response));
   const url = `https://127.0.0.1:${port}`;
   const options = { ...defaultValue, tls: () => certificate.clientTls };
   const { status, body, headers } = await forwardRequest(request, "{}", url, options, { forwardedFor: "signed" });

@@ -6,7 +6,7 @@ import type { ServerCertificate } from "./server-certificate.ts";
 /** A client that does not complete the TLS handshake in this time is disconnected. */
 const handshakeMsMax = 30_000;
 
-export function httpsServer(certificate: ServerCertificate, response: RequestListener): Server {
+export function createHttpsServer(certificate: ServerCertificate, response: RequestListener): Server {
   const server = createServer({ ...certificate.options, handshakeTimeout: handshakeMsMax }, response);
   certificate.renewAt(server);
   return server;

@@ -9,4 +9,4 @@ export class LoginError extends Error {
 }
 
 /** The HTTP status for each reason. */
-export const loginErrorStatus = { WRONG_LOGIN: 401, TOO_MANY_TRIES: 429, TOO_MANY_USERS: 429 } as const;
+export const httpStatusByLoginError = { WRONG_LOGIN: 401, TOO_MANY_TRIES: 429, TOO_MANY_USERS: 429 } as const;

@@ -1,8 +1,8 @@
 /** Which of a node's listeners the users of the console and of the SQL server log in at. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { checkedProperties } from "samsa/server-properties";
-import { listenerForBrowsers, listenerForUsers } from "./login-listener.ts";
+import { validateServerProperties } from "samsa/server-properties";
+import { findListenerForBrowsers, findListenerForUsers } from "./login-listener.ts";
 
 const plain = 'org.apache.kafka.common.security.plain.PlainLoginModule required username="a" password="b" user_a="b";';
 
@@ -23,11 +23,11 @@ function configOf(protocols: Readonly<Record<string, string>>, settings: Readonl
     ...Object.fromEntries(names.map((name) => [`listener.name.${name.toLowerCase()}.plain.sasl.jaas.config`, plain])),
     ...settings,
   };
-  return checkedProperties(new Map(Object.entries(properties))).config;
+  return validateServerProperties(new Map(Object.entries(properties))).config;
 }
 
-const forUsers = (...node: Parameters<typeof configOf>) => listenerForUsers(configOf(...node), "127.0.0.1");
-const forBrowsers = (...node: Parameters<typeof configOf>) => listenerForBrowsers(configOf(...node), "127.0.0.1");
+const forUsers = (...node: Parameters<typeof configOf>) => findListenerForUsers(configOf(...node), "127.0.0.1");
+const forBrowsers = (...node: Parameters<typeof configOf>) => findListenerForBrowsers(configOf(...node), "127.0.0.1");
 
 test("a client listener is preferred to the inter-broker listener for user logins", () => {
   const own = { name: "CLIENTS", requiresLogin: true, isEncrypted: false, withCertificate: "NODES" };

@@ -10,7 +10,12 @@ import {
   readListeners,
   usesSasl,
 } from "@samsa/metadata/configuration";
-import { anonymousHasFullAccess, isLoopback, openListener, requiresClientCertificate } from "./open-listener.ts";
+import {
+  anonymousHasFullAccess,
+  findAnonymousListener,
+  isLoopback,
+  requiresClientCertificate,
+} from "./open-listener.ts";
 
 export interface LoginListener {
   readonly name: string;
@@ -22,12 +27,12 @@ export interface LoginListener {
 }
 
 /** `host`: where the server listens. Returns undefined if every listener requires a certificate or a token. */
-export function listenerForUsers(config: BrokerConfig, host: string): LoginListener | undefined {
+export function findListenerForUsers(config: BrokerConfig, host: string): LoginListener | undefined {
   return listenerWithLogins(config, host, (listener) => takesPasswords(config, listener));
 }
 
-/** Like `listenerForUsers`, for web pages, which can also log in by token. */
-export function listenerForBrowsers(config: BrokerConfig, host: string): LoginListener | undefined {
+/** Like `findListenerForUsers`, for web pages, which can also log in by token. */
+export function findListenerForBrowsers(config: BrokerConfig, host: string): LoginListener | undefined {
   return listenerWithLogins(config, host, ({ securityProtocol }) => usesSasl(securityProtocol));
 }
 
@@ -63,7 +68,7 @@ function listenerWithLogins(
 function openListenerFor(config: BrokerConfig, host: string): ListenerEndpoint | undefined {
   const allowsWithoutAcl = authorizerSettings(config.layers.fixed)?.allowsWithoutAcl === true;
   const mayLend = isLoopback(host) || anonymousHasFullAccess(config) || allowsWithoutAcl;
-  return mayLend ? openListener(config, host) : undefined;
+  return mayLend ? findAnonymousListener(config, host) : undefined;
 }
 
 function isEncrypted({ securityProtocol }: ListenerEndpoint): boolean {

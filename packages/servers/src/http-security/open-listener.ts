@@ -45,7 +45,7 @@ export function anonymousHasFullAccess(config: BrokerConfig): boolean {
  * Returns the listener that clients of a server at `host` can use without authentication; undefined if there is none.
  * Listeners on loopback count for other machines only if the node has no listener that these can reach.
  */
-export function openListener(config: BrokerConfig, host: string): ListenerEndpoint | undefined {
+export function findAnonymousListener(config: BrokerConfig, host: string): ListenerEndpoint | undefined {
   const { listeners, controllerListenerNames, interBrokerListenerName: between } = readListeners(config);
   const forClients = listeners.filter(({ name }) => !controllerListenerNames.includes(name));
   const all = forClients.length === 0 ? listeners : forClients;
@@ -56,5 +56,5 @@ export function openListener(config: BrokerConfig, host: string): ListenerEndpoi
 
 /** Whether `/metrics`, which names every topic, requires the token. */
 export function metricsRequireToken(config: BrokerConfig, host: string): boolean {
-  return !anonymousHasFullAccess(config) || openListener(config, host) === undefined;
+  return !anonymousHasFullAccess(config) || findAnonymousListener(config, host) === undefined;
 }

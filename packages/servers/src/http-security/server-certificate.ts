@@ -6,7 +6,7 @@ import { rootCertificates } from "node:tls";
 import type { TlsOptions } from "@samsa/env";
 
 /** PEM texts, which can be sent to another process. */
-export interface CertificateTexts {
+export interface CertificatePems {
   readonly key: string;
   /** The certificate chain, the server's own certificate first. */
   readonly cert: string;
@@ -14,7 +14,7 @@ export interface CertificateTexts {
   readonly ca: readonly string[] | undefined;
 }
 
-export function certificateTexts({ key, cert, ca }: Pick<TlsOptions, "key" | "cert" | "ca">): CertificateTexts {
+export function toCertificatePems({ key, cert, ca }: Pick<TlsOptions, "key" | "cert" | "ca">): CertificatePems {
   const authorities = typeof ca === "string" || Buffer.isBuffer(ca) ? [ca] : ca;
   return { key: String(key), cert: String(cert), ca: authorities?.map(String) };
 }
@@ -26,9 +26,9 @@ interface SecureServer {
 
 export class ServerCertificate {
   readonly #servers: SecureServer[] = [];
-  #texts: CertificateTexts;
+  #texts: CertificatePems;
 
-  constructor(texts: CertificateTexts) {
+  constructor(texts: CertificatePems) {
     this.#texts = texts;
   }
 
@@ -49,7 +49,7 @@ export class ServerCertificate {
     this.#servers.push(server);
   }
 
-  renew(texts: CertificateTexts): void {
+  renew(texts: CertificatePems): void {
     this.#texts = texts;
     for (const server of this.#servers) server.setSecureContext(this.options);
   }

@@ -3,7 +3,7 @@
  * as them, so the cluster's ACLs apply to them, and its audit log names them.
  *
  * ```ts
- * const users = new Users({ clock, logIn: clusterLogin(() => ({ brokers, tls })) });
+ * const users = new Users({ clock, logIn: createClusterLogin(() => ({ brokers, tls })) });
  * using session = await users.enter({ name, password }, request.socket.remoteAddress);   // may reject with
  * SignInRefused
  * session.user.kafka.admin();
@@ -13,7 +13,7 @@
 import { createHmac, randomBytes } from "node:crypto";
 import type { Clock } from "@samsa/env";
 import type { ClusterLoginFunction, Credentials } from "./cluster-login.ts";
-import { FailedLogins } from "./failed-logins.ts";
+import { FailedLoginLimiter } from "./failed-logins.ts";
 import { LoginError } from "./login-error.ts";
 import { LoggedInUser, type User } from "./user.ts";
 
@@ -32,14 +32,14 @@ export interface UserSession extends Disposable {
 
 export class UserSessions {
   readonly #options: UserSessionsOptions;
-  readonly #failures: FailedLogins;
+  readonly #failures: FailedLoginLimiter;
   /** The key is an HMAC of name, password and address, so that no passwords are kept in the map. */
   readonly #sessions = new Map<string, Promise<LoggedInUser>>();
   readonly #digestKey = randomBytes(32);
 
   constructor(options: UserSessionsOptions) {
     this.#options = options;
-    this.#failures = new FailedLogins(options.clock);
+    this.#failures = new FailedLoginLimiter(options.clock);
   }
 
   /**

@@ -1,17 +1,17 @@
 /** How a server connects to its node: as the node itself, and for its users. */
 import { formatAddress } from "@samsa/commands/terminal";
 import { nodeLogins, readListeners } from "@samsa/metadata/configuration";
-import type { SetupMessage } from "../definition/messages.ts";
+import type { ServerSetupMessage } from "../definition/messages.ts";
 import type { LoginListener } from "../http-security/login-listener.ts";
-import { nodeCredentialOf } from "../http-security/voucher-of-node.ts";
-import { localHost } from "../settings/machine-name.ts";
-import type { ServerEnvironment } from "./node-server.ts";
+import { nodeCredentialOf } from "../http-security/node-credential.ts";
+import { locallyReachableAddress } from "../settings/machine-name.ts";
+import type { SidecarEnvironment } from "./node-server.ts";
 
 export async function nodeConnectionOptions(
-  environment: ServerEnvironment,
+  environment: SidecarEnvironment,
   listener: LoginListener | undefined,
   actsAsNode: boolean,
-): Promise<Pick<SetupMessage, "own" | "users" | "voucher" | "routes">> {
+): Promise<Pick<ServerSetupMessage, "own" | "users" | "voucher" | "routes">> {
   const { node, config } = environment;
   return {
     own: actsAsNode ? await ownConnection(environment) : undefined,
@@ -23,12 +23,12 @@ export async function nodeConnectionOptions(
     voucher: nodeCredentialOf(node, config),
     routes: node.listeners.map(({ advertised, host, port }) => ({
       advertised,
-      local: { host: localHost(host), port },
+      local: { host: locallyReachableAddress(host), port },
     })),
   };
 }
 
-async function ownConnection(environment: ServerEnvironment): Promise<SetupMessage["own"]> {
+async function ownConnection(environment: SidecarEnvironment): Promise<ServerSetupMessage["own"]> {
   const { config, world, siblingToken } = environment;
   const listeners = readListeners(config);
   const name = listeners.interBrokerListenerName;
@@ -41,7 +41,7 @@ async function ownConnection(environment: ServerEnvironment): Promise<SetupMessa
   return { ...own, connection: { brokers, tls } };
 }
 
-function addressOf({ node }: ServerEnvironment, listener: string): string {
+function addressOf({ node }: SidecarEnvironment, listener: string): string {
   return node.listeners
     .flatMap(({ name, advertised }) => (name === listener ? [formatAddress(advertised)] : []))
     .join();

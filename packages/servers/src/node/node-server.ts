@@ -9,37 +9,42 @@ import type { ServerDescription, ServerState } from "@samsa/client/connections";
 import { isUserFacingError, StartError } from "@samsa/commands/calling";
 import { sleep, type World } from "@samsa/env";
 import type { BrokerConfig } from "@samsa/metadata/configuration";
-import { addressKeys, type NodeAttachment, type ServerAccess } from "../definition/define-server.ts";
-import type { FailureMessage, ListeningMessage, SetupMessage, SiblingUrls } from "../definition/messages.ts";
-import { CertificateOfNode } from "../http-security/certificate-of-node.ts";
-import { isFree } from "../process/free-ports.ts";
-import type { LogOptions } from "../process/log-options.ts";
-import { localHost, reachableHost } from "../settings/machine-name.ts";
-import { portFailure, serverUrl } from "../settings/server-url.ts";
-import type { MonitoringOptions } from "../watching/watch-requests.ts";
+import { type NodeAttachment, type ServerAccess, serverAddressKeys } from "../definition/define-server.ts";
+import type {
+  ServerFailureMessage,
+  ServerListeningMessage,
+  ServerSetupMessage,
+  SiblingServerUrls,
+} from "../definition/messages.ts";
+import { NodeCertificatePublisher } from "../http-security/certificate-of-node.ts";
+import { isPortFree } from "../process/free-ports.ts";
+import type { LogCommandOptions } from "../process/log-options.ts";
+import { locallyReachableAddress, locallyReachableHost } from "../settings/machine-name.ts";
+import { describeListenFailure, serverUrl } from "../settings/server-url.ts";
+import type { MonitoringOptions } from "../watching/monitoring-server.ts";
 import type { PlannedServer } from "./server-plan.ts";
 import { ServerProcess } from "./server-process.ts";
 
-export interface ServerEnvironment {
+export interface SidecarEnvironment {
   readonly node: Node;
   readonly watched: MonitoringOptions["node"];
   readonly config: BrokerConfig;
   readonly world: World;
   /** How the servers write to standard output; undefined if their log goes to the node's logger. */
-  readonly log: LogOptions | undefined;
+  readonly log: LogCommandOptions | undefined;
   /** Returns how the user changes a setting, for messages. */
   readonly howToSet: (setting: string) => string;
   /** The token by which the servers of one node know each other. */
   readonly siblingToken: string;
-  readonly siblings: ReadonlyMap<string, NodeServer>;
+  readonly siblings: ReadonlyMap<string, SidecarServer>;
 }
 
 /** After a node was killed and started again, its previous server can have the port for a moment. */
 const portWait = { msMax: 2000, pollMs: 100 };
 
-export class NodeServer {
+export class SidecarServer {
   readonly #planned: PlannedServer;
-  readonly #environment: ServerEnvironment;
+  readonly #environment: SidecarEnvironment;
   #attachment: NodeAttachment = {};
   #process: ServerProcess | undefined;
   /** Settles when the first start of the current process has ended. */
@@ -49,9 +54,9 @@ export class NodeServer {
   #port: number;
   #isListening = false;
   #isClosed = false;
-  #certificate: CertificateOfNode | undefined;
+  #certificate: NodeCertificatePublisher | undefined;
 
-  constructor(planned: PlannedServer, environment: ServerEnvironment) {
+  constructor(planned: PlannedServer, environment: SidecarEnvironment) {
     this.#planned = planned;
     this.#environment = environment;
     this.#port = planned.address.port;
@@ -59,7 +64,7 @@ export class NodeServer {
 
   /** Undefined unless the server listens. */
   get url(): string | undefined {
-    return this.#isListening ? this.#urlAt(reachableHost(this.#planned.address.host)) : undefined;
+    return this.#isListening ? this.#urlAt(locallyReachableHost(this.#planned.address.host)) : undefined;
   }
 
   get metrics(): string | undefined {
@@ -135,7 +140,7 @@ export class NodeServer {
     const { host, port } = this.#planned.address;
     const { clock } = this.#environment.world;
     const endMs = clock.monotonicMs() + portWait.msMax;
-    while (port > 0 && !(await isFree(host, port))) {
+    while (port > 0 && !(await isPortFree(host, port))) {
       if (clock.monotonicMs() > endMs)
         throw Object.assign(new Error("The port is in use."), { syscall: "listen", code: "EADDRINUSE" });
       await sleep(clock, portWait.pollMs);
@@ -203,7 +208,7 @@ export class NodeServer {
 
   #setListening(isListening: boolean): void {
     this.#isListening = isListening;
-    const message: ListeningMessage = { kind: "listening servers", listening: this.#listeningServers() };
+    const message: ServerListeningMessage = { kind: "listening servers", listening: this.#listeningServers() };
     for (const sibling of this.#environment.siblings.values()) sibling.#process?.send(message);
   }
 
@@ -211,14 +216,17 @@ export class NodeServer {
     return [...this.#environment.siblings].flatMap(([name, sibling]) => (sibling.#isListening ? [name] : []));
   }
 
-  async #setup(): Promise<{ readonly message: SetupMessage; readonly certificate: CertificateOfNode | undefined }> {
+  async #setup(): Promise<{
+    readonly message: ServerSetupMessage;
+    readonly certificate: NodeCertificatePublisher | undefined;
+  }> {
     const { definition, address, settings, isRequired } = this.#planned;
     const { node } = this.#environment;
     const { listener, isHttps } = this.#access();
     const { nodeConnectionOptions } = await import("./node-connections.ts");
     if (listener?.withCertificate !== undefined)
-      this.#certificate ??= CertificateOfNode.of(node, listener.withCertificate);
-    const message: SetupMessage = {
+      this.#certificate ??= NodeCertificatePublisher.of(node, listener.withCertificate);
+    const message: ServerSetupMessage = {
       kind: "setup",
       ...{ settings, isHttps },
       address: { ...address, port: this.#port },
@@ -231,9 +239,9 @@ export class NodeServer {
     return { message, certificate: this.#certificate };
   }
 
-  async #siblings(): Promise<ReadonlyMap<string, SiblingUrls>> {
+  async #siblings(): Promise<ReadonlyMap<string, SiblingServerUrls>> {
     const { node, siblings } = this.#environment;
-    const urls = new Map<string, SiblingUrls>();
+    const urls = new Map<string, SiblingServerUrls>();
     for (const name of this.#planned.definition.uses ?? []) {
       const sibling = siblings.get(name);
       if (sibling === undefined) continue;
@@ -243,8 +251,8 @@ export class NodeServer {
       const listener = sibling.#accessIfAny()?.listener;
       if (listener === undefined) continue;
       const advertised = node.listeners.find((each) => each.name === listener.name)?.advertised.host;
-      const publicHost = reachableHost(host) === host ? host : (advertised ?? host);
-      urls.set(name, { url: sibling.#urlAt(localHost(host)), publicUrl: sibling.#urlAt(publicHost) });
+      const publicHost = locallyReachableHost(host) === host ? host : (advertised ?? host);
+      urls.set(name, { url: sibling.#urlAt(locallyReachableAddress(host)), publicUrl: sibling.#urlAt(publicHost) });
     }
     return urls;
   }
@@ -272,13 +280,15 @@ export class NodeServer {
     return this.#explained({ message: error.message, portError });
   }
 
-  #explained({ message, portError }: Pick<FailureMessage, "message" | "portError">): StartError {
+  #explained({ message, portError }: Pick<ServerFailureMessage, "message" | "portError">): StartError {
     const { definition, address } = this.#planned;
     if (portError === undefined) return new StartError(`The ${definition.title} could not start: ${message}`);
     const { howToSet } = this.#environment;
-    const keys = addressKeys(definition);
+    const keys = serverAddressKeys(definition);
     const options = { port: howToSet(`${keys.port}=NUMBER`), host: howToSet(`${keys.host}=ADDRESS`) };
-    return new StartError(portFailure(definition.title, { ...address, port: this.#port }, portError, options));
+    return new StartError(
+      describeListenFailure(definition.title, { ...address, port: this.#port }, portError, options),
+    );
   }
 
   #logFailure(error: unknown): void {

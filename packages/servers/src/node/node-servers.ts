@@ -9,14 +9,14 @@ import type { ServerDescription } from "@samsa/client/connections";
 import { sleep } from "@samsa/env";
 import type { BrokerConfig } from "@samsa/metadata/configuration";
 import { consoleServer } from "../console/definition.ts";
-import { addressKeys, type ServerAddress } from "../definition/define-server.ts";
-import { serverTable } from "../server-table.ts";
+import { type ServerAddress, serverAddressKeys } from "../definition/define-server.ts";
+import { serverDefinitions } from "../server-table.ts";
 import { type TablesSettings, tablesServer } from "../tables-server/definition.ts";
-import type { MonitoringOptions } from "../watching/watch-requests.ts";
-import { NodeServer, type ServerEnvironment } from "./node-server.ts";
+import type { MonitoringOptions } from "../watching/monitoring-server.ts";
+import { type SidecarEnvironment, SidecarServer } from "./node-server.ts";
 import { type PlannedServer, planServers } from "./server-plan.ts";
 
-export interface NodeServersOptions extends Pick<ServerEnvironment, "world" | "config" | "log" | "howToSet"> {
+export interface SidecarServersOptions extends Pick<SidecarEnvironment, "world" | "config" | "log" | "howToSet"> {
   /** Names of servers, or `all`. */
   readonly requested: readonly string[];
   /** The folder for files of the servers. */
@@ -27,15 +27,15 @@ const siblingTokenBytes = 32;
 /** The nodes of a new cluster start together, and the servers' topics should get replicas on all of them. */
 const otherBrokers = { waitMsMax: 10_000, pollMs: 100 };
 
-export class NodeServers {
-  readonly #options: NodeServersOptions;
+export class SidecarServers {
+  readonly #options: SidecarServersOptions;
   readonly #planned: readonly PlannedServer[];
-  readonly #servers = new Map<string, NodeServer>();
+  readonly #servers = new Map<string, SidecarServer>();
   #isReady = false;
   #isStopping = false;
 
   /** Throws `StartError` for an invalid setting. */
-  constructor(options: NodeServersOptions) {
+  constructor(options: SidecarServersOptions) {
     this.#options = options;
     this.#planned = planServers(options.config, options.requested, options.folder);
   }
@@ -52,7 +52,7 @@ export class NodeServers {
   #createServers(node: Node): void {
     if (this.#servers.size > 0) return;
     const { world } = this.#options;
-    const environment: ServerEnvironment = {
+    const environment: SidecarEnvironment = {
       ...this.#options,
       node,
       watched: this.watched(node),
@@ -60,7 +60,7 @@ export class NodeServers {
       siblings: this.#servers,
     };
     for (const planned of this.#planned)
-      this.#servers.set(planned.definition.name, new NodeServer(planned, environment));
+      this.#servers.set(planned.definition.name, new SidecarServer(planned, environment));
   }
 
   /** Rejects with `StartError` if a required server cannot start; the caller must then call `stop`. */
@@ -165,9 +165,9 @@ export class NodeServers {
   #missing(node: Node): readonly string[] {
     const { config } = this.#options;
     if (this.#isStopping) return [];
-    return serverTable
+    return serverDefinitions
       .filter((server) => !this.#servers.has(server.name))
-      .filter((server) => server.runsWithoutPort === true || !isDisabled(config, addressKeys(server).port))
+      .filter((server) => server.runsWithoutPort === true || !isDisabled(config, serverAddressKeys(server).port))
       .flatMap((server) => server.missing?.(node) ?? []);
   }
 }

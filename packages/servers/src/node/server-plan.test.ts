@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Command } from "commander";
-import { checkedProperties } from "samsa/server-properties";
+import { validateServerProperties } from "samsa/server-properties";
 import { planServers } from "./server-plan.ts";
-import { addServerOptions, flagsOf, requestedServersOf } from "./start-options.ts";
+import { addServerStartOptions, formatServerFlags, parseRequestedServers } from "./start-options.ts";
 
 const oneNode = {
   "node.id": "1",
@@ -15,7 +15,7 @@ const oneNode = {
 };
 
 function plan(properties: Readonly<Record<string, string>>, ...flags: readonly string[]) {
-  const { config } = checkedProperties(new Map(Object.entries({ ...oneNode, ...properties })), {
+  const { config } = validateServerProperties(new Map(Object.entries({ ...oneNode, ...properties })), {
     unknownKeys: "refused",
   });
   return planServers(config, flags, "/work");
@@ -71,14 +71,14 @@ test("an invalid value is refused with its key", () => {
 
 test("an option of a server sets its key and starts the server", () => {
   const start = new Command().exitOverride().configureOutput({ writeErr: () => {} });
-  addServerOptions(start);
+  addServerStartOptions(start);
   start.parse("--secret-env A --secret-env B --functions udf --tables s3://lake --web".split(" "), { from: "user" });
-  const request = requestedServersOf(start.opts());
+  const request = parseRequestedServers(start.opts());
   assert.deepEqual(request, {
     names: ["connect", "sql", "tables", "web"],
     overrides: ["samsa.connect.secret.env=A,B", "samsa.sql.functions=udf", "samsa.tables.location=s3://lake"],
   });
-  assert.deepEqual(flagsOf(request), ["--connect", "--sql", "--web"]);
+  assert.deepEqual(formatServerFlags(request), ["--connect", "--sql", "--web"]);
   assert.throws(() => start.parse(["--files", "a,b"], { from: "user" }), /without a comma/);
 });
 

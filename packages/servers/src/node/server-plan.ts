@@ -1,21 +1,21 @@
 /** Decides from a node's settings and flags which servers run, and at which addresses. */
 import { isUserFacingError, StartError } from "@samsa/commands/calling";
-import { listOf } from "@samsa/commands/properties";
+import { splitCommaList } from "@samsa/commands/properties";
 import { type BrokerConfig, logDirectories } from "@samsa/metadata/configuration";
-import { addressKeys, type ServerAddress, type ServerDefinition } from "../definition/define-server.ts";
-import { serverTable } from "../server-table.ts";
+import { type ServerAddress, type ServerDefinition, serverAddressKeys } from "../definition/define-server.ts";
+import { serverDefinitions } from "../server-table.ts";
 import { metricsKeyDefinitions, metricsSettingsOf } from "../settings/metrics-settings.ts";
-import { type Properties, portOf, type SettingKey } from "../settings/setting-values.ts";
+import { type Properties, readPortSetting, type SettingDefinition } from "../settings/setting-values.ts";
 
 /** The servers to start, as a list of names or `all`. */
 const serversKey = "samsa.servers";
 /** The default of `samsa.NAME.host`. */
 const defaultHostKey = "samsa.servers.host";
-export const allServers = "all";
+export const allServersKeyword = "all";
 
 const defaultHost = "127.0.0.1";
 
-export const commonServerKeys: readonly SettingKey[] = [
+export const commonServerSettingKeys: readonly SettingDefinition[] = [
   { key: serversKey, description: "The servers to start besides those of the flags: `all`, or comma-separated names." },
   {
     key: defaultHostKey,
@@ -25,8 +25,8 @@ export const commonServerKeys: readonly SettingKey[] = [
   ...metricsKeyDefinitions,
 ];
 
-export function keysOfServer(server: ServerDefinition): readonly SettingKey[] {
-  const { port, host, hosts } = addressKeys(server);
+export function settingKeysOfServer(server: ServerDefinition): readonly SettingDefinition[] {
+  const { port, host, hosts } = serverAddressKeys(server);
   const start = server.flag === undefined ? "" : ` Setting it starts the server, like \`--${server.name}\`.`;
   return [
     {
@@ -62,15 +62,15 @@ export interface PlannedServer {
 export function planServers(config: BrokerConfig, flags: readonly string[], folder = ""): readonly PlannedServer[] {
   const properties = config.layers.fixed;
   const names = new Set([...flags, ...namesIn(properties)]);
-  const planned = serverTable.flatMap((definition) => {
-    const isRequested = names.has(definition.name) || names.has(allServers);
+  const planned = serverDefinitions.flatMap((definition) => {
+    const isRequested = names.has(definition.name) || names.has(allServersKeyword);
     const address = addressOf(definition, properties, isRequested);
     const settings = definition.settings(properties, { folder, logDirectories: logDirectories(config), isRequested });
     if (settings === undefined || (address.port < 0 && definition.runsWithoutPort !== true)) return [];
     const isRequired =
       definition.flag !== undefined ||
-      names.has(allServers) ||
-      (isRequested && address.port >= 0 && properties.has(addressKeys(definition).port));
+      names.has(allServersKeyword) ||
+      (isRequested && address.port >= 0 && properties.has(serverAddressKeys(definition).port));
     const server = { definition, address, settings, isRequested, isRequired };
     return [isRequested && isRequired ? server : withUsableHost(config, server)];
   });
@@ -84,7 +84,7 @@ export function planServers(config: BrokerConfig, flags: readonly string[], fold
  */
 function withUsableHost(config: BrokerConfig, server: PlannedServer): PlannedServer {
   const { definition, address, settings } = server;
-  if (address.host === defaultHost || config.layers.fixed.has(addressKeys(definition).host)) return server;
+  if (address.host === defaultHost || config.layers.fixed.has(serverAddressKeys(definition).host)) return server;
   const refusalAt = (host: string): string | undefined => {
     try {
       definition.access(config, { ...address, host }, settings);
@@ -107,7 +107,7 @@ export function checkServerSettings(config: BrokerConfig): void {
 }
 
 /** Returns the servers that require no login, each with a name for messages. */
-export function exposedServers(
+export function listServersWithoutLogin(
   config: BrokerConfig,
   flags: readonly string[],
 ): readonly (ServerAddress & { readonly name: string })[] {
@@ -125,8 +125,8 @@ export function exposedServers(
 }
 
 function namesIn(properties: Properties): readonly string[] {
-  const names = listOf(properties.get(serversKey));
-  const known = [allServers, ...serverTable.map(({ name }) => name)];
+  const names = splitCommaList(properties.get(serversKey));
+  const known = [allServersKeyword, ...serverDefinitions.map(({ name }) => name)];
   const unknown = names.find((name) => !known.includes(name));
   if (unknown === undefined) return names;
   throw new StartError(
@@ -135,10 +135,14 @@ function namesIn(properties: Properties): readonly string[] {
 }
 
 function addressOf(definition: ServerDefinition, properties: Properties, isRequested: boolean): ServerAddress {
-  const keys = addressKeys(definition);
+  const keys = serverAddressKeys(definition);
   return {
-    port: portOf(properties, keys.port, isRequested || definition.flag === undefined ? definition.defaultPort : -1),
+    port: readPortSetting(
+      properties,
+      keys.port,
+      isRequested || definition.flag === undefined ? definition.defaultPort : -1,
+    ),
     host: (properties.get(keys.host) ?? properties.get(defaultHostKey))?.trim() ?? defaultHost,
-    hosts: listOf(properties.get(keys.hosts)),
+    hosts: splitCommaList(properties.get(keys.hosts)),
   };
 }

@@ -4,23 +4,26 @@ import type { Socket } from "node:net";
 import { createInterface } from "node:readline";
 import { type Logger, messageOf, type World } from "@samsa/env";
 import type { ServerDefinition } from "../definition/define-server.ts";
-import type { FailureMessage, MessageFromServer, SetupMessage } from "../definition/messages.ts";
-import type { CertificateOfNode } from "../http-security/certificate-of-node.ts";
+import type { MessageFromServer, ServerFailureMessage, ServerSetupMessage } from "../definition/messages.ts";
+import type { NodeCertificatePublisher } from "../http-security/certificate-of-node.ts";
 import type { LogLevel } from "../process/log-lines.ts";
-import type { LogOptions } from "../process/log-options.ts";
+import type { LogCommandOptions } from "../process/log-options.ts";
 import { wrapChildProcess } from "../process/node-process.ts";
-import { serverProgram } from "../process/own-files.ts";
+import { sidecarProgramPath } from "../process/package-paths.ts";
 import { readyMessage } from "../process/stop-on-signals.ts";
-import { type NodeProcess, Supervisor } from "../process/supervisor.ts";
+import { type NodeProcess, NodeProcessSupervisor } from "../process/supervisor.ts";
 
 export interface ServerProcessOptions {
   readonly definition: ServerDefinition;
   readonly world: World;
   /** Undefined if the log goes to the node's logger. */
-  readonly log: LogOptions | undefined;
-  setup(): Promise<{ readonly message: SetupMessage; readonly certificate: CertificateOfNode | undefined }>;
+  readonly log: LogCommandOptions | undefined;
+  setup(): Promise<{
+    readonly message: ServerSetupMessage;
+    readonly certificate: NodeCertificatePublisher | undefined;
+  }>;
   /** Whether the first start is repeated after this failure. */
-  retries(failure: FailureMessage): boolean;
+  retries(failure: ServerFailureMessage): boolean;
   listening(port: number): void;
   receive(message: unknown): void;
   ready(): void;
@@ -29,10 +32,10 @@ export interface ServerProcessOptions {
 
 export class ServerProcess {
   readonly #options: ServerProcessOptions;
-  #supervisor: Supervisor | undefined;
+  #supervisor: NodeProcessSupervisor | undefined;
   #ended: Promise<unknown> = Promise.resolve();
   #child: ChildProcess | undefined;
-  #failure: FailureMessage | undefined;
+  #failure: ServerFailureMessage | undefined;
   #wasReady = false;
 
   constructor(options: ServerProcessOptions) {
@@ -40,10 +43,10 @@ export class ServerProcess {
   }
 
   /** Resolves when the first process is ready or stopped, or with the reason why it could not start. */
-  run(): Promise<FailureMessage | undefined> {
+  run(): Promise<ServerFailureMessage | undefined> {
     const { definition, world } = this.#options;
-    const outcome = Promise.withResolvers<FailureMessage | undefined>();
-    this.#supervisor = new Supervisor({
+    const outcome = Promise.withResolvers<ServerFailureMessage | undefined>();
+    this.#supervisor = new NodeProcessSupervisor({
       ...{ clock: world.clock, logger: world.logger, nodes: [1] },
       nameOf: () => `The ${definition.title}`,
       start: () => this.#spawn(),
@@ -71,7 +74,7 @@ export class ServerProcess {
     const { definition, world, log, retries, ended } = this.#options;
     // An application's flags, such as those of its test runner, are not meant for the servers.
     const flags = log === undefined ? [] : process.execArgv;
-    const args = [...flags, serverProgram(), JSON.stringify({ name: definition.name, log })];
+    const args = [...flags, sidecarProgramPath(), JSON.stringify({ name: definition.name, log })];
     const output = log === undefined ? "pipe" : "inherit";
     const child = spawn(process.execPath, args, {
       stdio: ["ignore", output, output, "ipc"],
@@ -121,7 +124,7 @@ export class ServerProcess {
   }
 }
 
-function failureOf(error: unknown): FailureMessage {
+function failureOf(error: unknown): ServerFailureMessage {
   const message = messageOf(error);
   return { kind: "failed", message, portError: undefined, isOfCluster: false };
 }

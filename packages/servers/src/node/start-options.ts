@@ -1,9 +1,9 @@
 /** The options of `samsa start` for its servers. */
 import { resolveFromCallerDirectory } from "@samsa/commands/calling";
 import { type Command, InvalidArgumentError } from "commander";
-import type { StartOption } from "../definition/define-server.ts";
-import { serverTable } from "../server-table.ts";
-import { allServers } from "./server-plan.ts";
+import type { ServerStartOption } from "../definition/define-server.ts";
+import { serverDefinitions } from "../server-table.ts";
+import { allServersKeyword } from "./server-plan.ts";
 
 export interface RequestedServers {
   /** Names of servers, or `all`. */
@@ -12,22 +12,22 @@ export interface RequestedServers {
   readonly overrides: readonly string[];
 }
 
-export function addServerOptions(start: Command): void {
-  start.option(`--${allServers}`, "also start all servers, and print their addresses when they are ready");
-  for (const { name, flag, defaultPort } of serverTable)
+export function addServerStartOptions(start: Command): void {
+  start.option(`--${allServersKeyword}`, "also start all servers, and print their addresses when they are ready");
+  for (const { name, flag, defaultPort } of serverDefinitions)
     if (flag !== undefined) start.option(`--${name}`, `${flag}, on port ${defaultPort}`);
-  for (const option of serverTable.flatMap(({ options = [] }) => options)) {
+  for (const option of serverDefinitions.flatMap(({ options = [] }) => options)) {
     const description = `${option.description}${option.isList ? "; may be repeated" : ""}`;
     start.option(option.flags, description, (text, previous?: string) => parsed(option, text, previous));
   }
 }
 
 /** `options`: as commander has parsed them. */
-export function requestedServersOf(options: object): RequestedServers {
+export function parseRequestedServers(options: object): RequestedServers {
   const values = new Map(Object.entries(options));
-  const names = values.get(allServers) === true ? [allServers] : [];
+  const names = values.get(allServersKeyword) === true ? [allServersKeyword] : [];
   const overrides: string[] = [];
-  for (const { name, options: own = [] } of serverTable) {
+  for (const { name, options: own = [] } of serverDefinitions) {
     const given = own.filter((option) => values.has(attributeOf(option)));
     overrides.push(...given.map((option) => `${option.key}=${values.get(attributeOf(option))}`));
     if (values.get(name) === true || given.length > 0) names.push(name);
@@ -36,16 +36,17 @@ export function requestedServersOf(options: object): RequestedServers {
 }
 
 /** Returns the flags that request the same servers from another `samsa start`, if it gets the overrides, too. */
-export function flagsOf({ names }: RequestedServers): readonly string[] {
-  const hasFlag = (name: string) => serverTable.some((server) => server.name === name && server.flag !== undefined);
-  return names.filter((name) => name === allServers || hasFlag(name)).map((name) => `--${name}`);
+export function formatServerFlags({ names }: RequestedServers): readonly string[] {
+  const hasFlag = (name: string) =>
+    serverDefinitions.some((server) => server.name === name && server.flag !== undefined);
+  return names.filter((name) => name === allServersKeyword || hasFlag(name)).map((name) => `--${name}`);
 }
 
-function attributeOf({ flags }: StartOption): string {
+function attributeOf({ flags }: ServerStartOption): string {
   return flags.replace(/^--| .*$/g, "").replace(/-(\w)/g, (_, letter: string) => letter.toUpperCase());
 }
 
-function parsed({ isPath, isList, key }: StartOption, text: string, previous: string | undefined): string {
+function parsed({ isPath, isList, key }: ServerStartOption, text: string, previous: string | undefined): string {
   const value = isPath && !/^\w+:\/\//.test(text) ? resolveFromCallerDirectory(text) : text;
   if (!isList) return value;
   if (isPath && value.includes(","))

@@ -2,11 +2,11 @@
 import { createServer } from "node:net";
 
 /** Returns the first free port at or above `from`. `host`: "" for all addresses. */
-export async function freePort(host: string, from: number): Promise<number> {
-  for (let port = from; ; port++) if (await isFree(host, port)) return port;
+export async function findFreePort(host: string, from: number): Promise<number> {
+  for (let port = from; ; port++) if (await isPortFree(host, port)) return port;
 }
 
-export function isFree(host: string, port: number): Promise<boolean> {
+export function isPortFree(host: string, port: number): Promise<boolean> {
   return new Promise((settle, reject) => {
     const server = createServer();
     server.on("error", (error: NodeJS.ErrnoException) => (error.code === "EADDRINUSE" ? settle(false) : reject(error)));

@@ -2,11 +2,11 @@
  * The levels of all loggers of a process. They are looked up for each line, so they can be changed while the process
  * runs.
  */
-import { type LoggerLevel, type LoggerLevels, loggerLevels, rootLogger } from "@samsa/env";
+import { type LoggerLevel, type LoggerLevels, loggerLevels, rootLoggerName } from "@samsa/env";
 
 export class LogLevels implements LoggerLevels {
   readonly #own: Map<string, LoggerLevel>;
-  readonly #known = new Set<string>([rootLogger]);
+  readonly #known = new Set<string>([rootLoggerName]);
   #root: LoggerLevel;
 
   constructor(root: LoggerLevel, own: ReadonlyMap<string, LoggerLevel> = new Map()) {
@@ -23,7 +23,7 @@ export class LogLevels implements LoggerLevels {
   }
 
   set(name: string, level: LoggerLevel | undefined): void {
-    if (name === rootLogger) this.#root = level ?? this.#root;
+    if (name === rootLoggerName) this.#root = level ?? this.#root;
     else if (level === undefined) this.#own.delete(name);
     else this.#own.set(name, level);
   }

@@ -1,11 +1,11 @@
 /** Log lines for users and in JSON. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { createLogLines, type LogOptions } from "./log-lines.ts";
+import { createLogWriter, type LogWriterOptions } from "./log-lines.ts";
 
-function linesOf(options: Partial<LogOptions>): { lines: string[]; logger: ReturnType<typeof createLogLines> } {
+function linesOf(options: Partial<LogWriterOptions>): { lines: string[]; logger: ReturnType<typeof createLogWriter> } {
   const lines: string[] = [];
-  const logger = createLogLines({
+  const logger = createLogWriter({
     level: "info",
     format: "pretty",
     colors: false,

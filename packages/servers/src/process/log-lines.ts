@@ -12,7 +12,7 @@ export type LogLevel = (typeof logLevels)[number];
 export const logFormats = ["pretty", "json"] as const;
 export type LogFormat = (typeof logFormats)[number];
 
-export interface LogOptions {
+export interface LogWriterOptions {
   /** The initial level. */
   readonly level: LogLevel;
   readonly format: LogFormat;
@@ -26,9 +26,9 @@ export interface LogOptions {
  * Logs to standard output, with colours if that is a terminal. The process keeps running if the log cannot be written,
  * because the reader has closed the pipe or the disk is full.
  */
-export function logToOutput(level: LogLevel, format: LogFormat): LogLines {
+export function createStdoutLogWriter(level: LogLevel, format: LogFormat): LogWriter {
   for (const stream of [process.stdout, process.stderr]) stream.on("error", () => {});
-  return createLogLines({
+  return createLogWriter({
     level,
     format,
     colors: format === "pretty" && process.stdout.isTTY && process.env.NO_COLOR === undefined,
@@ -39,12 +39,12 @@ export function logToOutput(level: LogLevel, format: LogFormat): LogLines {
 
 type Fields = Record<string, unknown>;
 
-export class LogLines implements Logger {
-  readonly #options: LogOptions;
+export class LogWriter implements Logger {
+  readonly #options: LogWriterOptions;
   readonly #name: string;
   readonly levels: LogLevels;
 
-  constructor(options: LogOptions, name: string, levels: LogLevels = new LogLevels(wordOf(options.level))) {
+  constructor(options: LogWriterOptions, name: string, levels: LogLevels = new LogLevels(wordOf(options.level))) {
     this.#options = options;
     this.#name = name;
     this.levels = levels;
@@ -68,7 +68,7 @@ export class LogLines implements Logger {
   }
 
   child(name: string): Logger {
-    return new LogLines(this.#options, name, this.levels);
+    return new LogWriter(this.#options, name, this.levels);
   }
 
   get writesDebug(): boolean {
@@ -76,8 +76,8 @@ export class LogLines implements Logger {
   }
 
   /** The same log, but the named logger has its own level. */
-  withLevel(name: string, level: LogLevel): LogLines {
-    return new LogLines(this.#options, this.#name, this.levels.with(name, wordOf(level)));
+  withLevel(name: string, level: LogLevel): LogWriter {
+    return new LogWriter(this.#options, this.#name, this.levels.with(name, wordOf(level)));
   }
 
   #line(level: LogLevel, message: string, fields: Fields | undefined): void {
@@ -130,6 +130,6 @@ function stackOf(error: Error): string {
   return `${error.stack ?? `${error.name}: ${error.message}`}${cause}`;
 }
 
-export function createLogLines(options: LogOptions): LogLines {
-  return new LogLines(options, "samsa");
+export function createLogWriter(options: LogWriterOptions): LogWriter {
+  return new LogWriter(options, "samsa");
 }

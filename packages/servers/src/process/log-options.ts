@@ -2,7 +2,7 @@
 import { type Command, Option } from "commander";
 import { type LogFormat, type LogLevel, logFormats, logLevels } from "./log-lines.ts";
 
-export interface LogOptions {
+export interface LogCommandOptions {
   readonly logFormat: LogFormat;
   readonly logLevel: LogLevel;
 }

@@ -4,15 +4,15 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { test } from "node:test";
 
-test("sendReady does not fail if the parent process has exited", async () => {
+test("sendReadyToParent does not fail if the parent process has exited", async () => {
   // Reading standard input to its end blocks the child, so that it cannot notice the closed channel before it sends.
   const program = `
     import { readFileSync } from "node:fs";
-    import { sendReady } from ${JSON.stringify(import.meta.resolve("./stop-on-signals.ts"))};
+    import { sendReadyToParent } from ${JSON.stringify(import.meta.resolve("./stop-on-signals.ts"))};
     process.on("disconnect", () => process.exit(7));
     process.send("here");
     readFileSync(0);
-    sendReady();
+    sendReadyToParent();
   `;
   const child = spawn(process.execPath, ["--input-type=module", "--eval", program], {
     stdio: ["pipe", "inherit", "pipe", "ipc"],

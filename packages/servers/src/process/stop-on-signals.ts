@@ -1,13 +1,13 @@
 /** Stops `samsa start` cleanly: after a signal, when the terminal closes, or when the parent process exits. */
 import type { Logger } from "@samsa/env";
 import { onNpxExit } from "./npx.ts";
-import { restoreSignals } from "./process-one.ts";
+import { restoreDefaultSignalHandling } from "./pid1-signals.ts";
 
 /** A node sends this message to its parent process over the IPC channel, once it is ready. */
 export const readyMessage = "samsa: ready";
 
 /** Errors are ignored, because the parent may have exited: then the closed channel stops this process. */
-export function sendReady(): void {
+export function sendReadyToParent(): void {
   process.send?.(readyMessage, undefined, undefined, () => {});
 }
 
@@ -46,7 +46,7 @@ export function stopOnSignals(
   // A killed parent forwards no signal, but its IPC channel closes.
   process.on("disconnect", onParentGone);
   if (process.connected === false) onParentGone();
-  restoreSignals();
+  restoreDefaultSignalHandling();
   process.on("SIGTERM", onSignal);
   process.on("SIGINT", onSignal);
   // Sent when the terminal is closed.

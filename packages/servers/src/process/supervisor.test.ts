@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { silentLogger } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
-import { type ExitStatus, type NodeProcess, Supervisor } from "./supervisor.ts";
+import { type ExitStatus, type NodeProcess, NodeProcessSupervisor } from "./supervisor.ts";
 
 class FakeNode implements NodeProcess {
   readonly id: number;
@@ -42,7 +42,7 @@ function supervise() {
   const started: FakeNode[] = [];
   const startedMs: number[] = [];
   const reported = { ready: 0 };
-  const supervisor = new Supervisor({
+  const supervisor = new NodeProcessSupervisor({
     clock,
     logger: silentLogger,
     nodes: [1, 2],

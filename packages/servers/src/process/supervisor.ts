@@ -24,7 +24,7 @@ export interface NodeProcess {
   kill(): void;
 }
 
-export interface SupervisorOptions {
+export interface NodeProcessSupervisorOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly nodes: readonly number[];
@@ -39,15 +39,15 @@ const pauseMs = { min: 1000, max: 30_000 };
 /** After this uptime the restart pauses start again from the shortest. */
 const calmMs = 60_000;
 
-export class Supervisor {
-  readonly #options: SupervisorOptions;
+export class NodeProcessSupervisor {
+  readonly #options: NodeProcessSupervisorOptions;
   readonly #running = new Map<number, NodeProcess>();
   readonly #served = new Set<number>();
   readonly #stopped = new AbortController();
   #isStopping = false;
   #hasFailed = false;
 
-  constructor(options: SupervisorOptions) {
+  constructor(options: NodeProcessSupervisorOptions) {
     this.#options = options;
   }
 

@@ -3,9 +3,9 @@
  * mapped port or a load balancer.
  */
 import type { Network, TlsOptions, World } from "@samsa/env";
-import type { LocalRoute } from "../definition/messages.ts";
+import type { LocalListenerRoute } from "../definition/messages.ts";
 
-export function withLocalRoutes(world: World, routes: readonly LocalRoute[]): World {
+export function withLocalRoutes(world: World, routes: readonly LocalListenerRoute[]): World {
   const { network } = world;
   // Connections with the same options share their memory for certificates.
   const localOptions = new WeakMap<TlsOptions, TlsOptions>();

@@ -1,26 +1,31 @@
 /** Runs a server with the setup that its node sends, and reports to the node. */
 
 import { KafkaError, type KafkaOptions } from "@samsa/client";
-import { firstFailure, isUserFacingError, StartError } from "@samsa/commands/calling";
-import { saslOptionsOf } from "@samsa/commands/logins";
+import { isUserFacingError, StartError, unwrapSuppressedError } from "@samsa/commands/calling";
+import { saslOptionsFromLogin } from "@samsa/commands/logins";
 import { createRealWorld, type Logger, messageOf } from "@samsa/env";
-import { addressKeys } from "../definition/define-server.ts";
-import type { FailureMessage, ListeningMessage, MessageFromServer, SetupMessage } from "../definition/messages.ts";
-import { certificateFromNode } from "../http-security/certificate-of-node.ts";
+import { serverAddressKeys } from "../definition/define-server.ts";
+import type {
+  MessageFromServer,
+  ServerFailureMessage,
+  ServerListeningMessage,
+  ServerSetupMessage,
+} from "../definition/messages.ts";
+import { receiveCertificateFromNode } from "../http-security/certificate-of-node.ts";
 import type { ServerCertificate } from "../http-security/server-certificate.ts";
-import { createLogLines, logToOutput } from "../process/log-lines.ts";
-import type { LogOptions } from "../process/log-options.ts";
+import { createLogWriter, createStdoutLogWriter } from "../process/log-lines.ts";
+import type { LogCommandOptions } from "../process/log-options.ts";
 import { PortError, runServer } from "../server-setup/run-server.ts";
-import type { NodeChannel, ServerOpener, ServerSetup } from "../server-setup/setup.ts";
-import { serverTable } from "../server-table.ts";
+import type { NodeIpcChannel, ServerOpener, ServerSetup } from "../server-setup/setup.ts";
+import { serverDefinitions } from "../server-table.ts";
 import { withLocalRoutes } from "./local-routes.ts";
 
 interface ProgramOptions {
   readonly name: string;
-  readonly log: LogOptions | undefined;
+  readonly log: LogCommandOptions | undefined;
 }
 
-const node: NodeChannel = {
+const node: NodeIpcChannel = {
   // If the node has exited, the closed channel stops this process.
   send: (message) => void process.send?.(message, undefined, undefined, () => {}),
   onMessage: (listener) => void process.on("message", listener as (message: unknown) => void),
@@ -28,16 +33,16 @@ const node: NodeChannel = {
 
 /** Ends the process. */
 export async function runAsSidecar({ name, log }: ProgramOptions): Promise<void> {
-  const definition = serverTable.find((server) => server.name === name);
+  const definition = serverDefinitions.find((server) => server.name === name);
   if (definition === undefined) throw new Error(`There is no server ${name}.`);
   process.title = definition.processTitle;
   const exit = () => process.exit();
   process.on("disconnect", exit);
-  const logger = log === undefined ? logToNode() : logToOutput(log.logLevel, log.logFormat);
+  const logger = log === undefined ? logToNode() : createStdoutLogWriter(log.logLevel, log.logFormat);
   try {
     // The bundler includes each file that matches, so no second list of servers is needed.
     const { open } = (await import(`../${definition.folder}/open.ts`)) as { readonly open: ServerOpener };
-    const certificate = certificateFromNode();
+    const certificate = receiveCertificateFromNode();
     const message = await setupMessage();
     const setup = setupOf(name, message, message.hasCertificate ? await certificate : undefined, logger);
     await runServer(definition, setup, async (context) => {
@@ -48,7 +53,7 @@ export async function runAsSidecar({ name, log }: ProgramOptions): Promise<void>
     });
     process.exit();
   } catch (thrown) {
-    const error = firstFailure(thrown);
+    const error = unwrapSuppressedError(thrown);
     if (!isUserFacingError(error)) logger.error("Unexpected error", { error });
     process.send?.(failureOf(error), undefined, undefined, () => process.exit(1));
   }
@@ -59,12 +64,12 @@ let listening: readonly string[] = [];
 
 function logToNode(): Logger {
   const write = (line: string) => node.send({ kind: "log", line } satisfies MessageFromServer);
-  return createLogLines({ level: "info", format: "json", colors: false, write, now: () => new Date() });
+  return createLogWriter({ level: "info", format: "json", colors: false, write, now: () => new Date() });
 }
 
-function setupMessage(): Promise<SetupMessage> {
+function setupMessage(): Promise<ServerSetupMessage> {
   return new Promise((resolve, reject) => {
-    node.onMessage((message: SetupMessage | ListeningMessage | FailureMessage) => {
+    node.onMessage((message: ServerSetupMessage | ServerListeningMessage | ServerFailureMessage) => {
       if (message.kind === "setup" || message.kind === "listening servers") listening = message.listening;
       if (message.kind === "setup") resolve(message);
       else if (message.kind === "failed") reject(new StartError(message.message));
@@ -75,7 +80,7 @@ function setupMessage(): Promise<SetupMessage> {
 
 function setupOf(
   name: string,
-  { address, isHttps, isPortOptional, own, users, voucher, routes, siblings }: SetupMessage,
+  { address, isHttps, isPortOptional, own, users, voucher, routes, siblings }: ServerSetupMessage,
   certificate: ServerCertificate | undefined,
   logger: Logger,
 ): ServerSetup {
@@ -90,11 +95,11 @@ function setupOf(
   return {
     ...address,
     ...{ world, voucher, isPortOptional },
-    hostsSetting: addressKeys({ name }).hosts,
+    hostsSetting: serverAddressKeys({ name }).hosts,
     own:
       own === undefined
         ? connection()
-        : { ...own.connection, world, ...(own.login && { sasl: saslOptionsOf(own.login) }) },
+        : { ...own.connection, world, ...(own.login && { sasl: saslOptionsFromLogin(own.login) }) },
     users: { connection, requiresLogin: users?.requiresLogin === true },
     certificate: isHttps ? certificate : undefined,
     node: { ...node, certificate, siblingToken: own?.siblingToken },
@@ -107,7 +112,7 @@ function setupOf(
   };
 }
 
-function failureOf(error: unknown): FailureMessage {
+function failureOf(error: unknown): ServerFailureMessage {
   return {
     kind: "failed",
     message: messageOf(error),

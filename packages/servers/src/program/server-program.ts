@@ -1,9 +1,9 @@
 /** The entry point of each server that a node starts. Its argument names the server; the node sends the rest. */
 import module from "node:module";
 import { join } from "node:path";
-import { packedDirectory } from "../process/own-files.ts";
+import { installedPackageDirectory } from "../process/package-paths.ts";
 
-const packed = packedDirectory();
+const packed = installedPackageDirectory();
 if (packed !== undefined) {
   // The same cache as that of the command line.
   process.env.NODE_COMPILE_CACHE_PORTABLE ??= "1";

@@ -10,21 +10,21 @@ import {
   storedSubject,
 } from "@samsa/registry/server";
 import type { FastifyRequest } from "fastify";
-import type { Permissions } from "./permissions.ts";
+import type { RegistryAuthorizer } from "./permissions.ts";
 
 type Names = Readonly<Record<string, string | undefined>>;
 
 /** Some clients store versions in four bytes. */
 const versionMax = 2 ** 31 - 1;
 
-export class RegistryCall {
+export class RegistryRestRequest {
   readonly registry: Registry;
-  readonly permissions: Permissions;
+  readonly permissions: RegistryAuthorizer;
   readonly #params: Names;
   readonly #query: Names;
   readonly #body: unknown;
 
-  constructor({ params, query, body }: FastifyRequest, registry: Registry, permissions: Permissions) {
+  constructor({ params, query, body }: FastifyRequest, registry: Registry, permissions: RegistryAuthorizer) {
     this.registry = registry;
     this.permissions = permissions;
     this.#params = params as Names;
@@ -91,7 +91,7 @@ export class RegistryCall {
 }
 
 /** Returns undefined for the latest version. Throws if the text is not a version. */
-export function parseVersion(text: string): number | undefined {
+export function parseSchemaVersion(text: string): number | undefined {
   if (text === "latest" || text === "-1") return undefined;
   const version = /^\d+$/.test(text) ? Number(text) : 0;
   if (version >= 1 && version <= versionMax) return version;

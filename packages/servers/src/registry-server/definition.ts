@@ -1,7 +1,7 @@
 /** The schema registry of a node. */
-import { defineServer, missingServerIfTopicExists } from "../definition/define-server.ts";
-import { passwordAccess } from "../definition/password-access.ts";
-import { peerKeyOf } from "./peer-token.ts";
+import { createMissingServerWarning, defineServer } from "../definition/define-server.ts";
+import { passwordAccessRule } from "../definition/password-access.ts";
+import { derivePeerKey } from "./peer-token.ts";
 
 export const registryServer = defineServer({
   name: "registry",
@@ -11,9 +11,9 @@ export const registryServer = defineServer({
   defaultPort: 8081,
   flag: "also start a schema registry for clients of Confluent's",
   actsAsNode: true,
-  settings: (properties) => ({ peerKey: peerKeyOf(properties) }),
-  access: passwordAccess("registry", "run samsa registry --command-config FILE, which uses a single user"),
-  missing: missingServerIfTopicExists(
+  settings: (properties) => ({ peerKey: derivePeerKey(properties) }),
+  access: passwordAccessRule("registry", "run samsa registry --command-config FILE, which uses a single user"),
+  missing: createMissingServerWarning(
     "_schemas",
     "The cluster has schemas, but this node runs no schema registry. Unless one runs elsewhere, records with a schema cannot be read or written. SQL, Connect and the console only find the registry of their own node. --registry starts it",
   ),

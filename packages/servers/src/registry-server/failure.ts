@@ -2,14 +2,14 @@
 import { KafkaError } from "@samsa/client";
 import { RegistryError } from "@samsa/registry/server";
 
-export interface Failure {
+export interface RegistryErrorBody {
   readonly error_code: number;
   readonly message: string;
 }
 
 export interface ErrorResponse {
   readonly status: number;
-  readonly failure: Failure;
+  readonly failure: RegistryErrorBody;
 }
 
 export function errorResponseOf(error: unknown): ErrorResponse {

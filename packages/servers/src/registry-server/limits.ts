@@ -9,7 +9,7 @@ export interface RegistryLimits {
   readonly forwardedMsMax: number;
 }
 
-export const defaultLimits: RegistryLimits = {
+export const defaultRegistryLimits: RegistryLimits = {
   bodyBytesMax: 4 * 1024 * 1024,
   connectionsMax: 2000,
   requestMsMax: 60_000,

@@ -4,13 +4,13 @@ import { test } from "node:test";
 import type { FastifyRequest } from "fastify";
 import type { UserSessions } from "../http-security/user-sessions.ts";
 import { createAuthenticator } from "./login.ts";
-import { peerKeyOf } from "./peer-token.ts";
-import { allPermissions } from "./permissions.ts";
+import { derivePeerKey } from "./peer-token.ts";
+import { allowAllAuthorizer } from "./permissions.ts";
 
 const primaryUrl = "https://node-1:8081";
 
 function registryAt(url: string, secret: string) {
-  const peerKey = peerKeyOf(new Map([["delegation.token.secret.key", secret]]));
+  const peerKey = derivePeerKey(new Map([["delegation.token.secret.key", secret]]));
   const sibling = { token: `token of ${url}`, authorization: undefined, peerKey, ownUrl: () => url };
   const authenticate = createAuthenticator({} as UserSessions, "_schemas", sibling);
   return (authorization = `Bearer ${sibling.token}`) => authenticate({ headers: { authorization } } as FastifyRequest);
@@ -23,7 +23,7 @@ async function forwardedLogin(secret: string, to: string): Promise<string> {
 
 test("the primary registry accepts a change that is forwarded for a server of a node without a password", async () => {
   using session = await registryAt(primaryUrl, "shared")(await forwardedLogin("shared", primaryUrl));
-  assert.equal(session.permissions, allPermissions);
+  assert.equal(session.permissions, allowAllAuthorizer);
 });
 
 test("a forwarded token is rejected with another secret or at another registry, and is not sent unencrypted", async () => {

@@ -5,11 +5,11 @@ import { authenticateRequest } from "../http-security/authenticate-request.ts";
 import type { ForwardedUser } from "../http-security/forward-request.ts";
 import { isLoopback } from "../http-security/open-listener.ts";
 import type { UserSessions } from "../http-security/user-sessions.ts";
-import { peerTokenFor } from "./peer-token.ts";
-import { allPermissions, type Permissions, permissionsOf } from "./permissions.ts";
+import { createPeerToken } from "./peer-token.ts";
+import { allowAllAuthorizer, createRegistryAuthorizer, type RegistryAuthorizer } from "./permissions.ts";
 
 interface RegistrySession extends Disposable {
-  readonly permissions: Permissions;
+  readonly permissions: RegistryAuthorizer;
   /** For a request that is forwarded to the registry with this URL. */
   userAt?(primaryUrl: string): ForwardedUser;
 }
@@ -34,18 +34,18 @@ export function createAuthenticator(
   schemasTopic: string,
   sibling?: SiblingServer,
 ): Authenticator {
-  if (sessions === undefined) return async () => ({ permissions: allPermissions, [Symbol.dispose]: () => {} });
+  if (sessions === undefined) return async () => ({ permissions: allowAllAuthorizer, [Symbol.dispose]: () => {} });
   return async (request) => {
     if (sibling !== undefined && isNodeLogin(request.headers.authorization ?? "", sibling))
       return {
-        permissions: allPermissions,
+        permissions: allowAllAuthorizer,
         userAt: (primaryUrl) => ({ authorization: nodeAuthorizationAt(primaryUrl, sibling) }),
         [Symbol.dispose]: () => {},
       };
     const session = await authenticateRequest(sessions, request);
     const { name, kafka } = session.user;
     return {
-      permissions: permissionsOf(name, kafka, schemasTopic),
+      permissions: createRegistryAuthorizer(name, kafka, schemasTopic),
       userAt: () => ({ forwardedFor: session.forwardedFor }),
       [Symbol.dispose]: () => session[Symbol.dispose](),
     };
@@ -55,7 +55,7 @@ export function createAuthenticator(
 /** Whether a request is from a server of this node, or was forwarded for one of another node. */
 function isNodeLogin(authorization: string, { token, peerKey, ownUrl }: SiblingServer): boolean {
   const url = ownUrl();
-  const tokens = peerKey === undefined || url === undefined ? [token] : [token, peerTokenFor(peerKey, url)];
+  const tokens = peerKey === undefined || url === undefined ? [token] : [token, createPeerToken(peerKey, url)];
   return tokens.some((each) => isSame(authorization, `Bearer ${each}`));
 }
 
@@ -63,7 +63,7 @@ function nodeAuthorizationAt(primaryUrl: string, { authorization, peerKey }: Sib
   if (authorization !== undefined) return authorization;
   // A registry of Samsa that requires a login uses HTTPS, unless it is on this machine.
   const isPrivate = primaryUrl.startsWith("https:") || isLoopback(URL.parse(primaryUrl)?.hostname ?? "");
-  return peerKey !== undefined && isPrivate ? `Bearer ${peerTokenFor(peerKey, primaryUrl)}` : "";
+  return peerKey !== undefined && isPrivate ? `Bearer ${createPeerToken(peerKey, primaryUrl)}` : "";
 }
 
 /** Takes the same time wherever the texts differ. */

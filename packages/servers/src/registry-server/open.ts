@@ -4,18 +4,18 @@ import { StartError } from "@samsa/commands/calling";
 import { openRegistry, RegistryError, urlOf } from "@samsa/registry/server";
 import { listenAt } from "../http-security/api-server.ts";
 import type { ServerCommandOptions } from "../server-setup/server-command.ts";
-import type { OpenServer, ServerContext } from "../server-setup/setup.ts";
-import { advertisedHost } from "../settings/machine-name.ts";
+import type { OpenedServer, ServerContext } from "../server-setup/setup.ts";
+import { resolveAdvertisedHost } from "../settings/machine-name.ts";
 import { createAuthenticator } from "./login.ts";
-import { registryProperties } from "./registry-properties.ts";
+import { readRegistryProperties } from "./registry-properties.ts";
 import { createRegistryServer } from "./server.ts";
 
 export async function open(
   { world, host, own, sessions, certificate, node, http }: ServerContext,
   options: Pick<ServerCommandOptions, "commandConfig" | "endpoint"> & { readonly peerKey?: string | undefined },
-): Promise<OpenServer> {
+): Promise<OpenedServer> {
   const endpoint = options.endpoint === undefined ? undefined : endpointIn(options.endpoint);
-  const properties = registryProperties(options.commandConfig);
+  const properties = readRegistryProperties(options.commandConfig);
   const registry = await openRegistry({ ...own, ...properties, logger: world.logger }).catch((error: unknown) => {
     throw error instanceof RegistryError ? new StartError(error.message, { cause: error }) : error;
   });
@@ -35,7 +35,7 @@ export async function open(
     async ready(port) {
       const address = {
         scheme: certificate === undefined ? "http" : "https",
-        host: endpoint?.host ?? (await advertisedHost(host)),
+        host: endpoint?.host ?? (await resolveAdvertisedHost(host)),
         port: endpoint?.port ?? port,
       } as const;
       ownUrl = urlOf(address);

@@ -8,7 +8,7 @@ import { Kafka } from "@samsa/client";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { openRegistry } from "@samsa/registry/server";
 import { startNode } from "samsa";
-import { clusterLogin } from "../http-security/cluster-login.ts";
+import { createClusterLogin } from "../http-security/cluster-login.ts";
 import { UserSessions } from "../http-security/user-sessions.ts";
 import { createAuthenticator } from "./login.ts";
 import { createRegistryServer } from "./server.ts";
@@ -28,7 +28,7 @@ test("the cluster's ACLs control access to schemas on every registry", async (co
   const { clock } = createRealWorld({ logger: silentLogger });
   const serve = async (): Promise<string> => {
     const registry = await openRegistry({ ...node.clientOptions, sessionTimeoutMs: 1000, logger: silentLogger });
-    const sessions = new UserSessions({ clock, logIn: clusterLogin(() => ({ brokers: node.bootstrapServers })) });
+    const sessions = new UserSessions({ clock, logIn: createClusterLogin(() => ({ brokers: node.bootstrapServers })) });
     const server = createRegistryServer({ registry, authenticate: createAuthenticator(sessions, "_schemas") });
     const address = await server.listen({ host: "127.0.0.1", port: 0 });
     registry.join({ scheme: "http", host: "127.0.0.1", port: Number(new URL(address).port) });

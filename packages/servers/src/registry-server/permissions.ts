@@ -11,19 +11,19 @@ import { topicOfSubject } from "@samsa/registry/api";
 import { RegistryError } from "@samsa/registry/server";
 
 /** DESCRIBE for reading, WRITE for everything that changes something. */
-export type Permission = "DESCRIBE" | "WRITE";
+export type RegistryPermission = "DESCRIBE" | "WRITE";
 
 /** Undefined stands for the settings that are valid for all subjects. */
 type Subject = string | undefined;
 
-export interface Permissions {
+export interface RegistryAuthorizer {
   /** Rejects with a 403 that names the missing permission. */
-  require(permission: Permission, subjects: readonly Subject[]): Promise<void>;
+  require(permission: RegistryPermission, subjects: readonly Subject[]): Promise<void>;
   /** Returns those that the user may read. */
   visible<Item>(items: readonly Item[], subjectOf: (item: Item) => string): Promise<Item[]>;
 }
 
-export const allPermissions: Permissions = {
+export const allowAllAuthorizer: RegistryAuthorizer = {
   require: async () => {},
   visible: async (items) => [...items],
 };
@@ -36,7 +36,7 @@ function topicOf(subject: Subject, schemasTopic: string): string {
 }
 
 /** `kafka` is logged in as the user. */
-export function permissionsOf(user: string, kafka: Kafka, schemasTopic: string): Permissions {
+export function createRegistryAuthorizer(user: string, kafka: Kafka, schemasTopic: string): RegistryAuthorizer {
   const own = async (topics: ReadonlySet<string>) => {
     const responded = await kafka.admin().acls.authorizedOperations([...topics]);
     return new Map(responded.map((topic) => [topic.name, topic]));

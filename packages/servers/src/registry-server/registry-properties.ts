@@ -14,7 +14,7 @@ const sessionKey = "kafkagroup.session.timeout.ms";
 const defaultSessionTimeoutMs = "10000";
 
 /** Throws `StartError` if the timeout is not a number. */
-export function registryProperties(file: string | undefined): RegistryProperties {
+export function readRegistryProperties(file: string | undefined): RegistryProperties {
   const properties = file === undefined ? new Map<string, string>() : readProperties(file);
   const textOf = (key: string, defaultValue: string) => properties.get(key)?.trim() || defaultValue;
   const session = textOf(sessionKey, defaultSessionTimeoutMs);

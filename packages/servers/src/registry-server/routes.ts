@@ -1,8 +1,8 @@
 /** How endpoints are written: each returns its response, which is sent as JSON. */
-import type { RegistryCall } from "./call.ts";
+import type { RegistryRestRequest } from "./call.ts";
 
 /** A response that is JSON text already, such as a schema. */
-export class PlainText {
+export class RawJsonResponse {
   readonly text: string;
 
   constructor(text: string) {
@@ -10,16 +10,16 @@ export class PlainText {
   }
 }
 
-export type Route = (
+export type AddRoute = (
   method: "GET" | "POST" | "PUT" | "DELETE",
   path: string,
-  response: (call: RegistryCall) => Promise<unknown>,
+  response: (call: RegistryRestRequest) => Promise<unknown>,
 ) => void;
 
 /** Adds the routes of one subject. */
-export type RegisterRoutes = (route: Route) => void;
+export type RegisterRoutes = (route: AddRoute) => void;
 
 /** In bytes, because fastify would add a charset to the media type of a text. */
-export function bodyOf(response: unknown): Buffer {
-  return Buffer.from(response instanceof PlainText ? response.text : JSON.stringify(response));
+export function encodeResponseBody(response: unknown): Buffer {
+  return Buffer.from(response instanceof RawJsonResponse ? response.text : JSON.stringify(response));
 }

@@ -1,7 +1,7 @@
 /** Reads the schema in a request's body. */
 import { type JsonObject, RegistryError, type SchemaRequest } from "@samsa/registry/server";
-import type { RegistryCall } from "./call.ts";
-import type { Permission } from "./permissions.ts";
+import type { RegistryRestRequest } from "./call.ts";
+import type { RegistryPermission } from "./permissions.ts";
 
 type Reference = SchemaRequest["references"][number];
 
@@ -12,7 +12,10 @@ const referencesMax = 1000;
  * Rejects unless the user has the permission for the subject, and may read those that the schema refers to. Otherwise
  * the response or its errors would reveal their content.
  */
-export async function authorizeSchemaRequest(call: RegistryCall, permission: Permission): Promise<SchemaRequest> {
+export async function authorizeSchemaRequest(
+  call: RegistryRestRequest,
+  permission: RegistryPermission,
+): Promise<SchemaRequest> {
   const request = schemaRequest(call.body);
   await call.permissions.require(permission, [call.subject]);
   const references = request.references.map(({ subject }) => call.inContext(subject));

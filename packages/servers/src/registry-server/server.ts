@@ -4,7 +4,7 @@ import { messageOf } from "@samsa/env";
 import { NotPrimaryError, type Registry, RegistryError, urlOf } from "@samsa/registry/server";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import { createApiServer, type HttpOptions } from "../http-security/api-server.ts";
-import { RegistryCall } from "./call.ts";
+import { RegistryRestRequest } from "./call.ts";
 import { serveCompatibility } from "./endpoints/compatibility.ts";
 import { serveContexts } from "./endpoints/contexts.ts";
 import { serveSchemas } from "./endpoints/schemas.ts";
@@ -12,11 +12,11 @@ import { serveSettings } from "./endpoints/settings.ts";
 import { serveSubjects } from "./endpoints/subjects.ts";
 import { serveVersions } from "./endpoints/versions.ts";
 import { errorResponseOf } from "./failure.ts";
-import { forward, forwardedHeader, offsetHeader } from "./forward.ts";
-import { defaultLimits, type RegistryLimits } from "./limits.ts";
+import { forwardToPrimary, registryForwardedHeader, schemasOffsetHeader } from "./forward.ts";
+import { defaultRegistryLimits, type RegistryLimits } from "./limits.ts";
 import type { Authenticator } from "./login.ts";
-import { registryJson } from "./media-type.ts";
-import { bodyOf, type Route } from "./routes.ts";
+import { registryMediaType } from "./media-type.ts";
+import { type AddRoute, encodeResponseBody } from "./routes.ts";
 
 export interface RegistryServerOptions extends HttpOptions {
   /** Not closed together with the server. */
@@ -30,7 +30,7 @@ const inContexts = [serveSubjects, serveVersions, serveSchemas, serveSettings, s
 
 export function createRegistryServer(options: RegistryServerOptions): FastifyInstance {
   const { registry, authenticate, certificate, limits: ownLimits = {} } = options;
-  const limits = { ...defaultLimits, ...ownLimits };
+  const limits = { ...defaultRegistryLimits, ...ownLimits };
   const { server, sessionOf, textOf } = createApiServer({
     ...options,
     realm: "registry",
@@ -39,7 +39,7 @@ export function createRegistryServer(options: RegistryServerOptions): FastifyIns
     router: { maxParamLength: 9000, ignoreTrailingSlash: true },
     publicRoutes: ["/"],
     logIn: authenticate,
-    contentType: registryJson,
+    contentType: registryMediaType,
     parseBody: (text) => (text.trim() === "" ? undefined : parsed(text)),
     errorResponse(error) {
       const { status, failure } = errorResponseOf(error);
@@ -47,31 +47,33 @@ export function createRegistryServer(options: RegistryServerOptions): FastifyIns
     },
     notFound: () => "HTTP 404 Not Found",
   });
-  server.addHook("onRequest", async (_, reply) => void reply.header("content-type", registryJson));
+  server.addHook("onRequest", async (_, reply) => void reply.header("content-type", registryMediaType));
   const passOn = async (
     request: FastifyRequest,
     reply: FastifyReply,
     { primary }: NotPrimaryError,
   ): Promise<Buffer> => {
-    if (request.headers[forwardedHeader] !== undefined)
+    if (request.headers[registryForwardedHeader] !== undefined)
       throw new RegistryError(50003, "The registries disagree about their leader. Try again in a few seconds.");
     const tls = certificate && (() => certificate.clientTls);
     const how = { tls, timeoutMs: limits.forwardedMsMax };
     const user = sessionOf(request).userAt?.(urlOf(primary));
-    const { status, body, offset } = await forward(request, textOf(request), primary, how, user);
+    const { status, body, offset } = await forwardToPrimary(request, textOf(request), primary, how, user);
     // Whoever registers a schema here finds it here.
     if (offset !== undefined) await registry.caughtUp(offset);
     reply.code(status);
     return Buffer.from(body);
   };
-  const route: Route = (method, url, response) => {
+  const route: AddRoute = (method, url, response) => {
     server.route({
       method,
       url,
       async handler(request, reply) {
         try {
-          const body = bodyOf(await response(new RegistryCall(request, registry, sessionOf(request).permissions)));
-          if (method !== "GET") reply.header(offsetHeader, registry.nextOffset);
+          const body = encodeResponseBody(
+            await response(new RegistryRestRequest(request, registry, sessionOf(request).permissions)),
+          );
+          if (method !== "GET") reply.header(schemasOffsetHeader, registry.nextOffset);
           return body;
         } catch (error) {
           if (error instanceof NotPrimaryError) return passOn(request, reply, error);
@@ -85,7 +87,7 @@ export function createRegistryServer(options: RegistryServerOptions): FastifyIns
     serve((method, path, response) => route(method, `/contexts/:context${path}`, response));
   }
   serveContexts(route);
-  server.get("/", async () => bodyOf({}));
+  server.get("/", async () => encodeResponseBody({}));
   return server;
 }
 

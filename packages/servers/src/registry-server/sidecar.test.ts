@@ -11,7 +11,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { test } from "node:test";
 import { settingsForUsers } from "samsa/initial-users";
-import { freePort } from "../process/free-ports.ts";
+import { findFreePort } from "../process/free-ports.ts";
 
 const main = join(import.meta.dirname, "../../../samsa/src/main.ts");
 
@@ -41,8 +41,8 @@ test("a node runs a schema registry and a Connect worker, which its SQL server a
   const directory = mkdtempSync(join(tmpdir(), "samsa-registry-"));
   context.after(() => rmSync(directory, { recursive: true }));
   // Chosen in advance, because the SQL server needs the port before the registry listens.
-  const port = await freePort("127.0.0.1", 20_000 + (process.pid % 10_000));
-  const connectPort = await freePort("127.0.0.1", port + 1);
+  const port = await findFreePort("127.0.0.1", 20_000 + (process.pid % 10_000));
+  const connectPort = await findFreePort("127.0.0.1", port + 1);
   const overrides = [
     ...settingsForUsers({ anna: "secret" }, { port: 0, isEncrypted: false }),
     ["samsa.console.port", "0"],

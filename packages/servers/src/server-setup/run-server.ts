@@ -2,16 +2,16 @@
 
 import { StartError } from "@samsa/commands/calling";
 import { sleep } from "@samsa/env";
-import { addressKeys, type ServerDefinition } from "../definition/define-server.ts";
+import { type ServerDefinition, serverAddressKeys } from "../definition/define-server.ts";
 import type { MessageFromServer } from "../definition/messages.ts";
-import { clusterLogin } from "../http-security/cluster-login.ts";
+import { createClusterLogin } from "../http-security/cluster-login.ts";
 import { isLoopback } from "../http-security/open-listener.ts";
 import { UserSessions } from "../http-security/user-sessions.ts";
-import { isFree } from "../process/free-ports.ts";
-import { sendReady, stopOnSignals } from "../process/stop-on-signals.ts";
-import { reachableHost } from "../settings/machine-name.ts";
-import { portFailure, serverUrl } from "../settings/server-url.ts";
-import type { OpenServer, ServerContext, ServerSetup } from "./setup.ts";
+import { isPortFree } from "../process/free-ports.ts";
+import { sendReadyToParent, stopOnSignals } from "../process/stop-on-signals.ts";
+import { locallyReachableHost } from "../settings/machine-name.ts";
+import { describeListenFailure, serverUrl } from "../settings/server-url.ts";
+import type { OpenedServer, ServerContext, ServerSetup } from "./setup.ts";
 
 /** After a node was killed and started again, its previous server can have the port for a moment. */
 const portRetry = { pauseMs: 250, msMax: 30_000 };
@@ -21,7 +21,7 @@ export class PortError extends StartError {
   readonly code: string;
 
   constructor({ title }: ServerDefinition, setup: ServerSetup, code: string) {
-    super(portFailure(title, setup, code, { port: "--port NUMBER", host: "--host ADDRESS" }));
+    super(describeListenFailure(title, setup, code, { port: "--port NUMBER", host: "--host ADDRESS" }));
     this.code = code;
   }
 }
@@ -30,12 +30,12 @@ export class PortError extends StartError {
 export async function runServer(
   definition: ServerDefinition,
   setup: ServerSetup,
-  open: (context: ServerContext) => Promise<OpenServer>,
+  open: (context: ServerContext) => Promise<OpenedServer>,
 ): Promise<void> {
   const { world, host, hosts, hostsSetting, users, voucher, certificate, node } = setup;
   const { logger } = world;
   const sessions = users.requiresLogin
-    ? new UserSessions({ clock: world.clock, logIn: clusterLogin(users.connection, voucher) })
+    ? new UserSessions({ clock: world.clock, logIn: createClusterLogin(users.connection, voucher) })
     : undefined;
   // Without a login, a web page must not reach a server that only this machine can reach.
   const ownNames = sessions === undefined && isLoopback(host) ? hosts : undefined;
@@ -58,26 +58,26 @@ export async function runServer(
       await close();
       throw error;
     }
-    const key = addressKeys(definition).port;
+    const key = serverAddressKeys(definition).port;
     logger.warn(
       `The ${definition.title} has no port: ${error.code} at ${setup.port}. It runs without one. ${key} changes the port`,
     );
     listen(definition, setup, server, portRetry.msMax).catch(() => {});
   }
-  sendReady();
+  sendReadyToParent();
   await stopped.promise;
 }
 
 /** Rejects with `PortError`. A command calls it first, because opening a server may take long. */
 export async function requireFreePort(definition: ServerDefinition, setup: ServerSetup): Promise<void> {
-  const code = await isFree(setup.host, setup.port).then((free) => (free ? undefined : "EADDRINUSE"), systemCode);
+  const code = await isPortFree(setup.host, setup.port).then((free) => (free ? undefined : "EADDRINUSE"), systemCode);
   if (code !== undefined) throw new PortError(definition, setup, code);
 }
 
 async function listen(
   definition: ServerDefinition,
   setup: ServerSetup,
-  server: OpenServer,
+  server: OpenedServer,
   retryMs: number,
 ): Promise<void> {
   const { world, host, certificate, node } = setup;
@@ -87,7 +87,7 @@ async function listen(
     const port = await server.listen({ host, port: setup.port }).catch(systemCode);
     if (typeof port === "number") {
       const { message, ...fields } = (await server.ready?.(port)) ?? { message: `The ${definition.title} is ready` };
-      const address = serverUrl(definition, { host: reachableHost(host), port }, certificate !== undefined);
+      const address = serverUrl(definition, { host: locallyReachableHost(host), port }, certificate !== undefined);
       world.logger.info(message, { address, ...fields });
       node?.send({ kind: "listening", port } satisfies MessageFromServer);
       return;

@@ -6,20 +6,20 @@ import type { NodeCredential } from "@samsa/client/connections";
 import type { TlsOptions, World } from "@samsa/env";
 import type { RegistryOptions } from "@samsa/registry/api";
 import type { ServerAddress } from "../definition/define-server.ts";
-import type { SiblingUrls } from "../definition/messages.ts";
+import type { SiblingServerUrls } from "../definition/messages.ts";
 import type { HttpOptions } from "../http-security/api-server.ts";
 import type { ServerCertificate } from "../http-security/server-certificate.ts";
 import type { UserSessions } from "../http-security/user-sessions.ts";
 
 /** The IPC channel to the server's attachment in the node. */
-export interface NodeChannel {
+export interface NodeIpcChannel {
   send(message: object): void;
   /** The listener gets all messages, and must ignore kinds that it does not know. */
   onMessage(listener: (message: never, connection?: Socket) => void): void;
 }
 
 /** Another server of the same node. */
-export interface SiblingServer extends SiblingUrls {
+export interface SiblingServer extends SiblingServerUrls {
   isListening(): boolean;
   /** The bearer token with which this server acts as the node there. */
   readonly token: string | undefined;
@@ -43,7 +43,7 @@ export interface ServerSetup extends ServerAddress {
   /** Whether the server runs on while its port is in use. */
   readonly isPortOptional?: boolean;
   /** Undefined without a node. `certificate`: the node's, also if the server does not use it for HTTPS. */
-  readonly node?: NodeChannel & {
+  readonly node?: NodeIpcChannel & {
     readonly certificate: ServerCertificate | undefined;
     readonly siblingToken: string | undefined;
   };
@@ -55,7 +55,7 @@ export interface ServerContext extends ServerSetup {
   readonly http: HttpOptions;
 }
 
-export interface OpenServer {
+export interface OpenedServer {
   /** Resolves with the bound port. Rejects with the system's error. Undefined if the node listens for the server. */
   readonly listen?: (address: { readonly host: string; readonly port: number }) => Promise<number>;
   /** Called once the server listens. Returns the message and the fields of the log line. */
@@ -63,10 +63,10 @@ export interface OpenServer {
   close(): Promise<void>;
 }
 
-export type ServerOpener = (context: ServerContext, settings: unknown) => Promise<OpenServer>;
+export type ServerOpener = (context: ServerContext, settings: unknown) => Promise<OpenedServer>;
 
 /** The options of a client of the node's own registry. */
-export function registryOptionsOf({ url, token, tls }: SiblingServer): RegistryOptions {
+export function siblingRegistryOptions({ url, token, tls }: SiblingServer): RegistryOptions {
   const trusted = tls();
   return { url, ...(token === undefined ? {} : { token }), ...(trusted === undefined ? {} : { tls: trusted }) };
 }

@@ -13,17 +13,17 @@ export function isWildcardAddress(host: string): boolean {
 }
 
 /** Returns an address at which this machine itself reaches a server at `host`, which may stand for all addresses. */
-export function reachableHost(host: string): string {
+export function locallyReachableHost(host: string): string {
   return isAnyAddress(host) ? "localhost" : host;
 }
 
-/** Like `reachableHost`, but without a name, which may also resolve to an address where another program listens. */
-export function localHost(host: string): string {
+/** Like `locallyReachableHost`, but without a name, which may also resolve to an address where another program listens. */
+export function locallyReachableAddress(host: string): string {
   return isAnyAddress(host) ? "127.0.0.1" : host;
 }
 
 /** Returns an address at which other machines reach a server at `host`. */
-export async function advertisedHost(host: string): Promise<string> {
+export async function resolveAdvertisedHost(host: string): Promise<string> {
   return isAnyAddress(host) ? canonicalHostName(hostname()) : host;
 }
 
@@ -32,7 +32,7 @@ function isAnyAddress(host: string): boolean {
 }
 
 /** Looks the name up only if it is needed, because a slow DNS server would delay the start. */
-export async function machineNameFor(config: BrokerConfig): Promise<string> {
+export async function resolveMachineName(config: BrokerConfig): Promise<string> {
   const { advertisedBroker, advertisedController } = readListeners(config);
   const isNeeded = [...advertisedBroker, ...advertisedController].some(({ host }) => isWildcardAddress(host));
   return isNeeded ? canonicalHostName(hostname()) : "";

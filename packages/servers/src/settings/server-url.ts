@@ -23,7 +23,7 @@ const reasons: Readonly<Record<string, readonly [reason: string, changed: keyof 
 };
 
 /** `code`: the system's error code. `options`: how the user changes the port and the host. */
-export function portFailure(
+export function describeListenFailure(
   title: string,
   endpoint: Endpoint,
   code: string,

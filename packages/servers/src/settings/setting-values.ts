@@ -4,7 +4,7 @@ import { StartError } from "@samsa/commands/calling";
 export type Properties = ReadonlyMap<string, string>;
 
 /** A configuration key, as docs/reference/settings.md lists it. */
-export interface SettingKey {
+export interface SettingDefinition {
   readonly key: string;
   readonly defaultValue?: string | number | boolean;
   readonly description: string;
@@ -18,20 +18,20 @@ interface NumberRule {
 const portMax = 65_535;
 
 /** Returns undefined if the key is not set or empty. */
-export function textOf(properties: Properties, key: string): string | undefined {
+export function readStringSetting(properties: Properties, key: string): string | undefined {
   return properties.get(key)?.trim() || undefined;
 }
 
 /** -1 stands for no port. Throws `StartError` if the port is invalid. */
-export function portOf(properties: Properties, key: string, defaultValue: number): number {
-  const port = numberOf(properties, key, { defaultValue, lowest: -1 });
+export function readPortSetting(properties: Properties, key: string, defaultValue: number): number {
+  const port = readIntegerSetting(properties, key, { defaultValue, lowest: -1 });
   if (port > portMax)
     throw new StartError(`Invalid value ${port} for configuration ${key}: must be at most ${portMax}`);
   return port;
 }
 
 /** Throws `StartError` if the value is not `true` or `false`. By default it is false. */
-export function flagOf(properties: Properties, key: string): boolean {
+export function readBooleanSetting(properties: Properties, key: string): boolean {
   const text = properties.get(key)?.trim().toLowerCase() ?? "false";
   if (text !== "true" && text !== "false")
     throw new StartError(`Invalid value ${text} for configuration ${key}: expected true or false`);
@@ -39,7 +39,7 @@ export function flagOf(properties: Properties, key: string): boolean {
 }
 
 /** Throws `StartError` if the value is not an integer in range. */
-export function numberOf(properties: Properties, key: string, rule: NumberRule | undefined): number {
+export function readIntegerSetting(properties: Properties, key: string, rule: NumberRule | undefined): number {
   const { defaultValue = 0, lowest = 0 } = rule ?? {};
   const text = properties.get(key)?.trim();
   if (text === undefined) return defaultValue;

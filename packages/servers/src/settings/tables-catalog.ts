@@ -2,11 +2,11 @@
 import { resolve } from "node:path";
 import { StartError } from "@samsa/commands/calling";
 import { type CatalogSettings, catalogKeys, loginVariable } from "@samsa/lake/catalog-settings";
-import type { SettingKey } from "./setting-values.ts";
+import type { SettingDefinition } from "./setting-values.ts";
 
 const defaults = { namespace: "kafka", scope: "catalog" };
 
-export const tablesCatalogKeys: readonly SettingKey[] = [
+export const tablesCatalogKeys: readonly SettingDefinition[] = [
   { key: catalogKeys.warehouse, description: "The warehouse in another catalog." },
   {
     key: catalogKeys.namespace,
@@ -25,7 +25,10 @@ export const tablesCatalogKeys: readonly SettingKey[] = [
 ];
 
 /** Returns undefined if `location` is a folder or a bucket. Throws `StartError`. */
-export function tablesCatalogOf(location: string, settings: ReadonlyMap<string, string>): CatalogSettings | undefined {
+export function parseTablesCatalogSettings(
+  location: string,
+  settings: ReadonlyMap<string, string>,
+): CatalogSettings | undefined {
   const text = (key: string) => settings.get(key)?.trim() || undefined;
   if (!/^https?:/i.test(location)) {
     const unused = tablesCatalogKeys.find(({ key }) => text(key) !== undefined)?.key;

@@ -1,12 +1,12 @@
 /** Where the tables of topics are: a folder, or a prefix in a bucket of an S3 server. */
 import { StartError } from "@samsa/commands/calling";
 import { ObjectStoreError } from "@samsa/env";
-import { type Environment, locateStore, type StoreLocation } from "@samsa/stores";
+import { type Environment, parseStoreLocation, type StoreLocation } from "@samsa/stores";
 
 /** `text`: a folder, or s3://BUCKET/PREFIX. Throws `StartError`. */
-export function tablesLocationOf(text: string, environment: Environment = process.env): StoreLocation {
+export function parseTablesLocation(text: string, environment: Environment = process.env): StoreLocation {
   try {
-    return locateStore(text, { environment });
+    return parseStoreLocation(text, { environment });
   } catch (error) {
     if (!(error instanceof ObjectStoreError)) throw error;
     const isAboutUrl = error.message.startsWith(`${text}:`);

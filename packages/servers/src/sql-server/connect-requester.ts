@@ -2,46 +2,49 @@
  * How a SQL server reaches the Connect worker for statements about connectors: the one of its node, or by `--connect`, or by ksqlDB's
  * `ksql.connect.url` in its file.
  */
-import { ConnectService, serverUrl, WorkerResponseError } from "@samsa/commands/connect-service";
+import { ConnectRestClient, serverUrl, WorkerResponseError } from "@samsa/commands/connect-service";
 import { readProperties } from "@samsa/commands/properties";
 import type { SendToConnect } from "@samsa/sql";
-import { allPermissions, type Permissions } from "../connect-server/permissions.ts";
-import { redactForViewer } from "../connect-server/viewer-responses.ts";
-import { serverAccessFor } from "../http-security/access-to.ts";
+import { allowAllAuthorizer, type ConnectAuthorizer } from "../connect-server/permissions.ts";
+import { redactSecretsForViewer } from "../connect-server/viewer-responses.ts";
 import type { Credentials } from "../http-security/cluster-login.ts";
+import { createUpstreamAccessResolver } from "../http-security/upstream-access.ts";
 import type { SiblingServer } from "../server-setup/setup.ts";
 import type { SqlServerOptions } from "./command.ts";
 
 interface ConnectUser {
   readonly credentials: Credentials;
   /** Connectors use the permissions of their worker, so the user needs some on the cluster, whatever the worker checks. */
-  readonly permissions: Permissions;
+  readonly permissions: ConnectAuthorizer;
 }
 
 /** `user`: undefined if the SQL server requires no login. */
-export type ConnectRequesterFactory = (user?: ConnectUser) => SendToConnect;
+export type ConnectClientFactory = (user?: ConnectUser) => SendToConnect;
 
 /** Returns undefined if there is no worker. Throws `StartError` if its address is invalid. */
-export function connectRequesterFactory(
+export function createConnectClientFactory(
   { connect, commandConfig }: Pick<SqlServerOptions, "connect" | "commandConfig">,
   sibling?: SiblingServer,
-): ConnectRequesterFactory | undefined {
+): ConnectClientFactory | undefined {
   const inFile = commandConfig === undefined ? undefined : readProperties(commandConfig);
   // ksqlDB takes a list, and uses the first one.
   const written = sibling?.url ?? connect ?? inFile?.get("ksql.connect.url")?.split(",")[0]?.trim();
   if (written === undefined || written === "") return undefined;
-  const { address } = new ConnectService(written);
+  const { address } = new ConnectRestClient(written);
   // The service has checked it.
   const url = serverUrl(written) as URL;
   return (user) => {
-    const { permissions } = user ?? { permissions: allPermissions };
+    const { permissions } = user ?? { permissions: allowAllAuthorizer };
     return async (method, path, body) => {
       await permissions(method === "GET" ? "DESCRIBE" : "ALTER");
-      const service = new ConnectService(address, serverAccessFor(url, sibling?.tls())(user?.credentials));
+      const service = new ConnectRestClient(
+        address,
+        createUpstreamAccessResolver(url, sibling?.tls())(user?.credentials),
+      );
       try {
         const response = await service.request(method, path, body);
         // With a login in the URL the worker does not know the user.
-        return method === "GET" ? await redactForViewer(permissions, response) : response;
+        return method === "GET" ? await redactSecretsForViewer(permissions, response) : response;
       } catch (error) {
         if (!(error instanceof WorkerResponseError) || error.status !== 401) throw error;
         throw new Error(

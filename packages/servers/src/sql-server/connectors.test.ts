@@ -13,7 +13,7 @@ import { openService, type Session, type SqlService } from "@samsa/sql";
 import { type RunningNode, startNode } from "samsa";
 import { createAuthenticator } from "../connect-server/login.ts";
 import { createConnectServer } from "../connect-server/server.ts";
-import { connectRequesterFactory } from "./connect-requester.ts";
+import { createConnectClientFactory } from "./connect-requester.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "samsa-sql-connect-"));
 const session: Session = { properties: new Map(), variables: new Map() };
@@ -36,7 +36,7 @@ before(async () => {
   const connect = await server.listen({ host: "127.0.0.1", port: 0 });
   const file = join(folder, "ksql.properties");
   writeFileSync(file, `ksql.connect.url=${connect}\n`);
-  const requester = connectRequesterFactory({ ...options, commandConfig: file });
+  const requester = createConnectClientFactory({ ...options, commandConfig: file });
   assert(requester !== undefined);
   service = await openService({
     brokers: node.bootstrapServers,
@@ -120,7 +120,7 @@ test("users need permissions on the cluster, and log in to the worker themselves
     if (permission !== "DESCRIBE") throw new Error(`no permission to ${permission}`);
   };
   for (const connect of [`http://${host}`, `shared:p%20w@${host}`]) {
-    const request = connectRequesterFactory({ ...options, connect })?.({ credentials, permissions: mayRead });
+    const request = createConnectClientFactory({ ...options, connect })?.({ credentials, permissions: mayRead });
     assert(request !== undefined);
     await request("GET", "/connectors");
     await assert.rejects(request("DELETE", "/connectors/orders"), /no permission to ALTER/);

@@ -8,12 +8,12 @@ export interface SqlServerContext {
   /** The server's own engine, which health checks may use without a login. */
   readonly engine: Engine;
   /** Returns the authenticated user of a request, with the engine to use. */
-  readonly callerOf: (request: FastifyRequest) => Caller;
+  readonly callerOf: (request: FastifyRequest) => SqlCaller;
   readonly limits: SqlServerLimits;
   readonly responses: StreamingResponses;
 }
 
-export interface Caller {
+export interface SqlCaller {
   readonly engine: Engine;
   /** The status of recent statements at this server, by command id. */
   readonly outcomes: Map<string, CurrentStatus["commandStatus"]>;

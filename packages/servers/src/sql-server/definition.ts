@@ -1,8 +1,8 @@
 /** The SQL server of a node. */
 import { join } from "node:path";
-import { defineServer, missingServerIfTopicExists } from "../definition/define-server.ts";
-import { passwordAccess } from "../definition/password-access.ts";
-import { textOf } from "../settings/setting-values.ts";
+import { createMissingServerWarning, defineServer } from "../definition/define-server.ts";
+import { passwordAccessRule } from "../definition/password-access.ts";
+import { readStringSetting } from "../settings/setting-values.ts";
 
 export interface SqlSettings {
   readonly serviceId: string;
@@ -34,10 +34,10 @@ export const sqlServer = defineServer<SqlSettings>({
   settings: (properties, { folder }) => ({
     serviceId: defaultServiceId,
     stateDirectory: join(folder, "samsa-sql"),
-    functions: textOf(properties, functionsKey),
+    functions: readStringSetting(properties, functionsKey),
   }),
-  access: passwordAccess("sql", "run samsa sql server --command-config FILE, which uses a single user"),
-  missing: missingServerIfTopicExists(
+  access: passwordAccessRule("sql", "run samsa sql server --command-config FILE, which uses a single user"),
+  missing: createMissingServerWarning(
     `_samsa-sql-${defaultServiceId}-statements`,
     "The cluster has SQL statements, but this node runs no SQL server. Unless one runs elsewhere, their queries do not run. --sql starts it",
   ),

@@ -5,7 +5,7 @@ import { RequestRefused } from "./request-refused.ts";
 /** The detail code of a 400 for an invalid statement. */
 const badStatement = 40_001;
 
-export interface Failure {
+export interface KsqlErrorBody {
   readonly "@type": "generic_error" | "statement_error";
   readonly error_code: number;
   readonly message: string;
@@ -15,7 +15,7 @@ export interface Failure {
 }
 
 /** `text`: the statements of the request, if it contains any. */
-export function errorResponseOf(error: unknown, text = ""): Failure {
+export function ksqlErrorBodyOf(error: unknown, text = ""): KsqlErrorBody {
   if (error instanceof RequestRefused)
     return { "@type": "generic_error", error_code: error.errorCode, message: error.message };
   if (error instanceof StatementFailed) {

@@ -30,7 +30,7 @@ export interface SqlServerLimits {
   readonly outcomesMax: number;
 }
 
-export const defaultLimits: SqlServerLimits = {
+export const defaultSqlServerLimits: SqlServerLimits = {
   bodyBytesMax: 8 * 1024 * 1024,
   connectionsMax: 1000,
   runningMax: 500,

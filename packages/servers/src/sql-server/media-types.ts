@@ -2,13 +2,13 @@
 import type { FastifyRequest } from "fastify";
 import { RequestRefused } from "./request-refused.ts";
 
-export const ksqlJson = "application/vnd.ksql.v1+json";
-export const json = "application/json";
+export const ksqlMediaType = "application/vnd.ksql.v1+json";
+export const jsonMediaType = "application/json";
 /** One JSON value per line. */
-export const delimited = "application/vnd.ksqlapi.delimited.v1";
+export const delimitedMediaType = "application/vnd.ksqlapi.delimited.v1";
 
 /** Returns the type in `offered` that the request prefers; the first one if it has no preference. Throws a 406. */
-export function acceptedMediaType({ headers }: FastifyRequest, offered: readonly string[]): string {
+export function negotiateMediaType({ headers }: FastifyRequest, offered: readonly string[]): string {
   const wishes = (headers.accept ?? "*/*").split(",").map(readWish);
   let best = { type: "", weight: 0, precision: 0 };
   for (const type of offered) {

@@ -3,27 +3,27 @@ import { resolveFromCallerDirectory } from "@samsa/commands/calling";
 import { loadCustomFunctions } from "@samsa/commands/custom-functions";
 import { openService } from "@samsa/sql";
 import { listenAt } from "../http-security/api-server.ts";
-import type { OpenServer, ServerContext } from "../server-setup/setup.ts";
+import type { OpenedServer, ServerContext } from "../server-setup/setup.ts";
 import type { SqlServerOptions } from "./command.ts";
-import { connectRequesterFactory } from "./connect-requester.ts";
-import { registryOptions } from "./registry-options.ts";
+import { createConnectClientFactory } from "./connect-requester.ts";
+import { resolveRegistryOptions } from "./registry-options.ts";
 import { createSqlServer } from "./server.ts";
-import { createSqlRequester } from "./sql-requester.ts";
+import { createQueryForwarder } from "./sql-requester.ts";
+import { loadAcls } from "./users/load-acls.ts";
 import { createAuthenticator } from "./users/login.ts";
-import { loadAcls } from "./users/read-rules.ts";
 
-export async function open(context: ServerContext, options: SqlServerOptions): Promise<OpenServer> {
+export async function open(context: ServerContext, options: SqlServerOptions): Promise<OpenedServer> {
   const { world, own, sessions, certificate, siblings, http } = context;
   const { serviceId, endpoint } = options;
   const tls = certificate && (() => certificate.clientTls);
-  const registry = await registryOptions(options, siblings.get("registry"), world);
-  const connectRequesterFor = connectRequesterFactory(options, siblings.get("connect"));
+  const registry = await resolveRegistryOptions(options, siblings.get("registry"), world);
+  const connectRequesterFor = createConnectClientFactory(options, siblings.get("connect"));
   const engine = await openService({
     ...own,
     serviceId,
     stateDirectory: resolveFromCallerDirectory(options.stateDirectory),
     functions: options.functions === undefined ? [] : await loadCustomFunctions(options.functions),
-    forwardQuery: createSqlRequester({ tls }),
+    forwardQuery: createQueryForwarder({ tls }),
     readRules: loadAcls,
     logger: world.logger,
     ...(endpoint === undefined ? {} : { endpoint }),

@@ -1,12 +1,12 @@
 /** Formats the output of PRINT as plain lines. */
-import { errorResponseOf } from "./failure.ts";
-import { delimited } from "./media-types.ts";
-import type { ResponseFormat } from "./send-items.ts";
+import { ksqlErrorBodyOf } from "./failure.ts";
+import { delimitedMediaType } from "./media-types.ts";
+import type { StreamingResponseFormat } from "./send-items.ts";
 
-export const printTopicFormat: ResponseFormat<string> = {
-  mediaType: delimited,
+export const printTopicFormat: StreamingResponseFormat<string> = {
+  mediaType: delimitedMediaType,
   begin: "",
   item: (line) => `${line}\n`,
   end: () => "",
-  failure: (error) => `${JSON.stringify(errorResponseOf(error))}\n`,
+  failure: (error) => `${JSON.stringify(ksqlErrorBodyOf(error))}\n`,
 };

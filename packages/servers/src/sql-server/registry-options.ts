@@ -5,18 +5,18 @@
 import { readProperties } from "@samsa/commands/properties";
 import type { World } from "@samsa/env";
 import type { RegistryOptions } from "@samsa/registry/api";
-import { registryOptionsOf, type SiblingServer } from "../server-setup/setup.ts";
+import { type SiblingServer, siblingRegistryOptions } from "../server-setup/setup.ts";
 import type { SqlServerOptions } from "./command.ts";
 
 const prefix = "ksql.schema.registry.";
 
 /** Returns undefined if there is no registry. */
-export async function registryOptions(
+export async function resolveRegistryOptions(
   { registry, commandConfig }: SqlServerOptions,
   sibling: SiblingServer | undefined,
   { files }: Pick<World, "files">,
 ): Promise<RegistryOptions | undefined> {
-  if (sibling !== undefined) return registryOptionsOf(sibling);
+  if (sibling !== undefined) return siblingRegistryOptions(sibling);
   const properties = commandConfig === undefined ? new Map<string, string>() : readProperties(commandConfig);
   const textOf = (key: string) => properties.get(prefix + key)?.trim() || undefined;
   const url = registry ?? textOf("url");

@@ -3,19 +3,19 @@ import { messageOf } from "@samsa/env";
 import type { Session } from "@samsa/sql";
 import { RequestRefused } from "./request-refused.ts";
 
-export type Body = Readonly<Record<string, unknown>>;
+export type JsonBody = Readonly<Record<string, unknown>>;
 
 /** Throws a 400 if the text is not a JSON object. `what`: the name of the text in error messages. */
-export function readObject(text: string, what: string): Body {
+export function parseJsonObject(text: string, what: string): JsonBody {
   return checkedObject(what, text, () => JSON.parse(text));
 }
 
 /** Returns the values of a row by column name. Numbers keep all their digits. */
-export function readRow(text: string): Body {
+export function parseInsertRow(text: string): JsonBody {
   return checkedObject("The row", text, () => JSON.parse(text, exactly));
 }
 
-function checkedObject(what: string, text: string, parse: () => unknown): Body {
+function checkedObject(what: string, text: string, parse: () => unknown): JsonBody {
   let value: unknown;
   try {
     value = parse();
@@ -37,25 +37,25 @@ function exactly(_: string, value: unknown, { source }: { readonly source?: stri
   return typeof value === "number" && source !== undefined && source.length > safeLength ? source : value;
 }
 
-function isObject(value: unknown): value is Body {
+function isObject(value: unknown): value is JsonBody {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 /** Throws a 400 if the field is missing. */
-export function textField(body: Body, name: string): string {
+export function requireStringField(body: JsonBody, name: string): string {
   const value = body[name];
   if (typeof value === "string") return value;
   throw new RequestRefused(400, `The body must have the string field "${name}".`);
 }
 
-function objectField(body: Body, name: string): Body {
+function objectField(body: JsonBody, name: string): JsonBody {
   const value = body[name] ?? {};
   if (isObject(value)) return value;
   throw new RequestRefused(400, `"${name}" must be a JSON object such as {"name": "value"}.`);
 }
 
 /** Some clients send the settings of a query in the field that `/ksql` uses. */
-export function sessionOf(body: Body): Session {
+export function sessionFromRequestBody(body: JsonBody): Session {
   const properties = { ...objectField(body, "streamsProperties"), ...objectField(body, "properties") };
   const variables = Object.entries(objectField(body, "sessionVariables"));
   return {

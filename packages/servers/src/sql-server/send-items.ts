@@ -3,7 +3,7 @@ import type { QueryResult, ResultRow } from "@samsa/sql";
 import type { FastifyReply } from "fastify";
 import type { StreamingResponse } from "./streaming-response.ts";
 
-export interface ResponseFormat<Item> {
+export interface StreamingResponseFormat<Item> {
   readonly mediaType: string;
   readonly begin: string;
   readonly item: (item: Item) => string;
@@ -12,7 +12,7 @@ export interface ResponseFormat<Item> {
   readonly failure: (error: unknown) => string;
 }
 
-export interface RowsFormat extends ResponseFormat<ResultRow> {
+export interface RowsResponseFormat extends StreamingResponseFormat<ResultRow> {
   /** Adds the separators of the format to an object in JSON. */
   readonly message: (json: string) => string;
 }
@@ -21,30 +21,30 @@ export interface RowsFormat extends ResponseFormat<ResultRow> {
  * ksqlDB's clients fail on items that they do not know, so rows with errors are only described with `?warnings=true`.
  * All clients get their number in a trailer.
  */
-export function sendRows(
+export function streamRows(
   reply: FastifyReply,
   response: StreamingResponse,
   result: QueryResult,
-  form: RowsFormat,
+  form: RowsResponseFormat,
 ): Promise<void> {
   const { rows: items, kind, problems } = result;
   const trailers = () => (problems?.count ? { "samsa-row-errors": String(problems.count) } : undefined);
   if ((reply.request.query as { readonly warnings?: string }).warnings !== "true")
-    return sendItems(reply, response, { items, form, trailers });
+    return streamResponseItems(reply, response, { items, form, trailers });
   const warningOf = (warning: string | undefined) =>
     warning === undefined ? "" : form.message(JSON.stringify({ warning }));
   if (kind === "push") problems?.listen((warning) => void response.send(warningOf(warning), Number.POSITIVE_INFINITY));
   const end = () => warningOf(problems?.summary) + form.end();
-  return sendItems(reply, response, { items, form: { ...form, end }, trailers });
+  return streamResponseItems(reply, response, { items, form: { ...form, end }, trailers });
 }
 
 interface Items<Item> {
   readonly items: AsyncIterable<Item>;
-  readonly form: ResponseFormat<Item>;
+  readonly form: StreamingResponseFormat<Item>;
   readonly trailers?: () => Readonly<Record<string, string>> | undefined;
 }
 
-export async function sendItems<Item>(
+export async function streamResponseItems<Item>(
   reply: FastifyReply,
   response: StreamingResponse,
   { items, form, trailers }: Items<Item>,

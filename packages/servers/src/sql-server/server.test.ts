@@ -1,12 +1,12 @@
 /** ksqlDB's HTTP API, as curl and ksqlDB's clients use it: each route, the rejected requests, and their error codes. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { startServer } from "./testing/served.ts";
+import { startTestSqlServer } from "./testing/test-sql-server.ts";
 
 const createOrders = "CREATE STREAM orders (id BIGINT, city VARCHAR) WITH (KAFKA_TOPIC='orders', VALUE_FORMAT='JSON');";
 
 test("statements are executed, and their status can be queried", async () => {
-  await using server = await startServer();
+  await using server = await startTestSqlServer();
   const { status, type, body } = await server.post("/ksql", { ksql: createOrders, streamsProperties: {} });
   assert.deepEqual([status, type], [200, "application/vnd.ksql.v1+json"]);
   const [created] = body as [{ readonly commandId: string; readonly commandStatus: object }];
@@ -17,7 +17,7 @@ test("statements are executed, and their status can be queried", async () => {
 });
 
 test("the error of a failed statement includes its text and the results of earlier statements", async () => {
-  await using server = await startServer();
+  await using server = await startTestSqlServer();
   const failed = (await server.post("/ksql", { ksql: `${createOrders} DROP STREAM x;` })) as {
     readonly status: number;
     readonly body: { readonly entities: readonly unknown[] };
@@ -37,7 +37,7 @@ test("the error of a failed statement includes its text and the results of earli
 });
 
 test("a statement that cannot be executed gets a client error with the cause, never a server error", async () => {
-  await using server = await startServer({ bodyBytesMax: 1000, catchUpMs: 1 });
+  await using server = await startTestSqlServer({ bodyBytesMax: 1000, catchUpMs: 1 });
   const refused: readonly (readonly [path: string, body: unknown, code: number, message: RegExp])[] = [
     ["/ksql", { ksql: "SELECT * FROM orders;" }, 40002, /query-stream/],
     ["/ksql", { ksql: "SHOW TOPICS;", commandSequenceNumber: 7 }, 50301, /Statement 7/],
@@ -69,7 +69,7 @@ test("a statement that cannot be executed gets a client error with the cause, ne
 });
 
 test("the SQL server reports its info and health", async () => {
-  await using server = await startServer();
+  await using server = await startTestSqlServer();
   const info = { version: "0.29.0", kafkaClusterId: "a-cluster", ksqlServiceId: "default_", serverStatus: "RUNNING" };
   assert.deepEqual((await server.get("/info")).body, { KsqlServerInfo: info });
   assert.deepEqual((await server.get("/")).body, { KsqlServerInfo: info });
@@ -85,7 +85,7 @@ test("the SQL server reports its info and health", async () => {
 });
 
 test("cross-origin POST requests are rejected, and the Accept header selects the response format", async () => {
-  await using server = await startServer();
+  await using server = await startTestSqlServer();
   const show = { ksql: "SHOW TOPICS;" };
   for (const origin of ["http://example.org", "null", server.address])
     assert.equal((await server.post("/ksql", show, { origin })).status, 403);

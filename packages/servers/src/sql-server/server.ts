@@ -4,7 +4,7 @@ import { BoundedMap } from "@samsa/env";
 import type { Engine } from "@samsa/sql";
 import type { FastifyInstance, FastifyRequest } from "fastify";
 import { createApiServer, type HttpOptions } from "../http-security/api-server.ts";
-import type { Caller, SqlServerContext } from "./context.ts";
+import type { SqlCaller, SqlServerContext } from "./context.ts";
 import { serveCloseQuery } from "./endpoints/close-query.ts";
 import { serveClusterStatus } from "./endpoints/cluster-status.ts";
 import { serveHealthcheck } from "./endpoints/healthcheck.ts";
@@ -16,11 +16,11 @@ import { serveQuery } from "./endpoints/query.ts";
 import { serveQueryStream } from "./endpoints/query-stream.ts";
 import { serveStatus } from "./endpoints/status.ts";
 import { serveTerminate } from "./endpoints/terminate.ts";
-import { errorResponseOf } from "./failure.ts";
-import { defaultLimits, type SqlServerLimits } from "./limits.ts";
-import { json } from "./media-types.ts";
-import { createHttp1And2Server } from "./one-port.ts";
-import { type Body, readObject } from "./request-body.ts";
+import { ksqlErrorBodyOf } from "./failure.ts";
+import { createHttp1And2Server } from "./http1-and-2-server.ts";
+import { defaultSqlServerLimits, type SqlServerLimits } from "./limits.ts";
+import { jsonMediaType } from "./media-types.ts";
+import { type JsonBody, parseJsonObject } from "./request-body.ts";
 import { StreamingResponses } from "./streaming-responses.ts";
 import type { Authenticator } from "./users/login.ts";
 
@@ -48,7 +48,7 @@ const endpoints = [
 
 export function createSqlServer(options: SqlApiOptions): FastifyInstance {
   const { engine, authenticate, certificate, limits: ownLimits = {} } = options;
-  const limits = { ...defaultLimits, ...ownLimits };
+  const limits = { ...defaultSqlServerLimits, ...ownLimits };
   const responses = new StreamingResponses(limits);
   const { server, sessionOf } = createApiServer({
     ...options,
@@ -57,18 +57,18 @@ export function createSqlServer(options: SqlApiOptions): FastifyInstance {
     router: { maxParamLength: 1000 },
     publicRoutes: ["/", "/info", "/healthcheck"],
     logIn: authenticate ?? (async () => ({ engine, [Symbol.dispose]: () => {} })),
-    contentType: json,
-    parseBody: (text) => readObject(text, "The body"),
+    contentType: jsonMediaType,
+    parseBody: (text) => parseJsonObject(text, "The body"),
     errorResponse(error, { body }) {
-      const { ksql, sql } = (body ?? {}) as Body;
-      const failure = errorResponseOf(error, String(ksql ?? sql ?? ""));
+      const { ksql, sql } = (body ?? {}) as JsonBody;
+      const failure = ksqlErrorBodyOf(error, String(ksql ?? sql ?? ""));
       return { status: Math.floor(failure.error_code / 100), body: JSON.stringify(failure) };
     },
     notFound: ({ method, url }) => `${method} ${url} does not exist.`,
     createServer: (listener) => createHttp1And2Server(listener, limits, certificate),
   });
-  const callers = new WeakMap<Engine, Caller>();
-  const callerOf = (request: FastifyRequest): Caller => {
+  const callers = new WeakMap<Engine, SqlCaller>();
+  const callerOf = (request: FastifyRequest): SqlCaller => {
     const { engine: own } = sessionOf(request);
     const caller = callers.get(own) ?? { engine: own, outcomes: new BoundedMap(limits.outcomesMax) };
     callers.set(own, caller);

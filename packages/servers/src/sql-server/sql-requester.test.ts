@@ -6,13 +6,13 @@ import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
 import { test } from "node:test";
 import { forwardedForHeader } from "../http-security/forwarded-for-header.ts";
-import { createSqlRequester } from "./sql-requester.ts";
+import { createQueryForwarder } from "./sql-requester.ts";
 
 const { signal } = new AbortController();
 
 async function responseOf(endpoint: string): Promise<string[]> {
   const lines: string[] = [];
-  for await (const line of createSqlRequester({ forwardedFor: "there" })({
+  for await (const line of createQueryForwarder({ forwardedFor: "there" })({
     endpoint,
     body: '{"sql":"SELECT 1;"}',
     signal,

@@ -2,14 +2,14 @@
 import { createRealWorld, silentLogger, type TlsOptions } from "@samsa/env";
 import type { ForwardQuery } from "@samsa/sql";
 import { forwardedForHeader } from "../http-security/forwarded-for-header.ts";
-import { defaultLimits } from "./limits.ts";
-import { linesOf } from "./lines-of.ts";
-import { delimited, json } from "./media-types.ts";
+import { readBodyLines } from "./body-lines.ts";
+import { defaultSqlServerLimits } from "./limits.ts";
+import { delimitedMediaType, jsonMediaType } from "./media-types.ts";
 
 /** A server that does not respond in this time is considered dead, and the rows are obtained in another way. */
 const responseTimeoutMs = 3000;
 
-export interface SqlRequestOptions {
+export interface QueryForwarderOptions {
   /** The `authorization` header of the original request, so that the other server knows the user. */
   readonly authorization?: string;
   /** The user's IP address, in a form that the brokers can verify. */
@@ -19,14 +19,14 @@ export interface SqlRequestOptions {
 }
 
 /** An endpoint that is not one of Samsa's SQL servers returns no rows, which the caller treats as an error. */
-export function createSqlRequester({ authorization, forwardedFor, tls }: SqlRequestOptions = {}): ForwardQuery {
+export function createQueryForwarder({ authorization, forwardedFor, tls }: QueryForwarderOptions = {}): ForwardQuery {
   return async function* ({ endpoint, body, signal }) {
     const response = await createRealWorld({ logger: silentLogger }).http.stream({
       method: "POST",
       url: new URL(`${tls === undefined ? "http" : "https"}://${endpoint}/query-stream`),
       headers: {
-        "content-type": json,
-        accept: delimited,
+        "content-type": jsonMediaType,
+        accept: delimitedMediaType,
         ...(authorization === undefined ? {} : { authorization }),
         ...(forwardedFor === undefined ? {} : { [forwardedForHeader]: forwardedFor }),
       },
@@ -36,6 +36,6 @@ export function createSqlRequester({ authorization, forwardedFor, tls }: SqlRequ
       timeoutMs: responseTimeoutMs,
       pool: "process",
     });
-    yield* linesOf(response.body, defaultLimits.bodyBytesMax);
+    yield* readBodyLines(response.body, defaultSqlServerLimits.bodyBytesMax);
   };
 }

@@ -2,8 +2,8 @@
 import type { FastifyReply, FastifyRequest } from "fastify";
 import type { SqlServerLimits } from "./limits.ts";
 import { RequestRefused } from "./request-refused.ts";
+import { resolvesWithin } from "./resolves-within.ts";
 import { StreamingResponse } from "./streaming-response.ts";
-import { resolvesWithin } from "./within.ts";
 
 export class StreamingResponses {
   readonly #limits: SqlServerLimits;

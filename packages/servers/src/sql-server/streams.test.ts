@@ -2,13 +2,13 @@
 import assert from "node:assert/strict";
 import { connect } from "node:net";
 import { test } from "node:test";
-import { startServer } from "./testing/served.ts";
+import { startTestSqlServer } from "./testing/test-sql-server.ts";
 
 const createOrders = "CREATE STREAM orders (id BIGINT, city VARCHAR) WITH (KAFKA_TOPIC='orders', VALUE_FORMAT='JSON');";
 const delimited = { accept: "application/vnd.ksqlapi.delimited.v1" };
 
-async function startWithOrders(limits: Parameters<typeof startServer>[0] = {}) {
-  const server = await startServer(limits);
+async function startWithOrders(limits: Parameters<typeof startTestSqlServer>[0] = {}) {
+  const server = await startTestSqlServer(limits);
   await server.engine.execute(createOrders);
   const { inserter } = server.engine;
   const orders = await inserter.call(server.engine, "orders");
@@ -36,7 +36,7 @@ test("a query responds with one JSON array or with delimited lines", async () =>
 });
 
 test("a table's rows include the key, and deleted rows are sent in formats that have tombstones", async () => {
-  await using server = await startServer();
+  await using server = await startTestSqlServer();
   const { engine } = server;
   await engine.execute("CREATE TABLE t (id INT PRIMARY KEY, v INT) WITH (KAFKA_TOPIC='t', VALUE_FORMAT='JSON');");
   const rows = engine.streams.get("T")?.rows;

@@ -4,7 +4,7 @@ import { createServer, type IncomingMessage } from "node:http";
 import type { AddressInfo } from "node:net";
 import { test } from "node:test";
 import { createRealWorld, silentLogger } from "@samsa/env";
-import { tablesCatalogOf } from "../settings/tables-catalog.ts";
+import { parseTablesCatalogSettings } from "../settings/tables-catalog.ts";
 import { openCatalogFiles } from "./catalog-files.ts";
 
 const world = createRealWorld({ logger: silentLogger });
@@ -50,7 +50,7 @@ test("a remote catalog cannot select a local directory", () => {
 
 test("catalog settings are validated at startup", () => {
   const settingsOf = (location: string, more: Record<string, string> = {}) =>
-    tablesCatalogOf(location, new Map(Object.entries(more)));
+    parseTablesCatalogSettings(location, new Map(Object.entries(more)));
   const catalog = "samsa.tables.catalog";
   assert.equal(settingsOf("tables"), undefined);
   assert.deepEqual(settingsOf("https://polaris/api/catalog", { [`${catalog}.warehouse`]: "shop" }), {

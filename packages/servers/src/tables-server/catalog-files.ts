@@ -1,7 +1,7 @@
 /** Opens the files of a table whose place another catalog has chosen. */
 import type { World } from "@samsa/env";
 import { LakeError, type StoreConfig, Warehouse } from "@samsa/lake";
-import { type Environment, locateStore, type S3Settings } from "@samsa/stores";
+import { type Environment, parseStoreLocation, type S3Settings } from "@samsa/stores";
 
 export interface CatalogFilesOptions {
   readonly world: World;
@@ -18,13 +18,13 @@ export function openCatalogFiles(
 ): Warehouse {
   const [, url = "", scheme = "", bucket = "", path = ""] = /^((\w+):\/\/([^/]*)(.*))\/[^/]+$/.exec(location) ?? [];
   if (scheme === "file" && isLocal)
-    return new Warehouse({ store: locateStore(path || "/", { environment }).open(world), url, prefix: "" });
+    return new Warehouse({ store: parseStoreLocation(path || "/", { environment }).open(world), url, prefix: "" });
   if (!/^s3[an]?$/.test(scheme) || bucket === "")
     throw new LakeError(
       "refused",
       `The catalog keeps the table in ${location}. Only s3://BUCKET is supported, and folders if the catalog is on the same machine.`,
     );
-  const store = locateStore(`s3://${bucket}`, { environment, s3: () => s3SettingsOf(config()) }).open(world);
+  const store = parseStoreLocation(`s3://${bucket}`, { environment, s3: () => s3SettingsOf(config()) }).open(world);
   return new Warehouse({ store, url, prefix: path === "" ? "" : `${path.slice(1)}/` });
 }
 

@@ -5,7 +5,7 @@ import { Kafka } from "@samsa/client";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { readSchemaPrefix } from "@samsa/registry/values";
 import { startNode } from "samsa";
-import { clusterRegistryValueReader, configuredRegistry } from "./cluster-values.ts";
+import { clusterRegistryValueReader, configuredRegistryOptions } from "./cluster-values.ts";
 
 const world = createRealWorld({ logger: silentLogger });
 /** The Avro integer 7 with schema 1. */
@@ -38,7 +38,7 @@ test("a record with a schema is decoded with the cluster's registry, with the no
 test("samsa.tables.registry takes precedence over the node's registry, which alone gets the node's token", () => {
   const url = "http://127.0.0.1:8081";
   const own = { url, publicUrl: "http://node-1:8081", token: "secret", tls: () => undefined, isListening: () => true };
-  assert.deepEqual(configuredRegistry("http://other:8081", own), { url: "http://other:8081" });
+  assert.deepEqual(configuredRegistryOptions("http://other:8081", own), { url: "http://other:8081" });
   for (const setting of [
     undefined,
     "http://node-1:8081/",
@@ -46,12 +46,16 @@ test("samsa.tables.registry takes precedence over the node's registry, which alo
     "localhost:8081",
     "other:8081,node-1",
   ])
-    assert.deepEqual(configuredRegistry(setting, own), { url, token: "secret" });
-  assert.equal(configuredRegistry(undefined, undefined), undefined);
-  const inContext = configuredRegistry("http://localhost:8081/contexts/.team/", own);
+    assert.deepEqual(configuredRegistryOptions(setting, own), { url, token: "secret" });
+  assert.equal(configuredRegistryOptions(undefined, undefined), undefined);
+  const inContext = configuredRegistryOptions("http://localhost:8081/contexts/.team/", own);
   assert.deepEqual(inContext, { url: `${url}/contexts/.team`, token: "secret" }, "the context is kept");
   const list = "http://localhost:8081/contexts/.team,http://other:8081/contexts/.team";
-  assert.deepEqual(configuredRegistry(list, own), inContext, "another registry of a list does not get the token");
+  assert.deepEqual(
+    configuredRegistryOptions(list, own),
+    inContext,
+    "another registry of a list does not get the token",
+  );
 });
 
 test("in a cluster without a registry, a record with a schema does not wait", async () => {

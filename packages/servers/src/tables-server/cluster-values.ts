@@ -9,7 +9,7 @@ import { LakeError, registryValues, type ValueReader } from "@samsa/lake";
 import { RegistryApi, type RegistryOptions, registrySettings } from "@samsa/registry/api";
 import { SchemaStore } from "@samsa/registry/values";
 import { isLoopback } from "../http-security/open-listener.ts";
-import { registryOptionsOf, type SiblingServer } from "../server-setup/setup.ts";
+import { type SiblingServer, siblingRegistryOptions } from "../server-setup/setup.ts";
 
 /** How long it is remembered that the cluster has no registry: binary records may look as if they had a schema. */
 const missingMs = 1000;
@@ -18,11 +18,11 @@ const missingMs = 1000;
  * `url`, the value of `samsa.tables.registry`, takes precedence: in the node's own registry, the same ids belong to other
  * schemas. If it names that registry, the node logs in with its token.
  */
-export function configuredRegistry(
+export function configuredRegistryOptions(
   url: string | undefined,
   own: SiblingServer | undefined,
 ): RegistryOptions | undefined {
-  if (url === undefined) return own && registryOptionsOf(own);
+  if (url === undefined) return own && siblingRegistryOptions(own);
   if (own === undefined) return { url };
   const originOf = (text: string) => URL.parse(text)?.origin.replace("//localhost", "//127.0.0.1");
   const ownOrigins = [own.url, own.publicUrl].map(originOf);
@@ -30,7 +30,7 @@ export function configuredRegistry(
   const named = registrySettings({ url }, silentLogger).urls.find(({ href }) => ownOrigins.includes(originOf(href)));
   if (named === undefined) return { url };
   // The path may name a context, which has its own ids.
-  return { ...registryOptionsOf(own), url: own.url + named.pathname.replace(/\/$/, "") };
+  return { ...siblingRegistryOptions(own), url: own.url + named.pathname.replace(/\/$/, "") };
 }
 
 export function valueReaderForRegistry(options: RegistryOptions, world: World): ValueReader {

@@ -3,11 +3,11 @@ import { join } from "node:path";
 import type { Node, TopicTable } from "@samsa/broker";
 import type { CatalogSettings } from "@samsa/lake/catalog-settings";
 import { type AttachedServer, defineServer, type NodeAttachment } from "../definition/define-server.ts";
-import { passwordAccess } from "../definition/password-access.ts";
-import { numberOf, textOf } from "../settings/setting-values.ts";
-import { tablesCatalogKeys, tablesCatalogOf } from "../settings/tables-catalog.ts";
-import { tablesLocationOf } from "../settings/tables-location.ts";
-import type { MessageFromTables, TopicsMessage } from "./messages.ts";
+import { passwordAccessRule } from "../definition/password-access.ts";
+import { readIntegerSetting, readStringSetting } from "../settings/setting-values.ts";
+import { parseTablesCatalogSettings, tablesCatalogKeys } from "../settings/tables-catalog.ts";
+import { parseTablesLocation } from "../settings/tables-location.ts";
+import type { MessageFromTablesServer, TableTopicsMessage } from "./messages.ts";
 
 export interface TablesSettings {
   /** The folder, the bucket or the address of the catalog. */
@@ -62,20 +62,24 @@ export const tablesServer = defineServer<TablesSettings>({
   actsAsNode: true,
   runsWithoutPort: true,
   settings(properties, { folder, logDirectories, isRequested }) {
-    const commitIntervalMs = numberOf(properties, intervalKey, { defaultValue: defaultIntervalMs, lowest: 100 });
-    const location = textOf(properties, tablesLocationKey) ?? (isRequested ? join(folder, "tables") : undefined);
+    const commitIntervalMs = readIntegerSetting(properties, intervalKey, {
+      defaultValue: defaultIntervalMs,
+      lowest: 100,
+    });
+    const location =
+      readStringSetting(properties, tablesLocationKey) ?? (isRequested ? join(folder, "tables") : undefined);
     if (location === undefined) return undefined;
-    const catalog = tablesCatalogOf(location, properties);
-    if (catalog === undefined) tablesLocationOf(location);
+    const catalog = parseTablesCatalogSettings(location, properties);
+    if (catalog === undefined) parseTablesLocation(location);
     return {
       place: location,
       catalog,
       commitIntervalMs,
-      registry: textOf(properties, tablesRegistryKey),
+      registry: readStringSetting(properties, tablesRegistryKey),
       logDirectories,
     };
   },
-  access: passwordAccess("tables", "set samsa.tables.port=-1, which writes the tables without a catalog"),
+  access: passwordAccessRule("tables", "set samsa.tables.port=-1, which writes the tables without a catalog"),
   missing(node) {
     const [first] = tablesOf(node);
     return (
@@ -95,7 +99,7 @@ function tablesOf(node: Node): readonly TopicTable[] {
 }
 
 function attach({ node, address, isRequested, start, send }: AttachedServer<TablesSettings>): NodeAttachment {
-  let message: TopicsMessage = { kind: "table topics", tables: [] };
+  let message: TableTopicsMessage = { kind: "table topics", tables: [] };
   let isAttached = false;
   node.tables.follow((tables) => {
     message = { kind: "table topics", tables };
@@ -106,7 +110,7 @@ function attach({ node, address, isRequested, start, send }: AttachedServer<Tabl
   return {
     // A free port is only known once the server listens.
     isOnDemand: message.tables.length === 0 && address.port !== 0 && !(isRequested && address.port > 0),
-    receive(received: MessageFromTables) {
+    receive(received: MessageFromTablesServer) {
       if (received.kind === "table written") node.tables.written(received.topicId, received.offsets);
       else send(message);
     },

@@ -7,7 +7,7 @@ import type { FastifyRequest } from "fastify";
 import { authenticateRequest } from "../http-security/authenticate-request.ts";
 import { HttpError } from "../http-security/http-error.ts";
 import type { UserSessions } from "../http-security/user-sessions.ts";
-import { credentialsInForm, Tokens } from "./tokens.ts";
+import { OAuthTokens, parseTokenRequestCredentials } from "./tokens.ts";
 
 interface TablesSession extends Disposable {
   readonly permissions: CatalogPermissions;
@@ -26,8 +26,8 @@ const allPermissions: CatalogPermissions = {
 };
 
 /** No login is required, and everybody has all permissions. */
-export function allowAnonymous(world: Pick<World, "clock" | "random">): Authenticator {
-  const tokens = new Tokens(world);
+export function createAnonymousAuthenticator(world: Pick<World, "clock" | "random">): Authenticator {
+  const tokens = new OAuthTokens(world);
   return {
     enter: async () => ({ permissions: allPermissions, [Symbol.dispose]: () => {} }),
     // Some clients always want one.
@@ -36,7 +36,7 @@ export function allowAnonymous(world: Pick<World, "clock" | "random">): Authenti
 }
 
 export function createAuthenticator(sessions: UserSessions, world: Pick<World, "clock" | "random">): Authenticator {
-  const tokens = new Tokens(world);
+  const tokens = new OAuthTokens(world);
   return {
     async enter(request) {
       const session = await authenticateRequest(
@@ -50,7 +50,7 @@ export function createAuthenticator(sessions: UserSessions, world: Pick<World, "
       };
     },
     async issueToken(request, form) {
-      using session = await authenticateRequest(sessions, request, credentialsInForm(form));
+      using session = await authenticateRequest(sessions, request, parseTokenRequestCredentials(form));
       return tokens.issue(session.credentials);
     },
   };

@@ -2,7 +2,7 @@
 import type { TopicTable } from "@samsa/broker";
 
 /** Sent on request and after each change. */
-export interface TopicsMessage {
+export interface TableTopicsMessage {
   readonly kind: "table topics";
   readonly tables: readonly TopicTable[];
 }
@@ -14,5 +14,5 @@ interface WrittenMessage {
   readonly offsets: ReadonlyMap<number, number>;
 }
 
-/** `table topics` requests a `TopicsMessage`. */
-export type MessageFromTables = WrittenMessage | { readonly kind: "table topics" };
+/** `table topics` requests a `TableTopicsMessage`. */
+export type MessageFromTablesServer = WrittenMessage | { readonly kind: "table topics" };

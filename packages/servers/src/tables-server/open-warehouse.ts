@@ -1,12 +1,12 @@
 /** Opens the folder or the bucket with the tables. */
 import type { World } from "@samsa/env";
 import { Warehouse } from "@samsa/lake";
-import { tablesLocationOf } from "../settings/tables-location.ts";
-import { ErrorExplainingStore } from "./explained-store.ts";
+import { parseTablesLocation } from "../settings/tables-location.ts";
+import { ErrorExplainingStore } from "./error-explaining-store.ts";
 
 /** Throws `StartError`. */
 export function openWarehouse(location: string, world: World): Warehouse {
-  const { url, bucket, prefix, open } = tablesLocationOf(location);
+  const { url, bucket, prefix, open } = parseTablesLocation(location);
   const store = bucket === undefined ? open(world) : new ErrorExplainingStore(open(world));
   return new Warehouse({ store, url, prefix });
 }

@@ -4,11 +4,11 @@ import { Kafka } from "@samsa/client";
 import type { World } from "@samsa/env";
 import { MetadataFileVersions, Tables, type TableVersions } from "@samsa/lake";
 import { listenAt } from "../http-security/api-server.ts";
-import type { OpenServer, ServerContext } from "../server-setup/setup.ts";
-import { clusterRegistryValueReader, configuredRegistry, valueReaderForRegistry } from "./cluster-values.ts";
+import type { OpenedServer, ServerContext } from "../server-setup/setup.ts";
+import { clusterRegistryValueReader, configuredRegistryOptions, valueReaderForRegistry } from "./cluster-values.ts";
 import type { TablesSettings } from "./definition.ts";
-import { allowAnonymous, createAuthenticator } from "./login.ts";
-import type { MessageFromTables, TopicsMessage } from "./messages.ts";
+import { createAnonymousAuthenticator, createAuthenticator } from "./login.ts";
+import type { MessageFromTablesServer, TableTopicsMessage } from "./messages.ts";
 import { openCatalog } from "./open-catalog.ts";
 import { openWarehouse } from "./open-warehouse.ts";
 import { createTablesServer } from "./server.ts";
@@ -16,28 +16,29 @@ import { createTablesServer } from "./server.ts";
 export async function open(
   { world, own, sessions, node, siblings, http }: ServerContext,
   settings: TablesSettings,
-): Promise<OpenServer> {
+): Promise<OpenedServer> {
   if (node === undefined) throw new Error("The server of the tables needs a node.");
   const { place: location, catalog, commitIntervalMs, logDirectories } = settings;
-  const registry = configuredRegistry(settings.registry, siblings.get("registry"));
+  const registry = configuredRegistryOptions(settings.registry, siblings.get("registry"));
   const kafka = new Kafka({ ...own, logger: world.logger, clientId: "samsa-tables" });
   const tables = new Tables({
     ...{ world, kafka, commitIntervalMs, logDirectories },
     versionsOf: catalog === undefined ? openLocation(location, world) : openCatalog(catalog, world),
     values: registry ? valueReaderForRegistry(registry, world) : clusterRegistryValueReader(kafka, own, world),
     committed: ({ topicId }, offsets) =>
-      node.send({ kind: "table written", topicId, offsets } satisfies MessageFromTables),
+      node.send({ kind: "table written", topicId, offsets } satisfies MessageFromTablesServer),
   });
   // The catalog must know the tables before it listens.
   await new Promise<void>((resolve) => {
-    node.onMessage((message: TopicsMessage) => {
+    node.onMessage((message: TableTopicsMessage) => {
       if (message.kind !== "table topics") return;
       tables.setTopics(message.tables);
       resolve();
     });
-    node.send({ kind: "table topics" } satisfies MessageFromTables);
+    node.send({ kind: "table topics" } satisfies MessageFromTablesServer);
   });
-  const authenticate = sessions === undefined ? allowAnonymous(world) : createAuthenticator(sessions, world);
+  const authenticate =
+    sessions === undefined ? createAnonymousAuthenticator(world) : createAuthenticator(sessions, world);
   const server = createTablesServer({ ...http, tables, world, authenticate });
   return {
     listen: (address) => listenAt(server, address),

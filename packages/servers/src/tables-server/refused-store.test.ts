@@ -5,8 +5,8 @@ import type { AddressInfo } from "node:net";
 import { test } from "node:test";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { Warehouse } from "@samsa/lake";
-import { tablesLocationOf } from "../settings/tables-location.ts";
-import { ErrorExplainingStore } from "./explained-store.ts";
+import { parseTablesLocation } from "../settings/tables-location.ts";
+import { ErrorExplainingStore } from "./error-explaining-store.ts";
 
 /** Returns the message of the first use of a bucket on a server that always responds like this. */
 async function errorMessageOf(result: (response: ServerResponse) => void): Promise<string> {
@@ -16,7 +16,7 @@ async function errorMessageOf(result: (response: ServerResponse) => void): Promi
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   try {
-    const { open, url, prefix } = tablesLocationOf("s3://lake/shop", {
+    const { open, url, prefix } = parseTablesLocation("s3://lake/shop", {
       AWS_ACCESS_KEY_ID: "key",
       AWS_SECRET_ACCESS_KEY: "secret",
       AWS_ENDPOINT_URL: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
@@ -60,6 +60,6 @@ test("an S3 server that ignores If-None-Match is rejected", async () => {
 });
 
 test("the tables location is a directory or a bucket", () => {
-  assert.throws(() => tablesLocationOf("gs://lake"), /only folders and s3:/);
-  assert.throws(() => tablesLocationOf("s3://"), /only folders and s3:/);
+  assert.throws(() => parseTablesLocation("gs://lake"), /only folders and s3:/);
+  assert.throws(() => parseTablesLocation("s3://"), /only folders and s3:/);
 });

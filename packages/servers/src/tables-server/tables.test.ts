@@ -10,9 +10,9 @@ import { jsonValues, MetadataFileVersions, Tables, Warehouse } from "@samsa/lake
 import { readTableRows } from "@samsa/lake/testing";
 import { FolderStore } from "@samsa/stores";
 import { type StartNodeOptions, startNode } from "samsa";
-import { clusterLogin } from "../http-security/cluster-login.ts";
+import { createClusterLogin } from "../http-security/cluster-login.ts";
 import { UserSessions } from "../http-security/user-sessions.ts";
-import { allowAnonymous, createAuthenticator } from "./login.ts";
+import { createAnonymousAuthenticator, createAuthenticator } from "./login.ts";
 import { createTablesServer } from "./server.ts";
 
 interface TestResponse {
@@ -60,8 +60,9 @@ async function withTables(body: (location: Location) => Promise<void>, options: 
     committed: () => {},
   });
   const { sasl: _, ...connection } = node.clientOptions;
-  const sessions = new UserSessions({ clock: world.clock, logIn: clusterLogin(() => connection) });
-  const authenticate = options.users === undefined ? allowAnonymous(world) : createAuthenticator(sessions, world);
+  const sessions = new UserSessions({ clock: world.clock, logIn: createClusterLogin(() => connection) });
+  const authenticate =
+    options.users === undefined ? createAnonymousAuthenticator(world) : createAuthenticator(sessions, world);
   const server = createTablesServer({ tables, world, authenticate, ownNames: ["localhost"] });
   const topics: Parameters<Tables["setTopics"]>[0][number][] = [];
   try {

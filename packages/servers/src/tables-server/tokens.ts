@@ -15,7 +15,7 @@ interface Issued {
   readonly untilMs: number;
 }
 
-export class Tokens {
+export class OAuthTokens {
   readonly #world: Pick<World, "clock" | "random">;
   readonly #issued = new BoundedMap<string, Issued>(tokensMax);
 
@@ -44,7 +44,7 @@ export class Tokens {
 }
 
 /** `form`: the body of a request for a token. */
-export function credentialsInForm(form: string): Credentials | undefined {
+export function parseTokenRequestCredentials(form: string): Credentials | undefined {
   const fields = new URLSearchParams(form);
   const [name, password] = [fields.get("client_id"), fields.get("client_secret")];
   return name && password !== null ? { name, password } : undefined;

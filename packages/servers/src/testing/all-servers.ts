@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Kafka } from "@samsa/client";
 import { openTestWorker } from "@samsa/connect/testing";
-import { feeds } from "@samsa/console/server";
+import { liveFeeds } from "@samsa/console/server";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { jsonValues, MetadataFileVersions, Tables, Warehouse } from "@samsa/lake";
 import { openRegistry } from "@samsa/registry/server";
@@ -17,23 +17,23 @@ import type { RunningNode } from "samsa";
 import { createAuthenticator as connectAuthenticator } from "../connect-server/login.ts";
 import { createConnectServer } from "../connect-server/server.ts";
 import { createConsoleHttpServer } from "../console/http-server.ts";
-import { clusterLogin } from "../http-security/cluster-login.ts";
+import { createClusterLogin } from "../http-security/cluster-login.ts";
 import { UserSessions } from "../http-security/user-sessions.ts";
 import { createAuthenticator as registryAuthenticator } from "../registry-server/login.ts";
 import { createRegistryServer } from "../registry-server/server.ts";
-import { connectRequesterFactory } from "../sql-server/connect-requester.ts";
+import { createConnectClientFactory } from "../sql-server/connect-requester.ts";
 import { createSqlServer } from "../sql-server/server.ts";
+import { loadAcls } from "../sql-server/users/load-acls.ts";
 import { createAuthenticator as sqlAuthenticator } from "../sql-server/users/login.ts";
-import { loadAcls } from "../sql-server/users/read-rules.ts";
 import { createAuthenticator as tablesAuthenticator } from "../tables-server/login.ts";
 import { createTablesServer } from "../tables-server/server.ts";
 import { KnownBrokers } from "../web-gateway/known-brokers.ts";
 import { WebGateway } from "../web-gateway/web-gateway.ts";
 
 /** The feeds of the console's `/live`. */
-export const feedNames: readonly string[] = Object.keys(feeds);
+export const consoleFeedNames: readonly string[] = Object.keys(liveFeeds);
 
-export interface Route {
+export interface ServerRoute {
   readonly server: string;
   readonly method: string;
   readonly path: string;
@@ -46,10 +46,10 @@ export async function openAllServers(node: RunningNode, login: string, stack: As
   const world = createRealWorld({ logger: silentLogger });
   const own = { ...node.clientOptions, logger: silentLogger };
   const kafka = stack.use(new Kafka(own));
-  const logIn = clusterLogin(() => ({ brokers: node.bootstrapServers }));
+  const logIn = createClusterLogin(() => ({ brokers: node.bootstrapServers }));
   const sessions = new UserSessions({ clock: world.clock, logIn });
   stack.defer(() => sessions.close());
-  const routes: Route[] = [];
+  const routes: ServerRoute[] = [];
   const urls: Record<string, string> = {};
   const serve = async (name: string, create: () => FastifyInstance | Promise<FastifyInstance>): Promise<string> => {
     const collect = (message: unknown): void =>
@@ -90,7 +90,7 @@ export async function openAllServers(node: RunningNode, login: string, stack: As
 
   const stateDirectory = join(folder, "sql");
   const engine = stack.use(await openService({ ...own, stateDirectory, readRules: loadAcls }));
-  const connectRequesterFor = connectRequesterFactory({ connect });
+  const connectRequesterFor = createConnectClientFactory({ connect });
   const sql = await serve("sql", () =>
     createSqlServer({
       engine,

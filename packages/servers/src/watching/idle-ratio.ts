@@ -1,10 +1,10 @@
 /** The idle ratio of the event loop, measured at a fixed interval so that it does not depend on the scrapes. */
 import { performance } from "node:perf_hooks";
 
-export const idleIntervalMs = 5000;
+export const idleRatioIntervalMs = 5000;
 
 /** Until the first interval has ended, `value` is the ratio since the measurement began. */
-export class IdleRatio {
+export class EventLoopIdleRatio {
   #start = performance.eventLoopUtilization();
   #last: number | undefined;
 
@@ -12,7 +12,7 @@ export class IdleRatio {
     setInterval(() => {
       this.#last = this.#sinceStart();
       this.#start = performance.eventLoopUtilization();
-    }, idleIntervalMs).unref();
+    }, idleRatioIntervalMs).unref();
   }
 
   get value(): number {
@@ -24,10 +24,10 @@ export class IdleRatio {
   }
 }
 
-let ofProcess: IdleRatio | undefined;
+let ofProcess: EventLoopIdleRatio | undefined;
 
 /** The first call begins the measurement. */
-export function idleRatioOfProcess(): IdleRatio {
-  ofProcess ??= new IdleRatio();
+export function idleRatioOfProcess(): EventLoopIdleRatio {
+  ofProcess ??= new EventLoopIdleRatio();
   return ofProcess;
 }

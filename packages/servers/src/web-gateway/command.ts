@@ -2,13 +2,13 @@
 
 import { resolveFromCallerDirectory } from "@samsa/commands/calling";
 import { addClusterOptions, type ClusterOptions, parseWholeNumber } from "@samsa/commands/connection";
-import { listOf } from "@samsa/commands/properties";
+import { splitCommaList } from "@samsa/commands/properties";
 import { type Command, InvalidArgumentError } from "commander";
-import { addLogOptions, type LogOptions } from "../process/log-options.ts";
-import { webServer } from "./definition.ts";
-import { defaultLimits } from "./limits.ts";
+import { addLogOptions, type LogCommandOptions } from "../process/log-options.ts";
+import { webGatewayServer } from "./definition.ts";
+import { defaultGatewayLimits } from "./limits.ts";
 
-export interface GatewayCommandOptions extends ClusterOptions, LogOptions {
+export interface GatewayCommandOptions extends ClusterOptions, LogCommandOptions {
   readonly port: number;
   readonly host: string;
   readonly origins?: readonly string[];
@@ -20,14 +20,14 @@ export interface GatewayCommandOptions extends ClusterOptions, LogOptions {
 }
 
 export function define(command: Command): void {
-  const { connectionsMax, messageBytesMax } = defaultLimits;
+  const { connectionsMax, messageBytesMax } = defaultGatewayLimits;
   command
-    .option("--port <number>", "the port for web pages", parseWholeNumber, webServer.defaultPort)
+    .option("--port <number>", "the port for web pages", parseWholeNumber, webGatewayServer.defaultPort)
     .option("--host <address>", "the address to bind to; 0.0.0.0 for all", "127.0.0.1")
     .option(
       "--origins <list>",
       "comma-separated origins of the pages that may connect, such as https://shop.example; by default those of this machine",
-      listOf,
+      splitCommaList,
     )
     .option("--behind-proxy", "a proxy in front terminates TLS, and forwards browser clients from other machines")
     .option(
@@ -46,7 +46,7 @@ export function define(command: Command): void {
   addLogOptions(command);
   addClusterOptions(command);
   command.action(async (options: GatewayCommandOptions) => {
-    const { runStandalone } = await import("./run-standalone.ts");
+    const { runStandaloneGateway: runStandalone } = await import("./run-standalone.ts");
     await runStandalone(options);
     // An open IPC channel to the parent process would keep this process alive.
     process.exit();

@@ -1,19 +1,19 @@
 /** The gateway for browser clients of a node. */
 import type { Node } from "@samsa/broker";
 import { StartError } from "@samsa/commands/calling";
-import { listOf } from "@samsa/commands/properties";
+import { splitCommaList } from "@samsa/commands/properties";
 import { type AttachedServer, defineServer, type NodeAttachment } from "../definition/define-server.ts";
-import { anyOrigin, readOrigins } from "../http-security/allowed-origins.ts";
-import { listenerForBrowsers } from "../http-security/login-listener.ts";
+import { anyOrigin, parseAllowedOrigins } from "../http-security/allowed-origins.ts";
+import { findListenerForBrowsers } from "../http-security/login-listener.ts";
 import { isLoopback } from "../http-security/open-listener.ts";
-import { flagOf, numberOf } from "../settings/setting-values.ts";
+import { readBooleanSetting, readIntegerSetting } from "../settings/setting-values.ts";
 import type { MessageFromGateway, MessageToGateway } from "./gateway-messages.ts";
-import { gatewayMetrics } from "./gateway-metrics.ts";
+import { formatGatewayMetrics } from "./gateway-metrics.ts";
 import type { BrokerAddress } from "./known-brokers.ts";
-import { defaultLimits } from "./limits.ts";
+import { defaultGatewayLimits } from "./limits.ts";
 
-export interface WebSettings {
-  /** From `readOrigins`; empty for the browser clients of this machine. */
+export interface WebGatewaySettings {
+  /** From `parseAllowedOrigins`; empty for the browser clients of this machine. */
   readonly origins: readonly string[];
   /** A proxy in front does TLS, and forwards browser clients from other machines. */
   readonly isBehindProxy: boolean;
@@ -26,7 +26,7 @@ const proxyKey = "samsa.web.behind.proxy";
 const connectionsKey = "samsa.web.max.connections";
 const messageBytesKey = "samsa.web.max.message.bytes";
 
-export const webServer = defineServer<WebSettings>({
+export const webGatewayServer = defineServer<WebGatewaySettings>({
   name: "web",
   title: "gateway for web pages",
   folder: "web-gateway",
@@ -51,31 +51,37 @@ export const webServer = defineServer<WebSettings>({
     },
     {
       key: connectionsKey,
-      defaultValue: defaultLimits.connectionsMax,
+      defaultValue: defaultGatewayLimits.connectionsMax,
       description: "The maximum number of open browser connections.",
     },
     {
       key: messageBytesKey,
-      defaultValue: defaultLimits.messageBytesMax,
+      defaultValue: defaultGatewayLimits.messageBytesMax,
       description: "The maximum size of a WebSocket message. The client sends messages of 64 KiB.",
     },
   ],
   actsAsNode: false,
   settings: (properties) => ({
-    origins: readOrigins(listOf(properties.get(originsKey))),
-    isBehindProxy: flagOf(properties, proxyKey),
-    connectionsMax: numberOf(properties, connectionsKey, { defaultValue: defaultLimits.connectionsMax, lowest: 1 }),
-    messageBytesMax: numberOf(properties, messageBytesKey, { defaultValue: defaultLimits.messageBytesMax, lowest: 1 }),
+    origins: parseAllowedOrigins(splitCommaList(properties.get(originsKey))),
+    isBehindProxy: readBooleanSetting(properties, proxyKey),
+    connectionsMax: readIntegerSetting(properties, connectionsKey, {
+      defaultValue: defaultGatewayLimits.connectionsMax,
+      lowest: 1,
+    }),
+    messageBytesMax: readIntegerSetting(properties, messageBytesKey, {
+      defaultValue: defaultGatewayLimits.messageBytesMax,
+      lowest: 1,
+    }),
   }),
   access(config, { host }, settings) {
-    const listener = listenerForBrowsers(config, host);
+    const listener = findListenerForBrowsers(config, host);
     if (listener === undefined)
       throw new StartError(
         "browser clients have no certificates, and without logins only those on this machine may use a node with ACLs. Add a listener with SASL",
       );
     const isHttps = listener.withCertificate !== undefined && !isLoopback(host) && !settings.isBehindProxy;
     const remedy = `The node has no certificate. ${proxyKey}=true is for a proxy that does TLS, samsa.web.host=127.0.0.1 restricts the port to this machine`;
-    checkAccess(settings, { host, isHttps, requiresLogin: listener.requiresLogin, remedy });
+    checkGatewayAccess(settings, { host, isHttps, requiresLogin: listener.requiresLogin, remedy });
     return { listener, isHttps };
   },
   attach,
@@ -90,8 +96,8 @@ interface Exposure {
 }
 
 /** Throws `StartError` if every browser client would get access, or if passwords would be sent unencrypted. */
-export function checkAccess(
-  { origins, isBehindProxy }: WebSettings,
+export function checkGatewayAccess(
+  { origins, isBehindProxy }: WebGatewaySettings,
   { host, isHttps, requiresLogin, remedy }: Exposure,
 ): void {
   if (origins.includes(anyOrigin) && !requiresLogin)
@@ -102,11 +108,11 @@ export function checkAccess(
     throw new StartError(`Passwords of users would be sent unencrypted. ${remedy}.`);
 }
 
-function attach({ node, access, send }: AttachedServer<WebSettings>): NodeAttachment {
+function attach({ node, access, send }: AttachedServer<WebGatewaySettings>): NodeAttachment {
   let metrics: string | undefined;
   return {
     receive(message: MessageFromGateway) {
-      if (message.kind === "gateway stats") metrics = gatewayMetrics(message.stats);
+      if (message.kind === "gateway stats") metrics = formatGatewayMetrics(message.stats);
       else send({ kind: "brokers", addresses: brokersAt(node, access().listener?.name) } satisfies MessageToGateway);
     },
     ended() {

@@ -2,7 +2,7 @@
 import type { ProcessMetrics } from "@samsa/broker";
 import type { GatewayStats } from "./web-gateway.ts";
 
-export function gatewayMetrics({ connections, connectionsTotal, refused }: GatewayStats): string {
+export function formatGatewayMetrics({ connections, connectionsTotal, refused }: GatewayStats): string {
   return [
     ...family("samsa_web_connections", "gauge", "Open connections of web pages", connections),
     ...family("samsa_web_connections_total", "counter", "Connections of web pages", connectionsTotal),
@@ -14,7 +14,7 @@ export function gatewayMetrics({ connections, connectionsTotal, refused }: Gatew
 }
 
 /** For a gateway without a node. */
-export function processMetrics({ cpuSeconds, residentBytes, openFiles }: ProcessMetrics): string {
+export function formatProcessMetrics({ cpuSeconds, residentBytes, openFiles }: ProcessMetrics): string {
   return [
     ...family("process_cpu_seconds_total", "counter", "CPU time of the process", cpuSeconds),
     ...family("process_resident_memory_bytes", "gauge", "Resident memory of the process", residentBytes),

@@ -12,7 +12,7 @@ interface Seen {
   isPinged: boolean;
 }
 
-export class IdleClients {
+export class IdleClientReaper {
   readonly #clock: Clock;
   readonly #silentMsMax: number;
   readonly #clients = new Map<WebSocket, Seen>();

@@ -19,7 +19,7 @@ export interface GatewayLimits {
   readonly silentMsMax: number;
 }
 
-export const defaultLimits: GatewayLimits = {
+export const defaultGatewayLimits: GatewayLimits = {
   connectionsMax: 10_000,
   messageBytesMax: 2 * 1024 * 1024,
   unreadByClientBytesMax: 256 * 1024,

@@ -1,8 +1,8 @@
 /** Opens the gateway for browser clients. A node tells it where the brokers are, and serves its metrics. */
 import type { TlsOptions, World } from "@samsa/env";
 import type { ServerCertificate } from "../http-security/server-certificate.ts";
-import type { NodeChannel, OpenServer, ServerContext } from "../server-setup/setup.ts";
-import type { WebSettings } from "./definition.ts";
+import type { NodeIpcChannel, OpenedServer, ServerContext } from "../server-setup/setup.ts";
+import type { WebGatewaySettings } from "./definition.ts";
 import type { MessageFromGateway, MessageToGateway } from "./gateway-messages.ts";
 import { type BrokerAddress, type FindBrokers, KnownBrokers } from "./known-brokers.ts";
 import { WebGateway } from "./web-gateway.ts";
@@ -16,7 +16,7 @@ export interface GatewayBrokers {
 /** How often the node gets the gateway's metrics. */
 const reportMs = 1000;
 
-export async function open(context: ServerContext, settings: WebSettings): Promise<OpenServer> {
+export async function open(context: ServerContext, settings: WebGatewaySettings): Promise<OpenedServer> {
   const { node, users, world } = context;
   if (node === undefined) throw new Error("This gateway needs a node.");
   const tls = users.connection().tls === undefined ? undefined : node.certificate && clientTls(node.certificate);
@@ -27,9 +27,9 @@ export async function open(context: ServerContext, settings: WebSettings): Promi
 
 export function openGateway(
   { world, certificate, voucher, hosts, users: { requiresLogin } }: ServerContext,
-  { origins, isBehindProxy, connectionsMax, messageBytesMax }: WebSettings,
+  { origins, isBehindProxy, connectionsMax, messageBytesMax }: WebGatewaySettings,
   { findBrokers, tls }: GatewayBrokers,
-): OpenServer & { readonly gateway: WebGateway } {
+): OpenedServer & { readonly gateway: WebGateway } {
   const gateway = new WebGateway({
     ...{ world, tls, certificate, origins, isBehindProxy, voucher },
     brokers: new KnownBrokers(world.clock, findBrokers),
@@ -49,7 +49,7 @@ export function openGateway(
   };
 }
 
-function brokersOfNode(node: NodeChannel): FindBrokers {
+function brokersOfNode(node: NodeIpcChannel): FindBrokers {
   let response = Promise.withResolvers<ReadonlyMap<number, BrokerAddress>>();
   node.onMessage((message: MessageToGateway) => {
     if (message.kind !== "brokers") return;
@@ -74,7 +74,7 @@ function clientTls(certificate: ServerCertificate): () => TlsOptions {
 }
 
 /** Sends the metrics to the node while they change. */
-function report({ clock }: World, node: NodeChannel, gateway: WebGateway): void {
+function report({ clock }: World, node: NodeIpcChannel, gateway: WebGateway): void {
   let sent = "";
   const check = (): void => {
     const { stats } = gateway;

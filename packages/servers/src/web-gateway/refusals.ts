@@ -17,7 +17,7 @@ const roundMs = 60_000;
 /** Different lines in a round. */
 const linesMax = 20;
 
-export class Refusals {
+export class RefusedConnectionLog {
   readonly counts: Record<RefusalReason, number> = { origin: 0, address: 0, limit: 0, broker: 0, message: 0 };
   readonly #world: Pick<World, "clock" | "logger">;
   /** How often each line was repeated in this round. */

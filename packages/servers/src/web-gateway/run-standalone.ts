@@ -1,18 +1,18 @@
 /** Runs the gateway of `samsa gateway`, which finds the brokers of any cluster with a client of its own. */
 import { Kafka } from "@samsa/client";
 import { StartError } from "@samsa/commands/calling";
-import { clientOptionsOf } from "@samsa/commands/connection";
+import { clientOptionsFromFile } from "@samsa/commands/connection";
 import { createRealWorld } from "@samsa/env";
-import { readOrigins } from "../http-security/allowed-origins.ts";
-import { certificateOfFile } from "../http-security/certificate-of-file.ts";
+import { parseAllowedOrigins } from "../http-security/allowed-origins.ts";
+import { loadCertificateFromProperties } from "../http-security/certificate-of-file.ts";
 import { isLoopback } from "../http-security/open-listener.ts";
-import { logToOutput } from "../process/log-lines.ts";
+import { createStdoutLogWriter } from "../process/log-lines.ts";
 import { runServer } from "../server-setup/run-server.ts";
 import type { ServerSetup } from "../server-setup/setup.ts";
-import { createMonitoringServer } from "../watching/watch-requests.ts";
+import { createMonitoringServer } from "../watching/monitoring-server.ts";
 import type { GatewayCommandOptions } from "./command.ts";
-import { checkAccess, type WebSettings, webServer } from "./definition.ts";
-import { gatewayMetrics, processMetrics } from "./gateway-metrics.ts";
+import { checkGatewayAccess, type WebGatewaySettings, webGatewayServer } from "./definition.ts";
+import { formatGatewayMetrics, formatProcessMetrics } from "./gateway-metrics.ts";
 import { openGateway } from "./open.ts";
 import type { WebGateway } from "./web-gateway.ts";
 
@@ -21,18 +21,18 @@ const remedy =
   "--https-config FILE has a certificate, --behind-proxy is for a proxy that does TLS, --host 127.0.0.1 restricts the gateway to this machine";
 
 /** Resolves when the gateway has stopped. Rejects if the cluster cannot be reached. */
-export async function runStandalone(options: GatewayCommandOptions): Promise<void> {
+export async function runStandaloneGateway(options: GatewayCommandOptions): Promise<void> {
   const { host, port, commandConfig, httpsConfig, bootstrapServer: brokers } = options;
-  const settings: WebSettings = {
-    origins: readOrigins(options.origins ?? []),
+  const settings: WebGatewaySettings = {
+    origins: parseAllowedOrigins(options.origins ?? []),
     isBehindProxy: options.behindProxy === true,
     connectionsMax: options.maxConnections,
     messageBytesMax: options.maxMessageBytes,
   };
-  process.title = webServer.processTitle;
-  const logger = logToOutput(options.logLevel, options.logFormat);
+  process.title = webGatewayServer.processTitle;
+  const logger = createStdoutLogWriter(options.logLevel, options.logFormat);
   const world = createRealWorld({ logger });
-  const own = { ...(commandConfig === undefined ? {} : await clientOptionsOf(commandConfig)), brokers };
+  const own = { ...(commandConfig === undefined ? {} : await clientOptionsFromFile(commandConfig)), brokers };
   const requiresLogin = own.sasl !== undefined;
   const tls = own.tls === true ? {} : own.tls || undefined;
   // With SASL, brokers know users by their logins, whatever certificate the connection has.
@@ -42,8 +42,8 @@ export async function runStandalone(options: GatewayCommandOptions): Promise<voi
     );
   await using kafka = new Kafka({ clientId: "samsa-gateway", allowAutoTopicCreation: false, logger, ...own });
   await kafka.connect();
-  const certificate = httpsConfig === undefined ? undefined : await certificateOfFile(httpsConfig, world);
-  checkAccess(settings, { host, isHttps: certificate !== undefined, requiresLogin, remedy });
+  const certificate = httpsConfig === undefined ? undefined : await loadCertificateFromProperties(httpsConfig, world);
+  checkGatewayAccess(settings, { host, isHttps: certificate !== undefined, requiresLogin, remedy });
   if (!requiresLogin && !isLoopback(host))
     logger.warn("Other machines can use the cluster through the gateway, because it requires no login");
   const findBrokers = async () => {
@@ -54,7 +54,7 @@ export async function runStandalone(options: GatewayCommandOptions): Promise<voi
     ...{ world, host, port, own, certificate, hosts: [], hostsSetting: "", siblings: new Map() },
     users: { connection: () => ({ brokers }), requiresLogin },
   };
-  await runServer(webServer, setup, async (context) => {
+  await runServer(webGatewayServer, setup, async (context) => {
     const server = openGateway(context, settings, { findBrokers, tls: tls && (() => tls) });
     const closeMetrics = await serveMetrics(options.metrics, server.gateway);
     return {
@@ -76,7 +76,7 @@ async function serveMetrics(address: string | undefined, gateway: WebGateway): P
   const server = createMonitoringServer({
     node: {
       async *metrics(metrics) {
-        yield processMetrics(metrics) + gatewayMetrics(gateway.stats);
+        yield formatProcessMetrics(metrics) + formatGatewayMetrics(gateway.stats);
       },
       clientMetrics: () => undefined,
       reasonsAgainstReadiness: () => [],

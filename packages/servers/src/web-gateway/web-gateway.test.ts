@@ -9,7 +9,7 @@ import { createSimulation } from "@samsa/env/simulated";
 import { startNode } from "samsa";
 import { WebSocket as OtherWebSocket } from "ws";
 import { type FindBrokers, KnownBrokers } from "./known-brokers.ts";
-import { defaultLimits } from "./limits.ts";
+import { defaultGatewayLimits } from "./limits.ts";
 import { type GatewayOptions, WebGateway } from "./web-gateway.ts";
 
 interface OpenGateway {
@@ -188,7 +188,7 @@ test("an unresponsive browser client is disconnected", async (context) => {
   const { clock } = createRealWorld({ logger: silentLogger });
   const looks: (() => void)[] = [];
   const setTimer: Clock["setTimer"] = (delayMs, callback, options) => {
-    if (delayMs !== defaultLimits.silentMsMax) return clock.setTimer(delayMs, callback, options);
+    if (delayMs !== defaultGatewayLimits.silentMsMax) return clock.setTimer(delayMs, callback, options);
     looks.push(callback);
     return { cancel() {} };
   };

@@ -5,20 +5,20 @@
  */
 import { createServer, type IncomingMessage, type RequestListener, type Server, STATUS_CODES } from "node:http";
 import { type AddressInfo, isIP, type Socket } from "node:net";
-import { forwardedFor, type NodeCredential, pendingLoginUser } from "@samsa/client/connections";
-import { foreignHost } from "@samsa/console/foreign-host";
+import { type NodeCredential, pendingLoginUsername, signForwardedFor } from "@samsa/client/connections";
+import { findDisallowedHost } from "@samsa/console/foreign-host";
 import { messageOf, type Network, type TlsOptions, type World } from "@samsa/env";
 import { WebSocketServer } from "ws";
-import { allowsOrigin } from "../http-security/allowed-origins.ts";
-import { httpsServer } from "../http-security/https-server.ts";
+import { isOriginAllowed } from "../http-security/allowed-origins.ts";
+import { createHttpsServer } from "../http-security/https-server.ts";
 import type { ServerCertificate } from "../http-security/server-certificate.ts";
 import { BrokerConnection } from "./broker-connection.ts";
 import { ClientAddressInjector } from "./client-address.ts";
-import { IdleClients } from "./idle-clients.ts";
+import { IdleClientReaper } from "./idle-clients.ts";
 import type { KnownBrokers } from "./known-brokers.ts";
-import { defaultLimits, type GatewayLimits } from "./limits.ts";
-import { throttleHandshakes } from "./paced-handshakes.ts";
-import { type RefusalReason, Refusals } from "./refusals.ts";
+import { defaultGatewayLimits, type GatewayLimits } from "./limits.ts";
+import { type RefusalReason, RefusedConnectionLog } from "./refusals.ts";
+import { throttleHandshakes } from "./throttle-handshakes.ts";
 
 /** A request with one of these headers has passed a proxy. */
 const proxyHeaders = ["forwarded", "x-forwarded-for", "x-forwarded-host", "x-forwarded-proto", "x-real-ip", "via"];
@@ -30,7 +30,7 @@ export interface GatewayOptions {
   readonly tls?: (() => TlsOptions) | undefined;
   /** If set, browser clients connect with `wss://`. */
   readonly certificate?: ServerCertificate | undefined;
-  /** From `readOrigins`. */
+  /** From `parseAllowedOrigins`. */
   readonly origins: readonly string[];
   /** Further host names; undefined for all. The origin check alone prevents DNS rebinding. */
   readonly hosts?: readonly string[] | undefined;
@@ -72,8 +72,8 @@ const goingAway = 1001;
 export class WebGateway implements AsyncDisposable {
   readonly #options: GatewayOptions;
   readonly #limits: GatewayLimits;
-  readonly #refusals: Refusals;
-  readonly #clients: IdleClients;
+  readonly #refusals: RefusedConnectionLog;
+  readonly #clients: IdleClientReaper;
   readonly #sockets: WebSocketServer;
   readonly #server: Server;
   /** Includes those that are still connecting to a broker. */
@@ -83,9 +83,9 @@ export class WebGateway implements AsyncDisposable {
   constructor(options: GatewayOptions) {
     const { world, certificate } = options;
     this.#options = options;
-    this.#limits = { ...defaultLimits, ...options.limits };
-    this.#refusals = new Refusals(world);
-    this.#clients = new IdleClients(world.clock, this.#limits.silentMsMax);
+    this.#limits = { ...defaultGatewayLimits, ...options.limits };
+    this.#refusals = new RefusedConnectionLog(world);
+    this.#clients = new IdleClientReaper(world.clock, this.#limits.silentMsMax);
     const sockets = {
       noServer: true,
       clientTracking: false,
@@ -96,7 +96,7 @@ export class WebGateway implements AsyncDisposable {
       closeTimeout: closeMsMax,
     };
     this.#sockets = new WebSocketServer(sockets);
-    this.#server = certificate === undefined ? createServer(response) : httpsServer(certificate, response);
+    this.#server = certificate === undefined ? createServer(response) : createHttpsServer(certificate, response);
     if (certificate !== undefined) throttleHandshakes(this.#server);
     this.#server.headersTimeout = headersMsMax;
     this.#server.maxConnections = this.#limits.connectionsMax + otherConnectionsMax;
@@ -173,12 +173,12 @@ export class WebGateway implements AsyncDisposable {
       const line = `A browser client requested ${shown(url)}, but the valid paths are /kafka and /kafka/ID`;
       return { status: 404, reason: "address", line };
     }
-    const host = foreignHost(headers, hosts);
+    const host = findDisallowedHost(headers, hosts);
     if (host !== undefined) {
       const line = `A request for the host ${shown(host)} was refused: samsa.web.hosts does not name it`;
       return { status: 403, reason: "origin", line };
     }
-    if (!allowsOrigin(origins, origin)) {
+    if (!isOriginAllowed(origins, origin)) {
       const line = `A browser client from ${shown(origin)} was refused: samsa.web.origins (--origins) does not name it`;
       return { status: 403, reason: "origin", line };
     }
@@ -197,7 +197,7 @@ export class WebGateway implements AsyncDisposable {
     if (voucher === undefined) return undefined;
     const reported = isBehindProxy ? String(headers["x-forwarded-for"] ?? "").split(",") : [];
     const [address = ""] = [reported.at(-1)?.trim(), socket.remoteAddress].filter((each = "") => isIP(each) !== 0);
-    return new ClientAddressInjector(forwardedFor(voucher, { username: pendingLoginUser, address }));
+    return new ClientAddressInjector(signForwardedFor(voucher, { username: pendingLoginUsername, address }));
   }
 
   async #connect(id: number | undefined): Promise<BrokerConnection | Refusal> {

@@ -1,6 +1,6 @@
 /** Joins: two rows with the same key become one, with the columns of the left side first. */
 import { bytes, type ValueType } from "@samsa/streams";
-import { awaitTable } from "@samsa/streams/internals";
+import { delayJoinUntilTableCatchesUp } from "@samsa/streams/internals";
 import { rowBytes } from "../formats/row-bytes.ts";
 import type { Join, JoinSide } from "../plan/steps.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
@@ -25,7 +25,7 @@ export function joinRows(step: Join, left: RowFlow, right: RowFlow, context: Gra
   const rowOfKey = (): Row => [];
   if (right.kind === "table") {
     const table = tableKeyedAs(key, right, context).table;
-    if (repartitioned !== undefined) awaitTable(context.builder, table, repartitioned.topic);
+    if (repartitioned !== undefined) delayJoinUntilTableCatchesUp(context.builder, table, repartitioned.topic);
     const options = { value: rowBytes };
     const stream =
       step.kind === "left"

@@ -1,6 +1,6 @@
 /** Starts a server of a service, which joins the others with the same id. */
 import { Kafka, type KafkaOptions } from "@samsa/client";
-import { loggerOf } from "@samsa/client/internals";
+import { loggerFromOptions } from "@samsa/client/internals";
 import { createRealWorld } from "@samsa/env";
 import { createFunctionRegistry } from "../expressions/calls/registry.ts";
 import { RemoteRegistry } from "../formats/registry/schema-registry.ts";
@@ -13,7 +13,7 @@ export async function openService(options: SqlOptions): Promise<SqlService> {
   const { serviceId = "default_", stateDirectory = "samsa-sql", functions: userDefined = [], ...others } = options;
   const { askServer, askConnect, forwardQuery = askServer, sendToConnect = askConnect, ...rest } = others;
   const { endpoint, readRules, registry: registryOptions, ...given } = rest;
-  const logger = loggerOf(given);
+  const logger = loggerFromOptions(given);
   const world = given.world ?? createRealWorld({ logger });
   // Otherwise a deleted topic would be created again with default settings, even that of the statements.
   const kafkaOptions: KafkaOptions = { allowAutoTopicCreation: false, ...given, world, logger };

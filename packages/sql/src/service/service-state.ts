@@ -3,7 +3,7 @@
  * is written to the log first.
  */
 import type { Kafka } from "@samsa/client";
-import { errorOf, type Logger } from "@samsa/env";
+import { type Logger, toError } from "@samsa/env";
 import {
   type ApplyOptions,
   applyStatement,
@@ -194,7 +194,7 @@ export class ServiceState {
       if (statement === undefined || !isCatalogueStatement(statement)) return new Error("it has no effect");
       return applyStatement(statement, this.#catalogue, options);
     } catch (error) {
-      return errorOf(error);
+      return toError(error);
     }
   }
 

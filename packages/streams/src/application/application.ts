@@ -7,13 +7,13 @@ import { CommandSender, type CommandTarget, type SendOptions } from "../event-so
 import type { Topology } from "../graph/topology.ts";
 import type { AssignedTask } from "../group/assigned-task.ts";
 import { updateGroupTopology } from "../group/changed-topology.ts";
-import { targetTasks } from "../group/describe-group.ts";
-import { GroupStatuses } from "../group/group-statuses.ts";
+import { fetchTargetTasks } from "../group/describe-group.ts";
+import { GroupStatusHandler } from "../group/group-statuses.ts";
 import { KeyLocator } from "../group/key-locator.ts";
-import { streamsMembership } from "../group/streams-membership.ts";
+import { createStreamsMembership } from "../group/streams-membership.ts";
 import type { OutgoingRecord } from "../records/topic-record.ts";
 import { GlobalTables } from "../runtime/global-tables.ts";
-import { Queries, type Reader, type View } from "../runtime/queries.ts";
+import { InteractiveQueries, type Reader, type View } from "../runtime/queries.ts";
 import type { StepError } from "../runtime/step-error.ts";
 import { MemoryRows } from "../stores/memory/memory-rows.ts";
 import type { StateStorage } from "../stores/task-state.ts";
@@ -21,16 +21,16 @@ import { type ApplicationState, ApplicationStateTracker } from "./application-st
 import { AssignmentCompletenessCheck } from "./assignment-completeness-check.ts";
 import { handleBadRecord } from "./bad-records.ts";
 import { followGlobalTables } from "./follow-global-tables.ts";
-import { Instance } from "./instance.ts";
-import { endpointOf, type RunSettings } from "./options.ts";
-import { atLeastOnceOutput, exactlyOnceOutput, type Output } from "./output/output.ts";
+import { ApplicationInstance } from "./instance.ts";
+import { parseEndpoint, type RunSettings } from "./options.ts";
+import { createAtLeastOnceProducer, createExactlyOnceProducer, type StreamsProducer } from "./output/output.ts";
 import { RejectedOutputRecords } from "./output/rejected-output-records.ts";
-import { type ProcessedOffset, RepartitionPurge } from "./repartition-purge.ts";
+import { type ProcessedOffset, RepartitionTopicPurger } from "./repartition-purge.ts";
 import { StartOffsets } from "./start-offsets.ts";
-import { PartitionTailers } from "./tasks/followers.ts";
 import { TaskOpener } from "./tasks/open-tasks.ts";
+import { PartitionTailers } from "./tasks/partition-tailers.ts";
 
-export interface ApplicationParts {
+export interface ApplicationDependencies {
   readonly kafka: Kafka;
   readonly logger: Logger;
   readonly topology: Topology;
@@ -54,21 +54,21 @@ const taskCloseMsMax = 5000;
 
 /** A running instance of an application. `run` starts it. */
 export class Application implements AsyncDisposable {
-  readonly #parts: ApplicationParts;
+  readonly #parts: ApplicationDependencies;
   readonly #states = new ApplicationStateTracker();
-  readonly #output: Output;
+  readonly #output: StreamsProducer;
   readonly #reader: PartitionReader;
   readonly #followers: PartitionTailers;
   readonly #globalTables: GlobalTables;
-  readonly #instance: Instance;
+  readonly #instance: ApplicationInstance;
   readonly #group: HeartbeatMembership<AssignedTask>;
-  readonly #purge: RepartitionPurge;
-  readonly #queries: Queries;
+  readonly #purge: RepartitionTopicPurger;
+  readonly #queries: InteractiveQueries;
   readonly #keyLocator: KeyLocator;
   /** The command senders, by the name of their decider. */
   readonly #senders = new Map<string, CommandSender<unknown, unknown, unknown>>();
   readonly #ended = Promise.withResolvers<void>();
-  readonly #statuses: GroupStatuses;
+  readonly #statuses: GroupStatusHandler;
   readonly #assignmentCheck: AssignmentCompletenessCheck;
   #mustStopAll = false;
   #closing: Promise<void> | undefined;
@@ -76,7 +76,7 @@ export class Application implements AsyncDisposable {
   #failStart: ((error: unknown) => void) | undefined;
 
   /** @internal */
-  constructor(parts: ApplicationParts) {
+  constructor(parts: ApplicationDependencies) {
     const { kafka, logger, topology, graph, settings, storage, processId } = parts;
     const { applicationId, commitIntervalMs, transactionTimeoutMs, rebalanceTimeoutMs } = settings;
     this.#parts = parts;
@@ -86,8 +86,8 @@ export class Application implements AsyncDisposable {
     const isExactlyOnce = settings.guarantee === "exactly-once";
     const transactionalId = `${applicationId}-${processId}`;
     this.#output = isExactlyOnce
-      ? exactlyOnceOutput(kafka, { transactionalId, transactionTimeoutMs })
-      : atLeastOnceOutput(kafka);
+      ? createExactlyOnceProducer(kafka, { transactionalId, transactionTimeoutMs })
+      : createAtLeastOnceProducer(kafka);
     const startOffsets = new StartOffsets(kafka, logger, topology, applicationId);
     const outOfRange = (input: PartitionState): void =>
       void startOffsets.skipGap(input).then(() => this.#reader.wake(), failed);
@@ -113,7 +113,7 @@ export class Application implements AsyncDisposable {
       refused,
       handleFailure,
     });
-    this.#instance = new Instance({
+    this.#instance = new ApplicationInstance({
       kafka,
       logger,
       output: this.#output,
@@ -130,7 +130,7 @@ export class Application implements AsyncDisposable {
       },
       failed,
     });
-    this.#queries = new Queries({
+    this.#queries = new InteractiveQueries({
       tasks: () => [...this.#instance.tasks.map(({ task }) => task), this.#globalTables],
       isOpening: (store) => this.#instance.opening.some((task) => opener.hasStore(task, store)),
       turn: () => new Promise((resolve) => kafka.cluster.world.clock.defer(resolve)),
@@ -138,12 +138,12 @@ export class Application implements AsyncDisposable {
     this.#keyLocator = new KeyLocator(topology, applicationId, kafka.cluster);
     const repartitionTopics = new Set(graph.flatMap((each) => each.repartitionSourceTopics.map(({ name }) => name)));
     const committed = (): ProcessedOffset[] => this.#instance.tasks.flatMap((task) => task.committedOffsets);
-    this.#purge = new RepartitionPurge({
+    this.#purge = new RepartitionTopicPurger({
       kafka,
       logger,
       committed: () => committed().filter(({ topic }) => repartitionTopics.has(topic)),
     });
-    this.#statuses = new GroupStatuses({
+    this.#statuses = new GroupStatusHandler({
       clock: kafka.cluster.world.clock,
       logger,
       applicationId,
@@ -151,12 +151,13 @@ export class Application implements AsyncDisposable {
       failed,
     });
     this.#assignmentCheck = new AssignmentCompletenessCheck({
-      target: () => targetTasks(kafka, this.#group.identity, new Deadline(kafka.cluster.world.clock, targetTimeoutMs)),
+      target: () =>
+        fetchTargetTasks(kafka, this.#group.identity, new Deadline(kafka.cluster.world.clock, targetTimeoutMs)),
       areAtWork: (tasks) => this.#instance.isComplete && tasks.every((task) => this.#instance.has(task)),
       settled: () => this.#showState(),
       failed: (error) => logger.debug("The group did not report the tasks in time", { error }),
     });
-    this.#group = streamsMembership({
+    this.#group = createStreamsMembership({
       cluster: kafka.cluster,
       logger,
       applicationId,
@@ -167,7 +168,7 @@ export class Application implements AsyncDisposable {
         this.#statuses.update(statuses, heartbeatIntervalMs);
         this.#update();
       },
-      endpoint: settings.endpoint === undefined ? undefined : endpointOf(settings.endpoint),
+      endpoint: settings.endpoint === undefined ? undefined : parseEndpoint(settings.endpoint),
       endpointsChanged: (endpoints) => this.#keyLocator.update(endpoints),
       graphRefused: (deadline) =>
         updateGroupTopology(kafka, applicationId, graph, {

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { setImmediate } from "node:timers/promises";
 import { int64, text } from "@samsa/client";
 import { silentLogger } from "@samsa/env";
-import { startApplicationFixture } from "../../tools/application-bed.ts";
+import { startApplicationFixture } from "../../tools/application-fixture.ts";
 import { type Application, Builder, run } from "../index.ts";
 
 const { node, kafka, directory, createTopics } = await startApplicationFixture();

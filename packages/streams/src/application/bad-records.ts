@@ -2,7 +2,7 @@
 import { KafkaError } from "@samsa/client";
 import type { Logger } from "@samsa/env";
 import type { HeaderToWrite } from "@samsa/protocol/records";
-import { synchronous } from "../checks/synchronous.ts";
+import { requireSynchronous } from "../checks/synchronous.ts";
 import type { OutgoingRecord, TopicRecord } from "../records/topic-record.ts";
 import type { StepError } from "../runtime/step-error.ts";
 
@@ -24,7 +24,7 @@ export interface BadRecordContext {
 /** Throws the error if the application must end: on `stop`, and whenever the disk has failed and not the record. */
 export function handleBadRecord(error: StepError, onBadRecord: OnBadRecord, { logger, send }: BadRecordContext): void {
   if (KafkaError.is(error.cause) && error.cause.code === "KAFKA_STORAGE_ERROR") throw error;
-  const choice = typeof onBadRecord === "function" ? synchronous(onBadRecord(error)) : onBadRecord;
+  const choice = typeof onBadRecord === "function" ? requireSynchronous(onBadRecord(error)) : onBadRecord;
   if (choice === "stop") throw error;
   if (error.record === undefined) {
     logger.warn(`A timer failed and will run again: ${error.message}`);

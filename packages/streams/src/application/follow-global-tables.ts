@@ -1,9 +1,9 @@
 /** Reads the topics of global tables: completely before the first task starts, then as they grow. */
 import type { Kafka } from "@samsa/client";
-import { Deadline, offsetsForTimestamp, type RawRecord, specialTimestamp } from "@samsa/client/internals";
+import { Deadline, listOffsetsForTimestamp, listOffsetsTimestamps, type RawRecord } from "@samsa/client/internals";
 import type { GlobalTables } from "../runtime/global-tables.ts";
 import { StepError } from "../runtime/step-error.ts";
-import type { PartitionTailers, TailedPartition } from "./tasks/followers.ts";
+import type { PartitionTailers, TailedPartition } from "./tasks/partition-tailers.ts";
 
 const endsMsMax = 60_000;
 
@@ -23,7 +23,7 @@ export async function followGlobalTables(
     const { partitions } = await cluster.topic(topic, deadline);
     const topicPartitions = partitions.map(({ partition }) => ({ topic, partition }));
     const how = { isReadCommitted: true, deadline };
-    const ends = await offsetsForTimestamp(cluster, topicPartitions, specialTimestamp.latest, how);
+    const ends = await listOffsetsForTimestamp(cluster, topicPartitions, listOffsetsTimestamps.latest, how);
     await Promise.all(
       ends.map(async ({ partition, offset }) => {
         const recordOf = ({ headers, ...raw }: RawRecord) => ({

@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Kafka, KafkaError } from "@samsa/client";
-import type { Commit, HeartbeatMembership } from "@samsa/client/internals";
+import type { GroupOffsetCommit, HeartbeatMembership } from "@samsa/client/internals";
 import { type Clock, createRealWorld, silentLogger } from "@samsa/env";
 import type { AssignedTask } from "../group/assigned-task.ts";
-import { Instance, type InstanceOptions } from "./instance.ts";
-import type { Output } from "./output/output.ts";
+import { ApplicationInstance, type ApplicationInstanceOptions } from "./instance.ts";
+import type { StreamsProducer } from "./output/output.ts";
 import type { ActiveTask } from "./tasks/active-task.ts";
 
 const world = createRealWorld({ logger: silentLogger });
@@ -25,20 +25,20 @@ const task = {
 } as unknown as ActiveTask;
 
 function instanceWith(
-  commit: (now: () => Commit) => Promise<void>,
-  options: Partial<InstanceOptions> = {},
+  commit: (now: () => GroupOffsetCommit) => Promise<void>,
+  options: Partial<ApplicationInstanceOptions> = {},
   tasks: readonly AssignedTask[] = [assigned],
-): Instance {
-  const output: Pick<Output, "begin" | "commit" | "hasLost" | "arrived"> = {
+): ApplicationInstance {
+  const output: Pick<StreamsProducer, "begin" | "commit" | "hasLost" | "arrived"> = {
     begin: async () => {},
     commit,
     hasLost: false,
     arrived: async () => true,
   };
-  const instance = new Instance({
+  const instance = new ApplicationInstance({
     kafka: { cluster: { world } } as Kafka,
     logger: silentLogger,
-    output: output as Output,
+    output: output as StreamsProducer,
     isExactlyOnce: false,
     commitIntervalMs: 1,
     openActive: async () => task,

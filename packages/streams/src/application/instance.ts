@@ -7,21 +7,21 @@
  */
 import { type Kafka, KafkaError } from "@samsa/client";
 import {
-  type AssignmentOwner,
-  type Commit,
+  type AssignmentListener,
+  type GroupOffsetCommit,
   type HeartbeatMembership,
   isRetriableGroupError,
   type OffsetToCommit,
 } from "@samsa/client/internals";
 import type { Clock, Logger } from "@samsa/env";
-import { type AssignedTask, taskName } from "../group/assigned-task.ts";
+import { type AssignedTask, formatTaskId } from "../group/assigned-task.ts";
 import { StepError } from "../runtime/step-error.ts";
 import type { TaskState } from "../stores/task-state.ts";
-import { isTransactionLost, type Output } from "./output/output.ts";
+import { isTransactionLost, type StreamsProducer } from "./output/output.ts";
 import type { RejectedOutputRecords } from "./output/rejected-output-records.ts";
 import type { UncommittedProgress } from "./start-offsets.ts";
 import type { ActiveTask } from "./tasks/active-task.ts";
-import { Wakeup } from "./wakeup.ts";
+import { WakeupSignal } from "./wakeup.ts";
 
 /** How long records are processed before other work on the event loop may run, such as heartbeats and commits. */
 const sliceMs = 10;
@@ -31,7 +31,7 @@ const recordsInTurn = 50;
 const restMs = 60_000;
 
 /** A task that another instance processes, while this one keeps copies of its stores. */
-export interface Standby {
+export interface StandbyTask {
   readonly name: string;
   /** The number of records that still have to be copied. */
   readonly lag: number;
@@ -40,15 +40,15 @@ export interface Standby {
   close(): Promise<void>;
 }
 
-export interface InstanceOptions {
+export interface ApplicationInstanceOptions {
   readonly kafka: Kafka;
   readonly logger: Logger;
-  readonly output: Output;
+  readonly output: StreamsProducer;
   readonly isExactlyOnce: boolean;
   readonly commitIntervalMs: number;
   /** Opens a task after its stores are restored. The signal aborts if the task is no longer needed. */
   readonly openActive: (task: AssignedTask, signal: AbortSignal, kept: TaskState | undefined) => Promise<ActiveTask>;
-  readonly openStandby: (task: AssignedTask, signal: AbortSignal) => Promise<Standby>;
+  readonly openStandby: (task: AssignedTask, signal: AbortSignal) => Promise<StandbyTask>;
   /** Keeps the results of lost tasks, in case they are assigned to this instance again. */
   readonly keepDone: (work: readonly UncommittedProgress[]) => void;
   /** Undefined: a rejected result ends the application. */
@@ -65,15 +65,15 @@ interface TaskSlot {
   readonly assigned: AssignedTask;
   readonly cancel: AbortController;
   task: ActiveTask | undefined;
-  standby: Standby | undefined;
+  standby: StandbyTask | undefined;
   /** Never rejects. */
   opening: Promise<void>;
 }
 
-export class Instance implements AssignmentOwner<AssignedTask> {
-  readonly #options: InstanceOptions;
+export class ApplicationInstance implements AssignmentListener<AssignedTask> {
+  readonly #options: ApplicationInstanceOptions;
   readonly #clock: Clock;
-  readonly #wakeup: Wakeup;
+  readonly #wakeup: WakeupSignal;
   /** The tasks of this instance, by name. */
   readonly #slots = new Map<string, TaskSlot>();
   /** Work that must run between two slices of processing. */
@@ -94,10 +94,10 @@ export class Instance implements AssignmentOwner<AssignedTask> {
   /** The clock time of the next timer. 0 means that not all tasks have been asked yet. */
   #nextTimerMs = 0;
 
-  constructor(options: InstanceOptions) {
+  constructor(options: ApplicationInstanceOptions) {
     this.#options = options;
     this.#clock = options.kafka.cluster.world.clock;
-    this.#wakeup = new Wakeup(this.#clock);
+    this.#wakeup = new WakeupSignal(this.#clock);
   }
 
   /** The open active tasks. */
@@ -112,7 +112,7 @@ export class Instance implements AssignmentOwner<AssignedTask> {
       .map(({ assigned }) => assigned);
   }
 
-  get standbys(): Standby[] {
+  get standbys(): StandbyTask[] {
     return Array.from(this.#slots.values(), ({ standby }) => standby).filter((standby) => standby !== undefined);
   }
 
@@ -126,7 +126,7 @@ export class Instance implements AssignmentOwner<AssignedTask> {
   }
 
   has(task: AssignedTask): boolean {
-    return this.#slots.get(taskName(task))?.assigned.role === task.role;
+    return this.#slots.get(formatTaskId(task))?.assigned.role === task.role;
   }
 
   start(group: HeartbeatMembership<AssignedTask>): void {
@@ -186,7 +186,7 @@ export class Instance implements AssignmentOwner<AssignedTask> {
       );
       // Without this, a step that takes longer than the session timeout would be repeated forever.
       if (await this.#options.output.arrived())
-        for (const task of tasks) this.#options.keepDone(this.#slots.get(taskName(task))?.task?.doneWork ?? []);
+        for (const task of tasks) this.#options.keepDone(this.#slots.get(formatTaskId(task))?.task?.doneWork ?? []);
       for (const task of tasks) await this.#close(task);
       this.#losses--;
       if (this.#options.isExactlyOnce) await this.#abort();
@@ -338,7 +338,7 @@ export class Instance implements AssignmentOwner<AssignedTask> {
    * Throws if the tasks were lost. The member joins again after that, and its new identity would let the commit
    * through.
    */
-  #commitNow(offsets: readonly OffsetToCommit[]): Commit {
+  #commitNow(offsets: readonly OffsetToCommit[]): GroupOffsetCommit {
     const group = this.#group?.identity;
     if (group === undefined || this.#losses > 0)
       throw new KafkaError("UNKNOWN_MEMBER_ID", "the tasks were reassigned to other instances");
@@ -408,18 +408,18 @@ export class Instance implements AssignmentOwner<AssignedTask> {
           failed(error);
           return;
         }
-        logger.warn(`Task ${taskName(assigned)} cannot start yet: ${error.message}`);
+        logger.warn(`Task ${formatTaskId(assigned)} cannot start yet: ${error.message}`);
         void this.#between(async () => {
-          if (this.#slots.get(taskName(assigned)) === slot) this.#open(assigned);
+          if (this.#slots.get(formatTaskId(assigned)) === slot) this.#open(assigned);
         });
       }
     };
     slot.opening = opened();
-    this.#slots.set(taskName(assigned), slot);
+    this.#slots.set(formatTaskId(assigned), slot);
   }
 
   async #close(assigned: AssignedTask): Promise<void> {
-    const name = taskName(assigned);
+    const name = formatTaskId(assigned);
     const slot = this.#slots.get(name);
     if (slot === undefined) return;
     this.#slots.delete(name);

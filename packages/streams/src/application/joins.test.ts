@@ -1,7 +1,7 @@
 /** Joins on a node, with matching rows in different partitions. */
 import { test } from "node:test";
 import { text } from "@samsa/client";
-import { startApplicationFixture } from "../../tools/application-bed.ts";
+import { startApplicationFixture } from "../../tools/application-fixture.ts";
 import { Builder } from "../dsl/builder.ts";
 import type { Application } from "./application.ts";
 import { run } from "./run.ts";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { text } from "@samsa/client";
-import { startApplicationFixture } from "../../tools/application-bed.ts";
+import { startApplicationFixture } from "../../tools/application-fixture.ts";
 import { Builder, run } from "../index.ts";
 
 const sessionMs = 600;

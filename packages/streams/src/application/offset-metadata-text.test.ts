@@ -3,15 +3,15 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { decodeOffsetMetadata } from "../formats/index.ts";
 import { ObservedStreamTime } from "../operators/observed-stream-time.ts";
-import { offsetMetadataText } from "./offset-metadata-text.ts";
+import { encodeOffsetMetadataWithinLimit } from "./offset-metadata-text.ts";
 
 test("committed offset metadata has the stream times of steps only while they fit, and always those of Kafka Streams", () => {
   const processorTimesMs = new Map([["emitted", 5]]);
   new ObservedStreamTime({ processorTimesMs }, "counts").observe(7);
-  const few = decodeOffsetMetadata(offsetMetadataText({ partitionTimeMs: 9, processorTimesMs }));
+  const few = decodeOffsetMetadata(encodeOffsetMetadataWithinLimit({ partitionTimeMs: 9, processorTimesMs }));
   assert.deepEqual(few, { partitionTimeMs: 9, processorTimesMs });
   for (let step = 0; step < 200; step++) new ObservedStreamTime({ processorTimesMs }, `counts-${step}`).observe(7);
-  const text = offsetMetadataText({ partitionTimeMs: 9, processorTimesMs });
+  const text = encodeOffsetMetadataWithinLimit({ partitionTimeMs: 9, processorTimesMs });
   assert(text.length < 4096);
   assert.deepEqual(decodeOffsetMetadata(text), { partitionTimeMs: 9, processorTimesMs: new Map([["emitted", 5]]) });
 });

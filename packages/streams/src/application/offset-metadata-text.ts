@@ -1,14 +1,14 @@
 /** The metadata that is committed with an offset. It has room for the times of about fifty steps. */
 import { encodeOffsetMetadata, type OffsetMetadata } from "../formats/index.ts";
-import { isObservedStreamTime } from "../operators/observed-stream-time.ts";
+import { isObservedStreamTimeName } from "../operators/observed-stream-time.ts";
 
 /** Brokers reject longer metadata, unless `offset.metadata.max.bytes` allows it. */
 const lengthMax = 4096;
 
 /** If there is no room for the times, late records count again after a restart, as in Kafka Streams. */
-export function offsetMetadataText({ partitionTimeMs, processorTimesMs }: OffsetMetadata): string {
+export function encodeOffsetMetadataWithinLimit({ partitionTimeMs, processorTimesMs }: OffsetMetadata): string {
   const text = encodeOffsetMetadata({ partitionTimeMs, processorTimesMs });
   if (text.length <= lengthMax) return text;
-  const needed = new Map([...processorTimesMs].filter(([name]) => !isObservedStreamTime(name)));
+  const needed = new Map([...processorTimesMs].filter(([name]) => !isObservedStreamTimeName(name)));
   return encodeOffsetMetadata({ partitionTimeMs, processorTimesMs: needed });
 }

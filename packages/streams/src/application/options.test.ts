@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { text } from "@samsa/client";
 import { createSimulation } from "@samsa/env/simulated";
 import { Builder } from "../dsl/builder.ts";
-import { type RunOptions, runSettings } from "./options.ts";
+import { type RunOptions, resolveRunSettings } from "./options.ts";
 import { run } from "./run.ts";
 
 const least = { applicationId: "a", brokers: "localhost:9092" };
@@ -18,7 +18,7 @@ test("unknown or invalid options of run are rejected with a hint", () => {
     [{ endpoint: "here" }, /"here" is not in the form host:port/],
   ];
   for (const [options, message] of refused)
-    assert.throws(() => runSettings({ ...least, ...options }), { code: "BAD_OPTION", message });
+    assert.throws(() => resolveRunSettings({ ...least, ...options }), { code: "BAD_OPTION", message });
 });
 
 test("run refuses ssl without tls, because the connection would not be encrypted", async () => {
@@ -30,9 +30,9 @@ test("run refuses ssl without tls, because the connection would not be encrypted
 
 test("an option set to undefined gets its default", () => {
   const options = { ...least, stateDirectory: undefined } as unknown as RunOptions;
-  assert.equal(runSettings(options).stateDirectory, "samsa-streams");
+  assert.equal(resolveRunSettings(options).stateDirectory, "samsa-streams");
 });
 
 test('the deprecated option movedStores: "begin-anew" has the effect of "reset"', () => {
-  assert.equal(runSettings({ ...least, movedStores: "begin-anew" }).movedStores, "reset");
+  assert.equal(resolveRunSettings({ ...least, movedStores: "begin-anew" }).movedStores, "reset");
 });

@@ -69,7 +69,7 @@ const words = {
   onBadRecord: ["stop", "skip"],
 } as const;
 
-export function runSettings(options: RunOptions): RunSettings {
+export function resolveRunSettings(options: RunOptions): RunSettings {
   // An option that is set to undefined, such as one from a missing environment variable, counts as not set.
   const given = Object.entries(options).filter(([, value]) => value !== undefined);
   const { movedStores, ...others } = { ...defaults, ...(Object.fromEntries(given) as unknown as RunOptions) };
@@ -87,7 +87,7 @@ export function runSettings(options: RunOptions): RunSettings {
       `transactionTimeoutMs must be more than commitIntervalMs (${commitIntervalMs}), because each commit ends a transaction`,
     );
   for (const [name, known] of Object.entries(words)) checkWord(name, settings[name as keyof typeof words], known);
-  if (options.endpoint !== undefined) endpointOf(options.endpoint);
+  if (options.endpoint !== undefined) parseEndpoint(options.endpoint);
   return settings;
 }
 
@@ -98,7 +98,7 @@ function checkWord(name: string, value: unknown, known: readonly string[]): void
 }
 
 /** Throws KafkaError BAD_OPTION. */
-export function endpointOf(text: string): { readonly host: string; readonly port: number } {
+export function parseEndpoint(text: string): { readonly host: string; readonly port: number } {
   const { host, port } = /^(?<host>.+):(?<port>\d{1,5})$/.exec(text.trim())?.groups ?? {};
   if (host === undefined || port === undefined || Number(port) > 65_535)
     throw new KafkaError("BAD_OPTION", `endpoint: ${JSON.stringify(text)} is not in the form host:port`);

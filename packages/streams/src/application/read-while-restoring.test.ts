@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate } from "node:timers/promises";
 import { KafkaError, text } from "@samsa/client";
-import { startApplicationFixture } from "../../tools/application-bed.ts";
+import { startApplicationFixture } from "../../tools/application-fixture.ts";
 import { Builder } from "../dsl/builder.ts";
 import { run } from "./run.ts";
 

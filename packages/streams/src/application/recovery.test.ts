@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { int64, Kafka, text } from "@samsa/client";
 import { startNode } from "samsa";
-import { startApplicationFixture } from "../../tools/application-bed.ts";
+import { startApplicationFixture } from "../../tools/application-fixture.ts";
 import { type Application, Builder, type RunOptions, run } from "../index.ts";
 
 // A deleted topic must not be created again by a metadata request.

@@ -13,21 +13,21 @@ export interface ProcessedOffset {
 
 const intervalMs = 30_000;
 
-export interface RepartitionPurgeOptions {
+export interface RepartitionTopicPurgerOptions {
   readonly kafka: Kafka;
   readonly logger: Logger;
   /** The committed offsets of the application's own repartition topics on this instance. */
   readonly committed: () => readonly ProcessedOffset[];
 }
 
-export class RepartitionPurge {
-  readonly #options: RepartitionPurgeOptions;
+export class RepartitionTopicPurger {
+  readonly #options: RepartitionTopicPurgerOptions;
   /** The offset up to which records were deleted, by partition. */
   readonly #purged = new Map<string, number>();
   #timer: Timer | undefined;
   #isOver = false;
 
-  constructor(options: RepartitionPurgeOptions) {
+  constructor(options: RepartitionTopicPurgerOptions) {
     this.#options = options;
     this.#wait();
   }

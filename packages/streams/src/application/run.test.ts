@@ -7,14 +7,14 @@ import { Deadline } from "@samsa/client/internals";
 import { type Logger, silentLogger } from "@samsa/env";
 import { streamsGroupHeartbeatRequest } from "@samsa/protocol/messages/streams-group-heartbeat-request";
 import { streamsGroupHeartbeatResponse } from "@samsa/protocol/messages/streams-group-heartbeat-response";
-import { startApplicationFixture } from "../../tools/application-bed.ts";
+import { startApplicationFixture } from "../../tools/application-fixture.ts";
 import { tumbling } from "../dsl/aggregations/windows.ts";
 import { Builder } from "../dsl/builder.ts";
-import { heartbeatTopology } from "../group/heartbeat-topology.ts";
+import { topologyForHeartbeat } from "../group/heartbeat-topology.ts";
 import type { View } from "../runtime/queries.ts";
 import type { Application } from "./application.ts";
 import type { RunOptions } from "./options.ts";
-import { RepartitionPurge } from "./repartition-purge.ts";
+import { RepartitionTopicPurger } from "./repartition-purge.ts";
 import { run } from "./run.ts";
 
 const { node, kafka, directory, createTopics: make } = await startApplicationFixture();
@@ -208,7 +208,7 @@ test("records of repartition topics are deleted when they are committed", async 
   await createTopics("purged", 1);
   await send("purged-in", "a", "b", "c");
   const place = { topic: "purged-in", partition: 0 };
-  const purge = new RepartitionPurge({ kafka, logger: silentLogger, committed: () => [{ ...place, offset: 2 }] });
+  const purge = new RepartitionTopicPurger({ kafka, logger: silentLogger, committed: () => [{ ...place, offset: 2 }] });
   await purge.purge();
   purge.stop();
   const [begin] = await kafka.admin().records.offsets([place], "earliest");
@@ -353,7 +353,7 @@ test("a streams application takes over a group whose stored topology has other c
     .stream("alike-in", texts)
     .join(rows, (value) => value)
     .to("alike-told", texts);
-  const graph = heartbeatTopology(builder.topology, "alike");
+  const graph = topologyForHeartbeat(builder.topology, "alike");
   assert(graph[0]?.copartitionGroups.length === 1);
   const deadline = new Deadline(kafka.cluster.world.clock, 10_000);
   const heartbeat = { request: streamsGroupHeartbeatRequest, response: streamsGroupHeartbeatResponse };

@@ -1,21 +1,21 @@
 /** Starts an instance of an application. */
 
 import { Kafka, KafkaError } from "@samsa/client";
-import { checkCall, Deadline, kafkaOptionsOf, loggerOf } from "@samsa/client/internals";
+import { checkCall, Deadline, loggerFromOptions, pickKafkaOptions } from "@samsa/client/internals";
 import type { Builder } from "../dsl/builder.ts";
 import { functions } from "../generated/calls.ts";
 import { checkCoPartitioning } from "../graph/co-partitioning.ts";
-import { missingTopics } from "../graph/missing-topics.ts";
-import { checkStoresNotRenumbered } from "../graph/moved-stores.ts";
+import { findMissingTopics } from "../graph/missing-topics.ts";
+import { checkStoresNotRenumbered } from "../graph/renumbered-stores.ts";
 import { subTopologiesOf } from "../graph/sub-topologies.ts";
 import type { Topology } from "../graph/topology.ts";
 import { updateGroupTopology } from "../group/changed-topology.ts";
-import { heartbeatTopology } from "../group/heartbeat-topology.ts";
-import { diskStorage } from "../state/disk-storage.ts";
-import { memoryStorage } from "../stores/memory/memory-storage.ts";
+import { topologyForHeartbeat } from "../group/heartbeat-topology.ts";
+import { openDiskStorage } from "../state/disk-storage.ts";
+import { createMemoryStorage } from "../stores/memory/memory-storage.ts";
 import type { StateStorage } from "../stores/task-state.ts";
 import { Application } from "./application.ts";
-import { type RunOptions, type RunSettings, runSettings } from "./options.ts";
+import { type RunOptions, type RunSettings, resolveRunSettings } from "./options.ts";
 import { loadProcessId, newProcessId } from "./process-id.ts";
 
 const lookAgainMs = 500;
@@ -31,28 +31,28 @@ export async function run(builder: Builder, options: RunOptions): Promise<Applic
 
 /** `kept` stores the state instead of the options' directory. */
 export async function runWithWorld(builder: Builder, options: RunOptions, kept?: StateStorage): Promise<Application> {
-  const settings = runSettings(options);
+  const settings = resolveRunSettings(options);
   const { topology } = builder;
   const [decider] = topology.exactlyOnceSteps;
   if (decider !== undefined && settings.guarantee !== "exactly-once")
     throw new KafkaError("BAD_OPTION", `${decider} decides commands, which requires { guarantee: "exactly-once" }`);
   const { applicationId, stateDirectory, startTimeoutMs } = settings;
-  const logger = loggerOf(settings);
-  const kafka = new Kafka({ clientId: applicationId, ...kafkaOptionsOf(settings) });
+  const logger = loggerFromOptions(settings);
+  const kafka = new Kafka({ clientId: applicationId, ...pickKafkaOptions(settings) });
   const directory = `${stateDirectory}/${applicationId}`;
   try {
     const { world } = kafka.cluster;
     const deadline = new Deadline(world.clock, startTimeoutMs);
     await createTopics(kafka, topology);
     await checkTopics(kafka, topology, settings, deadline);
-    const graph = heartbeatTopology(topology, applicationId);
+    const graph = topologyForHeartbeat(topology, applicationId);
     await updateGroupTopology(kafka, applicationId, graph, { logger, deadline, movedStores: settings.movedStores });
     const hasDirectory = kept === undefined && hasDiskStores(topology);
     const processId = hasDirectory ? await loadProcessId(directory, world) : newProcessId(world.random);
     const storesWithoutChangelog = (task: string): string[] => storesWithoutChangelogOf(topology, task);
     const storage = hasDirectory
-      ? await diskStorage({ ...world, logger, directory, storesWithoutChangelog })
-      : (kept ?? memoryStorage());
+      ? await openDiskStorage({ ...world, logger, directory, storesWithoutChangelog })
+      : (kept ?? createMemoryStorage());
     const application = new Application({ kafka, logger, topology, graph, settings, storage, processId });
     try {
       await application.start();
@@ -87,7 +87,7 @@ async function checkTopics(
 ): Promise<void> {
   for (;;) {
     const { topics } = await kafka.cluster.allTopics(deadline);
-    const missing = missingTopics(topology, (topic) => topics.has(topic));
+    const missing = findMissingTopics(topology, (topic) => topics.has(topic));
     if (missing.length === 0) {
       if (movedStores === "refuse") checkStoresNotRenumbered(topology, applicationId, new Set(topics.keys()));
       checkCoPartitioning(topology, (topic) => topics.get(topic)?.partitions.length ?? 0);

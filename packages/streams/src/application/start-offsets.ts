@@ -2,16 +2,16 @@
 import type { Kafka } from "@samsa/client";
 import {
   type CommittedOffset,
-  committedOffsets,
   Deadline,
+  fetchCommittedOffsets,
+  listOffsetsForTimestamp,
+  listOffsetsTimestamps,
   type OffsetToCommit,
-  offsetsForTimestamp,
   type PartitionState,
-  specialTimestamp,
 } from "@samsa/client/internals";
 import type { Logger } from "@samsa/env";
 import type { Topology } from "../graph/topology.ts";
-import { taskOpenTimeoutMs } from "./tasks/followers.ts";
+import { taskOpenTimeoutMs } from "./tasks/partition-tailers.ts";
 
 export interface StartOffset extends CommittedOffset {
   /**
@@ -64,7 +64,7 @@ export class StartOffsets {
     // The request names no member, because the last owner has given up the task or was removed from the group.
     const group = { groupId: this.#applicationId, memberId: null, generation: -1 } as const;
     const partitions = topics.map((topic) => ({ topic, partition }));
-    const committed = await committedOffsets(cluster, group, partitions, deadline);
+    const committed = await fetchCommittedOffsets(cluster, group, partitions, deadline);
     const known = new Set(committed.map(({ topic }) => topic));
     const others = partitions.filter(({ topic }) => !known.has(topic));
     const begins = await Promise.all(others.map((each) => this.#begin(each, deadline)));
@@ -96,8 +96,8 @@ export class StartOffsets {
   async #begin({ topic, partition }: TopicPartition, deadline: Deadline): Promise<StartOffset> {
     const start = this.#late.get(topic);
     const topicPartitions = [{ topic, partition }];
-    const time = start === "latest" ? specialTimestamp.latest : specialTimestamp.earliest;
-    const [begin] = await offsetsForTimestamp(this.#kafka.cluster, topicPartitions, time, {
+    const time = start === "latest" ? listOffsetsTimestamps.latest : listOffsetsTimestamps.earliest;
+    const [begin] = await listOffsetsForTimestamp(this.#kafka.cluster, topicPartitions, time, {
       isReadCommitted: true,
       deadline,
     });

@@ -1,7 +1,7 @@
 /** Lets a loop sleep until there is something to do. A `call` before the sleep is not lost. */
 import type { Clock } from "@samsa/env";
 
-export class Wakeup {
+export class WakeupSignal {
   readonly #clock: Clock;
   #isCalled = false;
   #end: () => void = () => {};

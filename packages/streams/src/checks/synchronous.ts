@@ -20,7 +20,7 @@ export function isPromise(result: unknown): result is PromiseLike<unknown> {
 }
 
 /** Returns the result unchanged. Throws KafkaError BAD_VALUE if it is a promise. */
-export function synchronous<Result>(result: Result): Result {
+export function requireSynchronous<Result>(result: Result): Result {
   if (!isPromise(result)) return result;
   // The promise's own error no longer matters.
   if (result instanceof Promise) result.catch(() => {});
@@ -28,10 +28,10 @@ export function synchronous<Result>(result: Result): Result {
 }
 
 /** Like `synchronous`, for functions that return several results. */
-export function synchronousItems<Items extends Iterable<unknown>>(items: Items): Items {
+export function requireSynchronousItems<Items extends Iterable<unknown>>(items: Items): Items {
   if (typeof items === "object" && items !== null && Symbol.asyncIterator in items)
     throw refusal("an asynchronous iterable");
-  return synchronous(items);
+  return requireSynchronous(items);
 }
 
 function refusal(what: string): KafkaError {

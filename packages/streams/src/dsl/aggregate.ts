@@ -1,12 +1,12 @@
 /** Event-sourced aggregates. Each has an id, a history of events and a state, and only commands change it. */
 import { bytes, text } from "@samsa/client";
 import type { CommandTarget } from "../event-sourcing/command-sender.ts";
-import { type DeciderTypes, decideCommands } from "../event-sourcing/decide-commands.ts";
+import { commandDeciderOperator, type DeciderTypes } from "../event-sourcing/decide-commands.ts";
 import type { Decider } from "../event-sourcing/decider.ts";
-import { topicsOf, topicsToCreate } from "../event-sourcing/topics.ts";
+import { deciderTopicNames, deciderTopicsToCreate } from "../event-sourcing/topics.ts";
 import type { TopologyBuilder } from "../graph/topology-builder.ts";
-import { passThrough } from "../operators/stateless.ts";
-import { materializedRows } from "../operators/tables/table-rows.ts";
+import { passThroughOperator } from "../operators/stateless.ts";
+import { materializedTableRows } from "../operators/tables/table-rows.ts";
 import { keyValueStore } from "../stores/key-value-store.ts";
 import { windowStore } from "./custom-stores.ts";
 import type { Stream } from "./stream.ts";
@@ -37,7 +37,7 @@ export function addCommandHandlerStep<Id, Command, Event, State>(
   { repeatableMs = repeatableMsByDefault, partitions }: DeciderOptions,
 ): Table<Id, State> {
   const { id, command, event, state } = types;
-  const topics = topicsOf(name);
+  const topics = deciderTopicNames(name);
   const names = {
     events: `${name}-events-sink`,
     responses: `${name}-answers-sink`,
@@ -47,19 +47,19 @@ export function addCommandHandlerStep<Id, Command, Event, State>(
   };
   // Without exactly-once, a crash could lose the events of a command that the store already has as decided.
   topology.exactlyOnceSteps.push(name);
-  topology.topicsToCreate.push(...topicsToCreate(name, partitions));
+  topology.topicsToCreate.push(...deciderTopicsToCreate(name, partitions));
   topology.addSource(topics.commands, [topics.commands], { key: id, value: command });
   topology.addStore(names.stateStore, keyValueStore({ key: id, value: state }));
   topology.addStore(
     names.responseStore,
     windowStore({ key: bytes, value: bytes, sizeMs: 1, retentionMs: repeatableMs }),
   );
-  const operator = decideCommands(decider, types, names);
+  const operator = commandDeciderOperator(decider, types, names);
   topology.addProcessor(name, [topics.commands], operator, names.stateStore, names.responseStore);
   topology.addSink(names.events, name, topics.events, { key: id, value: event });
   topology.addSink(names.responses, name, topics.responses, { key: text, value: bytes });
-  topology.addProcessor(names.states, [name], passThrough());
-  const rows = materializedRows<Id, State>(names.stateStore);
+  topology.addProcessor(names.states, [name], passThroughOperator());
+  const rows = materializedTableRows<Id, State>(names.stateStore);
   return new Table(topology, {
     name: names.states,
     key: id,

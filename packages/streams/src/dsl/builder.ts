@@ -3,9 +3,9 @@ import type { ValueType } from "@samsa/client";
 import { checkCall } from "@samsa/client/internals";
 import type { DeciderTypes } from "../event-sourcing/decide-commands.ts";
 import type { Decider } from "../event-sourcing/decider.ts";
-import { topicsOf } from "../event-sourcing/topics.ts";
+import { deciderTopicNames } from "../event-sourcing/topics.ts";
 import { functions } from "../generated/calls.ts";
-import { describe } from "../graph/describe.ts";
+import { describeTopology } from "../graph/describe.ts";
 import { mergeRepartitions } from "../graph/merge-repartitions.ts";
 import type { TimestampExtractor, Topology } from "../graph/topology.ts";
 import { type StoreSettings, TopologyBuilder } from "../graph/topology-builder.ts";
@@ -160,7 +160,11 @@ export class Builder<DefaultKey = unknown, DefaultValue = unknown> {
     options: DeciderOptions = {},
   ): Aggregate<Id, Command, Event, State> {
     const states = addCommandHandlerStep(this.#topology, name, decider, types, options);
-    const events = this.stream(topicsOf(name).events, { name: `${name}-events`, key: types.id, value: types.event });
+    const events = this.stream(deciderTopicNames(name).events, {
+      name: `${name}-events`,
+      key: types.id,
+      value: types.event,
+    });
     return { name, types, events, states };
   }
 
@@ -171,7 +175,7 @@ export class Builder<DefaultKey = unknown, DefaultValue = unknown> {
 
   /** Returns the same text as Kafka Streams' `Topology.describe()`. */
   describe(): string {
-    return describe(this.topology.steps);
+    return describeTopology(this.topology.steps);
   }
 
   #typesOf<Key, Value>({ key, value }: Typed<Key, Value>, topic: string): RecordTypes<Key, Value> {

@@ -5,7 +5,7 @@
 import { checkCall } from "@samsa/client/internals";
 import { functions } from "../generated/calls.ts";
 import { checkCoPartitioning } from "../graph/co-partitioning.ts";
-import { missingTopics } from "../graph/missing-topics.ts";
+import { findMissingTopics } from "../graph/missing-topics.ts";
 import type { Builder } from "./builder.ts";
 
 /**
@@ -15,7 +15,7 @@ import type { Builder } from "./builder.ts";
 export function checkTopics(builder: Builder, partitions: ReadonlyMap<string, number>): string[] {
   checkCall(functions.checkTopics, [builder, partitions]);
   const { topology } = builder;
-  const missing = missingTopics(topology, (topic) => partitions.has(topic));
+  const missing = findMissingTopics(topology, (topic) => partitions.has(topic));
   if (missing.length === 0) checkCoPartitioning(topology, (topic) => partitions.get(topic) ?? 0);
   return missing;
 }

@@ -7,7 +7,7 @@ import { functions } from "../generated/calls.ts";
 import type { StoreHandle } from "../operators/process.ts";
 import type { View } from "../runtime/queries.ts";
 import type { StoreDefinition } from "../stores/store-definition.ts";
-import { type Windowed, type WindowStore, windowStore as windowStoreOf } from "../stores/window-store.ts";
+import { type Windowed, type WindowStore, defineWindowStore as windowStoreOf } from "../stores/window-store.ts";
 import { sessionWindowed, windowStoreKeyType } from "./windowed-types.ts";
 
 export interface WithStores {

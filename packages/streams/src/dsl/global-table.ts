@@ -1,5 +1,5 @@
 /** A table that every instance has completely. Streams can look up any of its rows, whatever their own keys are. */
-import { materializedRows, type TableRows } from "../operators/tables/table-rows.ts";
+import { materializedTableRows, type TableRows } from "../operators/tables/table-rows.ts";
 import type { View } from "../runtime/queries.ts";
 import type { Typed } from "./options.ts";
 
@@ -15,7 +15,7 @@ export class GlobalTable<Key, Value> {
   /** @internal */
   get rows(): TableRows<Key, Value> {
     // All tasks can use it without being connected to it.
-    return { ...materializedRows<Key, Value>(this.view.store), stores: [] };
+    return { ...materializedTableRows<Key, Value>(this.view.store), stores: [] };
   }
 }
 

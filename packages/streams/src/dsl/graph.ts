@@ -1,7 +1,7 @@
 /** Adds steps by name, like the Processor API of Kafka Streams. They can follow the steps of streams too. */
 import { KafkaError } from "@samsa/client";
 import type { TopologyBuilder } from "../graph/topology-builder.ts";
-import { type Processor, type RecordContext, runProcessor } from "../operators/process.ts";
+import { customProcessorOperator, type Processor, type RecordContext } from "../operators/process.ts";
 import type { RecordTypes } from "../records/stream-record.ts";
 import type { WithStores } from "./custom-stores.ts";
 import { withDefaultTypes } from "./options.ts";
@@ -33,7 +33,7 @@ export class Graph {
     create: () => Processor<Key, Value, RecordContext<unknown, unknown>>,
     { from, stores = [] }: Behind & WithStores,
   ): this {
-    this.#topology.addProcessor(name, this.#known(from, name), runProcessor(create, stores));
+    this.#topology.addProcessor(name, this.#known(from, name), customProcessorOperator(create, stores));
     const storeNames = stores.map((store) => store.name);
     this.#topology.connectStores(name, storeNames);
     return this;

@@ -1,6 +1,6 @@
 /** The options that calls of streams and tables take as their last argument. */
 import { KafkaError, type ValueType } from "@samsa/client";
-import type { DefaultTypes, StoreSettings } from "../graph/topology-builder.ts";
+import type { DefaultRecordTypes, StoreSettings } from "../graph/topology-builder.ts";
 import type { RecordTypes } from "../records/stream-record.ts";
 
 export interface Named {
@@ -40,11 +40,11 @@ export interface MaterializedSource<Key, Value> extends Materialized<Key, Value>
 }
 
 interface WithDefaultTypes {
-  readonly defaultTypes: DefaultTypes;
+  readonly defaultTypes: DefaultRecordTypes;
 }
 
 /** The types at a step; undefined if a type is not known there. */
-export interface KnownTypes<Key, Value> {
+export interface KnownRecordTypes<Key, Value> {
   readonly key: ValueType<Key> | undefined;
   readonly value: ValueType<Value> | undefined;
 }
@@ -54,7 +54,7 @@ export interface KnownTypes<Key, Value> {
  * otherwise.
  */
 export function withDefaultTypes<Key, Value>(
-  known: KnownTypes<Key, Value>,
+  known: KnownRecordTypes<Key, Value>,
   what: string,
   topology: WithDefaultTypes,
 ): RecordTypes<Key, Value> {

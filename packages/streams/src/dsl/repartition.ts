@@ -1,7 +1,7 @@
 /** A repartition topic between two steps, so that the same task processes all records of a key. */
-import { dropMissingKeys } from "../graph/missing-keys.ts";
+import { dropNullKeysOperator } from "../graph/missing-keys.ts";
 import type { RecordPartitioner } from "../graph/topology.ts";
-import type { Repartition, TopologyBuilder } from "../graph/topology-builder.ts";
+import type { RepartitionNames, TopologyBuilder } from "../graph/topology-builder.ts";
 import type { RecordTypes } from "../records/stream-record.ts";
 
 const suffix = "-repartition";
@@ -9,7 +9,7 @@ const suffix = "-repartition";
 const numberedName = /^KSTREAM.*-\d{10}$/;
 
 /** `name` is the prefix of the other names. Always uses up three numbers. */
-export function nameRepartition(builder: TopologyBuilder, name: string): Repartition {
+export function createRepartitionNames(builder: TopologyBuilder, name: string): RepartitionNames {
   const topic = name.endsWith(suffix) ? name : name + suffix;
   const sink = builder.names.step("KSTREAM-SINK-");
   const filterName = builder.names.step("KSTREAM-FILTER-");
@@ -27,7 +27,7 @@ export interface RepartitionOptions<Key, Value> {
 export function addRepartition<Key, Value>(
   builder: TopologyBuilder,
   parent: string,
-  repartition: Repartition,
+  repartition: RepartitionNames,
   types: RecordTypes<Key, Value>,
   how?: RepartitionOptions<Key, Value>,
 ): void {
@@ -36,7 +36,7 @@ export function addRepartition<Key, Value>(
   builder.repartitionTopics.add(topic);
   if (how === undefined) builder.mergeableRepartitions.push(repartition);
   if (partitions !== undefined) builder.repartitionPartitions.set(topic, partitions);
-  builder.addProcessor(filterName, [parent], dropMissingKeys(builder, filterName));
+  builder.addProcessor(filterName, [parent], dropNullKeysOperator(builder, filterName));
   builder.addSink(sink, filterName, topic, types, partitionOf);
   builder.addSource(source, [topic], types);
 }

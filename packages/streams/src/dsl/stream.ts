@@ -3,27 +3,32 @@
 import type { Synchronous } from "../checks/synchronous.ts";
 import { checkWholeNumbers } from "../checks/whole-numbers.ts";
 import type { JoinSide } from "../formats/index.ts";
-import type { StepPrefix } from "../graph/names.ts";
+import type { StepNamePrefix } from "../graph/names.ts";
 import type { RecordPartitioner, TopicNameExtractor } from "../graph/topology.ts";
 import type { TopologyBuilder } from "../graph/topology-builder.ts";
-import { flatMap } from "../operators/flat-map.ts";
-import { streamTableJoin } from "../operators/joins/stream-table-join.ts";
-import { type AsyncMapping, mapAsync } from "../operators/map-async.ts";
-import type { CreateOperator } from "../operators/operator.ts";
-import { type Processor, type RecordContext, runProcessor, type ValueContext } from "../operators/process.ts";
+import { flatMapOperator } from "../operators/flat-map.ts";
+import { streamTableJoinOperator } from "../operators/joins/stream-table-join.ts";
+import { type MapAsyncOperatorOptions, mapAsyncOperator } from "../operators/map-async.ts";
+import type { OperatorFactory } from "../operators/operator.ts";
 import {
-  branch,
-  filter,
-  mapEntries,
-  mapValues,
-  passThrough,
-  peek,
-  print,
-  rekey,
-  withKeyAndValue,
-  withValue,
+  customProcessorOperator,
+  type Processor,
+  type RecordContext,
+  type ValueContext,
+} from "../operators/process.ts";
+import {
+  branchOperator,
+  filterOperator,
+  mapKeyValueOperator,
+  mapValuesOperator,
+  passThroughOperator,
+  peekOperator,
+  printOperator,
+  recordWithKeyAndValue,
+  recordWithValue,
+  selectKeyOperator,
 } from "../operators/stateless.ts";
-import { callTimeoutMs } from "../operators/suspended-step-calls.ts";
+import { asyncCallTimeoutMs } from "../operators/suspended-step-calls.ts";
 import type { RecordTypes } from "../records/stream-record.ts";
 import { Grouped } from "./aggregations/grouped.ts";
 import type { WithStores } from "./custom-stores.ts";
@@ -32,7 +37,7 @@ import { addStreamJoin, type JoinedStream, type StreamJoinOptions } from "./join
 import { addJoinGraceBuffer, type TableJoinOptions } from "./joins/stream-table-grace.ts";
 import type { JoinKind } from "./joins/table-join.ts";
 import {
-  type KnownTypes,
+  type KnownRecordTypes,
   type MaterializedSource,
   type Named,
   type Partitioner,
@@ -41,13 +46,13 @@ import {
   withDefaultType,
   withDefaultTypes,
 } from "./options.ts";
-import { addRepartition, nameRepartition, type RepartitionOptions } from "./repartition.ts";
+import { addRepartition, createRepartitionNames, type RepartitionOptions } from "./repartition.ts";
 import { Table } from "./table.ts";
 import { addTableSource } from "./table-source.ts";
 import { partitionWithoutWindow } from "./windowed-types.ts";
 
 /** The step that produces a stream. */
-export interface StreamStep<Key, Value> extends KnownTypes<Key, Value> {
+export interface StreamStep<Key, Value> extends KnownRecordTypes<Key, Value> {
   readonly name: string;
   /**
    * True if the key may have changed. Records of one key can then be in several partitions until they are
@@ -89,7 +94,7 @@ export class Stream<Key, Value> {
   filter<Kept extends Value>(test: (value: Value, key: Key) => value is Kept, options?: Named): Stream<Key, Kept>;
   filter(test: Test<Key, Value>, options?: Named): Stream<Key, Value>;
   filter(test: Test<Key, Value>, options: Named = {}): Stream<Key, Value> {
-    const name = this.#add("KSTREAM-FILTER-", options, filter(test));
+    const name = this.#add("KSTREAM-FILTER-", options, filterOperator(test));
     return this.#next({ ...this.#step, name });
   }
 
@@ -97,7 +102,7 @@ export class Stream<Key, Value> {
     map: (value: Value, key: Key) => Synchronous<Result>,
     options: Typed<Key, Result> = {},
   ): Stream<Key, Result> {
-    const name = this.#add("KSTREAM-MAPVALUES-", options, mapValues(map));
+    const name = this.#add("KSTREAM-MAPVALUES-", options, mapValuesOperator(map));
     return this.#next({ ...this.#step, name, key: options.key ?? this.#step.key, value: options.value });
   }
 
@@ -107,15 +112,19 @@ export class Stream<Key, Value> {
    * exactly-once, `transactionTimeoutMs` is the upper limit.
    */
   mapAsync<Result>(
-    map: AsyncMapping<Key, Value, Result>["map"],
+    map: MapAsyncOperatorOptions<Key, Value, Result>["map"],
     options: Typed<Key, Result> &
-      Pick<AsyncMapping<Key, Value, Result>, "concurrency"> &
-      Partial<Pick<AsyncMapping<Key, Value, Result>, "timeoutMs">>,
+      Pick<MapAsyncOperatorOptions<Key, Value, Result>, "concurrency"> &
+      Partial<Pick<MapAsyncOperatorOptions<Key, Value, Result>, "timeoutMs">>,
   ): Stream<Key, Result> {
-    const { concurrency, timeoutMs = callTimeoutMs } = options;
+    const { concurrency, timeoutMs = asyncCallTimeoutMs } = options;
     checkWholeNumbers({ concurrency, timeoutMs }, 1);
     const keyType = withDefaultType(options.key ?? this.#step.key, "key", "mapAsync", this.#topology);
-    const name = this.#addProcessor("KSTREAM-PROCESSOR-", options, mapAsync({ map, concurrency, timeoutMs, keyType }));
+    const name = this.#addProcessor(
+      "KSTREAM-PROCESSOR-",
+      options,
+      mapAsyncOperator({ map, concurrency, timeoutMs, keyType }),
+    );
     return this.#next({ ...this.#step, name, key: keyType, value: options.value });
   }
 
@@ -124,7 +133,7 @@ export class Stream<Key, Value> {
     create: () => Processor<Key, Value, RecordContext<NewKey, Result>>,
     options: Typed<NewKey, Result> & WithStores = {},
   ): Stream<NewKey, Result> {
-    const operator = runProcessor(create, options.stores);
+    const operator = customProcessorOperator(create, options.stores);
     const name = this.#addProcessor("KSTREAM-PROCESSOR-", options, operator);
     return this.#next({ name, key: options.key, value: options.value, hasNewKey: true });
   }
@@ -137,7 +146,7 @@ export class Stream<Key, Value> {
     create: () => Processor<Key, Value, ValueContext<Result>>,
     options: Typed<Key, Result> & WithStores = {},
   ): Stream<Key, Result> {
-    const operator = runProcessor(create, options.stores);
+    const operator = customProcessorOperator(create, options.stores);
     const name = this.#addProcessor("KSTREAM-PROCESSVALUES-", options, operator);
     return this.#next({ ...this.#step, name, key: options.key ?? this.#step.key, value: options.value });
   }
@@ -146,7 +155,7 @@ export class Stream<Key, Value> {
     map: (value: Value, key: Key) => Iterable<Synchronous<Result>>,
     options: Typed<Key, Result> = {},
   ): Stream<Key, Result> {
-    const name = this.#add("KSTREAM-FLATMAPVALUES-", options, flatMap(map, withValue));
+    const name = this.#add("KSTREAM-FLATMAPVALUES-", options, flatMapOperator(map, recordWithValue));
     return this.#next({ ...this.#step, name, key: options.key ?? this.#step.key, value: options.value });
   }
 
@@ -154,7 +163,7 @@ export class Stream<Key, Value> {
     map: (value: Value, key: Key) => readonly [Synchronous<NewKey>, Synchronous<Result>],
     options: Typed<NewKey, Result> = {},
   ): Stream<NewKey, Result> {
-    const name = this.#add("KSTREAM-MAP-", options, mapEntries(map));
+    const name = this.#add("KSTREAM-MAP-", options, mapKeyValueOperator(map));
     return this.#next({ name, key: options.key, value: options.value, hasNewKey: true });
   }
 
@@ -162,7 +171,7 @@ export class Stream<Key, Value> {
     map: (value: Value, key: Key) => Iterable<readonly [Synchronous<NewKey>, Synchronous<Result>]>,
     options: Typed<NewKey, Result> = {},
   ): Stream<NewKey, Result> {
-    const name = this.#add("KSTREAM-FLATMAP-", options, flatMap(map, withKeyAndValue));
+    const name = this.#add("KSTREAM-FLATMAP-", options, flatMapOperator(map, recordWithKeyAndValue));
     return this.#next({ name, key: options.key, value: options.value, hasNewKey: true });
   }
 
@@ -171,24 +180,24 @@ export class Stream<Key, Value> {
     by: (value: Value, key: Key) => Synchronous<NewKey>,
     options: Typed<NewKey, Value> = {},
   ): Stream<NewKey, Value> {
-    const name = this.#add("KSTREAM-KEY-SELECT-", options, rekey(by));
+    const name = this.#add("KSTREAM-KEY-SELECT-", options, selectKeyOperator(by));
     return this.#next({ name, key: options.key, value: options.value ?? this.#step.value, hasNewKey: true });
   }
 
   /** Calls `look` for each record and passes the record on unchanged. A promise is awaited first. */
   peek<Seen>(look: (value: Value, key: Key) => Seen, options: Named = {}): Stream<Key, Value> {
-    const name = this.#add("KSTREAM-PEEK-", options, peek(look));
+    const name = this.#add("KSTREAM-PEEK-", options, peekOperator(look));
     return this.#next({ ...this.#step, name });
   }
 
   /** Calls `look` for each record. Nothing is passed on. A promise is awaited before the next record. */
   forEach<Seen>(look: (value: Value, key: Key) => Seen, options: Named = {}): void {
-    this.#add("KSTREAM-FOREACH-", options, peek(look));
+    this.#add("KSTREAM-FOREACH-", options, peekOperator(look));
   }
 
   /** Logs each record, prefixed with `label` or the name of the step. */
   print({ label, ...options }: Named & { readonly label?: string } = {}): void {
-    this.#add("KSTREAM-PRINTER-", options, print(label));
+    this.#add("KSTREAM-PRINTER-", options, printOperator(label));
   }
 
   /** Merges both streams. The order between their records is undefined. */
@@ -197,14 +206,14 @@ export class Stream<Key, Value> {
     const name = this.#topology.names.step("KSTREAM-MERGE-", options.name);
     // Kafka Streams merges sources of the same topics last, so their edges come last in `describe()`.
     const isSwapped = this.#repeatedSource > other.#repeatedSource;
-    this.#topology.addProcessor(name, isSwapped ? [two.name, one.name] : [one.name, two.name], passThrough());
+    this.#topology.addProcessor(name, isSwapped ? [two.name, one.name] : [one.name, two.name], passThroughOperator());
     // The types are known only if both streams have the same ones.
     const key = one.key === two.key ? one.key : undefined;
     const isSame = (one.value as unknown) === two.value;
     return new Stream<Key, Value | Other>(this.#topology, {
       name,
       key,
-      value: isSame ? (one.value as KnownTypes<Key, Value | Other>["value"]) : undefined,
+      value: isSame ? (one.value as KnownRecordTypes<Key, Value | Other>["value"]) : undefined,
       hasNewKey: one.hasNewKey || two.hasNewKey,
     });
   }
@@ -222,10 +231,10 @@ export class Stream<Key, Value> {
       step: `${splitter}${index + 1}`,
     }));
     const rest = `${splitter}0`;
-    this.#topology.addProcessor(splitter, [this.#step.name], branch(branches, rest));
+    this.#topology.addProcessor(splitter, [this.#step.name], branchOperator(branches, rest));
     const streams = [...branches, { name: "rest", step: rest }].map(({ name, step }) => {
       names.number();
-      this.#topology.addProcessor(step, [splitter], passThrough());
+      this.#topology.addProcessor(step, [splitter], passThroughOperator());
       return [name, this.#next({ ...this.#step, name: step })];
     });
     return Object.fromEntries(streams);
@@ -377,7 +386,7 @@ export class Stream<Key, Value> {
   ): Stream<Key, Result> {
     const isLeft = kind === "left";
     // Kafka Streams uses this name for inner joins too.
-    const name = this.#add("KSTREAM-LEFTJOIN-", options, streamTableJoin({ rows, on, joiner, isLeft }));
+    const name = this.#add("KSTREAM-LEFTJOIN-", options, streamTableJoinOperator({ rows, on, joiner, isLeft }));
     if (isLeft) this.#topology.leftJoins.add(name);
     return this.#next({ ...this.#step, name, key: options.key ?? this.#step.key, value: options.value });
   }
@@ -408,15 +417,18 @@ export class Stream<Key, Value> {
     this.#topology.meet(name, parent, table.step.name);
     const types = { key, value: this.#step.value };
     const waiting = addJoinGraceBuffer(this.#topology, name, types, table.step, options);
-    const operator = streamTableJoin({ rows, on, joiner, isLeft, ...(waiting !== undefined && { waiting }) });
+    const operator = streamTableJoinOperator({ rows, on, joiner, isLeft, ...(waiting !== undefined && { waiting }) });
     const stores = waiting === undefined ? rows.stores : [...rows.stores, waiting.store];
     this.#topology.addProcessor(name, [parent], operator, ...stores);
     if (isLeft) this.#topology.leftJoins.add(name);
     return this.#next({ name, key, value: options.value, hasNewKey: false });
   }
 
-  #repartitionedForJoin({ name, key }: Pick<KnownTypes<Key, unknown>, "key"> & { name: string | undefined }): string {
-    const repartition = nameRepartition(this.#topology, name ?? this.#step.name);
+  #repartitionedForJoin({
+    name,
+    key,
+  }: Pick<KnownRecordTypes<Key, unknown>, "key"> & { name: string | undefined }): string {
+    const repartition = createRepartitionNames(this.#topology, name ?? this.#step.name);
     if (this.#joinedSource !== undefined && name === undefined)
       return this.#topology.shareSource(repartition.source, this.#joinedSource);
     const known = { key, value: this.#step.value };
@@ -426,7 +438,7 @@ export class Stream<Key, Value> {
     return repartition.source;
   }
 
-  #add(prefix: StepPrefix, options: Named, operator: CreateOperator<Key, Value>): string {
+  #add(prefix: StepNamePrefix, options: Named, operator: OperatorFactory<Key, Value>): string {
     const name = this.#topology.names.step(prefix, options.name);
     this.#topology.addProcessor(name, [this.#step.name], operator);
     return name;
@@ -436,7 +448,7 @@ export class Stream<Key, Value> {
   #addProcessor(
     prefix: "KSTREAM-PROCESSOR-" | "KSTREAM-PROCESSVALUES-",
     options: Named & WithStores,
-    operator: CreateOperator<Key, Value>,
+    operator: OperatorFactory<Key, Value>,
   ): string {
     const name = options.name ?? this.#topology.names.step(prefix);
     this.#topology.addProcessor(name, [this.#step.name], operator);
@@ -451,13 +463,13 @@ export class Stream<Key, Value> {
     return new Stream(this.#topology, step);
   }
 
-  #typesWith({ key, value }: Typed<Key, Value>): KnownTypes<Key, Value> {
+  #typesWith({ key, value }: Typed<Key, Value>): KnownRecordTypes<Key, Value> {
     return { key: key ?? this.#step.key, value: value ?? this.#step.value };
   }
 
   /** Returns the name of the step that reads the repartition topic. */
   #repartitioned(name: string, types: RecordTypes<Key, Value>, how?: RepartitionOptions<Key, Value>): string {
-    const repartition = nameRepartition(this.#topology, name);
+    const repartition = createRepartitionNames(this.#topology, name);
     addRepartition(this.#topology, this.#step.name, repartition, types, how);
     return repartition.source;
   }

@@ -10,7 +10,7 @@ import { Builder, test as drive, type Table, tumbling, type Windowed } from "../
 import type { OutgoingRecord } from "../records/topic-record.ts";
 import { Task } from "../runtime/task.ts";
 import { MemoryRows } from "../stores/memory/memory-rows.ts";
-import type { Rows } from "../stores/rows.ts";
+import type { StoreRows } from "../stores/rows.ts";
 import { restoreRow } from "../stores/store-definition.ts";
 import { TestClock } from "../testing/test-clock.ts";
 
@@ -26,7 +26,7 @@ function restarting(build: (builder: Builder) => void): (times: readonly number[
   const metadata = new Map<string, number>();
   let offset = 0;
   return (times) => {
-    const rows = new Map<string, Rows>();
+    const rows = new Map<string, StoreRows>();
     for (const [name, definition] of topology.stores) {
       const restored = new MemoryRows(definition.groupBytes);
       const restore = definition.restore ?? restoreRow;

@@ -3,8 +3,8 @@ import { KafkaError } from "@samsa/client";
 import { checkWholeNumbers } from "../checks/whole-numbers.ts";
 import type { TopologyBuilder } from "../graph/topology-builder.ts";
 import { windowGraceMs } from "../graph/window-grace.ts";
-import { lastEmittedRows, type Suppression, suppress } from "../operators/suppress.ts";
-import { suppressBuffer } from "../stores/suppress-buffer.ts";
+import { lastEmittedRows, type SuppressOperatorOptions, suppressOperator } from "../operators/suppress.ts";
+import { defineSuppressBuffer } from "../stores/suppress-buffer.ts";
 import type { Windowed } from "../stores/window-store.ts";
 import { type Materialized, type Named, withDefaultTypes } from "./options.ts";
 import type { TableStep } from "./table.ts";
@@ -29,7 +29,7 @@ export interface UntilTime extends Room {
    * What happens when the buffer is full: `emit` (the default) emits the oldest updates early, `stop` stops the
    * application.
    */
-  readonly whenFull?: Suppression<unknown>["whenFull"];
+  readonly whenFull?: SuppressOperatorOptions<unknown>["whenFull"];
 }
 
 export type SuppressOptions<Key> = Key extends Windowed<unknown> ? UntilWindowCloses | UntilTime : UntilTime;
@@ -50,8 +50,8 @@ export function addSuppression<Key, Value>(
   const when = "forMs" in options ? afterTime(options) : afterWindow(topology, table.name);
   const types = withDefaultTypes(table, `the store ${store}`, topology);
   table.enableSendingOldValues(true);
-  topology.addStore(store, suppressBuffer(types), options);
-  topology.addProcessor(name, [table.name], suppress({ ...when, store, maxRecords, maxBytes }), store);
+  topology.addStore(store, defineSuppressBuffer(types), options);
+  topology.addProcessor(name, [table.name], suppressOperator({ ...when, store, maxRecords, maxBytes }), store);
   return {
     ...types,
     name,
@@ -60,7 +60,7 @@ export function addSuppression<Key, Value>(
   };
 }
 
-type When = Pick<Suppression<unknown>, "timeOf" | "delayMs" | "emitsDeletions" | "whenFull">;
+type When = Pick<SuppressOperatorOptions<unknown>, "timeOf" | "delayMs" | "emitsDeletions" | "whenFull">;
 
 function afterTime({ forMs, whenFull = "emit" }: UntilTime): When {
   checkWholeNumbers({ forMs }, 0);

@@ -5,14 +5,14 @@
 
 import { checkWholeNumbers } from "../checks/whole-numbers.ts";
 import type { StoreSettings, TopologyBuilder } from "../graph/topology-builder.ts";
-import { materializedRows, versionedRows } from "../operators/tables/table-rows.ts";
-import { tableSource, versionedTableSource } from "../operators/tables/table-source.ts";
+import { materializedTableRows, versionedTableRows } from "../operators/tables/table-rows.ts";
+import { tableSourceOperator, versionedTableSourceOperator } from "../operators/tables/table-source.ts";
 import { keyValueStore } from "../stores/key-value-store.ts";
 import { versionedStore } from "../stores/versioned-store.ts";
-import { type KnownTypes, withDefaultTypes } from "./options.ts";
+import { type KnownRecordTypes, withDefaultTypes } from "./options.ts";
 import type { TableStep } from "./table.ts";
 
-export interface TableSource<Key, Value> extends KnownTypes<Key, Value> {
+export interface TableSource<Key, Value> extends KnownRecordTypes<Key, Value> {
   readonly name: string;
   readonly parent: string;
   readonly store: string;
@@ -29,7 +29,9 @@ export function addTableSource<Key, Value>(
   if (isVersioned) checkWholeNumbers({ historyMs }, 0);
   let isKept = false;
   topology.addProcessor(name, [parent], (context) =>
-    isVersioned ? versionedTableSource(store)(context) : tableSource(isKept ? store : undefined)(context),
+    isVersioned
+      ? versionedTableSourceOperator(store)(context)
+      : tableSourceOperator(isKept ? store : undefined)(context),
   );
   const keep = (): void => {
     if (isKept) return;
@@ -50,7 +52,7 @@ export function addTableSource<Key, Value>(
     },
     rows() {
       keep();
-      return isVersioned ? versionedRows(store) : materializedRows(store);
+      return isVersioned ? versionedTableRows(store) : materializedTableRows(store);
     },
   };
 }

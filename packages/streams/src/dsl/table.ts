@@ -1,24 +1,24 @@
 /** A table: the latest value of each key, and its updates. */
 import { KafkaError } from "@samsa/client";
-import { type Synchronous, synchronous } from "../checks/synchronous.ts";
+import { requireSynchronous, type Synchronous } from "../checks/synchronous.ts";
 import type { TopologyBuilder } from "../graph/topology-builder.ts";
-import { type TableMapping, tableMap } from "../operators/tables/table-map.ts";
-import { tableRegroup } from "../operators/tables/table-regroup.ts";
-import { mappedRows, materializedRows, type TableRows } from "../operators/tables/table-rows.ts";
-import { tableToStream } from "../operators/tables/table-to-stream.ts";
-import { serializeOrThrow } from "../records/record-bytes.ts";
+import { type TableMapOptions, tableMapOperator } from "../operators/tables/table-map.ts";
+import { tableRegroupOperator } from "../operators/tables/table-regroup.ts";
+import { mappedTableRows, materializedTableRows, type TableRows } from "../operators/tables/table-rows.ts";
+import { tableToStreamOperator } from "../operators/tables/table-to-stream.ts";
+import { serializeWithOriginalError } from "../records/record-bytes.ts";
 import type { RecordTypes } from "../records/stream-record.ts";
 import type { View } from "../runtime/queries.ts";
 import { keyValueStore } from "../stores/key-value-store.ts";
 import { GroupedTable } from "./aggregations/grouped-table.ts";
-import { addForeignKeyJoin, type ForeignKeyOptions } from "./joins/foreign-key-join.ts";
+import { addForeignKeyJoin, type ForeignKeyJoinOptions } from "./joins/foreign-key-join.ts";
 import { addTableJoin, type JoinKind } from "./joins/table-join.ts";
-import { type KnownTypes, type Materialized, type Named, withDefaultTypes } from "./options.ts";
+import { type KnownRecordTypes, type Materialized, type Named, withDefaultTypes } from "./options.ts";
 import { Stream } from "./stream.ts";
 import { addSuppression, type SuppressOptions } from "./suppress.ts";
 
 /** The step that produces a table. */
-export interface TableStep<Key, Value> extends KnownTypes<Key, Value> {
+export interface TableStep<Key, Value> extends KnownRecordTypes<Key, Value> {
   readonly name: string;
   /** True if the table keeps old versions and marks late updates. */
   readonly isVersioned?: boolean;
@@ -36,7 +36,7 @@ type OuterJoiner<Value, Other, Result> = (value: Value | null, other: Other | nu
 /** Without `on`, the tables are joined by their keys. */
 type JoinOptions<Key, Value, ForeignKey, Result> =
   | Materialized<Key, Result>
-  | ForeignKeyOptions<Key, Value, ForeignKey, Result>;
+  | ForeignKeyJoinOptions<Key, Value, ForeignKey, Result>;
 
 /** The latest value of each key, and its updates. `builder.table()` creates it. */
 export class Table<Key, Value> {
@@ -50,7 +50,7 @@ export class Table<Key, Value> {
   }
 
   filter(test: (value: Value, key: Key) => boolean, options: Materialized<Key, Value> = {}): Table<Key, Value> {
-    const map = (value: Value, key: Key): Value | null => (synchronous(test(value, key)) ? value : null);
+    const map = (value: Value, key: Key): Value | null => (requireSynchronous(test(value, key)) ? value : null);
     const types = { key: options.key ?? this.#step.key, value: options.value ?? this.#step.value };
     return this.#map(
       "KTABLE-FILTER-",
@@ -66,7 +66,7 @@ export class Table<Key, Value> {
     options: Materialized<Key, Result> = {},
   ): Table<Key, Result> {
     const types = { key: options.key ?? this.#step.key, value: options.value };
-    const mapped = (value: Value, key: Key): Result => synchronous(map(value, key)) as Result;
+    const mapped = (value: Value, key: Key): Result => requireSynchronous(map(value, key)) as Result;
     return this.#map("KTABLE-MAPVALUES-", { map: mapped, hidesUnseen: false, old: { isSent: false } }, options, types);
   }
 
@@ -80,7 +80,7 @@ export class Table<Key, Value> {
   join<ForeignKey, Other, Result>(
     other: Table<ForeignKey, Other>,
     joiner: (value: Value, other: Other) => Synchronous<Result>,
-    options: ForeignKeyOptions<Key, Value, ForeignKey, Result>,
+    options: ForeignKeyJoinOptions<Key, Value, ForeignKey, Result>,
   ): Table<Key, Result>;
   join<ForeignKey, Other, Result>(
     other: Table<ForeignKey, Other>,
@@ -99,7 +99,7 @@ export class Table<Key, Value> {
   leftJoin<ForeignKey, Other, Result>(
     other: Table<ForeignKey, Other>,
     joiner: (value: Value, other: Other | null) => Synchronous<Result>,
-    options: ForeignKeyOptions<Key, Value, ForeignKey, Result>,
+    options: ForeignKeyJoinOptions<Key, Value, ForeignKey, Result>,
   ): Table<Key, Result>;
   leftJoin<ForeignKey, Other, Result>(
     other: Table<ForeignKey, Other>,
@@ -128,9 +128,9 @@ export class Table<Key, Value> {
   ): GroupedTable<NewKey, Result> {
     const name = this.#topology.names.step("KTABLE-SELECT-", given);
     const isSameKey = (one: NewKey, other: NewKey): boolean =>
-      serializeOrThrow(key, one).equals(serializeOrThrow(key, other));
+      serializeWithOriginalError(key, one).equals(serializeWithOriginalError(key, other));
     this.#step.enableSendingOldValues(true);
-    this.#topology.addProcessor(name, [this.#step.name], tableRegroup({ map, isSameKey }));
+    this.#topology.addProcessor(name, [this.#step.name], tableRegroupOperator({ map, isSameKey }));
     return new GroupedTable(this.#topology, { name, key, value, repartitionName: given });
   }
 
@@ -142,7 +142,7 @@ export class Table<Key, Value> {
   /** Converts the updates to a stream. A deleted row becomes a record with the value null. */
   toStream(options: Named = {}): Stream<Key, Value> {
     const name = this.#topology.names.step("KTABLE-TOSTREAM-", options.name);
-    this.#topology.addProcessor(name, [this.#step.name], tableToStream());
+    this.#topology.addProcessor(name, [this.#step.name], tableToStreamOperator());
     return new Stream(this.#topology, { name, key: this.#step.key, value: this.#step.value, hasNewKey: false });
   }
 
@@ -178,9 +178,9 @@ export class Table<Key, Value> {
 
   #map<Result>(
     prefix: "KTABLE-FILTER-" | "KTABLE-MAPVALUES-",
-    mapping: Omit<TableMapping<Key, Value, Result>, "store">,
+    mapping: Omit<TableMapOptions<Key, Value, Result>, "store">,
     options: Materialized<Key, Result>,
-    types: KnownTypes<Key, Result>,
+    types: KnownRecordTypes<Key, Result>,
   ): Table<Key, Result> {
     const { store } = options;
     const name = this.#topology.names.step(prefix, options.name);
@@ -193,7 +193,7 @@ export class Table<Key, Value> {
     this.#topology.addProcessor(
       name,
       [this.#step.name],
-      tableMap({ ...mapping, store }),
+      tableMapOperator({ ...mapping, store }),
       ...(store === undefined ? [] : [store]),
     );
     const enableSendingOldValues = (mustKeep: boolean): boolean => {
@@ -201,7 +201,7 @@ export class Table<Key, Value> {
       return mapping.old.isSent;
     };
     const rows = (): TableRows<Key, Result> =>
-      store === undefined ? mappedRows(this.#step.rows(), mapping.map) : materializedRows(store);
+      store === undefined ? mappedTableRows(this.#step.rows(), mapping.map) : materializedTableRows(store);
     const isVersioned = store === undefined && this.#step.isVersioned === true;
     return new Table(this.#topology, { ...types, name, isVersioned, enableSendingOldValues, rows });
   }

@@ -12,7 +12,7 @@ import {
 } from "../formats/index.ts";
 import { functions } from "../generated/calls.ts";
 import type { RecordPartitioner } from "../graph/topology.ts";
-import { prepareNestedType, serializeOrThrow } from "../records/record-bytes.ts";
+import { prepareNestedType, serializeWithOriginalError } from "../records/record-bytes.ts";
 import type { Windowed } from "../stores/window-store.ts";
 
 interface WindowedType<Key> extends ValueType<Windowed<Key>> {
@@ -25,7 +25,7 @@ export function timeWindowed<Key>(type: ValueType<Key>, sizeMs: number): Windowe
   checkCall(functions.timeWindowed, [type, sizeMs]);
   return {
     keyType: type,
-    encode: ({ key, startMs }) => encodeWindowedKey({ key: serializeOrThrow(type, key), startMs }),
+    encode: ({ key, startMs }) => encodeWindowedKey({ key: serializeWithOriginalError(type, key), startMs }),
     decode(bytes) {
       const { key, startMs } = decodeWindowedKey(bytes);
       return { key: type.decode(key), startMs, endMs: startMs + sizeMs };
@@ -39,7 +39,8 @@ export function sessionWindowed<Key>(type: ValueType<Key>): WindowedType<Key> {
   checkCall(functions.sessionWindowed, [type]);
   return {
     keyType: type,
-    encode: ({ key, startMs, endMs }) => encodeSessionKey({ key: serializeOrThrow(type, key), startMs, endMs }),
+    encode: ({ key, startMs, endMs }) =>
+      encodeSessionKey({ key: serializeWithOriginalError(type, key), startMs, endMs }),
     decode(bytes) {
       const { key, startMs, endMs } = decodeSessionKey(bytes);
       return { key: type.decode(key), startMs, endMs };
@@ -50,7 +51,8 @@ export function sessionWindowed<Key>(type: ValueType<Key>): WindowedType<Key> {
 
 export function windowStoreKeyType<Key>(type: ValueType<Key>, sizeMs: number): ValueType<Windowed<Key>> {
   return {
-    encode: ({ key, startMs }) => encodeWindowStoreKey({ key: serializeOrThrow(type, key), startMs, sequence: 0 }),
+    encode: ({ key, startMs }) =>
+      encodeWindowStoreKey({ key: serializeWithOriginalError(type, key), startMs, sequence: 0 }),
     decode(bytes) {
       const { key, startMs } = decodeWindowStoreKey(bytes);
       return { key: type.decode(key), startMs, endMs: startMs + sizeMs };
@@ -63,5 +65,7 @@ export function partitionWithoutWindow<Key, Value>(type: ValueType<Key>): Record
   if (!("keyType" in type)) return undefined;
   const { keyType } = type as unknown as WindowedType<unknown>;
   return ({ key }, partitionCount) =>
-    key === null ? null : partitionOfKey(serializeOrThrow(keyType, (key as Windowed<unknown>).key), partitionCount);
+    key === null
+      ? null
+      : partitionOfKey(serializeWithOriginalError(keyType, (key as Windowed<unknown>).key), partitionCount);
 }

@@ -3,7 +3,7 @@
  * events, each prefixed with its length, or by the reason for the refusal.
  */
 import { ProtocolError, Reader, Writer } from "@samsa/protocol";
-import { checkNoTrailingBytes, readUpToSuffix } from "../formats/reading.ts";
+import { checkNoTrailingBytes, readBytesBeforeSuffix } from "../formats/reading.ts";
 
 export type CommandResponse = { readonly events: readonly Buffer[] } | { readonly refusal: string };
 
@@ -27,7 +27,7 @@ export function encodeCommandResponse(response: CommandResponse): Buffer {
 export function decodeCommandResponse(bytes: Buffer): CommandResponse {
   const reader = new Reader(bytes);
   const kind = reader.int8("kind");
-  if (kind === refused) return { refusal: readUpToSuffix(0, reader, "refusal").toString() };
+  if (kind === refused) return { refusal: readBytesBeforeSuffix(0, reader, "refusal").toString() };
   if (kind !== accepted) throw new ProtocolError("kind", `${kind} is unknown`);
   const events: Buffer[] = [];
   for (let left = reader.arrayLength(lengthBytes, "events"); left > 0; left--) events.push(reader.bytes("event"));

@@ -6,11 +6,17 @@
  */
 
 import { type Consumer, type Kafka, KafkaError, type Producer, type ValueType } from "@samsa/client";
-import { checkCall, Deadline, offsetsForTimestamp, partitionOfKey, specialTimestamp } from "@samsa/client/internals";
+import {
+  checkCall,
+  Deadline,
+  listOffsetsForTimestamp,
+  listOffsetsTimestamps,
+  partitionOfKey,
+} from "@samsa/client/internals";
 import { functions } from "../generated/calls.ts";
 import { type CommandResponse, decodeCommandResponse } from "./command-response.ts";
 import { commandIdHeader, type DeciderTypes, replyToHeader } from "./decide-commands.ts";
-import { topicsOf } from "./topics.ts";
+import { deciderTopicNames } from "./topics.ts";
 
 /** What is needed to send commands. A program that does not run the application must provide it itself. */
 export interface CommandTarget<Id, Command, Event> {
@@ -88,14 +94,14 @@ export class CommandSender<Id, Command, Event> {
   async #sent(id: Id, command: Command, commandId: string): Promise<void> {
     this.#listening ??= this.#listen();
     const headers = { [commandIdHeader]: commandId, [replyToHeader]: await this.#listening };
-    await this.#producer.send(topicsOf(this.#target.name).commands, { key: id, value: command, headers });
+    await this.#producer.send(deciderTopicNames(this.#target.name).commands, { key: id, value: command, headers });
   }
 
   async #listen(): Promise<string> {
     try {
       const { cluster } = this.#kafka;
       const deadline = new Deadline(cluster.world.clock, timeoutMsByDefault);
-      const topic = topicsOf(this.#target.name).responses;
+      const topic = deciderTopicNames(this.#target.name).responses;
       const found = (await cluster.allTopics(deadline)).topics.get(topic);
       if (found === undefined)
         throw new KafkaError(
@@ -105,7 +111,12 @@ export class CommandSender<Id, Command, Event> {
       const key = this.#newId();
       const partition = partitionOfKey(Buffer.from(key), found.partitions.length);
       const how = { isReadCommitted: true, deadline };
-      const partitions = await offsetsForTimestamp(cluster, [{ topic, partition }], specialTimestamp.latest, how);
+      const partitions = await listOffsetsForTimestamp(
+        cluster,
+        [{ topic, partition }],
+        listOffsetsTimestamps.latest,
+        how,
+      );
       void this.#receiveResponses(this.#kafka.consumer({ partitions, value: responseType, onBadRecord: "skip" }));
       return key;
     } catch (error) {

@@ -5,14 +5,14 @@
  * Invariant: a refused command writes nothing but its response.
  */
 import type { ValueType } from "@samsa/client";
-import { synchronous } from "../checks/synchronous.ts";
-import type { CreateOperator } from "../operators/operator.ts";
-import { serializeOrThrow } from "../records/record-bytes.ts";
-import type { Change, StreamRecord } from "../records/stream-record.ts";
+import { requireSynchronous } from "../checks/synchronous.ts";
+import type { OperatorFactory } from "../operators/operator.ts";
+import { serializeWithOriginalError } from "../records/record-bytes.ts";
+import type { RowChange, StreamRecord } from "../records/stream-record.ts";
 import type { KeyValueStore } from "../stores/key-value-store.ts";
 import type { WindowStore } from "../stores/window-store.ts";
 import { type CommandResponse, encodeCommandResponse } from "./command-response.ts";
-import { type Decider, outcomeOf } from "./decider.ts";
+import { type Decider, decideCommand } from "./decider.ts";
 
 export interface DeciderTypes<Id, Command, Event, State> {
   readonly id: ValueType<Id>;
@@ -35,11 +35,11 @@ export interface DeciderStepNames {
   readonly responseStore: string;
 }
 
-export function decideCommands<Id, Command, Event, State>(
+export function commandDeciderOperator<Id, Command, Event, State>(
   decider: Decider<Command, Event, State>,
   types: DeciderTypes<Id, Command, Event, State>,
   names: DeciderStepNames,
-): CreateOperator<Id | null, Command | null> {
+): OperatorFactory<Id | null, Command | null> {
   return ({ forwardTo, skip, store, requestCommit }) => {
     const states = store<KeyValueStore<Id, State>>(names.stateStore);
     const responses = store<WindowStore<Uint8Array, Uint8Array>>(names.responseStore);
@@ -49,7 +49,8 @@ export function decideCommands<Id, Command, Event, State>(
         const { key: id, value: command, timestamp } = record;
         if (id === null || command === null) return skip("a command needs a key and a value");
         const commandId = headerOf(record, commandIdHeader);
-        const responseKey = commandId === undefined ? undefined : commandKey(serializeOrThrow(types.id, id), commandId);
+        const responseKey =
+          commandId === undefined ? undefined : commandKey(serializeWithOriginalError(types.id, id), commandId);
         let response = responseKey === undefined ? undefined : earlierResponse(responseKey);
         if (response === undefined) {
           response = encodeCommandResponse(execute({ ...record, key: id, value: command }));
@@ -73,13 +74,15 @@ export function decideCommands<Id, Command, Event, State>(
     function execute(record: StreamRecord<Id, Command>): CommandResponse {
       const { key: id, value: command } = record;
       const row = states.get(id);
-      const outcome = outcomeOf(decider, command, row === null ? synchronous(decider.initial()) : row.value);
+      const outcome = decideCommand(decider, command, row === null ? requireSynchronous(decider.initial()) : row.value);
       if ("refusal" in outcome) return outcome;
       const { events, state } = outcome;
-      const response: CommandResponse = { events: events.map((event) => serializeOrThrow(types.event, event)) };
+      const response: CommandResponse = {
+        events: events.map((event) => serializeWithOriginalError(types.event, event)),
+      };
       if (events.length === 0) return response;
       // Read the state again, because `evolve` may have changed it in place.
-      const change: Change<State> = { value: state, old: states.get(id)?.value ?? null };
+      const change: RowChange<State> = { value: state, old: states.get(id)?.value ?? null };
       const timestamp = row === null ? record.timestamp : Math.max(record.timestamp, row.timestamp);
       states.put(id, state, timestamp);
       for (const event of events) forwardTo(names.events, { ...record, value: event });

@@ -5,7 +5,7 @@
 
 import { checkCall } from "@samsa/client/internals";
 import { messageOf } from "@samsa/env";
-import { synchronous } from "../checks/synchronous.ts";
+import { requireSynchronous } from "../checks/synchronous.ts";
 import { functions } from "../generated/calls.ts";
 
 export interface Decider<Command, Event, State> {
@@ -36,25 +36,25 @@ export function given<Command, Event, State>(
   events: readonly NoInfer<Event>[] = [],
 ): Given<Command, Event, State> {
   checkCall(functions.given, [decider, events]);
-  const state = events.reduce((before, event) => synchronous(decider.evolve(before, event)), decider.initial());
-  return { state, when: (command) => synchronous(decider.decide(command, state)) };
+  const state = events.reduce((before, event) => requireSynchronous(decider.evolve(before, event)), decider.initial());
+  return { state, when: (command) => requireSynchronous(decider.decide(command, state)) };
 }
 
-export type Outcome<Event, State> =
+export type CommandOutcome<Event, State> =
   | { readonly events: readonly Event[]; readonly state: State }
   | { readonly refusal: string };
 
 /** Only an error from the decider itself refuses the command. Throws if the decider is asynchronous. */
-export function outcomeOf<Command, Event, State>(
+export function decideCommand<Command, Event, State>(
   decider: Decider<Command, Event, State>,
   command: Command,
   before: State,
-): Outcome<Event, State> {
+): CommandOutcome<Event, State> {
   const decided = attempt(() => decider.decide(command, before));
   if ("refusal" in decided) return decided;
-  const events = synchronous(decided.result);
+  const events = requireSynchronous(decided.result);
   const evolved = attempt(() => events.reduce((state, event) => decider.evolve(state, event), before));
-  return "refusal" in evolved ? evolved : { events, state: synchronous(evolved.result) };
+  return "refusal" in evolved ? evolved : { events, state: requireSynchronous(evolved.result) };
 }
 
 function attempt<Result>(work: () => Result): { readonly result: Result } | { readonly refusal: string } {

@@ -12,13 +12,13 @@ interface DeciderTopics {
 
 const responsesRetentionMs = 60 * 60 * 1000;
 
-export function topicsOf(name: string): DeciderTopics {
+export function deciderTopicNames(name: string): DeciderTopics {
   return { commands: `${name}-commands`, events: `${name}-events`, responses: `${name}-answers` };
 }
 
 /** Events are the source of truth, so they are never deleted. `partitions` defaults to the broker's setting. */
-export function topicsToCreate(name: string, partitions: number | undefined): TopicToCreate[] {
-  const { commands, events, responses } = topicsOf(name);
+export function deciderTopicsToCreate(name: string, partitions: number | undefined): TopicToCreate[] {
+  const { commands, events, responses } = deciderTopicNames(name);
   const numbered = partitions === undefined ? {} : { partitions };
   return [
     { name: commands, ...numbered, configs: {} },

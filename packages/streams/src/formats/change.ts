@@ -4,10 +4,10 @@
  */
 import assert from "node:assert";
 import { ProtocolError, Reader, Writer } from "@samsa/protocol";
-import { checkNoTrailingBytes, readUpToSuffix } from "./reading.ts";
+import { checkNoTrailingBytes, readBytesBeforeSuffix } from "./reading.ts";
 
 /** At least one of the two is set. */
-export interface Change {
+export interface SerializedChange {
   readonly oldValue: Buffer | null;
   readonly newValue: Buffer | null;
 }
@@ -21,7 +21,7 @@ const flags = { oldOnly: 0, newOnly: 1, both: 2 };
  */
 const withLatest = 3;
 
-export function encodeChange({ oldValue, newValue }: Change): Buffer {
+export function encodeChange({ oldValue, newValue }: SerializedChange): Buffer {
   const writer = new Writer(varintBytesMax + (newValue?.length ?? 0) + (oldValue?.length ?? 0) + flagBytes);
   if (newValue !== null && oldValue !== null) {
     writer.uvarint(zigzag(newValue.length));
@@ -37,7 +37,7 @@ export function encodeChange({ oldValue, newValue }: Change): Buffer {
   return writer.toBuffer();
 }
 
-export function decodeChange(bytes: Buffer): Change {
+export function decodeChange(bytes: Buffer): SerializedChange {
   const flag = bytes.at(-1);
   if (flag === undefined) throw new ProtocolError("flag", "is missing");
   if (flag > flags.both + withLatest) throw new ProtocolError("flag", `${flag} is unknown`);
@@ -51,11 +51,13 @@ export function decodeChange(bytes: Buffer): Change {
   return change;
 }
 
-function readValues(reader: Reader, flag: number, bytesBehind: number): Change {
-  if (flag === flags.oldOnly) return { oldValue: readUpToSuffix(bytesBehind, reader, "oldValue"), newValue: null };
-  if (flag === flags.newOnly) return { oldValue: null, newValue: readUpToSuffix(bytesBehind, reader, "newValue") };
+function readValues(reader: Reader, flag: number, bytesBehind: number): SerializedChange {
+  if (flag === flags.oldOnly)
+    return { oldValue: readBytesBeforeSuffix(bytesBehind, reader, "oldValue"), newValue: null };
+  if (flag === flags.newOnly)
+    return { oldValue: null, newValue: readBytesBeforeSuffix(bytesBehind, reader, "newValue") };
   const newValue = reader.view(fromZigzag(reader.uvarint("newValue")), "newValue");
-  return { oldValue: readUpToSuffix(bytesBehind, reader, "oldValue"), newValue };
+  return { oldValue: readBytesBeforeSuffix(bytesBehind, reader, "oldValue"), newValue };
 }
 
 /** Kafka writes the length as a signed number in zigzag encoding. */

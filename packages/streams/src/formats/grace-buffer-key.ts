@@ -3,7 +3,7 @@
  * `TimeFirstWindowKeySchema`): the timestamp, the key, and a sequence number that distinguishes equal ones.
  */
 import { ProtocolError, Reader, Writer } from "@samsa/protocol";
-import { readInt64, readUpToSuffix } from "./reading.ts";
+import { readBytesBeforeSuffix, readInt64 } from "./reading.ts";
 
 export interface GraceBufferKey {
   readonly timestamp: number;
@@ -31,7 +31,7 @@ export function decodeGraceBufferKey(bytes: Buffer): GraceBufferKey {
   if (order !== timeFirst) throw new ProtocolError("order", `${order} is not supported by this store`);
   return {
     timestamp: readInt64(reader, "timestamp"),
-    key: readUpToSuffix(sequenceBytes, reader, "key"),
+    key: readBytesBeforeSuffix(sequenceBytes, reader, "key"),
     sequence: reader.int32("sequence"),
   };
 }

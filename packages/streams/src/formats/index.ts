@@ -1,5 +1,5 @@
 /** The binary formats of Kafka Streams in topics, for the other folders of this package. */
-export { type Change, decodeChange, encodeChange } from "./change.ts";
+export { decodeChange, encodeChange, type SerializedChange } from "./change.ts";
 export { decodeGraceBufferKey, encodeGraceBufferKey, type GraceBufferKey } from "./grace-buffer-key.ts";
 export {
   decodeJoinBufferKey,
@@ -21,7 +21,7 @@ export { decodeSessionKey, encodeSessionKey, type SessionKey } from "./session-k
 export {
   decodeSubscription,
   encodeSubscription,
-  type Subscription,
+  type ForeignKeySubscription,
   type SubscriptionInstruction,
 } from "./subscription.ts";
 export {

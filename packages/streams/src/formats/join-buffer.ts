@@ -4,7 +4,7 @@
  * list, because several records may have the same key, timestamp and side.
  */
 import { ProtocolError, Reader, Writer } from "@samsa/protocol";
-import { checkNoTrailingBytes, readInt64, readUpToSuffix } from "./reading.ts";
+import { checkNoTrailingBytes, readBytesBeforeSuffix, readInt64 } from "./reading.ts";
 
 export type JoinSide = "left" | "right";
 
@@ -35,7 +35,11 @@ export function encodeJoinBufferKey({ timestamp, side, key }: JoinBufferKey): Bu
 
 export function decodeJoinBufferKey(bytes: Buffer): JoinBufferKey {
   const reader = new Reader(bytes);
-  return { timestamp: readInt64(reader, "timestamp"), side: readSide(reader), key: readUpToSuffix(0, reader, "key") };
+  return {
+    timestamp: readInt64(reader, "timestamp"),
+    side: readSide(reader),
+    key: readBytesBeforeSuffix(0, reader, "key"),
+  };
 }
 
 export function encodeJoinBufferValues(values: readonly JoinBufferValue[]): Buffer {
@@ -58,7 +62,7 @@ export function decodeJoinBufferValues(bytes: Buffer): JoinBufferValue[] {
   const values: JoinBufferValue[] = [];
   for (let left = reader.arrayLength(valueBytesMin, "values"); left > 0; left--) {
     const sideAndValue = new Reader(reader.bytes("value"));
-    values.push({ side: readSide(sideAndValue), value: readUpToSuffix(0, sideAndValue, "value") });
+    values.push({ side: readSide(sideAndValue), value: readBytesBeforeSuffix(0, sideAndValue, "value") });
   }
   checkNoTrailingBytes(reader);
   return values;

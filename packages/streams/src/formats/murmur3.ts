@@ -7,7 +7,7 @@ import { MutableUint64 } from "./mutable-uint64.ts";
 /** Kafka's seed. Both sides of a join must use the same. */
 const seed = 104729;
 const blockBytes = 16;
-export const hashBytes = 16;
+export const murmur3HashSizeBytes = 16;
 
 /** Returns the 16 bytes as they are in subscriptions and responses. */
 export function murmur3(bytes: Buffer): Buffer {
@@ -64,7 +64,7 @@ function finish(first: MutableUint64, second: MutableUint64, length: number): Bu
   spread(second);
   first.add(second.high, second.low);
   second.add(first.high, first.low);
-  const hash = Buffer.allocUnsafe(hashBytes);
+  const hash = Buffer.allocUnsafe(murmur3HashSizeBytes);
   hash.writeInt32BE(first.high, 0);
   hash.writeInt32BE(first.low, 4);
   hash.writeInt32BE(second.high, 8);

@@ -9,7 +9,7 @@ export function readInt64(reader: Reader, field: string): number {
 }
 
 /** Reads a part without a length. It ends `bytesBehind` bytes before the end. */
-export function readUpToSuffix(bytesBehind: number, reader: Reader, field: string): Buffer {
+export function readBytesBeforeSuffix(bytesBehind: number, reader: Reader, field: string): Buffer {
   const length = reader.remaining - bytesBehind;
   if (length < 0)
     throw new ProtocolError(field, `${bytesBehind} bytes must follow, but only ${reader.remaining} remain`);

@@ -3,7 +3,7 @@
  * session's end, its start. The end comes first because a search for sessions that reach a certain time starts there.
  */
 import { Reader, Writer } from "@samsa/protocol";
-import { readInt64, readUpToSuffix } from "./reading.ts";
+import { readBytesBeforeSuffix, readInt64 } from "./reading.ts";
 
 export interface SessionKey {
   readonly key: Buffer;
@@ -23,7 +23,7 @@ export function encodeSessionKey({ key, startMs, endMs }: SessionKey): Buffer {
 
 export function decodeSessionKey(bytes: Buffer): SessionKey {
   const reader = new Reader(bytes);
-  const key = readUpToSuffix(timesBytes, reader, "key");
+  const key = readBytesBeforeSuffix(timesBytes, reader, "key");
   const endMs = readInt64(reader, "endMs");
   return { key, startMs: readInt64(reader, "startMs"), endMs };
 }

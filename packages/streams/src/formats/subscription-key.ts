@@ -4,7 +4,7 @@
  * same prefix.
  */
 import { Reader, Writer } from "@samsa/protocol";
-import { readUpToSuffix } from "./reading.ts";
+import { readBytesBeforeSuffix } from "./reading.ts";
 
 export interface SubscriptionKey {
   readonly foreignKey: Buffer;
@@ -27,5 +27,5 @@ export function subscriptionKeyPrefix(foreignKey: Buffer): Buffer {
 
 export function decodeSubscriptionKey(bytes: Buffer): SubscriptionKey {
   const reader = new Reader(bytes);
-  return { foreignKey: reader.bytes("foreignKey"), primaryKey: readUpToSuffix(0, reader, "primaryKey") };
+  return { foreignKey: reader.bytes("foreignKey"), primaryKey: readBytesBeforeSuffix(0, reader, "primaryKey") };
 }

@@ -4,9 +4,9 @@
  */
 import assert from "node:assert";
 import { ProtocolError, Reader, Writer } from "@samsa/protocol";
-import { hashBytes } from "./murmur3.ts";
-import { readUpToSuffix } from "./reading.ts";
-import { noHashFlag } from "./subscription.ts";
+import { murmur3HashSizeBytes } from "./murmur3.ts";
+import { readBytesBeforeSuffix } from "./reading.ts";
+import { subscriptionNoHashFlag } from "./subscription.ts";
 
 export interface SubscriptionResponse {
   /** The hash from the subscription. */
@@ -16,9 +16,9 @@ export interface SubscriptionResponse {
 }
 
 export function encodeSubscriptionResponse({ hash, foreignValue }: SubscriptionResponse): Buffer {
-  assert(hash === null || hash.length === hashBytes);
-  const writer = new Writer(1 + hashBytes + (foreignValue?.length ?? 0));
-  writer.raw(Buffer.of(hash === null ? noHashFlag : 0));
+  assert(hash === null || hash.length === murmur3HashSizeBytes);
+  const writer = new Writer(1 + murmur3HashSizeBytes + (foreignValue?.length ?? 0));
+  writer.raw(Buffer.of(hash === null ? subscriptionNoHashFlag : 0));
   if (hash !== null) writer.raw(hash);
   if (foreignValue !== null) writer.raw(foreignValue);
   return writer.toBuffer();
@@ -27,7 +27,8 @@ export function encodeSubscriptionResponse({ hash, foreignValue }: SubscriptionR
 export function decodeSubscriptionResponse(bytes: Buffer): SubscriptionResponse {
   const reader = new Reader(bytes);
   const first = reader.int8("version") & 0xff;
-  if ((first & ~noHashFlag) !== 0) throw new ProtocolError("version", `${first & ~noHashFlag} is unknown`);
-  const hash = first === 0 ? reader.view(hashBytes, "hash") : null;
-  return { hash, foreignValue: reader.remaining === 0 ? null : readUpToSuffix(0, reader, "foreignValue") };
+  if ((first & ~subscriptionNoHashFlag) !== 0)
+    throw new ProtocolError("version", `${first & ~subscriptionNoHashFlag} is unknown`);
+  const hash = first === 0 ? reader.view(murmur3HashSizeBytes, "hash") : null;
+  return { hash, foreignValue: reader.remaining === 0 ? null : readBytesBeforeSuffix(0, reader, "foreignValue") };
 }

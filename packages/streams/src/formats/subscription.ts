@@ -5,8 +5,8 @@
  */
 import assert from "node:assert";
 import { ProtocolError, Reader, Writer } from "@samsa/protocol";
-import { hashBytes } from "./murmur3.ts";
-import { readUpToSuffix } from "./reading.ts";
+import { murmur3HashSizeBytes } from "./murmur3.ts";
+import { readBytesBeforeSuffix } from "./reading.ts";
 
 /** Kafka's names, in the order of their codes. */
 const instructions = [
@@ -18,7 +18,7 @@ const instructions = [
 
 export type SubscriptionInstruction = (typeof instructions)[number];
 
-export interface Subscription {
+export interface ForeignKeySubscription {
   readonly instruction: SubscriptionInstruction;
   /** The `murmur3` hash of the left value; null if the row was deleted. */
   readonly hash: Buffer | null;
@@ -30,30 +30,35 @@ export interface Subscription {
   readonly primaryPartition: number | null;
 }
 
-export const noHashFlag = 0x80;
+export const subscriptionNoHashFlag = 0x80;
 const partitionBytes = 4;
 
-export function encodeSubscription({ instruction, hash, primaryKey, primaryPartition }: Subscription): Buffer {
-  assert(hash === null || hash.length === hashBytes);
-  const writer = new Writer(2 + hashBytes + primaryKey.length + partitionBytes);
+export function encodeSubscription({
+  instruction,
+  hash,
+  primaryKey,
+  primaryPartition,
+}: ForeignKeySubscription): Buffer {
+  assert(hash === null || hash.length === murmur3HashSizeBytes);
+  const writer = new Writer(2 + murmur3HashSizeBytes + primaryKey.length + partitionBytes);
   const version = primaryPartition === null ? 0 : 1;
-  writer.raw(Buffer.of(hash === null ? version | noHashFlag : version, instructions.indexOf(instruction)));
+  writer.raw(Buffer.of(hash === null ? version | subscriptionNoHashFlag : version, instructions.indexOf(instruction)));
   if (hash !== null) writer.raw(hash);
   writer.raw(primaryKey);
   if (primaryPartition !== null) writer.int32(primaryPartition, "primaryPartition");
   return writer.toBuffer();
 }
 
-export function decodeSubscription(bytes: Buffer): Subscription {
+export function decodeSubscription(bytes: Buffer): ForeignKeySubscription {
   const reader = new Reader(bytes);
   const first = reader.int8("version");
-  const version = first & ~noHashFlag & 0xff;
+  const version = first & ~subscriptionNoHashFlag & 0xff;
   if (version > 1) throw new ProtocolError("version", `${version} is unknown`);
   const number = reader.int8("instruction");
   const instruction = instructions[number];
   if (instruction === undefined) throw new ProtocolError("instruction", `${number} is unknown`);
-  const hash = (first & noHashFlag) === 0 ? reader.view(hashBytes, "hash") : null;
-  const primaryKey = readUpToSuffix(version === 0 ? 0 : partitionBytes, reader, "primaryKey");
+  const hash = (first & subscriptionNoHashFlag) === 0 ? reader.view(murmur3HashSizeBytes, "hash") : null;
+  const primaryKey = readBytesBeforeSuffix(version === 0 ? 0 : partitionBytes, reader, "primaryKey");
   const primaryPartition = version === 0 ? null : reader.int32("primaryPartition");
   return { instruction, hash, primaryKey, primaryPartition };
 }

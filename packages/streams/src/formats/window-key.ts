@@ -6,7 +6,7 @@
  * records with the same key and timestamp, and it is 0 elsewhere.
  */
 import { Reader, Writer } from "@samsa/protocol";
-import { readInt64, readUpToSuffix } from "./reading.ts";
+import { readBytesBeforeSuffix, readInt64 } from "./reading.ts";
 
 /** The key of a window on a topic that the application writes to. */
 export interface WindowedKey {
@@ -31,7 +31,7 @@ export function encodeWindowedKey({ key, startMs }: WindowedKey): Buffer {
 
 export function decodeWindowedKey(bytes: Buffer): WindowedKey {
   const reader = new Reader(bytes);
-  return { key: readUpToSuffix(startBytes, reader, "key"), startMs: readInt64(reader, "startMs") };
+  return { key: readBytesBeforeSuffix(startBytes, reader, "key"), startMs: readInt64(reader, "startMs") };
 }
 
 export function encodeWindowStoreKey({ key, startMs, sequence }: WindowStoreKey): Buffer {
@@ -45,7 +45,7 @@ export function encodeWindowStoreKey({ key, startMs, sequence }: WindowStoreKey)
 export function decodeWindowStoreKey(bytes: Buffer): WindowStoreKey {
   const reader = new Reader(bytes);
   return {
-    key: readUpToSuffix(startBytes + sequenceBytes, reader, "key"),
+    key: readBytesBeforeSuffix(startBytes + sequenceBytes, reader, "key"),
     startMs: readInt64(reader, "startMs"),
     sequence: reader.int32("sequence"),
   };

@@ -3,9 +3,9 @@
  * partitions with the same number, so the records of a key must be in the same partition number everywhere.
  */
 import { KafkaError } from "@samsa/client";
-import { inHashOrder, setsInHashOrder } from "../java-order/hash-order.ts";
-import { topicFor } from "./internal-topics.ts";
-import type { Source, Step, Topology } from "./topology.ts";
+import { sortInJavaHashOrder, sortSetsInJavaHashOrder } from "../java-order/hash-order.ts";
+import { resolveTopicName } from "./internal-topics.ts";
+import type { SourceStep, Topology, TopologyStep } from "./topology.ts";
 
 /**
  * Returns the co-partition groups of a sub-topology exactly as Kafka Streams sends them to the broker, which rejects
@@ -16,23 +16,23 @@ import type { Source, Step, Topology } from "./topology.ts";
  *
  * Topics are named as in the topology. The order of the groups and of their topics depends on `applicationId`.
  */
-export function coPartitionGroups(topology: Topology, steps: readonly Step[], applicationId = ""): string[][] {
-  const nameOnBroker = (topic: string): string => topicFor(topology, applicationId, topic);
+export function coPartitionGroups(topology: Topology, steps: readonly TopologyStep[], applicationId = ""): string[][] {
+  const nameOnBroker = (topic: string): string => resolveTopicName(topology, applicationId, topic);
   const names = new Map<string, string>();
   /** The last group that each topic was added to. */
   const groups = new Map<string, Set<string>>();
   for (const { sources } of topology.coPartitionedJoins) {
-    const topics = inHashOrder(sources, 0).flatMap((source) => topicsOf(topology, source));
+    const topics = sortInJavaHashOrder(sources, 0).flatMap((source) => topicsOf(topology, source));
     for (const topic of topics) names.set(nameOnBroker(topic), topic);
-    const ordered = inHashOrder([...new Set(topics.map(nameOnBroker))], 0);
+    const ordered = sortInJavaHashOrder([...new Set(topics.map(nameOnBroker))], 0);
     const known = ordered.find((topic) => groups.has(topic));
     const group = (known === undefined ? undefined : groups.get(known)) ?? new Set<string>();
     for (const topic of ordered) groups.set(topic, group.add(topic));
   }
   const different = new Map(Array.from(groups.values(), (group) => [JSON.stringify([...group].sort()), [...group]]));
   const own = new Set(steps.flatMap((step) => (step.kind === "source" ? step.topics : [])));
-  return setsInHashOrder([...different.values()], groups.size)
-    .map((group) => inHashOrder(group, 0).map((name) => names.get(name) as string))
+  return sortSetsInJavaHashOrder([...different.values()], groups.size)
+    .map((group) => sortInJavaHashOrder(group, 0).map((name) => names.get(name) as string))
     .filter((group) => group.every((topic) => own.has(topic)));
 }
 
@@ -62,6 +62,6 @@ export function checkCoPartitioning(topology: Topology, partitionsOf: (topic: st
 }
 
 function topicsOf({ steps }: Topology, sourceName: string): readonly string[] {
-  const isMeant = (step: Step): step is Source => step.kind === "source" && step.name === sourceName;
+  const isMeant = (step: TopologyStep): step is SourceStep => step.kind === "source" && step.name === sourceName;
   return steps.find(isMeant)?.topics ?? [];
 }

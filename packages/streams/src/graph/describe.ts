@@ -1,18 +1,18 @@
 /** Returns exactly the text of `Topology.describe()` in Kafka Streams, because people compare it and tools draw it. */
-import { inHashOrder } from "../java-order/hash-order.ts";
+import { sortInJavaHashOrder } from "../java-order/hash-order.ts";
 import { TreeSet } from "../java-order/tree-set.ts";
 import { hasTasks, subTopologiesOf } from "./sub-topologies.ts";
-import { parentsOf, type Step, type TopicNameExtractor } from "./topology.ts";
+import { parentStepNames, type TopicNameExtractor, type TopologyStep } from "./topology.ts";
 
 interface Node {
-  readonly step: Step;
+  readonly step: TopologyStep;
   readonly before: TreeSet<Node>;
   readonly after: TreeSet<Node>;
   /** The number of steps from here on, including this one. A step that is reachable on two paths counts twice. */
   size: number;
 }
 
-export function describe(steps: readonly Step[]): string {
+export function describeTopology(steps: readonly TopologyStep[]): string {
   const parts = subTopologiesOf(steps).map((group, number) => {
     const lines = nodesOf(group).map((node) => `    ${describeNode(node)}\n`);
     return hasTasks(group)
@@ -22,14 +22,14 @@ export function describe(steps: readonly Step[]): string {
   return `Topologies:\n ${parts.join("")}`;
 }
 
-function nodesOf(steps: readonly Step[]): Node[] {
+function nodesOf(steps: readonly TopologyStep[]): Node[] {
   const nodes = new Map(steps.map((step) => [step.name, nodeOf(step)]));
   // As in Kafka Streams, neighbours are sorted when they are connected, while sizes still grow. So the result depends
   // on the order in which steps are connected.
-  for (const name of inHashOrder([...nodes.keys()], 0)) {
+  for (const name of sortInJavaHashOrder([...nodes.keys()], 0)) {
     const node = nodes.get(name);
     if (node === undefined) continue;
-    for (const parentName of parentsOf(node.step)) {
+    for (const parentName of parentStepNames(node.step)) {
       const parent = nodes.get(parentName);
       if (parent === undefined) continue;
       node.before.add(parent);
@@ -40,7 +40,7 @@ function nodesOf(steps: readonly Step[]): Node[] {
   return [...nodes.values()].sort(compareNodes);
 }
 
-function nodeOf(step: Step): Node {
+function nodeOf(step: TopologyStep): Node {
   return { step, before: new TreeSet(compareNodes), after: new TreeSet(compareNodes), size: 1 };
 }
 
@@ -61,9 +61,9 @@ function describeNode({ step, before, after }: Node): string {
   const previous = `\n      <-- ${namesOf(before)}`;
   switch (step.kind) {
     case "source":
-      return `Source: ${step.name} (topics: [${inHashOrder(step.topics, 1).join(", ")}])${next}`;
+      return `Source: ${step.name} (topics: [${sortInJavaHashOrder(step.topics, 1).join(", ")}])${next}`;
     case "processor":
-      return `Processor: ${step.name} (stores: [${inHashOrder(step.stores, 1).join(", ")}])${next}${previous}`;
+      return `Processor: ${step.name} (stores: [${sortInJavaHashOrder(step.stores, 1).join(", ")}])${next}${previous}`;
     case "global": {
       const rows = `    Processor: ${step.processor} (stores: [${step.store}])\n      --> none\n      <-- ${step.name}`;
       return `Source: ${step.name} (topics: [${step.topic}])\n      --> ${step.processor}\n${rows}`;

@@ -3,7 +3,7 @@
  * settings.
  */
 import type { ChangelogCleanup } from "../stores/store-definition.ts";
-import type { Step, Topology } from "./topology.ts";
+import type { Topology, TopologyStep } from "./topology.ts";
 
 export interface InternalTopic {
   readonly name: string;
@@ -25,12 +25,12 @@ const reserveMs = 24 * 60 * 60 * 1000;
 const forever = "9223372036854775807";
 const repartitionSettings = { "cleanup.policy": "delete", "retention.ms": "-1", "segment.bytes": "52428800" };
 
-export function changelogTopic(applicationId: string, store: string): string {
+export function changelogTopicName(applicationId: string, store: string): string {
   return `${applicationId}-${store}-changelog`;
 }
 
 /** Returns the name on the broker of a source's or sink's topic. */
-export function topicFor(topology: Topology, applicationId: string, topic: string): string {
+export function resolveTopicName(topology: Topology, applicationId: string, topic: string): string {
   return topology.repartitionTopics.has(topic) ? `${applicationId}-${topic}` : topic;
 }
 
@@ -38,14 +38,18 @@ export function topicFor(topology: Topology, applicationId: string, topic: strin
  * `steps` are those of a sub-topology. Topics and settings are sorted by name, because brokers compare what the members
  * of a group send, including members in Java.
  */
-export function internalTopicsOf(topology: Topology, applicationId: string, steps: readonly Step[]): InternalTopics {
+export function internalTopicsOf(
+  topology: Topology,
+  applicationId: string,
+  steps: readonly TopologyStep[],
+): InternalTopics {
   const read = steps.flatMap((step) => (step.kind === "source" ? step.topics : []));
   const repartition = read.filter((topic) => topology.repartitionTopics.has(topic));
   const stores = new Set(steps.flatMap((step) => (step.kind === "processor" ? step.stores : [])));
   return {
     repartition: byName(
       repartition.map((topic) => ({
-        name: topicFor(topology, applicationId, topic),
+        name: resolveTopicName(topology, applicationId, topic),
         partitions: topology.repartitionPartitions.get(topic),
         settings: sorted(repartitionSettings),
       })),
@@ -55,7 +59,7 @@ export function internalTopicsOf(topology: Topology, applicationId: string, step
         const changelog = topology.stores.get(store)?.changelog ?? false;
         if (changelog === false) return [];
         const settings = sorted({ ...cleanupSettings(changelog), ...changelog.settings });
-        return [{ name: changelogTopic(applicationId, store), partitions: undefined, settings }];
+        return [{ name: changelogTopicName(applicationId, store), partitions: undefined, settings }];
       }),
     ),
   };

@@ -2,9 +2,9 @@
  * Replaces the repartition topics after a change of key by a single one. Kafka Streams does the same with
  * `merge.repartition.topics`; the resulting steps and topics are equal.
  */
-import { dropMissingKeys } from "./missing-keys.ts";
-import { parentsOf, type Step, type Topology } from "./topology.ts";
-import type { Repartition, TopologyBuilder } from "./topology-builder.ts";
+import { dropNullKeysOperator } from "./missing-keys.ts";
+import { parentStepNames, type Topology, type TopologyStep } from "./topology.ts";
+import type { RepartitionNames, TopologyBuilder } from "./topology-builder.ts";
 
 const changesKey = /^KSTREAM-(KEY-SELECT|MAP|FLATMAP|PROCESSOR)-$/;
 const changesValue = /^KSTREAM-(MAPVALUES|FLATMAPVALUES|PROCESSOR|PROCESSVALUES)-$/;
@@ -20,7 +20,7 @@ class Merging {
   /** The parents of each step. The parents of a repartition topic's source are the sinks that write to the topic. */
   readonly #parents = new Map<string, readonly string[]>();
   /** The new steps after a step, by the name of that step. */
-  readonly #added = new Map<string, Step[]>();
+  readonly #added = new Map<string, TopologyStep[]>();
   /** The source that replaces each removed one, by the removed source's name. */
   readonly #replaced = new Map<string, string>();
   readonly #removed = new Set<string>();
@@ -56,14 +56,14 @@ class Merging {
   }
 
   /** Returns the repartitions after each step that changes keys, by the name of that step. */
-  #repartitionsByNewKey(): Map<string, ReadonlySet<Repartition>> {
+  #repartitionsByNewKey(): Map<string, ReadonlySet<RepartitionNames>> {
     const { steps, names, mergeableRepartitions } = this.#builder;
     const isOf =
       (prefixes: RegExp): Test =>
       (step) =>
         prefixes.test(names.prefixOf(step) ?? "");
     const [hasNewKey, hasNewValue] = [isOf(changesKey), isOf(changesValue)];
-    const all = new Map<string, Set<Repartition>>();
+    const all = new Map<string, Set<RepartitionNames>>();
     for (const { name } of steps) if (hasNewKey(name)) all.set(name, new Set());
     for (const repartition of mergeableRepartitions) {
       const changer = this.#before(repartition.source, (step) => hasNewKey(step) || hasNewValue(step));
@@ -74,12 +74,13 @@ class Merging {
   }
 
   /** If several streams with new keys are merged, one topic after the merge replaces theirs. */
-  #repartitionsByStep(): Map<string, ReadonlySet<Repartition>> {
+  #repartitionsByStep(): Map<string, ReadonlySet<RepartitionNames>> {
     const { steps, names } = this.#builder;
     const all = this.#repartitionsByNewKey();
     const merges = steps.filter(({ name }) => names.prefixOf(name) === "KSTREAM-MERGE-");
     const changersOf = merges.map(({ name }) => {
-      const isBehind = ({ source }: Repartition): boolean => this.#before(source, this.#isChildOf(name)) !== undefined;
+      const isBehind = ({ source }: RepartitionNames): boolean =>
+        this.#before(source, this.#isChildOf(name)) !== undefined;
       const changers = [...all].filter(
         ([changer, of]) => [...of].every(isBehind) && this.#before(name, this.#isChildOf(changer)) !== undefined,
       );
@@ -90,7 +91,7 @@ class Merging {
     return all;
   }
 
-  #merge(step: string, repartitions: ReadonlySet<Repartition>): void {
+  #merge(step: string, repartitions: ReadonlySet<RepartitionNames>): void {
     const [first] = repartitions;
     if (first === undefined) return;
     const { topic } = first;
@@ -109,12 +110,12 @@ class Merging {
     this.#add(step, { topic, filter: `${topic}-filter`, sink: `${topic}-sink`, source }, first);
   }
 
-  #add(parent: string, { topic, filter, sink, source }: Repartition, first: Repartition): void {
+  #add(parent: string, { topic, filter, sink, source }: RepartitionNames, first: RepartitionNames): void {
     const { types, operators, repartitionTopics } = this.#topology;
     const written = this.#builder.types.get(first.sink);
     if (written === undefined) throw new Error(`the topology has no types for ${first.sink}`);
     types.set(sink, written).set(source, written);
-    operators.set(filter, dropMissingKeys(this.#topology, filter));
+    operators.set(filter, dropNullKeysOperator(this.#topology, filter));
     repartitionTopics.add(topic);
     this.#added.set(parent, [
       { kind: "processor", name: filter, parents: [parent], stores: [] },
@@ -142,15 +143,15 @@ class Merging {
     return (step) => this.#parents.get(step)?.includes(parent) ?? false;
   }
 
-  #parentsBefore(step: Step): readonly string[] {
-    if (step.kind !== "source") return parentsOf(step);
+  #parentsBefore(step: TopologyStep): readonly string[] {
+    if (step.kind !== "source") return parentStepNames(step);
     const { steps, repartitionTopics } = this.#builder;
     const own = step.topics.filter((topic) => repartitionTopics.has(topic));
-    const writes = (each: Step): boolean => each.kind === "sink" && own.some((topic) => topic === each.topic);
+    const writes = (each: TopologyStep): boolean => each.kind === "sink" && own.some((topic) => topic === each.topic);
     return steps.filter(writes).map(({ name }) => name);
   }
 
-  #withParents(step: Step): Step {
+  #withParents(step: TopologyStep): TopologyStep {
     const parents = this.#parents.get(step.name) ?? [];
     return step.kind === "processor" || step.kind === "sink" ? { ...step, parents } : step;
   }

@@ -2,7 +2,7 @@
 import type { Topology } from "./topology.ts";
 
 /** Returns the missing topics, without internal ones. */
-export function missingTopics(topology: Topology, isThere: (topic: string) => boolean): string[] {
+export function findMissingTopics(topology: Topology, isThere: (topic: string) => boolean): string[] {
   const read = topology.steps.flatMap((step) => {
     if (step.kind === "global") return [step.topic];
     return step.kind === "source" ? step.topics : [];

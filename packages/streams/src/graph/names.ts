@@ -4,7 +4,7 @@
  */
 
 /** The text before the number in a step's name. */
-export type StepPrefix =
+export type StepNamePrefix =
   | "COGROUPKSTREAM-AGGREGATE-"
   | "COGROUPKSTREAM-MERGE-"
   | "KSTREAM-AGGREGATE-"
@@ -52,12 +52,12 @@ export type StepPrefix =
   | "KTABLE-SUPPRESS-"
   | "KTABLE-TOSTREAM-";
 
-export class Names {
+export class StepNameGenerator {
   #next = 0;
-  readonly #prefixes = new Map<string, StepPrefix>();
+  readonly #prefixes = new Map<string, StepNamePrefix>();
 
   /** Uses up a number even if a name is given. */
-  step(prefix: StepPrefix, given?: string): string {
+  step(prefix: StepNamePrefix, given?: string): string {
     const generated = prefix + this.number();
     const name = given ?? generated;
     this.#prefixes.set(name, prefix);
@@ -65,7 +65,7 @@ export class Names {
   }
 
   /** Returns the prefix that a step without a given name would have. It identifies the kind of step. */
-  prefixOf(step: string): StepPrefix | undefined {
+  prefixOf(step: string): StepNamePrefix | undefined {
     return this.#prefixes.get(step);
   }
 

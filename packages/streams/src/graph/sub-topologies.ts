@@ -3,10 +3,10 @@
  * and only topics connect sub-topologies. They are numbered by their first steps, as in Kafka Streams, because the
  * number is part of the name of each task.
  */
-import { parentsOf, type Step } from "./topology.ts";
+import { parentStepNames, type TopologyStep } from "./topology.ts";
 
 /** The index in the result is the number of the sub-topology. */
-export function subTopologiesOf(steps: readonly Step[]): Step[][] {
+export function subTopologiesOf(steps: readonly TopologyStep[]): TopologyStep[][] {
   /** The sub-topology of each step and store so far, by name. Names of stores begin with `store `. */
   const sets = new Map<string, symbol>();
   for (const step of steps) {
@@ -20,11 +20,11 @@ export function subTopologiesOf(steps: readonly Step[]): Step[][] {
 }
 
 /** Returns false for a global table, which has no tasks. */
-export function hasTasks(steps: readonly Step[]): boolean {
+export function hasTasks(steps: readonly TopologyStep[]): boolean {
   return steps.some((step) => step.kind !== "global");
 }
 
-function neighboursOf(step: Step): string[] {
+function neighboursOf(step: TopologyStep): string[] {
   const stores = step.kind === "processor" ? step.stores.map((store) => `store ${store}`) : [];
-  return [...parentsOf(step), ...stores];
+  return [...parentStepNames(step), ...stores];
 }

@@ -1,24 +1,24 @@
 /** Builds a topology step by step, and refuses what could not run. */
 import assert from "node:assert";
 import { KafkaError, type ValueType } from "@samsa/client";
-import type { CreateOperator } from "../operators/operator.ts";
+import type { OperatorFactory } from "../operators/operator.ts";
 import type { RecordTypes } from "../records/stream-record.ts";
 import { keyValueStore } from "../stores/key-value-store.ts";
 import type { StoreDefinition } from "../stores/store-definition.ts";
-import { Names } from "./names.ts";
+import { StepNameGenerator } from "./names.ts";
 import type {
   CoPartitionedJoin,
-  GlobalSource,
+  GlobalSourceStep,
   RecordPartitioner,
-  Step,
   TimestampExtractor,
   TopicNameExtractor,
   TopicToCreate,
   Topology,
+  TopologyStep,
 } from "./topology.ts";
 
 /** The default types of keys and values. */
-export interface DefaultTypes {
+export interface DefaultRecordTypes {
   readonly key?: ValueType<unknown>;
   readonly value?: ValueType<unknown>;
 }
@@ -35,7 +35,7 @@ export interface StoreSettings {
 }
 
 /** The steps around a repartition topic. */
-export interface Repartition {
+export interface RepartitionNames {
   readonly topic: string;
   readonly filter: string;
   readonly sink: string;
@@ -43,10 +43,10 @@ export interface Repartition {
 }
 
 export class TopologyBuilder implements Topology {
-  readonly names: Names = new Names();
-  readonly defaultTypes: DefaultTypes;
-  readonly steps: Step[] = [];
-  readonly operators: Map<string, CreateOperator> = new Map();
+  readonly names: StepNameGenerator = new StepNameGenerator();
+  readonly defaultTypes: DefaultRecordTypes;
+  readonly steps: TopologyStep[] = [];
+  readonly operators: Map<string, OperatorFactory> = new Map();
   readonly types: Map<string, RecordTypes> = new Map();
   readonly times: Map<string, TimestampExtractor> = new Map();
   readonly starts: Map<string, "latest" | readonly number[]> = new Map();
@@ -62,7 +62,7 @@ export class TopologyBuilder implements Topology {
   readonly coPartitionedJoins: CoPartitionedJoin[] = [];
   readonly sharedSources: Map<string, string> = new Map();
   /** The repartitions that the application has not requested explicitly. */
-  readonly mergeableRepartitions: Repartition[] = [];
+  readonly mergeableRepartitions: RepartitionNames[] = [];
   /** Whether joining a stream with itself needs only one store. */
   hasSingleStoreSelfJoins = false;
   /** Joins that have a result for records without a key. */
@@ -72,7 +72,7 @@ export class TopologyBuilder implements Topology {
   /** The sources that reach a step without a topic in between, by the name of the step. */
   readonly #sources = new Map<string, readonly string[]>();
 
-  constructor(defaultTypes: DefaultTypes = {}) {
+  constructor(defaultTypes: DefaultRecordTypes = {}) {
     this.defaultTypes = defaultTypes;
   }
 
@@ -83,7 +83,7 @@ export class TopologyBuilder implements Topology {
     this.types.set(name, types);
   }
 
-  addGlobalSource(source: Omit<GlobalSource, "kind">, types: RecordTypes): void {
+  addGlobalSource(source: Omit<GlobalSourceStep, "kind">, types: RecordTypes): void {
     const { name, topic, store } = source;
     this.#checkUnread(name, [topic]);
     this.#checkNewStore(store);
@@ -115,7 +115,7 @@ export class TopologyBuilder implements Topology {
     this.#sources.set(step, sources);
   }
 
-  addProcessor(name: string, parents: readonly string[], operator: CreateOperator, ...stores: string[]): void {
+  addProcessor(name: string, parents: readonly string[], operator: OperatorFactory, ...stores: string[]): void {
     const steps = parents.map((parent) => this.sharedSources.get(parent) ?? parent);
     // A stream that is merged with itself has its records only once, as in Kafka Streams.
     this.#add({ kind: "processor", name, parents: [...new Set(steps)], stores }, parents);
@@ -162,7 +162,7 @@ export class TopologyBuilder implements Topology {
 
   #checkUnread(name: string, topics: readonly string[]): void {
     for (const topic of topics) {
-      const isRead = (step: Step): boolean =>
+      const isRead = (step: TopologyStep): boolean =>
         step.kind === "source" ? step.topics.includes(topic) : step.kind === "global" && step.topic === topic;
       const reader = this.steps.find(isRead);
       if (reader !== undefined)
@@ -174,7 +174,7 @@ export class TopologyBuilder implements Topology {
     return [...new Set(steps.flatMap((step) => this.#sources.get(step) ?? []))];
   }
 
-  #add(step: Step, parents: readonly string[] = []): void {
+  #add(step: TopologyStep, parents: readonly string[] = []): void {
     if (this.steps.some(({ name }) => name === step.name))
       throw new KafkaError("BAD_OPTION", `the step name ${step.name} is used twice`);
     this.steps.push(step);

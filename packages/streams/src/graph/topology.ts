@@ -1,16 +1,16 @@
 /** The steps of an application as plain data, with separate tables for their functions. */
 
-import type { CreateOperator } from "../operators/operator.ts";
+import type { OperatorFactory } from "../operators/operator.ts";
 import type { RecordTypes, StreamRecord } from "../records/stream-record.ts";
 import type { StoreDefinition } from "../stores/store-definition.ts";
 
-export interface Source {
+export interface SourceStep {
   readonly kind: "source";
   readonly name: string;
   readonly topics: readonly string[];
 }
 
-export interface Processor {
+export interface ProcessorStep {
   readonly kind: "processor";
   readonly name: string;
   readonly parents: readonly string[];
@@ -18,7 +18,7 @@ export interface Processor {
   readonly stores: readonly string[];
 }
 
-export interface Sink {
+export interface SinkStep {
   readonly kind: "sink";
   readonly name: string;
   readonly parents: readonly string[];
@@ -32,7 +32,7 @@ export type TopicNameExtractor<Key = unknown, Value = unknown> = (record: Stream
  * The topic of a global table. Every instance reads all of its partitions, completely before the first task starts, and
  * then continuously. There are no tasks for it, but it has a number among the sub-topologies.
  */
-export interface GlobalSource {
+export interface GlobalSourceStep {
   readonly kind: "global";
   readonly name: string;
   /** Kafka Streams has a second step that stores the rows. */
@@ -42,7 +42,7 @@ export interface GlobalSource {
   readonly store: string;
 }
 
-export type Step = Source | Processor | Sink | GlobalSource;
+export type TopologyStep = SourceStep | ProcessorStep | SinkStep | GlobalSourceStep;
 
 /** A step that joins records of several sources by key. */
 export interface CoPartitionedJoin {
@@ -75,9 +75,9 @@ export interface TopicToCreate {
 
 export interface Topology {
   /** Each step comes after its parents. */
-  readonly steps: readonly Step[];
+  readonly steps: readonly TopologyStep[];
   /** The function that creates each processor's operator, by the processor's name. */
-  readonly operators: ReadonlyMap<string, CreateOperator>;
+  readonly operators: ReadonlyMap<string, OperatorFactory>;
   /** The types with which each source reads and each sink writes, by its name. */
   readonly types: ReadonlyMap<string, RecordTypes>;
   /** The timestamp extractors, by the name of the source. */
@@ -111,6 +111,6 @@ export interface Topology {
   readonly sharedSources: ReadonlyMap<string, string>;
 }
 
-export function parentsOf(step: Step): readonly string[] {
+export function parentStepNames(step: TopologyStep): readonly string[] {
   return step.kind === "source" || step.kind === "global" ? [] : step.parents;
 }

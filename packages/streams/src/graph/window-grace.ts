@@ -1,5 +1,5 @@
 /** How long the windows of a table accept late records after their end. Their totals are final only after that. */
-import { parentsOf, type Step } from "./topology.ts";
+import { parentStepNames, type TopologyStep } from "./topology.ts";
 import type { TopologyBuilder } from "./topology-builder.ts";
 
 /**
@@ -16,9 +16,9 @@ export function windowGraceMs(topology: TopologyBuilder, name: string): number |
 }
 
 /** Also finds steps before repartition topics. */
-function stepsBefore({ steps, repartitionTopics }: TopologyBuilder, step: Step): readonly string[] {
-  if (step.kind !== "source") return parentsOf(step);
+function stepsBefore({ steps, repartitionTopics }: TopologyBuilder, step: TopologyStep): readonly string[] {
+  if (step.kind !== "source") return parentStepNames(step);
   const topics = step.topics.filter((topic) => repartitionTopics.has(topic));
-  const writes = (each: Step): boolean => each.kind === "sink" && topics.some((topic) => topic === each.topic);
+  const writes = (each: TopologyStep): boolean => each.kind === "sink" && topics.some((topic) => topic === each.topic);
   return steps.filter(writes).map(({ name }) => name);
 }

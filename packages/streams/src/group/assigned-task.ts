@@ -13,7 +13,7 @@ export interface AssignedTask {
 }
 
 /** Returns the name as Kafka Streams writes it: `0_3`. */
-export function taskName({ subtopologyId, partition }: AssignedTask): string {
+export function formatTaskId({ subtopologyId, partition }: AssignedTask): string {
   return `${subtopologyId}_${partition}`;
 }
 
@@ -27,7 +27,7 @@ export interface TaskIdLists {
 }
 
 /** Warm-up tasks are treated as standby tasks, because both copy the stores. */
-export function tasksOf({ activeTasks, standbyTasks, warmupTasks }: TaskIdLists): readonly AssignedTask[] {
+export function tasksFromIdLists({ activeTasks, standbyTasks, warmupTasks }: TaskIdLists): readonly AssignedTask[] {
   const withRole = (role: TaskRole, tasks: TaskList | null): AssignedTask[] =>
     (tasks ?? []).flatMap(({ subtopologyId, partitions }) =>
       partitions.map((partition) => ({ subtopologyId, partition, role })),

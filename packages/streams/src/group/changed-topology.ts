@@ -11,8 +11,8 @@ import type { Logger } from "@samsa/env";
 import type { StreamsGroupDescribeResponseSubtopology } from "@samsa/protocol/messages/streams-group-describe-response";
 import type { StreamsGroupHeartbeatRequestSubtopology } from "@samsa/protocol/messages/streams-group-heartbeat-request";
 
-import { describeGroup } from "./describe-group.ts";
-import { type RenumberedTopic, renumberedTopics } from "./renumbered-topics.ts";
+import { describeStreamsGroup } from "./describe-group.ts";
+import { findRenumberedTopics, type RenumberedTopic } from "./renumbered-topics.ts";
 
 /** The fields of a sub-topology that are in both the members' heartbeats and the description of a group. */
 type Subtopology = Pick<
@@ -38,7 +38,7 @@ export async function updateGroupTopology(
   graph: readonly StreamsGroupHeartbeatRequestSubtopology[],
   { logger, deadline, movedStores, isRefused = false }: AdoptOptions,
 ): Promise<void> {
-  const group = await describeGroup(kafka, groupId, deadline);
+  const group = await describeStreamsGroup(kafka, groupId, deadline);
   const kept = group?.topology?.subtopologies ?? [];
   if (group === undefined || kept.length === 0) return;
   if (comparable(kept) === comparable(graph) && !isRefused) return;
@@ -48,7 +48,7 @@ export async function updateGroupTopology(
       "BAD_OPTION",
       `${change}, but ${group.members.length} of its instances are running with the old topology: stop them first, or use another applicationId`,
     );
-  const taken = renumberedTopics(kept, graph);
+  const taken = findRenumberedTopics(kept, graph);
   if (taken.length > 0 && movedStores === "refuse") throw refusalOf(taken, groupId);
   await deleteOldData(kafka, taken, deadline);
   logger.info(`Since the last start, ${change}`);

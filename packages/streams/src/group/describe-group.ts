@@ -7,12 +7,12 @@ import {
   type StreamsGroupDescribeResponseDescribedGroup,
   streamsGroupDescribeResponse,
 } from "@samsa/protocol/messages/streams-group-describe-response";
-import { type AssignedTask, type TaskIdLists, tasksOf } from "./assigned-task.ts";
+import { type AssignedTask, type TaskIdLists, tasksFromIdLists } from "./assigned-task.ts";
 
 const api = { request: streamsGroupDescribeRequest, response: streamsGroupDescribeResponse };
 
 /** Returns undefined if there is no streams group of that name. */
-export async function describeGroup(
+export async function describeStreamsGroup(
   kafka: Kafka,
   groupId: string,
   deadline: Deadline,
@@ -39,15 +39,15 @@ export async function describeGroup(
  * Returns the tasks that a member will have when others have given them up; undefined if the group has not assigned
  * them yet.
  */
-export async function targetTasks(
+export async function fetchTargetTasks(
   kafka: Kafka,
   { groupId, memberId }: { readonly groupId: string; readonly memberId: string },
   deadline: Deadline,
 ): Promise<readonly AssignedTask[] | undefined> {
-  const group = await describeGroup(kafka, groupId, deadline);
+  const group = await describeStreamsGroup(kafka, groupId, deadline);
   if (group === undefined || group.assignmentEpoch < group.groupEpoch) return undefined;
   const target: TaskIdLists | undefined = group.members.find(
     (member) => member.memberId === memberId,
   )?.targetAssignment;
-  return target && tasksOf(target);
+  return target && tasksFromIdLists(target);
 }

@@ -18,12 +18,12 @@ const passingStatuses: ReadonlySet<number> = new Set([
   groupStatus.missingInternalTopics,
 ]);
 
-export interface GroupStatus {
+export interface StreamsGroupStatus {
   readonly statusCode: number;
   readonly statusDetail: string;
 }
 
-export interface GroupStatusesOptions {
+export interface GroupStatusHandlerOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly applicationId: string;
@@ -33,8 +33,8 @@ export interface GroupStatusesOptions {
   readonly failed: (error: KafkaError) => void;
 }
 
-export class GroupStatuses {
-  readonly #options: GroupStatusesOptions;
+export class GroupStatusHandler {
+  readonly #options: GroupStatusHandlerOptions;
   /** The last reported statuses as JSON, to log only changes. */
   #lastSaid = "";
   /** When topics that the application reads were first reported as missing. */
@@ -42,11 +42,11 @@ export class GroupStatuses {
   /** True if the last response had no status. */
   isQuiet = false;
 
-  constructor(options: GroupStatusesOptions) {
+  constructor(options: GroupStatusHandlerOptions) {
     this.#options = options;
   }
 
-  update(statuses: readonly GroupStatus[], heartbeatIntervalMs: number): void {
+  update(statuses: readonly StreamsGroupStatus[], heartbeatIntervalMs: number): void {
     this.isQuiet = statuses.length === 0;
     this.#checkTopics(statuses, heartbeatIntervalMs);
     const saying = JSON.stringify(statuses);
@@ -55,7 +55,7 @@ export class GroupStatuses {
     for (const status of statuses) this.#heardFirst(status);
   }
 
-  #heardFirst({ statusCode, statusDetail }: GroupStatus): void {
+  #heardFirst({ statusCode, statusDetail }: StreamsGroupStatus): void {
     const { logger, applicationId, mustStop, failed } = this.#options;
     if (statusCode === groupStatus.shutdownApplication) {
       logger.warn("Another instance has requested a shutdown of the application");
@@ -71,7 +71,7 @@ export class GroupStatuses {
    * A topic may be deleted and immediately created again. As in Kafka Streams, a missing topic is an error only after
    * two heartbeats.
    */
-  #checkTopics(statuses: readonly GroupStatus[], heartbeatIntervalMs: number): void {
+  #checkTopics(statuses: readonly StreamsGroupStatus[], heartbeatIntervalMs: number): void {
     const missing = statuses.find(({ statusCode }) => statusCode === groupStatus.missingSourceTopics);
     const nowMs = this.#options.clock.monotonicMs();
     if (missing === undefined) this.#missingSinceMs = undefined;

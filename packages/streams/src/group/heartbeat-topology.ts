@@ -4,9 +4,9 @@
  */
 import type { StreamsGroupHeartbeatRequestSubtopology } from "@samsa/protocol/messages/streams-group-heartbeat-request";
 import { coPartitionGroups } from "../graph/co-partitioning.ts";
-import { type InternalTopic, internalTopicsOf, topicFor } from "../graph/internal-topics.ts";
+import { type InternalTopic, internalTopicsOf, resolveTopicName } from "../graph/internal-topics.ts";
 import { hasTasks, subTopologiesOf } from "../graph/sub-topologies.ts";
-import type { Step, Topology } from "../graph/topology.ts";
+import type { Topology, TopologyStep } from "../graph/topology.ts";
 
 /** Stands for the default of the group or the broker. */
 const defaultReplication = -1;
@@ -15,7 +15,7 @@ const defaultReplication = -1;
  * Every list is sorted, because the broker compares the topologies of all members field by field, including members in
  * Java.
  */
-export function heartbeatTopology(
+export function topologyForHeartbeat(
   topology: Topology,
   applicationId: string,
 ): StreamsGroupHeartbeatRequestSubtopology[] {
@@ -27,10 +27,10 @@ export function heartbeatTopology(
 function subtopology(
   topology: Topology,
   applicationId: string,
-  steps: readonly Step[],
+  steps: readonly TopologyStep[],
   subtopologyId: string,
 ): StreamsGroupHeartbeatRequestSubtopology {
-  const nameOf = (topic: string): string => topicFor(topology, applicationId, topic);
+  const nameOf = (topic: string): string => resolveTopicName(topology, applicationId, topic);
   const isInternal = (topic: string): boolean => topology.repartitionTopics.has(topic);
   const read = steps.flatMap((step) => (step.kind === "source" ? step.topics : []));
   const written = steps.flatMap((step) => (step.kind === "sink" && typeof step.topic === "string" ? [step.topic] : []));

@@ -5,9 +5,9 @@
 import { KafkaError } from "@samsa/client";
 import { type Cluster, partitionOfKey } from "@samsa/client/internals";
 import type { StreamsGroupHeartbeatResponseEndpointToPartitions } from "@samsa/protocol/messages/streams-group-heartbeat-response";
-import { topicFor } from "../graph/internal-topics.ts";
-import { parentsOf, type Topology } from "../graph/topology.ts";
-import { toBytes } from "../records/record-bytes.ts";
+import { resolveTopicName } from "../graph/internal-topics.ts";
+import { parentStepNames, type Topology } from "../graph/topology.ts";
+import { serializeValue } from "../records/record-bytes.ts";
 import type { View } from "../runtime/queries.ts";
 
 export class KeyLocator {
@@ -45,7 +45,7 @@ export class KeyLocator {
     const { definition, topic } = this.#origin(view);
     const partitions = this.#cluster.metadata.topics.get(topic)?.partitions ?? [];
     if (key === undefined || partitions.length === 0) return [...partitions.keys()];
-    const bytes = toBytes(definition.key, key, () => `a key of the store ${view.store}`);
+    const bytes = serializeValue(definition.key, key, () => `a key of the store ${view.store}`);
     // All windows of a key are in the same partition.
     return [partitionOfKey(bytes.subarray(0, definition.groupBytes(bytes)), partitions.length)];
   }
@@ -65,9 +65,9 @@ export class KeyLocator {
     const { steps } = this.#topology;
     const before = steps.filter((step) => step.kind === "processor" && step.stores.includes(store));
     for (const step of before) {
-      if (step.kind === "source") return topicFor(this.#topology, this.#applicationId, step.topics[0] ?? "");
+      if (step.kind === "source") return resolveTopicName(this.#topology, this.#applicationId, step.topics[0] ?? "");
       // This list grows during the iteration, because parents are added after their children.
-      before.push(...steps.filter(({ name }) => parentsOf(step).includes(name)));
+      before.push(...steps.filter(({ name }) => parentStepNames(step).includes(name)));
     }
     return undefined;
   }

@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { text } from "@samsa/client";
 import { Builder, type Table } from "../index.ts";
-import { heartbeatTopology } from "./heartbeat-topology.ts";
-import { renumberedTopics } from "./renumbered-topics.ts";
+import { topologyForHeartbeat } from "./heartbeat-topology.ts";
+import { findRenumberedTopics } from "./renumbered-topics.ts";
 
 type Step = (builder: Builder<string, string>, topic: string) => unknown;
 
@@ -35,22 +35,26 @@ const steps: Record<string, Step> = {
 function graphOf(step: Step, ...topics: string[]) {
   const builder = new Builder({ key: text, value: text });
   for (const topic of topics) step(builder, topic);
-  return heartbeatTopology(builder.topology, "app");
+  return topologyForHeartbeat(builder.topology, "app");
 }
 
 for (const [name, step] of Object.entries(steps)) {
   test(`an internal ${name} whose generated name has a new number is detected`, () => {
     const before = graphOf(step, "clicks", "orders");
-    assert.deepEqual(renumberedTopics(before, graphOf(step, "clicks", "orders")), []);
+    assert.deepEqual(findRenumberedTopics(before, graphOf(step, "clicks", "orders")), []);
     assert.deepEqual(
-      renumberedTopics(before, graphOf(step, "clicks", "orders", "payments")),
+      findRenumberedTopics(before, graphOf(step, "clicks", "orders", "payments")),
       [],
       "one more behind them",
     );
-    const taken = renumberedTopics(before, graphOf(step, "payments", "clicks", "orders"));
+    const taken = findRenumberedTopics(before, graphOf(step, "payments", "clicks", "orders"));
     assert(taken.some(({ before: oldName }) => oldName !== undefined));
     assert(taken.some(({ before: oldName }) => oldName === undefined));
-    assert.notDeepEqual(renumberedTopics(before, graphOf(step, "payments", "orders")), [], "another one in its place");
+    assert.notDeepEqual(
+      findRenumberedTopics(before, graphOf(step, "payments", "orders")),
+      [],
+      "another one in its place",
+    );
   });
 }
 
@@ -58,7 +62,7 @@ test("an additional internal topic of the same step is not reported as renumbere
   const count = (...topics: string[]) => {
     const builder = new Builder({ key: text, value: text });
     builder.stream(topics).groupByKey().count();
-    return heartbeatTopology(builder.topology, "app");
+    return topologyForHeartbeat(builder.topology, "app");
   };
-  assert.deepEqual(renumberedTopics(count("clicks"), count("clicks", "orders")), []);
+  assert.deepEqual(findRenumberedTopics(count("clicks"), count("clicks", "orders")), []);
 });

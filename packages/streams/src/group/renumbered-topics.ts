@@ -36,7 +36,7 @@ interface NumberedTopic {
 
 const number = /-\d{10}(?=-)/;
 
-export function renumberedTopics(before: readonly Subtopology[], now: readonly Subtopology[]): RenumberedTopic[] {
+export function findRenumberedTopics(before: readonly Subtopology[], now: readonly Subtopology[]): RenumberedTopic[] {
   const old = new Map(numberedTopics(before).map((topic) => [topic.name, topic]));
   const current = numberedTopics(now);
   const isUnmoved = ({ name, kind }: NumberedTopic): boolean => old.get(name)?.kind === kind;

@@ -16,8 +16,8 @@ import {
   type StreamsGroupHeartbeatResponseEndpointToPartitions,
   streamsGroupHeartbeatResponse,
 } from "@samsa/protocol/messages/streams-group-heartbeat-response";
-import { type AssignedTask, type TaskRole, taskName, tasksOf } from "./assigned-task.ts";
-import type { GroupStatus } from "./group-statuses.ts";
+import { type AssignedTask, formatTaskId, type TaskRole, tasksFromIdLists } from "./assigned-task.ts";
+import type { StreamsGroupStatus } from "./group-statuses.ts";
 
 /**
  * The heartbeat interval while a member has no tasks or the group reports a status. With the broker's interval of five
@@ -41,7 +41,7 @@ export interface StreamsMembershipOptions {
   readonly rebalanceTimeoutMs: number;
   readonly graph: readonly StreamsGroupHeartbeatRequestSubtopology[];
   /** Called for each response, with the current statuses of the group and the broker's heartbeat interval. */
-  readonly heartbeatReceived: (statuses: readonly GroupStatus[], heartbeatIntervalMs: number) => void;
+  readonly heartbeatReceived: (statuses: readonly StreamsGroupStatus[], heartbeatIntervalMs: number) => void;
   /** The endpoint for queries of this instance's rows. */
   readonly endpoint: { readonly host: string; readonly port: number } | undefined;
   /** Called with the partitions of each instance's endpoint. */
@@ -55,9 +55,9 @@ export interface StreamsMembershipOptions {
   readonly mustStopAll: () => boolean;
 }
 
-export function streamsMembership(options: StreamsMembershipOptions): HeartbeatMembership<AssignedTask> {
+export function createStreamsMembership(options: StreamsMembershipOptions): HeartbeatMembership<AssignedTask> {
   const { cluster, logger, applicationId: groupId, heartbeatReceived } = options;
-  let statuses: readonly GroupStatus[] = [];
+  let statuses: readonly StreamsGroupStatus[] = [];
   let hasTasks = false;
   let endpointsEpoch = -1;
   let hurriedResponses = 0;
@@ -68,7 +68,7 @@ export function streamsMembership(options: StreamsMembershipOptions): HeartbeatM
     logger,
     groupId,
     instanceId: undefined,
-    nameOf: (task) => `${task.role} ${taskName(task)}`,
+    nameOf: (task) => `${task.role} ${formatTaskId(task)}`,
     waitsFor({ code }) {
       // A closed application that used the classic protocol remains a member until its session expires.
       if (code !== "GROUP_ID_NOT_FOUND") return false;
@@ -153,5 +153,5 @@ function assignmentOf({
   warmupTasks,
 }: StreamsGroupHeartbeatResponse): readonly AssignedTask[] | null {
   if (activeTasks === null && standbyTasks === null && warmupTasks === null) return null;
-  return tasksOf({ activeTasks, standbyTasks, warmupTasks });
+  return tasksFromIdLists({ activeTasks, standbyTasks, warmupTasks });
 }

@@ -5,12 +5,12 @@ const bucketsMin = 16;
 const loadFactor = 0.75;
 
 /** `spare` is 1 for a copy of a collection, which has room for one more element. */
-export function inHashOrder(texts: readonly string[], spare: 0 | 1): string[] {
+export function sortInJavaHashOrder(texts: readonly string[], spare: 0 | 1): string[] {
   return sorted(texts, hashOf, texts.length + spare);
 }
 
 /** The order of a set of sets. It was created from a collection of `copied` sets, some of them duplicates. */
-export function setsInHashOrder(sets: readonly (readonly string[])[], copied: number): (readonly string[])[] {
+export function sortSetsInJavaHashOrder(sets: readonly (readonly string[])[], copied: number): (readonly string[])[] {
   const hashOfSet = (set: readonly string[]): number => set.reduce((sum, text) => (sum + hashOf(text)) | 0, 0);
   return sorted(sets, hashOfSet, copied + 1);
 }

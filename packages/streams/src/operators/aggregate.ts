@@ -1,8 +1,8 @@
 /** One total for each key, updated by each of its records: count, reduce and aggregate. */
-import { synchronous } from "../checks/synchronous.ts";
-import type { Change } from "../records/stream-record.ts";
+import { requireSynchronous } from "../checks/synchronous.ts";
+import type { RowChange } from "../records/stream-record.ts";
 import type { KeyValueStore } from "../stores/key-value-store.ts";
-import type { CreateOperator } from "./operator.ts";
+import type { OperatorFactory } from "./operator.ts";
 
 export interface Aggregation<Key, Value, Total> {
   readonly store: string;
@@ -23,20 +23,23 @@ export const countAggregator: Aggregator<unknown, unknown, number> = {
 export function reduceAggregator<Value>(
   combine: (total: Value, value: Value) => Value,
 ): Aggregator<unknown, Value, Value> {
-  return { initial: () => null, add: (total, next) => (total === null ? next : synchronous(combine(total, next))) };
+  return {
+    initial: () => null,
+    add: (total, next) => (total === null ? next : requireSynchronous(combine(total, next))),
+  };
 }
 
 export function customAggregator<Key, Value, Total>(
   initial: () => Total,
   add: (total: Total, value: Value, key: Key) => Total,
 ): Aggregator<Key, Value, Total> {
-  const first = (): Total => synchronous(initial());
-  return { initial: first, add: (total, value, key) => synchronous(add(total ?? first(), value, key)) };
+  const first = (): Total => requireSynchronous(initial());
+  return { initial: first, add: (total, value, key) => requireSynchronous(add(total ?? first(), value, key)) };
 }
 
-export function aggregate<Key, Value, Total>(
+export function aggregateOperator<Key, Value, Total>(
   aggregation: Aggregation<Key, Value, Total>,
-): CreateOperator<Key | null, Value | null> {
+): OperatorFactory<Key | null, Value | null> {
   return ({ forward, skip, store }) => {
     const totals = store<KeyValueStore<Key, Total>>(aggregation.store);
     return {
@@ -52,7 +55,7 @@ export function aggregate<Key, Value, Total>(
         const previous = typeof before === "object" ? (totals.get(key)?.value ?? aggregation.initial()) : before;
         // A deleted total has no timestamp of its own. The changelog shows when it was deleted.
         totals.put(key, total, total === null ? record.timestamp : timestamp);
-        const change: Change<Total> = { value: total, old: previous };
+        const change: RowChange<Total> = { value: total, old: previous };
         forward({ ...record, value: change, timestamp });
       },
     };

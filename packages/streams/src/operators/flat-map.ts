@@ -1,13 +1,13 @@
 /** Forwards any number of results for each record. They are taken one by one, so a generator's need not fit into memory. */
-import { synchronousItems } from "../checks/synchronous.ts";
+import { requireSynchronousItems } from "../checks/synchronous.ts";
 import type { StreamRecord } from "../records/stream-record.ts";
-import type { CreateOperator } from "./operator.ts";
+import type { OperatorFactory } from "./operator.ts";
 import { SuspendedStepCalls } from "./suspended-step-calls.ts";
 
-export function flatMap<Key, Value, Item>(
+export function flatMapOperator<Key, Value, Item>(
   map: (value: Value, key: Key) => Iterable<Item>,
   resultOf: (record: StreamRecord<Key, Value>, item: Item) => StreamRecord,
-): CreateOperator<Key, Value> {
+): OperatorFactory<Key, Value> {
   return (context) => {
     const calls = new SuspendedStepCalls(context);
     const forwardAll = (record: StreamRecord<Key, Value>, items: Iterator<Item>): void => {
@@ -25,7 +25,7 @@ export function flatMap<Key, Value, Item>(
       }
     };
     const process = (record: StreamRecord<Key, Value>): void =>
-      forwardAll(record, iteratorOf(synchronousItems(map(record.value, record.key))));
+      forwardAll(record, iteratorOf(requireSynchronousItems(map(record.value, record.key))));
     return {
       get isFull() {
         return calls.isBlocked;

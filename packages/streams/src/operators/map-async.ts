@@ -1,11 +1,11 @@
 /** Maps the values of a stream with an asynchronous function, such as a call of another service. */
 import type { ValueType } from "@samsa/client";
 import { Deadline } from "@samsa/client/internals";
-import { serializeOrThrow } from "../records/record-bytes.ts";
+import { serializeWithOriginalError } from "../records/record-bytes.ts";
 import { KeyOrderedCalls } from "./key-ordered-calls.ts";
-import type { CreateOperator } from "./operator.ts";
+import type { OperatorFactory } from "./operator.ts";
 
-export interface AsyncMapping<Key, Value, Result> {
+export interface MapAsyncOperatorOptions<Key, Value, Result> {
   readonly map: (value: Value, key: Key, context: { readonly signal: AbortSignal }) => Promise<Result>;
   /** The maximum number of concurrent calls. */
   readonly concurrency: number;
@@ -18,12 +18,12 @@ export interface AsyncMapping<Key, Value, Result> {
 /** For each concurrent call this many records are taken, so that some are always waiting. */
 const takenPerCall = 2;
 
-export function mapAsync<Key, Value, Result>({
+export function mapAsyncOperator<Key, Value, Result>({
   map,
   concurrency,
   timeoutMs,
   keyType,
-}: AsyncMapping<Key, Value, Result>): CreateOperator<Key, Value> {
+}: MapAsyncOperatorOptions<Key, Value, Result>): OperatorFactory<Key, Value> {
   return ({ forward, hold, bindRecord, clock, callMsMax }) => {
     const limit = timeoutMs > callMsMax ? "transactionTimeoutMs" : "timeoutMs";
     const calls = new KeyOrderedCalls(concurrency);
@@ -33,7 +33,7 @@ export function mapAsync<Key, Value, Result>({
       },
       process(record) {
         const { key, value } = record;
-        const id = key === null ? null : serializeOrThrow(keyType, key).toString("latin1");
+        const id = key === null ? null : serializeWithOriginalError(keyType, key).toString("latin1");
         const resume = hold();
         // A call that had to wait starts in the asynchronous context of another record.
         const inRecord = bindRecord();

@@ -32,6 +32,6 @@ export class ObservedStreamTime {
 }
 
 /** Whether the committed time of this name comes from an `ObservedStreamTime`. */
-export function isObservedStreamTime(name: string): boolean {
+export function isObservedStreamTimeName(name: string): boolean {
   return name.endsWith(ending);
 }

@@ -83,4 +83,4 @@ export interface OperatorContext {
 export class OperatorStartError extends Error {}
 
 /** Creates the operator of a step. Each task has its own operators. */
-export type CreateOperator<Key = unknown, Value = unknown> = (context: OperatorContext) => Operator<Key, Value>;
+export type OperatorFactory<Key = unknown, Value = unknown> = (context: OperatorContext) => Operator<Key, Value>;

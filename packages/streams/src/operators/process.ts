@@ -2,12 +2,12 @@
 import { KafkaError } from "@samsa/client";
 import type { Timer } from "@samsa/env";
 import type { HeaderToWrite } from "@samsa/protocol/records";
-import { synchronous } from "../checks/synchronous.ts";
+import { requireSynchronous } from "../checks/synchronous.ts";
 import { checkWholeNumbers } from "../checks/whole-numbers.ts";
 import type { StreamRecord } from "../records/stream-record.ts";
 import {
-  type CreateOperator,
   type OperatorContext,
+  type OperatorFactory,
   OperatorStartError,
   type Origin,
   type TimerOptions,
@@ -70,10 +70,10 @@ export interface ProcessorContext<Out> {
 export type RecordContext<Key, Value> = ProcessorContext<RecordToForward<Key, Value>>;
 export type ValueContext<Value> = ProcessorContext<ValueToForward<Value>>;
 
-export function runProcessor<Key, Value, Out extends ForwardedRecord>(
+export function customProcessorOperator<Key, Value, Out extends ForwardedRecord>(
   create: () => Processor<Key, Value, ProcessorContext<Out>>,
   stores: readonly StoreHandle<unknown>[] = [],
-): CreateOperator<Key, Value> {
+): OperatorFactory<Key, Value> {
   const [one, other] = [create(), create()];
   if (one === other)
     throw new KafkaError(
@@ -82,7 +82,7 @@ export function runProcessor<Key, Value, Out extends ForwardedRecord>(
     );
   return (context) => {
     const calls = new ProcessorCallQueue(context);
-    const processor = synchronous(create());
+    const processor = requireSynchronous(create());
     const own = processorContext<Out>(context, stores, calls);
     return {
       get isFull() {

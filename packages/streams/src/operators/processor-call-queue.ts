@@ -1,7 +1,7 @@
 /** Runs the functions of one processor, one after the other, and knows the record that they work on. */
 import { KafkaError } from "@samsa/client";
 import { isPromise } from "../checks/synchronous.ts";
-import { wholeTimestamp } from "../checks/timestamps.ts";
+import { floorTimestamp } from "../checks/timestamps.ts";
 import type { StreamRecord } from "../records/stream-record.ts";
 import type { OperatorContext, Origin } from "./operator.ts";
 import { SuspendedStepCalls } from "./suspended-step-calls.ts";
@@ -68,7 +68,7 @@ export class ProcessorCallQueue {
         `forward() needs an explicit key when no input record is being processed${hint}`,
       );
     }
-    const record = { key, value, timestamp: wholeTimestamp(timestamp ?? given.timestamp), headers };
+    const record = { key, value, timestamp: floorTimestamp(timestamp ?? given.timestamp), headers };
     const send = (): void => (to === undefined ? context.forward(record) : context.forwardTo(to, record));
     if (this.#given === undefined) context.defer(send);
     else if (this.#awaited === undefined) send();

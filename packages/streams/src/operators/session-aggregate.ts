@@ -1,12 +1,12 @@
 /** One total for each session of a key. A session is a window that grows while records arrive. */
 
-import type { Change } from "../records/stream-record.ts";
+import type { RowChange } from "../records/stream-record.ts";
 import type { Windowed, WindowStore } from "../stores/window-store.ts";
 import type { Aggregation } from "./aggregate.ts";
 import { ObservedStreamTime } from "./observed-stream-time.ts";
-import type { CreateOperator } from "./operator.ts";
-import { sessionRows } from "./tables/table-rows.ts";
-import { type Emit, windowOutput } from "./window-output.ts";
+import type { OperatorFactory } from "./operator.ts";
+import { sessionTableRows } from "./tables/table-rows.ts";
+import { createWindowResultEmitter, type EmitStrategy } from "./window-output.ts";
 
 export interface SessionWindows {
   readonly gapMs: number;
@@ -22,18 +22,22 @@ export interface SessionAggregation<Key, Value, Total> extends Aggregation<Key, 
   readonly merge: (total: Total | null, next: Total, key: Key) => Total;
 }
 
-export function sessionAggregate<Key, Value, Total>(
+export function sessionAggregateOperator<Key, Value, Total>(
   { gapMs, graceMs }: SessionWindows,
   { store: storeName, initial, add, merge }: SessionAggregation<Key, Value, Total>,
-  emit: Emit,
-): CreateOperator<Key | null, Value> {
+  emit: EmitStrategy,
+): OperatorFactory<Key | null, Value> {
   return (context) => {
     const { skip, store } = context;
     const totals = store<WindowStore<Key, Total>>(storeName);
-    const output = windowOutput(emit, context, { store: storeName, rows: sessionRows(storeName), includesEnd: true });
+    const output = createWindowResultEmitter(emit, context, {
+      store: storeName,
+      rows: sessionTableRows(storeName),
+      includesEnd: true,
+    });
     const observed = new ObservedStreamTime(context, storeName);
     /** Sessions are emitted with their end as the timestamp, without the headers of the record. */
-    const emitTotal = (key: Windowed<Key>, change: Change<Total>, isNew: boolean): void =>
+    const emitTotal = (key: Windowed<Key>, change: RowChange<Total>, isNew: boolean): void =>
       output.update({ key, value: change, timestamp: key.endMs, headers: [] }, isNew);
     return {
       start: () => output.start(),

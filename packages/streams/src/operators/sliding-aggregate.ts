@@ -4,14 +4,14 @@
  * together.
  */
 
-import type { Change, StreamRecord } from "../records/stream-record.ts";
+import type { RowChange, StreamRecord } from "../records/stream-record.ts";
 import type { ValueAndTimestamp } from "../stores/key-value-store.ts";
 import type { Windowed, WindowStore } from "../stores/window-store.ts";
 import type { Aggregation } from "./aggregate.ts";
 import { ObservedStreamTime } from "./observed-stream-time.ts";
-import type { CreateOperator, Operator, OperatorContext } from "./operator.ts";
-import { windowRows } from "./tables/table-rows.ts";
-import { type Emit, type WindowOutput, windowOutput } from "./window-output.ts";
+import type { Operator, OperatorContext, OperatorFactory } from "./operator.ts";
+import { windowTableRows } from "./tables/table-rows.ts";
+import { createWindowResultEmitter, type EmitStrategy, type WindowResultEmitter } from "./window-output.ts";
 
 export interface SlidingWindows {
   /** The maximum time between the first and the last record of a window. */
@@ -20,14 +20,14 @@ export interface SlidingWindows {
   readonly graceMs: number;
 }
 
-export function slidingAggregate<Key, Value, Total>(
+export function slidingAggregateOperator<Key, Value, Total>(
   windows: SlidingWindows,
   aggregation: Aggregation<Key, Value, Total>,
-  emit: Emit,
-): CreateOperator<Key | null, Value | null> {
+  emit: EmitStrategy,
+): OperatorFactory<Key | null, Value | null> {
   return (context) => {
-    const rows = windowRows<Key, Total>(aggregation.store);
-    const output = windowOutput(emit, context, { store: aggregation.store, rows, includesEnd: true });
+    const rows = windowTableRows<Key, Total>(aggregation.store);
+    const output = createWindowResultEmitter(emit, context, { store: aggregation.store, rows, includesEnd: true });
     return new SlidingAggregate(windows, aggregation, context, output);
   };
 }
@@ -37,14 +37,14 @@ class SlidingAggregate<Key, Value, Total> implements Operator<Key | null, Value 
   readonly #aggregation: Aggregation<Key, Value, Total>;
   readonly #context: OperatorContext;
   readonly #aggregates: WindowStore<Key, Total>;
-  readonly #output: WindowOutput<Key, Total>;
+  readonly #output: WindowResultEmitter<Key, Total>;
   readonly #observed: ObservedStreamTime;
 
   constructor(
     windows: SlidingWindows,
     aggregation: Aggregation<Key, Value, Total>,
     context: OperatorContext,
-    output: WindowOutput<Key, Total>,
+    output: WindowResultEmitter<Key, Total>,
   ) {
     this.#windows = windows;
     this.#aggregation = aggregation;
@@ -153,7 +153,7 @@ class SlidingAggregate<Key, Value, Total> implements Operator<Key | null, Value 
 
   #setTotal(
     startMs: number,
-    change: Change<Total>,
+    change: RowChange<Total>,
     timestamp: number,
     record: StreamRecord<Key, Value>,
     isNew: boolean,

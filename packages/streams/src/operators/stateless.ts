@@ -1,53 +1,53 @@
 /** Steps of a stream without state. */
-import { isPromise, synchronous } from "../checks/synchronous.ts";
+import { isPromise, requireSynchronous } from "../checks/synchronous.ts";
 import type { StreamRecord } from "../records/stream-record.ts";
-import type { CreateOperator } from "./operator.ts";
+import type { OperatorFactory } from "./operator.ts";
 import { SuspendedStepCalls } from "./suspended-step-calls.ts";
 
-export function filter<Key, Value>(test: (value: Value, key: Key) => boolean): CreateOperator<Key, Value> {
+export function filterOperator<Key, Value>(test: (value: Value, key: Key) => boolean): OperatorFactory<Key, Value> {
   return ({ forward }) => ({
     process(record) {
-      if (synchronous(test(record.value, record.key))) forward(record);
+      if (requireSynchronous(test(record.value, record.key))) forward(record);
     },
   });
 }
 
-export function mapValues<Key, Value>(map: (value: Value, key: Key) => unknown): CreateOperator<Key, Value> {
+export function mapValuesOperator<Key, Value>(map: (value: Value, key: Key) => unknown): OperatorFactory<Key, Value> {
   return ({ forward }) => ({
     process(record) {
-      forward({ ...record, value: synchronous(map(record.value, record.key)) });
+      forward({ ...record, value: requireSynchronous(map(record.value, record.key)) });
     },
   });
 }
 
-export function rekey<Key, Value>(by: (value: Value, key: Key) => unknown): CreateOperator<Key, Value> {
+export function selectKeyOperator<Key, Value>(by: (value: Value, key: Key) => unknown): OperatorFactory<Key, Value> {
   return ({ forward }) => ({
     process(record) {
-      forward({ ...record, key: synchronous(by(record.value, record.key)) });
+      forward({ ...record, key: requireSynchronous(by(record.value, record.key)) });
     },
   });
 }
 
-export function mapEntries<Key, Value>(
+export function mapKeyValueOperator<Key, Value>(
   map: (value: Value, key: Key) => readonly [unknown, unknown],
-): CreateOperator<Key, Value> {
+): OperatorFactory<Key, Value> {
   return ({ forward }) => ({
     process(record) {
-      forward(withKeyAndValue(record, synchronous(map(record.value, record.key))));
+      forward(recordWithKeyAndValue(record, requireSynchronous(map(record.value, record.key))));
     },
   });
 }
 
-export function withKeyAndValue(record: StreamRecord, [key, value]: readonly [unknown, unknown]): StreamRecord {
-  return { ...record, key: synchronous(key), value: synchronous(value) };
+export function recordWithKeyAndValue(record: StreamRecord, [key, value]: readonly [unknown, unknown]): StreamRecord {
+  return { ...record, key: requireSynchronous(key), value: requireSynchronous(value) };
 }
 
-export function withValue(record: StreamRecord, value: unknown): StreamRecord {
-  return { ...record, value: synchronous(value) };
+export function recordWithValue(record: StreamRecord, value: unknown): StreamRecord {
+  return { ...record, value: requireSynchronous(value) };
 }
 
 /** Forwards the record when `look` has ended. `forEach` is the same step without children. */
-export function peek<Key, Value>(look: (value: Value, key: Key) => unknown): CreateOperator<Key, Value> {
+export function peekOperator<Key, Value>(look: (value: Value, key: Key) => unknown): OperatorFactory<Key, Value> {
   return (context) => {
     const calls = new SuspendedStepCalls(context);
     const process = (record: StreamRecord<Key, Value>): void => {
@@ -65,7 +65,7 @@ export function peek<Key, Value>(look: (value: Value, key: Key) => unknown): Cre
   };
 }
 
-export function print(label: string | undefined): CreateOperator {
+export function printOperator(label: string | undefined): OperatorFactory {
   return ({ print: log }) => ({
     process({ key, value }) {
       log(`${textOf(key)}, ${textOf(value)}`, label);
@@ -77,21 +77,24 @@ function textOf(value: unknown): string {
   return typeof value === "object" ? JSON.stringify(value) : String(value);
 }
 
-export function passThrough(): CreateOperator {
+export function passThroughOperator(): OperatorFactory {
   return ({ forward }) => ({ process: forward });
 }
 
-export interface Branch<Key, Value> {
+export interface StreamBranch<Key, Value> {
   /** The child step that gets its records. */
   readonly step: string;
   readonly test: (value: Value, key: Key) => boolean;
 }
 
 /** Forwards a record to the first branch that accepts it. */
-export function branch<Key, Value>(branches: readonly Branch<Key, Value>[], rest: string): CreateOperator<Key, Value> {
+export function branchOperator<Key, Value>(
+  branches: readonly StreamBranch<Key, Value>[],
+  rest: string,
+): OperatorFactory<Key, Value> {
   return ({ forwardTo }) => ({
     process(record) {
-      const taker = branches.find(({ test }) => synchronous(test(record.value, record.key)));
+      const taker = branches.find(({ test }) => requireSynchronous(test(record.value, record.key)));
       forwardTo(taker?.step ?? rest, record);
     },
   });

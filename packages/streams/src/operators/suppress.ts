@@ -1,12 +1,12 @@
 /** Buffers the changes of a table, so that later steps see fewer of them: only the last one of a window or a period. */
 import { KafkaError } from "@samsa/client";
-import type { Change, StreamRecord } from "../records/stream-record.ts";
+import type { RowChange, StreamRecord } from "../records/stream-record.ts";
 import type { SuppressBuffer, SuppressedChange } from "../stores/suppress-buffer.ts";
 import { ObservedStreamTime } from "./observed-stream-time.ts";
-import type { CreateOperator, Origin } from "./operator.ts";
+import type { OperatorFactory, Origin } from "./operator.ts";
 import type { RowLookup, TableRows } from "./tables/table-rows.ts";
 
-export interface Suppression<Key> {
+export interface SuppressOperatorOptions<Key> {
   readonly store: string;
   /** A change is emitted when stream time is `delayMs` past this time. */
   readonly timeOf: (record: StreamRecord<Key>) => number;
@@ -21,7 +21,9 @@ export interface Suppression<Key> {
 /** The origin of changes that come from a timer. */
 const nowhere: Origin = { topic: "", partition: -1, offset: -1 };
 
-export function suppress<Key, Value>(suppression: Suppression<Key>): CreateOperator<Key, Change<Value>> {
+export function suppressOperator<Key, Value>(
+  suppression: SuppressOperatorOptions<Key>,
+): OperatorFactory<Key, RowChange<Value>> {
   const { timeOf, delayMs, emitsDeletions, maxRecords, maxBytes, whenFull } = suppression;
   return (context) => {
     const held = context.store<SuppressBuffer<Key, Value>>(suppression.store);

@@ -8,7 +8,7 @@ import { Deadline } from "@samsa/client/internals";
 import type { OperatorContext } from "./operator.ts";
 
 /** The default of Kafka's `max.poll.interval.ms`. */
-export const callTimeoutMs = 300_000;
+export const asyncCallTimeoutMs = 300_000;
 
 export class SuspendedStepCalls {
   readonly #context: OperatorContext;
@@ -56,8 +56,8 @@ export class SuspendedStepCalls {
   limited(call: PromiseLike<unknown>): Promise<unknown> {
     const { clock, callMsMax } = this.#context;
     this.#closing ??= new AbortController();
-    const deadline = new Deadline(clock, Math.min(callTimeoutMs, callMsMax), this.#closing.signal);
-    const limit = callMsMax < callTimeoutMs ? "transactionTimeoutMs: " : "";
+    const deadline = new Deadline(clock, Math.min(asyncCallTimeoutMs, callMsMax), this.#closing.signal);
+    const limit = callMsMax < asyncCallTimeoutMs ? "transactionTimeoutMs: " : "";
     return deadline.within(Promise.resolve(call), `${limit}the call did not end`);
   }
 

@@ -1,15 +1,15 @@
 /** One total for each key and time window: count, reduce and aggregate in tumbling and hopping windows. */
 
-import type { Change } from "../records/stream-record.ts";
+import type { RowChange } from "../records/stream-record.ts";
 import type { Windowed, WindowStore } from "../stores/window-store.ts";
 import type { Aggregation } from "./aggregate.ts";
 import { ObservedStreamTime } from "./observed-stream-time.ts";
-import type { CreateOperator } from "./operator.ts";
-import { windowRows } from "./tables/table-rows.ts";
-import { type Emit, windowOutput } from "./window-output.ts";
+import type { OperatorFactory } from "./operator.ts";
+import { windowTableRows } from "./tables/table-rows.ts";
+import { createWindowResultEmitter, type EmitStrategy } from "./window-output.ts";
 
 /** The end of a window that never closes. */
-export const endOfTimeMs: number = Number.MAX_SAFE_INTEGER;
+export const unlimitedWindowEndMs: number = Number.MAX_SAFE_INTEGER;
 
 /** Windows of a fixed size that start every `advanceMs`. The end is exclusive. */
 export interface TimeWindows {
@@ -21,16 +21,16 @@ export interface TimeWindows {
   readonly graceMs: number;
 }
 
-export function windowAggregate<Key, Value, Total>(
+export function windowAggregateOperator<Key, Value, Total>(
   { startMs: beginMs = 0, sizeMs, advanceMs, graceMs }: TimeWindows,
   aggregation: Aggregation<Key, Value, Total>,
-  emit: Emit,
-): CreateOperator<Key | null, Value> {
+  emit: EmitStrategy,
+): OperatorFactory<Key | null, Value> {
   return (context) => {
     const { skip, store } = context;
     const totals = store<WindowStore<Key, Total>>(aggregation.store);
-    const rows = windowRows<Key, Total>(aggregation.store);
-    const output = windowOutput(emit, context, { store: aggregation.store, rows, includesEnd: false });
+    const rows = windowTableRows<Key, Total>(aggregation.store);
+    const output = createWindowResultEmitter(emit, context, { store: aggregation.store, rows, includesEnd: false });
     const observed = new ObservedStreamTime(context, aggregation.store);
     return {
       start: () => output.start(),
@@ -56,7 +56,7 @@ export function windowAggregate<Key, Value, Total>(
           // Read the total again, because `add` may have changed it in place.
           const previous = totals.get(window)?.value ?? aggregation.initial();
           totals.put(window, total, total === null ? time : timestamp);
-          const change: Change<Total> = { value: total, old: previous };
+          const change: RowChange<Total> = { value: total, old: previous };
           output.update({ ...record, key: window, value: change, timestamp }, old === null);
         }
       },

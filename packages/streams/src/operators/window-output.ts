@@ -1,20 +1,20 @@
 /** Decides when the totals of windows are emitted. */
 import { PriorityQueue } from "../java-order/priority-queue.ts";
-import type { Change, StreamRecord } from "../records/stream-record.ts";
-import { isEarlier, type TimestampedKey } from "../stores/timed-key.ts";
+import type { RowChange, StreamRecord } from "../records/stream-record.ts";
+import { isEarlierKey, type TimestampedKey } from "../stores/timed-key.ts";
 import type { Windowed, WindowStore } from "../stores/window-store.ts";
 import type { OperatorContext } from "./operator.ts";
 import type { RowLookup, TableRows } from "./tables/table-rows.ts";
 
 /** `update` emits a total after each record, `close` only once, when the window closes. */
-export type Emit = "update" | "close";
+export type EmitStrategy = "update" | "close";
 
-export interface WindowOutput<Key, Total> {
+export interface WindowResultEmitter<Key, Total> {
   start(): void;
   /** Closes the windows that end before `closeMs`. `record` is the one that has advanced stream time. */
   close(closeMs: number, record: StreamRecord): void;
   /** Called when the total of a window has changed. `isNew` is true if it had none before. */
-  update(record: StreamRecord<Windowed<Key>, Change<Total>>, isNew: boolean): void;
+  update(record: StreamRecord<Windowed<Key>, RowChange<Total>>, isNew: boolean): void;
 }
 
 export interface StoredWindows<Key, Total> {
@@ -24,11 +24,11 @@ export interface StoredWindows<Key, Total> {
   readonly includesEnd: boolean;
 }
 
-export function windowOutput<Key, Total>(
-  emit: Emit,
+export function createWindowResultEmitter<Key, Total>(
+  emit: EmitStrategy,
   context: OperatorContext,
   windows: StoredWindows<Key, Total>,
-): WindowOutput<Key, Total> {
+): WindowResultEmitter<Key, Total> {
   if (emit === "close") return new ClosingWindows(context, windows);
   return { start() {}, close() {}, update: (record) => context.forward(record) };
 }
@@ -42,12 +42,12 @@ interface OpenWindow<Key> extends TimestampedKey {
  * time jumps. Here they are checked for each record, so that none expires before it was emitted. The open windows are
  * kept in memory, ordered by their ends.
  */
-class ClosingWindows<Key, Total> implements WindowOutput<Key, Total> {
+class ClosingWindows<Key, Total> implements WindowResultEmitter<Key, Total> {
   readonly #context: OperatorContext;
   readonly #windows: StoredWindows<Key, Total>;
   readonly #store: WindowStore<Key, Total>;
   readonly #find: RowLookup<Windowed<Key>, Total>;
-  readonly #open = new PriorityQueue<OpenWindow<Key>>(isEarlier);
+  readonly #open = new PriorityQueue<OpenWindow<Key>>(isEarlierKey);
 
   constructor(context: OperatorContext, windows: StoredWindows<Key, Total>) {
     this.#context = context;
@@ -77,7 +77,7 @@ class ClosingWindows<Key, Total> implements WindowOutput<Key, Total> {
       const total = this.#find(window);
       // The window was deleted or merged into a longer session.
       if (total === null) continue;
-      const change: Change<Total> = { value: total.value, old: null };
+      const change: RowChange<Total> = { value: total.value, old: null };
       this.#context.forward({ ...record, key: window, value: change, timestamp: total.timestamp });
       this.#context.processorTimesMs.set(this.#windows.store, closeMs);
     }

@@ -5,34 +5,34 @@
 
 import { KafkaError, type RecordOrigin, type ValueType } from "@samsa/client";
 import { messageOf } from "@samsa/env";
-import { synchronous } from "../checks/synchronous.ts";
+import { requireSynchronous } from "../checks/synchronous.ts";
 
 /** Throws KafkaError BAD_VALUE. `what` returns the name of the key or value for the message. */
-export function toBytes<Value>(type: ValueType<Value>, value: Value, what: () => string): Buffer {
+export function serializeValue<Value>(type: ValueType<Value>, value: Value, what: () => string): Buffer {
   try {
-    return serializeOrThrow(type, value);
+    return serializeWithOriginalError(type, value);
   } catch (cause) {
     throw new KafkaError("BAD_VALUE", `${what()} cannot be serialized: ${reasonOf(cause)}`, { cause });
   }
 }
 
-/** Like `toBytes`, but throws the original error of the type. */
-export function serializeOrThrow<Value>(type: ValueType<Value>, value: Value): Buffer {
-  const result = synchronous(type.encode(synchronous(value)));
+/** Like `serializeValue`, but throws the original error of the type. */
+export function serializeWithOriginalError<Value>(type: ValueType<Value>, value: Value): Buffer {
+  const result = requireSynchronous(type.encode(requireSynchronous(value)));
   if (typeof result === "string") return Buffer.from(result);
   if (Buffer.isBuffer(result)) return result;
   return Buffer.from(result.buffer, result.byteOffset, result.byteLength);
 }
 
 /** Throws KafkaError BAD_VALUE. */
-export function fromBytes<Value>(
+export function deserializeValue<Value>(
   type: ValueType<Value>,
   bytes: Buffer,
   what: () => string,
   origin?: RecordOrigin,
 ): Value {
   try {
-    return synchronous(type.decode(bytes, origin));
+    return requireSynchronous(type.decode(bytes, origin));
   } catch (cause) {
     throw new KafkaError("BAD_VALUE", `${what()} cannot be deserialized: ${reasonOf(cause)}`, { cause });
   }

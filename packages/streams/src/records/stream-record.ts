@@ -12,7 +12,7 @@ export interface StreamRecord<Key = unknown, Value = unknown> {
 }
 
 /** The value of a table's record: the change of a row. */
-export interface Change<Value = unknown> {
+export interface RowChange<Value = unknown> {
   /** The new value; null if the row was deleted. */
   readonly value: Value | null;
   /** The old value; also null if the table does not know it. */

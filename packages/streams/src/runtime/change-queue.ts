@@ -1,12 +1,12 @@
 /** A queue for the changes of stores that a caller watches. */
 import { KafkaError } from "@samsa/client";
-import type { StoreChange, Watchers } from "../stores/watchers.ts";
+import type { StoreChange, StoreWatchers } from "../stores/watchers.ts";
 
 /** The maximum number of waiting changes. */
 const changesMax = 10_000;
 
 interface WatchedStore<Key, Value> {
-  readonly watchers: Watchers<Key, Value>;
+  readonly watchers: StoreWatchers<Key, Value>;
 }
 
 export interface ChangeQueueOptions<Key, Value> {

@@ -3,13 +3,13 @@
  * starts, and then new records as they arrive.
  */
 
-import { prepareRecord, recordOriginOf } from "@samsa/client/internals";
-import type { GlobalSource, Topology } from "../graph/topology.ts";
-import { fromBytes } from "../records/record-bytes.ts";
+import { prepareDeserialization, recordOriginOf } from "@samsa/client/internals";
+import type { GlobalSourceStep, Topology } from "../graph/topology.ts";
+import { deserializeValue } from "../records/record-bytes.ts";
 import type { RecordTypes } from "../records/stream-record.ts";
 import type { TopicRecord } from "../records/topic-record.ts";
 import type { KeyValueStore } from "../stores/key-value-store.ts";
-import type { Rows } from "../stores/rows.ts";
+import type { StoreRows } from "../stores/rows.ts";
 import type { StoreDefinition } from "../stores/store-definition.ts";
 
 interface Table {
@@ -22,7 +22,7 @@ export class GlobalTables {
   /** The global tables, by topic. */
   readonly #tables = new Map<string, Table>();
 
-  constructor(topology: Topology, openRows: (store: string, definition: StoreDefinition) => Rows) {
+  constructor(topology: Topology, openRows: (store: string, definition: StoreDefinition) => StoreRows) {
     for (const { topic, store: name } of globalSourcesOf(topology)) {
       const definition = topology.globalStores.get(name);
       if (definition === undefined) throw new Error(`the topology has no global store ${name}`);
@@ -45,7 +45,7 @@ export class GlobalTables {
   /** Returns undefined if `update` can be called at once; otherwise it must be called after the promise. */
   prepare(record: TopicRecord): Promise<unknown> | undefined {
     const types = this.#tables.get(record.topic)?.types;
-    return types === undefined ? undefined : prepareRecord(types as never, { ...record, headers: record });
+    return types === undefined ? undefined : prepareDeserialization(types as never, { ...record, headers: record });
   }
 
   /** Records without a key are ignored. */
@@ -55,13 +55,14 @@ export class GlobalTables {
     if (key === null) return;
     const { types, store } = table;
     const ofKey = recordOriginOf(types.key as never, "key", { headers });
-    const rowKey = fromBytes(types.key, key, () => `a key of the topic ${topic}`, ofKey);
+    const rowKey = deserializeValue(types.key, key, () => `a key of the topic ${topic}`, ofKey);
     const ofValue = recordOriginOf(types.value as never, "value", { headers });
-    const row = value === null ? null : fromBytes(types.value, value, () => `a value of the topic ${topic}`, ofValue);
+    const row =
+      value === null ? null : deserializeValue(types.value, value, () => `a value of the topic ${topic}`, ofValue);
     store.put(rowKey, row, timestamp);
   }
 }
 
-function globalSourcesOf({ steps }: Topology): GlobalSource[] {
+function globalSourcesOf({ steps }: Topology): GlobalSourceStep[] {
   return steps.filter((step) => step.kind === "global");
 }

@@ -31,7 +31,7 @@ interface Partition {
   readonly held: Map<number, Held>;
 }
 
-export class Progress {
+export class TaskProgress {
   readonly #partitions = new Map<string, Partition>();
 
   constructor(topics: Iterable<string>) {

@@ -16,13 +16,13 @@ export interface View<Key, Value> {
 }
 
 /** The part of a task that queries need. */
-export interface StoreOwner {
+export interface QueryableTask {
   store(name: string): unknown;
 }
 
-export interface QueriesContext {
+export interface InteractiveQueriesContext {
   /** The tasks that are open now. */
-  readonly tasks: () => Iterable<StoreOwner>;
+  readonly tasks: () => Iterable<QueryableTask>;
   /** Whether a task with this store is being opened. Some existing rows are then not readable yet. */
   readonly isOpening: (store: string) => boolean;
   /** Lets other work on the event loop run. */
@@ -38,12 +38,12 @@ type Row = ValueAndTimestamp<unknown>;
 /** After this many rows, other work on the event loop may run. */
 const rowsPerTurn = 500;
 
-export class Queries {
-  readonly #context: QueriesContext;
+export class InteractiveQueries {
+  readonly #context: InteractiveQueriesContext;
   readonly #changes = new Set<{ refresh(): void; close(): void }>();
   #isClosed = false;
 
-  constructor(context: QueriesContext) {
+  constructor(context: InteractiveQueriesContext) {
     this.#context = context;
   }
 
@@ -77,7 +77,7 @@ export class Queries {
 /** Reads the rows of a table. Rows come from one task after the other, so they are ordered only within a partition. */
 export class Reader<Key, Value> {
   readonly #view: View<Key, Value>;
-  readonly #context: QueriesContext;
+  readonly #context: InteractiveQueriesContext;
   readonly #newQueue: () => ChangeQueue<Key, Value>;
   /** Converts a row to the reader's result. */
   readonly #valueOf: (row: Row) => Value;
@@ -85,7 +85,7 @@ export class Reader<Key, Value> {
   /** @internal */
   constructor(
     view: View<Key, Value>,
-    context: QueriesContext,
+    context: InteractiveQueriesContext,
     newQueue: () => ChangeQueue<Key, Value>,
     shown: (row: Row) => Value,
   ) {
@@ -194,6 +194,6 @@ export class Reader<Key, Value> {
   }
 }
 
-function storesOf<Store>(name: string, tasks: Iterable<StoreOwner>): Store[] {
+function storesOf<Store>(name: string, tasks: Iterable<QueryableTask>): Store[] {
   return Array.from(tasks, (task) => task.store(name) as Store | undefined).filter((store) => store !== undefined);
 }

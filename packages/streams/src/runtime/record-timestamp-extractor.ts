@@ -4,10 +4,10 @@
  * An error is kept until the record is processed, so that it can be skipped like any other.
  */
 import { recordOriginOf } from "@samsa/client/internals";
-import { synchronous } from "../checks/synchronous.ts";
-import { wholeTimestamp } from "../checks/timestamps.ts";
+import { requireSynchronous } from "../checks/synchronous.ts";
+import { floorTimestamp } from "../checks/timestamps.ts";
 import type { TimestampExtractor } from "../graph/topology.ts";
-import { fromBytes } from "../records/record-bytes.ts";
+import { deserializeValue } from "../records/record-bytes.ts";
 import type { RecordTypes } from "../records/stream-record.ts";
 import type { TopicRecord } from "../records/topic-record.ts";
 
@@ -34,14 +34,15 @@ export class RecordTimestampExtractor {
       const ofKey = recordOriginOf(types.key as never, "key", record);
       const ofValue = recordOriginOf(types.value as never, "value", record);
       const content = {
-        key: key === null ? null : fromBytes(types.key, key, () => `a key of the topic ${topic}`, ofKey),
-        value: value === null ? null : fromBytes(types.value, value, () => `a value of the topic ${topic}`, ofValue),
+        key: key === null ? null : deserializeValue(types.key, key, () => `a key of the topic ${topic}`, ofKey),
+        value:
+          value === null ? null : deserializeValue(types.value, value, () => `a value of the topic ${topic}`, ofValue),
         timestamp: record.timestamp,
         headers,
       };
-      const given = synchronous(this.#timeOf(content, this.#partitionTimeMs));
+      const given = requireSynchronous(this.#timeOf(content, this.#partitionTimeMs));
       // The task skips records with a negative time or without any. Null keeps the record's own.
-      const timestamp = given >= 0 ? wholeTimestamp(given ?? record.timestamp) : given;
+      const timestamp = given >= 0 ? floorTimestamp(given ?? record.timestamp) : given;
       if (timestamp > this.#partitionTimeMs) this.#partitionTimeMs = timestamp;
       return { ...record, timestamp };
     } catch (error) {

@@ -1,6 +1,6 @@
 /** Publishes a task's records on the tracing channel `samsa:process`, each until its last asynchronous step has ended. */
 import type { ProcessTraceEvent } from "@samsa/client";
-import { processTracing } from "@samsa/client/internals";
+import { processTracingChannel } from "@samsa/client/internals";
 import type { TopicRecord } from "../records/topic-record.ts";
 
 export class RecordTraces {
@@ -14,9 +14,9 @@ export class RecordTraces {
 
   /** Returns false if the record is not traced. Otherwise it is held once. */
   start(record: TopicRecord): boolean {
-    if (!processTracing.hasSubscribers) return false;
+    if (!processTracingChannel.hasSubscribers) return false;
     const { topic, partition, offset, headers } = record;
-    const event = processTracing.start({ topic, partition, offset, headers, group: this.#applicationId });
+    const event = processTracingChannel.start({ topic, partition, offset, headers, group: this.#applicationId });
     this.#open.set(record, { event, holds: 1 });
     return true;
   }
@@ -44,16 +44,16 @@ export class RecordTraces {
       this.run(record, work);
     } catch (error) {
       this.#open.delete(record);
-      processTracing.fail(trace.event, error);
+      processTracingChannel.fail(trace.event, error);
       throw error;
     }
     if (--trace.holds > 0) return;
     this.#open.delete(record);
-    processTracing.finish(trace.event);
+    processTracingChannel.finish(trace.event);
   }
 
   close(): void {
-    for (const { event } of this.#open.values()) processTracing.finish(event);
+    for (const { event } of this.#open.values()) processTracingChannel.finish(event);
     this.#open.clear();
   }
 }

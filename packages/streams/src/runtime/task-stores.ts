@@ -1,9 +1,9 @@
 /** The stores of one task, each opened when a step first asks for it. */
 import { KafkaError } from "@samsa/client";
-import { changelogTopic } from "../graph/internal-topics.ts";
+import { changelogTopicName } from "../graph/internal-topics.ts";
 import type { Topology } from "../graph/topology.ts";
 import type { OutgoingRecord, TopicRecord } from "../records/topic-record.ts";
-import type { Rows } from "../stores/rows.ts";
+import type { StoreRows } from "../stores/rows.ts";
 import type { ChangelogWriter, StoreDefinition } from "../stores/store-definition.ts";
 import type { GlobalTables } from "./global-tables.ts";
 
@@ -12,7 +12,7 @@ export interface TaskStoresContext {
   readonly partition: number;
   /** `step` is the sending step, and `source` the record that the result comes from; undefined for timers. */
   readonly send: (record: OutgoingRecord, step: string, source: TopicRecord | undefined) => void;
-  readonly openRows: (store: string, definition: StoreDefinition) => Rows;
+  readonly openRows: (store: string, definition: StoreDefinition) => StoreRows;
   /** Required if the application has global tables. */
   readonly globalTables?: GlobalTables;
 }
@@ -46,7 +46,7 @@ export class TaskStores {
     const definition = this.#topology.stores.get(name);
     if (definition === undefined) throw new Error(`the topology has no store ${name}`);
     const { applicationId, partition, send, openRows } = this.#context;
-    const topic = changelogTopic(applicationId, name);
+    const topic = changelogTopicName(applicationId, name);
     const writeChange: ChangelogWriter = (key, value, timestamp, headers = []) => {
       if (this.#isClosed) throw new KafkaError("CLOSED", `the task of the store ${name} is closed`);
       if (definition.changelog === false) return;

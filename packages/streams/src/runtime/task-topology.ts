@@ -1,12 +1,12 @@
 /** The connected steps of one task, and the context that they use. An error names the step that has thrown it. */
 import { KafkaError } from "@samsa/client";
-import { Deadline, recordOriginOf, typeHeaderAppender } from "@samsa/client/internals";
+import { createTypeHeaderAppender, Deadline, recordOriginOf } from "@samsa/client/internals";
 import { type Clock, type Logger, messageOf } from "@samsa/env";
-import { synchronous } from "../checks/synchronous.ts";
-import { topicFor } from "../graph/internal-topics.ts";
-import { parentsOf, type Step, type TopicNameExtractor, type Topology } from "../graph/topology.ts";
+import { requireSynchronous } from "../checks/synchronous.ts";
+import { resolveTopicName } from "../graph/internal-topics.ts";
+import { parentStepNames, type TopicNameExtractor, type Topology, type TopologyStep } from "../graph/topology.ts";
 import { type Operator, type OperatorContext, OperatorStartError, type Origin } from "../operators/operator.ts";
-import { fromBytes, toBytes } from "../records/record-bytes.ts";
+import { deserializeValue, serializeValue } from "../records/record-bytes.ts";
 import type { RecordTypes, StreamRecord } from "../records/stream-record.ts";
 import type { TopicRecord } from "../records/topic-record.ts";
 import { StepError } from "./step-error.ts";
@@ -26,7 +26,7 @@ export interface TaskStepsContext extends TaskStoresContext {
 }
 
 /** The parts of the task that its steps can see. */
-export interface TaskForSteps {
+export interface StepTaskAccess {
   /** The current record; undefined while a timer runs. */
   readonly record: TopicRecord | undefined;
   readonly streamTimeMs: number;
@@ -45,7 +45,7 @@ const closeMsMax = 30_000;
 export class TaskTopology {
   readonly #topology: Topology;
   readonly #context: TaskStepsContext;
-  readonly #task: TaskForSteps;
+  readonly #task: StepTaskAccess;
   readonly #stores: TaskStores;
   readonly #storeNames: ReadonlySet<string>;
   /** The function that processes the records of each step, by the step's name. */
@@ -59,14 +59,14 @@ export class TaskTopology {
   readonly #flushing: readonly { readonly name: string; readonly operator: Operator }[];
 
   /** In `steps`, each step comes after its parents. */
-  constructor(topology: Topology, steps: readonly Step[], context: TaskStepsContext, task: TaskForSteps) {
+  constructor(topology: Topology, steps: readonly TopologyStep[], context: TaskStepsContext, task: StepTaskAccess) {
     this.#topology = topology;
     this.#context = context;
     this.#task = task;
     this.#stores = new TaskStores(topology, context, task);
     this.#storeNames = new Set(steps.flatMap((step) => (step.kind === "processor" ? step.stores : [])));
     for (const step of steps.toReversed()) {
-      const children = steps.filter((child) => parentsOf(child).includes(step.name)).map(({ name }) => name);
+      const children = steps.filter((child) => parentStepNames(child).includes(step.name)).map(({ name }) => name);
       this.#processes.set(step.name, this.#processOf(step, children));
     }
     this.#flushing = this.#operators.filter(({ operator }) => operator.flush !== undefined);
@@ -122,8 +122,11 @@ export class TaskTopology {
         const ofKey = recordOriginOf(types.key as never, "key", { headers });
         const ofValue = recordOriginOf(types.value as never, "value", { headers });
         process({
-          key: key === null ? null : fromBytes(types.key, key, () => `a key of the topic ${topic}`, ofKey),
-          value: value === null ? null : fromBytes(types.value, value, () => `a value of the topic ${topic}`, ofValue),
+          key: key === null ? null : deserializeValue(types.key, key, () => `a key of the topic ${topic}`, ofKey),
+          value:
+            value === null
+              ? null
+              : deserializeValue(types.value, value, () => `a value of the topic ${topic}`, ofValue),
           timestamp,
           headers,
         });
@@ -142,7 +145,7 @@ export class TaskTopology {
     }
   }
 
-  #processOf(step: Step, children: readonly string[]): Process {
+  #processOf(step: TopologyStep, children: readonly string[]): Process {
     const processes = new Map(children.map((child) => [child, this.#processNamed(child)]));
     switch (step.kind) {
       case "source":
@@ -224,9 +227,10 @@ export class TaskTopology {
 
   #sinkProcess(name: string, to: string | TopicNameExtractor): Process {
     const types = this.typesOf(name);
-    const fixedTopic = typeof to === "string" ? topicFor(this.#topology, this.#context.applicationId, to) : undefined;
+    const fixedTopic =
+      typeof to === "string" ? resolveTopicName(this.#topology, this.#context.applicationId, to) : undefined;
     const partitionOf = this.#topology.partitioners.get(name);
-    const completeHeaders = typeHeaderAppender<StreamRecord["headers"]>(types as never);
+    const completeHeaders = createTypeHeaderAppender<StreamRecord["headers"]>(types as never);
     return (record) => {
       const { key, value, timestamp, headers } = record;
       try {
@@ -234,9 +238,10 @@ export class TaskTopology {
         const result = {
           topic,
           partition:
-            partitionOf && ((partitionCount: number) => synchronous(partitionOf(record, partitionCount)) ?? undefined),
-          key: key === null ? null : toBytes(types.key, key, () => `a key for the topic ${topic}`),
-          value: value === null ? null : toBytes(types.value, value, () => `a value for the topic ${topic}`),
+            partitionOf &&
+            ((partitionCount: number) => requireSynchronous(partitionOf(record, partitionCount)) ?? undefined),
+          key: key === null ? null : serializeValue(types.key, key, () => `a key for the topic ${topic}`),
+          value: value === null ? null : serializeValue(types.value, value, () => `a value for the topic ${topic}`),
           timestamp,
           headers: completeHeaders(headers),
         };
@@ -264,7 +269,7 @@ export class TaskTopology {
 }
 
 function topicOf(to: TopicNameExtractor, record: StreamRecord): string {
-  const topic: unknown = synchronous(to(record));
+  const topic: unknown = requireSynchronous(to(record));
   if (typeof topic === "string" && topic !== "") return topic;
   throw new KafkaError("BAD_VALUE", `invalid topic name for the record: ${JSON.stringify(topic)}`);
 }

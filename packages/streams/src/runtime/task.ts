@@ -7,21 +7,21 @@
  * the task as a StepError.
  */
 import { KafkaError } from "@samsa/client";
-import { prepareRecord } from "@samsa/client/internals";
+import { prepareDeserialization } from "@samsa/client/internals";
 import type { Timer } from "@samsa/env";
-import { topicFor } from "../graph/internal-topics.ts";
-import type { Step, Topology } from "../graph/topology.ts";
+import { resolveTopicName } from "../graph/internal-topics.ts";
+import type { Topology, TopologyStep } from "../graph/topology.ts";
 import type { TimerOptions } from "../operators/operator.ts";
 import type { RecordTypes } from "../records/stream-record.ts";
 import type { TopicRecord } from "../records/topic-record.ts";
 import { PartitionQueues } from "./partition-queues.ts";
 import { PendingAsyncCalls } from "./pending-async-calls.ts";
-import { Progress, type TopicProgress } from "./progress.ts";
+import { TaskProgress, type TopicProgress } from "./progress.ts";
 import { RecordTimestampExtractor } from "./record-timestamp-extractor.ts";
 import { RecordTraces } from "./record-traces.ts";
 import { StepError } from "./step-error.ts";
 import { type TaskStepsContext, TaskTopology } from "./task-topology.ts";
-import { Timers } from "./timers.ts";
+import { ProcessorTimers } from "./timers.ts";
 
 export interface TaskContext extends TaskStepsContext {
   /** Called when an asynchronous step has ended, so that `processNext` has something to do again. */
@@ -42,10 +42,10 @@ export class Task {
   readonly #times = new Map<string, RecordTimestampExtractor>();
   /** The types of the topics whose records may need something before they can be read, such as a schema. */
   readonly #preparing = new Map<string, RecordTypes>();
-  readonly #progress: Progress;
+  readonly #progress: TaskProgress;
   readonly #traces: RecordTraces;
-  readonly #streamTimers = new Timers();
-  readonly #clockTimers = new Timers();
+  readonly #streamTimers = new ProcessorTimers();
+  readonly #clockTimers = new ProcessorTimers();
   readonly #pendingWork = new PendingAsyncCalls();
   /** The current record. */
   #record: TopicRecord | undefined;
@@ -57,7 +57,7 @@ export class Task {
   #failure: StepError | undefined;
 
   /** `steps` is the sub-topology, with each step after its parents. */
-  constructor(topology: Topology, steps: readonly Step[], context: TaskContext) {
+  constructor(topology: Topology, steps: readonly TopologyStep[], context: TaskContext) {
     const task = this;
     this.#context = context;
     this.#traces = new RecordTraces(context.applicationId);
@@ -79,7 +79,7 @@ export class Task {
       const process = this.#steps.sourceProcess(step.name);
       const timeOf = topology.times.get(step.name);
       for (const name of step.topics) {
-        const topic = topicFor(topology, context.applicationId, name);
+        const topic = resolveTopicName(topology, context.applicationId, name);
         this.#sources.set(topic, timeOf === undefined ? process : this.#timedProcess(step.name, process));
         const types = this.#steps.typesOf(step.name);
         if ((types.key.prepare ?? types.value.prepare) !== undefined) this.#preparing.set(topic, types);
@@ -87,7 +87,7 @@ export class Task {
           this.#times.set(topic, new RecordTimestampExtractor(timeOf, this.#steps.typesOf(step.name)));
       }
     }
-    this.#progress = new Progress(this.#sources.keys());
+    this.#progress = new TaskProgress(this.#sources.keys());
   }
 
   /** Returns the store for access from outside; undefined if no step uses it. */
@@ -110,7 +110,7 @@ export class Task {
   /** Returns undefined if the record can be added at once. If it returns a promise, it must be added after that. */
   prepare(record: TopicRecord): Promise<unknown> | undefined {
     const types = this.#preparing.get(record.topic);
-    return types === undefined ? undefined : prepareRecord(types as never, { ...record, headers: record });
+    return types === undefined ? undefined : prepareDeserialization(types as never, { ...record, headers: record });
   }
 
   add(record: TopicRecord): void {

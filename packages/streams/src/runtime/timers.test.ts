@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { TimerOptions } from "../operators/operator.ts";
-import { Timers } from "./timers.ts";
+import { ProcessorTimers } from "./timers.ts";
 
 function recorded(): { emitted: string[]; timer: (name: string, more: Omit<TimerOptions, "run">) => TimerOptions } {
   const emitted: string[] = [];
@@ -11,7 +11,7 @@ function recorded(): { emitted: string[]; timer: (name: string, more: Omit<Timer
 
 test("a stream-time timer fires at once, and only once for several missed intervals", () => {
   const { emitted, timer } = recorded();
-  const timers = new Timers();
+  const timers = new ProcessorTimers();
   timers.set(timer("a", { everyMs: 10, by: "stream-time" }), -1);
   for (const nowMs of [3, 9, 10, 19, 47, 49, 50]) timers.run(nowMs);
   assert.deepEqual(emitted, ["a3", "a10", "a47", "a50"]);
@@ -20,7 +20,7 @@ test("a stream-time timer fires at once, and only once for several missed interv
 
 test("a wall-clock timer first fires after its interval, or at the given start time", () => {
   const { emitted, timer } = recorded();
-  const timers = new Timers();
+  const timers = new ProcessorTimers();
   timers.set(timer("a", { everyMs: 10, by: "clock" }), 5);
   timers.set(timer("b", { everyMs: 10, by: "clock", firstMs: 2 }), 5);
   timers.set(timer("c", { everyMs: 10, by: "clock", firstMs: 14 }), 5);
@@ -30,7 +30,7 @@ test("a wall-clock timer first fires after its interval, or at the given start t
 
 test("a cancelled timer does not fire again, but one that throws does", () => {
   const { emitted, timer } = recorded();
-  const timers = new Timers();
+  const timers = new ProcessorTimers();
   timers.set(timer("a", { everyMs: 1, by: "clock" }), 0).cancel();
   const itself = timers.set({ everyMs: 2, by: "clock", run: () => itself.cancel() }, 0);
   const refuse = (): never => {

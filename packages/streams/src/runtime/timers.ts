@@ -16,7 +16,7 @@ interface Schedule {
   isCancelled: boolean;
 }
 
-export class Timers {
+export class ProcessorTimers {
   readonly #schedules = new PriorityQueue<Schedule>((one, other) => one.dueMs < other.dueMs);
 
   set({ everyMs, by, firstMs, run }: TimerOptions, nowMs: number): Timer {

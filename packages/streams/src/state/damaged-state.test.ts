@@ -8,9 +8,9 @@ import { KafkaError, text } from "@samsa/client";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
 import { keyValueStore } from "../stores/key-value-store.ts";
-import type { Rows } from "../stores/rows.ts";
+import type { StoreRows } from "../stores/rows.ts";
 import type { StateStorage, TaskState } from "../stores/task-state.ts";
-import { diskStorage } from "./disk-storage.ts";
+import { openDiskStorage } from "./disk-storage.ts";
 
 const world = createRealWorld({ logger: silentLogger });
 const definition = keyValueStore({ key: text, value: text });
@@ -19,11 +19,11 @@ const file = join("0_0", "data.mdb");
 interface Opened {
   readonly storage: StateStorage;
   readonly state: TaskState;
-  readonly rows: Rows;
+  readonly rows: StoreRows;
 }
 
 async function open(directory: string): Promise<Opened> {
-  const storage = await diskStorage({ ...world, directory });
+  const storage = await openDiskStorage({ ...world, directory });
   const state = await storage.openTask("0_0");
   return { storage, state, rows: state.openRows("totals", definition) };
 }
@@ -43,7 +43,7 @@ function write({ state, rows }: Opened, model: Map<string, string>, count: numbe
   state.commit(new Map([["totals", position]]));
 }
 
-function compare(rows: Rows, model: ReadonlyMap<string, string>): void {
+function compare(rows: StoreRows, model: ReadonlyMap<string, string>): void {
   const found = new Map(Array.from(rows.range(), ([key, { value }]) => [key.toString(), value.toString()]));
   assert.deepEqual(
     [...found],

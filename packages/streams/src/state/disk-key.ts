@@ -13,7 +13,7 @@ const lengthBytes = 4;
 const beforeAll = Buffer.from([0]);
 const behindAll = Buffer.from([1]);
 
-export function diskKey(key: Buffer): Buffer {
+export function toDiskKey(key: Buffer): Buffer {
   const isWhole = key.length <= unhashedKeyBytesMax;
   const bytes = Buffer.allocUnsafe(isWhole ? 1 + key.length : longKeyBytes);
   bytes[0] = 0;
@@ -22,30 +22,30 @@ export function diskKey(key: Buffer): Buffer {
   return bytes;
 }
 
-export function isLongKey(key: Buffer): boolean {
+export function isTooLongForDiskKey(key: Buffer): boolean {
   return key.length === longKeyBytes;
 }
 
 /** Whether two long keys have the same beginning. The order of such keys on disk is not that of their bytes. */
-export function haveSamePrefix(one: Buffer, other: Buffer): boolean {
+export function longKeysSharePrefix(one: Buffer, other: Buffer): boolean {
   const end = 1 + unhashedKeyBytesMax;
   return one.compare(other, 0, end, 0, end) === 0;
 }
 
 /** Returns a lower limit for the stored form of all keys from this one on. */
-export function lowestKey(key: Buffer | undefined): Buffer {
-  return key === undefined ? beforeAll : diskKey(key.subarray(0, unhashedKeyBytesMax));
+export function diskKeyLowerBound(key: Buffer | undefined): Buffer {
+  return key === undefined ? beforeAll : toDiskKey(key.subarray(0, unhashedKeyBytesMax));
 }
 
 /** Returns an upper limit for the stored form of all keys up to this one. */
-export function highestKey(key: Buffer | undefined): Buffer {
+export function diskKeyUpperBound(key: Buffer | undefined): Buffer {
   if (key === undefined) return behindAll;
-  const highest = diskKey(key);
-  return isLongKey(highest) ? highest.fill(0xff, 1 + unhashedKeyBytesMax) : highest;
+  const highest = toDiskKey(key);
+  return isTooLongForDiskKey(highest) ? highest.fill(0xff, 1 + unhashedKeyBytesMax) : highest;
 }
 
 /** Appends the key to `timeAndValue`. */
-export function withLongKey(timeAndValue: Buffer, key: Buffer): Buffer {
+export function appendLongKey(timeAndValue: Buffer, key: Buffer): Buffer {
   const length = Buffer.allocUnsafe(lengthBytes);
   length.writeUInt32LE(key.length);
   return Buffer.concat([timeAndValue, key, length]);

@@ -3,25 +3,25 @@
  * they are written together, so that a row that has changed many times is written once.
  */
 import type { ValueAndTimestamp } from "../stores/key-value-store.ts";
-import type { KeyPrefixLength, KeyRange, Row, Rows } from "../stores/rows.ts";
+import type { KeyPrefixLength, KeyRange, StoreRow, StoreRows } from "../stores/rows.ts";
 import type { DiskTable } from "./disk-table.ts";
-import type { KeyHash } from "./key-hash.ts";
-import { KeyOrder } from "./key-order.ts";
-import { RowTable } from "./row-table.ts";
+import type { KeyHashFunction } from "./key-hash.ts";
+import { SortedKeyIndex } from "./key-order.ts";
+import { RowHashTable } from "./row-table.ts";
 
 /** The memory that a store may use to cache rows from disk. */
 const readBytesMax = 8 * 1024 * 1024;
 
 /** The parts that all stores share. */
 export interface DiskRowsContext {
-  readonly hash: KeyHash;
+  readonly hash: KeyHashFunction;
   /** Counts the changed bytes. */
   readonly pace: { changedBytes: number };
 }
 
 /** Committed changes that are being written to disk. */
 export interface FlushingRows {
-  readonly table: RowTable;
+  readonly table: RowHashTable;
   /** The number of entries to write. */
   readonly count: number;
   /** How often the store had been cleared when these rows were sealed. */
@@ -30,19 +30,19 @@ export interface FlushingRows {
   readonly clearsDisk: boolean;
 }
 
-export class DiskRows implements Rows {
+export class DiskRows implements StoreRows {
   readonly disk: DiskTable;
   readonly #groupBytes: KeyPrefixLength;
-  readonly #hash: KeyHash;
+  readonly #hash: KeyHashFunction;
   readonly #pace: DiskRowsContext["pace"];
-  #changes: RowTable;
-  #order: KeyOrder;
+  #changes: RowHashTable;
+  #order: SortedKeyIndex;
   /**
    * The changes that are being written to disk. Afterwards they serve as a cache, which also receives rows that are
    * read from disk.
    */
-  #sealed: RowTable;
-  #sealedOrder: KeyOrder;
+  #sealed: RowHashTable;
+  #sealedOrder: SortedKeyIndex;
   #isSealedOnDisk = true;
   #clears = 0;
   #clearsOnDisk = 0;
@@ -54,10 +54,10 @@ export class DiskRows implements Rows {
     this.#groupBytes = groupBytes;
     this.#hash = hash;
     this.#pace = pace;
-    this.#changes = new RowTable(hash);
-    this.#order = new KeyOrder(this.#changes, groupBytes);
-    this.#sealed = new RowTable(hash);
-    this.#sealedOrder = new KeyOrder(this.#sealed, groupBytes);
+    this.#changes = new RowHashTable(hash);
+    this.#order = new SortedKeyIndex(this.#changes, groupBytes);
+    this.#sealed = new RowHashTable(hash);
+    this.#sealedOrder = new SortedKeyIndex(this.#sealed, groupBytes);
   }
 
   /** The memory for changes that are not being written to disk yet. */
@@ -79,8 +79,8 @@ export class DiskRows implements Rows {
     this.#pace.changedBytes += key.length + (row === null ? 0 : row.value.length);
   }
 
-  between(first: Buffer, last: Buffer, countMax: number = Number.POSITIVE_INFINITY): Row[] {
-    const rows: Row[] = [];
+  between(first: Buffer, last: Buffer, countMax: number = Number.POSITIVE_INFINITY): StoreRow[] {
+    const rows: StoreRow[] = [];
     for (const row of this.#inGroup(first, last, false)) {
       rows.push(row);
       if (rows.length === countMax) break;
@@ -88,11 +88,11 @@ export class DiskRows implements Rows {
     return rows;
   }
 
-  lastBetween(first: Buffer, last: Buffer): Row | undefined {
+  lastBetween(first: Buffer, last: Buffer): StoreRow | undefined {
     return this.#inGroup(first, last, true).next().value ?? undefined;
   }
 
-  range(range: KeyRange = {}): Generator<Row, void, undefined> {
+  range(range: KeyRange = {}): Generator<StoreRow, void, undefined> {
     return this.#merged(
       (order) => order.range(range),
       range,
@@ -115,8 +115,8 @@ export class DiskRows implements Rows {
 
   clear(): void {
     this.#clears++;
-    this.#changes = new RowTable(this.#hash);
-    this.#order = new KeyOrder(this.#changes, this.#groupBytes);
+    this.#changes = new RowHashTable(this.#hash);
+    this.#order = new SortedKeyIndex(this.#changes, this.#groupBytes);
     this.#dropSealed();
   }
 
@@ -126,8 +126,8 @@ export class DiskRows implements Rows {
     this.#sealed = table;
     this.#sealedOrder = this.#order;
     this.#isSealedOnDisk = false;
-    this.#changes = new RowTable(this.#hash);
-    this.#order = new KeyOrder(this.#changes, this.#groupBytes);
+    this.#changes = new RowHashTable(this.#hash);
+    this.#order = new SortedKeyIndex(this.#changes, this.#groupBytes);
     return { table, count: table.count, clears: this.#clears, clearsDisk: this.#isDiskVoid };
   }
 
@@ -154,12 +154,12 @@ export class DiskRows implements Rows {
   }
 
   #dropSealed(): void {
-    this.#sealed = new RowTable(this.#hash);
-    this.#sealedOrder = new KeyOrder(this.#sealed, this.#groupBytes);
+    this.#sealed = new RowHashTable(this.#hash);
+    this.#sealedOrder = new SortedKeyIndex(this.#sealed, this.#groupBytes);
     this.#isSealedOnDisk = true;
   }
 
-  #inGroup(first: Buffer, last: Buffer, isReversed: boolean): Generator<Row, void, undefined> {
+  #inGroup(first: Buffer, last: Buffer, isReversed: boolean): Generator<StoreRow, void, undefined> {
     const groupBytes = this.#groupBytes(first);
     const isInGroup = (key: Buffer): boolean =>
       this.#groupBytes(key) === groupBytes && key.compare(first, 0, groupBytes, 0, groupBytes) === 0;
@@ -169,10 +169,10 @@ export class DiskRows implements Rows {
 
   /** `keysOf` returns the keys whose rows in memory may differ from those on disk. */
   *#merged(
-    keysOf: (order: KeyOrder) => Iterable<string>,
+    keysOf: (order: SortedKeyIndex) => Iterable<string>,
     range: KeyRange,
     isMeant: (key: Buffer) => boolean,
-  ): Generator<Row, void, undefined> {
+  ): Generator<StoreRow, void, undefined> {
     const changed = keysOf(this.#order);
     const keys = (this.#isSealedOnDisk ? changed : union(changed, keysOf(this.#sealedOrder), range))[Symbol.iterator]();
     let next = keys.next();
@@ -193,7 +193,7 @@ export class DiskRows implements Rows {
   }
 
   /** Returns an empty list if the row was deleted. */
-  #row(id: string): Row[] {
+  #row(id: string): StoreRow[] {
     const key = Buffer.from(id, "latin1");
     const row = this.get(key);
     return row === undefined ? [] : [[key, row]];

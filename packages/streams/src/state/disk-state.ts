@@ -8,12 +8,12 @@ import { KafkaError } from "@samsa/client";
 import type { Clock, FileSystem, Logger } from "@samsa/env";
 import type { Database, RootDatabase } from "lmdb";
 import { MemoryState } from "../stores/memory/memory-storage.ts";
-import type { Rows } from "../stores/rows.ts";
+import type { StoreRows } from "../stores/rows.ts";
 import type { StoreDefinition } from "../stores/store-definition.ts";
 import type { TaskState } from "../stores/task-state.ts";
 import { DiskRows, type FlushingRows } from "./disk-rows.ts";
 import { DiskTable } from "./disk-table.ts";
-import type { KeyHash } from "./key-hash.ts";
+import type { KeyHashFunction } from "./key-hash.ts";
 import type { MergeScheduler } from "./merge-scheduler.ts";
 
 export interface DiskStateOptions {
@@ -22,7 +22,7 @@ export interface DiskStateOptions {
   readonly clock: Clock;
   readonly files: FileSystem;
   readonly logger: Logger;
-  readonly hash: KeyHash;
+  readonly hash: KeyHashFunction;
   readonly pace: MergeScheduler;
   readonly mergeIntervalMs: number;
   /** When changes in memory take more than this, they are merged at the next commit. */
@@ -31,7 +31,7 @@ export interface DiskStateOptions {
 }
 
 /** A file with this name marks the state as damaged. The next start moves it aside. */
-export const damagedMarkerFile = "damaged";
+export const damagedStateMarkerFile = "damaged";
 /** A file with this name has the size and modification time of the state's file at the last clean shutdown. */
 export const cleanShutdownMarkerFile = "closed";
 /**
@@ -63,7 +63,7 @@ export class DiskState implements TaskState {
     this.#nextMergeMs = clock.monotonicMs() + mergeIntervalMs;
   }
 
-  openRows(store: string, definition: StoreDefinition): Rows {
+  openRows(store: string, definition: StoreDefinition): StoreRows {
     if (definition.kind === "memory") return this.#memory.openRows(store, definition);
     const open = this.#stores.get(store);
     if (open !== undefined) return open;
@@ -144,7 +144,7 @@ export class DiskState implements TaskState {
     } finally {
       await environment.close();
       const isDamaged = Array.from(this.#stores.values()).some(({ disk }) => disk.isDamaged);
-      if (isDamaged) await files.replace(`${directory}/${damagedMarkerFile}`, "");
+      if (isDamaged) await files.replace(`${directory}/${damagedStateMarkerFile}`, "");
       else await this.#markClosed();
       closed();
     }

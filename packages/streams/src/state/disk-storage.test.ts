@@ -19,10 +19,10 @@ import { createRealWorld, type Logger, silentLogger } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
 import { windowStore } from "../dsl/custom-stores.ts";
 import { keyValueStore } from "../stores/key-value-store.ts";
-import type { Row, Rows } from "../stores/rows.ts";
+import type { StoreRow, StoreRows } from "../stores/rows.ts";
 import type { StoreDefinition } from "../stores/store-definition.ts";
 import type { StateStorage, TaskState } from "../stores/task-state.ts";
-import { type DiskStorageOptions, diskStorage } from "./disk-storage.ts";
+import { type DiskStorageOptions, openDiskStorage } from "./disk-storage.ts";
 
 const world = createRealWorld({ logger: silentLogger });
 /** The first byte of a key is its group. */
@@ -38,12 +38,12 @@ function newDirectory(t: TestContext): string {
 }
 
 function open(directory: string, options: Partial<DiskStorageOptions> = {}): Promise<StateStorage> {
-  return diskStorage({ ...world, directory, ...options });
+  return openDiskStorage({ ...world, directory, ...options });
 }
 
 type Model = ReadonlyMap<string, string>;
 
-const namesOf = (rows: Iterable<Row>): string[] =>
+const namesOf = (rows: Iterable<StoreRow>): string[] =>
   Array.from(rows, ([key, { value }]) => `${key.toString("latin1")}=${value}`);
 
 for (const [kind, seed] of [
@@ -66,7 +66,7 @@ for (const [kind, seed] of [
     let model = new Map<string, string>();
     let storage: StateStorage;
     let state: TaskState;
-    let rows: Rows;
+    let rows: StoreRows;
     const reopen = async (): Promise<void> => {
       storage = await open(directories.at(-1)!, { mergeIntervalMs: 0 });
       state = await storage.openTask("0_0");

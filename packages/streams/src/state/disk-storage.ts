@@ -12,10 +12,10 @@ import {
   cleanShutdownMarkerFile,
   DiskState,
   type DiskStateOptions,
-  damagedMarkerFile,
+  damagedStateMarkerFile,
   fileFingerprint,
 } from "./disk-state.ts";
-import { keyHash } from "./key-hash.ts";
+import { createKeyHashFunction } from "./key-hash.ts";
 import { MergeScheduler } from "./merge-scheduler.ts";
 import { isStateFileValid } from "./state-file.ts";
 
@@ -63,7 +63,7 @@ const lmdbSettings = {
 const unusedMsMax = 24 * 60 * 60 * 1000;
 
 /** Rejects if another process uses the directory, or if a later version has written it. */
-export async function diskStorage(options: DiskStorageOptions): Promise<StateStorage> {
+export async function openDiskStorage(options: DiskStorageOptions): Promise<StateStorage> {
   const { directory, files } = options;
   await files.makeDirectory(directory);
   const lock = await files.lock(`${directory}/lock`);
@@ -171,7 +171,7 @@ class DiskStorage implements StateStorage {
 
   async #damageOf(path: string): Promise<string | undefined> {
     const { files } = this.#options;
-    if ((await files.status(`${path}/${damagedMarkerFile}`)) !== undefined) return "a row could not be parsed";
+    if ((await files.status(`${path}/${damagedStateMarkerFile}`)) !== undefined) return "a row could not be parsed";
     const closed = `${path}/${cleanShutdownMarkerFile}`;
     if ((await files.status(closed)) !== undefined) {
       const isUntouched = (await files.readWhole(closed)).toString() === (await fileFingerprint(path, files));
@@ -202,7 +202,7 @@ class DiskStorage implements StateStorage {
       ...this.#options,
       directory: path,
       environment,
-      hash: keyHash(this.#options.random),
+      hash: createKeyHashFunction(this.#options.random),
       pace: this.#pace,
       mergeIntervalMs,
       changedBytesMax: () => changedBytesMax / this.#open.size,

@@ -2,18 +2,18 @@
 import { KafkaError } from "@samsa/client";
 import type { Database, RootDatabase } from "lmdb";
 import type { ValueAndTimestamp } from "../stores/key-value-store.ts";
-import type { KeyRange, Row } from "../stores/rows.ts";
+import type { KeyRange, StoreRow } from "../stores/rows.ts";
 import {
-  diskKey,
-  haveSamePrefix,
-  highestKey,
-  isLongKey,
-  lowestKey,
+  appendLongKey,
+  diskKeyLowerBound,
+  diskKeyUpperBound,
+  isTooLongForDiskKey,
+  longKeysSharePrefix,
   splitLongKey,
+  toDiskKey,
   unhashedKeyBytesMax,
-  withLongKey,
 } from "./disk-key.ts";
-import { withChecksum, withoutChecksum } from "./row-bytes.ts";
+import { addRowChecksum, verifyAndStripRowChecksum } from "./row-bytes.ts";
 
 /**
  * Rows are read in batches, so that no cursor stays open. The batches start small, because many callers need only a few
@@ -42,7 +42,7 @@ export class DiskTable {
   }
 
   get(key: Buffer): ValueAndTimestamp<Buffer> | undefined {
-    const onDisk = diskKey(key);
+    const onDisk = toDiskKey(key);
     const found = this.#read(() => this.#database.getBinary(onDisk));
     if (found === undefined) return undefined;
     const bytes = this.#checked(onDisk, found);
@@ -51,20 +51,20 @@ export class DiskTable {
     return long.key.equals(key) ? rowOf(long.timeAndValue) : undefined;
   }
 
-  *range(range: KeyRange): Generator<Row, void, undefined> {
+  *range(range: KeyRange): Generator<StoreRow, void, undefined> {
     const { from, to, isReversed = false } = range;
-    const isWithin = ([key]: Row): boolean =>
+    const isWithin = ([key]: StoreRow): boolean =>
       (from === undefined || key.compare(from) >= 0) && (to === undefined || key.compare(to) <= 0);
     /** Long keys with the same beginning. All of them must be read before they can be sorted. */
-    let alike: { readonly first: Buffer; readonly rows: Row[] } | undefined;
+    let alike: { readonly first: Buffer; readonly rows: StoreRow[] } | undefined;
     for (const { key, value } of this.#entries(range)) {
-      if (alike !== undefined && !(isLongKey(key) && haveSamePrefix(key, alike.first))) {
+      if (alike !== undefined && !(isTooLongForDiskKey(key) && longKeysSharePrefix(key, alike.first))) {
         yield* sorted(alike.rows, isReversed);
         alike = undefined;
       }
       const row = entryRow(key, this.#checked(key, value));
       if (!isWithin(row)) continue;
-      if (!isLongKey(key)) yield row;
+      if (!isTooLongForDiskKey(key)) yield row;
       else if (alike === undefined) alike = { first: key, rows: [row] };
       else alike.rows.push(row);
     }
@@ -73,11 +73,11 @@ export class DiskTable {
 
   /** Must be called in a transaction, like all writes. If `timeAndValue` is null, the row is deleted. */
   set(key: Buffer, timeAndValue: Buffer | null): void {
-    const onDisk = diskKey(key);
+    const onDisk = toDiskKey(key);
     if (timeAndValue === null) this.#database.removeSync(onDisk);
     else {
-      const row = key.length <= unhashedKeyBytesMax ? timeAndValue : withLongKey(timeAndValue, key);
-      this.#database.putSync(onDisk, withChecksum(onDisk, row));
+      const row = key.length <= unhashedKeyBytesMax ? timeAndValue : appendLongKey(timeAndValue, key);
+      this.#database.putSync(onDisk, addRowChecksum(onDisk, row));
     }
   }
 
@@ -86,7 +86,7 @@ export class DiskTable {
   }
 
   #checked(key: Buffer, bytes: Buffer): Buffer {
-    const row = withoutChecksum(key, bytes);
+    const row = verifyAndStripRowChecksum(key, bytes);
     if (row !== undefined) return row;
     this.isDamaged = true;
     throw new KafkaError("KAFKA_STORAGE_ERROR", `${this.#name} on disk are corrupt: invalid checksum`);
@@ -102,7 +102,7 @@ export class DiskTable {
   }
 
   *#entries({ from, to, isReversed = false }: KeyRange): Generator<{ key: Buffer; value: Buffer }, void, undefined> {
-    const [lowest, highest] = [lowestKey(from), highestKey(to)];
+    const [lowest, highest] = [diskKeyLowerBound(from), diskKeyUpperBound(to)];
     const end = isReversed ? lowest : highest;
     let start = isReversed ? highest : lowest;
     for (let limit = pageRowsMin, isFirst = true; ; limit = Math.min(2 * limit, pageRowsMax), isFirst = false) {
@@ -120,8 +120,8 @@ function isDamage(error: unknown): boolean {
   return Error.isError(error) && "code" in error && damageCodes.includes(error.code as number);
 }
 
-function entryRow(key: Buffer, value: Buffer): Row {
-  if (!isLongKey(key)) return [key.subarray(1), rowOf(value)];
+function entryRow(key: Buffer, value: Buffer): StoreRow {
+  if (!isTooLongForDiskKey(key)) return [key.subarray(1), rowOf(value)];
   const long = splitLongKey(value);
   return [long.key, rowOf(long.timeAndValue)];
 }
@@ -130,7 +130,7 @@ function rowOf(bytes: Buffer): ValueAndTimestamp<Buffer> {
   return { value: bytes.subarray(timeBytes), timestamp: bytes.readDoubleLE(0) };
 }
 
-function sorted(rows: Row[], isReversed: boolean): Row[] {
+function sorted(rows: StoreRow[], isReversed: boolean): StoreRow[] {
   rows.sort(([one], [other]) => one.compare(other));
   return isReversed ? rows.reverse() : rows;
 }

@@ -9,7 +9,7 @@ import { setImmediate } from "node:timers/promises";
 import { bytes, int32, KafkaError } from "@samsa/client";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { keyValueStore } from "../stores/key-value-store.ts";
-import { diskStorage } from "./disk-storage.ts";
+import { openDiskStorage } from "./disk-storage.ts";
 
 /** How large a file may get, in blocks of 512 bytes or of 1024. */
 const blocksMax = 4000;
@@ -17,7 +17,7 @@ const rowBytes = 100_000;
 
 async function fill(directory: string): Promise<void> {
   const world = createRealWorld({ logger: silentLogger });
-  const storage = await diskStorage({ ...world, directory, mergeIntervalMs: 0 });
+  const storage = await openDiskStorage({ ...world, directory, mergeIntervalMs: 0 });
   const state = await storage.openTask("0_0");
   const definition = keyValueStore({ key: int32, value: bytes });
   const store = definition.open({ name: "s", rows: state.openRows("s", definition), writeChange() {} });

@@ -4,12 +4,12 @@
  */
 import type { Random } from "@samsa/env";
 
-export type KeyHash = (key: Buffer) => number;
+export type KeyHashFunction = (key: Buffer) => number;
 
 const seedBytes = 8;
 const roundsAtEnd = 3;
 
-export function keyHash(random: Random): KeyHash {
+export function createKeyHashFunction(random: Random): KeyHashFunction {
   const seed = random.bytes(seedBytes);
   const low = seed.readInt32LE(0);
   const high = seed.readInt32LE(4);

@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
-import { keyHash } from "./key-hash.ts";
-import { KeyOrder } from "./key-order.ts";
-import { RowTable } from "./row-table.ts";
+import { createKeyHashFunction } from "./key-hash.ts";
+import { SortedKeyIndex } from "./key-order.ts";
+import { RowHashTable } from "./row-table.ts";
 
-class WatchedTable extends RowTable {
+class WatchedTable extends RowHashTable {
   looks = 0;
 
   override keyOf(entry: number): Buffer {
@@ -18,8 +18,8 @@ class WatchedTable extends RowTable {
 test("a short range scan sorts only the new keys, regardless of the total number of keys", () => {
   const rows = 5000;
   const { random } = createSimulation({ seed: 1 }).world("state");
-  const table = new WatchedTable(keyHash(random));
-  const order = new KeyOrder(table, () => 1);
+  const table = new WatchedTable(createKeyHashFunction(random));
+  const order = new SortedKeyIndex(table, () => 1);
   const ids: string[] = [];
   for (let row = 0; row < rows; row++) {
     const id = `${random.integer(5)} ${String(random.integer(1e9)).padStart(9, "0")}`;

@@ -5,11 +5,11 @@
 
 import { SortedKeys } from "../stores/memory/sorted-keys.ts";
 import type { KeyPrefixLength, KeyRange } from "../stores/rows.ts";
-import type { RowTable } from "./row-table.ts";
+import type { RowHashTable } from "./row-table.ts";
 
 /** Keys are latin1 strings here. */
-export class KeyOrder {
-  readonly #table: RowTable;
+export class SortedKeyIndex {
+  readonly #table: RowHashTable;
   readonly #groupBytes: KeyPrefixLength;
   readonly #groups = new Map<string, SortedKeys>();
   /** The number of the table's entries that are already in `#groups`. */
@@ -18,7 +18,7 @@ export class KeyOrder {
   /** The number of the table's entries that are already in `#all`. */
   #sorted = 0;
 
-  constructor(table: RowTable, groupBytes: KeyPrefixLength) {
+  constructor(table: RowHashTable, groupBytes: KeyPrefixLength) {
     this.#table = table;
     this.#groupBytes = groupBytes;
   }

@@ -10,7 +10,7 @@ import { setImmediate } from "node:timers/promises";
 import { int32 } from "@samsa/client";
 import { createRealWorld, type Logger, silentLogger } from "@samsa/env";
 import { keyValueStore } from "../stores/key-value-store.ts";
-import { diskStorage } from "./disk-storage.ts";
+import { openDiskStorage } from "./disk-storage.ts";
 
 const world = createRealWorld({ logger: silentLogger });
 const types = { key: int32, value: int32 };
@@ -21,7 +21,7 @@ const kills = 3;
 async function write(directory: string): Promise<never> {
   // One line for each merge.
   const logger: Logger = { ...silentLogger, debug: (message) => console.log(message) };
-  const storage = await diskStorage({ ...world, logger, directory, mergeIntervalMs: 0 });
+  const storage = await openDiskStorage({ ...world, logger, directory, mergeIntervalMs: 0 });
   const state = await storage.openTask("0_0");
   const definition = keyValueStore(types);
   const store = definition.open({ name: "s", rows: state.openRows("s", definition), writeChange() {} });
@@ -53,7 +53,7 @@ test("after a kill, the rows and the changelog position on disk belong to the sa
   let last = 0;
   for (let kill = 0; kill < kills; kill++) {
     await killedAfter(directory, 2 + 3 * kill);
-    const storage = await diskStorage({ ...world, directory });
+    const storage = await openDiskStorage({ ...world, directory });
     const state = await storage.openTask("0_0");
     const definition = keyValueStore(types);
     const store = definition.open({ name: "s", rows: state.openRows("s", definition), writeChange() {} });

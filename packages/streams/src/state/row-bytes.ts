@@ -10,7 +10,7 @@ const checksumBytes = 8;
 const ones = 0xffff_ffff;
 
 /** `key` is the key as stored in LMDB. */
-export function withChecksum(key: Buffer, row: Buffer): Buffer {
+export function addRowChecksum(key: Buffer, row: Buffer): Buffer {
   const bytes = Buffer.allocUnsafe(checksumBytes + row.length);
   bytes.writeUInt32LE(crc32c(row, crc32c(key)), 0);
   bytes.writeUInt32LE(ones, 4);
@@ -19,7 +19,7 @@ export function withChecksum(key: Buffer, row: Buffer): Buffer {
 }
 
 /** Returns undefined if the checksum does not match. */
-export function withoutChecksum(key: Buffer, bytes: Buffer): Buffer | undefined {
+export function verifyAndStripRowChecksum(key: Buffer, bytes: Buffer): Buffer | undefined {
   if (bytes.length < checksumBytes) return undefined;
   if (bytes.readUInt32LE(4) !== ones) return bytes;
   const row = bytes.subarray(checksumBytes);

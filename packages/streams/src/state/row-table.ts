@@ -5,13 +5,13 @@
  * Entries are numbered in the order in which their keys were added. Only `revert` removes keys.
  */
 import type { ValueAndTimestamp } from "../stores/key-value-store.ts";
-import type { KeyHash } from "./key-hash.ts";
+import type { KeyHashFunction } from "./key-hash.ts";
 import { RowLog } from "./row-log.ts";
 
 const entriesMin = 64;
 
-export class RowTable {
-  readonly #hash: KeyHash;
+export class RowHashTable {
+  readonly #hash: KeyHashFunction;
   readonly #log = new RowLog();
   /**
    * Open addressing: each slot has the number of an entry plus one, or 0 if it is free. At least half of the slots are
@@ -27,7 +27,7 @@ export class RowTable {
   /** The entries that changed since the last commit, each followed by its previous position. */
   #before: number[] = [];
 
-  constructor(hash: KeyHash) {
+  constructor(hash: KeyHashFunction) {
     this.#hash = hash;
   }
 

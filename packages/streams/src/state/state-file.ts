@@ -5,7 +5,7 @@
  * the checksums of rows. The layouts are those of `mdb.c`.
  */
 import type { File, FileSystem } from "@samsa/env";
-import { withoutChecksum } from "./row-bytes.ts";
+import { verifyAndStripRowChecksum } from "./row-bytes.ts";
 
 const headerBytes = 24;
 const nodeHeaderBytes = 8;
@@ -134,7 +134,7 @@ class Pages {
       const length = page.readUInt32LE(at);
       const value = flags & isLarge ? this.#largeValue(page, valueStart, length) : slice(page, valueStart, length);
       if (flags & isTree) this.#trees.push(...treeAt(value, 0, { isOfRows: isOfRows(key), isInOrder: true }));
-      else if (tree.isOfRows && withoutChecksum(key, value) === undefined) return false;
+      else if (tree.isOfRows && verifyAndStripRowChecksum(key, value) === undefined) return false;
     }
     return before === undefined || end === undefined || before.compare(end) < 0;
   }

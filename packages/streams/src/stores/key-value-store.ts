@@ -5,7 +5,7 @@ import type { RecordTypes } from "../records/stream-record.ts";
 import type { KeyRange } from "./rows.ts";
 import type { StoreContext, StoreDefinition } from "./store-definition.ts";
 import { StoreSerde } from "./store-serde.ts";
-import { Watchers } from "./watchers.ts";
+import { StoreWatchers } from "./watchers.ts";
 
 export interface ValueAndTimestamp<Value> {
   readonly value: Value;
@@ -24,7 +24,7 @@ export interface StoreRange<Key> {
  * without affecting the store.
  */
 export class KeyValueStore<Key, Value> {
-  readonly watchers: Watchers<Key, Value> = new Watchers();
+  readonly watchers: StoreWatchers<Key, Value> = new StoreWatchers();
   readonly #bytes: StoreSerde<Key, Value>;
   readonly #context: StoreContext;
   #lastKey: Key | undefined;

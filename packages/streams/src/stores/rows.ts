@@ -7,7 +7,7 @@
  */
 import type { ValueAndTimestamp } from "./key-value-store.ts";
 
-export type Row = readonly [key: Buffer, row: ValueAndTimestamp<Buffer>];
+export type StoreRow = readonly [key: Buffer, row: ValueAndTimestamp<Buffer>];
 
 export interface KeyRange {
   readonly from?: Buffer;
@@ -16,18 +16,18 @@ export interface KeyRange {
   readonly isReversed?: boolean;
 }
 
-export interface Rows {
+export interface StoreRows {
   /** An estimate: recently changed rows may be counted twice, and deleted rows may still be counted. */
   readonly approximateCount: number;
   get(key: Buffer): ValueAndTimestamp<Buffer> | undefined;
   /** Sets the row of the key. Null deletes it. */
   set(key: Buffer, row: ValueAndTimestamp<Buffer> | null): void;
   /** Returns the rows of one group between two keys, both included, at most `countMax`. */
-  between(first: Buffer, last: Buffer, countMax?: number): Row[];
+  between(first: Buffer, last: Buffer, countMax?: number): StoreRow[];
   /** Returns the last row of that range. */
-  lastBetween(first: Buffer, last: Buffer): Row | undefined;
+  lastBetween(first: Buffer, last: Buffer): StoreRow | undefined;
   /** Yields the rows of all groups, ordered by their bytes. Only for queries from outside. */
-  range(range?: KeyRange): Iterable<Row>;
+  range(range?: KeyRange): Iterable<StoreRow>;
   /** Scans all rows. */
   removeWhere(isGone: (key: Buffer) => boolean): void;
 }

@@ -1,7 +1,7 @@
 /** Defines what a store contains and how it is opened. Each task opens its own stores. */
 import type { HeaderToWrite } from "@samsa/protocol/records";
 import type { RecordTypes } from "../records/stream-record.ts";
-import type { KeyPrefixLength, Rows } from "./rows.ts";
+import type { KeyPrefixLength, StoreRows } from "./rows.ts";
 
 /** Writes a change to the changelog, from which the store is restored. It throws if the task is closed, so it comes first. */
 export type ChangelogWriter = (
@@ -13,7 +13,7 @@ export type ChangelogWriter = (
 
 export interface StoreContext {
   readonly name: string;
-  readonly rows: Rows;
+  readonly rows: StoreRows;
   readonly writeChange: ChangelogWriter;
 }
 
@@ -50,9 +50,9 @@ export interface StoreDefinition<Key = unknown, Value = unknown, Store = unknown
    * Restores a record that the store has written to the changelog. If undefined, the records of the changelog are the
    * rows.
    */
-  readonly restore?: (rows: Rows, record: ChangelogRecord) => void;
+  readonly restore?: (rows: StoreRows, record: ChangelogRecord) => void;
 }
 
-export function restoreRow(rows: Rows, { key, value, timestamp }: ChangelogRecord): void {
+export function restoreRow(rows: StoreRows, { key, value, timestamp }: ChangelogRecord): void {
   rows.set(key, value === null ? null : { value, timestamp });
 }

@@ -1,6 +1,6 @@
 /** Serializes the keys and values of one store. Errors contain the store's name. */
 
-import { fromBytes, toBytes } from "../records/record-bytes.ts";
+import { deserializeValue, serializeValue } from "../records/record-bytes.ts";
 import type { RecordTypes } from "../records/stream-record.ts";
 import type { ValueAndTimestamp } from "./key-value-store.ts";
 
@@ -14,19 +14,19 @@ export class StoreSerde<Key, Value> {
   }
 
   ofKey(key: Key): Buffer {
-    return toBytes(this.#types.key, key, this.#keyName);
+    return serializeValue(this.#types.key, key, this.#keyName);
   }
 
   toKey(bytes: Buffer): Key {
-    return fromBytes(this.#types.key, bytes, this.#keyName);
+    return deserializeValue(this.#types.key, bytes, this.#keyName);
   }
 
   ofValue(value: Value): Buffer {
-    return toBytes(this.#types.value, value, this.#valueName);
+    return serializeValue(this.#types.value, value, this.#valueName);
   }
 
   toValue(bytes: Buffer): Value {
-    return fromBytes(this.#types.value, bytes, this.#valueName);
+    return deserializeValue(this.#types.value, bytes, this.#valueName);
   }
 
   toStored({ value, timestamp }: ValueAndTimestamp<Buffer>): ValueAndTimestamp<Value> {

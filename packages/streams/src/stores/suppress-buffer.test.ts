@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { bytes, text } from "@samsa/client";
 import { MemoryRows } from "./memory/memory-rows.ts";
-import { suppressBuffer } from "./suppress-buffer.ts";
+import { defineSuppressBuffer } from "./suppress-buffer.ts";
 
 test("buffered changes keep no reference to the fetch response of their record", () => {
-  const definition = suppressBuffer({ key: bytes, value: text });
+  const definition = defineSuppressBuffer({ key: bytes, value: text });
   const held = definition.open({ name: "s", rows: new MemoryRows(definition.groupBytes), writeChange() {} });
   const response = Buffer.from("..key..");
   const context = { timestamp: 1, topic: "in", partition: 0, offset: 0, headers: [] };

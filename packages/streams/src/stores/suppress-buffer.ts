@@ -11,15 +11,15 @@ import {
   suppressBufferHeader,
 } from "../formats/index.ts";
 import { PriorityQueue } from "../java-order/priority-queue.ts";
-import type { Change, RecordTypes } from "../records/stream-record.ts";
+import type { RecordTypes, RowChange } from "../records/stream-record.ts";
 import type { ChangelogRecord, StoreContext, StoreDefinition } from "./store-definition.ts";
 import { restoreRow } from "./store-definition.ts";
 import { StoreSerde } from "./store-serde.ts";
-import { isEarlier, type TimestampedKey } from "./timed-key.ts";
+import { isEarlierKey, type TimestampedKey } from "./timed-key.ts";
 
 export interface SuppressedChange<Key, Value> {
   readonly key: Key;
-  readonly change: Change<Value>;
+  readonly change: RowChange<Value>;
   /** The record that has made the change. */
   readonly context: BufferedRecordContext;
 }
@@ -27,7 +27,7 @@ export interface SuppressedChange<Key, Value> {
 export class SuppressBuffer<Key, Value> {
   readonly #types: StoreSerde<Key, Value>;
   readonly #context: StoreContext;
-  readonly #order = new PriorityQueue<TimestampedKey>(isEarlier);
+  readonly #order = new PriorityQueue<TimestampedKey>(isEarlierKey);
   /** Keys whose changes are not in the changelog yet. */
   readonly #unwritten = new Map<string, Buffer>();
   #count = 0;
@@ -146,7 +146,7 @@ function sizeOf(key: Buffer, { context, priorValue, oldValue, newValue }: Buffer
 
 const changeType: ValueType<BufferedChange> = { encode: encodeBufferedChange, decode: decodeBufferedChange };
 
-export function suppressBuffer<Key, Value>(
+export function defineSuppressBuffer<Key, Value>(
   types: RecordTypes<Key, Value>,
 ): StoreDefinition<Key, BufferedChange, SuppressBuffer<Key, Value>> {
   return {

@@ -3,21 +3,21 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { text } from "@samsa/client";
 import { keyValueStore } from "./key-value-store.ts";
-import { memoryStorage } from "./memory/memory-storage.ts";
-import type { Rows } from "./rows.ts";
+import { createMemoryStorage } from "./memory/memory-storage.ts";
+import type { StoreRows } from "./rows.ts";
 
 const definition = keyValueStore({ key: text, value: text });
 
-function textsOf(rows: Rows): string[] {
+function textsOf(rows: StoreRows): string[] {
   return Array.from(rows.range(), ([key, { value }]) => `${key}=${value}`);
 }
 
-function write(rows: Rows, key: string, value: string | null): void {
+function write(rows: StoreRows, key: string, value: string | null): void {
   rows.set(Buffer.from(key), value === null ? null : { value: Buffer.from(value), timestamp: 0 });
 }
 
 test("an abort reverts the state to the last committed rows and position", async () => {
-  const state = await memoryStorage().openTask("0_0");
+  const state = await createMemoryStorage().openTask("0_0");
   const rows = state.openRows("s", definition);
   assert.equal(state.positionOf("s"), undefined);
   write(rows, "a", "1");

@@ -4,12 +4,12 @@
  * Invariants: rows without a later `commit` never survive an abort or the end of the process; `positionOf` always
  * belongs to the committed rows.
  */
-import type { Rows } from "./rows.ts";
+import type { StoreRows } from "./rows.ts";
 import type { StoreDefinition } from "./store-definition.ts";
 
 export interface TaskState {
   /** Returns the same rows for each call. */
-  openRows(store: string, definition: StoreDefinition): Rows;
+  openRows(store: string, definition: StoreDefinition): StoreRows;
   /**
    * Returns the next offset to restore from the store's changelog; undefined if there is no state, so that the whole
    * changelog must be read.

@@ -6,7 +6,7 @@
  * before the history begins are ignored.
  */
 import type { ValueAndTimestamp } from "./key-value-store.ts";
-import type { Row, Rows } from "./rows.ts";
+import type { StoreRow, StoreRows } from "./rows.ts";
 
 /**
  * Where a change was inserted: as the latest version of its key, as an earlier one, or not at all because it was older
@@ -33,7 +33,7 @@ export function versionedKeyPrefixLength(key: Buffer): number {
 }
 
 export class VersionedRows {
-  readonly #rows: Rows;
+  readonly #rows: StoreRows;
   readonly #historyMs: number;
   /**
    * The highest timestamp of all changes. It is stored as a row too, so that restoring the changelog leads to the same
@@ -41,7 +41,7 @@ export class VersionedRows {
    */
   #streamTimeMs: number;
 
-  constructor(rows: Rows, historyMs: number) {
+  constructor(rows: StoreRows, historyMs: number) {
     this.#rows = rows;
     this.#historyMs = historyMs;
     this.#streamTimeMs = rows.get(timeKey)?.timestamp ?? 0;
@@ -60,12 +60,12 @@ export class VersionedRows {
     if (latest !== undefined && latestMs !== timestamp) this.#setEarlier(key, latest.value, latest.timestamp);
     if (value === null) this.#setEarlier(key, null, timestamp);
     else if (latest === undefined && latestMs === timestamp) this.#rows.set(earlierKey(key, timestamp, true), null);
-    this.#rows.set(latestKey(key), value === null ? null : { value, timestamp });
+    this.#rows.set(latestVersionKey(key), value === null ? null : { value, timestamp });
     return "latest";
   }
 
   latest(key: Buffer): ValueAndTimestamp<Buffer> | undefined {
-    return this.#rows.get(latestKey(key));
+    return this.#rows.get(latestVersionKey(key));
   }
 
   /** Returns the row as of this time. The latest version is found however old it is. */
@@ -84,10 +84,10 @@ export class VersionedRows {
     const key = rowKey.subarray(1, -changeBytes);
     const latest = this.latest(key);
     if (latest !== undefined && latest.timestamp <= start) return true;
-    const last = this.#rows.lastBetween(rowKey, earlierKey(key, start, true)) as Row;
+    const last = this.#rows.lastBetween(rowKey, earlierKey(key, start, true)) as StoreRow;
     if (!last[0].equals(rowKey)) return true;
     // When the versions before a deletion have expired, the deletion is no longer needed.
-    const first = this.#rows.between(earlierKey(key, 0, false), rowKey)[0] as Row;
+    const first = this.#rows.between(earlierKey(key, 0, false), rowKey)[0] as StoreRow;
     return isDeletion(rowKey) && first[0].equals(rowKey);
   };
 
@@ -114,7 +114,7 @@ export class VersionedRows {
   }
 }
 
-export function latestKey(key: Buffer): Buffer {
+export function latestVersionKey(key: Buffer): Buffer {
   const bytes = Buffer.allocUnsafe(1 + key.length);
   bytes[0] = latestKind;
   bytes.set(key, 1);

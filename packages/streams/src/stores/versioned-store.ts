@@ -9,18 +9,18 @@ import type { StoreRange, ValueAndTimestamp } from "./key-value-store.ts";
 import type { StoreContext, StoreDefinition } from "./store-definition.ts";
 import { StoreSerde } from "./store-serde.ts";
 import {
-  latestKey,
+  latestVersionKey,
   latestVersionKeyRange,
   VersionedRows,
   type VersionInsertResult,
   versionedKeyPrefixLength,
 } from "./versioned-rows.ts";
-import { Watchers } from "./watchers.ts";
+import { StoreWatchers } from "./watchers.ts";
 
 /** Like a `KeyValueStore` it stores values in serialized form. */
 export class VersionedStore<Key, Value> {
   /** Receive changes of the latest versions only. */
-  readonly watchers: Watchers<Key, Value> = new Watchers();
+  readonly watchers: StoreWatchers<Key, Value> = new StoreWatchers();
   readonly #bytes: StoreSerde<Key, Value>;
   readonly #context: StoreContext;
   readonly #rows: VersionedRows;
@@ -52,8 +52,8 @@ export class VersionedStore<Key, Value> {
     isReversed = false,
   }: StoreRange<Key> = {}): Generator<readonly [Key, ValueAndTimestamp<Value>], void, undefined> {
     const range = {
-      from: from === undefined ? latestVersionKeyRange.from : latestKey(this.#keyBytes(from)),
-      to: to === undefined ? latestVersionKeyRange.to : latestKey(this.#keyBytes(to)),
+      from: from === undefined ? latestVersionKeyRange.from : latestVersionKey(this.#keyBytes(from)),
+      to: to === undefined ? latestVersionKeyRange.to : latestVersionKey(this.#keyBytes(to)),
       isReversed,
     };
     for (const [key, row] of this.#context.rows.range(range))

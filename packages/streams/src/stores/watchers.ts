@@ -9,16 +9,16 @@ export interface StoreChange<Key, Value> {
   readonly value: Value | null;
 }
 
-export type Watcher<Key, Value> = (change: StoreChange<Key, Value>) => void;
+export type StoreWatcher<Key, Value> = (change: StoreChange<Key, Value>) => void;
 
-export class Watchers<Key, Value> {
-  readonly #all = new Set<Watcher<Key, Value>>();
+export class StoreWatchers<Key, Value> {
+  readonly #all = new Set<StoreWatcher<Key, Value>>();
 
-  add(watcher: Watcher<Key, Value>): void {
+  add(watcher: StoreWatcher<Key, Value>): void {
     this.#all.add(watcher);
   }
 
-  remove(watcher: Watcher<Key, Value>): void {
+  remove(watcher: StoreWatcher<Key, Value>): void {
     this.#all.delete(watcher);
   }
 

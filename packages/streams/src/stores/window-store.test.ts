@@ -4,12 +4,12 @@ import { test } from "node:test";
 import { text } from "@samsa/client";
 import { windowStoreKeyType } from "../dsl/windowed-types.ts";
 import { MemoryRows } from "./memory/memory-rows.ts";
-import { type Windowed, windowStore } from "./window-store.ts";
+import { defineWindowStore, type Windowed } from "./window-store.ts";
 
 const window = (key: string, startMs: number): Windowed<string> => ({ key, startMs, endMs: startMs + 10 });
 
 test("a window store retains a window until another ends a retention period later, and reports each write", () => {
-  const definition = windowStore({ key: windowStoreKeyType(text, 10), value: text, sizeMs: 10, retentionMs: 30 });
+  const definition = defineWindowStore({ key: windowStoreKeyType(text, 10), value: text, sizeMs: 10, retentionMs: 30 });
   const emitted: (string | null)[] = [];
   const store = definition.open({
     name: "w",

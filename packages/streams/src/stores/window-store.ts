@@ -9,7 +9,7 @@ import type { StoreRange, ValueAndTimestamp } from "./key-value-store.ts";
 import type { KeyRange } from "./rows.ts";
 import type { StoreContext, StoreDefinition } from "./store-definition.ts";
 import { StoreSerde } from "./store-serde.ts";
-import { Watchers } from "./watchers.ts";
+import { StoreWatchers } from "./watchers.ts";
 
 /** A key together with one of its windows. */
 export interface Windowed<Key> {
@@ -19,7 +19,7 @@ export interface Windowed<Key> {
 }
 
 /** `key` is the type of the key with its window, as in the changelog. */
-export interface WindowTypes<Key, Value> extends RecordTypes<Windowed<Key>, Value> {
+export interface WindowStoreOptions<Key, Value> extends RecordTypes<Windowed<Key>, Value> {
   /** The size of all windows; undefined for sessions, which are ordered by their ends. */
   readonly sizeMs: number | undefined;
   /** How long after the end of a window a later one must end for it to expire. */
@@ -37,14 +37,14 @@ export interface WindowTimes {
 }
 
 export class WindowStore<Key, Value> {
-  readonly watchers: Watchers<Windowed<Key>, Value> = new Watchers();
-  readonly #types: WindowTypes<Key, Value>;
+  readonly watchers: StoreWatchers<Windowed<Key>, Value> = new StoreWatchers();
+  readonly #types: WindowStoreOptions<Key, Value>;
   readonly #bytes: StoreSerde<Windowed<Key>, Value>;
   readonly #context: StoreContext;
   #latestEndMs = 0;
   #sweptMs = 0;
 
-  constructor(types: WindowTypes<Key, Value>, context: StoreContext) {
+  constructor(types: WindowStoreOptions<Key, Value>, context: StoreContext) {
     this.#types = types;
     this.#bytes = new StoreSerde(types, context.name);
     this.#context = context;
@@ -135,8 +135,8 @@ export class WindowStore<Key, Value> {
   }
 }
 
-export function windowStore<Key, Value>(
-  types: WindowTypes<Key, Value>,
+export function defineWindowStore<Key, Value>(
+  types: WindowStoreOptions<Key, Value>,
 ): StoreDefinition<Windowed<Key>, Value, WindowStore<Key, Value>> {
   const bytes = types.sizeMs === undefined ? sessionBytes : windowBytes;
   return {

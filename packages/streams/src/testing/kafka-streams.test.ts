@@ -9,11 +9,17 @@ import { test } from "node:test";
 import { nullable, text } from "@samsa/client";
 import { hopping, session, sliding, tumbling } from "../dsl/aggregations/windows.ts";
 import type { Builder } from "../dsl/builder.ts";
-import { buildGraph, outputsFor, type RecordedGraph, type RecordedOutputs, windowName } from "./recorded-graph.ts";
+import {
+  buildRecordedTopology,
+  formatWindowLikeJava,
+  type RecordedGraph,
+  type RecordedOutputs,
+  runRecordedTopology,
+} from "./recorded-graph.ts";
 
 interface Recorded extends RecordedOutputs {
   readonly name: string;
-  readonly input: Parameters<typeof outputsFor>[0];
+  readonly input: Parameters<typeof runRecordedTopology>[0];
 }
 
 const texts = { key: text, value: text };
@@ -77,7 +83,7 @@ const graphs: Record<string, (builder: Builder) => void> = {
     joined
       .reduce((one, other) => one + other)
       .toStream()
-      .rekey(windowName, { key: text })
+      .rekey(formatWindowLikeJava, { key: text })
       .to("out");
   },
   "hopping, counts filtered"(builder) {
@@ -100,7 +106,7 @@ const graphs: Record<string, (builder: Builder) => void> = {
     sessions
       .reduce((one, other) => `${one}${other}`)
       .toStream()
-      .rekey(windowName, { key: text })
+      .rekey(formatWindowLikeJava, { key: text })
       .to("out");
     const sums = sessions.aggregate(
       (): string | null => "",
@@ -111,7 +117,7 @@ const graphs: Record<string, (builder: Builder) => void> = {
     sums
       .filter((sum) => sum !== null && sum.length < 5)
       .toStream()
-      .rekey(windowName, { key: text })
+      .rekey(formatWindowLikeJava, { key: text })
       .to("sums");
   },
   sliding(builder) {
@@ -120,7 +126,7 @@ const graphs: Record<string, (builder: Builder) => void> = {
     joined
       .reduce((one, other) => one + other)
       .toStream()
-      .rekey(windowName, { key: text })
+      .rekey(formatWindowLikeJava, { key: text })
       .to("out");
   },
   "sliding, late records"(builder) {
@@ -133,7 +139,7 @@ const graphs: Record<string, (builder: Builder) => void> = {
         { value: text },
       )
       .toStream()
-      .rekey(windowName, { key: text })
+      .rekey(formatWindowLikeJava, { key: text })
       .to("out");
   },
   "stateless steps"(builder) {
@@ -256,14 +262,14 @@ const graphs: Record<string, (builder: Builder) => void> = {
       .count({ store: "counts" })
       .leftJoin(sessions.reduce(concat, { store: "texts" }), join)
       .toStream()
-      .rekey(windowName)
+      .rekey(formatWindowLikeJava)
       .to("sessions", texts);
     const times = byKey.window({ sizeMs: 10, advanceMs: 10, graceMs: 30 });
     times
       .count({ store: "counts-in-time" })
       .join(times.reduce(concat, { store: "texts-in-time" }), join)
       .toStream()
-      .rekey(windowName)
+      .rekey(formatWindowLikeJava)
       .to("times", texts);
   },
   "stream-table after a change of key"(builder) {
@@ -288,7 +294,7 @@ test("the topologies under test are exactly those recorded from Kafka Streams", 
 
 for (const { name, input, ...answers } of recorded) {
   test(`the topology gives the same results as in Kafka Streams: ${name}`, () => {
-    assertSame(outputsFor(input, graphs[name]!), answers, name);
+    assertSame(runRecordedTopology(input, graphs[name]!), answers, name);
   });
 }
 
@@ -297,7 +303,7 @@ test("generated topologies have the same descriptions and output bytes as in Kaf
   const all = files.flatMap((file) => linesOf<RecordedGraph>(`${file}-graphs.jsonl`));
   assert(all.length > 0);
   for (const { graph, input, optimize, ...answers } of all) {
-    const ours = outputsFor(input, (builder) => buildGraph(builder, graph), optimize);
+    const ours = runRecordedTopology(input, (builder) => buildRecordedTopology(builder, graph), optimize);
     assertSame(ours, answers, JSON.stringify(graph));
   }
 });
@@ -307,7 +313,9 @@ test("generated topologies give the same output when they restart after each rec
   for (const { graph, input, optimize, topics } of files.flatMap((file) =>
     linesOf<RecordedGraph>(`${file}-graphs.jsonl`),
   )) {
-    const ours = outputsFor(input, (builder) => buildGraph(builder, graph), optimize, { restarts: true });
+    const ours = runRecordedTopology(input, (builder) => buildRecordedTopology(builder, graph), optimize, {
+      restarts: true,
+    });
     // The records in changelogs of joins are numbered, and the numbers start again.
     const outputs = (all: RecordedOutputs["topics"]) =>
       Object.fromEntries(Object.entries(all).filter(([topic]) => !topic.endsWith("-changelog")));

@@ -7,21 +7,27 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import type { Builder } from "../dsl/builder.ts";
-import type { CreateOperator } from "../operators/operator.ts";
-import type { Change } from "../records/stream-record.ts";
-import { buildGraph, type Call, outputsFor, type RecordedGraph, type Windows } from "./recorded-graph.ts";
+import type { OperatorFactory } from "../operators/operator.ts";
+import type { RowChange } from "../records/stream-record.ts";
+import {
+  buildRecordedTopology,
+  type RecordedDslCall,
+  type RecordedGraph,
+  runRecordedTopology,
+  type WindowDefinition,
+} from "./recorded-graph.ts";
 
 const file = join(import.meta.dirname, "../testdata/random-graphs.jsonl");
 /** The first line says how the file was made. */
 const recorded = readFileSync(file, "utf8").trim().split("\n").slice(1);
 
-type Plant = (builder: Builder, graph: readonly Call[]) => void;
+type Plant = (builder: Builder, graph: readonly RecordedDslCall[]) => void;
 
 /** Puts the steps of the same graph with other windows into this one. */
-function withWindows(change: (windows: Windows) => Windows): Plant {
+function withWindows(change: (windows: WindowDefinition) => WindowDefinition): Plant {
   return (builder, graph) => {
     const other = new (builder.constructor as typeof Builder)();
-    buildGraph(
+    buildRecordedTopology(
       other,
       graph.map((call) => (call.op === "window" ? { ...call, windows: change(call.windows) } : call)),
     );
@@ -29,8 +35,8 @@ function withWindows(change: (windows: Windows) => Windows): Plant {
   };
 }
 
-const operatorsOf = ({ topology }: Builder): Map<string, CreateOperator> =>
-  topology.operators as Map<string, CreateOperator>;
+const operatorsOf = ({ topology }: Builder): Map<string, OperatorFactory> =>
+  topology.operators as Map<string, OperatorFactory>;
 
 const faults: Record<string, Plant> = {
   "grace is ignored": withWindows((windows) => ({ ...windows, graceMs: 0 })),
@@ -44,7 +50,7 @@ const faults: Record<string, Plant> = {
       operators.set(name, (context) => {
         const operator = create(context);
         return {
-          process: (record) => operator.process({ ...record, value: { ...(record.value as Change), old: null } }),
+          process: (record) => operator.process({ ...record, value: { ...(record.value as RowChange), old: null } }),
         };
       });
     }
@@ -54,8 +60,8 @@ const faults: Record<string, Plant> = {
 function isNoticed(plant: Plant): boolean {
   return recorded.some((line) => {
     const { graph, input, topics } = JSON.parse(line) as RecordedGraph;
-    const ours = outputsFor(input, (builder) => {
-      buildGraph(builder, graph);
+    const ours = runRecordedTopology(input, (builder) => {
+      buildRecordedTopology(builder, graph);
       plant(builder, graph);
     });
     return JSON.stringify(ours.topics) !== JSON.stringify(topics);

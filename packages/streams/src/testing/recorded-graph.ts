@@ -13,7 +13,7 @@ import type { Stream } from "../dsl/stream.ts";
 import type { SuppressOptions } from "../dsl/suppress.ts";
 import type { Table } from "../dsl/table.ts";
 import { coPartitionGroups } from "../graph/co-partitioning.ts";
-import { internalTopicsOf, topicFor } from "../graph/internal-topics.ts";
+import { internalTopicsOf, resolveTopicName } from "../graph/internal-topics.ts";
 import { hasTasks, subTopologiesOf } from "../graph/sub-topologies.ts";
 import type { Topology } from "../graph/topology.ts";
 import type { SessionWindows } from "../operators/session-aggregate.ts";
@@ -45,10 +45,10 @@ interface Cogroup {
 }
 
 /** The results of the functions that make windows. */
-export type Windows = TimeWindows | SlidingWindows | SessionWindows;
+export type WindowDefinition = TimeWindows | SlidingWindows | SessionWindows;
 
 /** `from`, `other` and `table` are indexes into the streams and tables that earlier calls returned. */
-export type Call =
+export type RecordedDslCall =
   | {
       readonly op: "stream" | "table" | "globalTable";
       readonly topic: string;
@@ -77,14 +77,14 @@ export type Call =
   | {
       readonly op: "window";
       readonly from: number;
-      readonly windows: Windows;
+      readonly windows: WindowDefinition;
       readonly how: AggregationCall;
       readonly emit?: "close";
       readonly retentionMs?: number;
       readonly suppress?: SuppressOptions<Windowed<Text>>;
     }
   | ({ readonly op: "cogroup" } & Cogroup)
-  | ({ readonly op: "cogroupWindow"; readonly windows: Windows } & Cogroup)
+  | ({ readonly op: "cogroupWindow"; readonly windows: WindowDefinition } & Cogroup)
   | { readonly op: "suppress"; readonly from: number; readonly how: SuppressOptions<Text> }
   | { readonly op: "repartition"; readonly from: number; readonly name?: string; readonly partitions?: number }
   | { readonly op: "toTable"; readonly from: number; readonly name?: string; readonly store?: string }
@@ -147,7 +147,7 @@ const maps: Record<MapperName, (value: Text, key: Text) => Text> = {
 const joined = (value: Text, row: Text): Text => `${value}+${row}`;
 
 /** The name of a window as Java prints it. */
-export function windowName(_value: unknown, { key, startMs, endMs }: Windowed<unknown>): string {
+export function formatWindowLikeJava(_value: unknown, { key, startMs, endMs }: Windowed<unknown>): string {
   const end = endMs === Number.MAX_SAFE_INTEGER ? "9223372036854775807" : endMs;
   return `[${key}@${startMs}/${end}]`;
 }
@@ -170,13 +170,13 @@ export interface RecordedOutputs {
 }
 
 export interface RecordedGraph extends RecordedOutputs {
-  readonly graph: readonly Call[];
+  readonly graph: readonly RecordedDslCall[];
   readonly input: readonly InputRow[];
   readonly optimize?: BuilderOptions["optimize"];
 }
 
 /** With `restarts`, the application restarts after each record. */
-export function outputsFor(
+export function runRecordedTopology(
   input: readonly InputRow[],
   build: (builder: Builder) => void,
   optimize: BuilderOptions["optimize"] = [],
@@ -219,7 +219,7 @@ export function outputsFor(
     topics,
     internalTopics: internalTopics(topology),
     coPartitionGroups: coPartitionGroups(topology, topology.steps, "app").map((group) =>
-      group.map((topic) => topicFor(topology, "app", topic)),
+      group.map((topic) => resolveTopicName(topology, "app", topic)),
     ),
   };
 }
@@ -237,14 +237,14 @@ function internalTopics(topology: Topology): string[] {
   });
 }
 
-export function buildGraph(builder: Builder, calls: readonly Call[]): void {
+export function buildRecordedTopology(builder: Builder, calls: readonly RecordedDslCall[]): void {
   const results: (Texts | Rows | Lookup | undefined)[] = [];
   for (const call of calls) results.push(...resultsOf(builder, call, results));
 }
 
 function resultsOf(
   builder: Builder,
-  call: Call,
+  call: RecordedDslCall,
   results: readonly (Texts | Rows | Lookup | undefined)[],
 ): (Texts | Rows | Lookup | undefined)[] {
   if (!("from" in call)) {
@@ -351,7 +351,7 @@ function resultsOf(
           ? sessionTotalOf(grouped.window(windows, call), how)
           : totalOf(grouped.window(windows, call), how);
       const suppressed = suppress === undefined ? totals : totals.suppress(suppress);
-      return [suppressed.toStream().rekey<Text>(windowName, types)];
+      return [suppressed.toStream().rekey<Text>(formatWindowLikeJava, types)];
     }
     case "cogroup":
       return [cogroupOf(stream, results[call.other] as Texts, call).aggregate(initial, { ...types, ...call })];
@@ -363,7 +363,7 @@ function resultsOf(
         "gapMs" in windows
           ? cogrouped.window(windows).aggregate(initial, merge, options)
           : cogrouped.window(windows).aggregate(initial, options);
-      return [totals.toStream().rekey<Text>(windowName, types)];
+      return [totals.toStream().rekey<Text>(formatWindowLikeJava, types)];
     }
     case "group": {
       const named = call.name === undefined ? types : { ...types, name: call.name };

@@ -10,14 +10,14 @@ import { type Logger, silentLogger } from "@samsa/env";
 import type { HeaderToWrite } from "@samsa/protocol/records";
 import type { Builder } from "../dsl/builder.ts";
 import { functions } from "../generated/calls.ts";
-import { changelogTopic, topicFor } from "../graph/internal-topics.ts";
+import { changelogTopicName, resolveTopicName } from "../graph/internal-topics.ts";
 import type { Topology } from "../graph/topology.ts";
 import type { Origin } from "../operators/operator.ts";
-import { fromBytes, toBytes } from "../records/record-bytes.ts";
+import { deserializeValue, serializeValue } from "../records/record-bytes.ts";
 import type { RecordTypes } from "../records/stream-record.ts";
 import type { OutgoingRecord, TopicRecord } from "../records/topic-record.ts";
 import { GlobalTables } from "../runtime/global-tables.ts";
-import { Queries, type Reader, type View } from "../runtime/queries.ts";
+import { InteractiveQueries, type Reader, type View } from "../runtime/queries.ts";
 import { Task, type TaskContext } from "../runtime/task.ts";
 import { MemoryRows } from "../stores/memory/memory-rows.ts";
 import type { StoreDefinition } from "../stores/store-definition.ts";
@@ -80,7 +80,7 @@ export class TestDriver {
   readonly #written = new Map<string, OutgoingRecord[]>();
   /** The next offset of each topic that the application reads. */
   readonly #offsets = new Map<string, number>();
-  readonly #queries = new Queries({
+  readonly #queries = new InteractiveQueries({
     tasks: () => [this.#task, this.#globalTables],
     isOpening: () => false,
     turn: () => Promise.resolve(),
@@ -134,8 +134,8 @@ export class TestDriver {
         this.#add(receiver, origin, {
           topic,
           partition: undefined,
-          key: key === null ? null : toBytes(types.key, key, () => `a key for the topic ${topic}`),
-          value: value === null ? null : toBytes(types.value, value, () => `a value for the topic ${topic}`),
+          key: key === null ? null : serializeValue(types.key, key, () => `a key for the topic ${topic}`),
+          value: value === null ? null : serializeValue(types.value, value, () => `a value for the topic ${topic}`),
           timestamp,
           headers,
         });
@@ -155,8 +155,8 @@ export class TestDriver {
     const records = this.#written.get(topic) ?? [];
     this.#written.delete(topic);
     return records.map(({ key, value, timestamp, headers }) => ({
-      key: key === null ? null : fromBytes(types.key, key, () => `a key of the topic ${topic}`),
-      value: value === null ? null : fromBytes(types.value, value, () => `a value of the topic ${topic}`),
+      key: key === null ? null : deserializeValue(types.key, key, () => `a key of the topic ${topic}`),
+      value: value === null ? null : deserializeValue(types.value, value, () => `a value of the topic ${topic}`),
       timestamp,
       headers,
     }));
@@ -251,7 +251,7 @@ export class TestDriver {
   /** Returns the types with which the application reads or writes the topic. */
   #typesOf<Key, Value>(topic: string): RecordTypes<Key, Value> {
     const { steps, stores, types } = this.#topology;
-    const isMeant = (name: string): boolean => topicFor(this.#topology, this.#applicationId, name) === topic;
+    const isMeant = (name: string): boolean => resolveTopicName(this.#topology, this.#applicationId, name) === topic;
     const step = steps.find((each) =>
       each.kind === "source"
         ? each.topics.some(isMeant)
@@ -259,7 +259,7 @@ export class TestDriver {
           ? isMeant(each.topic)
           : each.kind === "sink" && typeof each.topic === "string" && isMeant(each.topic),
     );
-    const store = [...stores].find(([name]) => changelogTopic(this.#applicationId, name) === topic);
+    const store = [...stores].find(([name]) => changelogTopicName(this.#applicationId, name) === topic);
     // The topic was named by a function.
     const named = steps.find((each) => each.kind === "sink" && typeof each.topic === "function");
     const found = types.get(step?.name ?? "") ?? store?.[1] ?? types.get(named?.name ?? "");

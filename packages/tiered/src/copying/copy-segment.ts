@@ -2,7 +2,7 @@
  * Copies one closed segment into the object store: its bytes, its indexes, and last the manifest. A segment whose copy
  * was interrupted has no manifest; the records of `__remote_log_metadata` say which ones to remove.
  */
-import { contentOf, type ObjectStore } from "@samsa/env";
+import { type ObjectStore, objectContentFromBytes } from "@samsa/env";
 import type { ClosedSegment } from "@samsa/log";
 import { type DescribedSegment, formatManifest, type IndexName } from "../layout/manifest.ts";
 import { segmentObjects } from "../layout/object-names.ts";
@@ -28,6 +28,9 @@ export async function copySegment(
   ]);
   if (segment.transactionIndex.length > 0) indexes.set("transaction", segment.transactionIndex);
   await store.put(objects.log, segment);
-  await store.put(objects.indexes, contentOf(Buffer.concat([...indexes.values()])));
-  await store.put(objects.manifest, contentOf(Buffer.from(formatManifest(described, indexes, segment.committedLater))));
+  await store.put(objects.indexes, objectContentFromBytes(Buffer.concat([...indexes.values()])));
+  await store.put(
+    objects.manifest,
+    objectContentFromBytes(Buffer.from(formatManifest(described, indexes, segment.committedLater))),
+  );
 }

@@ -2,7 +2,7 @@
  * Small objects that running brokers renew, so that nobody recovers the topics of a cluster that still writes to the
  * store.
  */
-import { contentOf, type ObjectStore } from "@samsa/env";
+import { type ObjectStore, objectContentFromBytes } from "@samsa/env";
 import { JsonFields } from "../layout/json-fields.ts";
 import { readIfExists } from "./topic-manifest.ts";
 
@@ -27,7 +27,7 @@ function leaseKey(prefix: string, { clusterId, brokerId }: BrokerName): string {
 /** Rejects with `ObjectStoreError`. */
 export function renewLease(store: ObjectStore, prefix: string, broker: BrokerName, nowMs: number): Promise<void> {
   const content = Buffer.from(`${JSON.stringify({ version: 1, renewedMs: nowMs })}\n`);
-  return store.put(leaseKey(prefix, broker), contentOf(content));
+  return store.put(leaseKey(prefix, broker), objectContentFromBytes(content));
 }
 
 /** The broker stops. Rejects with `ObjectStoreError`. */

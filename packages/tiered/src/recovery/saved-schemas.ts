@@ -4,7 +4,7 @@
  *
  * Invariant: each broker writes its own object, so a late write never replaces a newer copy.
  */
-import { contentOf } from "@samsa/env";
+import { objectContentFromBytes } from "@samsa/env";
 import { ProtocolError } from "@samsa/protocol";
 import { JsonFields } from "../layout/json-fields.ts";
 import type { StoreContext } from "./stored-topic-state.ts";
@@ -25,7 +25,7 @@ function folderOf(prefix: string, topicId: string): string {
 /** Rejects with `ObjectStoreError`. */
 export function writeSchemas({ store, prefix }: StoreContext, brokerId: number, schemas: SavedSchemas): Promise<void> {
   const content = Buffer.from(`${JSON.stringify({ version: 1, ...schemas })}\n`);
-  return store.put(`${folderOf(prefix, schemas.topicId)}${brokerId}.json`, contentOf(content));
+  return store.put(`${folderOf(prefix, schemas.topicId)}${brokerId}.json`, objectContentFromBytes(content));
 }
 
 /** Resolves to the newest copy; undefined if there is none. Rejects with `ObjectStoreError` or `ProtocolError`. */

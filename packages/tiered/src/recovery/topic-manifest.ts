@@ -4,7 +4,7 @@
  *
  * Invariant: only the cluster that it names deletes the topic's objects.
  */
-import { contentOf, type ObjectStore, ObjectStoreError } from "@samsa/env";
+import { type ObjectStore, ObjectStoreError, objectContentFromBytes } from "@samsa/env";
 import { ProtocolError } from "@samsa/protocol";
 import { JsonFields } from "../layout/json-fields.ts";
 
@@ -59,7 +59,10 @@ function schemasTopicIdOf(manifest: JsonFields): string {
 
 /** Rejects with `ObjectStoreError`. */
 export function writeTopicManifest(store: ObjectStore, prefix: string, manifest: TopicManifest): Promise<void> {
-  return store.put(topicManifestKey(prefix, manifest), contentOf(Buffer.from(formatTopicManifest(manifest))));
+  return store.put(
+    topicManifestKey(prefix, manifest),
+    objectContentFromBytes(Buffer.from(formatTopicManifest(manifest))),
+  );
 }
 
 /** Resolves to undefined if there is none. Rejects with `ObjectStoreError` or `ProtocolError`. */

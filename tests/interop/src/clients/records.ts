@@ -14,7 +14,7 @@ export interface ReadRecord extends WireRecord {
   readonly offset: number;
 }
 
-export function sequence(seed: number): (bound: number) => number {
+export function seededRandom(seed: number): (bound: number) => number {
   let state = seed >>> 0;
   return (bound) => {
     state = (Math.imul(state, 1664525) + 1013904223) >>> 0;
@@ -41,7 +41,7 @@ export interface BinaryOptions {
 }
 
 export function binaryRecords(seed: number, count: number, options: BinaryOptions): WireRecord[] {
-  const next = sequence(seed);
+  const next = seededRandom(seed);
   return Array.from({ length: count }, (_, index) => {
     const keyLength = next(40);
     const key =
@@ -62,7 +62,7 @@ export function textRecords(
   count: number,
   headers: (index: number) => readonly (readonly [string, string | null])[],
 ): WireRecord[] {
-  const next = sequence(seed);
+  const next = seededRandom(seed);
   const word = () => Array.from({ length: 1 + next(60) }, () => String.fromCharCode(0x61 + next(26))).join("");
   return Array.from({ length: count }, (_, index) => ({
     key: base64(Buffer.from(`k${index}-${word()}`)),

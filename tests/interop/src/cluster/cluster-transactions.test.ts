@@ -7,7 +7,7 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { Kafka, text } from "@samsa/client";
 import { brokerUnderTest } from "../targets.ts";
-import { Transactor } from "../transactions/transactors.ts";
+import { TransactionalProducerProcess } from "../transactions/transactors.ts";
 import { RunningCluster } from "./running-cluster.ts";
 
 const partitions = [0, 1, 2];
@@ -53,7 +53,7 @@ for (const name of ["Java", "librdkafka"] as const) {
   test(`${name} commits and aborts while its coordinator is killed (${brokerUnderTest})`, async () => {
     const topic = `by-${name}`;
     await kafka.admin().topics.create([{ name: topic, partitions: partitions.length, replicationFactor: 3 }]);
-    const client = new Transactor(name, cluster.bootstrap);
+    const client = new TransactionalProducerProcess(name, cluster.bootstrap);
     await client.take("open", "writer", topic, ampleMs);
     const begin = async (round: string) => {
       await client.take("begin", "writer");

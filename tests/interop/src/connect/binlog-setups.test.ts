@@ -10,7 +10,7 @@ import { Kafka } from "@samsa/client";
 import type { RowDataPacket } from "mysql2/promise";
 import { samsaCommand } from "../targets.ts";
 import { BinlogServer, flavor, mysqlVersion } from "./binlog-server.ts";
-import { type Cases, type Fields, keyed, numbers, resetBinlog, Shop } from "./binlog-shop.ts";
+import { type Cases, type Fields, keyed, numbersTableSql, resetBinlog, Shop } from "./binlog-shop.ts";
 import { eventuallyEquals, statusOf } from "./conditions.ts";
 import { mysqlCases } from "./mysql-cases.ts";
 import { openConnectFixture } from "./workers.ts";
@@ -178,7 +178,7 @@ const cases: Cases = {
     await shop.add();
     const changes = await shop.follow("t");
     if (flavor === "mysql") await shop.sql.query("SET binlog_transaction_compression = ON");
-    await shop.sql.query(`BEGIN; INSERT INTO t SELECT n, REPEAT('x', 500000) FROM ${numbers(70)};
+    await shop.sql.query(`BEGIN; INSERT INTO t SELECT n, REPEAT('x', 500000) FROM ${numbersTableSql(70)};
       SAVEPOINT s; INSERT INTO t VALUES (99, ''); CREATE TEMPORARY TABLE scratch (a int); ROLLBACK TO s; COMMIT;
       INSERT INTO t VALUES (71, '')`);
     await eventuallyEquals(changes, ["r(id)0", ...Array.from({ length: 71 }, (_, at) => `c(id)${at + 1}`)]);
@@ -267,7 +267,7 @@ const cases: Cases = {
   },
 
   async "a requested snapshot survives a restart, lets changes continue, and makes the copy equal"(services) {
-    const rows = `CREATE TABLE t (id int PRIMARY KEY, v int, pad text); INSERT INTO t SELECT n, 0, REPEAT('x', 200) FROM ${numbers(5000)}`;
+    const rows = `CREATE TABLE t (id int PRIMARY KEY, v int, pad text); INSERT INTO t SELECT n, 0, REPEAT('x', 200) FROM ${numbersTableSql(5000)}`;
     const shop = await Shop.create(
       services,
       "requested",

@@ -10,7 +10,7 @@ const hasOldNames = flavor === "mariadb" || mysqlVersion === "8.0";
 export const resetBinlog: string = hasOldNames ? "RESET MASTER" : "RESET BINARY LOGS AND GTIDS";
 
 /** A derived table `numbers`, whose column `n` counts from 1. */
-export const numbers = (count: number): string =>
+export const numbersTableSql = (count: number): string =>
   `JSON_TABLE(CONCAT('[0', REPEAT(',0', ${count - 1}), ']'), '$[*]' COLUMNS (n FOR ORDINALITY)) numbers`;
 
 export type Fields = Readonly<Record<string, unknown>>;

@@ -4,7 +4,7 @@ import { after, before, test } from "node:test";
 import { Kafka } from "@samsa/client";
 import { BinlogServer, flavor } from "./binlog-server.ts";
 import { eventuallyEquals, statusMatches, statusOf } from "./conditions.ts";
-import { comparable, readTopic } from "./debezium-records.ts";
+import { normalizeForComparison, readTopic } from "./debezium-records.ts";
 import { type ConnectWorker, openConnectFixture } from "./workers.ts";
 
 let server: BinlogServer;
@@ -73,7 +73,7 @@ test(`the source ${flavor} writes the same records as Debezium`, { timeout: 600_
   for (const [table, count] of Object.entries({ items: 9, plain: 3, pairs: 2 })) {
     const [ours, theirs] = await Promise.all(
       ["ours", "theirs"].map(async (prefix) =>
-        comparable(await readTopic(client, `${prefix}.shop.${table}`, count), prefix),
+        normalizeForComparison(await readTopic(client, `${prefix}.shop.${table}`, count), prefix),
       ),
     );
     // Debezium's JSON has spaces in a snapshot of MySQL, and none in changes. Samsa's always has them.

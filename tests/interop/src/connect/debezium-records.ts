@@ -31,14 +31,14 @@ export async function readTopic(kafka: Kafka, topic: string, count: number): Pro
 /** Positions, times and versions differ between two connectors. */
 const differing = new Set(["ts_ms", "ts_us", "ts_ns", "lsn", "txId", "sequence", "version", "snapshot"]);
 
-export function comparable(value: unknown, prefix: string): unknown {
+export function normalizeForComparison(value: unknown, prefix: string): unknown {
   if (typeof value === "string")
     return value.replaceAll(`${prefix}.`, "PREFIX.").replace(new RegExp(`^${prefix}$`), "PREFIX");
   if (typeof value !== "object" || value === null) return value;
-  if (Array.isArray(value)) return value.map((item) => comparable(item, prefix));
+  if (Array.isArray(value)) return value.map((item) => normalizeForComparison(item, prefix));
   return Object.fromEntries(
     Object.entries(value).flatMap(([name, each]) =>
-      differing.has(name) && typeof each !== "object" ? [] : [[name, comparable(each, prefix)]],
+      differing.has(name) && typeof each !== "object" ? [] : [[name, normalizeForComparison(each, prefix)]],
     ),
   );
 }

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { after, before, type TestContext, test } from "node:test";
 import { Kafka } from "@samsa/client";
 import type { Sql } from "postgres";
-import { comparable, readTopic } from "./debezium-records.ts";
+import { normalizeForComparison, readTopic } from "./debezium-records.ts";
 import { PostgresServer } from "./postgres-server.ts";
 import { type ConnectFixture, type ConnectWorker, openConnectFixture } from "./workers.ts";
 
@@ -100,7 +100,7 @@ test("Samsa's PostgreSQL source writes the same records as Debezium", { timeout:
   for (const [table, count] of Object.entries(counts)) {
     const [ours, theirs] = await Promise.all(
       ["ours", "theirs"].map(async (prefix) =>
-        comparable(await readTopic(client, `${prefix}.shop.${table}`, count), prefix),
+        normalizeForComparison(await readTopic(client, `${prefix}.shop.${table}`, count), prefix),
       ),
     );
     assert.deepEqual(ours, theirs, table);

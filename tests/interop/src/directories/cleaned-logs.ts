@@ -30,7 +30,7 @@ export interface ComparedLogs {
 }
 
 /** Throws at the first batch that differs. */
-export function compareCleaned(theirDirectory: string, ourDirectory: string, topic: string): ComparedLogs {
+export function compareCompactedLogs(theirDirectory: string, ourDirectory: string, topic: string): ComparedLogs {
   const [theirs, ours] = [segmentNames(theirDirectory, topic), segmentNames(ourDirectory, topic)];
   assert.deepEqual(ours, theirs, `segments of ${topic}`);
   const compared: ComparedLogs = { batches: 0, exact: 0, empty: 0, horizons: 0, sizeInBytes: 0 };

@@ -10,7 +10,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { createTopics } from "../requests/admin.ts";
 import { type BrokerKind, type NodeSetup, removeSetup, setUpNode, startBroker } from "../targets.ts";
 import { dumpLogDirectory } from "../tools/dump-log.ts";
-import { cleanedOffsets, compareCleaned } from "./cleaned-logs.ts";
+import { cleanedOffsets, compareCompactedLogs } from "./cleaned-logs.ts";
 import { fillingProperties, KeyedLoad, keyedTopics } from "./keyed-load.ts";
 
 /** The size of the load in each of the two rounds. */
@@ -73,7 +73,7 @@ test("Apache Kafka and Samsa compact the same log to identical batches, in two r
     await Promise.all([clean("apache-kafka", kafka), clean("samsa", samsa)]);
     assert.deepEqual(cleanedOffsets(samsa.logDirectory), cleanedOffsets(kafka.logDirectory));
     for (const topic of keyedTopics) {
-      const { batches, exact, empty, horizons } = compareCleaned(kafka.logDirectory, samsa.logDirectory, topic);
+      const { batches, exact, empty, horizons } = compareCompactedLogs(kafka.logDirectory, samsa.logDirectory, topic);
       context.diagnostic(
         `round ${round}, ${topic}: ${batches} batches, ${exact} byte for byte, ${empty} empty, ${horizons} with a delete horizon`,
       );

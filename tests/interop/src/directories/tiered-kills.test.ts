@@ -1,7 +1,7 @@
 /** A node whose store is a folder is killed under load. `tiered-storage` does the same with an S3 server. */
 import { test } from "node:test";
-import { surviveKills } from "./tiered-kills.ts";
+import { runTieredKillTest } from "./tiered-kills.ts";
 
 test("every record of a tiered topic is read once and in order after five kills", { timeout: 300_000 }, (context) =>
-  surviveKills({ kills: 5, store: "folder", tell: (line) => context.diagnostic(line) }),
+  runTieredKillTest({ kills: 5, store: "folder", tell: (line) => context.diagnostic(line) }),
 );

@@ -10,7 +10,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Kafka, text } from "@samsa/client";
 import { type NodeSetup, type RunningBroker, removeSetup, setUpNode, startBroker } from "../targets.ts";
-import { S3Fixture } from "./s3-place.ts";
+import { S3Fixture } from "./s3-fixture.ts";
 
 const partitions = [0, 1] as const;
 const padding = "v".repeat(1000);
@@ -29,14 +29,14 @@ const properties = {
   "log.retention.check.interval.ms": "300",
 };
 
-export interface TieredKills {
+export interface TieredKillTestOptions {
   readonly kills: number;
   /** A folder cannot fail, so only the node is killed. */
   readonly store: "folder" | "s3";
   readonly tell: (line: string) => void;
 }
 
-export async function surviveKills({ kills, store, tell }: TieredKills): Promise<void> {
+export async function runTieredKillTest({ kills, store, tell }: TieredKillTestOptions): Promise<void> {
   const open = new AsyncDisposableStack();
   await using _ = open;
   const place = store === "s3" ? await S3Fixture.start() : undefined;
@@ -179,7 +179,7 @@ async function offsets(kafka: Kafka, at: "earliest-local" | "latest-tiered"): Pr
 }
 
 /** Nine tenths of the records are in remote storage alone. */
-async function checkPlaces(kafka: Kafka, { count }: Load, tell: TieredKills["tell"]): Promise<void> {
+async function checkPlaces(kafka: Kafka, { count }: Load, tell: TieredKillTestOptions["tell"]): Promise<void> {
   const remote = async () => (await offsets(kafka, "earliest-local")).reduce((sum, each) => sum + each);
   await until(
     "the records are in remote storage",

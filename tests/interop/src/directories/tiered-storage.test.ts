@@ -20,8 +20,8 @@ import {
   setUpNode,
   startBroker,
 } from "../targets.ts";
-import { S3Fixture } from "./s3-place.ts";
-import { surviveKills } from "./tiered-kills.ts";
+import { S3Fixture } from "./s3-fixture.ts";
+import { runTieredKillTest } from "./tiered-kills.ts";
 import { tieredProperties } from "./tiered-properties.ts";
 
 const batchesPerTurn = 60;
@@ -120,5 +120,5 @@ const kills = Number(process.env.SAMSA_STORE_KILLS ?? 50);
 test(
   `every record of a tiered topic is read once and in order after ${kills} kills`,
   { timeout: 1_200_000 },
-  (context) => surviveKills({ kills, store: "s3", tell: (line) => context.diagnostic(line) }),
+  (context) => runTieredKillTest({ kills, store: "s3", tell: (line) => context.diagnostic(line) }),
 );

@@ -10,7 +10,7 @@ import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Kafka, text } from "@samsa/client";
 import { createRealWorld, silentLogger } from "@samsa/env";
-import { locateStore } from "@samsa/stores";
+import { parseStoreLocation } from "@samsa/stores";
 import { S3Server } from "../tables/s3-server.ts";
 import { DisklessHosts } from "./diskless-hosts.ts";
 
@@ -118,7 +118,7 @@ async function readAll(kafka: Kafka, topic: string): Promise<Map<number, string>
 
 /** Returns the keys that nothing refers to. It reads the objects as format version 1 describes them. */
 async function orphans(location: string, environment: Record<string, string | undefined>): Promise<string[]> {
-  const { open, prefix } = locateStore(location, { environment });
+  const { open, prefix } = parseStoreLocation(location, { environment });
   const store = open(createRealWorld({ logger: silentLogger }));
   const all: string[] = [];
   for await (const { key } of store.list(prefix)) all.push(key.slice(prefix.length));

@@ -9,7 +9,7 @@
  */
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
-import { sequence } from "../clients/records.ts";
+import { seededRandom } from "../clients/records.ts";
 import { createTopics } from "../requests/admin.ts";
 import {
   brokerUnderTest,
@@ -68,7 +68,7 @@ const drawnSteps = Number(process.env.SAMSA_GROUP_STEPS ?? 0);
 
 /** The group is never empty. */
 function drawSteps(): Step[] {
-  const draw = sequence(seed);
+  const draw = seededRandom(seed);
   const taken = new Set<number>();
   const steps: Step[] = [];
   while (steps.length < drawnSteps) {

@@ -11,7 +11,7 @@ import { chosenSeed, createRandom } from "../../../crash/src/random.ts";
 import { RunningCluster } from "../cluster/running-cluster.ts";
 import { alterGroup } from "../requests/admin.ts";
 import { brokerUnderTest } from "../targets.ts";
-import { type SharingClient, SharingMember } from "./sharing-members.ts";
+import { type ShareConsumerClient, ShareConsumerProcess } from "./sharing-members.ts";
 
 const kills = Number(process.env.SAMSA_SHARING_KILLS ?? 6);
 const recordsPerKill = 2000;
@@ -21,7 +21,7 @@ const killsPerNode = 5;
 const deliveriesMax = 5;
 const partitions = 6;
 const seed = chosenSeed();
-const clients: readonly SharingClient[] = [
+const clients: readonly ShareConsumerClient[] = [
   ...Array.from({ length: 5 }, () => "franz-go" as const),
   ...Array.from({ length: 4 }, () => "librdkafka" as const),
   "Java",
@@ -31,9 +31,9 @@ const [topic, group] = ["work", "workers"];
 class Workers {
   readonly #bootstrap: string;
   readonly #events = new EventEmitter();
-  readonly #members: SharingMember[] = [];
+  readonly #members: ShareConsumerProcess[] = [];
   /** The current consumer of each place. */
-  readonly #working: SharingMember[];
+  readonly #working: ShareConsumerProcess[];
   /** The values of all delivered records, without duplicates. */
   readonly seen: Set<string> = new Set();
 
@@ -43,8 +43,8 @@ class Workers {
     this.#working = clients.map((client) => this.#start(client));
   }
 
-  #start(client: SharingClient): SharingMember {
-    const member: SharingMember = new SharingMember(client, [this.#bootstrap, group, topic], () => {
+  #start(client: ShareConsumerClient): ShareConsumerProcess {
+    const member: ShareConsumerProcess = new ShareConsumerProcess(client, [this.#bootstrap, group, topic], () => {
       const record = member.taken.at(-1);
       if (record !== undefined) this.seen.add(record.value);
       this.#events.emit("took");

@@ -21,12 +21,12 @@ type Command = readonly [command: string, args: readonly string[]];
 
 const clients = join(import.meta.dirname, "..", "..", "clients");
 
-export const sharingClients = {
+export const shareConsumerClients = {
   Java: (args) => javaClient("Sharing", args),
   librdkafka: (args) => [paths.python, [join(clients, "sharing.py"), ...args]],
   "franz-go": (args) => [paths.franz, ["share", ...args]],
 } satisfies Record<string, (args: readonly string[]) => Command>;
-export type SharingClient = keyof typeof sharingClients;
+export type ShareConsumerClient = keyof typeof shareConsumerClients;
 
 export interface SharedRecord {
   readonly partition: number;
@@ -35,17 +35,17 @@ export interface SharedRecord {
   readonly value: string;
 }
 
-export class SharingMember {
+export class ShareConsumerProcess {
   readonly taken: SharedRecord[] = [];
   readonly #daemon: Daemon;
   #isEnding = false;
 
   constructor(
-    client: SharingClient,
+    client: ShareConsumerClient,
     args: readonly [bootstrap: string, group: string, topic: string],
     took: () => void,
   ) {
-    const [command, all] = sharingClients[client](args);
+    const [command, all] = shareConsumerClients[client](args);
     this.#daemon = startDaemon(command, all);
     const { stdout } = this.#daemon.process;
     assert(stdout !== null);

@@ -19,7 +19,12 @@ import {
   setUpNode,
   startBroker,
 } from "../targets.ts";
-import { partitionsPerMember, type SharingClient, SharingMember, sharingClients } from "./sharing-members.ts";
+import {
+  partitionsPerMember,
+  type ShareConsumerClient,
+  ShareConsumerProcess,
+  shareConsumerClients,
+} from "./sharing-members.ts";
 
 const partitions = 3;
 /** The group's delivery limit. */
@@ -63,13 +68,13 @@ async function fill(topic: string, count: number): Promise<void> {
   connection.close();
 }
 
-async function judge(name: string, clients: readonly SharingClient[], count: number): Promise<void> {
+async function judge(name: string, clients: readonly ShareConsumerClient[], count: number): Promise<void> {
   const [topic, group] = [`topic-${name}`, `group-${name}`];
   await createTopics(setup.bootstrap, [{ name: topic, partitions }]);
   await alterGroup(setup.bootstrap, group, { "share.auto.offset.reset": "earliest" });
   const events = new EventEmitter();
   const members = clients.map(
-    (client) => new SharingMember(client, [setup.bootstrap, group, topic], () => events.emit("took")),
+    (client) => new ShareConsumerProcess(client, [setup.bootstrap, group, topic], () => events.emit("took")),
   );
   try {
     // All members must be there before the first record: a late one would take over records of others, with one more
@@ -105,12 +110,12 @@ async function judge(name: string, clients: readonly SharingClient[], count: num
   }
 }
 
-for (const client of Object.keys(sharingClients) as SharingClient[])
+for (const client of Object.keys(shareConsumerClients) as ShareConsumerClient[])
   test(`share consumers of ${client} get records redelivered according to their acknowledgements`, () =>
     judge(client, [client, client], 40));
 
 test("consumers of all clients share the records of one group", () =>
-  judge("mixed", Object.keys(sharingClients) as SharingClient[], 200));
+  judge("mixed", Object.keys(shareConsumerClients) as ShareConsumerClient[], 200));
 
 test("franz-go's own tests of share groups pass", { timeout: 600_000 }, async () => {
   const source = join(import.meta.dirname, "..", "..", "clients", "go");

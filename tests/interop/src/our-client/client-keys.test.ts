@@ -12,7 +12,7 @@ import { startNode } from "samsa";
 import {
   type PartitionerName,
   partitionerNames,
-  partitionerOf,
+  resolvePartitioner,
 } from "../../../../packages/client/src/producer/partitioners/partitioner.ts";
 import { murmur2, partitionOfKey } from "../../../../packages/protocol/src/murmur2.ts";
 import { paths } from "../install.ts";
@@ -73,7 +73,7 @@ test("keys have the partition that other clients give them", async () => {
   );
   const lines = keys.map((key) => key.toString("hex"));
   for (const name of partitionerNames) {
-    const partitionOf = partitionerOf(name);
+    const partitionOf = resolvePartitioner(name);
     const places = await placesOf(name, keys, node.bootstrapServers);
     for (const [index, key] of keys.entries()) {
       const ours = partitionOf?.({ topic: "keys", key, value: null, partitionCount: partitions });

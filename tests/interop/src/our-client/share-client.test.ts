@@ -16,7 +16,7 @@ import {
   setUpNode,
   startBroker,
 } from "../targets.ts";
-import { runTools, settled } from "../tools/tool-transcript.ts";
+import { normalizeToolOutput, runTools } from "../tools/tool-transcript.ts";
 
 /** The shortest lock duration that this broker allows. */
 const shortLockMs = 1000;
@@ -211,7 +211,7 @@ test("samsa share-groups reports the same as Apache Kafka's tool", async () => {
     for (const [index, call] of asked.entries()) {
       const [command, all] = samsaCommand(["share-groups", "--bootstrap-server", setup.bootstrap, ...call.split(" ")]);
       const { stdout } = await run(command, all);
-      const ours = settled(stdout.toString().replaceAll(setup.bootstrap, "BROKER")).trim().split("\n");
+      const ours = normalizeToolOutput(stdout.toString().replaceAll(setup.bootstrap, "BROKER")).trim().split("\n");
       const theirs = (answers[index] ?? "")
         .split("\n")
         .filter((line) => line.startsWith("GROUP ") || line.includes("queue-"));

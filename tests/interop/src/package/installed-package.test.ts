@@ -261,7 +261,7 @@ test("the package installed from the tarball of npm run pack", async (context) =
   await context.test("require and import give the same exports, and stack traces show function names", async () => {
     writeFileSync(join(project, "crashing.mjs"), crashing);
     const { stderr } = await run(process.execPath, ["crashing.mjs"], { cwd: project, exitCodes: [1] });
-    assert.match(stderr, /at checkOption .*\n +at checkOptions .*\n +at kafkaSettings .*\n +at new Kafka /);
+    assert.match(stderr, /at checkOption .*\n +at checkOptions .*\n +at resolveKafkaSettings .*\n +at new Kafka /);
     assert(stderr.length < 3000, stderr);
   });
   await context.test("the installed package works in Jest", async () => {

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { Admin } from "@platformatic/kafka";
 import { Kafka as Samsa } from "@samsa/client";
 import kafkajs from "kafkajs";
-import type { Identity } from "../../../../packages/samsa/src/security/make-certificate.ts";
+import type { CertificateAndKey } from "../../../../packages/samsa/src/security/make-certificate.ts";
 import { paths } from "../install.ts";
 import { run } from "../processes.ts";
 import { runKafkaTool } from "../targets.ts";
@@ -14,7 +14,7 @@ export interface TrustConfig {
   /** The CA that the client trusts, as PEM. */
   readonly ca: string;
   /** The client's own certificate. */
-  readonly own?: Identity | undefined;
+  readonly own?: CertificateAndKey | undefined;
 }
 
 export interface EncryptedClient {

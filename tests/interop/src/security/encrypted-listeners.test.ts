@@ -11,7 +11,7 @@ import { after, before, describe, test } from "node:test";
 import { connect } from "node:tls";
 import { inspect } from "node:util";
 import { Kafka } from "@samsa/client";
-import { type Identity, makeCertificate } from "../../../../packages/samsa/src/security/make-certificate.ts";
+import { type CertificateAndKey, makeCertificate } from "../../../../packages/samsa/src/security/make-certificate.ts";
 import {
   brokerUnderTest,
   freePorts,
@@ -30,10 +30,10 @@ const days = 2;
 
 let setup: NodeSetup;
 let broker: RunningBroker;
-let authority: Identity;
-let client: Identity;
+let authority: CertificateAndKey;
+let client: CertificateAndKey;
 /** Signed by a CA that the node does not trust. */
-let stranger: Identity;
+let stranger: CertificateAndKey;
 /** The listener without client certificates, and the one that requires them. */
 let open = "";
 let strict = "";

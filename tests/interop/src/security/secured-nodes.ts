@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect } from "node:tls";
 import type { KafkaOptions } from "@samsa/client";
-import { type Identity, makeCertificate } from "../../../../packages/samsa/src/security/make-certificate.ts";
+import { type CertificateAndKey, makeCertificate } from "../../../../packages/samsa/src/security/make-certificate.ts";
 import { SecretLeakDetector } from "../../../../packages/samsa/src/security/secret-leak-detector.ts";
 
 const certificateDays = 2;
@@ -25,10 +25,10 @@ export class SecuredNodes {
   readonly node: User = { name: "node", password: newSecret() };
   readonly admin: User = { name: "admin", password: newSecret() };
   readonly directory: string;
-  readonly #authority: Identity;
+  readonly #authority: CertificateAndKey;
   readonly #privateKeys: string[] = [];
 
-  private constructor(authority: Identity) {
+  private constructor(authority: CertificateAndKey) {
     this.#authority = authority;
     this.directory = mkdtempSync(join(tmpdir(), "samsa-secured-"));
     writeFileSync(this.#caFile, authority.cert);

@@ -76,7 +76,7 @@ test("thousands of unauthenticated connections use little memory, block no clien
 
     const before = await calmly();
     const port = setup.bootstrap.split(":")[1] ?? "";
-    const script = join(import.meta.dirname, "stranger-crowd.ts");
+    const script = join(import.meta.dirname, "anonymous-crowd.ts");
     const crowd = startDaemon(process.execPath, [script, port, String(count), ...kinds]);
     const meanwhile = await produceWhile(() => crowd.process.exitCode === null);
     const after = await calmly();

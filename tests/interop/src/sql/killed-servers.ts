@@ -17,7 +17,7 @@ interface Server {
   isReady: boolean;
 }
 
-export class KilledServers {
+export class KillableSqlServers {
   readonly #servers: readonly Server[];
 
   private constructor(servers: readonly Server[]) {
@@ -25,7 +25,7 @@ export class KilledServers {
   }
 
   /** Resolves when both servers are ready. */
-  static async start(bootstrap: string, directory: string): Promise<KilledServers> {
+  static async start(bootstrap: string, directory: string): Promise<KillableSqlServers> {
     const [, [file = "", ...command]] = samsaCommand(["sql", "server", "--bootstrap-server", bootstrap]);
     const ports = await freePorts(2);
     const servers = ports.map((port) => {
@@ -38,7 +38,7 @@ export class KilledServers {
       const server: Server = { address, program, isReady: false };
       return server;
     });
-    const both = new KilledServers(servers);
+    const both = new KillableSqlServers(servers);
     for (const index of servers.keys()) await both.ready(index);
     return both;
   }

@@ -15,7 +15,7 @@ import { Kafka } from "@samsa/client";
 import { RunningCluster } from "../cluster/running-cluster.ts";
 import { quickStreamsGroups } from "../streams/watched-cluster.ts";
 import { brokerUnderTest } from "../targets.ts";
-import { KilledServers } from "./killed-servers.ts";
+import { KillableSqlServers } from "./killed-servers.ts";
 import { orderQueries, ordersStream } from "./order-queries.ts";
 import { WrittenOrders } from "./written-orders.ts";
 
@@ -26,13 +26,13 @@ const ordersMax = 200;
 let directory: string;
 let cluster: RunningCluster;
 let kafka: Kafka;
-let servers: KilledServers;
+let servers: KillableSqlServers;
 
 before(async () => {
   directory = mkdtempSync(join(tmpdir(), "samsa-sql-kills-"));
   cluster = await RunningCluster.start({ nodes: 1, properties: quickStreamsGroups });
   kafka = new Kafka({ brokers: cluster.bootstrap });
-  servers = await KilledServers.start(cluster.bootstrap, directory);
+  servers = await KillableSqlServers.start(cluster.bootstrap, directory);
 });
 
 after(async () => {

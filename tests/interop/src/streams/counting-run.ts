@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Guarantee, lineOf, missingCount, verifyCounts } from "./counted-lines.ts";
-import { KilledInstances } from "./killed-instances.ts";
+import { KillableStreamsInstances } from "./killed-instances.ts";
 import type { WatchedCluster } from "./watched-cluster.ts";
 import { WrittenRecords } from "./written-records.ts";
 
@@ -25,7 +25,7 @@ export interface CountingRunOptions {
 }
 
 export class CountingRun {
-  readonly instances: KilledInstances;
+  readonly instances: KillableStreamsInstances;
   readonly #cluster: WatchedCluster;
   readonly #guarantee: Guarantee;
   readonly #patienceMs: number;
@@ -41,7 +41,7 @@ export class CountingRun {
     this.#cluster = cluster;
     this.#guarantee = guarantee;
     this.#patienceMs = patienceMs;
-    this.instances = new KilledInstances(cluster, file, { applicationId: guarantee, guarantee });
+    this.instances = new KillableStreamsInstances(cluster, file, { applicationId: guarantee, guarantee });
     this.#writing = this.#write();
     this.#reading = this.#written.follow(cluster.kafka, [this.#topic("numbers")], this.#closed.signal);
     // `finish` reports these errors.

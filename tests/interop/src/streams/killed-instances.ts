@@ -22,7 +22,7 @@ interface Instance {
   state: string | undefined;
 }
 
-export class KilledInstances {
+export class KillableStreamsInstances {
   readonly #cluster: WatchedCluster;
   readonly #instances: readonly Instance[];
 

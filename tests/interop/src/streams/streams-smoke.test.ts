@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { type Daemon, startDaemon } from "../processes.ts";
 import { brokerUnderTest, streamsTest } from "../targets.ts";
-import { KilledInstances } from "./killed-instances.ts";
+import { KillableStreamsInstances } from "./killed-instances.ts";
 import { WatchedCluster } from "./watched-cluster.ts";
 
 interface SmokeTest {
@@ -63,7 +63,7 @@ before(async () => {
 after(() => cluster?.close());
 
 /** Kills instances until the driver has ended. Returns the number of kills. */
-async function killUntil(driverEnded: Promise<number>, instances: KilledInstances): Promise<number> {
+async function killUntil(driverEnded: Promise<number>, instances: KillableStreamsInstances): Promise<number> {
   const ended = driverEnded.then(() => "ended" as const);
   for (let commits = 1; ; commits++) {
     const committing = instances.sends(0, { api: "END_TXN", arrives: true });
@@ -78,7 +78,7 @@ for (const { name, file, topics, driver, passed } of smokeTests) {
     const created = await cluster.kafka.admin().topics.create(topics.map((topic) => ({ name: topic, partitions })));
     for (const { error } of created) assert.equal(error, undefined);
     const settings = { applicationId: name, guarantee: "exactly-once" } as const;
-    const instances = new KilledInstances(cluster, join(import.meta.dirname, file), settings);
+    const instances = new KillableStreamsInstances(cluster, join(import.meta.dirname, file), settings);
     const running: Daemon = startDaemon(...driver(cluster));
     try {
       const kills = await killUntil(running.ended(driverMsMax), instances);

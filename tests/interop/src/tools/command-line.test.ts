@@ -18,7 +18,7 @@ import {
   setUpNode,
   startBroker,
 } from "../targets.ts";
-import { runTools, settled } from "./tool-transcript.ts";
+import { normalizeToolOutput, runTools } from "./tool-transcript.ts";
 
 const kafkaScript = join(import.meta.dirname, "../../../../packages/samsa/container/opt/kafka/bin/kafka-tool");
 
@@ -94,7 +94,7 @@ test("Samsa's and Kafka's console consumers print what the other's console produ
     lines(theirs)
       .filter((line) => line.startsWith("Partition:"))
       .sort(),
-    lines(settled(ours)).sort(),
+    lines(normalizeToolOutput(ours)).sort(),
   );
 });
 
@@ -136,7 +136,9 @@ test("Samsa's and Kafka's commands describe groups and reset their offsets ident
   ];
   const answers = await kafka(...calls.map((call) => `kafka-consumer-groups ${call}`));
   for (const [index, call] of calls.entries()) {
-    const ours = settled(withoutWaiting(await samsa(`groups ${call}`)).replaceAll(setup.bootstrap, "BROKER"));
+    const ours = normalizeToolOutput(
+      withoutWaiting(await samsa(`groups ${call}`)).replaceAll(setup.bootstrap, "BROKER"),
+    );
     const table = lines(answers[index] ?? "").filter((line) => /^(GROUP|billing) /.test(line));
     assert.deepEqual(lines(ours).sort(), table.sort(), call);
   }
@@ -155,7 +157,7 @@ async function underKafkasName(call: string): Promise<string> {
     writeFileSync(join(place, "samsa"), `#!/bin/sh\nexec '${[command, ...all].join("' '")}' "$@"\n`, { mode: 0o755 });
     const env = { PATH: `${place}:${process.env.PATH}` };
     const { stdout } = await run(join(place, `${name}.sh`), ["--bootstrap-server", setup.bootstrap, ...args], { env });
-    return settled(stdout.toString().replaceAll(setup.bootstrap, "BROKER"));
+    return normalizeToolOutput(stdout.toString().replaceAll(setup.bootstrap, "BROKER"));
   } finally {
     rmSync(place, { recursive: true });
   }

@@ -67,11 +67,11 @@ export async function runTools(
   const { stdout, stderr } = await run(command, args, { input: `${lines.join("\n")}\n`, timeoutMs: 300_000 });
   const answers = [...stdout.toString().matchAll(/([^\0]*)\0(exit \d+\n)/g)];
   assert.equal(answers.length, calls.length, stderr);
-  return answers.map(([, said = "", exit = ""]) => settled(said.replaceAll(bootstrap, "BROKER")) + exit);
+  return answers.map(([, said = "", exit = ""]) => normalizeToolOutput(said.replaceAll(bootstrap, "BROKER")) + exit);
 }
 
 /** Replaces values that change between runs. */
-export function settled(said: string): string {
+export function normalizeToolOutput(said: string): string {
   const lines = said
     .replace(/\b[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\b/g, "<uuid>")
     .replace(/\b1[6-9]\d{11}\b/g, "<time>")

@@ -19,7 +19,7 @@ import {
   setUpNode,
   startBroker,
 } from "../targets.ts";
-import { Transactor, type TransactorClient } from "./transactors.ts";
+import { TransactionalProducerProcess, type TransactorClient } from "./transactors.ts";
 
 const atOnce = 2;
 const ampleMs = 60_000;
@@ -57,7 +57,7 @@ async function committedOffset(group: string, topic: string): Promise<number> {
   }
 }
 
-async function commitAndAbort(client: Transactor, topic: string): Promise<void> {
+async function commitAndAbort(client: TransactionalProducerProcess, topic: string): Promise<void> {
   await client.take("begin", "first");
   await client.take("send", "first", topic, 0, "committed-0");
   await client.take("send", "first", topic, 1, "committed-1");
@@ -67,7 +67,7 @@ async function commitAndAbort(client: Transactor, topic: string): Promise<void> 
   await client.take("abort", "first");
 }
 
-async function sendOffsets(client: Transactor, topic: string): Promise<void> {
+async function sendOffsets(client: TransactionalProducerProcess, topic: string): Promise<void> {
   const group = `offsets-of-${topic}`;
   await client.take("begin", "first");
   await client.take("offset", "first", group, topic, 0, 5);
@@ -79,7 +79,7 @@ async function sendOffsets(client: Transactor, topic: string): Promise<void> {
   assert.equal(await committedOffset(group, topic), 7);
 }
 
-async function fence(client: Transactor, topic: string): Promise<void> {
+async function fence(client: TransactionalProducerProcess, topic: string): Promise<void> {
   await client.take("begin", "first");
   await client.take("send", "first", topic, 0, "fenced");
   await client.take("open", "second", topic, ampleMs);
@@ -89,7 +89,7 @@ async function fence(client: Transactor, topic: string): Promise<void> {
   await client.take("commit", "second");
 }
 
-async function leaveOpen(client: Transactor, topic: string): Promise<void> {
+async function leaveOpen(client: TransactionalProducerProcess, topic: string): Promise<void> {
   await client.take("open", "slow", `slow-${topic}`, shortMs);
   await client.take("begin", "slow");
   await client.take("send", "slow", topic, 0, "left-open");
@@ -127,7 +127,7 @@ describe("other clients' transactional producers work", { concurrency: atOnce },
     test(`a transactional producer of ${name} commits, aborts, is fenced and times out (${brokerUnderTest})`, async () => {
       const topic = topicOf(name);
       await createTopics(setup.bootstrap, [{ name: topic, partitions: 2 }]);
-      const client = new Transactor(name, setup.bootstrap);
+      const client = new TransactionalProducerProcess(name, setup.bootstrap);
       await client.take("open", "first", topic, ampleMs);
       await commitAndAbort(client, topic);
       // franz-go can only commit offsets as a member of a group, which copy-job.test.ts tests.

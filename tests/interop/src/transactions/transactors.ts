@@ -22,7 +22,7 @@ const transactorClients = {
 } satisfies Record<string, (bootstrap: string) => readonly [command: string, args: readonly string[]]>;
 export type TransactorClient = keyof typeof transactorClients;
 
-export class Transactor {
+export class TransactionalProducerProcess {
   readonly #daemon: Daemon;
   readonly #answers: AsyncIterator<string>;
 

@@ -15,10 +15,10 @@ import { randomApiVersions } from "../apis.ts";
 import { Client } from "../client.ts";
 import { openGate } from "../gate.ts";
 import { nothingLeftHanging } from "../invariants.ts";
-import { Pending } from "../pending.ts";
+import { PendingPromises } from "../pending.ts";
+import { errorsAfterAppend } from "../refusals/random-faults.ts";
 import { Refusals } from "../refusals/refusals.ts";
 import { refusingWorld } from "../refusals/refusing-world.ts";
-import { afterWork } from "../refusals/troubles.ts";
 import { SimulatedNode } from "../simulated-node.ts";
 import { TopicChurnClient } from "../topic-churn-client.ts";
 import { Workload } from "../workload.ts";
@@ -64,7 +64,7 @@ interface Sent {
 class ClientScenario {
   readonly #seed: number;
   readonly #simulation: Simulation;
-  readonly #pending = new Pending();
+  readonly #pending = new PendingPromises();
   readonly #node: SimulatedNode;
   readonly #refusals: Refusals;
   readonly #protocol: "classic" | "consumer";
@@ -249,7 +249,14 @@ class ClientScenario {
     const draw = <Item>(items: readonly Item[]): Item => items[random.integer(items.length)] as Item;
     const item = `${topic}-${random.integer(partitions)}`;
     const forMs = random.integer(2000);
-    this.#refusals.refuse({ apis: ["PRODUCE"], item, error: draw(afterWork), forMs, times: 3, isAfterWork: true });
+    this.#refusals.refuse({
+      apis: ["PRODUCE"],
+      item,
+      error: draw(errorsAfterAppend),
+      forMs,
+      times: 3,
+      isAfterWork: true,
+    });
     const fate = draw(["lost", { lateMs: random.integer(5000) }, { throttledMs: random.integer(5000) }] as const);
     this.#refusals.endanger(draw(["PRODUCE", "PRODUCE", "FETCH", "OFFSET_COMMIT", "METADATA"] as const), fate);
   }

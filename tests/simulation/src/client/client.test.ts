@@ -5,13 +5,13 @@
  */
 import assert from "node:assert";
 import { test } from "node:test";
-import { chosenSeeds, isOneSeed, linesToConsole } from "../chosen-seeds.ts";
+import { chosenSeeds, isOneSeed, singleSeedLogger } from "../chosen-seeds.ts";
 import { runClientScenario } from "./client-scenario.ts";
 
 for (const seed of chosenSeeds([1, 2, 3, 4])) {
   test(`seed ${seed}: the client loses and duplicates no record, every promise settles, and the run is deterministic`, async () => {
     try {
-      const first = await runClientScenario(seed, isOneSeed ? { logger: linesToConsole } : {});
+      const first = await runClientScenario(seed, isOneSeed ? { logger: singleSeedLogger } : {});
       const second = await runClientScenario(seed);
       assert.equal(second.hash, first.hash, "the second run was another one");
       console.log(`  ${JSON.stringify(first)}`);

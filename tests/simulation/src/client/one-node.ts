@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { type Consumer, Kafka, type KafkaOptions } from "@samsa/client";
 import { createSimulation } from "@samsa/env/simulated";
-import { Pending } from "../pending.ts";
+import { PendingPromises } from "../pending.ts";
 import { SimulatedNode } from "../simulated-node.ts";
 
 const settings = {
@@ -28,7 +28,7 @@ export class OneNode {
     this.node = new SimulatedNode(this.simulation, {
       host: "node",
       directories: ["/data"],
-      pending: new Pending(),
+      pending: new PendingPromises(),
       settings: { ...settings, ...changes },
     });
   }

@@ -3,14 +3,14 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { SimulatedCluster } from "@samsa/broker/simulated";
 import { Kafka, silentLogger } from "@samsa/client";
-import { kafkaReplaySource, ReplayedTopic } from "@samsa/client/internals";
+import { createKafkaReplaySource, ReplayedTopic } from "@samsa/client/internals";
 import { createSimulation } from "@samsa/env/simulated";
 import { OneNode } from "./one-node.ts";
 
 function replayedTopic(kafka: Kafka, name: string, onFailure: "clear" | "stop" = "clear") {
   const values: (string | null)[] = [];
   const topic = new ReplayedTopic({
-    source: kafkaReplaySource(kafka, { name, partitions: 2, configs: {} }),
+    source: createKafkaReplaySource(kafka, { name, partitions: 2, configs: {} }),
     clock: kafka.cluster.world.clock,
     logger: silentLogger,
     replay: ({ value }) => values.push(value),

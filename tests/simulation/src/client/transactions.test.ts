@@ -7,7 +7,7 @@ import { after, before, describe, test } from "node:test";
 import { Kafka, KafkaError, type KafkaErrorCode, type Producer, text } from "@samsa/client";
 import { createSimulation } from "@samsa/env/simulated";
 import { type ErrorName, errorCode } from "@samsa/protocol";
-import { Pending } from "../pending.ts";
+import { PendingPromises } from "../pending.ts";
 import { SimulatedNode } from "../simulated-node.ts";
 
 type Lost = "request lost" | "answer lost";
@@ -89,7 +89,7 @@ const simulation = createSimulation({ seed: 1 });
 const node = new SimulatedNode(simulation, {
   host: "node",
   directories: ["/data"],
-  pending: new Pending(),
+  pending: new PendingPromises(),
   settings: {
     "offsets.topic.num.partitions": "1",
     "transaction.state.log.num.partitions": "1",

@@ -4,10 +4,10 @@
  */
 import { type Consumer, Kafka, KafkaError, type Producer, text } from "@samsa/client";
 import type { World } from "@samsa/env";
-import { sleep } from "./fates.ts";
 import type { Acknowledged } from "./invariants/acknowledged-is-kept.ts";
 import type { SeenRecords } from "./invariants/consumers-never-go-back.ts";
 import type { TransactionEnd } from "./invariants/transactions-are-whole.ts";
+import { sleep } from "./node-faults.ts";
 
 export const topic = "events";
 export const transactionalTopic = "transfers";
@@ -58,7 +58,7 @@ export interface TransactOptions {
  * Writes a record to each partition in every transaction, and aborts one of four. Returns the name of the last one,
  * which is retried until it is committed.
  */
-export async function transact(
+export async function runTransactions(
   kafka: Kafka,
   options: TransactOptions,
   ends: Map<string, TransactionEnd>,

@@ -10,14 +10,23 @@ import { type Kafka, KafkaError } from "@samsa/client";
 import { type Logger, silentLogger, type World } from "@samsa/env";
 import { createSimulation, type Simulation } from "@samsa/env/simulated";
 import { noLeader } from "@samsa/metadata/image";
-import { Pending } from "../pending.ts";
-import { connect, read, readUntil, topic, transact, transactionalTopic, type Written, write } from "./clients.ts";
-import { injectFault, shuffled, sleep, until } from "./fates.ts";
+import { PendingPromises } from "../pending.ts";
+import {
+  connect,
+  read,
+  readUntil,
+  runTransactions,
+  topic,
+  transactionalTopic,
+  type Written,
+  write,
+} from "./clients.ts";
 import { acknowledgedIsKept } from "./invariants/acknowledged-is-kept.ts";
 import { SeenRecords } from "./invariants/consumers-never-go-back.ts";
 import { OneLeaderPerEpoch } from "./invariants/one-leader-per-epoch.ts";
 import { type ReplicaContent, replicasAgree } from "./invariants/replicas-agree.ts";
 import { type TransactionEnd, transactionsAreWhole } from "./invariants/transactions-are-whole.ts";
+import { injectFault, shuffled, sleep, until } from "./node-faults.ts";
 import { randomTopology, type Topology } from "./topology.ts";
 
 const eventsMax = 40_000_000;
@@ -61,7 +70,7 @@ class ClusterScenario {
   readonly #seen = new SeenRecords();
   readonly #transactions = new Map<string, TransactionEnd>();
   readonly #written: Written = { acknowledged: [], sent: new Set(), refused: 0 };
-  readonly #pending = new Pending();
+  readonly #pending = new PendingPromises();
   #lastTransaction = "";
   #elections = 0;
   #isWritten = false;
@@ -189,7 +198,7 @@ class ClusterScenario {
     const options = { world: this.#simulation.world(host), partitions, isOver: () => this.#isWritten };
     this.#lastTransaction = await this.#pending.watch(
       "transactions",
-      transact(kafka, options, this.#transactions),
+      runTransactions(kafka, options, this.#transactions),
       host,
     );
     await kafka.close();

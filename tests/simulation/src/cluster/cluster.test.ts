@@ -5,7 +5,7 @@
  */
 import assert from "node:assert";
 import { test } from "node:test";
-import { chosenSeeds, isOneSeed, linesToConsole, runsTwice } from "../chosen-seeds.ts";
+import { chosenSeeds, isOneSeed, needsDeterminismCheck, singleSeedLogger } from "../chosen-seeds.ts";
 import { runClusterScenario } from "./cluster-scenario.ts";
 
 const chosen = chosenSeeds([1, 2, 3, 4]);
@@ -13,9 +13,9 @@ const chosen = chosenSeeds([1, 2, 3, 4]);
 for (const seed of chosen) {
   test(`seed ${seed}: a simulated cluster keeps its invariants under random faults`, async () => {
     try {
-      const first = await runClusterScenario(seed, isOneSeed ? { logger: linesToConsole } : {});
+      const first = await runClusterScenario(seed, isOneSeed ? { logger: singleSeedLogger } : {});
       console.log(`  ${JSON.stringify(first)}`);
-      if (runsTwice(seed, chosen))
+      if (needsDeterminismCheck(seed, chosen))
         assert.equal((await runClusterScenario(seed)).hash, first.hash, "the second run was another one");
     } catch (error) {
       console.log(`replay: SAMSA_SEED=${seed} node tools/run.mjs --bin node --test ${import.meta.filename}`);

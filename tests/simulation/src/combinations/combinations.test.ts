@@ -5,13 +5,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
-import { chosenSeeds, isOneSeed, linesToConsole } from "../chosen-seeds.ts";
+import { chosenSeeds, isOneSeed, singleSeedLogger } from "../chosen-seeds.ts";
 import { runCombinationsScenario } from "./combinations-scenario.ts";
 import { LakeCluster } from "./lake-cluster.ts";
 
 for (const seed of chosenSeeds([1, 2, 4, 8])) {
   test(`seed ${seed}: with random feature combinations, table rows and fetched records equal the committed records`, async () => {
-    const { records } = await runCombinationsScenario(seed, isOneSeed ? { logger: linesToConsole } : {});
+    const { records } = await runCombinationsScenario(seed, isOneSeed ? { logger: singleSeedLogger } : {});
     assert(records > 30);
   });
 }

@@ -12,7 +12,7 @@ import { KafkaError } from "@samsa/client";
 import type { Worker } from "@samsa/connect";
 import { type Logger, silentLogger, type World } from "@samsa/env";
 import { createSimulation, type Simulation } from "@samsa/env/simulated";
-import { sleep, until } from "../cluster/fates.ts";
+import { sleep, until } from "../cluster/node-faults.ts";
 import { OutsideSystem, parts } from "./outside-system.ts";
 import { SimulatedWorker } from "./simulated-worker.ts";
 

@@ -5,7 +5,7 @@
  */
 import assert from "node:assert";
 import { test } from "node:test";
-import { chosenSeeds, isOneSeed, linesToConsole } from "../chosen-seeds.ts";
+import { chosenSeeds, isOneSeed, singleSeedLogger } from "../chosen-seeds.ts";
 import { runConnectScenario } from "./connect-scenario.ts";
 
 /** A worker is frozen while the work is divided anew, and a broker restarts. */
@@ -14,7 +14,7 @@ const usual = [7];
 for (const seed of chosenSeeds(usual)) {
   test(`seed ${seed}: while a worker is down, its tasks move to other workers, and each record arrives once`, async () => {
     try {
-      const first = await runConnectScenario(seed, isOneSeed ? { logger: linesToConsole } : {});
+      const first = await runConnectScenario(seed, isOneSeed ? { logger: singleSeedLogger } : {});
       console.log(`  ${JSON.stringify(first)}`);
       const second = await runConnectScenario(seed);
       assert.equal(second.hash, first.hash, "the second run was another one");

@@ -5,7 +5,7 @@
 import { decodeControlRecord, endOfBatch, forEachRecord, recordBatch } from "@samsa/protocol/records";
 import type { Client } from "../client.ts";
 import { copyApis } from "./copy-apis.ts";
-import { accepted } from "./refused-error.ts";
+import { assertNoError } from "./refused-error.ts";
 
 const readCommitted = 1;
 const fetchBytesMax = 1_048_576;
@@ -25,7 +25,7 @@ export async function committedValues(client: Client, topic: string, partition: 
       }),
       ({ responses }) => {
         const data = responses[0]?.partitions[0];
-        accepted("Fetch", data?.errorCode);
+        assertNoError("Fetch", data?.errorCode);
         const aborted = (data?.abortedTransactions ?? []).map(({ producerId, firstOffset }) => ({
           producerId: Number(producerId),
           firstOffset: Number(firstOffset),

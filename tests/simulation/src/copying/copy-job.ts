@@ -6,7 +6,7 @@ import { buildRecordBatch, endOfBatch, forEachRecord } from "@samsa/protocol/rec
 import { type Client, NoResponseError } from "../client.ts";
 import { copyApis, type TransactionApis } from "./copy-apis.ts";
 import type { Membership } from "./membership.ts";
-import { accepted, RefusedError } from "./refused-error.ts";
+import { assertNoError, RefusedError } from "./refused-error.ts";
 
 const transactionTimeoutMs = 3000;
 const produceTimeoutMs = 1000;
@@ -67,7 +67,7 @@ export class CopyJob {
       copyApis.initProducerId,
       () => ({ transactionalId, transactionTimeoutMs, producerId: -1, producerEpoch: -1 }),
       ({ errorCode: error, producerId, producerEpoch }) => {
-        accepted("InitProducerId", error);
+        assertNoError("InitProducerId", error);
         return { producerId: Number(producerId), producerEpoch };
       },
     );
@@ -110,9 +110,9 @@ export class CopyJob {
         requireStable: true,
       }),
       ({ groups: [group] }) => {
-        accepted("OffsetFetch", group?.errorCode);
+        assertNoError("OffsetFetch", group?.errorCode);
         const found = group?.topics[0]?.partitions[0];
-        accepted("OffsetFetch", found?.errorCode);
+        assertNoError("OffsetFetch", found?.errorCode);
         return Math.max(0, Number(found?.committedOffset));
       },
     );
@@ -126,7 +126,7 @@ export class CopyJob {
       () => ({ maxWaitMs: 0, minBytes: 0, sessionEpoch: -1, topics: [{ topic: input, partitions: [asked] }] }),
       ({ responses }) => {
         const data = responses[0]?.partitions[0];
-        accepted("Fetch", data?.errorCode);
+        assertNoError("Fetch", data?.errorCode);
         const values: string[] = [];
         const bytes = data?.records ?? Buffer.alloc(0);
         for (let at = 0; at < bytes.length; at = endOfBatch(bytes, at)) {
@@ -153,7 +153,7 @@ export class CopyJob {
           v3AndBelowTopics,
         }),
         ({ resultsByTopicV3AndBelow: [topic] }) =>
-          accepted("AddPartitionsToTxn", topic?.resultsByPartition[0]?.partitionErrorCode),
+          assertNoError("AddPartitionsToTxn", topic?.resultsByPartition[0]?.partitionErrorCode),
       );
     }
     const baseSequence = this.#sequences.get(partition) ?? 0;
@@ -171,7 +171,7 @@ export class CopyJob {
         timeoutMs: produceTimeoutMs,
         topicData: [{ name: output, partitionData: [{ index: partition, records }] }],
       }),
-      ({ responses }) => accepted("Produce", responses[0]?.partitionResponses[0]?.errorCode),
+      ({ responses }) => assertNoError("Produce", responses[0]?.partitionResponses[0]?.errorCode),
     );
     this.#sequences.set(partition, baseSequence + values.length);
   }
@@ -183,7 +183,7 @@ export class CopyJob {
       await client.request(
         apis.addOffsets,
         () => ({ transactionalId, ...this.#producer, groupId }),
-        ({ errorCode: error }) => accepted("AddOffsetsToTxn", error),
+        ({ errorCode: error }) => assertNoError("AddOffsetsToTxn", error),
       );
     }
     const partitions = [{ partitionIndex: partition, committedOffset, committedMetadata: "" }];
@@ -197,7 +197,7 @@ export class CopyJob {
         memberId: membership.memberId,
         topics: [{ name: input, partitions }],
       }),
-      ({ topics }) => accepted("TxnOffsetCommit", topics[0]?.partitions[0]?.errorCode),
+      ({ topics }) => assertNoError("TxnOffsetCommit", topics[0]?.partitions[0]?.errorCode),
     );
   }
 
@@ -207,7 +207,7 @@ export class CopyJob {
       apis.end,
       () => ({ transactionalId: client.name, ...this.#producer, committed }),
       ({ errorCode: error, producerId, producerEpoch }) => {
-        accepted("EndTxn", error);
+        assertNoError("EndTxn", error);
         return { producerId: Number(producerId), producerEpoch };
       },
     );

@@ -14,7 +14,7 @@ import { randomApiVersions } from "../apis.ts";
 import { Client, NoResponseError } from "../client.ts";
 import { openGate } from "../gate.ts";
 import { noBufferHeld, nothingLeftHanging } from "../invariants.ts";
-import { Pending } from "../pending.ts";
+import { PendingPromises } from "../pending.ts";
 import { SimulatedNode } from "../simulated-node.ts";
 import { TopicChurnClient } from "../topic-churn-client.ts";
 import { Workload } from "../workload.ts";
@@ -22,7 +22,7 @@ import { committedValues } from "./committed-values.ts";
 import { copyApis, transactionApis } from "./copy-apis.ts";
 import { CopyJob } from "./copy-job.ts";
 import { ClassicMembership, ConsumerMembership, type GroupOptions } from "./membership.ts";
-import { accepted, RefusedError } from "./refused-error.ts";
+import { assertNoError, RefusedError } from "./refused-error.ts";
 
 const nodeHost = "node";
 const groupId = "copying";
@@ -74,7 +74,7 @@ interface RunningJob {
 class CopyScenario {
   readonly #seed: number;
   readonly #simulation: Simulation;
-  readonly #pending = new Pending();
+  readonly #pending = new PendingPromises();
   readonly #clients: { client: Client; pool: BufferPool }[] = [];
   readonly #node: SimulatedNode;
   readonly #isConsumerProtocol: boolean;
@@ -152,7 +152,7 @@ class CopyScenario {
         client.request(
           copyApis.findCoordinator,
           () => ({ keyType, coordinatorKeys: [groupId] }),
-          ({ coordinators }) => accepted("FindCoordinator", coordinators[0]?.errorCode),
+          ({ coordinators }) => assertNoError("FindCoordinator", coordinators[0]?.errorCode),
         ),
       );
     }
@@ -169,7 +169,7 @@ class CopyScenario {
       await client.request(
         produce,
         () => ({ acks: -1, timeoutMs: 1000, topicData }),
-        ({ responses }) => accepted("Produce", responses[0]?.partitionResponses[0]?.errorCode),
+        ({ responses }) => assertNoError("Produce", responses[0]?.partitionResponses[0]?.errorCode),
       );
     }
   }
@@ -258,7 +258,7 @@ class CopyScenario {
           copyApis.offsetFetch,
           () => ({ groups: [{ groupId, topics }], requireStable: false }),
           ({ groups: [group] }) => {
-            accepted("OffsetFetch", group?.errorCode);
+            assertNoError("OffsetFetch", group?.errorCode);
             const offsets = group?.topics[0]?.partitions ?? [];
             return partitions - offsets.filter(({ committedOffset }) => committedOffset === recordsPerPartition).length;
           },

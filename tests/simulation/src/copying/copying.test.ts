@@ -5,7 +5,7 @@
  */
 import assert from "node:assert";
 import { test } from "node:test";
-import { chosenSeeds, isOneSeed, linesToConsole } from "../chosen-seeds.ts";
+import { chosenSeeds, isOneSeed, singleSeedLogger } from "../chosen-seeds.ts";
 import { runCopyScenario } from "./copy-scenario.ts";
 
 /** One seed for each protocol and transaction version. */
@@ -14,7 +14,7 @@ const usual = [1, 2, 3, 4];
 for (const seed of chosenSeeds(usual)) {
   test(`seed ${seed}: a transactional copy writes each record once and in order, and the run is deterministic`, async () => {
     try {
-      const first = await runCopyScenario(seed, isOneSeed ? { logger: linesToConsole } : {});
+      const first = await runCopyScenario(seed, isOneSeed ? { logger: singleSeedLogger } : {});
       const second = await runCopyScenario(seed);
       assert.equal(second.hash, first.hash, "the second run was another one");
       console.log(`  ${JSON.stringify(first)}`);

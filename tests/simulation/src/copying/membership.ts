@@ -6,7 +6,7 @@
 import { errorCode } from "@samsa/protocol";
 import type { Client } from "../client.ts";
 import { copyApis } from "./copy-apis.ts";
-import { accepted } from "./refused-error.ts";
+import { assertNoError } from "./refused-error.ts";
 
 const sessionTimeoutMs = 1500;
 const rebalanceTimeoutMs = 1500;
@@ -65,7 +65,7 @@ export class ClassicMembership implements Membership {
     );
     if (joined.error === errorCode.MEMBER_ID_REQUIRED) this.memberId = joined.memberId;
     if (joined.error === errorCode.UNKNOWN_MEMBER_ID) this.memberId = "";
-    accepted("JoinGroup", joined.error);
+    assertNoError("JoinGroup", joined.error);
     this.memberId = joined.memberId;
     this.epoch = joined.generationId;
     const assignments = joined.isLeader ? assignInTurn(joined.others, partitions) : [];
@@ -73,7 +73,7 @@ export class ClassicMembership implements Membership {
       copyApis.syncGroup,
       () => ({ groupId, generationId: this.epoch, memberId: this.memberId, protocolType, protocolName, assignments }),
       ({ errorCode: error, assignment }) => {
-        accepted("SyncGroup", error);
+        assertNoError("SyncGroup", error);
         return [...assignment];
       },
     );
@@ -86,7 +86,7 @@ export class ClassicMembership implements Membership {
       () => ({ groupId, generationId: this.epoch, memberId: this.memberId }),
       ({ errorCode: error }) => {
         if (error === errorCode.UNKNOWN_MEMBER_ID) this.memberId = "";
-        accepted("Heartbeat", error);
+        assertNoError("Heartbeat", error);
       },
     );
   }
@@ -139,7 +139,7 @@ export class ConsumerMembership implements Membership {
         topicPartitions: this.owned.length === 0 ? [] : [{ topicId: this.#topicId(), partitions: [...this.owned] }],
       }),
       ({ errorCode: error, memberEpoch, assignment }) => {
-        accepted("ConsumerGroupHeartbeat", error);
+        assertNoError("ConsumerGroupHeartbeat", error);
         this.epoch = memberEpoch;
         if (assignment !== null) this.owned = assignment.topicPartitions.flatMap(({ partitions }) => [...partitions]);
       },

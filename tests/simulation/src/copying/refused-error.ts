@@ -11,6 +11,6 @@ export class RefusedError extends Error {
   }
 }
 
-export function accepted(what: string, code: number | undefined): void {
+export function assertNoError(what: string, code: number | undefined): void {
   if (code !== errorCode.NONE) throw new RefusedError(what, code ?? errorCode.UNKNOWN_SERVER_ERROR);
 }

@@ -8,10 +8,10 @@
  */
 import { text } from "@samsa/client";
 import { type Logger, silentLogger } from "@samsa/env";
+import { type FaultTargets, injectRandomFault } from "./random-faults.ts";
 import { RecordsUnderFaults } from "./records-under-faults.ts";
-import { hostsOf, Stage } from "./stage.ts";
+import { FaultInjectionCluster, hostsOf } from "./stage.ts";
 import { TransactionsUnderFaults } from "./transactions-under-faults.ts";
-import { randomFault, type Targets } from "./troubles.ts";
 import { UnusualTopics } from "./unusual-topics.ts";
 
 const troubles = 40;
@@ -32,7 +32,7 @@ export async function runRefusedClients(
   seed: number,
   { logger = silentLogger }: { readonly logger?: Logger } = {},
 ): Promise<RefusedClientsResult> {
-  const stage = new Stage(seed, logger);
+  const stage = new FaultInjectionCluster(seed, logger);
   const records = new RecordsUnderFaults(stage);
   const transactions = new TransactionsUnderFaults(stage);
   await stage.play(play(stage, records, transactions));
@@ -47,7 +47,11 @@ export async function runRefusedClients(
   };
 }
 
-async function play(stage: Stage, records: RecordsUnderFaults, transactions: TransactionsUnderFaults): Promise<void> {
+async function play(
+  stage: FaultInjectionCluster,
+  records: RecordsUnderFaults,
+  transactions: TransactionsUnderFaults,
+): Promise<void> {
   const { random } = stage.director;
   await stage.cluster.start();
   const observer = stage.observer();
@@ -61,7 +65,7 @@ async function play(stage: Stage, records: RecordsUnderFaults, transactions: Tra
     odd.run(kafka, observer),
     transactions.run(),
   ]);
-  const targets: Targets = {
+  const targets: FaultTargets = {
     partitions: [...stage.leaders.keys()].filter((partition) => !partition.startsWith("keyless")),
     partitionApis: ["PRODUCE", "PRODUCE", "FETCH", "FETCH", "LIST_OFFSETS", "METADATA", "ADD_PARTITIONS_TO_TXN"],
     transactionalIds: [transactions.id, "producers"],
@@ -81,7 +85,7 @@ async function play(stage: Stage, records: RecordsUnderFaults, transactions: Tra
   const pauseMs = 20 + random.integer(600);
   for (let count = 0; count < troubles; count++) {
     await stage.sleep(random.integer(pauseMs));
-    randomFault(stage.refusals, random, targets);
+    injectRandomFault(stage.refusals, random, targets);
   }
   stage.refusals.end();
   stage.logger.info("peace");

@@ -8,8 +8,8 @@
  */
 import { type Kafka, KafkaError, text } from "@samsa/client";
 import { type Logger, silentLogger } from "@samsa/env";
-import { hostsOf, Stage } from "./stage.ts";
-import { randomFault } from "./troubles.ts";
+import { injectRandomFault } from "./random-faults.ts";
+import { FaultInjectionCluster, hostsOf } from "./stage.ts";
 
 const topic = "orders";
 const group = "readers";
@@ -40,7 +40,7 @@ export function runRefusedGroups(
 
 class RefusedGroups {
   readonly #seed: number;
-  readonly #stage: Stage;
+  readonly #stage: FaultInjectionCluster;
   readonly #protocol: "classic" | "consumer";
   /** Value → when the record was acknowledged. */
   readonly #written = new Map<string, number>();
@@ -53,7 +53,7 @@ class RefusedGroups {
 
   constructor(seed: number, logger: Logger) {
     this.#seed = seed;
-    this.#stage = new Stage(seed, logger);
+    this.#stage = new FaultInjectionCluster(seed, logger);
     this.#protocol = this.#stage.director.random.integer(2) === 0 ? "classic" : "consumer";
   }
 
@@ -108,7 +108,7 @@ class RefusedGroups {
     const pauseMs = 50 + random.integer(1000);
     for (let count = 0; count < troubles; count++) {
       await stage.sleep(random.integer(pauseMs));
-      if (random.integer(12) > 0) randomFault(stage.refusals, random, targets);
+      if (random.integer(12) > 0) injectRandomFault(stage.refusals, random, targets);
       else {
         const apis = ["JOIN_GROUP", "HEARTBEAT", "CONSUMER_GROUP_HEARTBEAT", "OFFSET_COMMIT"] as const;
         stage.refusals.refuse({ apis, item: group, error: "GROUP_AUTHORIZATION_FAILED", forMs: 3000, times: 1 });

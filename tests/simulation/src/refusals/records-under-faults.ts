@@ -3,8 +3,8 @@
  * start during a fault.
  */
 import { type Kafka, KafkaError, type Producer, text } from "@samsa/client";
-import { readWhole } from "../streams/read-whole.ts";
-import type { Stage } from "./stage.ts";
+import { readWholeTopic } from "../streams/read-whole.ts";
+import type { FaultInjectionCluster } from "./stage.ts";
 
 const topic = "orders";
 const partitions = 6;
@@ -22,11 +22,11 @@ export class RecordsUnderFaults {
   readonly acknowledged: Acknowledged[] = [];
   refused = 0;
   isOver = false;
-  readonly #stage: Stage;
+  readonly #stage: FaultInjectionCluster;
   readonly #readAt = new Map<string, number>();
   #isWritten = false;
 
-  constructor(stage: Stage) {
+  constructor(stage: FaultInjectionCluster) {
     this.#stage = stage;
   }
 
@@ -103,7 +103,7 @@ export class RecordsUnderFaults {
     const log = new Map<string, string>();
     const last = new Map<number, number>();
     const seen = new Set<string>();
-    for (const { partition, offset, value: bytes } of await readWhole(observer, topic)) {
+    for (const { partition, offset, value: bytes } of await readWholeTopic(observer, topic)) {
       const value = bytes.toString();
       const number = Number(value.slice(value.indexOf("#") + 1));
       stage.holds(!seen.has(value), `once: ${value} is there twice`);

@@ -5,7 +5,7 @@
  */
 import assert from "node:assert";
 import { test } from "node:test";
-import { chosenSeeds, isOneSeed, linesToConsole } from "../chosen-seeds.ts";
+import { chosenSeeds, isOneSeed, singleSeedLogger } from "../chosen-seeds.ts";
 import { runRefusedClients } from "./clients-scenario.ts";
 import { runRefusedGroups } from "./groups-scenario.ts";
 import { runRefusedStreams } from "./streams-scenario.ts";
@@ -21,7 +21,7 @@ for (const [name, run] of Object.entries(scenarios))
   for (const seed of seeds)
     test(`${name}, seed ${seed}: rejected requests block no other work, and the client recovers`, async () => {
       try {
-        const first = await run(seed, isOneSeed ? { logger: linesToConsole } : {});
+        const first = await run(seed, isOneSeed ? { logger: singleSeedLogger } : {});
         if (seed === seeds[0]) assert.equal((await run(seed)).hash, first.hash, "the second run was another one");
         console.log(`  ${JSON.stringify(first)}`);
       } catch (error) {

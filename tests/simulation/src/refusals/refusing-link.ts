@@ -15,7 +15,7 @@ import {
   Reader,
 } from "@samsa/protocol";
 import { contentOf, FrameSplitter } from "./frame-splitter.ts";
-import { ownResponse, refuseParts, rewriteResponse } from "./judgement.ts";
+import { injectedResponse, removeRefusedPartitions, rewriteResponse } from "./injected-responses.ts";
 import { type Fields, type RefusableApi, type RefusableName, refusableApi } from "./refusable-apis.ts";
 import type { Refusals } from "./refusals.ts";
 
@@ -154,13 +154,13 @@ export class RefusingLink implements Connection, ConnectionOwner {
     const { refusals, broker, client } = this.#options;
     client.asked(name);
     const fields = api.request.decode(new Reader(content, bodyStart), version) as Fields;
-    const own = ownResponse(refusals, { name, api, fields, broker, client });
+    const own = injectedResponse(refusals, { name, api, fields, broker, client });
     if (own !== undefined) {
       this.#exchanges.push({ ...exchange, amend: undefined, isAtBroker: false });
       this.#answerWith(this.#exchanges.at(-1) as Exchange, own, ownAnswerMs);
       return undefined;
     }
-    const refused = refuseParts(refusals, { name, api, fields });
+    const refused = removeRefusedPartitions(refusals, { name, api, fields });
     const isAnswered = name !== "PRODUCE" || fields.acks !== 0;
     const { isAll = false, isChanged = false, amend } = refused ?? {};
     if (isAnswered) this.#exchanges.push({ ...exchange, amend, isAtBroker: !isAll });

@@ -5,7 +5,7 @@ import { Kafka, type KafkaOptions } from "@samsa/client";
 import { Deadline } from "@samsa/client/internals";
 import { type Logger, silentLogger, type World } from "@samsa/env";
 import { createSimulation, type Simulation } from "@samsa/env/simulated";
-import { Pending } from "../pending.ts";
+import { PendingPromises } from "../pending.ts";
 import type { RefusableName } from "./refusable-apis.ts";
 import { Refusals } from "./refusals.ts";
 import { refusingWorld } from "./refusing-world.ts";
@@ -39,14 +39,14 @@ const settings = {
   "group.consumer.heartbeat.interval.ms": "300",
 };
 
-export class Stage {
+export class FaultInjectionCluster {
   readonly simulation: Simulation;
   readonly cluster: SimulatedCluster;
   readonly refusals: Refusals;
   readonly logger: Logger;
   /** Partition → host of its leader. */
   readonly leaders = new Map<string, string>();
-  readonly #pending = new Pending();
+  readonly #pending = new PendingPromises();
   /** The violated invariants. */
   readonly #faults: string[] = [];
   readonly #asked = new Map<string, number[]>();
@@ -196,6 +196,6 @@ export class Stage {
   }
 }
 
-export function hostsOf({ cluster }: Stage): string[] {
+export function hostsOf({ cluster }: FaultInjectionCluster): string[] {
   return cluster.ids.map(hostOf);
 }

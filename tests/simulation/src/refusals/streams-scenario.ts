@@ -10,8 +10,8 @@ import { type Logger, silentLogger } from "@samsa/env";
 import { compareWork, everythingIsDone, expectedWork, type Guarantee, writeEvents } from "../streams/counted-work.ts";
 import { applicationId, partitionsOf } from "../streams/counting-application.ts";
 import { SimulatedInstance } from "../streams/simulated-instance.ts";
-import { hostsOf, Stage } from "./stage.ts";
-import { randomFault } from "./troubles.ts";
+import { injectRandomFault } from "./random-faults.ts";
+import { FaultInjectionCluster, hostsOf } from "./stage.ts";
 
 const instances = 2;
 const troubles = 25;
@@ -45,7 +45,7 @@ export async function runRefusedStreams(
   seed: number,
   { logger = silentLogger }: { readonly logger?: Logger } = {},
 ): Promise<RefusedStreamsResult> {
-  const stage = new Stage(seed, logger, settings);
+  const stage = new FaultInjectionCluster(seed, logger, settings);
   const { random } = stage.director;
   const guarantee = random.integer(3) === 0 ? "at-least-once" : "exactly-once";
   let copies = 0;
@@ -59,7 +59,7 @@ export async function runRefusedStreams(
   return { seed, hash, guarantee, virtualMs, copies, troubles: Object.fromEntries(stage.refusals.counts) };
 }
 
-async function scenes(stage: Stage, guarantee: Guarantee): Promise<number> {
+async function scenes(stage: FaultInjectionCluster, guarantee: Guarantee): Promise<number> {
   const { random } = stage.director;
   await stage.cluster.start();
   const observer = stage.observer();
@@ -86,7 +86,7 @@ async function scenes(stage: Stage, guarantee: Guarantee): Promise<number> {
   return copies;
 }
 
-async function disturb(stage: Stage): Promise<void> {
+async function disturb(stage: FaultInjectionCluster): Promise<void> {
   const { random } = stage.director;
   const internal = [`${applicationId}-totals-store-changelog-0`, `${applicationId}-totals-store-repartition-1`];
   const targets = {
@@ -101,7 +101,7 @@ async function disturb(stage: Stage): Promise<void> {
   const pauseMs = 50 + random.integer(800);
   for (let count = 0; count < troubles; count++) {
     await stage.sleep(random.integer(pauseMs));
-    randomFault(stage.refusals, random, targets);
+    injectRandomFault(stage.refusals, random, targets);
   }
   stage.refusals.end();
 }

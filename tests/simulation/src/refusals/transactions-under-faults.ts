@@ -1,7 +1,7 @@
 /** Consecutive transactions over several partitions; a failed one is retried under another name. */
 import { type Kafka, KafkaError, type Producer, text } from "@samsa/client";
-import { readWhole } from "../streams/read-whole.ts";
-import { hostsOf, type Stage } from "./stage.ts";
+import { readWholeTopic } from "../streams/read-whole.ts";
+import { type FaultInjectionCluster, hostsOf } from "./stage.ts";
 
 const topic = "payments";
 const partitions = 3;
@@ -16,12 +16,12 @@ export class TransactionsUnderFaults {
   readonly topics = { [topic]: partitions };
   readonly counts = { committed: 0, aborted: 0 };
   isOver = false;
-  readonly #stage: Stage;
+  readonly #stage: FaultInjectionCluster;
   #producer: Payer | undefined;
   /** Transaction name → its result; `unknown` if the client could not determine it. */
   readonly #ends = new Map<string, "committed" | "aborted" | "unknown">();
 
-  constructor(stage: Stage) {
+  constructor(stage: FaultInjectionCluster) {
     this.#stage = stage;
   }
 
@@ -82,7 +82,7 @@ export class TransactionsUnderFaults {
 
   async compare(observer: Kafka): Promise<void> {
     const places = new Map<string, number[]>();
-    for (const { partition, value } of await readWhole(observer, topic))
+    for (const { partition, value } of await readWholeTopic(observer, topic))
       places.set(value.toString(), [...(places.get(value.toString()) ?? []), partition]);
     const stage = this.#stage;
     const whole = Array.from({ length: partitions }, (_, partition) => partition).join();

@@ -3,8 +3,8 @@
  * whose records have no key.
  */
 import { type Kafka, type Producer, text } from "@samsa/client";
-import { readWhole } from "../streams/read-whole.ts";
-import type { Stage } from "./stage.ts";
+import { readWholeTopic } from "../streams/read-whole.ts";
+import type { FaultInjectionCluster } from "./stage.ts";
 
 const narrow = "narrow";
 const late = "late";
@@ -16,11 +16,11 @@ const keylessBytes = 4000;
 const partitionsUsedMin = 3;
 
 export class UnusualTopics {
-  readonly #stage: Stage;
+  readonly #stage: FaultInjectionCluster;
   #sent = 0;
   #isCreated = false;
 
-  constructor(stage: Stage) {
+  constructor(stage: FaultInjectionCluster) {
     this.#stage = stage;
   }
 
@@ -80,13 +80,13 @@ export class UnusualTopics {
       [late, 1],
       [keyless, this.#sent],
     ] as const) {
-      const values = (await readWhole(observer, topic)).map(({ value }) => value.toString());
+      const values = (await readWholeTopic(observer, topic)).map(({ value }) => value.toString());
       stage.holds(
         values.length === count && new Set(values).size === count,
         `${topic} has ${values.length} of ${count} records`,
       );
     }
-    const used = new Set((await readWhole(observer, keyless)).map(({ partition }) => partition));
+    const used = new Set((await readWholeTopic(observer, keyless)).map(({ partition }) => partition));
     stage.holds(used.size >= partitionsUsedMin, `records without a key go to several partitions: ${[...used]} alone`);
   }
 }

@@ -5,7 +5,7 @@ import { type Kafka, nullable, text } from "@samsa/client";
 import type { World } from "@samsa/env";
 import type { Simulation } from "@samsa/env/simulated";
 import { connect } from "../cluster/clients.ts";
-import { sleep } from "../cluster/fates.ts";
+import { sleep } from "../cluster/node-faults.ts";
 
 const topic = "accounts";
 const partition = { topic, partition: 0 } as const;

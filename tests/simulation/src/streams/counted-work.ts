@@ -5,19 +5,19 @@
 import assert from "node:assert";
 import { int64, type Kafka, text } from "@samsa/client";
 import type { World } from "@samsa/env";
-import { sleep } from "../cluster/fates.ts";
+import { sleep } from "../cluster/node-faults.ts";
 import { applicationId, topics } from "./counting-application.ts";
 import {
-  closedOnce,
-  copiedAll,
-  copiedOnce,
-  countsAll,
-  type Expected,
+  assertAllCopied,
+  assertAllCounted,
+  assertCopiedOnce,
+  assertCountsRiseByOne,
+  assertEachChangeJoined,
+  assertWindowsClosedOnce,
+  type ExpectedCounts,
   expectedOf,
-  joinsEachChange,
-  risesByOne,
 } from "./invariants.ts";
-import { readWhole } from "./read-whole.ts";
+import { readWholeTopic } from "./read-whole.ts";
 
 export type Guarantee = "exactly-once" | "at-least-once";
 
@@ -41,21 +41,21 @@ export async function writeEvents(
   await kafka.close();
 }
 
-export async function expectedWork(kafka: Kafka): Promise<Expected> {
-  return expectedOf(await readWhole(kafka, topics.events), await readWhole(kafka, topics.names));
+export async function expectedWork(kafka: Kafka): Promise<ExpectedCounts> {
+  return expectedOf(await readWholeTopic(kafka, topics.events), await readWholeTopic(kafka, topics.names));
 }
 
 /**
  * Resolves when every event has been copied and counted, and all offsets are committed, including those of the names.
  * Rejects after `msMax` with what is missing.
  */
-export async function everythingIsDone(kafka: Kafka, expected: Expected, msMax: number): Promise<void> {
+export async function everythingIsDone(kafka: Kafka, expected: ExpectedCounts, msMax: number): Promise<void> {
   const { world } = kafka.cluster;
   const startedMs = world.clock.monotonicMs();
   for (;;) {
     try {
-      copiedAll(await readWhole(kafka, topics.copies), expected);
-      countsAll(topics.totals, await readWhole(kafka, topics.totals), expected);
+      assertAllCopied(await readWholeTopic(kafka, topics.copies), expected);
+      assertAllCounted(topics.totals, await readWholeTopic(kafka, topics.totals), expected);
       await everythingIsCommitted(kafka);
       return;
     } catch (error) {
@@ -66,21 +66,21 @@ export async function everythingIsDone(kafka: Kafka, expected: Expected, msMax: 
 }
 
 /** Call this after the application has stopped. Resolves to the number of copies. */
-export async function compareWork(kafka: Kafka, expected: Expected, guarantee: Guarantee): Promise<number> {
-  const copies = await readWhole(kafka, topics.copies);
-  const totals = await readWhole(kafka, topics.totals);
-  const named = await readWhole(kafka, topics.namedTotals);
-  const changelog = await readWhole(kafka, topics.changelog);
+export async function compareWork(kafka: Kafka, expected: ExpectedCounts, guarantee: Guarantee): Promise<number> {
+  const copies = await readWholeTopic(kafka, topics.copies);
+  const totals = await readWholeTopic(kafka, topics.totals);
+  const named = await readWholeTopic(kafka, topics.namedTotals);
+  const changelog = await readWholeTopic(kafka, topics.changelog);
   if (guarantee === "exactly-once") {
-    copiedOnce(copies, expected);
-    closedOnce(await readWhole(kafka, topics.closedWindows));
-    risesByOne(topics.totals, totals, expected);
-    risesByOne("the changelog", changelog, expected);
-    joinsEachChange(named, expected);
+    assertCopiedOnce(copies, expected);
+    assertWindowsClosedOnce(await readWholeTopic(kafka, topics.closedWindows));
+    assertCountsRiseByOne(topics.totals, totals, expected);
+    assertCountsRiseByOne("the changelog", changelog, expected);
+    assertEachChangeJoined(named, expected);
   } else {
-    copiedAll(copies, expected);
-    countsAll(topics.totals, totals, expected);
-    countsAll("the changelog", changelog, expected);
+    assertAllCopied(copies, expected);
+    assertAllCounted(topics.totals, totals, expected);
+    assertAllCounted("the changelog", changelog, expected);
   }
   await everythingIsCommitted(kafka);
   return copies.length;
@@ -90,7 +90,7 @@ export async function compareWork(kafka: Kafka, expected: Expected, guarantee: G
 async function everythingIsCommitted(kafka: Kafka): Promise<void> {
   const committed = await kafka.admin().groups.offsets(applicationId);
   for (const topic of [topics.events, topics.names, topics.repartition]) {
-    for (const { partition, offset } of await readWhole(kafka, topic)) {
+    for (const { partition, offset } of await readWholeTopic(kafka, topic)) {
       const place = committed.find((each) => each.topic === topic && each.partition === partition);
       if (place?.error !== undefined) throw place.error;
       assert((place?.offset ?? 0) > offset, `what was processed is committed: ${topic}-${partition}@${offset}`);

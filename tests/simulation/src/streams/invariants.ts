@@ -4,13 +4,13 @@ import { wordOf } from "./counting-application.ts";
 import type { ReadRecord } from "./read-whole.ts";
 
 /** The number of events and the last version of the name, for each word. */
-export interface Expected {
+export interface ExpectedCounts {
   readonly events: readonly string[];
   readonly totals: ReadonlyMap<string, number>;
   readonly versions: ReadonlyMap<string, number>;
 }
 
-export function expectedOf(events: readonly ReadRecord[], names: readonly ReadRecord[]): Expected {
+export function expectedOf(events: readonly ReadRecord[], names: readonly ReadRecord[]): ExpectedCounts {
   const totals = new Map<string, number>();
   const values = events.map(({ value }) => value.toString());
   for (const event of values) totals.set(wordOf(event), (totals.get(wordOf(event)) ?? 0) + 1);
@@ -22,7 +22,7 @@ function totalOf(value: Buffer): number {
   return Number(value.readBigInt64BE());
 }
 
-export function copiedOnce(copies: readonly ReadRecord[], expected: Expected): void {
+export function assertCopiedOnce(copies: readonly ReadRecord[], expected: ExpectedCounts): void {
   const seen = new Set<string>();
   const again: string[] = [];
   for (const { value, partition, offset } of copies) {
@@ -31,10 +31,10 @@ export function copiedOnce(copies: readonly ReadRecord[], expected: Expected): v
     seen.add(event);
   }
   assert.deepEqual(again, [], "no event is copied twice");
-  copiedAll(copies, expected);
+  assertAllCopied(copies, expected);
 }
 
-export function closedOnce(windows: readonly ReadRecord[]): void {
+export function assertWindowsClosedOnce(windows: readonly ReadRecord[]): void {
   const keys = windows.map(({ key }) => key);
   const again = keys.filter((key, place) => keys.indexOf(key) !== place);
   assert.deepEqual(again, [], "each window is emitted once, when it closes");
@@ -42,7 +42,7 @@ export function closedOnce(windows: readonly ReadRecord[]): void {
 }
 
 /** For the output and the changelog. */
-export function risesByOne(what: string, records: readonly ReadRecord[], { totals }: Expected): void {
+export function assertCountsRiseByOne(what: string, records: readonly ReadRecord[], { totals }: ExpectedCounts): void {
   const last = new Map<string, number>();
   for (const { key, value, partition, offset } of records) {
     const total = totalOf(value);
@@ -53,7 +53,7 @@ export function risesByOne(what: string, records: readonly ReadRecord[], { total
 }
 
 /** Each result comes from one change, either of the total or of the name. */
-export function joinsEachChange(records: readonly ReadRecord[], expected: Expected): void {
+export function assertEachChangeJoined(records: readonly ReadRecord[], expected: ExpectedCounts): void {
   const last = new Map<string, readonly [number, number]>();
   for (const { key, value, partition, offset } of records) {
     const [total = 0, version = 0] = value.toString().split("/").map(Number);
@@ -70,7 +70,7 @@ export function joinsEachChange(records: readonly ReadRecord[], expected: Expect
   joinsTheLast(records, expected);
 }
 
-function joinsTheLast(records: readonly ReadRecord[], { totals, versions }: Expected): void {
+function joinsTheLast(records: readonly ReadRecord[], { totals, versions }: ExpectedCounts): void {
   const last = new Map(records.map(({ key, value }) => [key, value.toString()]));
   const joined = [...totals]
     .filter(([word]) => versions.has(word))
@@ -78,7 +78,7 @@ function joinsTheLast(records: readonly ReadRecord[], { totals, versions }: Expe
   assert.deepEqual(sorted(last), sorted(new Map(joined)), "the last total and the last name are joined");
 }
 
-export function copiedAll(copies: readonly ReadRecord[], { events }: Expected): void {
+export function assertAllCopied(copies: readonly ReadRecord[], { events }: ExpectedCounts): void {
   const copied = new Set(copies.map(({ value }) => value.toString()));
   assert.deepEqual(
     events.filter((event) => !copied.has(event)),
@@ -87,7 +87,7 @@ export function copiedAll(copies: readonly ReadRecord[], { events }: Expected): 
   );
 }
 
-export function countsAll(what: string, records: readonly ReadRecord[], { totals }: Expected): void {
+export function assertAllCounted(what: string, records: readonly ReadRecord[], { totals }: ExpectedCounts): void {
   const last = new Map(records.map(({ key, value }) => [key, totalOf(value)]));
   for (const [word, total] of totals)
     assert((last.get(word) ?? 0) >= total, `every record counts: ${word} has ${last.get(word)} of ${total} in ${what}`);

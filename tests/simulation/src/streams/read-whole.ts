@@ -15,7 +15,7 @@ export interface ReadRecord {
 }
 
 /** Resolves at the end of each partition, when there is no open transaction. */
-export async function readWhole(kafka: Kafka, topic: string): Promise<ReadRecord[]> {
+export async function readWholeTopic(kafka: Kafka, topic: string): Promise<ReadRecord[]> {
   const { clock } = kafka.cluster.world;
   const { partitions } = await kafka.cluster.topic(topic, new Deadline(clock, learnMsMax));
   const places = partitions.map(({ partition }) => ({ topic, partition }));

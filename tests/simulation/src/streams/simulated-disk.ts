@@ -5,9 +5,9 @@
 import type { World } from "@samsa/env";
 import {
   MemoryState,
-  type Rows,
   type StateStorage,
   type StoreDefinition,
+  type StoreRows,
   type TaskState,
 } from "@samsa/streams/internals";
 
@@ -57,7 +57,7 @@ export class SimulatedDisk {
 
 class KeptState implements TaskState {
   readonly #state = new MemoryState();
-  readonly #stores = new Map<string, Rows>();
+  readonly #stores = new Map<string, StoreRows>();
   readonly #found: Copy;
   readonly #world: World;
   readonly #keep: (copy: Copy) => void;
@@ -68,7 +68,7 @@ class KeptState implements TaskState {
     this.#keep = keep;
   }
 
-  openRows(store: string, definition: StoreDefinition): Rows {
+  openRows(store: string, definition: StoreDefinition): StoreRows {
     const open = this.#stores.get(store);
     if (open !== undefined) return open;
     const rows = this.#state.openRows(store, definition);

@@ -4,7 +4,7 @@ import type { World } from "@samsa/env";
 import type { Simulation } from "@samsa/env/simulated";
 import { type Application, KafkaError, StepError, type View } from "@samsa/streams";
 import { runWithWorld } from "@samsa/streams/internals";
-import { sleep } from "../cluster/fates.ts";
+import { sleep } from "../cluster/node-faults.ts";
 import type { Guarantee } from "./counted-work.ts";
 import { applicationId, countingApplication, totalsStore } from "./counting-application.ts";
 import { SimulatedDisk } from "./simulated-disk.ts";

@@ -10,7 +10,7 @@ import { hostOf, SimulatedCluster } from "@samsa/broker/simulated";
 import { Kafka } from "@samsa/client";
 import { type Logger, silentLogger, type World } from "@samsa/env";
 import { createSimulation, type Simulation } from "@samsa/env/simulated";
-import { sleep, until } from "../cluster/fates.ts";
+import { sleep, until } from "../cluster/node-faults.ts";
 import { compareWork, everythingIsDone, expectedWork, type Guarantee, writeEvents } from "./counted-work.ts";
 import { partitionsOf } from "./counting-application.ts";
 import { SimulatedInstance } from "./simulated-instance.ts";

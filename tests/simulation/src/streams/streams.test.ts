@@ -5,7 +5,7 @@
  */
 import assert from "node:assert";
 import { test } from "node:test";
-import { chosenSeeds, isOneSeed, linesToConsole } from "../chosen-seeds.ts";
+import { chosenSeeds, isOneSeed, singleSeedLogger } from "../chosen-seeds.ts";
 import { runStreamsScenario } from "./streams-scenario.ts";
 
 /** One seed for each guarantee. */
@@ -14,7 +14,7 @@ const usual = [1, 4];
 for (const seed of chosenSeeds(usual)) {
   test(`seed ${seed}: a streams application counts every record, and the run is deterministic`, async () => {
     try {
-      const first = await runStreamsScenario(seed, isOneSeed ? { logger: linesToConsole } : {});
+      const first = await runStreamsScenario(seed, isOneSeed ? { logger: singleSeedLogger } : {});
       console.log(`  ${JSON.stringify(first)}`);
       const second = await runStreamsScenario(seed);
       assert.equal(second.hash, first.hash, "the second run was another one");

@@ -4,12 +4,12 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { chosenSeeds, isOneSeed, linesToConsole } from "../chosen-seeds.ts";
+import { chosenSeeds, isOneSeed, singleSeedLogger } from "../chosen-seeds.ts";
 import { runTablesScenario } from "./tables-scenario.ts";
 
 for (const seed of chosenSeeds([1])) {
   test(`seed ${seed}: each record is one table row despite leader changes and object store faults`, async () => {
-    const result = await runTablesScenario(seed, isOneSeed ? { logger: linesToConsole } : {});
+    const result = await runTablesScenario(seed, isOneSeed ? { logger: singleSeedLogger } : {});
     assert(result.rows > 100 && result.leaders > 1 && result.troubles > 20, JSON.stringify(result));
     assert.deepEqual(await runTablesScenario(seed), result, "the second run is the same");
   });

@@ -5,7 +5,7 @@
  * is 0; 5: the cluster and node that the client expects (KIP-1242). The response is built from the listener's handler
  * table, so it shows exactly what is served.
  */
-import { apiVersionsCodec, forwardedAddress, pendingLoginUser } from "@samsa/client/connections";
+import { apiVersionsCodec, pendingLoginUsername, verifyForwardedFor } from "@samsa/client/connections";
 import { supportedFeatures } from "@samsa/metadata";
 import { hostAddress } from "@samsa/metadata/acls";
 import { apiKey, errorCode } from "@samsa/protocol";
@@ -58,9 +58,9 @@ export const apiVersions: Handler = {
     }
     if (request.forwardedFor !== undefined) {
       const { cluster } = services.partitions.visible;
-      const address = forwardedAddress(
+      const address = verifyForwardedFor(
         request.forwardedFor,
-        pendingLoginUser,
+        pendingLoginUsername,
         (nodeId) => cluster.broker(nodeId)?.incarnationId,
       );
       if (address === undefined) {

@@ -5,7 +5,7 @@
  * 1: endpoint type (KIP-919); 2: fenced brokers on request (KIP-1073). In version 0, Samsa's commands also request the
  * sidecar servers of this broker and its health, with a tagged field.
  */
-import { serversRequest, serversResponse } from "@samsa/client/connections";
+import { describeServersRequest, describeServersResponse } from "@samsa/client/connections";
 import { errorCode } from "@samsa/protocol";
 import type { DescribeClusterRequest } from "@samsa/protocol/messages/describe-cluster-request";
 import type { DescribeClusterResponse } from "@samsa/protocol/messages/describe-cluster-response";
@@ -19,8 +19,8 @@ const endpointTypeVersion = 1;
 
 export const describeCluster = defineHandler({
   name: "DESCRIBE_CLUSTER",
-  request: serversRequest,
-  response: serversResponse,
+  request: describeServersRequest,
+  response: describeServersResponse,
   versions: { lowest: 0, highest: 2 },
   authorize: ({ connection }) =>
     connection.role === "controller" ? [{ operation: "ALTER", resource: clusterResource }] : [],

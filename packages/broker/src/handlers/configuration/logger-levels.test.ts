@@ -3,7 +3,7 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type LoggerLevel, rootLogger, silentLogger } from "@samsa/env";
+import { type LoggerLevel, rootLoggerName, silentLogger } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
 import { describeConfigsRequest } from "@samsa/protocol/messages/describe-configs-request";
 import { describeConfigsResponse } from "@samsa/protocol/messages/describe-configs-response";
@@ -18,8 +18,8 @@ const [set, remove, append] = [0, 1, 2];
 function nodeWithLevels() {
   const own = new Map<string, LoggerLevel>();
   const levels = {
-    names: [rootLogger, "Controller"],
-    levelOf: (name: string) => own.get(name) ?? own.get(rootLogger) ?? "INFO",
+    names: [rootLoggerName, "Controller"],
+    levelOf: (name: string) => own.get(name) ?? own.get(rootLoggerName) ?? "INFO",
     set: (name: string, level: LoggerLevel | undefined) =>
       void (level === undefined ? own.delete(name) : own.set(name, level)),
   };
@@ -70,7 +70,7 @@ test("invalid changes of logger levels get Kafka's error codes and change nothin
   assert.equal(alter("Nobody", set, "DEBUG"), errorCode.INVALID_CONFIG);
   assert.equal(alter("Controller", set, "LOUD"), errorCode.INVALID_CONFIG);
   assert.equal(alter("Controller", append, "DEBUG"), errorCode.INVALID_REQUEST);
-  assert.equal(alter(rootLogger, remove, null), errorCode.INVALID_REQUEST);
+  assert.equal(alter(rootLoggerName, remove, null), errorCode.INVALID_REQUEST);
   assert.equal(alter("Controller", set, "DEBUG", "2"), errorCode.INVALID_REQUEST);
   assert.equal(alter("Controller", set, "DEBUG", "one"), errorCode.INVALID_REQUEST);
   assert.equal(alter("Controller", set, "DEBUG", "1", true), errorCode.NONE);

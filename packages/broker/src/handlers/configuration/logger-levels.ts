@@ -2,7 +2,7 @@
  * The log levels of a node's loggers as the resource BROKER_LOGGER: they are described and changed on that node alone,
  * and last until it stops.
  */
-import { type LoggerLevel, loggerLevels, rootLogger } from "@samsa/env";
+import { type LoggerLevel, loggerLevels, rootLoggerName } from "@samsa/env";
 import { configSource, type DescribedConfig } from "@samsa/metadata/configuration";
 import { configResourceType, errorCode } from "@samsa/protocol";
 import type {
@@ -78,8 +78,8 @@ function changeFailure({ configs }: Resource, { world: { logger } }: NodeService
     if (configOperation !== setOperation && configOperation !== deleteOperation)
       return invalidRequest("The level of a logger can only be set or deleted");
     if (!names.has(name)) return invalidConfig(`Logger ${name} does not exist!`);
-    if (configOperation === deleteOperation && name === rootLogger)
-      return invalidRequest(`The level of the ${rootLogger} logger cannot be deleted`);
+    if (configOperation === deleteOperation && name === rootLoggerName)
+      return invalidRequest(`The level of the ${rootLoggerName} logger cannot be deleted`);
     if (configOperation === setOperation && levelOf(value) === undefined)
       return invalidConfig(`Invalid level ${value} for logger ${name}; expected one of ${loggerLevels.join(", ")}`);
   }

@@ -3,7 +3,7 @@
  *
  * 1: the lifetime of the session (KIP-368); 2: flexible.
  */
-import { forwardedAddress, saslAuthenticateCodec } from "@samsa/client/connections";
+import { saslAuthenticateCodec, verifyForwardedFor } from "@samsa/client/connections";
 import { hostAddress } from "@samsa/metadata/acls";
 import type { MetadataImage } from "@samsa/metadata/image";
 import { errorCode } from "@samsa/protocol";
@@ -47,7 +47,7 @@ export const saslAuthenticate: Handler = defineHandler({
 /** Returns undefined if the client itself is at the other end of the connection. */
 function addressIn(text: string | undefined, user: string, { cluster }: MetadataImage): string | undefined {
   if (text === undefined) return undefined;
-  const address = forwardedAddress(text, user, (nodeId) => cluster.broker(nodeId)?.incarnationId);
+  const address = verifyForwardedFor(text, user, (nodeId) => cluster.broker(nodeId)?.incarnationId);
   if (address !== undefined) return hostAddress(address);
   throw new LoginRefusedError("it forwards a user's address without proof from a node of the cluster");
 }

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { createHash, createHmac, pbkdf2Sync } from "node:crypto";
 import { test } from "node:test";
-import { authenticator, Connections, type PasswordLogin } from "@samsa/client/connections";
+import { ConnectionPool, createSaslAuthenticator, type PasswordLogin } from "@samsa/client/connections";
 import { sleep } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
 import { createDelegationTokenRequest } from "@samsa/protocol/messages/create-delegation-token-request";
@@ -55,14 +55,14 @@ function withTokens(body: (node: TestNode) => Promise<void>, authorizer?: Author
 async function as<Result>(
   { simulation }: TestNode,
   login: PasswordLogin,
-  send: (connection: Awaited<ReturnType<Connections["to"]>>) => Promise<Result>,
+  send: (connection: Awaited<ReturnType<ConnectionPool["to"]>>) => Promise<Result>,
 ): Promise<Result> {
-  const connections = new Connections(simulation.world("client"), {
+  const connections = new ConnectionPool(simulation.world("client"), {
     clientId: "test",
     connectTimeoutMs: 1000,
     requestTimeoutMs: 1000,
     tls: undefined,
-    authenticate: authenticator(login),
+    authenticate: createSaslAuthenticator(login),
   });
   try {
     return await send(await connections.to({ host: nodeHost, port: clientPort }));

@@ -5,7 +5,7 @@
  * Invariant: only public keys are accepted, with the algorithms that they were made for. So nobody can use a public key
  * as the secret of another algorithm, or omit the signature.
  */
-import { errorOf } from "@samsa/env";
+import { toError } from "@samsa/env";
 import { type CompactVerifyGetKey, compactVerify, createLocalJWKSet, errors } from "jose";
 import { invalidTokenError } from "./token-claims.ts";
 
@@ -56,5 +56,5 @@ function refusal(error: unknown): Error {
   if (error instanceof errors.JWSSignatureVerificationFailed) return invalidTokenError("has an invalid signature");
   if (error instanceof errors.JOSEAlgNotAllowed) return invalidTokenError("is not signed with a public-key algorithm");
   if (error instanceof errors.JOSEError) return invalidTokenError("cannot be parsed");
-  return errorOf(error);
+  return toError(error);
 }

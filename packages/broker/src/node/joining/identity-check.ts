@@ -5,7 +5,7 @@
  *
  * A node that does not respond in time does not prevent the start.
  */
-import { Connections, KafkaError } from "@samsa/client/connections";
+import { ConnectionPool, KafkaError } from "@samsa/client/connections";
 import type { World } from "@samsa/env";
 import type { MetadataImage } from "@samsa/metadata/image";
 import { errorCode } from "@samsa/protocol";
@@ -129,7 +129,7 @@ async function describeCluster(
   { type, security }: QueryOptions,
 ): Promise<DescribeClusterResponse | undefined> {
   const timeouts = { connectTimeoutMs: responseTimeoutMs, requestTimeoutMs: responseTimeoutMs };
-  const connections = new Connections(world, interNodeConnectionOptions("identity-check", timeouts, security));
+  const connections = new ConnectionPool(world, interNodeConnectionOptions("identity-check", timeouts, security));
   try {
     const connection = await connections.to(address);
     return await connection.call(api, (version) => (version === 0 ? {} : { endpointType: type }));

@@ -15,15 +15,15 @@ import { describeAclsResponse } from "@samsa/protocol/messages/describe-acls-res
 import type { CallOptions } from "../../cluster/deadline.ts";
 import { KafkaError } from "../../kafka-error.ts";
 import {
-  missingFromResponse,
+  type AdminRequestSender,
+  missingItemResponse,
   type Outcome,
   outcomeOfErrorCode,
-  type Requests,
   throwOnErrorCode,
 } from "../requests/requests.ts";
-import { type AuthorizedOperations, authorizedOperations } from "./authorized-operations.ts";
+import { type AuthorizedOperations, describeAuthorizedOperations } from "./authorized-operations.ts";
 import { checkNoUndefinedFields } from "./check-no-undefined-fields.ts";
-import { type Operation, operations } from "./operations.ts";
+import { aclOperationCodes, type Operation } from "./operations.ts";
 
 const { MATCH: match, ...patternTypes } = aclPatternType;
 
@@ -59,10 +59,10 @@ const createApi = { request: createAclsRequest, response: createAclsResponse };
 const deleteApi = { request: deleteAclsRequest, response: deleteAclsResponse };
 
 export class AclsAdmin {
-  readonly #requests: Requests;
+  readonly #requests: AdminRequestSender;
 
   /** @internal */
-  constructor(requests: Requests) {
+  constructor(requests: AdminRequestSender) {
     this.#requests = requests;
   }
 
@@ -84,10 +84,10 @@ export class AclsAdmin {
    * settings of the brokers.
    */
   async authorizedOperations(topics: readonly string[], options: CallOptions = {}): Promise<AuthorizedOperations[]> {
-    return authorizedOperations(this.#requests, topics, this.#requests.deadline(options));
+    return describeAuthorizedOperations(this.#requests, topics, this.#requests.deadline(options));
   }
 
-  /** @deprecated Use `authorizedOperations`. */
+  /** @deprecated Use `describeAuthorizedOperations`. */
   async ownOperations(topics: readonly string[], options: CallOptions = {}): Promise<AuthorizedOperations[]> {
     return this.authorizedOperations(topics, options);
   }
@@ -107,13 +107,13 @@ export class AclsAdmin {
           ...{ resourceName, principal, host },
           resourceType: codeOf(aclResourceType, acl.resourceType),
           resourcePatternType: codeOf(patternTypes, acl.patternType),
-          operation: codeOf(operations, acl.operation),
+          operation: codeOf(aclOperationCodes, acl.operation),
           permissionType: codeOf(aclPermissionType, acl.permissionType),
         })),
       }),
     });
     return whole.map((acl, index) =>
-      outcomeOfErrorCode(acl, results[index] ?? missingFromResponse, "creating an ACL", () => ({})),
+      outcomeOfErrorCode(acl, results[index] ?? missingItemResponse, "creating an ACL", () => ({})),
     );
   }
 
@@ -139,7 +139,7 @@ export class AclsAdmin {
       message: () => ({ filters: filters.map(messageOfFilter) }),
     });
     return filters.map((filter, index) => {
-      const { matchingAcls, ...returned } = filterResults[index] ?? { ...missingFromResponse, matchingAcls: [] };
+      const { matchingAcls, ...returned } = filterResults[index] ?? { ...missingItemResponse, matchingAcls: [] };
       const failed = [returned, ...matchingAcls].find(({ errorCode }) => errorCode !== 0);
       return outcomeOfErrorCode({ filter }, failed ?? returned, "deleting permissions", () => ({
         deleted: matchingAcls.map(aclOf),
@@ -157,7 +157,7 @@ function messageOfFilter(filter: AclFilter) {
       patternType === undefined ? aclAnyCode : patternType === "MATCH" ? match : codeOf(patternTypes, patternType),
     principalFilter: filter.principal ?? null,
     hostFilter: filter.host ?? null,
-    operation: operation === undefined ? aclAnyCode : codeOf(operations, operation),
+    operation: operation === undefined ? aclAnyCode : codeOf(aclOperationCodes, operation),
     permissionType: permissionType === undefined ? aclAnyCode : codeOf(aclPermissionType, permissionType),
   };
 }
@@ -186,7 +186,7 @@ function aclOf({ resourceName, principal, host, ...codes }: AclResponse): Acl {
     patternType: nameOf(patternTypes, codes.patternType),
     principal,
     host,
-    operation: nameOf(operations, codes.operation),
+    operation: nameOf(aclOperationCodes, codes.operation),
     permissionType: nameOf(aclPermissionType, codes.permissionType),
   };
 }

@@ -2,15 +2,15 @@
 import { metadataRequest } from "@samsa/protocol/messages/metadata-request";
 import { metadataResponse } from "@samsa/protocol/messages/metadata-response";
 import type { Deadline } from "../../cluster/deadline.ts";
-import { inRequestOrder, type Outcome, outcomeOfErrorCode, type Requests } from "../requests/requests.ts";
-import { type Operation, operationsIn } from "./operations.ts";
+import { type AdminRequestSender, type Outcome, outcomeOfErrorCode, sortInRequestOrder } from "../requests/requests.ts";
+import { decodeAuthorizedOperations, type Operation } from "./operations.ts";
 
 const api = { request: metadataRequest, response: metadataResponse, lowestVersion: 8 };
 
 export type AuthorizedOperations = Outcome<{ readonly name: string }, { readonly operations: ReadonlySet<Operation> }>;
 
-export async function authorizedOperations(
-  requests: Requests,
+export async function describeAuthorizedOperations(
+  requests: AdminRequestSender,
   names: readonly string[],
   deadline: Deadline,
 ): Promise<AuthorizedOperations[]> {
@@ -23,9 +23,9 @@ export async function authorizedOperations(
     deadline,
     message: () => ({ topics, allowAutoTopicCreation: false, includeTopicAuthorizedOperations: true }),
   });
-  return inRequestOrder(topics, response.topics, ({ name }) => name ?? "").map((topic) =>
+  return sortInRequestOrder(topics, response.topics, ({ name }) => name ?? "").map((topic) =>
     outcomeOfErrorCode({ name: topic.name ?? "" }, topic, `topic ${topic.name}`, () => ({
-      operations: operationsIn(topic.topicAuthorizedOperations),
+      operations: decodeAuthorizedOperations(topic.topicAuthorizedOperations),
     })),
   );
 }

@@ -4,10 +4,10 @@ import { type AclOperation, aclOperation, allOperations } from "@samsa/protocol/
 /** An operation on a resource, as in ACLs. */
 export type Operation = AclOperation;
 
-export const operations: Readonly<Record<Operation | "ALL", number>> = { ALL: allOperations, ...aclOperation };
+export const aclOperationCodes: Readonly<Record<Operation | "ALL", number>> = { ALL: allOperations, ...aclOperation };
 
 /** Decodes the bit field with the client's authorized operations. */
-export function operationsIn(bits: number): ReadonlySet<Operation> {
+export function decodeAuthorizedOperations(bits: number): ReadonlySet<Operation> {
   const names = Object.keys(aclOperation) as Operation[];
   return new Set(names.filter((name) => (bits & (1 << aclOperation[name])) !== 0));
 }

@@ -6,10 +6,10 @@ import { describeClientQuotasResponse } from "@samsa/protocol/messages/describe-
 import type { CallOptions } from "../../cluster/deadline.ts";
 import { KafkaError } from "../../kafka-error.ts";
 import {
-  missingFromResponse,
+  type AdminRequestSender,
+  missingItemResponse,
   type Outcome,
   outcomeOfErrorCode,
-  type Requests,
   throwOnErrorCode,
 } from "../requests/requests.ts";
 import type { ChangeOptions } from "../topics.ts";
@@ -59,10 +59,10 @@ const fields = Object.keys(entityTypes) as (keyof QuotaEntity)[];
 const matchTypes = { exact: 0, default: 1, any: 2 } as const;
 
 export class QuotasAdmin {
-  readonly #requests: Requests;
+  readonly #requests: AdminRequestSender;
 
   /** @internal */
-  constructor(requests: Requests) {
+  constructor(requests: AdminRequestSender) {
     this.#requests = requests;
   }
 
@@ -103,7 +103,7 @@ export class QuotasAdmin {
       const name = nameOf(entity);
       return outcomeOfErrorCode(
         { entity },
-        responses.get(name) ?? missingFromResponse,
+        responses.get(name) ?? missingItemResponse,
         `changing the quotas of ${name}`,
         () => ({}),
       );

@@ -12,7 +12,7 @@ import { renewDelegationTokenRequest } from "@samsa/protocol/messages/renew-dele
 import { renewDelegationTokenResponse } from "@samsa/protocol/messages/renew-delegation-token-response";
 import type { CallOptions } from "../../cluster/deadline.ts";
 import { KafkaError } from "../../kafka-error.ts";
-import { type Requests, throwOnErrorCode } from "../requests/requests.ts";
+import { type AdminRequestSender, throwOnErrorCode } from "../requests/requests.ts";
 
 /** A delegation token. Users are written as `User:mia`, times in milliseconds since 1970. */
 export interface DelegationToken {
@@ -74,10 +74,10 @@ const ownerVersion = 3;
 const unspecified = -1;
 
 export class TokensAdmin {
-  readonly #requests: Requests;
+  readonly #requests: AdminRequestSender;
 
   /** @internal */
-  constructor(requests: Requests) {
+  constructor(requests: AdminRequestSender) {
     this.#requests = requests;
   }
 

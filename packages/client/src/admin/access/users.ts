@@ -13,11 +13,11 @@ import type { CallOptions, Deadline } from "../../cluster/deadline.ts";
 import { deriveSaltedPassword } from "../../connections/sasl/scram.ts";
 import { KafkaError } from "../../kafka-error.ts";
 import {
-  inRequestOrder,
-  missingFromResponse,
+  type AdminRequestSender,
+  missingItemResponse,
   type Outcome,
   outcomeOfErrorCode,
-  type Requests,
+  sortInRequestOrder,
   throwOnErrorCode,
 } from "../requests/requests.ts";
 
@@ -53,10 +53,10 @@ const iterationsMax = 16_384;
 const saltBytes = 24;
 
 export class UsersAdmin {
-  readonly #requests: Requests;
+  readonly #requests: AdminRequestSender;
 
   /** @internal */
-  constructor(requests: Requests) {
+  constructor(requests: AdminRequestSender) {
     this.#requests = requests;
   }
 
@@ -77,7 +77,7 @@ export class UsersAdmin {
     const inOrder =
       names === undefined
         ? results.toSorted((a, b) => (a.user < b.user ? -1 : 1))
-        : inRequestOrder(names, results, (each) => (typeof each === "string" ? each : each.user));
+        : sortInRequestOrder(names, results, (each) => (typeof each === "string" ? each : each.user));
     return inOrder.map((user) =>
       outcomeOfErrorCode({ name: user.user }, user, `describing user ${user.user}`, () => ({
         credentials: user.credentialInfos.map(({ mechanism, iterations }) => ({
@@ -127,7 +127,7 @@ export class UsersAdmin {
     return credentials.map(({ name, mechanism }) =>
       outcomeOfErrorCode(
         { name, mechanism },
-        responses.get(name) ?? missingFromResponse,
+        responses.get(name) ?? missingItemResponse,
         `changing user ${name}`,
         () => ({}),
       ),

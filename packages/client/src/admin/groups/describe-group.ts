@@ -18,7 +18,7 @@ import type { BrokerAddress } from "../../connections/broker-address.ts";
 import { decodeAssignment } from "../../consumer/group/classic/consumer-protocol.ts";
 import { KafkaError } from "../../kafka-error.ts";
 import type { TopicPartition } from "../../offsets/topic-partition.ts";
-import { type Requests, throwOnErrorCode } from "../requests/requests.ts";
+import { type AdminRequestSender, throwOnErrorCode } from "../requests/requests.ts";
 import { describeStreamsGroup } from "./describe-streams-group.ts";
 
 export interface GroupMember {
@@ -65,7 +65,7 @@ export interface GroupDescription {
   readonly members: readonly GroupMember[];
 }
 
-export type DescribedGroup = Omit<GroupDescription, "coordinator">;
+export type GroupWithoutCoordinator = Omit<GroupDescription, "coordinator">;
 
 const consumerApi = { request: consumerGroupDescribeRequest, response: consumerGroupDescribeResponse };
 const classicApi = { request: describeGroupsRequest, response: describeGroupsResponse };
@@ -75,7 +75,7 @@ const deadState = "Dead";
 
 /** Rejects with GROUP_ID_NOT_FOUND if the group does not exist. */
 export async function describeGroup(
-  requests: Requests,
+  requests: AdminRequestSender,
   groupId: string,
   deadline: Deadline,
 ): Promise<GroupDescription> {
@@ -83,11 +83,11 @@ export async function describeGroup(
     (await unlessNone(consumerGroup(requests, groupId, deadline))) ??
     (await unlessNone(describeStreamsGroup(requests, groupId, deadline))) ??
     (await classicGroup(requests, groupId, deadline));
-  return { ...described, coordinator: await coordinatorOf(requests, groupId, deadline) };
+  return { ...described, coordinator: await findGroupCoordinator(requests, groupId, deadline) };
 }
 
-export async function coordinatorOf(
-  { cluster }: Requests,
+export async function findGroupCoordinator(
+  { cluster }: AdminRequestSender,
   groupId: string,
   deadline: Deadline,
 ): Promise<GroupDescription["coordinator"]> {
@@ -98,7 +98,7 @@ export async function coordinatorOf(
 }
 
 /** Returns undefined if there is no such group of that type, or if the broker does not support the type. */
-async function unlessNone(described: Promise<DescribedGroup>): Promise<DescribedGroup | undefined> {
+async function unlessNone(described: Promise<GroupWithoutCoordinator>): Promise<GroupWithoutCoordinator | undefined> {
   try {
     return await described;
   } catch (error) {
@@ -108,7 +108,11 @@ async function unlessNone(described: Promise<DescribedGroup>): Promise<Described
   }
 }
 
-async function consumerGroup(requests: Requests, groupId: string, deadline: Deadline): Promise<DescribedGroup> {
+async function consumerGroup(
+  requests: AdminRequestSender,
+  groupId: string,
+  deadline: Deadline,
+): Promise<GroupWithoutCoordinator> {
   const what = `describing group ${groupId}`;
   const response = await requests.send({
     what,
@@ -151,7 +155,11 @@ function partitionsOf({ topicPartitions }: ConsumerGroupDescribeResponseAssignme
   );
 }
 
-async function classicGroup(requests: Requests, groupId: string, deadline: Deadline): Promise<DescribedGroup> {
+async function classicGroup(
+  requests: AdminRequestSender,
+  groupId: string,
+  deadline: Deadline,
+): Promise<GroupWithoutCoordinator> {
   const what = `describing group ${groupId}`;
   const response = await requests.send({
     what,

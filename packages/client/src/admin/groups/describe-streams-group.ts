@@ -8,17 +8,17 @@ import {
 import type { Deadline } from "../../cluster/deadline.ts";
 import { KafkaError } from "../../kafka-error.ts";
 import type { TopicPartition } from "../../offsets/topic-partition.ts";
-import { type Requests, throwOnErrorCode } from "../requests/requests.ts";
-import { topicsByName } from "../requests/topics-by-name.ts";
-import type { DescribedGroup, GroupMember, GroupTask } from "./describe-group.ts";
+import { type AdminRequestSender, throwOnErrorCode } from "../requests/requests.ts";
+import { fetchTopicsByName } from "../requests/topics-by-name.ts";
+import type { GroupMember, GroupTask, GroupWithoutCoordinator } from "./describe-group.ts";
 
 const api = { request: streamsGroupDescribeRequest, response: streamsGroupDescribeResponse };
 
 export async function describeStreamsGroup(
-  requests: Requests,
+  requests: AdminRequestSender,
   groupId: string,
   deadline: Deadline,
-): Promise<DescribedGroup> {
+): Promise<GroupWithoutCoordinator> {
   const what = `describing group ${groupId}`;
   const response = await requests.send({
     what,
@@ -51,7 +51,7 @@ export async function describeStreamsGroup(
 
 /** An active task reads the partition with its number from each topic of its sub-topology that has that partition. */
 async function readPartitions(
-  requests: Requests,
+  requests: AdminRequestSender,
   { topology }: StreamsGroupDescribeResponseDescribedGroup,
   deadline: Deadline,
 ): Promise<(assignment: StreamsGroupDescribeResponseAssignment) => TopicPartition[]> {
@@ -61,7 +61,7 @@ async function readPartitions(
       [...sourceTopics, ...repartitionSourceTopics.map(({ name }) => name)],
     ]),
   );
-  const topics = await topicsByName(requests, [...sources.values()].flat(), deadline);
+  const topics = await fetchTopicsByName(requests, [...sources.values()].flat(), deadline);
   const has = (topic: string, partition: number): boolean => {
     const found = topics.get(topic);
     return found !== undefined && !KafkaError.is(found) && partition < found.partitions.length;

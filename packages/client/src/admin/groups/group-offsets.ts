@@ -8,28 +8,28 @@ import { offsetDeleteResponse } from "@samsa/protocol/messages/offset-delete-res
 import { offsetFetchRequest } from "@samsa/protocol/messages/offset-fetch-request";
 import { offsetFetchResponse } from "@samsa/protocol/messages/offset-fetch-response";
 import { loadCodecs } from "@samsa/protocol/records";
-import { coordinatorErrors } from "../../cluster/coordinator-errors.ts";
+import { coordinatorErrorCodes } from "../../cluster/coordinator-errors.ts";
 import type { CallOptions, Deadline } from "../../cluster/deadline.ts";
 import { FetchedRecords } from "../../consumer/fetched-records.ts";
 import { importClientModule } from "../../import-client-module.ts";
 import type { OffsetToCommit } from "../../offsets/group-identity.ts";
 import {
-  byTopic,
+  groupPartitionsByTopic,
   partitionName,
   type TopicPartition,
   type TopicPartitionOffset,
 } from "../../offsets/topic-partition.ts";
 import { RecordsAdmin } from "../records.ts";
 import {
-  inRequestOrder,
+  type AdminRequestSender,
+  captureItemOutcome,
   type Outcome,
-  outcomeOf,
   outcomeOfErrorCode,
-  type Requests,
+  sortInRequestOrder,
   throwOnErrorCode,
 } from "../requests/requests.ts";
 import { sendToLeaders } from "../requests/send-to-leaders.ts";
-import { committedOffsets, offsetsOfGroups } from "./offsets-of-groups.ts";
+import { committedOffsetsInResponse, fetchOffsetsOfGroups } from "./offsets-of-groups.ts";
 
 export interface CommittedOffset extends TopicPartition {
   /** The offset of the next record that the group will read. */
@@ -46,7 +46,7 @@ export interface OffsetWithLag {
 }
 
 /** How far a group has come in each partition for which it has offsets. */
-export interface GroupProgress {
+export interface GroupOffsetsWithLag {
   readonly offsets: readonly Outcome<CommittedOffset, OffsetWithLag>[];
 }
 
@@ -68,11 +68,11 @@ const severalGroupsVersion = 8;
 const sessionless = -1;
 
 export class GroupOffsets {
-  readonly #requests: Requests;
+  readonly #requests: AdminRequestSender;
   readonly #records: RecordsAdmin;
 
   /** @internal */
-  constructor(requests: Requests) {
+  constructor(requests: AdminRequestSender) {
     this.#requests = requests;
     this.#records = new RecordsAdmin(requests);
   }
@@ -82,11 +82,11 @@ export class GroupOffsets {
   }
 
   /** Does the same as `committed` for many groups, with few requests. */
-  async ofGroups(groupIds: readonly string[], deadline: Deadline): Promise<Outcome<GroupId, GroupProgress>[]> {
-    const found = await offsetsOfGroups(this.#requests, groupIds, deadline);
+  async ofGroups(groupIds: readonly string[], deadline: Deadline): Promise<Outcome<GroupId, GroupOffsetsWithLag>[]> {
+    const found = await fetchOffsetsOfGroups(this.#requests, groupIds, deadline);
     const groups = await Promise.all(
       groupIds.map((groupId) =>
-        outcomeOf({ groupId }, async () => ({
+        captureItemOutcome({ groupId }, async () => ({
           offsets: found.get(groupId) ?? (await this.fetch(groupId, deadline)),
         })),
       ),
@@ -133,7 +133,7 @@ export class GroupOffsets {
       (broker, led) =>
         Promise.all(
           led.map(({ topic, partition, offset }) =>
-            outcomeOf({ topic, partition, offset }, async () => {
+            captureItemOutcome({ topic, partition, offset }, async () => {
               const timestamp = await this.#timestampAt(broker, { topic, partition, offset }, deadline);
               const waitingMs = timestamp === undefined ? 0 : this.#requests.cluster.world.clock.nowMs() - timestamp;
               return { waitingMs: Math.max(0, waitingMs) };
@@ -149,7 +149,7 @@ export class GroupOffsets {
     offsets: readonly OffsetToCommit[],
     deadline: Deadline,
   ): Promise<Outcome<TopicPartition>[]> {
-    const topics = byTopic(offsets, ({ partition, offset, leaderEpoch = -1, metadata = "" }) => ({
+    const topics = groupPartitionsByTopic(offsets, ({ partition, offset, leaderEpoch = -1, metadata = "" }) => ({
       partitionIndex: partition,
       committedOffset: offset,
       committedLeaderEpoch: leaderEpoch,
@@ -165,13 +165,13 @@ export class GroupOffsets {
       // A cluster's first group has no coordinator for a moment. The response has that at every partition.
       check(response) {
         const code = response.topics[0]?.partitions[0]?.errorCode ?? 0;
-        if (coordinatorErrors.has(code)) throwOnErrorCode(code, `changing the offsets of group ${groupId}`);
+        if (coordinatorErrorCodes.has(code)) throwOnErrorCode(code, `changing the offsets of group ${groupId}`);
       },
     });
     const outcomes = response.topics.flatMap(({ name, partitions }) =>
       partitions.map((each) => partitionOutcome(name, each, `changing the offset of group ${groupId} for`)),
     );
-    return inRequestOrder(offsets, outcomes, partitionName);
+    return sortInRequestOrder(offsets, outcomes, partitionName);
   }
 
   async delete(
@@ -179,7 +179,7 @@ export class GroupOffsets {
     partitions: readonly TopicPartition[],
     deadline: Deadline,
   ): Promise<Outcome<TopicPartition>[]> {
-    const topics = byTopic(partitions, ({ partition }) => ({ partitionIndex: partition }));
+    const topics = groupPartitionsByTopic(partitions, ({ partition }) => ({ partitionIndex: partition }));
     const response = await this.#requests.send({
       what: `deleting offsets of group ${groupId}`,
       target: { group: groupId },
@@ -191,7 +191,7 @@ export class GroupOffsets {
     const outcomes = response.topics.flatMap(({ name, partitions: returned }) =>
       returned.map((each) => partitionOutcome(name, each, `deleting the offset of group ${groupId} for`)),
     );
-    return inRequestOrder(partitions, outcomes, partitionName);
+    return sortInRequestOrder(partitions, outcomes, partitionName);
   }
 
   /** Returns the offsets alone, without requests to the leaders of the partitions. */
@@ -206,7 +206,7 @@ export class GroupOffsets {
       check: (whole) =>
         throwOnErrorCode((whole.groups[0] ?? whole).errorCode, `fetching the offsets of group ${groupId}`),
     });
-    return committedOffsets((response.groups[0] ?? response).topics);
+    return committedOffsetsInResponse((response.groups[0] ?? response).topics);
   }
 
   /** Returns the time of the first record from the offset on; undefined when there is none. */

@@ -14,16 +14,16 @@ import type { OffsetToCommit } from "../../offsets/group-identity.ts";
 import type { TopicPartition, TopicPartitionOffset } from "../../offsets/topic-partition.ts";
 import { RecordsAdmin } from "../records.ts";
 import {
+  type AdminRequestSender,
+  captureItemOutcome,
   type OnMissing,
   type Outcome,
-  outcomeOf,
   outcomeOfErrorCode,
-  type Requests,
   throwOnErrorCode,
 } from "../requests/requests.ts";
 import { describeGroup, type GroupDescription } from "./describe-group.ts";
-import { type CommittedOffset, GroupOffsets, type GroupProgress, type OffsetWithLag } from "./group-offsets.ts";
-import { type OffsetResetTarget, type PlannedOffset, planOffsets } from "./offset-plan.ts";
+import { type CommittedOffset, GroupOffsets, type GroupOffsetsWithLag, type OffsetWithLag } from "./group-offsets.ts";
+import { type OffsetResetTarget, type PlannedOffset, planOffsetReset } from "./offset-plan.ts";
 
 /**
  * A group as the brokers list it. The type and the state are in Kafka's words, such as `Stable`; "" when the broker is
@@ -60,11 +60,11 @@ const leaveApi = { request: leaveGroupRequest, response: leaveGroupResponse, low
 const reasonVersion = 5;
 
 export class GroupsAdmin {
-  readonly #requests: Requests;
+  readonly #requests: AdminRequestSender;
   readonly #offsets: GroupOffsets;
 
   /** @internal */
-  constructor(requests: Requests) {
+  constructor(requests: AdminRequestSender) {
     this.#requests = requests;
     this.#offsets = new GroupOffsets(requests);
   }
@@ -105,7 +105,9 @@ export class GroupsAdmin {
   ): Promise<Outcome<GroupId, GroupDescription>[]> {
     const deadline = this.#requests.deadline(options);
     return Promise.all(
-      groupIds.map((groupId) => outcomeOf({ groupId }, () => describeGroup(this.#requests, groupId, deadline))),
+      groupIds.map((groupId) =>
+        captureItemOutcome({ groupId }, () => describeGroup(this.#requests, groupId, deadline)),
+      ),
     );
   }
 
@@ -114,7 +116,7 @@ export class GroupsAdmin {
     const deadline = this.#requests.deadline(options);
     return Promise.all(
       groupIds.map((groupId) =>
-        outcomeOf({ groupId }, async () => {
+        captureItemOutcome({ groupId }, async () => {
           const what = `deleting group ${groupId}`;
           await this.#requests.send({
             what,
@@ -139,7 +141,10 @@ export class GroupsAdmin {
   }
 
   /** Does the same as `offsets` for many groups, with few requests. */
-  async offsetsOf(groupIds: readonly string[], options: CallOptions = {}): Promise<Outcome<GroupId, GroupProgress>[]> {
+  async offsetsOf(
+    groupIds: readonly string[],
+    options: CallOptions = {},
+  ): Promise<Outcome<GroupId, GroupOffsetsWithLag>[]> {
     return this.#offsets.ofGroups(groupIds, this.#requests.deadline(options));
   }
 
@@ -164,7 +169,7 @@ export class GroupsAdmin {
   ): Promise<Outcome<TopicPartition, PlannedOffset>[]> {
     const committed = await this.#offsets.fetch(groupId, this.#requests.deadline(options));
     const chosen = partitions ?? ("offsets" in goal ? goal.offsets : committed);
-    return planOffsets(new RecordsAdmin(this.#requests), committed, chosen, goal, options);
+    return planOffsetReset(new RecordsAdmin(this.#requests), committed, chosen, goal, options);
   }
 
   /** Changes the committed offsets. The group must not have members. */

@@ -32,7 +32,7 @@ export interface PlannedOffset {
   readonly endOffset: number;
 }
 
-export async function planOffsets(
+export async function planOffsetReset(
   records: RecordsAdmin,
   committed: readonly TopicPartitionOffset[],
   partitions: readonly TopicPartition[],

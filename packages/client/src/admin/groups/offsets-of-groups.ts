@@ -9,7 +9,7 @@ import { type OffsetFetchResponse, offsetFetchResponse } from "@samsa/protocol/m
 import type { Deadline } from "../../cluster/deadline.ts";
 import { KafkaError } from "../../kafka-error.ts";
 import { BrokerTimeoutError } from "../requests/broker-timeouts.ts";
-import type { Requests } from "../requests/requests.ts";
+import type { AdminRequestSender } from "../requests/requests.ts";
 import type { CommittedOffset } from "./group-offsets.ts";
 
 /** From these versions on, Kafka 3.0, a request may name several groups. */
@@ -23,8 +23,8 @@ const groupsPerRequest = 1000;
  * Returns the offsets by group. A group is missing if its coordinator has returned an error for it; a request for that
  * group alone shows the reason.
  */
-export async function offsetsOfGroups(
-  requests: Requests,
+export async function fetchOffsetsOfGroups(
+  requests: AdminRequestSender,
   groupIds: readonly string[],
   deadline: Deadline,
 ): Promise<Map<string, CommittedOffset[]>> {
@@ -47,7 +47,7 @@ export async function offsetsOfGroups(
         const adminRequest = { target: { broker }, api: fetchApi, deadline, message: () => ({ groups }) };
         const response = await unlessFailed(requests.sendOnce(adminRequest));
         for (const { groupId, errorCode, topics } of response?.groups ?? [])
-          if (errorCode === 0) found.set(groupId, committedOffsets(topics));
+          if (errorCode === 0) found.set(groupId, committedOffsetsInResponse(topics));
       },
     );
     await Promise.all(fetching);
@@ -67,7 +67,7 @@ async function unlessFailed<Reply>(pending: Promise<Reply>): Promise<Reply | und
 type TopicResponses = OffsetFetchResponse["topics"] | OffsetFetchResponse["groups"][number]["topics"];
 
 /** Returns the offsets in a response, ordered by topic and partition. */
-export function committedOffsets(topics: TopicResponses): CommittedOffset[] {
+export function committedOffsetsInResponse(topics: TopicResponses): CommittedOffset[] {
   return topics
     .flatMap(({ name: topic, partitions }) =>
       partitions.map(({ partitionIndex, committedOffset, committedLeaderEpoch, metadata }) => ({

@@ -11,23 +11,23 @@ import type { CallOptions, Deadline } from "../../cluster/deadline.ts";
 import type { BrokerAddress } from "../../connections/broker-address.ts";
 import { KafkaError } from "../../kafka-error.ts";
 import {
-  byTopic,
+  groupPartitionsByTopic,
   partitionName,
   type TopicPartition,
   type TopicPartitionOffset,
 } from "../../offsets/topic-partition.ts";
 import { RecordsAdmin } from "../records.ts";
 import {
-  inRequestOrder,
+  type AdminRequestSender,
+  captureItemOutcome,
   type Outcome,
-  outcomeOf,
   outcomeOfErrorCode,
-  type Requests,
+  sortInRequestOrder,
   throwOnErrorCode,
 } from "../requests/requests.ts";
-import { coordinatorOf } from "./describe-group.ts";
+import { findGroupCoordinator } from "./describe-group.ts";
 import type { GroupsAdmin, ListedGroup, ListGroupsOptions } from "./groups.ts";
-import { type OffsetResetTarget, type PlannedOffset, planOffsets } from "./offset-plan.ts";
+import { type OffsetResetTarget, type PlannedOffset, planOffsetReset } from "./offset-plan.ts";
 
 export interface ShareGroupMember {
   readonly memberId: string;
@@ -68,11 +68,11 @@ const alterApi = { request: alterShareGroupOffsetsRequest, response: alterShareG
 const deleteApi = { request: deleteShareGroupOffsetsRequest, response: deleteShareGroupOffsetsResponse };
 
 export class ShareGroupsAdmin {
-  readonly #requests: Requests;
+  readonly #requests: AdminRequestSender;
   readonly #groups: GroupsAdmin;
 
   /** @internal */
-  constructor(requests: Requests, groups: GroupsAdmin) {
+  constructor(requests: AdminRequestSender, groups: GroupsAdmin) {
     this.#requests = requests;
     this.#groups = groups;
   }
@@ -87,7 +87,9 @@ export class ShareGroupsAdmin {
     options: CallOptions = {},
   ): Promise<Outcome<GroupId, ShareGroupDescription>[]> {
     const deadline = this.#requests.deadline(options);
-    return Promise.all(groupIds.map((groupId) => outcomeOf({ groupId }, () => this.#describe(groupId, deadline))));
+    return Promise.all(
+      groupIds.map((groupId) => captureItemOutcome({ groupId }, () => this.#describe(groupId, deadline))),
+    );
   }
 
   /** Deletes groups and their state. They must not have members. */
@@ -137,7 +139,7 @@ export class ShareGroupsAdmin {
       typeof startOffset === "number" ? [{ topic, partition, offset: startOffset }] : [],
     );
     const chosen = partitions ?? ("offsets" in goal ? goal.offsets : all);
-    return planOffsets(new RecordsAdmin(this.#requests), current, chosen, goal, options);
+    return planOffsetReset(new RecordsAdmin(this.#requests), current, chosen, goal, options);
   }
 
   /** Changes the start offsets: all records before them count as finished. The group must not have members. */
@@ -147,7 +149,10 @@ export class ShareGroupsAdmin {
     options: CallOptions = {},
   ): Promise<Outcome<TopicPartition>[]> {
     const what = `changing the offsets of share group ${groupId}`;
-    const topics = byTopic(offsets, ({ partition, offset }) => ({ partitionIndex: partition, startOffset: offset }));
+    const topics = groupPartitionsByTopic(offsets, ({ partition, offset }) => ({
+      partitionIndex: partition,
+      startOffset: offset,
+    }));
     const response = await this.#requests.send({
       what,
       target: { group: groupId },
@@ -165,7 +170,7 @@ export class ShareGroupsAdmin {
         return outcomeOfErrorCode(topicPartition, each, `${what} for ${partitionName(topicPartition)}`, () => ({}));
       }),
     );
-    return inRequestOrder(offsets, outcomes, partitionName);
+    return sortInRequestOrder(offsets, outcomes, partitionName);
   }
 
   /** Deletes the group's offsets of whole topics. The group must not have members. */
@@ -186,7 +191,7 @@ export class ShareGroupsAdmin {
     const outcomes = response.responses.map(({ topicName: topic, ...returned }) =>
       outcomeOfErrorCode({ topic }, returned, `${what} for ${topic}`, () => ({})),
     );
-    return inRequestOrder(
+    return sortInRequestOrder(
       topics.map((topic) => ({ topic })),
       outcomes,
       ({ topic }) => topic,
@@ -210,7 +215,7 @@ export class ShareGroupsAdmin {
       assignor: group.assignorName,
       epoch: group.groupEpoch,
       targetEpoch: group.assignmentEpoch,
-      coordinator: await coordinatorOf(this.#requests, groupId, deadline),
+      coordinator: await findGroupCoordinator(this.#requests, groupId, deadline),
       members: group.members.map(({ memberId, clientId, clientHost, rackId, memberEpoch, ...member }) => ({
         ...{ memberId, clientId, host: clientHost, rack: rackId, epoch: memberEpoch },
         topics: member.subscribedTopicNames,

@@ -1,13 +1,13 @@
 /** Sends the requests of the admin client, within the caller's timeout, and builds an outcome for each item. */
-import type { Cluster, Target } from "../../cluster/cluster.ts";
+import type { Cluster, RequestTarget } from "../../cluster/cluster.ts";
 import { type CallOptions, Deadline } from "../../cluster/deadline.ts";
-import { defaultConnectionPurpose } from "../../cluster/purposes.ts";
-import type { Api, RequestBuilder } from "../../connections/api.ts";
-import { formatBroker } from "../../connections/broker-address.ts";
+import { defaultConnectionPurpose } from "../../cluster/default-connection-purpose.ts";
+import type { ApiDefinition, RequestBuilder } from "../../connections/api.ts";
+import { formatBrokerAddress } from "../../connections/broker-address.ts";
 import type { ConnectionPurpose } from "../../connections/connections.ts";
 import { KafkaError } from "../../kafka-error.ts";
 import { BrokerTimeoutError, BrokerTimeouts } from "./broker-timeouts.ts";
-import { topicsByName } from "./topics-by-name.ts";
+import { fetchTopicsByName } from "./topics-by-name.ts";
 
 /** The result for one of several items, or its error. */
 export type Outcome<Item, Result = unknown> =
@@ -17,15 +17,15 @@ export type Outcome<Item, Result = unknown> =
 export interface AdminRequest<Request, Response> {
   /** Describes the request for error messages, such as `creating topics`. */
   readonly what: string;
-  readonly target: Target;
-  readonly api: Api<Request, Response>;
+  readonly target: RequestTarget;
+  readonly api: ApiDefinition<Request, Response>;
   readonly message: RequestBuilder<Request>;
   readonly deadline: Deadline;
   /** Throws if the whole request was rejected. */
   readonly check?: (response: Response) => void;
 }
 
-export interface RequestsOptions {
+export interface AdminRequestSenderOptions {
   /** The default timeout of a call. */
   readonly timeoutMs: number;
   /** How long one broker may delay the results of the others. */
@@ -41,14 +41,14 @@ export type OnMissing = (reason: KafkaError) => void;
 /** If the controller does not respond within this time, another broker is tried. */
 const controllerMsMax = 2000;
 
-export class Requests {
+export class AdminRequestSender {
   readonly cluster: Cluster;
   readonly brokerTimeouts: BrokerTimeouts;
   readonly #controllerTimeouts: BrokerTimeouts;
   readonly #timeoutMs: number;
 
   /** @internal */
-  constructor(cluster: Cluster, { timeoutMs, brokerTimeoutMs = Number.POSITIVE_INFINITY }: RequestsOptions) {
+  constructor(cluster: Cluster, { timeoutMs, brokerTimeoutMs = Number.POSITIVE_INFINITY }: AdminRequestSenderOptions) {
     this.cluster = cluster;
     this.brokerTimeouts = new BrokerTimeouts(cluster.world.clock, brokerTimeoutMs);
     this.#controllerTimeouts = new BrokerTimeouts(cluster.world.clock, Math.min(brokerTimeoutMs, controllerMsMax));
@@ -76,17 +76,17 @@ export class Requests {
     const target = await this.#reached(adminRequest.target, defaultConnectionPurpose(api.request), deadline);
     const response = await this.cluster.send(target, api, message, {
       deadline,
-      requestTimeoutMs: millisecondsLeft(deadline),
+      requestTimeoutMs: remainingTimeoutMs(deadline),
     });
     check?.(response);
     return response;
   }
 
   /** Connects, and returns the broker for the request. */
-  async #reached(target: Target, purpose: ConnectionPurpose, deadline: Deadline): Promise<Target> {
+  async #reached(target: RequestTarget, purpose: ConnectionPurpose, deadline: Deadline): Promise<RequestTarget> {
     if (target === "any") return target;
     const { cluster } = this;
-    const address = formatBroker(await cluster.addressOf(target, deadline));
+    const address = formatBrokerAddress(await cluster.addressOf(target, deadline));
     const brokerTimeouts = target === "controller" ? this.#controllerTimeouts : this.brokerTimeouts;
     try {
       await brokerTimeouts.reach(address, deadline, (until) => cluster.connection(target, until, purpose));
@@ -119,7 +119,9 @@ export class Requests {
     const brokers = await this.brokers(adminRequest.deadline);
     const outcomes = await Promise.all(
       brokers.map((broker) =>
-        outcomeOf({ broker }, async () => ({ response: await this.send({ ...adminRequest, target: { broker } }) })),
+        captureItemOutcome({ broker }, async () => ({
+          response: await this.send({ ...adminRequest, target: { broker } }),
+        })),
       ),
     );
     if (onMissing !== undefined)
@@ -133,7 +135,7 @@ export class Requests {
   }
 
   async #withoutLeader(name: string, deadline: Deadline): Promise<KafkaError[]> {
-    const topic = (await topicsByName(this, [name], deadline)).get(name);
+    const topic = (await fetchTopicsByName(this, [name], deadline)).get(name);
     // The topic is created when something is stored in it for the first time.
     if (topic === undefined || KafkaError.is(topic)) return [];
     const lost = topic.partitions.filter(({ leader }) => leader < 0).map(({ partition }) => partition);
@@ -144,11 +146,11 @@ export class Requests {
 }
 
 /** Whether only this one broker knows the result, while others provide the rest. */
-function isOneOfSeveral(target: Target): target is Exclude<Target, "any" | "controller"> {
+function isOneOfSeveral(target: RequestTarget): target is Exclude<RequestTarget, "any" | "controller"> {
   return typeof target === "object";
 }
 
-function nameOf(target: Exclude<Target, "any" | "controller">): string {
+function nameOf(target: Exclude<RequestTarget, "any" | "controller">): string {
   if ("broker" in target) return `broker ${target.broker}`;
   return "group" in target
     ? `finding the coordinator of group ${target.group}`
@@ -156,12 +158,12 @@ function nameOf(target: Exclude<Target, "any" | "controller">): string {
 }
 
 /** The remaining time for requests that wait on the broker: an integer, and at least 1. */
-export function millisecondsLeft(deadline: Deadline): number {
+export function remainingTimeoutMs(deadline: Deadline): number {
   return Math.max(1, Math.ceil(deadline.leftMs));
 }
 
 /** Returns the outcome of an item with its own request. */
-export async function outcomeOf<Item extends object, Result extends object>(
+export async function captureItemOutcome<Item extends object, Result extends object>(
   item: Item,
   work: () => Promise<Result>,
 ): Promise<Outcome<Item, Result>> {
@@ -179,7 +181,7 @@ export function throwOnErrorCode(code: number, what: string, message?: string | 
 }
 
 /** Stands for an item that is missing in the response. */
-export const missingFromResponse = { errorCode: -1, errorMessage: "the broker's response does not contain it" };
+export const missingItemResponse = { errorCode: -1, errorMessage: "the broker's response does not contain it" };
 
 /** Returns the outcome of an item from its error code in the response. */
 export function outcomeOfErrorCode<Item extends object, Result extends object>(
@@ -193,7 +195,7 @@ export function outcomeOfErrorCode<Item extends object, Result extends object>(
 }
 
 /** Sorts the results like the items, because brokers respond in a different order. */
-export function inRequestOrder<Item, ItemResponse>(
+export function sortInRequestOrder<Item, ItemResponse>(
   items: readonly Item[],
   responses: readonly ItemResponse[],
   nameOf: (item: Item | ItemResponse) => string,

@@ -8,8 +8,8 @@ import type { Deadline } from "../../cluster/deadline.ts";
 import { KafkaError } from "../../kafka-error.ts";
 import { partitionName, type TopicPartition } from "../../offsets/topic-partition.ts";
 import { BrokerTimeoutError } from "./broker-timeouts.ts";
-import type { Outcome, Requests } from "./requests.ts";
-import { topicsByName } from "./topics-by-name.ts";
+import type { AdminRequestSender, Outcome } from "./requests.ts";
+import { fetchTopicsByName } from "./topics-by-name.ts";
 
 const retryBackoffMs = { min: 100, max: 1000 };
 
@@ -26,7 +26,7 @@ type SendToLeader<Item, Result> = (
  * runs out. `nameOf` identifies the items.
  */
 export async function sendToLeaders<Item extends TopicPartition, Result extends object>(
-  requests: Requests,
+  requests: AdminRequestSender,
   items: readonly Item[],
   deadline: Deadline,
   send: SendToLeader<Item, Result>,
@@ -59,12 +59,12 @@ interface Round<Result> {
 }
 
 async function sendOnce<Item extends TopicPartition, Result extends object>(
-  requests: Requests,
+  requests: AdminRequestSender,
   items: readonly Item[],
   deadline: Deadline,
   send: SendToLeader<Item, Result>,
 ): Promise<Round<Result>> {
-  const topics = await topicsByName(requests, [...new Set(items.map(({ topic }) => topic))], deadline);
+  const topics = await fetchTopicsByName(requests, [...new Set(items.map(({ topic }) => topic))], deadline);
   const results: Outcome<TopicPartition, Result>[] = [];
   const notReached: Outcome<TopicPartition, Result>[] = [];
   const led = new Map<number, Item[]>();

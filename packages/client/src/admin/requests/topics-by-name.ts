@@ -2,17 +2,17 @@
 import { errorCode } from "@samsa/protocol";
 import { metadataRequest } from "@samsa/protocol/messages/metadata-request";
 import { metadataResponse } from "@samsa/protocol/messages/metadata-response";
-import { mergeMetadataResponse, noMetadata, type TopicInfo } from "../../cluster/cluster-metadata.ts";
+import { emptyClusterMetadata, mergeMetadataResponse, type TopicInfo } from "../../cluster/cluster-metadata.ts";
 import type { Deadline } from "../../cluster/deadline.ts";
 import { KafkaError } from "../../kafka-error.ts";
-import type { Requests } from "./requests.ts";
+import type { AdminRequestSender } from "./requests.ts";
 
 /** Older versions create the requested topics. */
 const api = { request: metadataRequest, response: metadataResponse, lowestVersion: 4 };
 
 /** Returns the topic for each name, or the error. It does not wait for missing topics. */
-export async function topicsByName(
-  requests: Requests,
+export async function fetchTopicsByName(
+  requests: AdminRequestSender,
   names: readonly string[],
   deadline: Deadline,
 ): Promise<Map<string, TopicInfo | KafkaError>> {
@@ -24,7 +24,7 @@ export async function topicsByName(
     deadline,
     message: () => ({ topics: [...new Set(names)].map((name) => ({ name })), allowAutoTopicCreation: false }),
   });
-  const { topics, errors } = mergeMetadataResponse(noMetadata, response, true);
+  const { topics, errors } = mergeMetadataResponse(emptyClusterMetadata, response, true);
   return new Map(names.map((name) => [name, topics.get(name) ?? refusal(name, errors.get(name))]));
 }
 

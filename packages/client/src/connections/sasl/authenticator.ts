@@ -4,12 +4,12 @@ import { saslAuthenticateResponse } from "@samsa/protocol/messages/sasl-authenti
 import { saslHandshakeRequest } from "@samsa/protocol/messages/sasl-handshake-request";
 import { saslHandshakeResponse } from "@samsa/protocol/messages/sasl-handshake-response";
 import { KafkaError } from "../../kafka-error.ts";
-import { formatBroker } from "../broker-address.ts";
+import { formatBrokerAddress } from "../broker-address.ts";
 import type { BrokerConnection } from "../broker-connection.ts";
-import { oauthBearer } from "./oauth-bearer.ts";
-import { plain } from "./plain.ts";
+import { startOAuthBearerConversation } from "./oauth-bearer.ts";
+import { startPlainConversation } from "./plain.ts";
 import { type ForwardedSaslRequest, saslAuthenticateCodec } from "./sasl-authenticate-codec.ts";
-import { scram } from "./scram.ts";
+import { startScramConversation } from "./scram.ts";
 
 export interface PasswordLogin {
   readonly mechanism: "PLAIN" | "SCRAM-SHA-256" | "SCRAM-SHA-512";
@@ -69,11 +69,13 @@ export type SaslConversation = (received: Buffer) => Buffer | undefined | Promis
 const handshakeApi = { request: saslHandshakeRequest, response: saslHandshakeResponse, lowestVersion: 1 };
 const authenticateApi = { request: saslAuthenticateCodec, response: saslAuthenticateResponse };
 
-export function authenticator(options: SaslOptions | CustomLogin): (connection: BrokerConnection) => Promise<number> {
+export function createSaslAuthenticator(
+  options: SaslOptions | CustomLogin,
+): (connection: BrokerConnection) => Promise<number> {
   if ("authenticate" in options) return (connection) => authenticateWith(options, connection);
   return async (connection) => {
     const { mechanism } = options;
-    const where = formatBroker(connection.address);
+    const where = formatBrokerAddress(connection.address);
     let conversation: SaslConversation = async (received) => {
       conversation = await conversationOf(options);
       return conversation(received);
@@ -124,7 +126,7 @@ async function authenticateWith(login: CustomLogin, connection: BrokerConnection
     await login.authenticate({ host, port, send });
     if (sessionMs === undefined) throw new KafkaError("BAD_OPTION", "`authenticate` has awaited no message");
   } catch (error) {
-    throw refusal ?? failed(error, `authentication with ${mechanism} at ${formatBroker(connection.address)}`);
+    throw refusal ?? failed(error, `authentication with ${mechanism} at ${formatBrokerAddress(connection.address)}`);
   }
   if (refusal !== undefined) throw refusal;
   return sessionMs;
@@ -133,7 +135,7 @@ async function authenticateWith(login: CustomLogin, connection: BrokerConnection
 async function shakeHands(connection: BrokerConnection, mechanism: string): Promise<void> {
   const offered = await connection.call(handshakeApi, () => ({ mechanism }));
   if (offered.errorCode === errorCode.NONE) return;
-  const where = formatBroker(connection.address);
+  const where = formatBrokerAddress(connection.address);
   const message = `${where} does not support ${mechanism}; it supports: ${offered.mechanisms.join(", ")}`;
   throw new KafkaError("UNSUPPORTED_SASL_MECHANISM", message);
 }
@@ -141,7 +143,7 @@ async function shakeHands(connection: BrokerConnection, mechanism: string): Prom
 async function sendMessage(connection: BrokerConnection, mechanism: string, message: ForwardedSaslRequest) {
   const response = await connection.call(authenticateApi, () => message);
   if (response.errorCode === errorCode.NONE) return response;
-  const what = `authentication with ${mechanism} at ${formatBroker(connection.address)}`;
+  const what = `authentication with ${mechanism} at ${formatBrokerAddress(connection.address)}`;
   throw KafkaError.ofCode(response.errorCode, what, response.errorMessage);
 }
 
@@ -153,9 +155,9 @@ function failed(error: unknown, what: string): KafkaError {
 }
 
 async function conversationOf(options: SaslOptions): Promise<SaslConversation> {
-  if (options.mechanism === "OAUTHBEARER") return oauthBearer(options);
+  if (options.mechanism === "OAUTHBEARER") return startOAuthBearerConversation(options);
   const login = "credentials" in options ? { ...options, ...(await options.credentials()) } : options;
   if (typeof login.username !== "string" || typeof login.password !== "string")
     throw new KafkaError("BAD_OPTION", "`credentials` has returned no { username, password }");
-  return login.mechanism === "PLAIN" ? plain(login) : scram(login);
+  return login.mechanism === "PLAIN" ? startPlainConversation(login) : startScramConversation(login);
 }

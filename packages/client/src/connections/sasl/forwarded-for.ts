@@ -13,7 +13,7 @@ export interface NodeCredential {
 }
 
 /** The user of a connection whose login comes later. */
-export const pendingLoginUser = "";
+export const pendingLoginUsername = "";
 
 export interface ForwardedUser {
   readonly username: string;
@@ -21,12 +21,12 @@ export interface ForwardedUser {
 }
 
 /** Returns the value for `PasswordLogin.forwardedFor`. */
-export function forwardedFor({ nodeId, incarnationId }: NodeCredential, whereabouts: ForwardedUser): string {
+export function signForwardedFor({ nodeId, incarnationId }: NodeCredential, whereabouts: ForwardedUser): string {
   return `${nodeId} ${proofOf(incarnationId, whereabouts)} ${whereabouts.address}`;
 }
 
 /** Returns the forwarded address; undefined if its proof is not from a node of the cluster. */
-export function forwardedAddress(
+export function verifyForwardedFor(
   text: string,
   username: string,
   incarnationOf: (nodeId: number) => string | undefined,

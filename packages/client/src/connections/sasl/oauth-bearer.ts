@@ -4,7 +4,7 @@ import type { SaslConversation, TokenLogin } from "./authenticator.ts";
 
 const separator = "\x01";
 
-export function oauthBearer({ token, extensions = {} }: TokenLogin): SaslConversation {
+export function startOAuthBearerConversation({ token, extensions = {} }: TokenLogin): SaslConversation {
   let isSent = false;
   return async (received) => {
     // The broker responds to a valid token with an empty message.

@@ -1,7 +1,7 @@
 /** Sends the name and the password in plain text (RFC 4616). Use it only over TLS. */
 import type { PasswordLogin, SaslConversation } from "./authenticator.ts";
 
-export function plain({ username, password }: PasswordLogin): SaslConversation {
+export function startPlainConversation({ username, password }: PasswordLogin): SaslConversation {
   let isSent = false;
   return () => {
     if (isSent) return undefined;

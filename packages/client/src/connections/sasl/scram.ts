@@ -32,7 +32,7 @@ export async function deriveSaltedPassword(
   );
 }
 
-export function scram({ mechanism, username, password, tokenAuth }: PasswordLogin): SaslConversation {
+export function startScramConversation({ mechanism, username, password, tokenAuth }: PasswordLogin): SaslConversation {
   // Browsers have it only where nobody can change the page on its way.
   if (webcrypto.subtle === undefined)
     throw failed("SCRAM needs the Web Crypto API, which browsers only provide on https:// or localhost");

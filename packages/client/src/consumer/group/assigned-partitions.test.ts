@@ -4,10 +4,10 @@ import { test } from "node:test";
 import { silentLogger } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
 import type { Cluster } from "../../cluster/cluster.ts";
-import { consumerSettings } from "../consumer-options.ts";
+import { resolveConsumerSettings } from "../consumer-options.ts";
 import type { PartitionState } from "../reading/partition-state.ts";
 import { AssignedPartitions } from "./assigned-partitions.ts";
-import type { Commits } from "./commits.ts";
+import type { OffsetCommitter } from "./commits.ts";
 import type { RebalanceCallbacks } from "./rebalance-callbacks.ts";
 
 test("a partition that is assigned again while its last commit is pending is still consumed", async () => {
@@ -17,10 +17,10 @@ test("a partition that is assigned again while its last commit is pending is sti
   const assigned = new AssignedPartitions({
     cluster: cluster as unknown as Cluster,
     logger: silentLogger,
-    settings: consumerSettings({ group: "readers" }, 1),
+    settings: resolveConsumerSettings({ group: "readers" }, 1),
     timeoutMs: 1000,
     callbacks: { call: async () => {} } as unknown as RebalanceCallbacks,
-    commits: { group: {}, commitDone: () => committed.promise } as unknown as Commits,
+    commits: { group: {}, commitDone: () => committed.promise } as unknown as OffsetCommitter,
     byName: new Map<string, PartitionState>(),
     given: [],
     added() {},

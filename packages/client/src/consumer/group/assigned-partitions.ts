@@ -11,7 +11,7 @@ import { Deadline } from "../../cluster/deadline.ts";
 import { partitionName, type TopicPartition } from "../../offsets/topic-partition.ts";
 import type { ConsumerSettings } from "../consumer-options.ts";
 import { PartitionState } from "../reading/partition-state.ts";
-import type { Commits } from "./commits.ts";
+import type { OffsetCommitter } from "./commits.ts";
 import type { RebalanceCallbacks } from "./rebalance-callbacks.ts";
 
 export interface AssignedPartitionsOptions {
@@ -20,7 +20,7 @@ export interface AssignedPartitionsOptions {
   readonly settings: ConsumerSettings;
   readonly timeoutMs: number;
   readonly callbacks: RebalanceCallbacks;
-  readonly commits: Commits;
+  readonly commits: OffsetCommitter;
   /** The partitions by name. This class fills the map. */
   readonly byName: Map<string, PartitionState>;
   /** The offsets at which the application wants to start, even if the group has committed others. */

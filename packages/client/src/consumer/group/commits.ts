@@ -12,21 +12,21 @@ import type { Cluster } from "../../cluster/cluster.ts";
 import { Deadline } from "../../cluster/deadline.ts";
 import { KafkaError } from "../../kafka-error.ts";
 import type {
-  Commit,
-  Committable,
+  CommittableRecord,
   GroupIdentity,
-  OffsetOfTopic,
+  GroupOffsetCommit,
   OffsetToCommit,
-  RecordReader,
+  OffsetWithTopicId,
+  OriginatingConsumer,
   TransactionalOffsets,
 } from "../../offsets/group-identity.ts";
 import type { TopicPartition } from "../../offsets/topic-partition.ts";
 import type { ConsumerSettings } from "../consumer-options.ts";
 import type { PartitionState } from "../reading/partition-state.ts";
-import type { Position, Progress } from "../reading/progress.ts";
+import type { PartitionProgress, ProcessedPosition } from "../reading/progress.ts";
 import type { Membership } from "./membership.ts";
 
-export interface CommitsOptions {
+export interface OffsetCommitterOptions {
   readonly cluster: Cluster;
   readonly logger: Logger;
   readonly settings: ConsumerSettings;
@@ -36,14 +36,14 @@ export interface CommitsOptions {
   readonly partitions: ReadonlyMap<string, PartitionState>;
 }
 
-export class Commits implements RecordReader {
-  readonly #options: CommitsOptions;
+export class OffsetCommitter implements OriginatingConsumer {
+  readonly #options: OffsetCommitterOptions;
   #timer: Timer | undefined;
   #isOver = false;
   /** The last commit that the timer has started. It never rejects. */
   #byClock: Promise<void> = Promise.resolve();
 
-  constructor(options: CommitsOptions) {
+  constructor(options: OffsetCommitterOptions) {
     this.#options = options;
   }
 
@@ -82,11 +82,11 @@ export class Commits implements RecordReader {
    * Commits the finished records and the given ones; without `autoCommit` only the given ones and those before them.
    * Rejects if the consumer no longer has one of their partitions.
    */
-  async commit(records: readonly Committable[] | undefined, deadline: Deadline): Promise<void> {
+  async commit(records: readonly CommittableRecord[] | undefined, deadline: Deadline): Promise<void> {
     const { partitions } = this.#options;
     const claims = this.#ofCurrentTopics(records ?? []).map((record) => ({
       state: this.#stateOf(record),
-      claim: (progress: Progress) => progress.commit(record.offset, record.leaderEpoch),
+      claim: (progress: PartitionProgress) => progress.commit(record.offset, record.leaderEpoch),
     }));
     // Without an argument, the application commits everything that is finished now.
     if (records === undefined)
@@ -101,7 +101,7 @@ export class Commits implements RecordReader {
   async commitOffsets(offsets: readonly OffsetToCommit[], deadline: Deadline): Promise<void> {
     const claims = offsets.flatMap(({ topic, partition, offset, leaderEpoch = -1 }) => {
       const state = this.#options.partitions.get(`${topic}-${partition}`);
-      const claim = (progress: Progress) => progress.commitBefore(offset, leaderEpoch);
+      const claim = (progress: PartitionProgress) => progress.commitBefore(offset, leaderEpoch);
       return state === undefined ? [] : [{ state, claim }];
     });
     await this.#commitClaims(claims, () => offsets, deadline);
@@ -109,7 +109,7 @@ export class Commits implements RecordReader {
 
   /** The records count as finished for every other commit in the meantime, so that none of them reverts this one. */
   async #commitClaims(
-    claims: readonly { readonly state: PartitionState; readonly claim: (progress: Progress) => void }[],
+    claims: readonly { readonly state: PartitionState; readonly claim: (progress: PartitionProgress) => void }[],
     offsets: () => readonly OffsetToCommit[],
     deadline: Deadline,
   ): Promise<void> {
@@ -127,7 +127,7 @@ export class Commits implements RecordReader {
     }
   }
 
-  async leave(records: readonly Committable[]): Promise<TransactionalOffsets> {
+  async leave(records: readonly CommittableRecord[]): Promise<TransactionalOffsets> {
     const left = lastOfPartitions(this.#ofCurrentTopics(records)).map((record) => {
       const state = this.#stateOf(record);
       return { record, state, progress: state.progress };
@@ -153,7 +153,7 @@ export class Commits implements RecordReader {
   }
 
   /** Leaves out the records of a deleted topic, whose successor this consumer may already read. */
-  #ofCurrentTopics(records: readonly Committable[]): Committable[] {
+  #ofCurrentTopics(records: readonly CommittableRecord[]): CommittableRecord[] {
     return records.filter((record) => !this.#isOfDeletedTopic(record));
   }
 
@@ -163,7 +163,7 @@ export class Commits implements RecordReader {
     return state;
   }
 
-  #now(offsets: () => readonly OffsetToCommit[]): Commit {
+  #now(offsets: () => readonly OffsetToCommit[]): GroupOffsetCommit {
     const { group } = this;
     if (group === undefined) throw new KafkaError("INVALID_GROUP_ID", "offsets can only be committed with a group");
     const isAwaited = [...this.#options.partitions.values()].some(({ isLeaving }) => isLeaving);
@@ -174,8 +174,8 @@ export class Commits implements RecordReader {
    * Returns the positions of the partitions, except those that the consumer has lost and those whose offsets a
    * transaction commits. A position in a deleted topic does not count for the topic that has its name now.
    */
-  #doneOffsetsOf(states: Iterable<PartitionState>): OffsetOfTopic[] {
-    const offsets: OffsetOfTopic[] = [];
+  #doneOffsetsOf(states: Iterable<PartitionState>): OffsetWithTopicId[] {
+    const offsets: OffsetWithTopicId[] = [];
     for (const state of states) {
       const { topic, topicId, partition, isGone, progress } = state;
       const position = this.#positionOf(state);
@@ -187,13 +187,13 @@ export class Commits implements RecordReader {
   }
 
   /** Returns undefined if there is nothing to commit yet. */
-  #positionOf({ fetchOffset, progress }: PartitionState): Position | undefined {
+  #positionOf({ fetchOffset, progress }: PartitionState): ProcessedPosition | undefined {
     if (!this.#options.settings.autoCommit) return progress.doneByHand;
     return fetchOffset === undefined ? undefined : progress.withClaims;
   }
 
   /** Whether another topic has the name now. */
-  #isOfDeletedTopic({ topic, topicId }: Pick<Committable, "topic" | "topicId">): boolean {
+  #isOfDeletedTopic({ topic, topicId }: Pick<CommittableRecord, "topic" | "topicId">): boolean {
     const id = this.#options.cluster.metadata.topics.get(topic)?.id;
     return id !== undefined && topicId !== undefined && id !== topicId;
   }
@@ -208,8 +208,8 @@ function goneError({ topic, partition }: TopicPartition): KafkaError {
   return new KafkaError("REBALANCE_IN_PROGRESS", message);
 }
 
-function lastOfPartitions(records: readonly Committable[]): Committable[] {
-  const last = new Map<string, Committable>();
+function lastOfPartitions(records: readonly CommittableRecord[]): CommittableRecord[] {
+  const last = new Map<string, CommittableRecord>();
   for (const record of records) {
     const key = `${record.topic}-${record.partition}`;
     if (record.offset >= (last.get(key)?.offset ?? 0)) last.set(key, record);

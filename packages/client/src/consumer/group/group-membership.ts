@@ -7,7 +7,7 @@ import { rangeAssignor } from "./classic/assignors/range.ts";
 import { roundRobinAssignor } from "./classic/assignors/round-robin.ts";
 import { ClassicMembership } from "./classic/classic-membership.ts";
 import type { MembershipOptions } from "./create-membership.ts";
-import { consumerMembership } from "./epochs/consumer-membership.ts";
+import { createConsumerMembership } from "./epochs/consumer-membership.ts";
 import type { Membership } from "./membership.ts";
 import type { SubscribedTopics } from "./subscribed-topics.ts";
 
@@ -30,7 +30,7 @@ export function groupMembership(
 ): Membership {
   const { protocol, heartbeatIntervalMs = 0, sessionTimeoutMs } = context.settings;
   if (protocol === "consumer") {
-    if (offered.every((each) => typeof each === "string")) return consumerMembership(context);
+    if (offered.every((each) => typeof each === "string")) return createConsumerMembership(context);
     throw new KafkaError("BAD_OPTION", 'custom assignors require protocol: "classic"');
   }
   if (heartbeatIntervalMs >= sessionTimeoutMs)

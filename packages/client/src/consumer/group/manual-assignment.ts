@@ -8,7 +8,7 @@ import type { GroupIdentity } from "../../offsets/group-identity.ts";
 import { isRetriablePartitionError } from "../../offsets/retriable-errors.ts";
 import { partitionName, type TopicPartition } from "../../offsets/topic-partition.ts";
 import { HeartbeatDelay } from "./heartbeat-delay.ts";
-import type { AssignmentOwner, Membership } from "./membership.ts";
+import type { AssignmentListener, Membership } from "./membership.ts";
 import type { SubscribedTopics } from "./subscribed-topics.ts";
 
 const lookMs = 5000;
@@ -22,7 +22,7 @@ export class ManualAssignment implements Membership {
   readonly #requested: readonly TopicPartition[] | SubscribedTopics;
   readonly #pause: HeartbeatDelay;
   #owned: readonly TopicPartition[] = [];
-  #owner: AssignmentOwner | undefined;
+  #owner: AssignmentListener | undefined;
   #isOver = false;
 
   constructor(cluster: Cluster, requested: readonly TopicPartition[] | SubscribedTopics, groupId?: string) {
@@ -32,7 +32,7 @@ export class ManualAssignment implements Membership {
     this.identity = groupId === undefined ? undefined : { groupId, memberId: "", instanceId: null, generation: -1 };
   }
 
-  start(owner: AssignmentOwner): void {
+  start(owner: AssignmentListener): void {
     this.#owner = owner;
     if ("now" in this.#requested)
       this.#watchTopics(owner, this.#requested).catch((error: unknown) => owner.failed(error));
@@ -52,12 +52,12 @@ export class ManualAssignment implements Membership {
     if (this.identity !== undefined && this.#owner !== undefined) await deadline.wait(this.#owner.revoked(this.#owned));
   }
 
-  #assign(owner: AssignmentOwner, added: readonly TopicPartition[]): void {
+  #assign(owner: AssignmentListener, added: readonly TopicPartition[]): void {
     this.#owned = [...this.#owned, ...added];
     if (added.length > 0) owner.assigned(added);
   }
 
-  async #watchTopics(owner: AssignmentOwner, topics: SubscribedTopics): Promise<void> {
+  async #watchTopics(owner: AssignmentListener, topics: SubscribedTopics): Promise<void> {
     while (!this.#isOver) {
       const names = await this.#namesNow(topics).catch((error: unknown) => {
         // If partitions were found before, the consumer waits until the outage is over.
@@ -86,7 +86,7 @@ export class ManualAssignment implements Membership {
     return names;
   }
 
-  async #take(owner: AssignmentOwner, names: readonly string[]): Promise<void> {
+  async #take(owner: AssignmentListener, names: readonly string[]): Promise<void> {
     const requested = new Set(names);
     const gone = this.#owned.filter(({ topic }) => !requested.has(topic));
     this.#owned = this.#owned.filter(({ topic }) => requested.has(topic));

@@ -21,7 +21,7 @@ export interface GroupJoin {
 }
 
 /** `Part` is the unit of assignment: a partition, or a task of a streams group. */
-export interface AssignmentOwner<Part = TopicPartition> {
+export interface AssignmentListener<Part = TopicPartition> {
   /** A classic group has completed a rebalance. `assigned` follows. */
   joined?(join: GroupJoin): void;
   /** The coordinator of a classic group has accepted a heartbeat, or has responded that the group rebalances. */
@@ -40,7 +40,7 @@ export interface Membership<Part = TopicPartition> {
   /** The member's current identity; undefined outside of groups. */
   readonly identity: GroupIdentity | undefined;
   /** Starts the membership, which then runs by itself until `leave`, `abandon` or a failure. */
-  start(owner: AssignmentOwner<Part>): void;
+  start(owner: AssignmentListener<Part>): void;
   /** Sends the next heartbeat now, because there is something new to report. */
   hurry(): void;
   /** Leaves at once without waiting for the current records. All parts are `lost`. */

@@ -10,14 +10,14 @@ import { KafkaError } from "../../kafka-error.ts";
 import { isRetriablePartitionError } from "../../offsets/retriable-errors.ts";
 import type { ConsumerOptions } from "../consumer-options.ts";
 
-export type Topics = Exclude<ConsumerOptions<never, never>["topics"], undefined>;
+export type TopicsOption = Exclude<ConsumerOptions<never, never>["topics"], undefined>;
 
 const namesShownMax = 5;
 const renewalMsMax = 30_000;
 
 export class SubscribedTopics {
   readonly #logger: Logger;
-  #topics: Topics;
+  #topics: TopicsOption;
   /** The pattern for which the log already has an explanation. */
   #explained: RegExp | undefined;
   /** The number of changes of the subscription. */
@@ -26,12 +26,12 @@ export class SubscribedTopics {
   #matching: readonly string[] | undefined;
   #isRenewing = false;
 
-  constructor(topics: Topics, logger: Logger) {
+  constructor(topics: TopicsOption, logger: Logger) {
     this.#topics = topics;
     this.#logger = logger;
   }
 
-  change(topics: Topics): void {
+  change(topics: TopicsOption): void {
     this.#topics = topics;
     this.#matching = undefined;
     this.changes++;
@@ -116,7 +116,7 @@ function refusalOf({ errors }: ClusterMetadata, name: string): KafkaError | unde
   return refusal === undefined || isRetriablePartitionError(refusal) ? undefined : refusal;
 }
 
-function isPattern(topics: Topics): topics is RegExp {
+function isPattern(topics: TopicsOption): topics is RegExp {
   return typeof topics === "object" && "source" in topics;
 }
 

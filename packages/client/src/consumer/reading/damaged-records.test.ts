@@ -14,7 +14,7 @@ import { Kafka } from "../../kafka.ts";
 import { KafkaError } from "../../kafka-error.ts";
 import { text } from "../../values/value-type.ts";
 import { FetchedRecords } from "../fetched-records.ts";
-import { endOfRecords } from "./batches/batch-bounds.ts";
+import { nextFetchOffset } from "./batches/batch-bounds.ts";
 
 const values = ["whole", "damaged", "behind"];
 const partition = { topic: "orders", partition: 0 };
@@ -90,7 +90,7 @@ test("a batch with a wrong length or offset is reported as corrupt", () => {
   for (const change of changes) {
     const damaged = Buffer.from(whole);
     change(damaged);
-    assert.equal(endOfRecords(damaged, 0), 0);
+    assert.equal(nextFetchOffset(damaged, 0), 0);
     assert.throws(() => new FetchedRecords("orders-0", damaged, 0).take(), { code: "CORRUPT_MESSAGE" });
     const behind = new FetchedRecords("orders-0", Buffer.concat([whole, damaged]), 0);
     assert.equal(behind.take().length, 1);

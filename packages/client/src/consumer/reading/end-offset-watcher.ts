@@ -2,7 +2,7 @@
 import { sleep } from "@samsa/env";
 import type { Cluster } from "../../cluster/cluster.ts";
 import { Deadline } from "../../cluster/deadline.ts";
-import { offsetsForTimestamp, specialTimestamp } from "../../offsets/list-offsets.ts";
+import { listOffsetsForTimestamp, listOffsetsTimestamps } from "../../offsets/list-offsets.ts";
 import { partitionName } from "../../offsets/topic-partition.ts";
 import type { ConsumerSettings } from "../consumer-options.ts";
 import type { PartitionState } from "./partition-state.ts";
@@ -48,7 +48,7 @@ export class EndOffsetWatcher {
       const unknown = partitions().filter(({ name }) => !this.#ends.has(name));
       if (unknown.length > 0) {
         const listing = { isReadCommitted: settings.isReadCommitted, deadline: new Deadline(clock, timeoutMs, signal) };
-        for (const end of await offsetsForTimestamp(cluster, unknown, specialTimestamp.latest, listing))
+        for (const end of await listOffsetsForTimestamp(cluster, unknown, listOffsetsTimestamps.latest, listing))
           this.#ends.set(partitionName(end), end.offset);
       }
       if (partitions().length > 0 && partitions().every((state) => this.#isAtEnd(state))) return reached();

@@ -7,12 +7,12 @@ import { loadCodecs } from "@samsa/protocol/records";
 import type { Cluster } from "../../cluster/cluster.ts";
 import type { Deadline } from "../../cluster/deadline.ts";
 import { importClientModule } from "../../import-client-module.ts";
-import { leaderOf } from "../../offsets/list-offsets.ts";
+import { requirePartitionLeader } from "../../offsets/list-offsets.ts";
 import { partitionError } from "../../offsets/retriable-errors.ts";
 import type { TopicPartitionOffset } from "../../offsets/topic-partition.ts";
 import { FetchedRecords } from "../fetched-records.ts";
-import type { AbortedTransaction } from "./batches/batches-of.ts";
-import { sendFetchRequest, sessionlessFetch } from "./fetch-request.ts";
+import type { AbortedTransaction } from "./batches/complete-batches.ts";
+import { sendFetchRequest, sessionlessFetchPartitions } from "./fetch-request.ts";
 
 export interface FetchOnceOptions {
   readonly deadline: Deadline;
@@ -25,7 +25,7 @@ export interface FetchOnceOptions {
   readonly currentLeaderEpoch?: number;
 }
 
-export interface ReadResult {
+export interface FetchOnceResult {
   /** Complete batches, possibly followed by the beginning of one more. The first one may begin before the offset. */
   readonly bytes: Buffer;
   /** The aborted transactions with records in the response. Empty unless only committed records are read. */
@@ -41,15 +41,15 @@ export function fetchOnce(
   cluster: Cluster,
   from: TopicPartitionOffset,
   options: FetchOnceOptions,
-): Promise<ReadResult> {
+): Promise<FetchOnceResult> {
   const name = `${from.topic}-${from.partition}`;
   return cluster.persist(`reading ${name}`, options.deadline, async () => {
     const { id } = await cluster.topic(from.topic, options.deadline);
     if (cluster.isOld) await cluster.refresh(options.deadline);
-    const broker = leaderOf(cluster, from.topic, from.partition);
+    const broker = requirePartitionLeader(cluster, from.topic, from.partition);
     const { bytesMax, isReadCommitted, deadline, topicId = id, currentLeaderEpoch = -1 } = options;
     const { api, message } = sendFetchRequest(
-      sessionlessFetch({ ...from, topicId, leaderEpoch: -1, currentLeaderEpoch }),
+      sessionlessFetchPartitions({ ...from, topicId, leaderEpoch: -1, currentLeaderEpoch }),
       {
         waitMsMax: 0,
         bytesMin: 0,

@@ -2,7 +2,7 @@
 import { zeroUuid } from "@samsa/protocol";
 import { type FetchRequest, fetchRequest } from "@samsa/protocol/messages/fetch-request";
 import { type FetchResponse, fetchResponse } from "@samsa/protocol/messages/fetch-response";
-import type { Api, RequestBuilder } from "../../connections/api.ts";
+import type { ApiDefinition, RequestBuilder } from "../../connections/api.ts";
 import type { TopicPartitionOffset } from "../../offsets/topic-partition.ts";
 
 /**
@@ -46,11 +46,11 @@ export interface FetchLimits {
 }
 
 interface Fetch {
-  readonly api: Api<FetchRequest, FetchResponse>;
+  readonly api: ApiDefinition<FetchRequest, FetchResponse>;
   readonly message: RequestBuilder<FetchRequest>;
 }
 
-export function sessionlessFetch(position: FetchPosition): FetchPartitions {
+export function sessionlessFetchPartitions(position: FetchPosition): FetchPartitions {
   const hasIds = (position.topicId ?? zeroUuid) !== zeroUuid;
   return { sessionId: 0, sessionEpoch: sessionless, hasIds, positions: [position], forgotten: [] };
 }

@@ -8,7 +8,7 @@
 import { KafkaError } from "../../kafka-error.ts";
 import type { RawRecord } from "./batches/raw-record.ts";
 import type { PartitionState } from "./partition-state.ts";
-import type { Progress } from "./progress.ts";
+import type { PartitionProgress } from "./progress.ts";
 
 /** A record that the application is processing. */
 export interface RecordInProgress {
@@ -17,7 +17,7 @@ export interface RecordInProgress {
    * The progress at the time when the record was taken. A `seek` replaces the partition's progress, so finishing this
    * record then has no effect.
    */
-  readonly progress: Progress;
+  readonly progress: PartitionProgress;
   readonly raw: RawRecord;
   readonly topicId: string | undefined;
 }

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
 import type { Cluster } from "../../cluster/cluster.ts";
-import { consumerSettings } from "../consumer-options.ts";
+import { resolveConsumerSettings } from "../consumer-options.ts";
 import { Fetcher } from "./fetcher.ts";
 import { PartitionState } from "./partition-state.ts";
 
@@ -30,7 +30,7 @@ test("after a partition error, the fetcher waits for new metadata before it fetc
   const fetcher = new Fetcher({
     cluster: cluster as unknown as Cluster,
     logger: silentLogger,
-    settings: consumerSettings({}, 1),
+    settings: resolveConsumerSettings({}, 1),
     partitions: () => [partition],
     arrived() {},
     outOfRange() {},

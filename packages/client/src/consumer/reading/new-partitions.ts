@@ -15,7 +15,7 @@ interface Snapshot {
   readonly covers: (name: string) => boolean;
 }
 
-export interface NewPartitionsOptions {
+export interface NewPartitionDetectorOptions {
   readonly cluster: Cluster;
   /** The current subscription. A pattern must match whole names. */
   readonly subscription: () => readonly string[] | RegExp;
@@ -23,13 +23,13 @@ export interface NewPartitionsOptions {
 
 const missingCodes: readonly number[] = [errorCode.UNKNOWN_TOPIC_OR_PARTITION, errorCode.LEADER_NOT_AVAILABLE];
 
-export class NewPartitions {
-  readonly #options: NewPartitionsOptions;
+export class NewPartitionDetector {
+  readonly #options: NewPartitionDetectorOptions;
   #last: Snapshot | undefined;
   /** Undefined after a failure, so that the next use repeats the request. */
   #current: Promise<Snapshot> | undefined;
 
-  constructor(options: NewPartitionsOptions) {
+  constructor(options: NewPartitionDetectorOptions) {
     this.#options = options;
   }
 

@@ -3,7 +3,7 @@ import { partitionName, type TopicPartition } from "../../offsets/topic-partitio
 import type { FetchedRecords } from "../fetched-records.ts";
 import type { RawRecord } from "./batches/raw-record.ts";
 import type { SessionPartition } from "./fetch-session.ts";
-import { Progress } from "./progress.ts";
+import { PartitionProgress } from "./progress.ts";
 
 export class PartitionState implements TopicPartition {
   readonly topic: string;
@@ -16,7 +16,7 @@ export class PartitionState implements TopicPartition {
    * the log must have the epoch if it still has the record.
    */
   fetchEpoch = -1;
-  progress = new Progress(0);
+  progress = new PartitionProgress(0);
   /** The last values from the broker. With `read_committed`, reading stops at `lastStableOffset`. */
   highWatermark = -1;
   lastStableOffset = -1;
@@ -86,7 +86,7 @@ export class PartitionState implements TopicPartition {
     this.#goTo(offset);
     this.fetchEpoch = leaderEpoch;
     this.progress.abandon();
-    this.progress = new Progress(offset, leaderEpoch);
+    this.progress = new PartitionProgress(offset, leaderEpoch);
   }
 
   /** Moves the position. All prefetched records and those in flight are invalid afterwards. */

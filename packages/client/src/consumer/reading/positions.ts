@@ -11,22 +11,22 @@ import type { Cluster } from "../../cluster/cluster.ts";
 import { Deadline } from "../../cluster/deadline.ts";
 import { KafkaError } from "../../kafka-error.ts";
 import type { GroupIdentity } from "../../offsets/group-identity.ts";
-import { offsetsForTimestamp, sendListOffsets, specialTimestamp } from "../../offsets/list-offsets.ts";
+import { listOffsetsForTimestamp, listOffsetsTimestamps, sendListOffsets } from "../../offsets/list-offsets.ts";
 import { isRetriablePartitionError } from "../../offsets/retriable-errors.ts";
 import { type LogPosition, partitionName, type TopicPartition } from "../../offsets/topic-partition.ts";
 import { type ConsumerSettings, type StartPosition, startPositionOf } from "../consumer-options.ts";
-import type { NewPartitions } from "./new-partitions.ts";
+import type { NewPartitionDetector } from "./new-partitions.ts";
 import type { PartitionState } from "./partition-state.ts";
 import { currentLeader, PartitionsInBackoff } from "./partitions-in-backoff.ts";
 
-export interface PositionsOptions {
+export interface StartPositionResolverOptions {
   readonly cluster: Cluster;
   readonly logger: Logger;
   readonly settings: ConsumerSettings;
   readonly timeoutMs: number;
   readonly partitions: () => Iterable<PartitionState>;
   /** Undefined unless `from` may be `latest`. */
-  readonly newPartitions: NewPartitions | undefined;
+  readonly newPartitions: NewPartitionDetector | undefined;
   /** The member's current identity; undefined when no group stores the offsets. */
   readonly group: () => GroupIdentity | undefined;
   /** Called when there is more to read. */
@@ -40,8 +40,8 @@ type Reply = TopicPartition & (LogPosition | { readonly error: KafkaError });
 /** How long `onAssigned`, and so all new partitions, wait for an unavailable one. */
 const endsTimeoutMs = 5000;
 
-export class Positions {
-  readonly #options: PositionsOptions;
+export class StartPositionResolver {
+  readonly #options: StartPositionResolverOptions;
   readonly #refused: PartitionsInBackoff;
   /** The partitions with a request in flight. */
   readonly #requested = new Set<PartitionState>();
@@ -49,7 +49,7 @@ export class Positions {
   readonly #ends = new WeakMap<PartitionState, LogPosition>();
   #isClosed = false;
 
-  constructor(options: PositionsOptions) {
+  constructor(options: StartPositionResolverOptions) {
     this.#options = options;
     this.#refused = new PartitionsInBackoff({ ...options, freed: () => this.wake() });
   }
@@ -73,7 +73,7 @@ export class Positions {
     );
     const options = { isReadCommitted: settings.isReadCommitted, deadline };
     const noting = Array.from(byLeader.values(), async (led) => {
-      const ends = await offsetsForTimestamp(cluster, led, specialTimestamp.latest, options);
+      const ends = await listOffsetsForTimestamp(cluster, led, listOffsetsTimestamps.latest, options);
       const byName = new Map(ends.map((end) => [partitionName(end), end]));
       for (const state of led) {
         const end = byName.get(state.name);
@@ -157,7 +157,7 @@ export class Positions {
         const isNew = created?.has(state) === true;
         if (end !== undefined && !isNew) noted.push({ ...end, topic: state.topic, partition: state.partition });
         else {
-          const start = isNew ? specialTimestamp.earliest : timestampOf(startPositionOf(settings, state.topic));
+          const start = isNew ? listOffsetsTimestamps.earliest : timestampOf(startPositionOf(settings, state.topic));
           byTimestamp.set(start, [...(byTimestamp.get(start) ?? []), state]);
         }
       }
@@ -202,5 +202,5 @@ export class Positions {
 
 function timestampOf(from: StartPosition): number {
   if (typeof from === "number") return from;
-  return from === "earliest" ? specialTimestamp.earliest : specialTimestamp.latest;
+  return from === "earliest" ? listOffsetsTimestamps.earliest : listOffsetsTimestamps.latest;
 }

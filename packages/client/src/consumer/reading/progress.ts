@@ -13,12 +13,12 @@ interface Begun {
 }
 
 /** Where the next member would continue. */
-export type Position = Pick<Progress, "doneOffset" | "leaderEpoch">;
+export type ProcessedPosition = Pick<PartitionProgress, "doneOffset" | "leaderEpoch">;
 
 /** Marks the records of an explicit commit as finished. */
-type Claim = (progress: Progress) => void;
+type Claim = (progress: PartitionProgress) => void;
 
-export class Progress {
+export class PartitionProgress {
   /** The offset at which the next member would continue. */
   doneOffset: number;
   /** The leader epoch of the record before that offset; -1 when it is unknown. */
@@ -26,7 +26,7 @@ export class Progress {
   /** The number of open transactions that commit offsets of this partition. */
   transactions = 0;
   /** The position of the application's own commits; undefined before the first one. */
-  byHand: Position | undefined;
+  byHand: ProcessedPosition | undefined;
   #begun: Begun[] = [];
   readonly #claims = new Set<Claim>();
   #waiting: (() => void)[] = [];
@@ -126,9 +126,9 @@ export class Progress {
   }
 
   /** The progress after all pending explicit commits. */
-  get withClaims(): Position & Pick<Progress, "byHand"> {
+  get withClaims(): ProcessedPosition & Pick<PartitionProgress, "byHand"> {
     if (this.#claims.size === 0) return this;
-    const later = new Progress(this.doneOffset, this.leaderEpoch);
+    const later = new PartitionProgress(this.doneOffset, this.leaderEpoch);
     later.byHand = this.byHand;
     later.#begun = this.#begun.map((each) => ({ ...each }));
     for (const claim of this.#claims) claim(later);
@@ -136,7 +136,7 @@ export class Progress {
   }
 
   /** The position of the application's own commits, up to the first record that is still being processed. */
-  get doneByHand(): Position | undefined {
+  get doneByHand(): ProcessedPosition | undefined {
     const done = this.withClaims;
     return done.byHand !== undefined && done.byHand.doneOffset > done.doneOffset ? done : done.byHand;
   }

@@ -49,7 +49,7 @@ const partitioners: Readonly<Record<PartitionerName, Partitioner>> = {
 export const partitionerNames = Object.keys(partitioners) as readonly PartitionerName[];
 
 /** Undefined stands for the default partitioner. */
-export function partitionerOf(partitioner: Partitioner | PartitionerName | undefined): Partitioner | undefined {
+export function resolvePartitioner(partitioner: Partitioner | PartitionerName | undefined): Partitioner | undefined {
   return typeof partitioner === "string" ? partitioners[partitioner] : partitioner;
 }
 

@@ -4,11 +4,11 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { Deadline } from "../../cluster/deadline.ts";
-import { producerFixture } from "../testing/producer-fixture.ts";
-import { type PartitionerName, partitionerNames, partitionerOf } from "./partitioner.ts";
+import { withProducerFixture } from "../testing/producer-fixture.ts";
+import { type PartitionerName, partitionerNames, resolvePartitioner } from "./partitioner.ts";
 
 test("records without a key switch partition after 16 KiB, and use all partitions that have a leader", () =>
-  producerFixture(async ({ cluster, kafka }) => {
+  withProducerFixture(async ({ cluster, kafka }) => {
     const partitions = cluster.create("jobs", [0, 1, -1, 0, 1, 0]);
     const producer = kafka.producer();
     for (let number = 0; number < 150; number++) await producer.send("jobs", { value: "x".repeat(4000) });
@@ -19,7 +19,7 @@ test("records without a key switch partition after 16 KiB, and use all partition
   }));
 
 test("records without a key leave a partition whose leader is gone", () =>
-  producerFixture(async ({ cluster, kafka, timed }) => {
+  withProducerFixture(async ({ cluster, kafka, timed }) => {
     const partitions = cluster.create("jobs", [0, 1]);
     const producer = kafka.producer();
     const { partition } = await producer.send("jobs", { value: "first" });
@@ -31,7 +31,7 @@ test("records without a key leave a partition whose leader is gone", () =>
   }));
 
 test("new partitions are used as soon as a record names one, and keys follow the new count", () =>
-  producerFixture(async ({ cluster, kafka }) => {
+  withProducerFixture(async ({ cluster, kafka }) => {
     cluster.create("orders", [0]);
     const producer = kafka.producer();
     await producer.send("orders", { key: "a", value: "first" });
@@ -52,11 +52,11 @@ test("the named partitioners map keys to the same partitions as other clients", 
   for (const [hex = "", ...places] of lines) {
     const key = Buffer.from(hex, "hex");
     const choice = { topic: "keys", key, value: null, partitionCount: 97 };
-    const ours = partitionerNames.map((name) => String(partitionerOf(name)?.(choice)));
+    const ours = partitionerNames.map((name) => String(resolvePartitioner(name)?.(choice)));
     assert.deepEqual(ours, places, hex);
   }
   const placeOf = (name: PartitionerName, key: string | null) =>
-    partitionerOf(name)?.({ topic: "keys", key, value: null, partitionCount: 97 });
+    resolvePartitioner(name)?.({ topic: "keys", key, value: null, partitionCount: 97 });
   assert.deepEqual(
     partitionerNames.map((name) => placeOf(name, null)),
     [undefined, undefined, undefined, 0, undefined, undefined],

@@ -24,7 +24,7 @@ interface Turn {
   bytes: number;
 }
 
-export class StickyPartitions {
+export class StickyPartitioner {
   readonly #random: Random;
   readonly #turns = new Map<string, Turn>();
 

@@ -13,13 +13,19 @@ import type { TopicInfo } from "../../cluster/cluster-metadata.ts";
 import { KafkaError } from "../../kafka-error.ts";
 import { Delivery } from "../delivery.ts";
 import { type Partitioner, partitionByKey } from "../partitioners/partitioner.ts";
-import { StickyPartitions } from "../partitioners/sticky-partitions.ts";
+import { StickyPartitioner } from "../partitioners/sticky-partitions.ts";
 import type { ProducerIdentity } from "../producer-identity.ts";
 import type { ProducerSettings } from "../producer-options.ts";
 import { PartitionQueue } from "../sending/partition-queue.ts";
 import { type BatchSettings, ProducerBatch } from "../sending/producer-batch.ts";
 import type { UnhandledFailure } from "../unhandled-failures.ts";
-import { checkTopic, copiedSizeInBytes, copyRecord, type EncodedRecord, type UnitRecord } from "./encoded-record.ts";
+import {
+  type AtomicUnitRecord,
+  checkTopicName,
+  copiedSizeInBytes,
+  copyRecord,
+  type EncodedRecord,
+} from "./encoded-record.ts";
 import { MetadataWaiters } from "./metadata-waiters.ts";
 import type { RecordQueue, WaitingRecord } from "./record-queue.ts";
 
@@ -32,7 +38,7 @@ const recordsInTurn = 100;
 /** The default of `max.block.ms` in Java's producer. */
 const topicTimeoutMs = 60_000;
 
-export interface AccumulatorOptions {
+export interface RecordAccumulatorOptions {
   readonly cluster: Cluster;
   readonly settings: ProducerSettings;
   /** Undefined when the producer is not idempotent. */
@@ -45,10 +51,10 @@ export interface AccumulatorOptions {
   readonly failed: (failure: UnhandledFailure) => void;
 }
 
-export class Accumulator {
-  readonly #options: AccumulatorOptions;
+export class RecordAccumulator {
+  readonly #options: RecordAccumulatorOptions;
   readonly #topics = new Map<string, PartitionQueue[]>();
-  readonly #sticky: StickyPartitions;
+  readonly #sticky: StickyPartitioner;
   readonly #unknown: MetadataWaiters;
   /** The queues whose records wait for memory. */
   readonly #crowded = new Set<PartitionQueue>();
@@ -59,10 +65,10 @@ export class Accumulator {
   /** Whether a record fails if too many are waiting already. */
   limitsWaiting = true;
 
-  constructor(options: AccumulatorOptions) {
+  constructor(options: RecordAccumulatorOptions) {
     this.#options = options;
     const { cluster, settings } = options;
-    this.#sticky = new StickyPartitions(cluster.world.random);
+    this.#sticky = new StickyPartitioner(cluster.world.random);
     this.#unknown = new MetadataWaiters({
       cluster,
       timeoutMs: Math.min(settings.deliveryTimeoutMs, topicTimeoutMs),
@@ -101,7 +107,12 @@ export class Accumulator {
    * Adds the records to one batch, whatever their size, and returns the result of the first one. They never wait in
    * line, so a producer must not mix this with `add`. The partition must exist.
    */
-  addUnit(topic: TopicInfo, partition: number, records: readonly UnitRecord[], settings: BatchSettings): Delivery {
+  addUnit(
+    topic: TopicInfo,
+    partition: number,
+    records: readonly AtomicUnitRecord[],
+    settings: BatchSettings,
+  ): Delivery {
     const queue = this.#queuesOf(topic)[partition] as PartitionQueue;
     let bytesMax = 0;
     for (const record of records) bytesMax += bytesMaxOf(record);
@@ -179,7 +190,7 @@ export class Accumulator {
   #place(record: EncodedRecord, delivery: Delivery, sentMs: number | undefined): void {
     const topic = this.#options.cluster.metadata.topics.get(record.topic);
     if (topic === undefined) {
-      checkTopic(record.topic);
+      checkTopicName(record.topic);
       this.#wait(record, delivery, sentMs, (waiting) => this.#unknown.add(record.topic, undefined, waiting));
       return;
     }
@@ -359,7 +370,7 @@ export class Accumulator {
 
 const partitionMax = 2 ** 31 - 1;
 
-function bytesMaxOf({ key, value, headers }: UnitRecord): number {
+function bytesMaxOf({ key, value, headers }: AtomicUnitRecord): number {
   return RecordBatchWriter.recordBytesMax(key, value, headers);
 }
 

@@ -1,7 +1,7 @@
 /** A serialized record. The caller's values are validated here, so that an invalid one fails only its own record. */
 import type { HeaderToWrite, WritableValue } from "@samsa/protocol/records";
 import { KafkaError } from "../../kafka-error.ts";
-import { listOfHeaders } from "../../values/repeated-headers.ts";
+import { toHeaderList } from "../../values/repeated-headers.ts";
 import type { RecordToSend } from "../producer.ts";
 
 export interface EncodedRecord {
@@ -15,7 +15,7 @@ export interface EncodedRecord {
 }
 
 /** One of several records that are stored together or not at all. */
-export type UnitRecord = Omit<EncodedRecord, "topic" | "partition">;
+export type AtomicUnitRecord = Omit<EncodedRecord, "topic" | "partition">;
 
 type Headers = RecordToSend<never, never>["headers"];
 
@@ -26,7 +26,7 @@ const legalTopic = /^[a-zA-Z0-9._-]+$/;
  * Throws KafkaError BAD_VALUE if the topic name is invalid. Brokers would reject a whole metadata request because of
  * it.
  */
-export function checkTopic(topic: unknown): void {
+export function checkTopicName(topic: unknown): void {
   const isLegal =
     typeof topic === "string" &&
     topic.length <= topicCharactersMax &&
@@ -40,7 +40,7 @@ export function checkTopic(topic: unknown): void {
 }
 
 /** Rounds a time with a fraction of a millisecond. Throws KafkaError BAD_VALUE. */
-export function checkedTimestamp(timestamp: unknown, topic: string): number {
+export function validateTimestamp(timestamp: unknown, topic: string): number {
   const rounded = typeof timestamp === "number" ? Math.round(timestamp) : Number.NaN;
   if (Number.isSafeInteger(rounded) && rounded >= 0) return rounded;
   const message = `the timestamp of a record for ${topic} is ${shownValue(timestamp)}; expected milliseconds since 1970`;
@@ -48,24 +48,25 @@ export function checkedTimestamp(timestamp: unknown, topic: string): number {
 }
 
 /** `what` returns the name of the key or value for the message. Throws KafkaError BAD_VALUE. */
-export function checkedBytes(bytes: WritableValue, what: () => string): WritableValue {
+export function validateKeyOrValue(bytes: WritableValue, what: () => string): WritableValue {
   if (bytes === null || typeof bytes === "string" || isBytes(bytes)) return bytes;
   throw new KafkaError("BAD_VALUE", `${what()} is ${shownValue(bytes)}; expected a string or bytes`);
 }
 
 /** Throws KafkaError BAD_VALUE, which names the header. */
-export function checkedHeaders(headers: Headers, topic: string): readonly HeaderToWrite[] | undefined {
+export function validateHeaders(headers: Headers, topic: string): readonly HeaderToWrite[] | undefined {
   if (headers === undefined || headers === null) return undefined;
   if (typeof headers !== "object" || isMap(headers))
     throw new KafkaError(
       "BAD_VALUE",
       `the headers of a record for ${topic} are ${shownValue(headers)}; expected ${headersForm}`,
     );
-  const list = isList(headers) ? headers : listOfHeaders(headers);
+  const list = isList(headers) ? headers : toHeaderList(headers);
   for (const header of list) {
     if (typeof header?.key !== "string")
       throw new KafkaError("BAD_VALUE", `a header of a record for ${topic} has no key; expected ${headersForm}`);
-    if (header.value !== null) checkedBytes(header.value, () => `the header ${header.key} of a record for ${topic}`);
+    if (header.value !== null)
+      validateKeyOrValue(header.value, () => `the header ${header.key} of a record for ${topic}`);
   }
   return list;
 }

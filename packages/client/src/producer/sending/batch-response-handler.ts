@@ -12,7 +12,12 @@ import type { UnhandledFailure } from "../unhandled-failures.ts";
 import type { PartitionQueue } from "./partition-queue.ts";
 import type { BatchResponse, SentBatch } from "./produce-request.ts";
 import type { ProducerBatch } from "./producer-batch.ts";
-import { splitAroundRecords, splitInHalves, splitInUnits, withoutExpiredRecords } from "./split-batch.ts";
+import {
+  splitBatchAroundRecords,
+  splitBatchInHalf,
+  splitBatchIntoAtomicUnits,
+  withoutExpiredRecords,
+} from "./split-batch.ts";
 
 export interface BatchResponseHandlerOptions {
   readonly cluster: Cluster;
@@ -100,11 +105,11 @@ export class BatchResponseHandler {
     }
     if (isTooLarge) queue.batchBytesMax = Math.min(queue.batchBytesMax, Math.ceil(batch.writer.sizeInBytes / 2));
     if (unitStarts !== undefined) {
-      this.#split(queue, batch, splitInUnits(batch));
+      this.#split(queue, batch, splitBatchIntoAtomicUnits(batch));
       return;
     }
     if (isTooLarge) {
-      this.#split(queue, batch, splitInHalves(batch));
+      this.#split(queue, batch, splitBatchInHalf(batch));
       return;
     }
     const bad = new Map(recordErrors.map((each) => [each.batchIndex, each.batchIndexErrorMessage]));
@@ -112,7 +117,7 @@ export class BatchResponseHandler {
       this.fail(queue, batch, failure);
       return;
     }
-    const parts = splitAroundRecords(batch, new Set(bad.keys()));
+    const parts = splitBatchAroundRecords(batch, new Set(bad.keys()));
     this.#split(queue, batch, parts);
     let index = batch.countExpired;
     for (const part of parts) {

@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { errorCode } from "@samsa/protocol";
 import { KafkaError } from "../../kafka-error.ts";
-import { producerFixture } from "../testing/producer-fixture.ts";
+import { withProducerFixture } from "../testing/producer-fixture.ts";
 
 test("a record whose Produce response was lost is stored once, even if another partition rejects a record meanwhile", () =>
-  producerFixture(async ({ cluster, kafka, sleep }) => {
+  withProducerFixture(async ({ cluster, kafka, sleep }) => {
     const [orders] = cluster.create("orders", [0]);
     cluster.create("bills", [0]);
     const producer = kafka.producer();
@@ -29,7 +29,7 @@ test("a record whose Produce response was lost is stored once, even if another p
   }));
 
 test("a rejected record does not stop a broker's partitions while another broker hangs", () =>
-  producerFixture(async ({ cluster, kafka, timed }) => {
+  withProducerFixture(async ({ cluster, kafka, timed }) => {
     cluster.create("orders", [0, 1]);
     const producer = kafka.producer();
     for (const partition of [0, 1]) await producer.send("orders", { partition, value: "first" });
@@ -41,7 +41,7 @@ test("a rejected record does not stop a broker's partitions while another broker
   }));
 
 test("a hanging broker does not block produce requests to others during a metadata refresh", () =>
-  producerFixture(
+  withProducerFixture(
     async ({ cluster, kafka, sleep, timed }) => {
       cluster.create("orders", [0, 1]);
       const producer = kafka.producer();
@@ -56,7 +56,7 @@ test("a hanging broker does not block produce requests to others during a metada
   ));
 
 test("a record for a missing topic blocks only its own topic", () =>
-  producerFixture(async ({ cluster, kafka, timed }) => {
+  withProducerFixture(async ({ cluster, kafka, timed }) => {
     cluster.create("orders", [0]);
     const producer = kafka.producer();
     await producer.send("orders", { value: "first" });
@@ -70,7 +70,7 @@ test("a record for a missing topic blocks only its own topic", () =>
   }));
 
 test("a hanging broker does not use up the producer's buffer that other brokers need", () =>
-  producerFixture(async ({ cluster, kafka, timed }) => {
+  withProducerFixture(async ({ cluster, kafka, timed }) => {
     cluster.create("orders", [0, 1]);
     const producer = kafka.producer({ bufferBytes: 20_000, batchBytes: 2000, deliveryTimeoutMs: 5000 });
     for (const partition of [0, 1]) await producer.send("orders", { partition, value: "first" });
@@ -90,7 +90,7 @@ test("a hanging broker does not use up the producer's buffer that other brokers 
   }));
 
 test("flush waits only for records that were sent before it", () =>
-  producerFixture(async ({ cluster, kafka, sleep, timed }) => {
+  withProducerFixture(async ({ cluster, kafka, sleep, timed }) => {
     cluster.create("orders", [0]);
     const producer = kafka.producer();
     let isOver = false;
@@ -108,7 +108,7 @@ test("flush waits only for records that were sent before it", () =>
   }));
 
 test("a send failure that the caller has handled is not thrown again by flush", () =>
-  producerFixture(async ({ cluster, kafka }) => {
+  withProducerFixture(async ({ cluster, kafka }) => {
     cluster.create("orders", [0]);
     const producer = kafka.producer();
     cluster.fault = () => errorCode.INVALID_RECORD;
@@ -121,7 +121,7 @@ test("a send failure that the caller has handled is not thrown again by flush", 
   }));
 
 test("a batch above the topic's max.message.bytes is split until it fits, and later batches are smaller", () =>
-  producerFixture(async ({ cluster, kafka }) => {
+  withProducerFixture(async ({ cluster, kafka }) => {
     const [orders] = cluster.create("orders", [0]);
     let refused = 0;
     cluster.fault = ({ sizeInBytes }) => {
@@ -147,7 +147,7 @@ test("a batch above the topic's max.message.bytes is split until it fits, and la
   }));
 
 test("a batch above the topic's max.message.bytes is also split if its first request was lost", () =>
-  producerFixture(async ({ cluster, kafka }) => {
+  withProducerFixture(async ({ cluster, kafka }) => {
     const [orders] = cluster.create("orders", [0]);
     let isLost = false;
     cluster.fault = ({ values }) => {
@@ -162,7 +162,7 @@ test("a batch above the topic's max.message.bytes is also split if its first req
   }));
 
 test("a record rejected by the broker does not fail the other records of its batch", () =>
-  producerFixture(async ({ cluster, kafka }) => {
+  withProducerFixture(async ({ cluster, kafka }) => {
     const [orders] = cluster.create("orders", [0]);
     cluster.fault = ({ values }) => {
       const bad = [...values.keys()].filter((index) => values[index]?.startsWith("bad"));
@@ -181,7 +181,7 @@ test("a record rejected by the broker does not fail the other records of its bat
   }));
 
 test("a broker that is slower than the producer gets records of every partition", () =>
-  producerFixture(async ({ cluster, kafka, sleep }) => {
+  withProducerFixture(async ({ cluster, kafka, sleep }) => {
     const partitions = cluster.create("orders", Array(24).fill(0));
     const producer = kafka.producer({ requestBytesMax: 1000, batchBytes: 1000 });
     for (const { index } of partitions) await producer.send("orders", { partition: index, value: "first" });

@@ -13,7 +13,7 @@
  * oldest unanswered one: a broker remembers five batches, and would take an older one that comes again for a new one.
  */
 import { RecordQueue } from "../placing/record-queue.ts";
-import { epochMax, type ProducerIdentity } from "../producer-identity.ts";
+import { type ProducerIdentity, producerEpochMax } from "../producer-identity.ts";
 import type { ProducerBatch } from "./producer-batch.ts";
 
 const rememberedBatches = 5;
@@ -208,7 +208,7 @@ export class PartitionQueue {
   renumberFrom({ order = this.#left }: ProducerBatch): void {
     if (this.#identity === undefined || this.#identity.isTransactional) return;
     this.#restartsAt = Math.min(this.#restartsAt, order);
-    if (this.#producerEpoch < epochMax || this.#life !== this.#identity.life) return;
+    if (this.#producerEpoch < producerEpochMax || this.#life !== this.#identity.life) return;
     this.#life = noLife;
     this.#identity.forget(this.#producerId);
   }

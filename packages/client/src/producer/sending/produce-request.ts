@@ -27,7 +27,7 @@ export interface BatchResponse {
 /** The next version identifies topics by id instead of name. */
 export const produceApi = { request: produceRequest, response: produceResponse, highestVersion: 12 };
 /** From version 12 on, the broker itself adds partitions to the transaction. Brokers before 4.0 do not. */
-export const produceInOldTransactionApi = { ...produceApi, highestVersion: 11 };
+export const produceApiForTransactionV1 = { ...produceApi, highestVersion: 11 };
 
 export interface ProduceOptions {
   readonly acks: number;
@@ -35,7 +35,7 @@ export interface ProduceOptions {
   readonly transactionalId: string | undefined;
 }
 
-export function produceMessage(
+export function buildProduceRequest(
   sent: readonly SentBatch[],
   { acks, timeoutMs, transactionalId }: ProduceOptions,
 ): RequestBuilder<Parameters<typeof produceRequest.encode>[2]> {

@@ -14,14 +14,14 @@ import type { ConnectionPurpose } from "../../connections/connections.ts";
 import { KafkaError } from "../../kafka-error.ts";
 import type { ProducerIdentity } from "../producer-identity.ts";
 import type { ProducerSettings } from "../producer-options.ts";
-import type { Transactions } from "../transactions/transactions.ts";
+import type { TransactionRunner } from "../transactions/transactions.ts";
 import type { UnhandledFailure } from "../unhandled-failures.ts";
 import { BatchResponseHandler } from "./batch-response-handler.ts";
 import type { PartitionQueue } from "./partition-queue.ts";
 import {
+  buildProduceRequest,
   produceApi,
-  produceInOldTransactionApi,
-  produceMessage,
+  produceApiForTransactionV1,
   responseForBatch,
   type SentBatch,
 } from "./produce-request.ts";
@@ -42,7 +42,7 @@ export interface SenderOptions {
   /** Called when the records of a batch have moved to the parts. */
   readonly split: (batch: ProducerBatch, parts: readonly ProducerBatch[]) => void;
   /** Undefined if the producer has no transactions. */
-  readonly transactions: (() => Transactions) | undefined;
+  readonly transactions: (() => TransactionRunner) | undefined;
 }
 
 const requestsPerBrokerMax = 5;
@@ -251,8 +251,12 @@ export class Sender {
     pace.requests++;
     this.#inFlight++;
     const timeoutMs = Math.min(requestTimeoutMs, Math.max(requestTimeoutMsMin, settings.deliveryTimeoutMs));
-    const message = produceMessage(sent, { acks, timeoutMs: own?.replicationTimeoutMs ?? timeoutMs, transactionalId });
-    const api = transactions?.().addsPartitions === false ? produceInOldTransactionApi : produceApi;
+    const message = buildProduceRequest(sent, {
+      acks,
+      timeoutMs: own?.replicationTimeoutMs ?? timeoutMs,
+      transactionalId,
+    });
+    const api = transactions?.().addsPartitions === false ? produceApiForTransactionV1 : produceApi;
     let hasLeft = false;
     try {
       const connection = await cluster.connection({ broker: leader }, this.#deadline(), purpose);

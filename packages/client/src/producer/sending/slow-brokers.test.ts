@@ -12,7 +12,7 @@ import { Deadline } from "../../cluster/deadline.ts";
 import { KafkaError } from "../../kafka-error.ts";
 import { commitOffsets } from "../../offsets/group-offsets.ts";
 import type { Producer } from "../producer.ts";
-import { producerFixture } from "../testing/producer-fixture.ts";
+import { withProducerFixture } from "../testing/producer-fixture.ts";
 
 type AnyProducer = Producer<string | Uint8Array | null, string | Uint8Array | null>;
 
@@ -37,7 +37,7 @@ async function sendFor(
 }
 
 test("an outage longer than deliveryTimeoutMs fails only the records whose own timeout has expired", () =>
-  producerFixture(async ({ cluster, kafka, sleep }) => {
+  withProducerFixture(async ({ cluster, kafka, sleep }) => {
     const [orders] = cluster.create("orders", [0]);
     const { clock } = kafka.cluster.world;
     const producer = kafka.producer({ deliveryTimeoutMs: 10_000 });
@@ -58,7 +58,7 @@ test("an outage longer than deliveryTimeoutMs fails only the records whose own t
   }));
 
 test("a broker that responds slowly still receives the records that were queued for it", () =>
-  producerFixture(async ({ cluster, kafka, sleep }) => {
+  withProducerFixture(async ({ cluster, kafka, sleep }) => {
     cluster.create("orders", [0]);
     const { clock } = kafka.cluster.world;
     const producer = kafka.producer({ deliveryTimeoutMs: 10_000 });
@@ -75,7 +75,7 @@ test("a broker that responds slowly still receives the records that were queued 
   }));
 
 test("throttled records are stored once and in order, also without idempotence", () =>
-  producerFixture(
+  withProducerFixture(
     async ({ cluster, kafka }) => {
       const [orders] = cluster.create("orders", [0]);
       cluster.pace = () => ({ throttleTimeMs: 3000 });
@@ -90,7 +90,7 @@ test("throttled records are stored once and in order, also without idempotence",
   ));
 
 test("with acks 0, a record counts against the buffer until its bytes are written to the socket", () =>
-  producerFixture(async ({ cluster, kafka, network, sleep }) => {
+  withProducerFixture(async ({ cluster, kafka, network, sleep }) => {
     const [orders] = cluster.create("orders", [0]);
     const producer = kafka.producer({ acks: 0, bufferBytes: 2_000_000 });
     await producer.send("orders", { value: "first" });
@@ -113,7 +113,7 @@ test("with acks 0, a record counts against the buffer until its bytes are writte
   }));
 
 test("a Produce request that waits for followers blocks neither other requests nor offset commits", () =>
-  producerFixture(async ({ cluster, kafka, timed }) => {
+  withProducerFixture(async ({ cluster, kafka, timed }) => {
     cluster.create("orders", [0]);
     cluster.brokers[0]
       ?.on(findCoordinatorRequest, findCoordinatorResponse, ({ coordinatorKeys }) => ({

@@ -11,18 +11,18 @@ const plain = {
 } as const;
 
 /** Splits the batch into parts of half its size. A single record that is larger gets a part of its own. */
-export function splitInHalves(batch: ProducerBatch): ProducerBatch[] {
+export function splitBatchInHalf(batch: ProducerBatch): ProducerBatch[] {
   const bytesMax = batch.writer.sizeInBytes / 2;
   return split(batch, ({ writer }, recordBytes) => writer.sizeInBytes + recordBytes > bytesMax);
 }
 
 /** Splits the batch so that each record at one of these places has a part of its own. */
-export function splitAroundRecords(batch: ProducerBatch, indexes: ReadonlySet<number>): ProducerBatch[] {
+export function splitBatchAroundRecords(batch: ProducerBatch, indexes: ReadonlySet<number>): ProducerBatch[] {
   return split(batch, (_part, _bytes, index) => indexes.has(index) || indexes.has(index - 1));
 }
 
 /** Splits the batch so that each unit has a part of its own. */
-export function splitInUnits(batch: ProducerBatch): ProducerBatch[] {
+export function splitBatchIntoAtomicUnits(batch: ProducerBatch): ProducerBatch[] {
   return split(batch, (_part, _bytes, index) => batch.unitStarts?.has(index) === true);
 }
 

@@ -14,7 +14,7 @@ export interface ProducerFixture {
   readonly timed: (work: Promise<unknown>) => Promise<number>;
 }
 
-export async function producerFixture(
+export async function withProducerFixture(
   play: (producerFixture: ProducerFixture) => Promise<void>,
   options: Partial<KafkaOptions> = {},
 ): Promise<void> {

@@ -14,14 +14,14 @@ import { endTxnRequest } from "@samsa/protocol/messages/end-txn-request";
 import { endTxnResponse } from "@samsa/protocol/messages/end-txn-response";
 import { txnOffsetCommitRequest } from "@samsa/protocol/messages/txn-offset-commit-request";
 import { txnOffsetCommitResponse } from "@samsa/protocol/messages/txn-offset-commit-response";
-import type { Cluster, Target } from "../../cluster/cluster.ts";
+import type { Cluster, RequestTarget } from "../../cluster/cluster.ts";
 import type { Deadline } from "../../cluster/deadline.ts";
-import type { Api, RequestBuilder } from "../../connections/api.ts";
+import type { ApiDefinition, RequestBuilder } from "../../connections/api.ts";
 import { KafkaError } from "../../kafka-error.ts";
-import type { Commit } from "../../offsets/group-identity.ts";
+import type { GroupOffsetCommit } from "../../offsets/group-identity.ts";
 import { commitError } from "../../offsets/retriable-errors.ts";
-import { byTopic, type TopicPartition } from "../../offsets/topic-partition.ts";
-import { epochMax, type ProducerIdentity } from "../producer-identity.ts";
+import { groupPartitionsByTopic, type TopicPartition } from "../../offsets/topic-partition.ts";
+import { type ProducerIdentity, producerEpochMax } from "../producer-identity.ts";
 
 const versionFeature = "transaction.version";
 /** The next versions are only for requests between brokers. */
@@ -38,7 +38,7 @@ const lastOldVersion = 4;
 const memberVersion = 3;
 const topicIdVersion = 6;
 
-export interface RetryOptions {
+export interface TransactionRetryOptions {
   readonly deadline: Deadline;
   /** Throws if the request must no longer be sent. */
   readonly check: () => void;
@@ -115,19 +115,22 @@ export class TransactionRequests {
    * raised the epoch once more after the abort, and the coordinator would refuse the epoch that is named here.
    */
   async #continueAfterTimeout(deadline: Deadline, refusal: unknown): Promise<void> {
-    if (this.#identity.producerEpoch + 1 >= epochMax) throw refusal;
+    if (this.#identity.producerEpoch + 1 >= producerEpochMax) throw refusal;
     await this.#identity.begin(deadline, 1).catch((error: unknown) => {
       throw KafkaError.is(error) && error.code === "UNSUPPORTED_VERSION" ? refusal : error;
     });
   }
 
-  async addPartitions(partitions: readonly TopicPartition[], { deadline, check }: RetryOptions): Promise<void> {
+  async addPartitions(
+    partitions: readonly TopicPartition[],
+    { deadline, check }: TransactionRetryOptions,
+  ): Promise<void> {
     const { transactionalId, producerId, producerEpoch } = this.#producer;
     const message = {
       v3AndBelowTransactionalId: transactionalId,
       v3AndBelowProducerId: producerId,
       v3AndBelowProducerEpoch: producerEpoch,
-      v3AndBelowTopics: byTopic(partitions, ({ partition }) => partition),
+      v3AndBelowTopics: groupPartitionsByTopic(partitions, ({ partition }) => partition),
     };
     const cluster = this.#cluster;
     await cluster.persist(
@@ -149,17 +152,17 @@ export class TransactionRequests {
     );
   }
 
-  async addGroup(groupId: string, trying: RetryOptions): Promise<void> {
+  async addGroup(groupId: string, trying: TransactionRetryOptions): Promise<void> {
     const what = "adding a group to the transaction";
     await this.#send(what, trying, addOffsetsApi, () => ({ ...this.#producer, groupId }));
   }
 
   /** `now` is called for each try. */
-  async commitOffsets(now: () => Commit, { deadline, check }: RetryOptions): Promise<void> {
+  async commitOffsets(now: () => GroupOffsetCommit, { deadline, check }: TransactionRetryOptions): Promise<void> {
     const api = { request: txnOffsetCommitRequest, response: txnOffsetCommitResponse, ...this.#versions };
     const apiWithIds = this.isAddedByBrokers ? { ...api, highestVersion: topicIdVersion } : api;
     const cluster = this.#cluster;
-    const target: Target = { group: now().group.groupId };
+    const target: RequestTarget = { group: now().group.groupId };
     await cluster.persist(
       "committing offsets in the transaction",
       deadline,
@@ -186,7 +189,7 @@ export class TransactionRequests {
     );
   }
 
-  get #target(): Target {
+  get #target(): RequestTarget {
     return { transactionalId: this.#transactionalId };
   }
 
@@ -199,9 +202,9 @@ export class TransactionRequests {
     return { highestVersion: this.isAddedByBrokers ? lastOldVersion + 1 : lastOldVersion };
   }
 
-  #offsetsMessage({ group, offsets }: Commit) {
+  #offsetsMessage({ group, offsets }: GroupOffsetCommit) {
     const { groupId, generation: generationIdOrMemberEpoch, memberId, instanceId: groupInstanceId } = group;
-    const topics = byTopic(offsets, ({ partition, offset, leaderEpoch, metadata }) => ({
+    const topics = groupPartitionsByTopic(offsets, ({ partition, offset, leaderEpoch, metadata }) => ({
       partitionIndex: partition,
       committedOffset: offset,
       committedLeaderEpoch: leaderEpoch ?? -1,
@@ -238,8 +241,8 @@ export class TransactionRequests {
   /** Retries the request until the coordinator accepts it. */
   #send<Request, Response extends { readonly errorCode: number }>(
     what: string,
-    { deadline, check = () => {} }: Partial<RetryOptions> & Pick<RetryOptions, "deadline">,
-    api: Api<Request, Response>,
+    { deadline, check = () => {} }: Partial<TransactionRetryOptions> & Pick<TransactionRetryOptions, "deadline">,
+    api: ApiDefinition<Request, Response>,
     messageOf: RequestBuilder<Request>,
   ): Promise<Response> {
     const cluster = this.#cluster;

@@ -1,8 +1,8 @@
 /** The transaction that `producer.transaction` passes to its function. */
 import {
-  type Commit,
-  type Committable,
+  type CommittableRecord,
   type GroupIdentity,
+  type GroupOffsetCommit,
   type OffsetToCommit,
   toRecordList,
 } from "../../offsets/group-identity.ts";
@@ -14,7 +14,7 @@ export interface TransactionControl {
   /** Throws if the transaction has ended. */
   check(): void;
   /** `now` is called for each try. */
-  commitOffsets(now: () => Commit): Promise<void>;
+  commitOffsets(now: () => GroupOffsetCommit): Promise<void>;
   /**
    * Runs work as a part of the transaction: the transaction waits for it, and is aborted if it fails, even if nobody
    * awaits it. Rejects if the transaction has already ended.
@@ -60,7 +60,7 @@ export class Transaction<Key, Value> {
    * Marks these records as processed: if the transaction commits, the consumer's group continues after them. For each
    * partition the last record counts.
    */
-  commit(records: Committable | readonly Committable[]): Promise<void> {
+  commit(records: CommittableRecord | readonly CommittableRecord[]): Promise<void> {
     return this.#control.during(async () => {
       const all = toRecordList("transaction.commit", records);
       for (const [reader, ofReader] of Map.groupBy(all, (record) => record.reader)) {
@@ -80,7 +80,7 @@ export class Transaction<Key, Value> {
    * `now` is called for each try, because the member's identity may change in the meantime.
    * @internal
    */
-  commitLatest(now: () => Commit): Promise<void> {
+  commitLatest(now: () => GroupOffsetCommit): Promise<void> {
     return this.#control.during(() => this.#control.commitOffsets(now));
   }
 }

@@ -9,15 +9,15 @@ import { releaseIfDeadlocked } from "../../callers/release-if-deadlocked.ts";
 import type { Cluster } from "../../cluster/cluster.ts";
 import { type CallOptions, Deadline } from "../../cluster/deadline.ts";
 import { KafkaError } from "../../kafka-error.ts";
-import type { Commit } from "../../offsets/group-identity.ts";
+import type { GroupOffsetCommit } from "../../offsets/group-identity.ts";
 import type { TopicPartition } from "../../offsets/topic-partition.ts";
 import type { ProducerIdentity } from "../producer-identity.ts";
 import type { ProducerSettings } from "../producer-options.ts";
 import type { TransactionControl } from "./transaction.ts";
 import { TransactionFinalizer } from "./transaction-finalizer.ts";
-import { type RetryOptions, TransactionRequests } from "./transaction-requests.ts";
+import { TransactionRequests, type TransactionRetryOptions } from "./transaction-requests.ts";
 
-export interface TransactionsOptions {
+export interface TransactionRunnerOptions {
   readonly cluster: Cluster;
   readonly settings: ProducerSettings;
   readonly identity: ProducerIdentity;
@@ -50,8 +50,8 @@ interface Open {
   isCommitted: boolean;
 }
 
-export class Transactions {
-  readonly #options: TransactionsOptions;
+export class TransactionRunner {
+  readonly #options: TransactionRunnerOptions;
   readonly #requests: TransactionRequests;
   readonly #ends: TransactionFinalizer;
   /** Identifies the transaction whose function the running code belongs to. */
@@ -60,7 +60,7 @@ export class Transactions {
   #last: Promise<unknown> = Promise.resolve();
   #isClosed = false;
 
-  constructor(options: TransactionsOptions) {
+  constructor(options: TransactionRunnerOptions) {
     this.#options = options;
     const { cluster, identity, settings } = options;
     this.#requests = new TransactionRequests(cluster, identity, settings.transactionalId ?? "");
@@ -253,14 +253,14 @@ export class Transactions {
   }
 
   /** After a failure of the transaction no request is retried, because it could arrive after the end. */
-  #tryingFor(open: Open): RetryOptions {
+  #tryingFor(open: Open): TransactionRetryOptions {
     const check = (): void => {
       if (open.failure !== undefined) throw open.failure.error;
     };
     return { deadline: this.#deadline(open.call), check };
   }
 
-  async #commitOffsets(open: Open, now: () => Commit): Promise<void> {
+  async #commitOffsets(open: Open, now: () => GroupOffsetCommit): Promise<void> {
     const { group, offsets } = now();
     if (offsets.length === 0) return;
     const { groupId } = group;

@@ -1,13 +1,13 @@
 /** Formats the results of DESCRIBE and EXPLAIN: a stream, table or query, with its columns and details. */
 import type { DescribedQuery, FieldInfo, QueryInfo, SchemaInfo, SourceDescription } from "@samsa/sql/entities";
-import { tableOf } from "./table.ts";
+import { formatResultTable } from "./table.ts";
 import { drawTopology } from "./topology.ts";
 
 /** The width of the labels, with the gap after them. */
 const factWidth = "Timestamp".length + 2;
 const listIndent = 2;
 
-export function describeSource(source: SourceDescription, room: number): string {
+export function formatSourceDescription(source: SourceDescription, room: number): string {
   const { name, type, topic, keyFormat, valueFormat, windowType, fields } = source;
   const facts = source.extended
     ? [
@@ -31,7 +31,7 @@ export function describeSource(source: SourceDescription, room: number): string 
   ].join("");
 }
 
-export function describeQuery(query: DescribedQuery, room: number): string {
+export function formatQueryDescription(query: DescribedQuery, room: number): string {
   const { id, statementText, sources, sinks, state, fields, topology, executionPlan } = query;
   const errors = (query.queryErrors ?? []).map(({ errorMessage }) => errorMessage);
   const tasks = query.tasksMetadata ?? [];
@@ -56,22 +56,22 @@ export function describeQuery(query: DescribedQuery, room: number): string {
 }
 
 /** Formats a type, such as `STRUCT<CITY VARCHAR, TAGS ARRAY<VARCHAR>>`. */
-export function typeText({ type, fields, memberSchema, parameters }: SchemaInfo): string {
+export function formatSqlType({ type, fields, memberSchema, parameters }: SchemaInfo): string {
   if (type === "DECIMAL" && parameters !== undefined) return `DECIMAL(${parameters.precision}, ${parameters.scale})`;
   if (fields !== null && fields !== undefined)
-    return `${type}<${fields.map(({ name, schema }) => `${name} ${typeText(schema)}`).join(", ")}>`;
+    return `${type}<${fields.map(({ name, schema }) => `${name} ${formatSqlType(schema)}`).join(", ")}>`;
   if (memberSchema === null || memberSchema === undefined) return type === "STRING" ? "VARCHAR" : type;
   // Maps in JSON always have string keys.
-  return `${type}<${type === "MAP" ? "VARCHAR, " : ""}${typeText(memberSchema)}>`;
+  return `${type}<${type === "MAP" ? "VARCHAR, " : ""}${formatSqlType(memberSchema)}>`;
 }
 
 function columnsTable(fields: readonly FieldInfo[], room: number, keyName: string): string {
   const rows = fields.map(({ name, schema, type }) => [
     name,
     type === "KEY" ? keyName : (type ?? ""),
-    typeText(schema),
+    formatSqlType(schema),
   ]);
-  return tableOf(["COLUMN", "", "TYPE"], rows, room);
+  return formatResultTable(["COLUMN", "", "TYPE"], rows, room);
 }
 
 /** Omits facts without a value. */

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Entity, FieldInfo, QueryInfo, SourceDescription } from "@samsa/sql/entities";
-import { entityText } from "./entity.ts";
+import { formatKsqlEntity } from "./entity.ts";
 
 const base = { statementText: "", warnings: [] };
 const plain = (type: string) => ({ type, fields: null, memberSchema: null });
@@ -42,7 +42,7 @@ const source: SourceDescription = {
   statement: "CREATE TABLE T …;",
 };
 
-const linesOf = (entity: Entity) => entityText(entity, 80).split("\n");
+const linesOf = (entity: Entity) => formatKsqlEntity(entity, 80).split("\n");
 
 test("DESCRIBE shows columns with their types, and EXTENDED adds the topic, queries and statistics", () => {
   const short = linesOf({ ...base, "@type": "sourceDescription", sourceDescription: source });
@@ -114,5 +114,5 @@ test("an empty list prints a message, and a failed statement prints an error", (
   assert.deepEqual(linesOf({ ...base, "@type": "queries", queries: [] }), ["No running queries.", ""]);
   const commandStatus = { status: "ERROR", message: "The topic is gone.", queryId: null } as const;
   const failed: Entity = { ...base, "@type": "currentStatus", commandId: "", commandStatus, commandSequenceNumber: 1 };
-  assert.throws(() => entityText(failed, 80), { message: "The topic is gone." });
+  assert.throws(() => formatKsqlEntity(failed, 80), { message: "The topic is gone." });
 });

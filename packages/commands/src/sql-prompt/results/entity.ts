@@ -1,12 +1,12 @@
 /** Formats the results of statements other than queries for users. */
 import type { ConnectorDescription, Entity, FunctionDescription } from "@samsa/sql/entities";
 import { StartError } from "../../calling/start-error.ts";
-import { describeQuery, describeSource } from "./description.ts";
-import { formatEntityList } from "./lists.ts";
-import { tableOf } from "./table.ts";
+import { formatQueryDescription, formatSourceDescription } from "./description.ts";
+import { formatKsqlEntityList } from "./lists.ts";
+import { formatResultTable } from "./table.ts";
 
 /** Throws `StartError` if the result is a failure. `room`: the width of a line. */
-export function entityText(entity: Entity, room: number): string {
+export function formatKsqlEntity(entity: Entity, room: number): string {
   switch (entity["@type"]) {
     case "currentStatus": {
       const { status, message } = entity.commandStatus;
@@ -16,12 +16,15 @@ export function entityText(entity: Entity, room: number): string {
     case "sourceDescription":
     case "source_descriptions": {
       const { sourceDescription: one, sourceDescriptions: several = one === undefined ? [] : [one] } = entity;
-      return several.map((source) => describeSource(source, room)).join("\n") || "None.\n";
+      return several.map((source) => formatSourceDescription(source, room)).join("\n") || "None.\n";
     }
     case "queryDescription":
-      return describeQuery(entity.queryDescription, room);
+      return formatQueryDescription(entity.queryDescription, room);
     case "query_descriptions":
-      return entity.queryDescriptions.map((query) => describeQuery(query, room)).join("\n") || "No running queries.\n";
+      return (
+        entity.queryDescriptions.map((query) => formatQueryDescription(query, room)).join("\n") ||
+        "No running queries.\n"
+      );
     case "describe_function":
       return describeFunction(entity);
     case "assert_topic":
@@ -38,10 +41,10 @@ export function entityText(entity: Entity, room: number): string {
     case "warning_entity":
       return `${entity.message}\n`;
     default: {
-      const list = formatEntityList(entity);
+      const list = formatKsqlEntityList(entity);
       // ksqlDB's own server has additional result types.
       if (list === undefined) return `${JSON.stringify(entity, undefined, 2)}\n`;
-      return list.rows.length === 0 ? `${list.none}\n` : tableOf(list.titles, list.rows, room);
+      return list.rows.length === 0 ? `${list.none}\n` : formatResultTable(list.titles, list.rows, room);
     }
   }
 }
@@ -61,15 +64,15 @@ function describeConnector({ status, connectorClass, sources, topics }: Connecto
     ["connector", connector.state, connector.trace ?? ""],
     ...tasks.map(({ id, state, trace }) => [`task ${id}`, state, trace ?? ""]),
   ];
-  const described = sources.map((source) => `\n${describeSource(source, room)}`).join("");
+  const described = sources.map((source) => `\n${formatSourceDescription(source, room)}`).join("");
   const written = topics.length === 0 ? "" : `topics: ${topics.join(", ")}\n`;
-  return `${name} (${type}, ${connectorClass})\n${written}\n${tableOf(["", "STATE", "REASON"], rows, room)}${described}`;
+  return `${name} (${type}, ${connectorClass})\n${written}\n${formatResultTable(["", "STATE", "REASON"], rows, room)}${described}`;
 }
 
 /** Servers of other versions may omit fields: then the result is shown as JSON. */
-export function textOfResult(entity: unknown, room: number): string {
+export function formatKsqlEntityOrJson(entity: unknown, room: number): string {
   try {
-    return entityText(entity as Entity, room);
+    return formatKsqlEntity(entity as Entity, room);
   } catch (error) {
     if (Error.isError(error) && error.name !== "TypeError") throw error;
     return `${JSON.stringify(entity, undefined, 2)}\n`;

@@ -1,6 +1,6 @@
 /** Converts the results of SHOW to tables. */
 import type { Entity } from "@samsa/sql/entities";
-import { typeText } from "./description.ts";
+import { formatSqlType } from "./description.ts";
 
 interface List {
   readonly titles: readonly string[];
@@ -10,7 +10,7 @@ interface List {
 }
 
 /** Returns undefined if the result is not a list. */
-export function formatEntityList(entity: Entity): List | undefined {
+export function formatKsqlEntityList(entity: Entity): List | undefined {
   switch (entity["@type"]) {
     case "streams":
     case "tables":
@@ -55,7 +55,7 @@ export function formatEntityList(entity: Entity): List | undefined {
     case "type_list":
       return {
         titles: ["NAME", "TYPE"],
-        rows: Object.entries(entity.types).map(([name, schema]) => [name, typeText(schema)]),
+        rows: Object.entries(entity.types).map(([name, schema]) => [name, formatSqlType(schema)]),
         none: "No user-defined types.",
       };
     case "properties":

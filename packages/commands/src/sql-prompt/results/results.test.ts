@@ -1,12 +1,12 @@
 /** Tables fit into any terminal, and topologies show the paths of a query's rows. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { tableOf } from "./table.ts";
-import { truncateToWidth, widthOf } from "./text-width.ts";
+import { formatResultTable } from "./table.ts";
+import { displayWidth, truncateToWidth } from "./text-width.ts";
 import { drawTopology } from "./topology.ts";
 
 test("East Asian characters and emoji are two columns wide, and combining accents have no width", () => {
-  assert.deepEqual(["Oslo", "東京", "Sa\u0303o", "🚲", "한국"].map(widthOf), [4, 4, 3, 2, 4]);
+  assert.deepEqual(["Oslo", "東京", "Sa\u0303o", "🚲", "한국"].map(displayWidth), [4, 4, 3, 2, 4]);
   assert.deepEqual(
     [truncateToWidth("東京都", 5), truncateToWidth("東京都", 6), truncateToWidth("abcdef", 4)],
     ["東京…", "東京都", "abc…"],
@@ -19,9 +19,10 @@ test("a result table fits the terminal width by truncating the widest columns fi
     ["20", "short", "\u001b[2J\n"],
   ];
   for (const room of [30, 31, 40, 55, 100])
-    for (const line of tableOf(["N", "TEXT", "CITY"], rows, room).split("\n")) assert(widthOf(line) <= room, line);
+    for (const line of formatResultTable(["N", "TEXT", "CITY"], rows, room).split("\n"))
+      assert(displayWidth(line) <= room, line);
   assert.equal(
-    tableOf(["N", "TEXT", "CITY"], rows, 30),
+    formatResultTable(["N", "TEXT", "CITY"], rows, 30),
     " N  TEXT          CITY\n 1  a long text…  東京都東京…\n20  short         \\u001b[2J\\n\n",
   );
 });
@@ -29,7 +30,10 @@ test("a result table fits the terminal width by truncating the widest columns fi
 test("rows are printed as lists if the terminal is too narrow for a table", () => {
   const titles = ["FIRST", "SECOND", "THIRD"];
   const rows = [["one and more", "two and more", "three and more"]];
-  assert.equal(tableOf(titles, rows, 20), "FIRST   one and more\nSECOND  two and more\nTHIRD   three and m…\n\n");
+  assert.equal(
+    formatResultTable(titles, rows, 20),
+    "FIRST   one and more\nSECOND  two and more\nTHIRD   three and m…\n\n",
+  );
 });
 
 test("drawTopology starts a new line at each source topic, merge and branch", () => {

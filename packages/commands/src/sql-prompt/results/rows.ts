@@ -2,10 +2,10 @@
 import { parseStatements } from "@samsa/sql/statements";
 import { printUnquoted } from "@samsa/values";
 import { StartError } from "../../calling/start-error.ts";
-import { linesWithoutControls } from "../../terminal/readable.ts";
-import type { Screen } from "../screen.ts";
-import { fieldOf } from "../sql-service.ts";
-import { type Column, columnGap, columnWidthMin, TableLayout, tableLayoutOf } from "./table.ts";
+import { escapeControlsKeepingLines } from "../../terminal/readable.ts";
+import type { PromptScreen } from "../screen.ts";
+import { getJsonField } from "../sql-service.ts";
+import { columnGap, columnWidthMin, layOutTable, type TableColumn, TableLayout } from "./table.ts";
 
 /** The maximum width of each type's values. Strings and nested types share the remaining width. */
 const widthsOfTypes: ReadonlyMap<string, number> = new Map([
@@ -23,7 +23,7 @@ const unboundedWidth = 20;
 /** For a query that ends, this many rows are buffered to determine the widths of the columns. */
 const measuredRows = 1000;
 
-interface ResultColumn extends Column {
+interface ResultColumn extends TableColumn {
   /** Undefined for a share of the remaining width. */
   readonly width: number | undefined;
 }
@@ -34,21 +34,21 @@ interface ResultRow {
 }
 
 /** `isPush`: each row is shown at once, because the next one may take long. Returns the number of rows. */
-export async function showRows(
-  screen: Screen,
+export async function showQueryRows(
+  screen: PromptScreen,
   batches: AsyncIterable<readonly unknown[]>,
   isPush: boolean,
 ): Promise<number> {
   const rows = new RowsAsText(screen, isPush);
   const warnings: string[] = [];
   const showWarnings = (): void => {
-    for (const warning of warnings.splice(0)) screen.writeMessage(`Warning: ${linesWithoutControls(warning)}`);
+    for (const warning of warnings.splice(0)) screen.writeMessage(`Warning: ${escapeControlsKeepingLines(warning)}`);
   };
   let text = "";
   try {
     for await (const messages of batches) {
       for (const message of messages) {
-        const warning = fieldOf(message, "warning");
+        const warning = getJsonField(message, "warning");
         if (typeof warning === "string") warnings.push(warning);
         else text += rows.next(message);
       }
@@ -66,26 +66,26 @@ export async function showRows(
 
 class RowsAsText {
   count = 0;
-  readonly #screen: Screen;
+  readonly #screen: PromptScreen;
   readonly #isPush: boolean;
   #columns: readonly ResultColumn[] = [];
   #layout: TableLayout | undefined;
   #waiting: ResultRow[] = [];
 
-  constructor(screen: Screen, isPush: boolean) {
+  constructor(screen: PromptScreen, isPush: boolean) {
     this.#screen = screen;
     this.#isPush = isPush;
   }
 
   /** Returns the text for the next message of the server. Throws `StartError` if the message is an error. */
   next(message: unknown): string {
-    refuseError(message);
-    const schema = fieldOf(fieldOf(message, "header"), "schema");
+    throwIfErrorMessage(message);
+    const schema = getJsonField(getJsonField(message, "header"), "schema");
     if (typeof schema === "string") {
-      this.#columns = columnsOf(schema);
+      this.#columns = parseResultColumns(schema);
       return this.#isPush && !this.#screen.isJson ? this.#begin() : "";
     }
-    const row = rowIn(message);
+    const row = parseRowMessage(message);
     if (row === undefined) return "";
     this.count++;
     if (this.#screen.isJson) return jsonOf(this.#columns, row);
@@ -100,26 +100,27 @@ class RowsAsText {
   #begin(): string {
     const rows = this.#waiting.map(cellsOf);
     const { width } = this.#screen;
-    const layout = this.#isPush ? layoutByTypes(this.#columns, width) : tableLayoutOf(this.#columns, rows, width);
+    const layout = this.#isPush ? layoutByTypes(this.#columns, width) : layOutTable(this.#columns, rows, width);
     this.#layout = layout;
     this.#waiting = [];
     return layout.head() + rows.map((cells) => layout.row(cells)).join("");
   }
 }
 
-export function refuseError(message: unknown): void {
-  const error = fieldOf(message, "errorMessage") ?? (fieldOf(message, "error_code") === undefined ? null : message);
-  if (error !== null) throw new StartError(printUnquoted(fieldOf(error, "message") ?? error));
+export function throwIfErrorMessage(message: unknown): void {
+  const error =
+    getJsonField(message, "errorMessage") ?? (getJsonField(message, "error_code") === undefined ? null : message);
+  if (error !== null) throw new StartError(printUnquoted(getJsonField(error, "message") ?? error));
 }
 
-export function rowIn(message: unknown): ResultRow | undefined {
-  const row = fieldOf(message, "row");
-  const values = fieldOf(row, "columns");
-  return Array.isArray(values) ? { values, isDeletion: fieldOf(row, "tombstone") === true } : undefined;
+export function parseRowMessage(message: unknown): ResultRow | undefined {
+  const row = getJsonField(message, "row");
+  const values = getJsonField(row, "columns");
+  return Array.isArray(values) ? { values, isDeletion: getJsonField(row, "tombstone") === true } : undefined;
 }
 
 /** `schema` has the syntax of CREATE STREAM, so the parser of SQL is used. */
-export function columnsOf(schema: string): readonly ResultColumn[] {
+export function parseResultColumns(schema: string): readonly ResultColumn[] {
   const [source] = parseStatements(`CREATE STREAM result (${schema})`);
   if (source?.type !== "create source") throw new TypeError("CREATE STREAM creates a source");
   return source.columns.map(({ name, dataType }) => ({

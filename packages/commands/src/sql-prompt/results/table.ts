@@ -1,8 +1,8 @@
 /** Formats tables that fit into a terminal. If there are too many columns, each row is shown as a list. */
-import { withoutControls } from "../../terminal/readable.ts";
-import { truncateToWidth, widthOf } from "./text-width.ts";
+import { escapeControlCharacters } from "../../terminal/readable.ts";
+import { displayWidth, truncateToWidth } from "./text-width.ts";
 
-export interface Column {
+export interface TableColumn {
   readonly title: string;
   /** Numbers are aligned right. */
   readonly isNumeric?: boolean;
@@ -13,16 +13,16 @@ export const columnGap = "  ";
 export const columnWidthMin = 8;
 
 export class TableLayout {
-  readonly #columns: readonly Column[];
+  readonly #columns: readonly TableColumn[];
   readonly #room: number;
   /** Undefined if rows are shown as lists. */
   readonly #widths: readonly number[] | undefined;
 
   /** `preferred`: the width of each column's cells, or its maximum. `room`: the width of a line. */
-  constructor(columns: readonly Column[], preferred: readonly number[], room: number) {
-    this.#columns = columns.map((column) => ({ ...column, title: withoutControls(column.title) }));
+  constructor(columns: readonly TableColumn[], preferred: readonly number[], room: number) {
+    this.#columns = columns.map((column) => ({ ...column, title: escapeControlCharacters(column.title) }));
     this.#room = room;
-    const wholeWidths = this.#columns.map(({ title }, index) => Math.max(widthOf(title), preferred[index] ?? 0));
+    const wholeWidths = this.#columns.map(({ title }, index) => Math.max(displayWidth(title), preferred[index] ?? 0));
     this.#widths = fit(wholeWidths, room - columnGap.length * (columns.length - 1));
   }
 
@@ -32,7 +32,7 @@ export class TableLayout {
   }
 
   row(cells: readonly string[]): string {
-    const shown = cells.map(withoutControls);
+    const shown = cells.map(escapeControlCharacters);
     return this.#widths === undefined ? this.#list(shown) : this.#line(shown);
   }
 
@@ -40,17 +40,17 @@ export class TableLayout {
     const line = cells.map((cell, index) => {
       const width = this.#widths?.[index] ?? 0;
       const shown = this.#room === Number.POSITIVE_INFINITY ? cell : truncateToWidth(cell, width);
-      const blanks = " ".repeat(Math.max(0, width - widthOf(shown)));
+      const blanks = " ".repeat(Math.max(0, width - displayWidth(shown)));
       return this.#columns[index]?.isNumeric === true ? blanks + shown : shown + blanks;
     });
     return `${line.join(columnGap).trimEnd()}\n`;
   }
 
   #list(cells: readonly string[]): string {
-    const titleWidth = Math.min(Math.max(...this.#columns.map(({ title }) => widthOf(title))), this.#room >> 1);
+    const titleWidth = Math.min(Math.max(...this.#columns.map(({ title }) => displayWidth(title))), this.#room >> 1);
     const lines = this.#columns.map(({ title }, index) => {
       const shown = truncateToWidth(title, titleWidth);
-      const blanks = " ".repeat(titleWidth - widthOf(shown));
+      const blanks = " ".repeat(titleWidth - displayWidth(shown));
       return `${shown}${blanks}${columnGap}${truncateToWidth(cells[index] ?? "", this.#room - titleWidth - columnGap.length)}`.trimEnd();
     });
     return `${lines.join("\n")}\n\n`;
@@ -73,24 +73,28 @@ function fit(preferred: readonly number[], room: number): readonly number[] | un
 const numberPattern = /^-?\d+(\.\d+)?$/;
 
 /** For a known set of rows: each column is as wide as its widest cell. */
-export function tableLayoutOf(
-  columns: readonly Column[],
+export function layOutTable(
+  columns: readonly TableColumn[],
   rows: readonly (readonly string[])[],
   room: number,
 ): TableLayout {
   const widths = columns.map((_, index) => {
-    const cells = rows.map((row) => widthOf(withoutControls(row[index] ?? "")));
+    const cells = rows.map((row) => displayWidth(escapeControlCharacters(row[index] ?? "")));
     return cells.reduce((widest, each) => Math.max(widest, each), 0);
   });
   return new TableLayout(columns, widths, room);
 }
 
 /** Formats a complete table. */
-export function tableOf(titles: readonly string[], rows: readonly (readonly string[])[], room: number): string {
+export function formatResultTable(
+  titles: readonly string[],
+  rows: readonly (readonly string[])[],
+  room: number,
+): string {
   const columns = titles.map((title, index) => ({
     title,
     isNumeric: rows.every((cells) => numberPattern.test(cells[index] ?? "")),
   }));
-  const layout = tableLayoutOf(columns, rows, room);
+  const layout = layOutTable(columns, rows, room);
   return layout.head() + rows.map((cells) => layout.row(cells)).join("");
 }

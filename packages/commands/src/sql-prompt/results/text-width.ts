@@ -13,7 +13,7 @@ const zeroWidth = /^[\p{M}\p{Cf}]+$/u;
 /** A longer text exceeds any line, so its exact width does not matter. */
 const measuredLengthMax = 2000;
 
-export function widthOf(text: string): number {
+export function displayWidth(text: string): number {
   if (text.length > measuredLengthMax || printableAscii.test(text)) return text.length;
   let width = 0;
   for (const { segment } of segmenter.segment(text)) width += widthOfOne(segment);

@@ -4,7 +4,7 @@
  * A request may be repeated after a failure. Its idempotency key is the record's place in Kafka, by which the service can
  * recognize it.
  */
-import type { HttpRequest, HttpStream } from "@samsa/env";
+import type { HttpRequest, HttpStreamResponse } from "@samsa/env";
 import { messageWithCauses } from "../../connect-error.ts";
 import { RecordRefused, type SinkContext, type SinkRecord, sink } from "../../connector/index.ts";
 import { type HttpEndpoint, httpEndpointOf, httpUrlError, requestTimeoutMs } from "./http-endpoint.ts";
@@ -193,7 +193,7 @@ function traceHeadersOf([record, ...others]: readonly SinkRecord[]): [name: stri
 }
 
 /** Reads a short response to its end, so that its connection can be used again. */
-async function startOf({ body }: HttpStream): Promise<string> {
+async function startOf({ body }: HttpStreamResponse): Promise<string> {
   const chunks: Uint8Array[] = [];
   let size = 0;
   for await (const chunk of body) {
@@ -210,7 +210,7 @@ function quoted(text: string): string {
 }
 
 /** The header has seconds or a date. A date is compared with the service's own clock, if the response has it. */
-function retryAfterMsIn(headers: HttpStream["headers"], nowMs: number): number | undefined {
+function retryAfterMsIn(headers: HttpStreamResponse["headers"], nowMs: number): number | undefined {
   const text = headers["retry-after"] ?? "";
   if (/^\d+$/.test(text)) return Number(text) * 1000;
   // biome-ignore lint/style/noRestrictedGlobals: parsing does not read the clock

@@ -4,7 +4,7 @@
  * Invariant: the records of different topics never get the same key, also if a transform gives these the same name, or
  * if a topic is deleted and created again.
  */
-import { contentOf, type ObjectStore, ObjectStoreError } from "@samsa/env";
+import { type ObjectStore, ObjectStoreError, objectContentFromBytes } from "@samsa/env";
 import type { ConnectorContext } from "../../connector/index.ts";
 import type { settingDefinitions } from "./settings.ts";
 
@@ -55,7 +55,7 @@ export class ObjectNames {
     // An empty object with the id in its key needs no permission to read objects.
     const marker = this.#join(["_topic-ids", topic, "id="]);
     for await (const { key } of store.list(marker)) return key.slice(marker.length);
-    await store.put(marker + topicId, contentOf(Buffer.alloc(0))).catch((error: unknown) => {
+    await store.put(marker + topicId, objectContentFromBytes(Buffer.alloc(0))).catch((error: unknown) => {
       if (!(error instanceof ObjectStoreError) || error.problem !== "refused") throw error;
       this.#context.logger.warn(`If ${topic} is created again, its objects will be replaced: ${error.message}`);
     });

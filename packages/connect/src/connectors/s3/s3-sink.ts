@@ -4,7 +4,7 @@
  * Invariants: an object is named by its first offset, so a repeated write replaces it; the offset behind an object is
  * committed when the object is complete, and before the partition's next one is written. So every record is there once.
  */
-import { contentOf, hasParentSegment, type ObjectStore } from "@samsa/env";
+import { hasParentSegment, type ObjectStore, objectContentFromBytes } from "@samsa/env";
 import { messageWithCauses } from "../../connect-error.ts";
 import {
   type PartitionOffset,
@@ -179,6 +179,6 @@ class S3Objects {
 
   async #put(object: OpenObject): Promise<void> {
     const key = (await this.#names.keyOf(object)) + this.#format.suffix;
-    await this.#store.put(key, contentOf(this.#format.contentOf(object.rows)));
+    await this.#store.put(key, objectContentFromBytes(this.#format.contentOf(object.rows)));
   }
 }

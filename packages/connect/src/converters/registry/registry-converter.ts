@@ -1,6 +1,6 @@
 /** Keys and values whose schemas are in a schema registry, under the names that Confluent's converters use. */
 import type { RecordOrigin, ValueType } from "@samsa/client";
-import { loggerOf } from "@samsa/client/internals";
+import { loggerFromOptions } from "@samsa/client/internals";
 import { registrySettings as optionsOf, RegistryApi, type RegistryOptions } from "@samsa/registry/api";
 import { type AnnotatedType, typeOfSchema } from "@samsa/registry/types";
 import { decodeIndexes, lastReplacedText, readSchemaPrefix, registryValue, SchemaStore } from "@samsa/registry/values";
@@ -25,7 +25,7 @@ export class RegistryConverter implements Converter {
   readonly #readers = new Map<string, Reader>();
 
   constructor(options: Omit<SchemaWritersOptions, "isKey" | "schemas" | "warn">, { isKey, world }: ConverterContext) {
-    const logger = loggerOf({ logger: world.logger });
+    const logger = loggerFromOptions({ logger: world.logger });
     const registry: RegistryOptions = { ...options.registry, world, logger };
     this.structs = { hasSchema: true, decimals: options.format.decimals };
     this.#part = isKey ? "key" : "value";

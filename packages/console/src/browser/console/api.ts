@@ -3,16 +3,16 @@
  * does not compile. No server code is bundled into the page.
  */
 import type { Static } from "typebox";
-import type { Failure } from "../../server/failure.ts";
-import type { Feeds } from "../../server/live/index.ts";
-import type { Operations } from "../../server/operations/index.ts";
+import type { ErrorDto } from "../../server/failure.ts";
+import type { LiveFeeds } from "../../server/live/index.ts";
+import type { ApiOperations } from "../../server/operations/index.ts";
 import type { CurrentUser, SignInResponse } from "../../server/sign-in/sign-in-routes.ts";
-import { root } from "./root.ts";
+import { basePath } from "./root.ts";
 
-export type ApiInput<Name extends keyof Operations> = Static<Operations[Name]["input"]>;
-export type ApiResult<Name extends keyof Operations> = Awaited<ReturnType<Operations[Name]["handle"]>>;
-export type FeedInput<Name extends keyof Feeds> = Static<Feeds[Name]["input"]>;
-export type FeedState<Name extends keyof Feeds> = Parameters<Parameters<Feeds[Name]["run"]>[2]>[0];
+export type ApiInput<Name extends keyof ApiOperations> = Static<ApiOperations[Name]["input"]>;
+export type ApiResult<Name extends keyof ApiOperations> = Awaited<ReturnType<ApiOperations[Name]["handle"]>>;
+export type FeedInput<Name extends keyof LiveFeeds> = Static<LiveFeeds[Name]["input"]>;
+export type FeedState<Name extends keyof LiveFeeds> = Parameters<Parameters<LiveFeeds[Name]["run"]>[2]>[0];
 
 /** An error of the server or the cluster; `code` is Kafka's name for it, if there is one. */
 export class RefusedError extends Error {
@@ -20,14 +20,14 @@ export class RefusedError extends Error {
   /** The `samsa` command that solves the problem, if there is one. */
   readonly cure: readonly string[] | undefined;
 
-  constructor({ code, message, cure: hint }: Failure) {
+  constructor({ code, message, cure: hint }: ErrorDto) {
     super(message);
     this.code = code;
     this.cure = hint;
   }
 }
 
-export function callApi<Name extends keyof Operations>(
+export function callApi<Name extends keyof ApiOperations>(
   name: Name,
   input: ApiInput<Name>,
   signal?: AbortSignal,
@@ -50,7 +50,7 @@ export async function signOut(): Promise<void> {
 }
 
 async function post<Result>(name: string, input: object, signal?: AbortSignal): Promise<Result> {
-  const response = await fetch(`${root}/api/${name}`, {
+  const response = await fetch(`${basePath}/api/${name}`, {
     method: "POST",
     headers: { "content-type": "application/json" },
     body: JSON.stringify(input),
@@ -62,7 +62,7 @@ async function post<Result>(name: string, input: object, signal?: AbortSignal): 
       message: "The console's server does not respond. Is it still running?",
     });
   });
-  const result = (await response.json()) as { result: Result; error?: Failure & { message?: string } };
+  const result = (await response.json()) as { result: Result; error?: ErrorDto & { message?: string } };
   if (!response.ok) throw new RefusedError(result.error ?? { code: "REFUSED", message: response.statusText });
   return result.result;
 }

@@ -1,7 +1,7 @@
 /** The frame around every view: the navigation, the name of the cluster, and the view for the current path. */
 import { Suspense } from "react";
 import { Link, Redirect, Route, Switch, useLocation } from "wouter";
-import type { Clusters } from "../../server/context.ts";
+import type { ClusterList } from "../../server/context.ts";
 import "./app.css";
 import "./parts/parts.css";
 import { BrokerPage } from "./pages/cluster/broker-page.tsx";
@@ -10,15 +10,15 @@ import { ConnectorPage } from "./pages/connectors/connector-page.tsx";
 import { ConnectorsPage } from "./pages/connectors/connectors-page.tsx";
 import { GroupPage } from "./pages/groups/group-page.tsx";
 import { GroupsPage } from "./pages/groups/groups-page.tsx";
-import { ResetPage } from "./pages/groups/reset-page.tsx";
+import { ResetOffsetsPage } from "./pages/groups/reset-page.tsx";
 import { OverviewPage } from "./pages/overview/overview-page.tsx";
 import { TopicPage } from "./pages/topic/topic-page.tsx";
 import { TopicSettingsPage } from "./pages/topics/topic-settings-page.tsx";
 import { TopicsPage } from "./pages/topics/topics-page.tsx";
-import { ClusterChoice } from "./parts/cluster-choice.tsx";
-import { useConsole } from "./parts/cluster-command.tsx";
+import { ClusterSelector } from "./parts/cluster-choice.tsx";
+import { useConsoleInfo } from "./parts/cluster-command.tsx";
 import { lazyPage } from "./parts/lazy-page.tsx";
-import { root } from "./root.ts";
+import { basePath } from "./root.ts";
 import { CurrentUserName } from "./sign-in/current-user-name.tsx";
 
 // The first page does not load these, nor their editor and their libraries.
@@ -58,12 +58,12 @@ const isAt = (location: string, path: string): boolean =>
 interface AppProps {
   readonly userName: string | null;
   /** Null if the page shows one cluster. */
-  readonly clusters: Clusters | null;
+  readonly clusters: ClusterList | null;
 }
 
 export function App({ userName, clusters }: AppProps) {
   const [location] = useLocation();
-  const { data: shown } = useConsole();
+  const { data: shown } = useConsoleInfo();
   return (
     <>
       <a className="skip" href="#view">
@@ -73,14 +73,14 @@ export function App({ userName, clusters }: AppProps) {
         <Link href="/" className="brand">
           Samsa
         </Link>
-        {clusters !== null && <ClusterChoice clusters={clusters} />}
+        {clusters !== null && <ClusterSelector clusters={clusters} />}
         <nav aria-label="Console">
           {places.map(({ path, name }) => (
             <Link key={path} href={path} aria-current={isAt(location, path) ? "page" : undefined}>
               {name}
             </Link>
           ))}
-          <a href={`${root}/introduction`}>Introduction</a>
+          <a href={`${basePath}/introduction`}>Introduction</a>
         </nav>
         <p className="cluster quiet">
           {shown?.bootstrapServers}
@@ -112,7 +112,7 @@ export function App({ userName, clusters }: AppProps) {
             <Route path="/tables/:topic" component={TablePage} />
             <Route path="/groups" component={GroupsPage} />
             <Route path="/groups/:name" component={GroupPage} />
-            <Route path="/groups/:name/reset" component={ResetPage} />
+            <Route path="/groups/:name/reset" component={ResetOffsetsPage} />
             <Route path="/users" component={AccessPage} />
             <Route path="/topics" component={TopicsPage} />
             <Route path="/topics/:topic/settings">

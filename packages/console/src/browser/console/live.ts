@@ -1,9 +1,9 @@
 /** The page's WebSocket for live updates, and the hook that subscribes a view to a feed. */
 import { useEffect, useState } from "react";
-import type { Failure } from "../../server/failure.ts";
-import type { Feeds } from "../../server/live/index.ts";
+import type { ErrorDto } from "../../server/failure.ts";
+import type { LiveFeeds } from "../../server/live/index.ts";
 import { type FeedInput, type FeedState, fetchCurrentUser, RefusedError } from "./api.ts";
-import { root } from "./root.ts";
+import { basePath } from "./root.ts";
 
 interface Follower {
   readonly feed: string;
@@ -59,7 +59,7 @@ class LiveConnection {
   }
 
   #connect(): void {
-    const socket = new WebSocket(`${location.protocol === "https:" ? "wss" : "ws"}://${location.host}${root}/live`);
+    const socket = new WebSocket(`${location.protocol === "https:" ? "wss" : "ws"}://${location.host}${basePath}/live`);
     this.#socket = socket;
     let wasOpen = false;
     socket.onopen = () => {
@@ -83,7 +83,7 @@ class LiveConnection {
     else this.#socket = undefined;
   }
 
-  #take({ id, state, error }: { id: number; state?: unknown; error?: Failure }): void {
+  #take({ id, state, error }: { id: number; state?: unknown; error?: ErrorDto }): void {
     const follower = this.#followers.get(id);
     if (follower === undefined) return;
     if (error !== undefined) {
@@ -102,7 +102,7 @@ const connection = new LiveConnection();
  * Opens a feed for work that ends by itself or is stopped, and calls `taken` with every state. After a failure it is not
  * repeated.
  */
-export function followJob<Name extends keyof Feeds>(
+export function subscribeToJob<Name extends keyof LiveFeeds>(
   name: Name,
   input: FeedInput<Name>,
   taken: (state: FeedState<Name>) => void,
@@ -120,7 +120,7 @@ export interface FeedResult<State> {
 }
 
 /** Subscribes to the feed while the view is shown. With `undefined` as input there is no subscription. */
-export function useFeed<Name extends keyof Feeds>(
+export function useFeed<Name extends keyof LiveFeeds>(
   name: Name,
   input: FeedInput<Name> | undefined,
 ): FeedResult<FeedState<Name>> {

@@ -5,15 +5,15 @@ import { createRoot } from "react-dom/client";
 import { Router } from "wouter";
 import "../look/look.css";
 import { RefusedError } from "./api.ts";
-import { root } from "./root.ts";
-import { currentUserKey, SignInGate } from "./sign-in/sign-in-gate.tsx";
+import { basePath } from "./root.ts";
+import { currentUserQueryKey, SignInGate } from "./sign-in/sign-in-gate.tsx";
 
 const queries = new QueryClient({
   queryCache: new QueryCache({
     // If the session has expired, the user signs in again, and the view is kept.
     onError(error) {
       if (error instanceof RefusedError && error.code === "NOT_SIGNED_IN")
-        void queries.invalidateQueries({ queryKey: currentUserKey });
+        void queries.invalidateQueries({ queryKey: currentUserQueryKey });
     },
   }),
   defaultOptions: { queries: { retry: false, refetchOnWindowFocus: false, staleTime: 2000 } },
@@ -24,7 +24,7 @@ if (place !== null)
   createRoot(place).render(
     <StrictMode>
       <QueryClientProvider client={queries}>
-        <Router base={root}>
+        <Router base={basePath}>
           <SignInGate />
         </Router>
       </QueryClientProvider>

@@ -5,9 +5,9 @@
 const icon = document.querySelector<HTMLLinkElement>('link[rel="icon"]')?.href ?? "";
 
 /** Without a trailing slash: "" or "/samsa". */
-export const root: string = icon.startsWith("http") ? new URL("..", icon).pathname.replace(/\/$/, "") : "";
+export const basePath: string = icon.startsWith("http") ? new URL("..", icon).pathname.replace(/\/$/, "") : "";
 
 /** The segments of the page's path below the root, not decoded. */
-export function segments(): string[] {
-  return location.pathname.slice(root.length).split("/").slice(1);
+export function currentPathSegments(): string[] {
+  return location.pathname.slice(basePath.length).split("/").slice(1);
 }

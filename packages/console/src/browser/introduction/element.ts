@@ -3,7 +3,7 @@ type Properties<Name extends keyof HTMLElementTagNameMap> = Partial<
   Omit<HTMLElementTagNameMap[Name], "style" | "children">
 >;
 
-export function element<Name extends keyof HTMLElementTagNameMap>(
+export function createElement<Name extends keyof HTMLElementTagNameMap>(
   name: Name,
   properties: Properties<Name> = {},
   ...children: (Node | string)[]
@@ -14,8 +14,8 @@ export function element<Name extends keyof HTMLElementTagNameMap>(
   return made;
 }
 
-export function button(text: string, onclick: () => void, className = "button"): HTMLButtonElement {
-  return element("button", { type: "button", className, onclick }, text);
+export function createButton(text: string, onclick: () => void, className = "button"): HTMLButtonElement {
+  return createElement("button", { type: "button", className, onclick }, text);
 }
 
 /** Does nothing if the text is unchanged, so that screen readers do not repeat it. */

@@ -1,6 +1,6 @@
 /** The page's client of the engine. The worker answers requests in order. */
-import type { EngineRequest, EngineResponse } from "../../engine/index.ts";
-import type { EngineMessage } from "./engine-worker.ts";
+import type { SimulationRequest, SimulationResponse } from "../../engine/index.ts";
+import type { SimulationWorkerMessage } from "./engine-worker.ts";
 
 /** The offline version embeds the engine in the page, because browsers do not load workers from files. */
 const embedded = document.getElementById("engine-script")?.textContent;
@@ -11,12 +11,12 @@ const script =
     ? "./introduction/engine.js"
     : URL.createObjectURL(new Blob([embedded], { type: "text/javascript" }));
 
-export class EngineClient {
+export class SimulationWorkerClient {
   readonly #worker = new Worker(script);
-  readonly #waiting: PromiseWithResolvers<EngineResponse>[] = [];
+  readonly #waiting: PromiseWithResolvers<SimulationResponse>[] = [];
 
   constructor() {
-    this.#worker.addEventListener("message", ({ data }: MessageEvent<EngineMessage>) => {
+    this.#worker.addEventListener("message", ({ data }: MessageEvent<SimulationWorkerMessage>) => {
       const asked = this.#waiting.shift();
       if ("answer" in data) asked?.resolve(data.answer);
       else asked?.reject(new Error(data.problem));
@@ -26,8 +26,8 @@ export class EngineClient {
     });
   }
 
-  ask(asked: EngineRequest): Promise<EngineResponse> {
-    const response = Promise.withResolvers<EngineResponse>();
+  ask(asked: SimulationRequest): Promise<SimulationResponse> {
+    const response = Promise.withResolvers<SimulationResponse>();
     this.#waiting.push(response);
     this.#worker.postMessage(asked);
     return response.promise;

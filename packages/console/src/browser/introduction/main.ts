@@ -1,18 +1,18 @@
 /** The entry point of the introduction. It shows one chapter at a time, according to the URL. */
 import "../look/look.css";
 import "./introduction.css";
-import { chapterOf } from "./address.ts";
+import { chapterIdFromHash } from "./address.ts";
 import { FigureElement } from "./figure/figure.ts";
-import { isMotionOff, showMotion, switchMotion } from "./motion.ts";
-import { LiveClusterElement } from "./own-cluster.ts";
-import { LiveDiskElement } from "./own-disk.ts";
+import { LiveClusterElement } from "./live-cluster.ts";
+import { LiveDiskElement } from "./live-disk.ts";
+import { applyAnimationPreference, areAnimationsOff, toggleAnimations } from "./motion.ts";
 
 customElements.define("samsa-figure", FigureElement);
 customElements.define("samsa-own-cluster", LiveClusterElement);
 customElements.define("samsa-own-disk", LiveDiskElement);
 
 function openChapter(): void {
-  const wanted = chapterOf(location.hash);
+  const wanted = chapterIdFromHash(location.hash);
   const chapters = [...document.querySelectorAll<HTMLElement>("main > section")];
   const opened = chapters.find(({ id }) => id === wanted) ?? chapters[0];
   for (const chapter of chapters) {
@@ -23,7 +23,7 @@ function openChapter(): void {
     if (chapter === opened) figure.open();
   }
   for (const link of document.querySelectorAll<HTMLAnchorElement>("nav a")) {
-    if (chapterOf(link.hash) === opened?.id) link.setAttribute("aria-current", "page");
+    if (chapterIdFromHash(link.hash) === opened?.id) link.setAttribute("aria-current", "page");
     else link.removeAttribute("aria-current");
   }
   document.title = `${opened?.querySelector("h1")?.textContent ?? "The log"} – Samsa`;
@@ -32,11 +32,11 @@ function openChapter(): void {
 
 const motion = document.getElementById("motion");
 function showChoice(): void {
-  showMotion();
-  if (motion !== null) motion.textContent = isMotionOff() ? "Motion is off" : "Motion is on";
+  applyAnimationPreference();
+  if (motion !== null) motion.textContent = areAnimationsOff() ? "Motion is off" : "Motion is on";
 }
 motion?.addEventListener("click", () => {
-  switchMotion();
+  toggleAnimations();
   showChoice();
 });
 

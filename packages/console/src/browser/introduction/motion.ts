@@ -3,23 +3,23 @@ const system = matchMedia("(prefers-reduced-motion: reduce)");
 const key = "samsa-motion";
 let chosen = read();
 
-export function isMotionOff(): boolean {
+export function areAnimationsOff(): boolean {
   return chosen === undefined ? system.matches : chosen === "off";
 }
 
-export function switchMotion(): void {
-  chosen = isMotionOff() ? "on" : "off";
+export function toggleAnimations(): void {
+  chosen = areAnimationsOff() ? "on" : "off";
   try {
     localStorage.setItem(key, chosen);
   } catch {
     // Without access to storage, the choice is not remembered.
   }
-  showMotion();
+  applyAnimationPreference();
 }
 
 /** Sets the attribute that the style sheets check. */
-export function showMotion(): void {
-  document.documentElement.dataset.motion = isMotionOff() ? "off" : "on";
+export function applyAnimationPreference(): void {
+  document.documentElement.dataset.motion = areAnimationsOff() ? "off" : "on";
 }
 
 function read(): string | undefined {

@@ -1,9 +1,9 @@
 /** Draws a log as a strip on a canvas: single records if they fit, or else its segment files. */
-import { kindColor, type Palette } from "./palette.ts";
-import { firstOffset, offsetToX, pixelsPerRecord, type Scale } from "./scale.ts";
+import { type Palette, paletteColorFor } from "./palette.ts";
+import { firstVisibleOffset, type OffsetScale, offsetToX, pixelsPerRecord } from "./scale.ts";
 import type { LogViewModel } from "./shown-log.ts";
 
-export interface Box {
+export interface DrawingArea {
   readonly left: number;
   readonly top: number;
   readonly height: number;
@@ -33,7 +33,13 @@ const segmentGap = 2;
 /** The height of the band for copies, as a part of the strip's. */
 const copiesShare = 0.25;
 
-export function drawLog(context: Context, drawn: DrawnLog, scale: Scale, box: Box, palette: Palette): void {
+export function drawLog(
+  context: Context,
+  drawn: DrawnLog,
+  scale: OffsetScale,
+  box: DrawingArea,
+  palette: Palette,
+): void {
   context.save();
   context.beginPath();
   context.roundRect(box.left, box.top, scale.width, box.height, radius);
@@ -54,11 +60,11 @@ export function drawLog(context: Context, drawn: DrawnLog, scale: Scale, box: Bo
 class Strip {
   readonly #context: Context;
   readonly #drawn: DrawnLog;
-  readonly #scale: Scale;
+  readonly #scale: OffsetScale;
   readonly #height: number;
   readonly #palette: Palette;
 
-  constructor(context: Context, drawn: DrawnLog, scale: Scale, height: number, palette: Palette) {
+  constructor(context: Context, drawn: DrawnLog, scale: OffsetScale, height: number, palette: Palette) {
     this.#context = context;
     this.#drawn = drawn;
     this.#scale = scale;
@@ -72,7 +78,7 @@ class Strip {
     const first = Math.max(this.#start, Math.floor(this.#first));
     for (let offset = first; offset < Math.min(end, first + this.#scale.span + 2); offset++) {
       const cell = log.cellAt?.(offset);
-      const color = cell?.kind === undefined ? this.#palette["log-record"] : kindColor(this.#palette, cell.kind);
+      const color = cell?.kind === undefined ? this.#palette["log-record"] : paletteColorFor(this.#palette, cell.kind);
       this.#drawCell(offset, pixels, color);
       const freshness = this.#drawn.arrivals.find(({ from, to }) => offset >= from && offset < to)?.freshness ?? 0;
       if (freshness > 0) {
@@ -168,7 +174,7 @@ class Strip {
   }
 
   get #first(): number {
-    return firstOffset(this.#scale, { start: this.#drawn.log.start, end: this.#drawn.end });
+    return firstVisibleOffset(this.#scale, { start: this.#drawn.log.start, end: this.#drawn.end });
   }
 
   #place(offset: number): number {
@@ -176,7 +182,13 @@ class Strip {
   }
 }
 
-function drawCursors(context: Context, { log, end }: DrawnLog, scale: Scale, box: Box, palette: Palette): void {
+function drawCursors(
+  context: Context,
+  { log, end }: DrawnLog,
+  scale: OffsetScale,
+  box: DrawingArea,
+  palette: Palette,
+): void {
   for (const { offset, kind } of log.cursors ?? []) {
     const place = offsetToX(Math.min(offset, end), scale, { start: log.start, end });
     const left = box.left + Math.min(scale.width, Math.max(0, place));
@@ -184,7 +196,7 @@ function drawCursors(context: Context, { log, end }: DrawnLog, scale: Scale, box
     context.fillRect(left - 1, box.top - 2, 2, box.height + 4);
     context.beginPath();
     context.arc(left, box.top + box.height + 3, 3.5, 0, Math.PI * 2);
-    context.fillStyle = kindColor(palette, kind);
+    context.fillStyle = paletteColorFor(palette, kind);
     context.fill();
     context.strokeStyle = palette.ink;
     context.lineWidth = 1;

@@ -1,16 +1,20 @@
 /** Draws the overlays of the logs: the record under the pointer, and the line of a point in time. */
-import type { Box, DrawnLog } from "./draw-log.ts";
-import { offsetToX, pixelsPerRecord, type Scale } from "./scale.ts";
+import type { DrawingArea, DrawnLog } from "./draw-log.ts";
+import { type OffsetScale, offsetToX, pixelsPerRecord } from "./scale.ts";
 
 /** The position of a record in its strip. */
-export function recordBox(offset: number, { log, end }: DrawnLog, scale: Scale): { left: number; width: number } {
+export function recordPixelRange(
+  offset: number,
+  { log, end }: DrawnLog,
+  scale: OffsetScale,
+): { left: number; width: number } {
   const left = offsetToX(offset, scale, { start: log.start, end });
   return { left, width: Math.max(2, pixelsPerRecord(scale)) };
 }
 
 export function drawHoveredRecord(
   context: CanvasRenderingContext2D,
-  strip: Box,
+  strip: DrawingArea,
   record: { readonly left: number; readonly width: number },
   color: string,
 ): void {
@@ -19,13 +23,13 @@ export function drawHoveredRecord(
   context.strokeRect(strip.left + record.left, strip.top - 1, record.width, strip.height + 2);
 }
 
-export function timeMarkerX({ log, end }: DrawnLog, scale: Scale): number {
+export function timeMarkerX({ log, end }: DrawnLog, scale: OffsetScale): number {
   const place = offsetToX(log.moment ?? end, scale, { start: log.start, end });
   return Math.min(scale.width, Math.max(0, place));
 }
 
 /** One line through all logs, at their offsets for the same time. */
-export function drawTimeMarker(context: CanvasRenderingContext2D, places: readonly Box[], color: string): void {
+export function drawTimeMarker(context: CanvasRenderingContext2D, places: readonly DrawingArea[], color: string): void {
   context.strokeStyle = color;
   for (const [at, { left, top, height }] of places.entries()) {
     const before = places[at - 1];

@@ -1,7 +1,7 @@
 /** One log of a view: its name, the space for its strip, its cursor labels, and its facts. */
 import { type CursorLabel, colorDotsMax, layOutCursorLabels } from "./cursor-labels.ts";
 import type { DrawnLog, NewRecordsHighlight } from "./draw-log.ts";
-import { offsetToX, type Scale } from "./scale.ts";
+import { type OffsetScale, offsetToX } from "./scale.ts";
 import type { CursorViewModel, LogViewModel } from "./shown-log.ts";
 
 /** How long new records are highlighted. */
@@ -15,7 +15,7 @@ interface Wave {
   readonly atMs: number;
 }
 
-export class LogRow {
+export class LogViewRow {
   readonly element = document.createElement("li");
   readonly strip = elementOf("div", "log-strip");
   readonly #name = elementOf("span", "log-name");
@@ -74,7 +74,7 @@ export class LogRow {
     return this.#from + (this.#log.end - this.#from) * share;
   }
 
-  placeLabels(scale: Scale, end: number): void {
+  placeLabels(scale: OffsetScale, end: number): void {
     const { start, cursors = [] } = this.#log;
     const places = cursors.map((cursor) => ({
       cursor,

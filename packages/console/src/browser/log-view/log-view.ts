@@ -14,17 +14,17 @@
  * screen readers.
  */
 import "./log-view.css";
-import { type Box, type DrawnLog, drawLog } from "./draw-log.ts";
-import { drawHoveredRecord, drawTimeMarker, recordBox, timeMarkerX } from "./draw-marks.ts";
-import { LogRow } from "./log-row.ts";
-import { Colors } from "./palette.ts";
-import { offsetAt, type Scale, spanOf } from "./scale.ts";
+import { type DrawingArea, type DrawnLog, drawLog } from "./draw-log.ts";
+import { drawHoveredRecord, drawTimeMarker, recordPixelRange, timeMarkerX } from "./draw-marks.ts";
+import { type HoveredRecord, moveCursorByKeyboard } from "./keyboard-cursor.ts";
+import { LogViewRow } from "./log-row.ts";
+import { ThemeColors } from "./palette.ts";
+import { type OffsetScale, widestOffsetSpan, xToOffset } from "./scale.ts";
 import type { LogViewModel } from "./shown-log.ts";
-import { type HoveredRecord, moveCursorByKeyboard } from "./steering.ts";
 
 export interface LogViewOptions {
   /** See `Scale`. `end` by default. */
-  readonly align?: Scale["align"];
+  readonly align?: OffsetScale["align"];
   /** The number of records that fit into the width. By default that of the longest log. */
   readonly span?: number | undefined;
   /** The duration of the animation to a new end: the interval between two states. */
@@ -48,8 +48,8 @@ export class LogView {
   readonly #element: HTMLElement;
   readonly #list = document.createElement("ul");
   readonly #canvas = document.createElement("canvas");
-  readonly #colors: Colors;
-  readonly #rows = new Map<string, LogRow>();
+  readonly #colors: ThemeColors;
+  readonly #rows = new Map<string, LogViewRow>();
   readonly #sizes: ResizeObserver;
   readonly #ending = new AbortController();
   #options: LogViewOptions;
@@ -62,7 +62,7 @@ export class LogView {
     element.classList.add("log-view");
     this.#list.ariaLabel = options.label ?? "Logs";
     this.#canvas.ariaHidden = "true";
-    this.#colors = new Colors(element);
+    this.#colors = new ThemeColors(element);
     const behind = document.createElement("div");
     behind.className = "log-canvas";
     behind.append(this.#canvas);
@@ -112,8 +112,8 @@ export class LogView {
     this.#element.replaceChildren();
   }
 
-  #addRow(log: LogViewModel): LogRow {
-    const row = new LogRow(log, ({ offset }) => this.onPick?.(row.log, offset));
+  #addRow(log: LogViewModel): LogViewRow {
+    const row = new LogViewRow(log, ({ offset }) => this.onPick?.(row.log, offset));
     this.#rows.set(log.id, row);
     return row;
   }
@@ -143,7 +143,7 @@ export class LogView {
     context.clearRect(0, 0, width, height);
     const drawn = rows.map((row) => row.drawnAt(nowMs, this.#moveMs));
     const scale = this.#scaleOf(rows, drawn);
-    const places: Box[] = [];
+    const places: DrawingArea[] = [];
     for (const [at, row] of rows.entries()) {
       const log = drawn[at];
       const top = row.strip.offsetTop - scrollTop;
@@ -151,22 +151,22 @@ export class LogView {
       const box = { left: row.strip.offsetLeft, top, height: row.strip.offsetHeight };
       if (log.log.trouble === undefined) drawLog(context, log, scale, box, this.#colors.palette);
       if (row.log.id === this.#pointed?.log.id)
-        drawHoveredRecord(context, box, recordBox(this.#pointed.offset, log, scale), this.#colors.palette.ink);
+        drawHoveredRecord(context, box, recordPixelRange(this.#pointed.offset, log, scale), this.#colors.palette.ink);
       if (rows.length <= labelledLogsMax) row.placeLabels(scale, log.end);
       if (log.log.moment !== undefined) places.push({ ...box, left: box.left + timeMarkerX(log, scale) });
     }
     drawTimeMarker(context, places, this.#colors.palette["log-fresh"]);
   }
 
-  #rowsInOrder(): LogRow[] {
+  #rowsInOrder(): LogViewRow[] {
     const byElement = new Map(Array.from(this.#rows.values(), (row) => [row.element as Element, row]));
     return Array.from(this.#list.children, (element) => byElement.get(element)).filter((row) => row !== undefined);
   }
 
-  #scaleOf(rows: readonly LogRow[], drawn: readonly DrawnLog[]): Scale {
+  #scaleOf(rows: readonly LogViewRow[], drawn: readonly DrawnLog[]): OffsetScale {
     const { align = "end", span } = this.#options;
     const width = rows[0]?.strip.offsetWidth ?? 0;
-    const longest = spanOf(drawn.map(({ log, end }) => ({ start: log.start, end })));
+    const longest = widestOffsetSpan(drawn.map(({ log, end }) => ({ start: log.start, end })));
     return { align, width, span: span ?? Math.max(longest, spanMin) };
   }
 
@@ -192,7 +192,7 @@ export class LogView {
     if (event.key === "Enter" && this.#pointed !== undefined) this.onPick?.(this.#pointed.log, this.#pointed.offset);
     else {
       const logs = rows.map(({ log }) => log);
-      const next = moveCursorByKeyboard(logs, this.#pointed, event, this.#options.span ?? spanOf(logs));
+      const next = moveCursorByKeyboard(logs, this.#pointed, event, this.#options.span ?? widestOffsetSpan(logs));
       if (next === undefined) return;
       this.#rows.get(next.log.id)?.element.scrollIntoView({ block: "nearest" });
       this.#point(next);
@@ -216,7 +216,7 @@ export class LogView {
     );
     const { end } = row.drawnAt(nowMs, this.#moveMs);
     const place = clientX - row.strip.getBoundingClientRect().left;
-    const offset = offsetAt(place, scale, { start: row.log.start, end });
+    const offset = xToOffset(place, scale, { start: row.log.start, end });
     return offset === undefined ? undefined : { log: row.log, offset };
   }
 }

@@ -24,7 +24,7 @@ const names = [
 type ColorName = (typeof names)[number];
 export type Palette = Readonly<Record<ColorName, string>> & { readonly font: string };
 
-export class Colors {
+export class ThemeColors {
   readonly #probe: HTMLElement;
   #theme = "";
   #palette: Palette | undefined;
@@ -51,6 +51,6 @@ export class Colors {
   }
 }
 
-export function kindColor(palette: Palette, kind: number): string {
+export function paletteColorFor(palette: Palette, kind: number): string {
   return palette[`kind-${((kind - 1) % 6) + 1}` as ColorName];
 }

@@ -1,9 +1,16 @@
 /** Positions of offsets for logs of any length. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { firstOffset, offsetAt, offsetToX, pixelsPerRecord, type Scale, spanOf } from "./scale.ts";
+import {
+  firstVisibleOffset,
+  type OffsetScale,
+  offsetToX,
+  pixelsPerRecord,
+  widestOffsetSpan,
+  xToOffset,
+} from "./scale.ts";
 
-const whole: Scale = { span: 100, width: 500, align: "end" };
+const whole: OffsetScale = { span: 100, width: 500, align: "end" };
 
 test("in the log view, right-aligned logs draw the same lag at the same x position", () => {
   const far = { start: 1_000_000, end: 1_000_010 };
@@ -15,8 +22,8 @@ test("in the log view, right-aligned logs draw the same lag at the same x positi
 });
 
 test("in the log view, a left-aligned log scrolls only when the view is full", () => {
-  const scale: Scale = { span: 10, width: 100, align: "start" };
-  assert.equal(firstOffset(scale, { start: 3, end: 8 }), 3);
+  const scale: OffsetScale = { span: 10, width: 100, align: "start" };
+  assert.equal(firstVisibleOffset(scale, { start: 3, end: 8 }), 3);
   assert.equal(offsetToX(3, scale, { start: 3, end: 8 }), 0);
   assert.equal(offsetToX(8, scale, { start: 0, end: 12 }), 60);
 });
@@ -25,16 +32,16 @@ test("in the log view, an x position maps to the offset of the record drawn ther
   const log = { start: 40, end: 60 };
   for (const offset of [40, 41, 59]) {
     const middle = offsetToX(offset, whole, log) + pixelsPerRecord(whole) / 2;
-    assert.equal(offsetAt(middle, whole, log), offset);
+    assert.equal(xToOffset(middle, whole, log), offset);
   }
-  assert.equal(offsetAt(0, whole, log), undefined);
-  assert.equal(offsetAt(501, whole, log), undefined);
+  assert.equal(xToOffset(0, whole, log), undefined);
+  assert.equal(xToOffset(501, whole, log), undefined);
 });
 
 test("the log view's scale for several logs fits the longest one", () => {
-  assert.equal(spanOf([]), 1);
+  assert.equal(widestOffsetSpan([]), 1);
   assert.equal(
-    spanOf([
+    widestOffsetSpan([
       { start: 5, end: 5 },
       { start: 1_000_000, end: 1_000_010 },
       { start: 0, end: 7 },

@@ -2,7 +2,7 @@
  * Converts between offsets and pixels. All logs of a view have the same scale, so lengths and distances are comparable.
  */
 
-export interface Scale {
+export interface OffsetScale {
   /** The number of records that fit into the width. */
   readonly span: number;
   /** The width of the drawing in pixels. */
@@ -19,27 +19,27 @@ interface Ends {
   readonly end: number;
 }
 
-export function pixelsPerRecord({ span, width }: Scale): number {
+export function pixelsPerRecord({ span, width }: OffsetScale): number {
   return width / Math.max(1, span);
 }
 
 /** The offset at the left edge. For a short log it may be before the start. */
-export function firstOffset({ span, align }: Scale, { start, end }: Ends): number {
+export function firstVisibleOffset({ span, align }: OffsetScale, { start, end }: Ends): number {
   return align === "start" ? Math.max(start, end - span) : end - span;
 }
 
 /** The distance from the left edge, in pixels. It may be outside of the view. */
-export function offsetToX(offset: number, scale: Scale, ends: Ends): number {
-  return (offset - firstOffset(scale, ends)) * pixelsPerRecord(scale);
+export function offsetToX(offset: number, scale: OffsetScale, ends: Ends): number {
+  return (offset - firstVisibleOffset(scale, ends)) * pixelsPerRecord(scale);
 }
 
 /** The offset at a distance from the left edge; undefined if the log has no record there. */
-export function offsetAt(place: number, scale: Scale, ends: Ends): number | undefined {
-  const offset = Math.floor(firstOffset(scale, ends) + place / pixelsPerRecord(scale));
+export function xToOffset(place: number, scale: OffsetScale, ends: Ends): number | undefined {
+  const offset = Math.floor(firstVisibleOffset(scale, ends) + place / pixelsPerRecord(scale));
   return offset >= ends.start && offset < ends.end ? offset : undefined;
 }
 
 /** The span in which every log fits completely. */
-export function spanOf(logs: readonly Ends[]): number {
+export function widestOffsetSpan(logs: readonly Ends[]): number {
   return logs.reduce((longest, { start, end }) => Math.max(longest, end - start), 1);
 }

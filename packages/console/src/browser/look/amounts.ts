@@ -27,12 +27,12 @@ const sizeUnits: Readonly<Record<string, number>> = Object.fromEntries([
 const amount = /(\d+(?:\.\d+)?)\s*([a-z]+)/g;
 
 /** Returns milliseconds; undefined if the text is no duration with a unit. */
-export function durationOf(text: string): number | undefined {
+export function parseDurationMs(text: string): number | undefined {
   return sumOf(text, timeUnits);
 }
 
 /** Returns bytes; undefined if the text is no size with a unit. */
-export function bytesOf(text: string): number | undefined {
+export function parseSizeInBytes(text: string): number | undefined {
   return sumOf(text, sizeUnits);
 }
 
@@ -61,12 +61,12 @@ const hours = { hours: 3_600_000, minutes: 60_000, seconds: 1000, ms: 1 } as con
  * Returns the value of a setting as Kafka expects it: 1209600000 for `retention.ms` and `14d`. Any other text is
  * returned as it is, since only the brokers know all settings.
  */
-export function settingValueOf(name: string, text: string): string {
+export function parseSettingValue(name: string, text: string): string {
   const unit = /[.]([a-z]+)$/.exec(name)?.[1] ?? "";
   const isSize = ["bytes", "size", "rate"].includes(unit) || name.endsWith("bytes.per.second");
   const isTime = Object.hasOwn(hours, unit);
   if (/^(no limit|unlimited|forever)$/i.test(text.trim()) && (isSize || isTime)) return "-1";
-  const found = isSize ? bytesOf(text) : isTime ? durationOf(text) : undefined;
+  const found = isSize ? parseSizeInBytes(text) : isTime ? parseDurationMs(text) : undefined;
   if (found === undefined) return text;
   const value = isTime ? found / hours[unit as keyof typeof hours] : found;
   // Rounding would set something else than what was typed.

@@ -1,13 +1,13 @@
 /** Chapter 5 in Node: the order of the log, and the effect of a wrong clock. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Frame } from "../frame.ts";
+import type { SimulationFrame } from "../frame.ts";
 import { type PlayedAction, playChapter } from "../played-chapter.ts";
-import { type ClocksState, clocksChapter } from "./clocks.ts";
+import { type ClocksChapterState, clocksChapter } from "./clocks.ts";
 
 const play = (...actions: readonly PlayedAction[]) => playChapter(clocksChapter, actions);
-const records = ({ replicas }: Frame<ClocksState>) => replicas[0]?.records ?? [];
-const byTime = (frame: Frame<ClocksState>) =>
+const records = ({ replicas }: SimulationFrame<ClocksChapterState>) => replicas[0]?.records ?? [];
+const byTime = (frame: SimulationFrame<ClocksChapterState>) =>
   records(frame)
     .toSorted((one, other) => one.timestampMs - other.timestampMs)
     .map(({ value }) => value);

@@ -3,8 +3,8 @@
  * not, once a clock is wrong.
  */
 import type { Chapter } from "../chapter.ts";
-import { serializeActions } from "../serialize-actions.ts";
-import { ValueReader } from "../value-reader.ts";
+import { runActionsInSequence } from "../serialize-actions.ts";
+import { ArithmeticConsumer } from "../value-reader.ts";
 
 const topic = "chat";
 const talks = [
@@ -16,13 +16,13 @@ const talks = [
 ] as const;
 const hourMs = 3_600_000;
 
-export interface ClocksState {
+export interface ClocksChapterState {
   /** The correct time when the run began, in milliseconds since 1970. */
   readonly startedAt: number;
   readonly benAheadMs: number;
 }
 
-export const clocksChapter: Chapter<ClocksState> = {
+export const clocksChapter: Chapter<ClocksChapterState> = {
   cluster: { nodes: 1 },
   shows: ({ api, values }) => api === "Produce" || api === "ListOffsets" || values.length > 0,
   async begin(stage) {
@@ -31,7 +31,7 @@ export const clocksChapter: Chapter<ClocksState> = {
     const adasKafka = stage.client("ada");
     const [ada, ben] = [adasKafka.producer(), stage.client("ben").producer()];
     await adasKafka.admin().topics.create([{ name: topic, partitions: 1 }]);
-    const [adasEar, bensEar] = ["ada", "ben"].map((host) => new ValueReader(stage, { host, topic }));
+    const [adasEar, bensEar] = ["ada", "ben"].map((host) => new ArithmeticConsumer(stage, { host, topic }));
     let [said, benAheadMs] = [0, 0];
     let respondedAtMs = 0;
     /** A question has an earlier time than the answer before it. */
@@ -97,6 +97,6 @@ export const clocksChapter: Chapter<ClocksState> = {
       );
     }
 
-    return { actions: serializeActions({ talk, setAhead, find }), state: () => ({ startedAt, benAheadMs }) };
+    return { actions: runActionsInSequence({ talk, setAhead, find }), state: () => ({ startedAt, benAheadMs }) };
   },
 };

@@ -3,7 +3,7 @@
  * bookkeeping. When Ada's computer crashes, the result depends on what came first: the work or the commit.
  */
 import type { Chapter } from "../chapter.ts";
-import { serializeActions } from "../serialize-actions.ts";
+import { runActionsInSequence } from "../serialize-actions.ts";
 import { type Order, OrderReader } from "./order-reader.ts";
 
 const topic = "orders";
@@ -13,7 +13,7 @@ const workMs = 300;
 const bookMs = 120;
 const downMs = 400;
 
-export interface ConsumersState {
+export interface ConsumersChapterState {
   /** The offset from which Ada continues after a crash. */
   readonly committed: number;
   /** The order that Ada is cooking. */
@@ -29,7 +29,7 @@ const commitCode = { file: "packages/coordinator/src/offsets/offset-commit.ts", 
 const fetchCode = { file: "packages/broker/src/handlers/groups/offset-fetch.ts", name: "offsetFetch" };
 const command = `samsa consume ${topic} --group kitchen --max-messages 1`;
 
-export const consumersChapter: Chapter<ConsumersState> = {
+export const consumersChapter: Chapter<ConsumersChapterState> = {
   cluster: { nodes: 1 },
   shows: ({ api, values }) => api === "OffsetCommit" || api === "OffsetFetch" || values.length > 0,
   async begin(stage) {
@@ -173,7 +173,7 @@ export const consumersChapter: Chapter<ConsumersState> = {
     }
 
     return {
-      actions: serializeActions({ work: workOnce, book, crashAfterCommit, crashBeforeCommit, crashBeforeWork }),
+      actions: runActionsInSequence({ work: workOnce, book, crashAfterCommit, crashBeforeCommit, crashBeforeWork }),
       state: () => ({ committed, inHand, isAdaRunning, made: [...made], booked }),
     };
   },

@@ -1,31 +1,31 @@
 /** A group member in chapter 10: takes one order after the other, and works on each for a while. */
 import { type Consumer, KafkaError, text } from "@samsa/client";
-import type { Stage } from "../stage.ts";
+import type { SimulationEnvironment } from "../stage.ts";
 
-export interface Order {
+export interface ConsumedOrder {
   readonly partition: number;
   readonly offset: number;
   readonly value: string;
 }
 
-export interface CookOptions {
+export interface OrderConsumerOptions {
   readonly host: string;
   readonly group: string;
   readonly topic: string;
   /** How long an order takes. */
   readonly workMs: number;
-  readonly finished: (order: Order) => void;
+  readonly finished: (order: ConsumedOrder) => void;
 }
 
-export class Cook {
+export class SimulatedOrderConsumer {
   readonly host: string;
   /** The current order. */
-  inHand: Order | undefined;
+  inHand: ConsumedOrder | undefined;
   /** Finished orders that could not be committed, because the group had reassigned the partition. */
-  readonly refused: Order[] = [];
+  readonly refused: ConsumedOrder[] = [];
   readonly #consumer: Consumer<Buffer | null, string>;
 
-  constructor(stage: Stage, { host, group, topic, workMs, finished }: CookOptions) {
+  constructor(stage: SimulationEnvironment, { host, group, topic, workMs, finished }: OrderConsumerOptions) {
     this.host = host;
     this.#consumer = stage.client(host).consumer({
       group,
@@ -45,7 +45,7 @@ export class Cook {
     return this.#consumer.assignment.map(({ partition }) => partition).sort((a, b) => a - b);
   }
 
-  async #work(busy: (done: () => void) => void, finished: (order: Order) => void): Promise<void> {
+  async #work(busy: (done: () => void) => void, finished: (order: ConsumedOrder) => void): Promise<void> {
     for await (const record of this.#consumer) {
       const { partition, offset, value } = record;
       const order = { partition, offset, value };

@@ -4,9 +4,9 @@
  */
 import { text } from "@samsa/client";
 import type { Chapter } from "../chapter.ts";
-import { serializeActions } from "../serialize-actions.ts";
-import { readCommand } from "../value-commands.ts";
-import { ValueReader } from "../value-reader.ts";
+import { runActionsInSequence } from "../serialize-actions.ts";
+import { parseArithmeticCommand } from "../value-commands.ts";
+import { ArithmeticConsumer } from "../value-reader.ts";
 
 const topic = "commands";
 const copies = "copies";
@@ -19,7 +19,7 @@ export interface ReplicatedState {
   readonly next: number;
 }
 
-export interface CopyState {
+export interface CopyChapterState {
   readonly old: ReplicatedState;
   readonly new: ReplicatedState | undefined;
   /** The last snapshot. */
@@ -28,9 +28,9 @@ export interface CopyState {
   readonly start: number | undefined;
 }
 
-const followCode = { file: "packages/console/src/engine/value-commands.ts", name: "applyCommand" };
+const followCode = { file: "packages/console/src/engine/value-commands.ts", name: "applyArithmeticCommand" };
 
-export const copyChapter: Chapter<CopyState> = {
+export const copyChapter: Chapter<CopyChapterState> = {
   cluster: { nodes: 1 },
   shows: ({ api, values }) => api === "Produce" || values.length > 0,
   async begin(stage) {
@@ -41,11 +41,11 @@ export const copyChapter: Chapter<CopyState> = {
       topic,
       begun.map((value) => ({ value })),
     );
-    const old = new ValueReader(stage, { host: "old", topic });
+    const old = new ArithmeticConsumer(stage, { host: "old", topic });
     const oldProducer = stage.client("old").producer();
     let copied: ReplicatedState | undefined;
     let start: number | undefined;
-    let fresh: ValueReader | undefined;
+    let fresh: ArithmeticConsumer | undefined;
     await old.hasRead(begun.length);
     stage.explain(
       `The old system has applied ${old.next} commands, and its V is ${old.value}. A new system is going to replace it.`,
@@ -82,7 +82,7 @@ export const copyChapter: Chapter<CopyState> = {
     }
 
     async function append(command: string): Promise<void> {
-      if (readCommand(command) === undefined) throw new Error(`Nobody knows the command ${command}.`);
+      if (parseArithmeticCommand(command) === undefined) throw new Error(`Nobody knows the command ${command}.`);
       stage.explain(`You append “${command}”.`);
       const { offset } = await producer.send(topic, { value: command });
       await Promise.all([old.hasRead(offset + 1), fresh?.hasRead(offset + 1)]);
@@ -102,7 +102,7 @@ export const copyChapter: Chapter<CopyState> = {
       start = copied.next + Number(shift);
       stage.explain(`The new system has V = ${copied.value}, and reads on from entry ${start}.`);
       await fresh?.close();
-      fresh = new ValueReader(stage, { host: "new", topic, from: start, value: copied.value, entryMs });
+      fresh = new ArithmeticConsumer(stage, { host: "new", topic, from: start, value: copied.value, entryMs });
       await fresh.hasRead(old.next);
       const task = start === copied.next ? "sync" : start > copied.next ? "late" : "early";
       if ((fresh.value === old.value) === (task === "sync")) stage.finish(task, task === "sync" ? undefined : "wrong");
@@ -113,7 +113,7 @@ export const copyChapter: Chapter<CopyState> = {
     }
 
     return {
-      actions: serializeActions({ copy, append, replay }),
+      actions: runActionsInSequence({ copy, append, replay }),
       state: () => ({
         old: knowledgeOf(old),
         new: fresh === undefined ? copied : knowledgeOf(fresh),
@@ -124,7 +124,7 @@ export const copyChapter: Chapter<CopyState> = {
   },
 };
 
-const knowledgeOf = ({ value, next }: ValueReader): ReplicatedState => ({ value, next });
+const knowledgeOf = ({ value, next }: ArithmeticConsumer): ReplicatedState => ({ value, next });
 
 function explanationOf(next: number, start: number, value: number, wanted: number): string {
   if (start === next) return `Both have V = ${value}, and both read every new entry from now on.`;

@@ -2,15 +2,15 @@
 import { hostOf } from "@samsa/broker/simulated";
 import { text } from "@samsa/client";
 import { decodeRecordSnapshots } from "../decode-record-snapshots.ts";
-import type { Stage } from "../stage.ts";
+import type { SimulationEnvironment } from "../stage.ts";
 
-export const diary = "diary";
+export const diaryTopic = "diary";
 export const homesTopic = "homes";
 export const hiddenHostName = "calendar";
 /** Enough for three short entries, each in a batch of its own. */
 const segmentBytes = 240;
 const retentionBytes = 500;
-export const checkMs = 200;
+export const checkIntervalMs = 200;
 const moves = [
   ["Grete", "Prague"],
   ["Franz", "Berlin"],
@@ -27,15 +27,15 @@ export interface LogFile {
   readonly base64: string;
 }
 
-export class Diary {
+export class DiaryScenario {
   /** The next offset of the slow consumer; undefined before it has read anything. */
   next: number | undefined;
-  readonly #stage: Stage;
+  readonly #stage: SimulationEnvironment;
   readonly #writer;
   readonly #unseenWriter;
   #days = 0;
 
-  constructor(stage: Stage) {
+  constructor(stage: SimulationEnvironment) {
     this.#stage = stage;
     this.#writer = stage.client("you").producer();
     this.#unseenWriter = stage.client(hiddenHostName).producer();
@@ -47,7 +47,7 @@ export class Diary {
       .client("you")
       .admin()
       .topics.create([
-        { name: diary, partitions: 1, configs: { ...small, "retention.bytes": String(retentionBytes) } },
+        { name: diaryTopic, partitions: 1, configs: { ...small, "retention.bytes": String(retentionBytes) } },
         { name: homesTopic, partitions: 1, configs: { ...small, "min.cleanable.dirty.ratio": "0.01" } },
       ]);
     for (const [key, home] of moves) await this.#writer.send(homesTopic, { key, value: `${key}: ${home}` });
@@ -56,8 +56,8 @@ export class Diary {
 
   /** Resolves after the broker's next retention check. */
   async write(days: number, writer = this.#writer): Promise<void> {
-    for (let day = 0; day < days; day++) await writer.send(diary, { value: `day ${++this.#days}` });
-    await this.#stage.sleep(2 * checkMs);
+    for (let day = 0; day < days; day++) await writer.send(diaryTopic, { value: `day ${++this.#days}` });
+    await this.#stage.sleep(2 * checkIntervalMs);
   }
 
   /** Writes from a host that is not drawn, so that many entries do not take long to watch. */
@@ -66,12 +66,12 @@ export class Diary {
   }
 
   get start(): number {
-    return this.#view(diary)?.logStartOffset ?? 0;
+    return this.#view(diaryTopic)?.logStartOffset ?? 0;
   }
 
   /** Whether the first entry that is left is the first one of a file. */
   get isAtFileStart(): boolean {
-    return this.files(diary).some(({ name }) => Number(name.replace(".log", "")) === this.start);
+    return this.files(diaryTopic).some(({ name }) => Number(name.replace(".log", "")) === this.start);
   }
 
   #view(topic: string) {
@@ -81,7 +81,13 @@ export class Diary {
   /** The consumer reads one entry, remembers its offset, and disconnects. */
   async readOne(): Promise<number> {
     const reader = this.#stage.client("reader");
-    const group = { group: "visitor", topics: diary, from: "earliest", value: text, protocol: "consumer" } as const;
+    const group = {
+      group: "visitor",
+      topics: diaryTopic,
+      from: "earliest",
+      value: text,
+      protocol: "consumer",
+    } as const;
     let offset = 0;
     const consumer = reader.consumer({ ...group, autoCommit: false });
     for await (const record of consumer) {

@@ -3,8 +3,8 @@
  * fails in the middle of an update, with and without a write-ahead log.
  */
 import type { Chapter } from "../chapter.ts";
-import type { Stage } from "../stage.ts";
-import { blocks, type DiskHeadView, SpinningDisk } from "./spinning-disk.ts";
+import type { SimulationEnvironment } from "../stage.ts";
+import { type DiskHeadView, diskBlockCount, SpinningDisk } from "./spinning-disk.ts";
 
 const written = 50;
 const places = { ada: 12, log: 50, ben: 88 } as const;
@@ -13,7 +13,7 @@ const payment = 5;
 /** From this ratio on, random places take much longer. */
 const muchLonger = 5;
 
-export interface DiskState {
+export interface DiskChapterState {
   readonly head: DiskHeadView;
   /** The blocks that were written last, in order. */
   readonly written: readonly number[];
@@ -25,7 +25,7 @@ export interface DiskState {
   readonly purses: { readonly ada: number; readonly ben: number; readonly log: string } | undefined;
 }
 
-export const diskChapter: Chapter<DiskState> = {
+export const diskChapter: Chapter<DiskChapterState> = {
   cluster: { nodes: {} },
   async begin(stage) {
     const scene = new Scene(stage);
@@ -43,7 +43,7 @@ export const diskChapter: Chapter<DiskState> = {
 };
 
 class Scene {
-  readonly #stage: Stage;
+  readonly #stage: SimulationEnvironment;
   readonly #disk: SpinningDisk;
   #written: number[] = [];
   #inOrderMs: number | undefined;
@@ -52,12 +52,12 @@ class Scene {
   #hasPurses = false;
   #isBusy = false;
 
-  constructor(stage: Stage) {
+  constructor(stage: SimulationEnvironment) {
     this.#stage = stage;
     this.#disk = new SpinningDisk(stage);
   }
 
-  get state(): DiskState {
+  get state(): DiskChapterState {
     const disk = this.#disk;
     const { ada, ben, log } = places;
     return {
@@ -106,7 +106,7 @@ class Scene {
   writeInOrder(): Promise<void> {
     return this.#alone(async () => {
       this.#stage.explain("The head writes block after block.");
-      const first = (blocks - written) / 2;
+      const first = (diskBlockCount - written) / 2;
       this.#inOrderMs = await this.#write(Array.from({ length: written }, (_, at) => first + at));
       this.#stage.finish("order");
       this.#stage.explain(
@@ -122,7 +122,7 @@ class Scene {
       if (inOrderMs === undefined) throw new Error("Write in order first, so that you can compare.");
       this.#stage.explain("The head has to walk to each of the fifty blocks.");
       const { random } = this.#stage.simulation.world("you");
-      const left = Array.from({ length: blocks }, (_, block) => block);
+      const left = Array.from({ length: diskBlockCount }, (_, block) => block);
       const chosen = Array.from({ length: written }, () => left.splice(random.integer(left.length), 1)[0] ?? 0);
       this.#atRandomMs = await this.#write(chosen);
       const ratio = this.#atRandomMs / inOrderMs;

@@ -1,18 +1,18 @@
 /** Chapter 10 in Node: each action and its result. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Frame } from "../frame.ts";
+import type { SimulationFrame } from "../frame.ts";
 import { type PlayedAction, playChapter } from "../played-chapter.ts";
-import { type GroupsState, groupsChapter } from "./groups.ts";
+import { type GroupsChapterState, groupsChapter } from "./groups.ts";
 
 const play = (...actions: readonly PlayedAction[]) => playChapter(groupsChapter, actions);
 
 /** Which cook made each order, as `partition-offset host`. */
-function made({ state }: Frame<GroupsState>): string[] {
+function made({ state }: SimulationFrame<GroupsChapterState>): string[] {
   return state.finished.map(({ partition, offset, host }) => `${partition}-${offset} ${host}`).sort();
 }
 
-function partitionsOf({ state }: Frame<GroupsState>): Record<string, readonly number[]> {
+function partitionsOf({ state }: SimulationFrame<GroupsChapterState>): Record<string, readonly number[]> {
   return Object.fromEntries(state.staff.map(({ host, partitions }) => [host, partitions]));
 }
 

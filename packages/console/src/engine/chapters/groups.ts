@@ -3,21 +3,28 @@
  * crashes during an order, and another one freezes.
  */
 import type { Chapter } from "../chapter.ts";
-import type { Explanation } from "../frame.ts";
-import { serializeActions } from "../serialize-actions.ts";
-import type { Stage } from "../stage.ts";
-import type { Cook } from "./cook.ts";
-import { bookkeeper, cooks, type FinishedOrder, partitions, Restaurant, topic } from "./restaurant.ts";
+import type { EventExplanation } from "../frame.ts";
+import { runActionsInSequence } from "../serialize-actions.ts";
+import type { SimulationEnvironment } from "../stage.ts";
+import type { SimulatedOrderConsumer } from "./cook.ts";
+import {
+  bookkeeperHostName,
+  consumerHostNames,
+  type FinishedOrder,
+  ordersPartitionCount,
+  ordersTopic,
+  RestaurantScenario,
+} from "./restaurant.ts";
 
 /** A member without heartbeats is removed after this time. */
 const sessionMs = 1500;
 const names: Readonly<Record<string, string>> = { ada: "Ada", ben: "Ben", cleo: "Cleo" };
-const givenUp: Omit<Explanation, "text"> = {
+const givenUp: Omit<EventExplanation, "text"> = {
   code: { file: "packages/coordinator/src/consumer-groups/members/remove-members.ts", name: "removeMembers" },
   command: "samsa groups describe --group kitchen --members",
 };
 
-export interface CookView {
+export interface GroupMemberView {
   readonly host: string;
   readonly state: "works" | "away" | "frozen";
   /** The partitions that the cook believes it has. */
@@ -26,12 +33,12 @@ export interface CookView {
   readonly inHand: string | undefined;
 }
 
-export interface GroupsState {
-  readonly staff: readonly CookView[];
+export interface GroupsChapterState {
+  readonly staff: readonly GroupMemberView[];
   readonly finished: readonly FinishedOrder[];
 }
 
-export const groupsChapter: Chapter<GroupsState> = {
+export const groupsChapter: Chapter<GroupsChapterState> = {
   cluster: {
     nodes: 1,
     settings: {
@@ -47,16 +54,16 @@ export const groupsChapter: Chapter<GroupsState> = {
     await stage
       .client("you")
       .admin()
-      .topics.create([{ name: topic, partitions }]);
-    const restaurant = new Restaurant(stage);
-    for (const host of cooks) restaurant.start(host);
+      .topics.create([{ name: ordersTopic, partitions: ordersPartitionCount }]);
+    const restaurant = new RestaurantScenario(stage);
+    for (const host of consumerHostNames) restaurant.start(host);
     await stage.until(() => [...restaurant.staff.values()].every((cook) => cook.partitions.length === 1));
     stage.explain(
       "Three cooks share the work of one kitchen. The log of orders has three partitions, and each cook has one.",
     );
     const frozen = new Set<string>();
     return {
-      actions: serializeActions({
+      actions: runActionsInSequence({
         order: () => order(stage, restaurant),
         again: () => again(stage, restaurant),
         kill: () => kill(stage, restaurant),
@@ -64,19 +71,21 @@ export const groupsChapter: Chapter<GroupsState> = {
         freeze: () => freeze(stage, restaurant, frozen),
       }),
       state: () => ({
-        staff: [...cooks, bookkeeper].map((host) => shown(host, restaurant.staff.get(host), frozen)),
+        staff: [...consumerHostNames, bookkeeperHostName].map((host) =>
+          shown(host, restaurant.staff.get(host), frozen),
+        ),
         finished: [...restaurant.finished],
       }),
     };
   },
 };
 
-function shown(host: string, cook: Cook | undefined, frozen: ReadonlySet<string>): CookView {
+function shown(host: string, cook: SimulatedOrderConsumer | undefined, frozen: ReadonlySet<string>): GroupMemberView {
   const state = cook === undefined ? "away" : frozen.has(host) ? "frozen" : "works";
   return { host, state, partitions: cook?.partitions ?? [], inHand: cook?.inHand?.value };
 }
 
-async function order(stage: Stage, restaurant: Restaurant): Promise<void> {
+async function order(stage: SimulationEnvironment, restaurant: RestaurantScenario): Promise<void> {
   stage.explain("Three orders come in, one for each partition.");
   const orders = await restaurant.order();
   await stage.until(() => orders.every((each) => restaurant.makersOf(each).length > 0));
@@ -84,24 +93,25 @@ async function order(stage: Stage, restaurant: Restaurant): Promise<void> {
   stage.finish("order");
   stage.explain("Each order was made once, by the cook who has its partition.", {
     code: { file: "packages/coordinator/src/consumer-groups/target-assignment.ts", name: "targetAssignmentFor" },
-    command: `samsa consume ${topic} --group kitchen`,
+    command: `samsa consume ${ordersTopic} --group kitchen`,
   });
 }
 
-async function again(stage: Stage, restaurant: Restaurant): Promise<void> {
-  if (restaurant.staff.has(bookkeeper)) throw new Error("Dora reads along already. Order something, and she gets it.");
+async function again(stage: SimulationEnvironment, restaurant: RestaurantScenario): Promise<void> {
+  if (restaurant.staff.has(bookkeeperHostName))
+    throw new Error("Dora reads along already. Order something, and she gets it.");
   if (restaurant.ordered === 0) await restaurant.order();
   stage.explain("Dora joins as the only member of the group “books”.");
-  restaurant.start(bookkeeper);
+  restaurant.start(bookkeeperHostName);
   await stage.until(() => restaurant.isCounted);
   stage.finish("again", "all");
   stage.explain("Dora has got every order, from the first one on. Each group reads the log for itself.", {
     code: { file: "packages/coordinator/src/offsets/offset-fetch.ts", name: "offsetFetch" },
-    command: `samsa consume ${topic} --group books --from-beginning`,
+    command: `samsa consume ${ordersTopic} --group books --from-beginning`,
   });
 }
 
-async function kill(stage: Stage, restaurant: Restaurant): Promise<void> {
+async function kill(stage: SimulationEnvironment, restaurant: RestaurantScenario): Promise<void> {
   const ada = restaurant.staff.get("ada");
   if (ada === undefined) throw new Error("Ada’s computer is off already. Let her come back first.");
   stage.explain("Three more orders come in.");
@@ -119,7 +129,7 @@ async function kill(stage: Stage, restaurant: Restaurant): Promise<void> {
   );
 }
 
-async function revive(stage: Stage, restaurant: Restaurant): Promise<void> {
+async function revive(stage: SimulationEnvironment, restaurant: RestaurantScenario): Promise<void> {
   if (restaurant.staff.has("ada")) throw new Error("Ada is here.");
   stage.explain("Ada comes back.");
   stage.simulation.restart("ada");
@@ -128,7 +138,11 @@ async function revive(stage: Stage, restaurant: Restaurant): Promise<void> {
   stage.explain("Ada is back, and the broker has distributed the partitions again.", givenUp);
 }
 
-async function freeze(stage: Stage, restaurant: Restaurant, frozen: Set<string>): Promise<void> {
+async function freeze(
+  stage: SimulationEnvironment,
+  restaurant: RestaurantScenario,
+  frozen: Set<string>,
+): Promise<void> {
   const ben = restaurant.staff.get("ben");
   if (ben === undefined || frozen.has("ben")) throw new Error("Ben is frozen already.");
   stage.explain("Three more orders come in.");

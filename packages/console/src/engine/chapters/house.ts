@@ -1,7 +1,7 @@
 /** The application of chapter 12: it derives two tables from a stream of moves, and keeps them in memory only. */
 import { text } from "@samsa/client";
 import { type Application, Builder, json, run, type View } from "@samsa/streams";
-import type { Stage } from "../stage.ts";
+import type { SimulationEnvironment } from "../stage.ts";
 
 export const movesTopic = "moves";
 const applicationId = "house";
@@ -11,7 +11,7 @@ const tables = 2;
 /** Kafka Streams uses the same names for changelog topics. */
 export const changelogTopicOf = (table: "where" | "people"): string => `${applicationId}-${table}-changelog`;
 
-export class House {
+export class HouseScenario {
   /** The room of each person. */
   readonly where = new Map<string, string>();
   /** The number of people in each room. */
@@ -20,7 +20,7 @@ export class House {
   private constructor() {}
 
   /** Resolves when the tables are complete. */
-  static async open(stage: Stage): Promise<House> {
+  static async open(stage: SimulationEnvironment): Promise<HouseScenario> {
     const builder = new Builder({ key: text, value: text });
     const where = builder.table<string, string>(movesTopic, { store: "where", kind: "memory" });
     const people = where
@@ -33,16 +33,16 @@ export class House {
     });
     // After a crash, the new instance gets no tasks until the session of the old one has expired.
     await stage.until(() => application.tasks.length === tables);
-    const house = new House();
+    const house = new HouseScenario();
     await Promise.all([follow(application, where.view, house.where), follow(application, people.view, house.people)]);
     return house;
   }
 
-  static kill(stage: Stage): void {
+  static kill(stage: SimulationEnvironment): void {
     stage.simulation.kill(host);
   }
 
-  static revive(stage: Stage): void {
+  static revive(stage: SimulationEnvironment): void {
     stage.simulation.restart(host);
   }
 

@@ -1,13 +1,13 @@
 /** Chapter 1 in Node: each action and its result. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Frame } from "../frame.ts";
+import type { SimulationFrame } from "../frame.ts";
 import { type PlayedAction, playChapter } from "../played-chapter.ts";
-import { type LogState, logChapter } from "./log.ts";
+import { type LogChapterState, logChapter } from "./log.ts";
 
 const play = (...actions: readonly PlayedAction[]) => playChapter(logChapter, actions);
 
-function words(frame: Frame<LogState>, topic = "words"): (string | null)[] {
+function words(frame: SimulationFrame<LogChapterState>, topic = "words"): (string | null)[] {
   return frame.replicas.find((replica) => replica.topic === topic)?.records.map(({ value }) => value) ?? [];
 }
 

@@ -5,11 +5,16 @@
 import { hostOf } from "@samsa/broker/simulated";
 import { type Kafka, text } from "@samsa/client";
 import type { Chapter } from "../chapter.ts";
-import { valuePosition } from "../decode-record-snapshots.ts";
-import { serializeActions } from "../serialize-actions.ts";
-import type { Stage } from "../stage.ts";
+import { findValueBytePosition } from "../decode-record-snapshots.ts";
+import { runActionsInSequence } from "../serialize-actions.ts";
+import type { SimulationEnvironment } from "../stage.ts";
 import { supportedApiNames } from "../supported-api-names.ts";
-import { applyCommand, readCommand, valueAfterCommands, wordCharactersMax } from "../value-commands.ts";
+import {
+  applyArithmeticCommand,
+  inputCharactersMax,
+  parseArithmeticCommand,
+  valueAfterCommands,
+} from "../value-commands.ts";
 import { swapCommandsToChangeResult } from "./swapped-commands.ts";
 
 const topic = "words";
@@ -21,21 +26,21 @@ const wantedValue = 7;
 const orderedCommands = ["+2", "×3"];
 const downMs = 300;
 
-export interface LogState {
+export interface LogChapterState {
   /** The consumer's value after the last entry that it has read. */
   readonly value: number;
   /** The copy with two swapped entries, and the resulting value. */
   readonly copied: { readonly topic: string; readonly swapped: readonly number[]; readonly value: number } | undefined;
 }
 
-export const logChapter: Chapter<LogState> = {
+export const logChapter: Chapter<LogChapterState> = {
   cluster: { nodes: 1 },
   shows: ({ api, values }) => api === "Produce" || api === "ApiVersions" || values.length > 0,
   async begin(stage) {
     let writer = stage.client("you");
     let producer = writer.producer();
     let reader = new Reader(stage);
-    let copied: LogState["copied"];
+    let copied: LogChapterState["copied"];
     let isDamaged = false;
     await writer.admin().topics.create([{ name: topic, partitions: 1 }]);
     for (const word of begun) await producer.send(topic, { value: word });
@@ -44,7 +49,7 @@ export const logChapter: Chapter<LogState> = {
     stage.explain("The broker is the server that stores the log. This one is real: it runs here, in your browser.");
 
     async function append(word: string): Promise<void> {
-      const value = word.trim().slice(0, wordCharactersMax);
+      const value = word.trim().slice(0, inputCharactersMax);
       if (value === "") throw new Error("Type a word first.");
       stage.explain(`You send “${value}” to the broker. It puts the word at the end of its log.`);
       const before = reader.value;
@@ -53,7 +58,7 @@ export const logChapter: Chapter<LogState> = {
       stage.finish("append");
       if (reader.value === wantedValue) stage.finish("value");
       stage.explain(
-        readCommand(value) === undefined
+        parseArithmeticCommand(value) === undefined
           ? `“${value}” is entry ${offset} now, and will always have that number. The reader has received it, too.`
           : `“${value}” is entry ${offset}. The reader has applied it: V was ${before}, and is ${reader.value} now.`,
         {
@@ -80,7 +85,7 @@ export const logChapter: Chapter<LogState> = {
       const disk = stage.simulation.files(hostOf(1));
       // The bit would turn back.
       if (isDamaged) throw new Error("The entry is damaged already. Restart the broker.");
-      const at = valuePosition(disk.content(file) ?? Buffer.alloc(0), Number(offset));
+      const at = findValueBytePosition(disk.content(file) ?? Buffer.alloc(0), Number(offset));
       if (at === undefined) throw new Error(`There is no entry ${offset} yet. Append a word first.`);
       disk.flipBit(file, at);
       isDamaged = true;
@@ -142,7 +147,7 @@ export const logChapter: Chapter<LogState> = {
     }
 
     return {
-      actions: serializeActions({ append, change, flip, restart, swap }),
+      actions: runActionsInSequence({ append, change, flip, restart, swap }),
       state: () => ({ value: reader.value, copied }),
     };
   },
@@ -155,7 +160,7 @@ class Reader {
   readonly #kafka: Kafka;
   #waiting: { readonly count: number; readonly resolve: () => void } | undefined;
 
-  constructor(stage: Stage) {
+  constructor(stage: SimulationEnvironment) {
     this.#kafka = stage.client("reader");
     void this.#read();
   }
@@ -164,7 +169,7 @@ class Reader {
     const partitions = [{ topic, partition: 0, offset: 0 }];
     for await (const { value } of this.#kafka.consumer({ partitions, value: text })) {
       this.words.push(value);
-      this.value = applyCommand(this.value, value);
+      this.value = applyArithmeticCommand(this.value, value);
       if (this.words.length >= (this.#waiting?.count ?? Number.POSITIVE_INFINITY)) this.#waiting?.resolve();
     }
   }

@@ -1,6 +1,6 @@
 /** A consumer that takes one order after the other, and commits only on request. */
 import { type Consumer, text } from "@samsa/client";
-import type { Stage } from "../stage.ts";
+import type { SimulationEnvironment } from "../stage.ts";
 
 export interface Order {
   readonly offset: number;
@@ -18,7 +18,7 @@ export class OrderReader {
   readonly #orders: AsyncGenerator<Order, void, undefined>;
 
   /** Starts at the group's committed offset. */
-  constructor(stage: Stage, { host, group, topic }: OrderReaderOptions) {
+  constructor(stage: SimulationEnvironment, { host, group, topic }: OrderReaderOptions) {
     const partitions = [{ topic, partition: 0 }];
     this.#consumer = stage
       .client(host)

@@ -1,13 +1,13 @@
 /** Chapter 9 in Node: each action and its result. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Frame } from "../frame.ts";
+import type { SimulationFrame } from "../frame.ts";
 import { type PlayedAction, playChapter } from "../played-chapter.ts";
-import { type PartitionsState, partitionsChapter } from "./partitions.ts";
+import { type PartitionsChapterState, partitionsChapter } from "./partitions.ts";
 
 const play = (...actions: readonly PlayedAction[]) => playChapter(partitionsChapter, actions);
 
-function words({ replicas }: Frame<PartitionsState>): string[] {
+function words({ replicas }: SimulationFrame<PartitionsChapterState>): string[] {
   return replicas.map(({ records }) => records.map(({ value }) => value).join(", "));
 }
 

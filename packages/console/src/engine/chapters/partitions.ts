@@ -6,8 +6,8 @@
 import { text } from "@samsa/client";
 import { sleep } from "@samsa/env";
 import type { Chapter } from "../chapter.ts";
-import { serializeActions } from "../serialize-actions.ts";
-import type { Stage } from "../stage.ts";
+import { runActionsInSequence } from "../serialize-actions.ts";
+import type { SimulationEnvironment } from "../stage.ts";
 
 const topic = "lamps";
 const partitionsAtFirst = 2;
@@ -18,28 +18,28 @@ const begun = ["hall", "bed", "kitchen", "bed", "desk"];
 const readingMs = 150;
 const placing = { file: "packages/protocol/src/murmur2.ts", name: "partitionOfKey" };
 
-export interface LampView {
+export interface ExampleLampState {
   readonly name: string;
   readonly isOn: boolean;
   /** The state of the lamp according to the consumer; undefined if it has read no entry about it. */
   readonly seemsOn: boolean | undefined;
 }
 
-export interface PartitionsState {
+export interface PartitionsChapterState {
   readonly partitions: number;
-  readonly lamps: readonly LampView[];
+  readonly lamps: readonly ExampleLampState[];
   /** The entries in the order in which the consumer has read them. */
   readonly read: readonly { readonly partition: number; readonly offset: number }[];
 }
 
-export const partitionsChapter: Chapter<PartitionsState> = {
+export const partitionsChapter: Chapter<PartitionsChapterState> = {
   cluster: { nodes: 1 },
   shows: ({ api, values }) => api === "Produce" || values.length > 0,
   async begin(stage) {
     const house = new House(stage);
     await house.begin();
     return {
-      actions: serializeActions({
+      actions: runActionsInSequence({
         switch: (lamp) => house.switch(lamp),
         read: (count) => house.read(count),
         grow: () => house.grow(),
@@ -50,7 +50,7 @@ export const partitionsChapter: Chapter<PartitionsState> = {
 };
 
 class House {
-  readonly #stage: Stage;
+  readonly #stage: SimulationEnvironment;
   readonly #isOn = new Map<string, boolean>();
   readonly #seemsOn = new Map<string, boolean>();
   /** The partition of the last entry for each lamp. */
@@ -61,12 +61,12 @@ class House {
   #written = 0;
   #isReading = false;
 
-  constructor(stage: Stage) {
+  constructor(stage: SimulationEnvironment) {
     this.#stage = stage;
     this.#producer = stage.client("you").producer();
   }
 
-  get state(): PartitionsState {
+  get state(): PartitionsChapterState {
     return {
       partitions: this.#partitions,
       lamps: lamps.map((name) => ({

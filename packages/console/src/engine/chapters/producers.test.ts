@@ -1,12 +1,12 @@
 /** Chapter 6 in Node: batches, acknowledgements, and retries after a lost response. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Frame } from "../frame.ts";
+import type { SimulationFrame } from "../frame.ts";
 import { type PlayedAction, playChapter } from "../played-chapter.ts";
-import { type ProducersState, producersChapter } from "./producers.ts";
+import { type ProducersChapterState, producersChapter } from "./producers.ts";
 
 const play = (...actions: readonly PlayedAction[]) => playChapter(producersChapter, actions);
-const values = ({ replicas }: Frame<ProducersState>) => replicas[0]?.records.map(({ value }) => value);
+const values = ({ replicas }: SimulationFrame<ProducersChapterState>) => replicas[0]?.records.map(({ value }) => value);
 
 test("producers chapter: several records are sent and acknowledged as one batch", async () => {
   const { frames, last } = await play(["send"], ["sendMany"]);

@@ -4,7 +4,7 @@
  * number.
  */
 import type { Chapter } from "../chapter.ts";
-import { serializeActions } from "../serialize-actions.ts";
+import { runActionsInSequence } from "../serialize-actions.ts";
 
 const topic = "orders";
 const menu = ["tea", "soup", "rice", "cake", "stew", "bread", "toast", "salad"];
@@ -13,7 +13,7 @@ const patienceMs = 250;
 /** How long the broker tries to send a response over the cut connection. */
 const lostMs = 150;
 
-export interface ProducersState {
+export interface ProducersChapterState {
   /** The offsets of duplicates, which the producer has sent again. */
   readonly doubles: readonly number[];
   /** Whether responses are being lost. */
@@ -22,7 +22,7 @@ export interface ProducersState {
 
 const appendCode = { file: "packages/log/src/partition-log.ts", name: "append" };
 
-export const producersChapter: Chapter<ProducersState> = {
+export const producersChapter: Chapter<ProducersChapterState> = {
   cluster: { nodes: 1 },
   shows: ({ api }) => api === "Produce",
   async begin(stage) {
@@ -113,6 +113,6 @@ export const producersChapter: Chapter<ProducersState> = {
       isCut = false;
     }
 
-    return { actions: serializeActions({ send, sendMany, lose }), state: () => ({ doubles: [...doubles], isCut }) };
+    return { actions: runActionsInSequence({ send, sendMany, lose }), state: () => ({ doubles: [...doubles], isCut }) };
   },
 };

@@ -3,10 +3,10 @@
  * log later and gets the same value, until a command depends on something local: a random number or the time.
  */
 import type { Chapter } from "../chapter.ts";
-import { serializeActions } from "../serialize-actions.ts";
-import type { Stage } from "../stage.ts";
-import { applyCommand } from "../value-commands.ts";
-import { ValueReader } from "../value-reader.ts";
+import { runActionsInSequence } from "../serialize-actions.ts";
+import type { SimulationEnvironment } from "../stage.ts";
+import { applyArithmeticCommand } from "../value-commands.ts";
+import { ArithmeticConsumer } from "../value-reader.ts";
 
 const topic = "commands";
 const begun = ["+5", "×2", "−3", "×4", "−8", "+1", "×2", "−2"];
@@ -21,7 +21,7 @@ const entryMs = 80;
 
 type OwnCommand = (typeof ownCommands)[number];
 
-export interface ReplayState {
+export interface ReplayChapterState {
   /** The values before the first entry, and after each one that was read. */
   readonly ada: readonly number[];
   readonly ben: readonly number[] | undefined;
@@ -31,7 +31,7 @@ export interface ReplayState {
 
 const isOwn = (command: string): command is OwnCommand => ownCommands.some((own) => own === command);
 
-export const replayChapter: Chapter<ReplayState> = {
+export const replayChapter: Chapter<ReplayChapterState> = {
   cluster: { nodes: 1 },
   shows: ({ api, values }) => api === "Produce" || values.length > 0,
   async begin(stage) {
@@ -43,8 +43,8 @@ export const replayChapter: Chapter<ReplayState> = {
       topic,
       begun.map((value) => ({ value })),
     );
-    const ada = new ValueReader(stage, { host: "ada", topic, follow: obeyAt(stage, "ada") });
-    let ben: ValueReader | undefined;
+    const ada = new ArithmeticConsumer(stage, { host: "ada", topic, follow: obeyAt(stage, "ada") });
+    let ben: ArithmeticConsumer | undefined;
     let lookedAt = begun.length;
     await ada.hasRead(begun.length);
     stage.explain(
@@ -62,7 +62,7 @@ export const replayChapter: Chapter<ReplayState> = {
           ? "Before the first entry V was 0."
           : `After entry ${count - 1}, V was ${value}. Nobody has stored that number. It was calculated from the log.`,
         {
-          code: { file: "packages/console/src/engine/value-commands.ts", name: "applyCommand" },
+          code: { file: "packages/console/src/engine/value-commands.ts", name: "applyArithmeticCommand" },
           ...(count === 0 ? {} : { command: `samsa consume ${topic} --from-beginning --max-messages ${count}` }),
         },
       );
@@ -72,7 +72,7 @@ export const replayChapter: Chapter<ReplayState> = {
       lookedAt = ada.next;
       stage.explain("Ben starts with entry 0 and V = 0, as Ada did.");
       await ben?.close();
-      ben = new ValueReader(stage, { host: "ben", topic, entryMs, follow: obeyAt(stage, "ben") });
+      ben = new ArithmeticConsumer(stage, { host: "ben", topic, entryMs, follow: obeyAt(stage, "ben") });
       await ben.hasRead(ada.next);
       const isSame = ben.value === ada.value;
       if (isSame) stage.finish("second", "same");
@@ -103,7 +103,7 @@ export const replayChapter: Chapter<ReplayState> = {
     }
 
     return {
-      actions: serializeActions({ look, replay, append }),
+      actions: runActionsInSequence({ look, replay, append }),
       state: () => ({ ada: [...ada.values], ben: ben && [...ben.values], lookedAt }),
     };
   },
@@ -117,11 +117,11 @@ function explanationOf(command: OwnCommand, [ada = 0, ben = 0]: readonly number[
 }
 
 /** Follows the commands, with the random numbers and the clock of its own host. */
-function obeyAt(stage: Stage, host: string): (value: number, command: string) => number {
+function obeyAt(stage: SimulationEnvironment, host: string): (value: number, command: string) => number {
   const { random, clock } = stage.simulation.world(host);
   return (value, command) => {
     if (command === "+luck") return value + 1 + random.integer(luckMax);
     if (command === "+clock") return value + (Math.floor(clock.nowMs() / 1000) % 60);
-    return applyCommand(value, command);
+    return applyArithmeticCommand(value, command);
   };
 }

@@ -1,14 +1,14 @@
 /** Chapter 11 in Node: each action and its result. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Frame } from "../frame.ts";
+import type { SimulationFrame } from "../frame.ts";
 import { type PlayedAction, playChapter } from "../played-chapter.ts";
-import { type ReplicasState, replicasChapter } from "./replicas.ts";
+import { type ReplicasChapterState, replicasChapter } from "./replicas.ts";
 
 const play = (...actions: readonly PlayedAction[]) => playChapter(replicasChapter, actions);
 
 /** The words in each replica, by node. */
-function copies({ replicas, state }: Frame<ReplicasState>): string[] {
+function copies({ replicas, state }: SimulationFrame<ReplicasChapterState>): string[] {
   return replicas
     .filter(({ topic }) => topic === state.topic)
     .map(({ records }) => records.map(({ value }) => value).join(" "));

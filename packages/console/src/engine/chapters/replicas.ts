@@ -4,9 +4,9 @@
  */
 import { clientPort, hostOf } from "@samsa/broker/simulated";
 import type { Chapter } from "../chapter.ts";
-import { serializeActions } from "../serialize-actions.ts";
-import type { Stage } from "../stage.ts";
-import { wordCharactersMax } from "../value-commands.ts";
+import { runActionsInSequence } from "../serialize-actions.ts";
+import type { SimulationEnvironment } from "../stage.ts";
+import { inputCharactersMax } from "../value-commands.ts";
 import { ReplicatedLogsScenario } from "./replicated-logs-scenario.ts";
 
 const letters = "letters";
@@ -18,7 +18,7 @@ const election = {
   command: `samsa topics describe ${letters}`,
 };
 
-export interface ReplicasState {
+export interface ReplicasChapterState {
   /** The topic that is shown. */
   readonly topic: string;
   readonly leader: number | undefined;
@@ -28,7 +28,7 @@ export interface ReplicasState {
   readonly waiting: readonly string[];
 }
 
-export const replicasChapter: Chapter<ReplicasState> = {
+export const replicasChapter: Chapter<ReplicasChapterState> = {
   cluster: {
     nodes: 5,
     settings: {
@@ -44,7 +44,7 @@ export const replicasChapter: Chapter<ReplicasState> = {
     const scene = new Scene(stage);
     await scene.begin();
     return {
-      actions: serializeActions({
+      actions: runActionsInSequence({
         write: (word) => scene.write(word),
         stop: (count) => scene.stop(count),
         start: () => scene.start(),
@@ -58,7 +58,7 @@ export const replicasChapter: Chapter<ReplicasState> = {
 };
 
 class Scene {
-  readonly #stage: Stage;
+  readonly #stage: SimulationEnvironment;
   readonly #copies: ReplicatedLogsScenario;
   #topic = letters;
   #muted: number | undefined;
@@ -66,12 +66,12 @@ class Scene {
   #lost: string | undefined;
   #sketches = 0;
 
-  constructor(stage: Stage) {
+  constructor(stage: SimulationEnvironment) {
     this.#stage = stage;
     this.#copies = new ReplicatedLogsScenario(stage);
   }
 
-  get state(): ReplicasState {
+  get state(): ReplicasChapterState {
     const { waiting } = this.#copies;
     return {
       topic: this.#topic,
@@ -104,7 +104,7 @@ class Scene {
   }
 
   async write(text: string): Promise<void> {
-    const word = text.trim().slice(0, wordCharactersMax);
+    const word = text.trim().slice(0, inputCharactersMax);
     if (word === "") throw new Error("Type a word first.");
     this.#topic = letters;
     this.#stage.explain(`You send “${word}” to the leader.`);

@@ -1,6 +1,6 @@
 /** The replicated logs of chapter 11 on five nodes. */
 import { hostOf } from "@samsa/broker/simulated";
-import type { Stage } from "../stage.ts";
+import type { SimulationEnvironment } from "../stage.ts";
 
 /** Longer than an election takes. Without an answer by then, no leader can be elected. */
 const answerMsMax = 4000;
@@ -8,10 +8,10 @@ const answerMsMax = 4000;
 export class ReplicatedLogsScenario {
   /** Words that are not acknowledged yet. */
   readonly waiting = new Set<string>();
-  readonly #stage: Stage;
+  readonly #stage: SimulationEnvironment;
   readonly #writer;
 
-  constructor(stage: Stage) {
+  constructor(stage: SimulationEnvironment) {
     this.#stage = stage;
     this.#writer = stage.client("you", { requestTimeoutMs: 1000 }).producer();
   }

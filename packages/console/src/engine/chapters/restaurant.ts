@@ -1,41 +1,41 @@
 /** The restaurant of chapter 10: the cooks of one group make the orders, and Dora of another group reads them too. */
 import type { SentRecord } from "@samsa/client";
-import type { Stage } from "../stage.ts";
-import { Cook, type Order } from "./cook.ts";
+import type { SimulationEnvironment } from "../stage.ts";
+import { type ConsumedOrder, SimulatedOrderConsumer } from "./cook.ts";
 
-export const topic = "orders";
-export const partitions = 3;
-export const cooks = ["ada", "ben", "cleo"] as const;
-export const bookkeeper = "dora";
+export const ordersTopic = "orders";
+export const ordersPartitionCount = 3;
+export const consumerHostNames = ["ada", "ben", "cleo"] as const;
+export const bookkeeperHostName = "dora";
 const dishes = ["soup", "salad", "rice", "pizza", "curry", "pie", "pasta", "stew", "cake"];
 const cookingMs = 600;
 const countingMs = 250;
 
-type Place = Pick<Order, "partition" | "offset">;
+type Place = Pick<ConsumedOrder, "partition" | "offset">;
 
 export interface FinishedOrder extends Place {
   readonly host: string;
 }
 
-export class Restaurant {
-  readonly staff = new Map<string, Cook>();
+export class RestaurantScenario {
+  readonly staff = new Map<string, SimulatedOrderConsumer>();
   /** In order of completion. */
   readonly finished: FinishedOrder[] = [];
-  readonly #stage: Stage;
+  readonly #stage: SimulationEnvironment;
   readonly #guest;
   #ordered = 0;
 
-  constructor(stage: Stage) {
+  constructor(stage: SimulationEnvironment) {
     this.#stage = stage;
     this.#guest = stage.client("you").producer();
   }
 
-  start(host: string): Cook {
-    const isCook = host !== bookkeeper;
-    const cook = new Cook(this.#stage, {
+  start(host: string): SimulatedOrderConsumer {
+    const isCook = host !== bookkeeperHostName;
+    const cook = new SimulatedOrderConsumer(this.#stage, {
       host,
       group: isCook ? "kitchen" : "books",
-      topic,
+      topic: ordersTopic,
       workMs: isCook ? cookingMs : countingMs,
       finished: ({ partition, offset }) => void this.finished.push({ host, partition, offset }),
     });
@@ -46,10 +46,10 @@ export class Restaurant {
   /** Orders a dish in each partition. */
   async order(): Promise<readonly SentRecord[]> {
     const first = this.#ordered;
-    this.#ordered += partitions;
+    this.#ordered += ordersPartitionCount;
     return this.#guest.send(
-      topic,
-      Array.from({ length: partitions }, (_, partition) => ({
+      ordersTopic,
+      Array.from({ length: ordersPartitionCount }, (_, partition) => ({
         partition,
         value: dishes[(first + partition) % dishes.length] ?? "",
       })),
@@ -62,19 +62,19 @@ export class Restaurant {
 
   /** Whether the bookkeeper, if there is one, has read every order. */
   get isCounted(): boolean {
-    const counted = this.finished.filter(({ host }) => host === bookkeeper).length;
-    return !this.staff.has(bookkeeper) || counted >= this.#ordered;
+    const counted = this.finished.filter(({ host }) => host === bookkeeperHostName).length;
+    return !this.staff.has(bookkeeperHostName) || counted >= this.#ordered;
   }
 
   /** The cooks who have made this order: more than one if it was processed twice. */
   makersOf({ partition, offset }: Place): string[] {
     return this.finished
-      .filter((done) => done.host !== bookkeeper && done.partition === partition && done.offset === offset)
+      .filter((done) => done.host !== bookkeeperHostName && done.partition === partition && done.offset === offset)
       .map(({ host }) => host);
   }
 
   /** Places orders until the cook is working on one. */
-  async busy(cook: Cook): Promise<Order> {
+  async busy(cook: SimulatedOrderConsumer): Promise<ConsumedOrder> {
     await this.#stage.until(() => cook.partitions.length > 0);
     await this.order();
     await this.#stage.until(() => cook.inHand !== undefined);

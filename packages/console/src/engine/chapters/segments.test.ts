@@ -1,13 +1,13 @@
 /** Chapter 8 in Node: each action and its result. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Frame } from "../frame.ts";
+import type { SimulationFrame } from "../frame.ts";
 import { type PlayedAction, playChapter } from "../played-chapter.ts";
-import { type SegmentsState, segmentsChapter } from "./segments.ts";
+import { type SegmentsChapterState, segmentsChapter } from "./segments.ts";
 
 const play = (...actions: readonly PlayedAction[]) => playChapter(segmentsChapter, actions);
 
-function shown({ replicas, state }: Frame<SegmentsState>) {
+function shown({ replicas, state }: SimulationFrame<SegmentsChapterState>) {
   const replica = replicas.find(({ topic }) => topic === state.topic);
   return {
     files: replica?.segments.map(({ baseOffset }) => baseOffset),

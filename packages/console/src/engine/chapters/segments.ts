@@ -3,15 +3,15 @@
  * compacted to the last entry of each key. A consumer that stays away too long misses deleted entries.
  */
 import type { Chapter } from "../chapter.ts";
-import { serializeActions } from "../serialize-actions.ts";
-import type { Stage } from "../stage.ts";
-import { checkMs, Diary, diary, hiddenHostName, homesTopic, type LogFile } from "./diary.ts";
+import { runActionsInSequence } from "../serialize-actions.ts";
+import type { SimulationEnvironment } from "../stage.ts";
+import { checkIntervalMs, DiaryScenario, diaryTopic, hiddenHostName, homesTopic, type LogFile } from "./diary.ts";
 
 /** The days that one action writes. They fit into one file. */
 const daysOfAction = 3;
 const daysAway = 12;
 
-export interface SegmentsState {
+export interface SegmentsChapterState {
   /** The topic that is shown. */
   readonly topic: string;
   /** The next offset of the slow consumer. */
@@ -20,11 +20,11 @@ export interface SegmentsState {
   readonly files: readonly LogFile[];
 }
 
-export const segmentsChapter: Chapter<SegmentsState> = {
+export const segmentsChapter: Chapter<SegmentsChapterState> = {
   cluster: {
     nodes: 1,
     settings: {
-      "log.retention.check.interval.ms": String(checkMs),
+      "log.retention.check.interval.ms": String(checkIntervalMs),
       "log.segment.delete.delay.ms": "0",
       "log.cleaner.backoff.ms": "300",
       "group.consumer.heartbeat.interval.ms": "200",
@@ -34,12 +34,12 @@ export const segmentsChapter: Chapter<SegmentsState> = {
   shows: ({ api, from, to, values }) =>
     (api === "Produce" || values.length > 0) && from !== hiddenHostName && to !== hiddenHostName,
   async begin(stage) {
-    const kept = new Diary(stage);
+    const kept = new DiaryScenario(stage);
     await kept.begin();
     stage.explain(
       "This log is a diary. It is stored in files with room for three entries each, and new entries go into the last file.",
     );
-    let topic = diary;
+    let topic = diaryTopic;
     let files: readonly LogFile[] = [];
     const about =
       (shown: string, work: () => Promise<void>): (() => Promise<void>) =>
@@ -49,9 +49,9 @@ export const segmentsChapter: Chapter<SegmentsState> = {
         return work();
       };
     return {
-      actions: serializeActions({
-        write: about(diary, () => write(stage, kept)),
-        leave: about(diary, () => leave(stage, kept)),
+      actions: runActionsInSequence({
+        write: about(diaryTopic, () => write(stage, kept)),
+        leave: about(diaryTopic, () => leave(stage, kept)),
         compact: about(homesTopic, () => compact(stage, kept)),
         async save() {
           files = kept.files(topic);
@@ -67,7 +67,7 @@ export const segmentsChapter: Chapter<SegmentsState> = {
   },
 };
 
-async function write(stage: Stage, kept: Diary): Promise<void> {
+async function write(stage: SimulationEnvironment, kept: DiaryScenario): Promise<void> {
   const before = kept.start;
   stage.explain("You write one entry after the other.");
   await kept.write(daysOfAction);
@@ -77,7 +77,7 @@ async function write(stage: Stage, kept: Diary): Promise<void> {
       "The last file was full, so the broker has started a new one. Its name is the number of its first entry.",
       {
         code: { file: "packages/log/src/partition-state.ts", name: "roll" },
-        command: `samsa configs alter topic ${diary} --add-config segment.bytes=1048576`,
+        command: `samsa configs alter topic ${diaryTopic} --add-config segment.bytes=1048576`,
       },
     );
     return;
@@ -90,12 +90,12 @@ async function write(stage: Stage, kept: Diary): Promise<void> {
       : `The diary had more than 500 bytes even without its oldest file, so the broker has deleted that file. Entry ${kept.start} is the first one now.`,
     {
       code: { file: "packages/log/src/retention/log-start.ts", name: "enforceRetention" },
-      command: `samsa configs alter topic ${diary} --add-config retention.bytes=500`,
+      command: `samsa configs alter topic ${diaryTopic} --add-config retention.bytes=500`,
     },
   );
 }
 
-async function leave(stage: Stage, kept: Diary): Promise<void> {
+async function leave(stage: SimulationEnvironment, kept: DiaryScenario): Promise<void> {
   stage.explain("The reader reads an entry.");
   const last = await kept.readOne();
   await stage.tell(`The reader has read entry ${last}, and goes on holiday. It will continue with entry ${last + 1}.`);
@@ -113,7 +113,7 @@ async function leave(stage: Stage, kept: Diary): Promise<void> {
   );
 }
 
-async function compact(stage: Stage, kept: Diary): Promise<void> {
+async function compact(stage: SimulationEnvironment, kept: DiaryScenario): Promise<void> {
   await stage.tell("This is another log. It says who has moved where. Each person has a colour.");
   stage.explain("The broker looks for entries that are out of date.");
   await kept.compact();

@@ -1,11 +1,11 @@
 /** The disk of chapter 2: a file of blocks on a simulated disk with a moving head. */
 import type { File, FileSystemError } from "@samsa/env";
-import type { Stage } from "../stage.ts";
+import type { SimulationEnvironment } from "../stage.ts";
 
 const host = "disk";
 const path = "/blocks";
 const blockBytes = 512;
-export const blocks = 100;
+export const diskBlockCount = 100;
 /** The time to write a block once the head is there. */
 const blockUs = 500;
 const turnUs = 4000;
@@ -20,14 +20,14 @@ export interface DiskHeadView {
 }
 
 export class SpinningDisk {
-  readonly #stage: Stage;
+  readonly #stage: SimulationEnvironment;
   #file: File;
 
-  constructor(stage: Stage) {
+  constructor(stage: SimulationEnvironment) {
     this.#stage = stage;
     const { conditions } = stage.simulation.files(host);
     conditions.latencyUs = { min: blockUs, max: blockUs };
-    conditions.seek = { turnUs, usPerMegabyte: (acrossUs * 1_048_576) / (blocks * blockBytes) };
+    conditions.seek = { turnUs, usPerMegabyte: (acrossUs * 1_048_576) / (diskBlockCount * blockBytes) };
     this.#file = this.#open();
   }
 

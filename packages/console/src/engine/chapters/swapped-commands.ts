@@ -1,5 +1,5 @@
 /** Finds two commands in a log whose order affects the result. */
-import { readCommand, valueAfterCommands } from "../value-commands.ts";
+import { parseArithmeticCommand, valueAfterCommands } from "../value-commands.ts";
 
 export interface SwappedCommands {
   readonly words: readonly string[];
@@ -9,7 +9,7 @@ export interface SwappedCommands {
 
 /** Prefers the last two. Returns undefined if no swap changes the result. */
 export function swapCommandsToChangeResult(words: readonly string[]): SwappedCommands | undefined {
-  const places = words.flatMap((word, place) => (readCommand(word) === undefined ? [] : [place]));
+  const places = words.flatMap((word, place) => (parseArithmeticCommand(word) === undefined ? [] : [place]));
   for (let at = places.length - 1; at > 0; at--) {
     const [first = 0, second = 0] = [places[at - 1], places[at]];
     const swapped = words.with(first, words[second] ?? "").with(second, words[first] ?? "");

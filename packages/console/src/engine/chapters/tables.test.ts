@@ -1,14 +1,14 @@
 /** Chapter 12 in Node: each action and its result. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Frame } from "../frame.ts";
+import type { SimulationFrame } from "../frame.ts";
 import { type PlayedAction, playChapter } from "../played-chapter.ts";
-import { type TablesState, tablesChapter } from "./tables.ts";
+import { type TablesChapterState, tablesChapter } from "./tables.ts";
 
 const play = (...actions: readonly PlayedAction[]) => playChapter(tablesChapter, actions);
 
 /** The entries of a topic, as `Ada kitchen`. */
-function stream({ replicas }: Frame<TablesState>, topic: string): string[] {
+function stream({ replicas }: SimulationFrame<TablesChapterState>, topic: string): string[] {
   return replicas.find((each) => each.topic === topic)?.records.map(({ key, value }) => `${key} ${value}`) ?? [];
 }
 

@@ -3,8 +3,8 @@
  * When the application crashes, its tables are restored from that stream.
  */
 import type { Chapter } from "../chapter.ts";
-import type { Stage } from "../stage.ts";
-import { changelogTopicOf, House, movesTopic } from "./house.ts";
+import type { SimulationEnvironment } from "../stage.ts";
+import { changelogTopicOf, HouseScenario, movesTopic } from "./house.ts";
 
 const persons = ["Ada", "Ben", "Cleo"] as const;
 const rooms = ["kitchen", "garden", "library"] as const;
@@ -20,7 +20,7 @@ const begun = [
 const committedMs = 300;
 const isReadable = (value: string): boolean => !/\p{Cc}/u.test(value);
 
-export interface TablesState {
+export interface TablesChapterState {
   /** The application is running, and its tables are loaded. */
   readonly isThere: boolean;
   /** The room of each person. */
@@ -29,7 +29,7 @@ export interface TablesState {
   readonly people: readonly (readonly [room: string, count: number])[];
 }
 
-export const tablesChapter: Chapter<TablesState> = {
+export const tablesChapter: Chapter<TablesChapterState> = {
   cluster: {
     nodes: 1,
     settings: {
@@ -60,21 +60,21 @@ export const tablesChapter: Chapter<TablesState> = {
 };
 
 class Scene {
-  readonly #stage: Stage;
+  readonly #stage: SimulationEnvironment;
   readonly #producer;
   /** The room of each person according to the moves that were sent. */
   readonly #sent = new Map<string, string>();
-  #house: House | undefined;
+  #house: HouseScenario | undefined;
   #isStarting = false;
   /** The tasks whose moves were sent while the application was down. */
   readonly #missed = new Set<"move" | "leave">();
 
-  constructor(stage: Stage) {
+  constructor(stage: SimulationEnvironment) {
     this.#stage = stage;
     this.#producer = stage.client("you").producer();
   }
 
-  get state(): TablesState {
+  get state(): TablesChapterState {
     const house = this.#house;
     return {
       isThere: house !== undefined,
@@ -88,7 +88,7 @@ class Scene {
       .client("you")
       .admin()
       .topics.create([{ name: movesTopic, partitions: 1 }]);
-    this.#house = await House.open(this.#stage);
+    this.#house = await HouseScenario.open(this.#stage);
     for (const [person, room] of begun) {
       await this.#send(person, room);
       await this.#isShown();
@@ -133,7 +133,10 @@ class Scene {
     const changes = before === undefined ? "one room has" : "two rooms have";
     this.#stage.explain(
       `${person}’s row says “${room}” now, and ${changes} a new number. The application has also appended each new number to a second log.`,
-      { code: { file: "packages/streams/src/operators/tables/table-aggregate.ts", name: "tableAggregate" }, command },
+      {
+        code: { file: "packages/streams/src/operators/tables/table-aggregate.ts", name: "tableAggregateOperator" },
+        command,
+      },
     );
   }
 
@@ -156,7 +159,7 @@ class Scene {
     this.#stage.explain(
       `${person}’s row is deleted from the table. The log still has every room that ${person} was in.`,
       {
-        code: { file: "packages/streams/src/operators/tables/table-source.ts", name: "tableSource" },
+        code: { file: "packages/streams/src/operators/tables/table-source.ts", name: "tableSourceOperator" },
         command,
       },
     );
@@ -167,7 +170,7 @@ class Scene {
     this.#stage.explain("In a moment, the application crashes.");
     await this.#isShown();
     await this.#stage.sleep(committedMs);
-    House.kill(this.#stage);
+    HouseScenario.kill(this.#stage);
     this.#house = undefined;
     this.#missed.clear();
     this.#stage.explain(
@@ -179,9 +182,9 @@ class Scene {
     if (this.#house !== undefined || this.#isStarting)
       throw new Error("The application is running. Let it crash first.");
     this.#isStarting = true;
-    House.revive(this.#stage);
+    HouseScenario.revive(this.#stage);
     await this.#stage.tell("A new application starts. Its tables are empty, and it reads the logs from the broker.");
-    this.#house = await House.open(this.#stage);
+    this.#house = await HouseScenario.open(this.#stage);
     this.#isStarting = false;
     await this.#isShown();
     for (const task of ["lose", ...this.#missed]) this.#stage.finish(task, task === "lose" ? "back" : undefined);

@@ -9,20 +9,20 @@ const name = Type.String({ minLength: 1, maxLength: nameMax });
 const oneOf = <const Name extends string>(names: readonly Name[]) =>
   Type.Unsafe<Name>(Type.Union(names.map((each) => Type.Literal(each))));
 
-export const resourceSchema = {
+export const aclResourceSchema = {
   resourceType: oneOf(Object.keys(aclResourceType) as AclResourceType[]),
   resourceName: name,
 };
-export const operationName = oneOf(Object.keys(aclOperation) as AclOperation[]);
+export const aclOperationSchema = oneOf(Object.keys(aclOperation) as AclOperation[]);
 /** For example `User:shop`. */
-export const principal = Type.String({ pattern: "^[^:]+:.", maxLength: nameMax });
+export const principalSchema = Type.String({ pattern: "^[^:]+:.", maxLength: nameMax });
 
 export const aclSchema = Type.Object({
-  ...resourceSchema,
+  ...aclResourceSchema,
   patternType: oneOf(["LITERAL", "PREFIXED"]),
-  principal,
+  principal: principalSchema,
   host: name,
-  operation: Type.Union([Type.Literal("ALL"), operationName]),
+  operation: Type.Union([Type.Literal("ALL"), aclOperationSchema]),
   permissionType: oneOf(["ALLOW", "DENY"]),
 });
 

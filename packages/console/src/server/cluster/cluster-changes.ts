@@ -17,7 +17,7 @@ interface Seen<View> {
 /** Older changes are dropped beyond this number. */
 const changesMax = 50;
 
-export class ClusterChanges {
+export class ClusterChangeTracker {
   readonly sinceMs: number;
   #brokers: Seen<readonly number[]> | undefined;
   #topics: Seen<readonly TopicHealthInput[]> | undefined;

@@ -11,7 +11,7 @@ export interface TopicHealthInput {
   readonly partitions: readonly PartitionHealthInput[];
 }
 
-export interface Health {
+export interface ClusterHealthSummary {
   readonly state: "good" | "warn" | "bad";
   readonly sentence: string;
 }
@@ -22,7 +22,10 @@ interface Found {
 }
 
 /** `live` has the ids of the brokers that are running. */
-export function healthOf(topics: readonly TopicHealthInput[], live: readonly number[]): Health {
+export function summarizeClusterHealth(
+  topics: readonly TopicHealthInput[],
+  live: readonly number[],
+): ClusterHealthSummary {
   const missing = new Set<number>();
   const leaderless: Found[] = [];
   const behind: Found[] = [];

@@ -9,13 +9,17 @@ import { findHangingTransactions } from "../operations/find-hanging-transactions
 import { listOpenTransactions } from "../operations/list-open-transactions.ts";
 import { listReassignments } from "../operations/list-reassignments.ts";
 import { type ConsoleNode, startConsoleNode } from "../testing/console-node.ts";
-import { hangingProducerId, leaveTransactionOpen, unverifiedTransactions } from "../testing/forgotten-transaction.ts";
+import {
+  hangingProducerId,
+  leaveTransactionOpen,
+  noTransactionVerificationConfig,
+} from "../testing/forgotten-transaction.ts";
 
 const hourMs = 3_600_000;
 let running: ConsoleNode;
 
 before(async () => {
-  running = await startConsoleNode({ topics: { orders: 2, hung: 1 }, properties: unverifiedTransactions });
+  running = await startConsoleNode({ topics: { orders: 2, hung: 1 }, properties: noTransactionVerificationConfig });
 });
 
 after(() => running?.[Symbol.asyncDispose]());

@@ -1,8 +1,8 @@
 /** The overview: the health of the cluster, and recent changes. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { ClusterChanges, changedTopics } from "./cluster-changes.ts";
-import { healthOf, type PartitionHealthInput, type TopicHealthInput } from "./cluster-health.ts";
+import { ClusterChangeTracker, changedTopics } from "./cluster-changes.ts";
+import { type PartitionHealthInput, summarizeClusterHealth, type TopicHealthInput } from "./cluster-health.ts";
 
 const partition = (number: number, leader: number, inSyncReplicas: number[]): PartitionHealthInput => ({
   ...{ partition: number, leader, inSyncReplicas },
@@ -12,12 +12,12 @@ const orders = (...partitions: PartitionHealthInput[]): TopicHealthInput => ({ n
 
 test("the cluster's health message names the affected broker or partition", () => {
   const well = orders(partition(0, 1, [1, 2]), partition(1, 2, [1, 2]));
-  assert.match(healthOf([well], [1, 2]).sentence, /^All 2 brokers are online/);
-  assert.deepEqual(healthOf([orders(partition(0, 1, [1]))], [1]), {
+  assert.match(summarizeClusterHealth([well], [1, 2]).sentence, /^All 2 brokers are online/);
+  assert.deepEqual(summarizeClusterHealth([orders(partition(0, 1, [1]))], [1]), {
     state: "warn",
     sentence: "Broker 2 is offline. Partition orders 0 has out-of-sync replicas.",
   });
-  assert.deepEqual(healthOf([orders(partition(0, -1, []), partition(1, -1, []))], []), {
+  assert.deepEqual(summarizeClusterHealth([orders(partition(0, -1, []), partition(1, -1, []))], []), {
     state: "bad",
     sentence:
       "Brokers 1 and 2 are offline. Partition orders 0 and 1 more have no leader, and cannot be read or written.",
@@ -25,7 +25,7 @@ test("the cluster's health message names the affected broker or partition", () =
 });
 
 test("cluster changes are reported once, newest first", () => {
-  const changes = new ClusterChanges(0);
+  const changes = new ClusterChangeTracker(0);
   const topics = [orders(partition(0, 1, [1])), { name: "paid", partitions: [] }];
   changes.lookAtBrokers([1, 2], 1);
   changes.lookAtTopics([orders(partition(0, 2, [1, 2]))], 1);

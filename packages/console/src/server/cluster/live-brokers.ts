@@ -4,23 +4,23 @@
  */
 import { type Admin, KafkaError } from "@samsa/client";
 import type { Clock } from "@samsa/env";
-import { ClusterChanges } from "./cluster-changes.ts";
+import { ClusterChangeTracker } from "./cluster-changes.ts";
 
 export type RegisteredBroker = Awaited<ReturnType<Admin["cluster"]["describe"]>>["brokers"][number];
 
 const intervalMs = 2000;
 
-const seen = new WeakMap<Admin, ClusterChanges>();
+const seen = new WeakMap<Admin, ClusterChangeTracker>();
 
 /** The changes of the cluster since the first call. */
-export function clusterChangesOf(admin: Admin, clock: Clock): ClusterChanges {
+export function getClusterChangeTracker(admin: Admin, clock: Clock): ClusterChangeTracker {
   const known = seen.get(admin);
   if (known !== undefined) return known;
-  const changes = new ClusterChanges(clock.nowMs());
+  const changes = new ClusterChangeTracker(clock.nowMs());
   seen.set(admin, changes);
   const look = async (): Promise<void> => {
     try {
-      changes.lookAtBrokers(liveBrokerIds(await registeredBrokers(admin)), clock.nowMs());
+      changes.lookAtBrokers(liveBrokerIds(await fetchRegisteredBrokers(admin)), clock.nowMs());
     } catch (error) {
       // The session has ended. After any other error, the next look may succeed.
       if (!KafkaError.is(error) || error.code === "CLOSED") return;
@@ -36,7 +36,7 @@ export function liveBrokerIds(brokers: readonly RegisteredBroker[]): number[] {
 }
 
 /** Brokers before Kafka 4.0 do not return brokers that are registered but fenced. */
-export async function registeredBrokers(admin: Admin): Promise<readonly RegisteredBroker[]> {
+export async function fetchRegisteredBrokers(admin: Admin): Promise<readonly RegisteredBroker[]> {
   try {
     return (await admin.cluster.describe({ includeFenced: true })).brokers;
   } catch (error) {

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { EdgeRates } from "./edge-rates.ts";
-import { type FlowGraph, lineageOf } from "./flow-graph.ts";
+import { type FlowGraph, selectLineageSubgraph } from "./flow-graph.ts";
 
 /** Each pair of letters is an edge. */
 function graphOf(pairs: string): FlowGraph {
@@ -15,7 +15,7 @@ function graphOf(pairs: string): FlowGraph {
 test("the lineage of a node has everything upstream and downstream, also in cycles, but no siblings", () => {
   const graph = graphOf("ab bc cd de ed bx yd");
   const idsOf = (seeds: readonly string[], nodesMax: number) => {
-    const { nodes, edges, total } = lineageOf(graph, seeds, nodesMax);
+    const { nodes, edges, total } = selectLineageSubgraph(graph, seeds, nodesMax);
     return [nodes.map(({ id }) => id).join(""), edges.length, total];
   };
   assert.deepEqual(idsOf(["c"], 10), ["abcde", 5, 5]);
@@ -23,7 +23,7 @@ test("the lineage of a node has everything upstream and downstream, also in cycl
   assert.deepEqual(idsOf(["c", "b"], 10), ["abcdex", 6, 6]);
   const hub = graphOf(`${Array.from("abcdefghijklmnopqrst", (id) => `${id}H`).join(" ")} yZ`);
   assert(
-    lineageOf(hub, ["H", "Z"], 16).nodes.some(({ id }) => id === "Z"),
+    selectLineageSubgraph(hub, ["H", "Z"], 16).nodes.some(({ id }) => id === "Z"),
     "a large lineage leaves room for the next seed",
   );
 });

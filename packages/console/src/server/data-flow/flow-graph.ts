@@ -1,6 +1,6 @@
 /** The data flow of a cluster as a directed graph, and the selection of a part that fits into a picture. */
 
-export type FlowKind = "connector" | "topic" | "query" | "application" | "group" | "table";
+export type FlowNodeKind = "connector" | "topic" | "query" | "application" | "group" | "table";
 
 export interface FlowProblem {
   readonly severity: "failure" | "warning";
@@ -12,7 +12,7 @@ export interface FlowProblem {
 export interface FlowNode {
   /** The kind and the name, such as `topic:orders`. A table has the name of its topic here. */
   readonly id: string;
-  readonly kind: FlowKind;
+  readonly kind: FlowNodeKind;
   readonly name: string;
   readonly problem: FlowProblem | null;
 }
@@ -32,17 +32,17 @@ export interface FlowGraph {
   readonly edges: readonly FlowEdge[];
 }
 
-export interface FlowPart extends FlowGraph {
+export interface FlowSubgraph extends FlowGraph {
   /** The number of nodes that belong to the part, including those beyond the limit. */
   readonly total: number;
 }
 
-export const flowNodeId = (kind: FlowKind, name: string): string => `${kind}:${name}`;
+export const flowNodeId = (kind: FlowNodeKind, name: string): string => `${kind}:${name}`;
 
 const severityOf = ({ problem }: FlowNode): number => (problem === null ? 0 : problem.severity === "failure" ? 2 : 1);
 
 /** Failures first, then by name. */
-export function byUrgency(a: FlowNode, b: FlowNode): number {
+export function compareFlowNodesBySeverity(a: FlowNode, b: FlowNode): number {
   return severityOf(b) - severityOf(a) || (a.name === b.name ? 0 : a.name < b.name ? -1 : 1);
 }
 
@@ -50,7 +50,11 @@ export function byUrgency(a: FlowNode, b: FlowNode): number {
  * Returns the seeds with everything that their data comes from or goes to. Other readers of the same topics are left
  * out, because one group that reads all topics would connect everything. Earlier seeds and nearer nodes have priority.
  */
-export function lineageOf({ nodes, edges }: FlowGraph, seeds: readonly string[], nodesMax: number): FlowPart {
+export function selectLineageSubgraph(
+  { nodes, edges }: FlowGraph,
+  seeds: readonly string[],
+  nodesMax: number,
+): FlowSubgraph {
   const directions = [
     { edgesOf: Map.groupBy(edges, ({ to }) => to), end: "from", visited: new Set<string>() },
     { edgesOf: Map.groupBy(edges, ({ from }) => from), end: "to", visited: new Set<string>() },

@@ -1,21 +1,21 @@
 /** Describes connectors, queries, groups and tables in the same way: a node with the topics that it reads and writes. */
 import type { ConnectorSummary, TableSummary } from "../context.ts";
 import type { PersistentQuerySummary } from "../sql-server.ts";
-import { type FlowKind, type FlowNode, type FlowProblem, flowNodeId } from "./flow-graph.ts";
-import type { ReadingGroup, TopicProgress } from "./read-groups.ts";
+import { type FlowNode, type FlowNodeKind, type FlowProblem, flowNodeId } from "./flow-graph.ts";
+import type { GroupWithTopics, TopicProgress } from "./read-groups.ts";
 
-export interface Processor extends FlowNode {
+export interface FlowProcessor extends FlowNode {
   readonly inputs: ReadonlyMap<string, TopicProgress>;
   readonly outputs: readonly string[];
   /** The lag of a source connector behind its system, in records. */
   readonly outputLag?: number | null | undefined;
 }
 
-export interface Workloads {
+export interface ClusterWorkloads {
   readonly connectors: readonly ConnectorSummary[];
   readonly queries: readonly PersistentQuerySummary[];
   readonly tables: readonly TableSummary[];
-  readonly groups: readonly ReadingGroup[];
+  readonly groups: readonly GroupWithTopics[];
   /** The names of all topics. */
   readonly topics: readonly string[];
 }
@@ -25,7 +25,7 @@ const unknown: TopicProgress = { position: null, lag: null };
 const reasonLengthMax = 500;
 const streamsTopicSuffix = /-(?:changelog|repartition)$/;
 
-function nodeOf(kind: FlowKind, name: string, problem: FlowProblem | null): FlowNode {
+function nodeOf(kind: FlowNodeKind, name: string, problem: FlowProblem | null): FlowNode {
   return { id: flowNodeId(kind, name), kind, name, problem };
 }
 
@@ -35,7 +35,13 @@ function problemOf(severity: FlowProblem["severity"], label: string, reason: str
 }
 
 /** The group of a connector or a query is not a node of its own. */
-export function processorsOf({ connectors, queries, tables, groups, topics }: Workloads): Processor[] {
+export function buildFlowProcessors({
+  connectors,
+  queries,
+  tables,
+  groups,
+  topics,
+}: ClusterWorkloads): FlowProcessor[] {
   const groupsById = new Map(groups.map((group) => [group.groupId, group]));
   const inputsOf = (groupId: string | null, names: readonly string[], lag: number | null | undefined) => {
     const read = groupId === null ? undefined : groupsById.get(groupId)?.topics;
@@ -46,7 +52,7 @@ export function processorsOf({ connectors, queries, tables, groups, topics }: Wo
   const owned = new Set([...connectors, ...queries].map(({ groupId }) => groupId));
   const streamsTopics = topics.filter((topic) => streamsTopicSuffix.test(topic));
   return [
-    ...connectors.map((connector): Processor => {
+    ...connectors.map((connector): FlowProcessor => {
       const { name, type, topics: own, deadLetterTopic, groupId, progress } = connector;
       const node = nodeOf("connector", name, connectorProblem(connector));
       if (type !== "sink") return { ...node, inputs: new Map(), outputs: own, outputLag: progress?.behindRecords };
@@ -68,7 +74,7 @@ export function processorsOf({ connectors, queries, tables, groups, topics }: Wo
       .filter(({ groupId }) => !owned.has(groupId))
       .map((group) => {
         const isApplication =
-          group.isStreamsGroup || streamsTopics.some((topic) => isStateTopicOf(group.groupId, topic));
+          group.isStreamsGroup || streamsTopics.some((topic) => isStreamsInternalTopic(group.groupId, topic));
         const node = nodeOf(isApplication ? "application" : "group", group.groupId, groupProblem(group));
         return { ...node, inputs: group.topics, outputs: [] };
       }),
@@ -76,7 +82,7 @@ export function processorsOf({ connectors, queries, tables, groups, topics }: Wo
 }
 
 /** Whether it is a changelog or repartition topic of the streams application. */
-export function isStateTopicOf(applicationId: string, topic: string): boolean {
+export function isStreamsInternalTopic(applicationId: string, topic: string): boolean {
   return topic.startsWith(`${applicationId}-`) && streamsTopicSuffix.test(topic);
 }
 
@@ -101,7 +107,7 @@ function tableProblem({ problem, warnings: [warning] = [] }: TableSummary): Flow
   return warning === undefined ? null : problemOf("warning", "Warning", warning);
 }
 
-function groupProblem({ hasMembers, topics }: ReadingGroup): FlowProblem | null {
+function groupProblem({ hasMembers, topics }: GroupWithTopics): FlowProblem | null {
   const isUnread = !hasMembers && [...topics.values()].some(({ lag }) => (lag ?? 0) > 0);
   return isUnread ? problemOf("warning", "No members", "Records are waiting, and no consumer reads them.") : null;
 }

@@ -5,13 +5,13 @@
  */
 import type { Admin } from "@samsa/client";
 import type { ConsoleContext } from "../context.ts";
-import { errorMessageOf, statusOf } from "../failure.ts";
-import { sharedReading } from "../platform/shared-reading.ts";
+import { errorMessageOf, httpStatusForError } from "../failure.ts";
+import { shareRecentResult } from "../platform/shared-reading.ts";
 import { visibleTables } from "../platform/visible-tables.ts";
 import { isInternalTopic } from "../topics/internal-topics.ts";
 import { EdgeRates } from "./edge-rates.ts";
 import { type FlowGraph, type FlowNode, flowNodeId } from "./flow-graph.ts";
-import { isStateTopicOf, type Processor, processorsOf } from "./processors.ts";
+import { buildFlowProcessors, type FlowProcessor, isStreamsInternalTopic } from "./processors.ts";
 import { readApplicationOutputs, readGroups } from "./read-groups.ts";
 
 type Topic = Awaited<ReturnType<Admin["topics"]["list"]>>[number];
@@ -31,7 +31,7 @@ interface CountedEdge {
 
 const ratesOfLogins = new WeakMap<ConsoleContext, EdgeRates>();
 
-export const readFlow = sharedReading(async (context): Promise<ClusterFlow> => {
+export const readClusterFlow = shareRecentResult(async (context): Promise<ClusterFlow> => {
   const missing = new Set<string>();
   const { topics, processors } = await readProcessors(context, (reason) => missing.add(reason));
   const edges = await edgesOf(context.admin, topics, processors);
@@ -57,7 +57,7 @@ async function readProcessors(context: ConsoleContext, notify: (reason: string) 
   const optional = async <Item>(what: string, request: Promise<readonly Item[] | null> | undefined) =>
     (await request?.catch((error: unknown) => {
       // What users may not see is not missing for them.
-      if (statusOf(error) !== 403) notify(`The ${what} are missing: ${errorMessageOf(error)}`);
+      if (httpStatusForError(error) !== 403) notify(`The ${what} are missing: ${errorMessageOf(error)}`);
     })) ?? [];
   const [all, groups, connectors, queries, tables] = await Promise.all([
     admin.topics.list(),
@@ -69,10 +69,10 @@ async function readProcessors(context: ConsoleContext, notify: (reason: string) 
     optional("queries", sql?.queries()),
     optional("tables", visibleTables(context)),
   ]);
-  const processors = processorsOf({ groups, connectors, queries, tables, topics: all.map(({ name }) => name) });
+  const processors = buildFlowProcessors({ groups, connectors, queries, tables, topics: all.map(({ name }) => name) });
   const applications = processors.filter(({ kind }) => kind === "application").map(({ name }) => name);
   const topics = all.filter(
-    (topic) => !isInternalTopic(topic) && !applications.some((id) => isStateTopicOf(id, topic.name)),
+    (topic) => !isInternalTopic(topic) && !applications.some((id) => isStreamsInternalTopic(id, topic.name)),
   );
   const written = await readApplicationOutputs(admin, new Set(applications), ledPartitions(topics));
   return {
@@ -86,7 +86,7 @@ async function readProcessors(context: ConsoleContext, notify: (reason: string) 
 async function edgesOf(
   admin: Admin,
   topics: readonly Topic[],
-  processors: readonly Processor[],
+  processors: readonly FlowProcessor[],
 ): Promise<CountedEdge[]> {
   const visible = new Set(topics.map(({ name }) => name));
   const writers = Map.groupBy(

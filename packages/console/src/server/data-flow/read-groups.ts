@@ -2,7 +2,7 @@
 import { type Admin, KafkaError, type TopicPartition } from "@samsa/client";
 import { errorMessageOf } from "../failure.ts";
 import { describeAnyGroup } from "../groups/describe-any-group.ts";
-import { sharePositionsOf } from "../groups/group-positions.ts";
+import { fetchShareGroupPositions } from "../groups/group-positions.ts";
 
 /** Groups with members come first. */
 const groupsMax = 5000;
@@ -15,7 +15,7 @@ export interface TopicProgress {
   readonly lag: number | null;
 }
 
-export interface ReadingGroup {
+export interface GroupWithTopics {
   readonly groupId: string;
   readonly isStreamsGroup: boolean;
   readonly hasMembers: boolean;
@@ -28,7 +28,7 @@ interface Position extends TopicPartition {
 }
 
 /** `notify` gets the reasons why groups are missing. */
-export async function readGroups(admin: Admin, notify: (reason: string) => void): Promise<ReadingGroup[]> {
+export async function readGroups(admin: Admin, notify: (reason: string) => void): Promise<GroupWithTopics[]> {
   const listed = await admin.groups.list({ onMissing: (error) => notify(errorMessageOf(error)) });
   const groups = listed
     // The groups of Connect's workers and of registries read no topics.
@@ -61,7 +61,7 @@ export async function readGroups(admin: Admin, notify: (reason: string) => void)
 
 async function positionsOfMembers(admin: Admin, groupId: string, isShared: boolean): Promise<readonly Position[]> {
   const assigned = (await describeAnyGroup(admin, groupId)).members.flatMap(({ partitions }) => partitions);
-  return isShared ? sharePositionsOf(admin, groupId, assigned) : assigned;
+  return isShared ? fetchShareGroupPositions(admin, groupId, assigned) : assigned;
 }
 
 function progressByTopic(positions: readonly Position[]): ReadonlyMap<string, TopicProgress> {

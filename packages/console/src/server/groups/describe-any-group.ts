@@ -16,7 +16,7 @@ export async function describeAnyGroup(admin: Admin, groupId: string): Promise<A
 /** Returns undefined if there is no such share group, or if the brokers do not support them. */
 async function describeShareGroup(admin: Admin, groupId: string): Promise<AnyGroup | undefined> {
   const [described] = await admin.shareGroups.describe([groupId]);
-  if (described === undefined || isNoShareGroupError(described.error)) return undefined;
+  if (described === undefined || isShareGroupNotFoundError(described.error)) return undefined;
   if (described.error !== undefined) throw described.error;
   const members = described.members.map((member) => ({
     ...member,
@@ -34,7 +34,7 @@ export async function isShareGroup(admin: Admin, groupId: string): Promise<boole
 }
 
 /** Whether the error says that there is no share group of that name. */
-export function isNoShareGroupError(error: unknown): boolean {
+export function isShareGroupNotFoundError(error: unknown): boolean {
   const codes = ["GROUP_ID_NOT_FOUND", "UNSUPPORTED_VERSION", "INVALID_GROUP_ID"];
   return KafkaError.is(error) && codes.includes(error.code);
 }

@@ -1,7 +1,7 @@
 /** The lag of a group: in records as Kafka's tools count it, and the partition with the most. */
 import { type Admin, type KafkaError as ClientError, KafkaError, type TopicPartition } from "@samsa/client";
 import { errorMessageOf } from "../failure.ts";
-import { isNoShareGroupError } from "./describe-any-group.ts";
+import { isShareGroupNotFoundError } from "./describe-any-group.ts";
 
 export interface PartitionWithMostLag {
   readonly topic: string;
@@ -24,10 +24,10 @@ interface PartitionLag extends TopicPartition {
   readonly error?: ClientError | undefined;
 }
 
-export async function lagOfGroup(admin: Admin, name: string): Promise<GroupLag> {
+export async function fetchGroupLag(admin: Admin, name: string): Promise<GroupLag> {
   try {
     const offsets = await admin.groups.offsets(name);
-    return sumOfLags(name, offsets.length > 0 ? offsets : await shareOffsets(admin, name));
+    return sumPartitionLags(name, offsets.length > 0 ? offsets : await shareOffsets(admin, name));
   } catch (error) {
     if (!KafkaError.is(error)) throw error;
     return { name, lag: null, worst: null, trouble: errorMessageOf(error) };
@@ -37,12 +37,12 @@ export async function lagOfGroup(admin: Admin, name: string): Promise<GroupLag> 
 /** Share groups have no committed offsets, but a state of their own. Returns nothing for other groups. */
 async function shareOffsets(admin: Admin, name: string): Promise<readonly PartitionLag[]> {
   return admin.shareGroups.offsets(name).catch((error: unknown) => {
-    if (isNoShareGroupError(error)) return [];
+    if (isShareGroupNotFoundError(error)) return [];
     throw error;
   });
 }
 
-export function sumOfLags(name: string, partitions: readonly PartitionLag[]): GroupLag {
+export function sumPartitionLags(name: string, partitions: readonly PartitionLag[]): GroupLag {
   let sum = 0;
   let worst: PartitionWithMostLag | null = null;
   for (const { topic, partition, lag } of partitions) {

@@ -14,7 +14,7 @@ export interface GroupPosition extends TopicPartition {
 const nameOf = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`;
 
 /** `read` has the partitions that are assigned to members. Some may have no committed offset yet. */
-export async function positionsOf(
+export async function fetchGroupPositions(
   admin: Admin,
   group: string,
   read: readonly TopicPartition[],
@@ -37,7 +37,7 @@ export async function positionsOf(
 }
 
 /** The same for a share group, whose lag counts unfinished records only. */
-export async function sharePositionsOf(
+export async function fetchShareGroupPositions(
   admin: Admin,
   group: string,
   read: readonly TopicPartition[],

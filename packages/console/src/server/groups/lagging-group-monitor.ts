@@ -5,9 +5,9 @@
 import { type Admin, KafkaError, type TopicPartition } from "@samsa/client";
 import type { Clock } from "@samsa/env";
 import { errorMessageOf } from "../failure.ts";
-import { type GroupLag, sumOfLags } from "./group-lag.ts";
-import { sharePositionsOf } from "./group-positions.ts";
-import { type LagForecast, lagForecastOf, Trend } from "./rates.ts";
+import { type GroupLag, sumPartitionLags } from "./group-lag.ts";
+import { fetchShareGroupPositions } from "./group-positions.ts";
+import { forecastLag, type LagForecast, OffsetTrend } from "./rates.ts";
 
 /** Groups that one look measures. */
 const groupsOfLookMax = 2000;
@@ -45,7 +45,7 @@ interface Watched {
   readonly lag: GroupLag;
   /** Where the group goes on in its worst partition. */
   readonly next: (TopicPartition & { readonly offset: number }) | undefined;
-  readonly trend: Trend;
+  readonly trend: OffsetTrend;
   readonly atMs: number;
 }
 
@@ -106,7 +106,7 @@ export class LaggingGroupMonitor {
   async #measureShared(names: readonly string[]): Promise<void> {
     await Promise.all(
       names.map(async (name) => {
-        const positions = await sharePositionsOf(this.#admin, name, []).catch((error: unknown) => {
+        const positions = await fetchShareGroupPositions(this.#admin, name, []).catch((error: unknown) => {
           if (!KafkaError.is(error)) throw error;
           return [];
         });
@@ -116,7 +116,7 @@ export class LaggingGroupMonitor {
   }
 
   #note(name: string, positions: readonly Position[]): void {
-    const trend = this.#watched.get(name)?.trend ?? new Trend();
+    const trend = this.#watched.get(name)?.trend ?? new OffsetTrend();
     const atMs = this.#clock.monotonicMs();
     const sum = { atMs, offset: 0, endOffset: 0 };
     for (const { endOffset, lag } of positions) {
@@ -124,7 +124,7 @@ export class LaggingGroupMonitor {
       sum.endOffset += endOffset ?? 0;
     }
     trend.add(sum);
-    const lag = sumOfLags(name, positions);
+    const lag = sumPartitionLags(name, positions);
     const { topic, partition } = lag.worst ?? {};
     const worst = positions.find((each) => each.topic === topic && each.partition === partition);
     const next = worst === undefined || worst.offset === null ? undefined : { ...worst, offset: worst.offset };
@@ -141,7 +141,7 @@ export class LaggingGroupMonitor {
       const waitingMs = waiting[index] ?? null;
       const { rates } = trend;
       const isRead = hasMembers.get(name) === true || (rates?.readPerSecond ?? 0) > 0;
-      const outlook = isRead ? lagForecastOf(lag ?? 0, waitingMs, rates) : ({ kind: "unread" } as const);
+      const outlook = isRead ? forecastLag(lag ?? 0, waitingMs, rates) : ({ kind: "unread" } as const);
       const isLate = !isRead || (outlook?.kind !== "keeps-up" && (waitingMs ?? 0) >= lateMs);
       return worst !== null && isLate ? [{ name, lag: lag ?? 0, worst, hasMembers: isRead, waitingMs, outlook }] : [];
     });

@@ -1,12 +1,12 @@
 /** Rates over time, and the predicted lag of a group. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { lagForecastOf, ProgressRates } from "./rates.ts";
+import { forecastLag, GroupOffsetTrends } from "./rates.ts";
 
 const orders = { topic: "orders", partition: 0 };
 
 test("a group's consumption rate is known after a while, and unknown again after its offset is reset", () => {
-  const rates = new ProgressRates();
+  const rates = new GroupOffsetTrends();
   rates.add(0, [{ ...orders, offset: 100, endOffset: 500 }]);
   rates.add(5000, [{ ...orders, offset: 200, endOffset: 550 }]);
   assert.equal(rates.of(orders), null);
@@ -19,7 +19,7 @@ test("a group's consumption rate is known after a while, and unknown again after
 });
 
 test("a group's consumption rate covers only the last minutes", () => {
-  const rates = new ProgressRates();
+  const rates = new GroupOffsetTrends();
   rates.add(0, [{ ...orders, offset: 0, endOffset: 1000 }]);
   for (let seconds = 20; seconds <= 400; seconds++)
     rates.add(seconds * 1000, [{ ...orders, offset: 1000, endOffset: 1000 }]);
@@ -27,7 +27,7 @@ test("a group's consumption rate covers only the last minutes", () => {
 });
 
 test("a group that reads its partitions one after the other is reported as catching up", () => {
-  const rates = new ProgressRates();
+  const rates = new GroupOffsetTrends();
   const offsets = [0, 0, 0, 0, 0, 0];
   const lagOf = () => offsets.reduce((lag, offset) => lag + 6600 - offset, 0);
   for (let seconds = 0; seconds <= 300; seconds++) {
@@ -39,7 +39,7 @@ test("a group that reads its partitions one after the other is reported as catch
     const positions = offsets.map((offset, partition) => ({ topic: "orders", partition, offset, endOffset: 6600 }));
     rates.add(seconds * 1000, positions);
   }
-  const outlook = lagForecastOf(lagOf(), 3_600_000, rates.whole);
+  const outlook = forecastLag(lagOf(), 3_600_000, rates.whole);
   assert(outlook?.kind === "catches-up");
   const expectedMs = (lagOf() / (500 / 40)) * 1000;
   assert(Math.abs(outlook.inMs / expectedMs - 1) < 0.1, `${outlook.inMs} and ${expectedMs}`);
@@ -47,9 +47,9 @@ test("a group that reads its partitions one after the other is reported as catch
 
 test("the lag forecast says whether and when a group catches up", () => {
   const of = (lag: number, readPerSecond: number, writtenPerSecond: number) =>
-    lagForecastOf(lag, 60_000, { readPerSecond, writtenPerSecond, stillForMs: 7000 });
-  assert.deepEqual(lagForecastOf(100, 2000, null), { kind: "keeps-up" });
-  assert.equal(lagForecastOf(100, 60_000, null), null);
+    forecastLag(lag, 60_000, { readPerSecond, writtenPerSecond, stillForMs: 7000 });
+  assert.deepEqual(forecastLag(100, 2000, null), { kind: "keeps-up" });
+  assert.equal(forecastLag(100, 60_000, null), null);
   assert.deepEqual(of(0, 0, 0), { kind: "caught-up" });
   assert.deepEqual(of(100, 30, 10), { kind: "catches-up", inMs: 5000 });
   assert.deepEqual(of(100, 10, 10), { kind: "keeps-up" });

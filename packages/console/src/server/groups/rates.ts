@@ -14,12 +14,12 @@ const defaultWaitMs = 10_000;
 /** Differences below this share of the write rate are treated as noise. */
 const sameShare = 0.05;
 
-export interface Progress extends TopicPartition {
+export interface OffsetSample extends TopicPartition {
   readonly offset: number | null;
   readonly endOffset: number | null;
 }
 
-export interface Rates {
+export interface ConsumeAndProduceRates {
   readonly readPerSecond: number;
   readonly writtenPerSecond: number;
   /** How long the group has not read on, as far as it was watched. */
@@ -40,7 +40,7 @@ interface Sample {
 }
 
 /** The recent offsets of a partition, or the sums of several. */
-export class Trend {
+export class OffsetTrend {
   #samples: Sample[] = [];
   #movedMs = 0;
 
@@ -56,7 +56,7 @@ export class Trend {
   }
 
   /** Returns null if the period is too short. */
-  get rates(): Rates | null {
+  get rates(): ConsumeAndProduceRates | null {
     const [first, last] = [this.#samples[0], this.#samples.at(-1)];
     if (first === undefined || last === undefined || last.atMs - first.atMs < whileMsMin) return null;
     return {
@@ -84,19 +84,19 @@ function slopeOf(samples: readonly Sample[], valueIn: (sample: Sample) => number
 const nameOf = ({ topic, partition }: TopicPartition) => `${topic}-${partition}`;
 
 /** The trends of a group's partitions, and of the group as a whole. */
-export class ProgressRates {
-  readonly #partitions = new Map<string, Trend>();
-  #whole = new Trend();
+export class GroupOffsetTrends {
+  readonly #partitions = new Map<string, OffsetTrend>();
+  #whole = new OffsetTrend();
   #countedPartitions = 0;
 
-  add(atMs: number, partitions: readonly Progress[]): void {
+  add(atMs: number, partitions: readonly OffsetSample[]): void {
     const sum = { atMs, offset: 0, endOffset: 0 };
     let counted = 0;
     for (const each of partitions) {
       const { offset, endOffset } = each;
       if (offset === null || endOffset === null) continue;
       const name = nameOf(each);
-      const trend = this.#partitions.get(name) ?? new Trend();
+      const trend = this.#partitions.get(name) ?? new OffsetTrend();
       this.#partitions.set(name, trend);
       trend.add({ atMs, offset, endOffset });
       counted++;
@@ -104,18 +104,18 @@ export class ProgressRates {
       sum.endOffset += endOffset;
     }
     // A sum over other partitions is no progress.
-    if (counted !== this.#countedPartitions) this.#whole = new Trend();
+    if (counted !== this.#countedPartitions) this.#whole = new OffsetTrend();
     this.#countedPartitions = counted;
     this.#whole.add(sum);
   }
 
   /** Returns null if the period is too short. */
-  of(partition: TopicPartition): Rates | null {
+  of(partition: TopicPartition): ConsumeAndProduceRates | null {
     return this.#partitions.get(nameOf(partition))?.rates ?? null;
   }
 
   /** The rates over all partitions. */
-  get whole(): Rates | null {
+  get whole(): ConsumeAndProduceRates | null {
     return this.#whole.rates;
   }
 }
@@ -124,7 +124,11 @@ export class ProgressRates {
  * `waitingMs` is how long the next record has been waiting. Returns null if the result depends on rates that are
  * unknown.
  */
-export function lagForecastOf(lag: number, waitingMs: number | null, rates: Rates | null): LagForecast | null {
+export function forecastLag(
+  lag: number,
+  waitingMs: number | null,
+  rates: ConsumeAndProduceRates | null,
+): LagForecast | null {
   if (lag === 0) return { kind: "caught-up" };
   if (waitingMs !== null && waitingMs < defaultWaitMs) return { kind: "keeps-up" };
   if (rates === null) return null;

@@ -19,7 +19,7 @@ interface Known {
 
 const nameOf = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`;
 
-export class RecordAges {
+export class RecordAgeCache {
   readonly #admin: Admin;
   readonly #clock: Clock;
   readonly #known = new Map<string, Known>();

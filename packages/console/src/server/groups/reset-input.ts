@@ -7,13 +7,13 @@ const offset = Type.Integer({ minimum: 0 });
 /** More do not fit into one request to the coordinator. */
 const partitionsMax = 20_000;
 
-export const partitionList = Type.Array(Type.Object(partition), { maxItems: partitionsMax });
-export const offsetList = Type.Array(Type.Object({ ...partition, offset }), { maxItems: partitionsMax });
+export const partitionListSchema = Type.Array(Type.Object(partition), { maxItems: partitionsMax });
+export const offsetListSchema = Type.Array(Type.Object({ ...partition, offset }), { maxItems: partitionsMax });
 
 export const resetTargetSchema = Type.Union([
   Type.Object({ to: Type.Union([Type.Literal("earliest"), Type.Literal("latest"), Type.Literal("current")]) }),
   Type.Object({ offset }),
   Type.Object({ shiftBy: Type.Integer() }),
   Type.Object({ time: Type.Number() }),
-  Type.Object({ offsets: offsetList }),
+  Type.Object({ offsets: offsetListSchema }),
 ]);

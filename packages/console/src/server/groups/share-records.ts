@@ -13,7 +13,7 @@ import { readShareGroupStateSummaryRequest } from "@samsa/protocol/messages/read
 import { readShareGroupStateSummaryResponse } from "@samsa/protocol/messages/read-share-group-state-summary-response";
 
 /** The counts of records from the group's start offset on. */
-export interface ShareRecords {
+export interface ShareRecordCounts {
   /** Records that a member is working on; null if nobody can say. */
   readonly acquired: number | null;
   /** Unfinished records that were delivered before, and came back. */
@@ -39,12 +39,12 @@ interface Asked extends TopicPartition {
 }
 
 /** Returns the counts by the partition's name, such as `orders-0`. Partitions that were never read are missing. */
-export async function storedShareRecords(
+export async function fetchShareRecordCounts(
   cluster: Cluster,
   groupId: string,
   partitions: readonly TopicPartition[],
   deadline: Deadline,
-): Promise<ReadonlyMap<string, ShareRecords>> {
+): Promise<ReadonlyMap<string, ShareRecordCounts>> {
   if (partitions.length === 0) return new Map();
   const names = [...new Set(partitions.map(({ topic }) => topic))];
   const topics = new Map(
@@ -76,7 +76,7 @@ async function recordsAt(
   broker: number,
   { groupId, stored }: { readonly groupId: string; readonly stored: readonly Asked[] },
   deadline: Deadline,
-): Promise<(readonly [string, ShareRecords])[]> {
+): Promise<(readonly [string, ShareRecordCounts])[]> {
   const byTopic = Map.groupBy(stored, ({ topicId }) => topicId);
   const summaries = await cluster.send(
     { broker },
@@ -111,7 +111,7 @@ async function recordsAt(
             isRequested(deliveryState, deliveryCount) ? sum + Number(lastOffset) - Number(firstOffset) + 1 : sum,
           0,
         );
-      const records: ShareRecords = {
+      const records: ShareRecordCounts = {
         acquired: null,
         redelivered: count((state, deliveries) => state === recordState.available && deliveries > 0),
         archived: count((state) => state === recordState.archived || state === recordState.archiving),

@@ -4,7 +4,7 @@ import { after, before, test } from "node:test";
 import { partitionOfKey } from "@samsa/client/internals";
 import { readRecords } from "../operations/read-records.ts";
 import { type ConsoleNode, startConsoleNode } from "../testing/console-node.ts";
-import { followFeed } from "../testing/follow-feed.ts";
+import { collectFeedStates } from "../testing/follow-feed.ts";
 import { copyRecords } from "./copy-records.ts";
 
 let running: ConsoleNode;
@@ -43,7 +43,7 @@ async function recordsOf(topic: string, partitions: number) {
 
 test("search matches are copied to another topic, partitioned by key, with headers and in order", async () => {
   const input = { topic: "dead", from: start(2), filter: "city = Oslo", to: "orders" };
-  const last = (await followFeed(copyRecords, running.context, input)).at(-1);
+  const last = (await collectFeedStates(copyRecords, running.context, input)).at(-1);
   assert.deepEqual(last, { written: 1000, searched: 3000, total: 3000, isDone: true });
   const copies = await recordsOf("orders", 3);
   assert.equal(copies.length, 1000);
@@ -70,7 +70,7 @@ test("search matches are copied to another topic, partitioned by key, with heade
 
 test("copying the newest records can keep their partitions and timestamps", async () => {
   const options = { newest: 10, keepsPartition: true, keepsTime: true };
-  await followFeed(copyRecords, running.context, { topic: "dead", from: start(2), to: "again", ...options });
+  await collectFeedStates(copyRecords, running.context, { topic: "dead", from: start(2), to: "again", ...options });
   const copies = await recordsOf("again", 2);
   assert.deepEqual(
     copies.map(({ partition, index, timestamp }) => [partition, index, timestamp]),
@@ -80,7 +80,7 @@ test("copying the newest records can keep their partitions and timestamps", asyn
 
 test("a copy that is impossible fails with the reason", async () => {
   const copy = (to: string, options: object = {}) =>
-    followFeed(copyRecords, running.context, { topic: "dead", from: start(2), to, ...options });
+    collectFeedStates(copyRecords, running.context, { topic: "dead", from: start(2), to, ...options });
   await assert.rejects(copy("missing"), { code: "UNKNOWN_TOPIC_OR_PARTITION" });
   await assert.rejects(copy("small", { keepsPartition: true }), /small has no partition 1/);
   await running.context.admin.configs.alter([{ type: "topic", name: "small", set: { "max.message.bytes": "50" } }]);

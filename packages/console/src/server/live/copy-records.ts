@@ -5,11 +5,11 @@
 import { KafkaError } from "@samsa/client";
 import { Type } from "typebox";
 import type { ConsoleContext } from "../context.ts";
-import { feed } from "../operation.ts";
-import { partitionsOf } from "../records/partitions-of.ts";
-import { type MergedRecord, peekNextSource } from "../records/read-page.ts";
-import { selectedRecords, selectionSchema } from "../selection/selected-records.ts";
-import { writeCopies } from "../selection/write-copies.ts";
+import { defineLiveFeed } from "../operation.ts";
+import { fetchPartitionIds } from "../records/partitions-of.ts";
+import { peekNextSource, type RecordWithPartition } from "../records/read-page.ts";
+import { openSelectedRecords, recordSelectionSchema } from "../selection/selected-records.ts";
+import { produceRecordCopies } from "../selection/write-copies.ts";
 
 /** The limit of a request to the broker. The topic's own limit may be lower. */
 const requestBytesMax = 16 * 1024 * 1024;
@@ -17,7 +17,7 @@ const requestBytesMax = 16 * 1024 * 1024;
 const togetherMax = 500;
 const progressMs = 300;
 
-export interface CopyState {
+export interface RecordCopyProgress {
   readonly written: number;
   /** The number of offsets that were read, and of all offsets in the range. */
   readonly searched: number;
@@ -25,10 +25,10 @@ export interface CopyState {
   readonly isDone: boolean;
 }
 
-export const copyRecords = feed({
+export const copyRecords = defineLiveFeed({
   access: "write",
   input: Type.Object({
-    ...selectionSchema,
+    ...recordSelectionSchema,
     to: Type.String(),
     /** By default the key determines the partition, as in Kafka's producers. */
     keepsPartition: Type.Optional(Type.Boolean()),
@@ -38,18 +38,18 @@ export const copyRecords = feed({
   async run(
     context,
     { to, keepsPartition = false, keepsTime = false, ...selection },
-    push: (state: CopyState) => void,
+    push: (state: RecordCopyProgress) => void,
     signal,
   ) {
     // Fails immediately if the topic does not exist; a producer would wait for it.
-    const partitions = new Set(await partitionsOf(context, to));
+    const partitions = new Set(await fetchPartitionIds(context, to));
     const missing = keepsPartition ? selection.from.find(({ partition }) => !partitions.has(partition)) : undefined;
     if (missing !== undefined)
       throw new KafkaError(
         "BAD_VALUE",
         `${to} has no partition ${missing.partition}. Let the key choose the partition.`,
       );
-    const { sources, total } = await selectedRecords(context, selection, signal);
+    const { sources, total } = await openSelectedRecords(context, selection, signal);
     const begun = sources.reduce((sum, { position }) => sum + position, 0);
     let written = 0;
     const show = (isDone: boolean): void => {
@@ -58,11 +58,11 @@ export const copyRecords = feed({
     };
     const timer = repeat(context, () => show(false));
     const producer = context.kafka.producer({ requestBytesMax });
-    const write = async (records: readonly MergedRecord[]): Promise<void> => {
-      written += await writeCopies(producer, to, records, { keepsPartition, keepsTime, before: written });
+    const write = async (records: readonly RecordWithPartition[]): Promise<void> => {
+      written += await produceRecordCopies(producer, to, records, { keepsPartition, keepsTime, before: written });
     };
     try {
-      let together: MergedRecord[] = [];
+      let together: RecordWithPartition[] = [];
       while (!signal.aborted) {
         const source = await peekNextSource(sources, "newer");
         if (source?.head === undefined) break;

@@ -3,7 +3,7 @@ import type { Clock } from "@samsa/env";
 
 const intervalMs = 1000;
 
-export async function everySecond(clock: Clock, signal: AbortSignal, poll: () => Promise<void>): Promise<void> {
+export async function pollEverySecond(clock: Clock, signal: AbortSignal, poll: () => Promise<void>): Promise<void> {
   while (!signal.aborted) {
     await poll();
     await pause(clock, signal);

@@ -4,7 +4,7 @@ import { after, before, test } from "node:test";
 import { partitionOfKey } from "@samsa/client/internals";
 import type { RecordDto } from "../records/to-record-dto.ts";
 import { type ConsoleNode, startConsoleNode } from "../testing/console-node.ts";
-import { followFeed } from "../testing/follow-feed.ts";
+import { collectFeedStates } from "../testing/follow-feed.ts";
 import { findByKey } from "./find-by-key.ts";
 
 let running: ConsoleNode;
@@ -17,7 +17,7 @@ after(() => running?.[Symbol.asyncDispose]());
 
 async function find(key: string): Promise<RecordDto | null | undefined> {
   const input = { topic: "keyed", key: Buffer.from(key).toString("base64") };
-  const last = (await followFeed(findByKey, running.context, input)).at(-1);
+  const last = (await collectFeedStates(findByKey, running.context, input)).at(-1);
   assert.equal(last?.isDone, true);
   return last?.found;
 }

@@ -1,10 +1,10 @@
 /** Finds the newest record with a key. The last state has the result. */
 import { Type } from "typebox";
-import { feed } from "../operation.ts";
+import { defineLiveFeed } from "../operation.ts";
 import { isolationSchema } from "../operations/read-records.ts";
-import { newestWithKey } from "../records/newest-with-key.ts";
-import { partitionsOf } from "../records/partitions-of.ts";
-import { prepareSchemas } from "../records/record-schemas.ts";
+import { findNewestRecordByKey } from "../records/newest-with-key.ts";
+import { fetchPartitionIds } from "../records/partitions-of.ts";
+import { prefetchRecordSchemas } from "../records/record-schemas.ts";
 import { TimeSlicer } from "../records/time-slicer.ts";
 import { type RecordDto, toRecordDto } from "../records/to-record-dto.ts";
 import { TopicReader } from "../records/topic-reader.ts";
@@ -18,7 +18,7 @@ export interface KeySearchState {
   readonly isDone: boolean;
 }
 
-export const findByKey = feed({
+export const findByKey = defineLiveFeed({
   input: Type.Object({
     topic: Type.String(),
     /** The key in base64. */
@@ -27,17 +27,17 @@ export const findByKey = feed({
   }),
   async run(context, { topic, key, isolation }, push: (state: KeySearchState) => void, signal) {
     let state: KeySearchState = { searched: 0, total: 0, found: null, isDone: false };
-    const found = await newestWithKey({
+    const found = await findNewestRecordByKey({
       reader: new TopicReader(context, { topic, isolation, signal }),
       key: Buffer.from(key, "base64"),
-      partitions: await partitionsOf(context, topic),
+      partitions: await fetchPartitionIds(context, topic),
       turns: new TimeSlicer(context.clock),
       progress: (searched, total) => {
         state = { ...state, searched, total };
         push(state);
       },
     });
-    if (found !== undefined) await prepareSchemas(context, [found.record]);
+    if (found !== undefined) await prefetchRecordSchemas(context, [found.record]);
     const shown = found === undefined ? null : toRecordDto(found.partition, found.record, context.schemas);
     push({ ...state, found: shown, isDone: true });
   },

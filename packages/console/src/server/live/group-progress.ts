@@ -5,21 +5,21 @@ import { Type } from "typebox";
 import type { ConsoleContext } from "../context.ts";
 import { errorMessageOf } from "../failure.ts";
 import { type AnyGroup, describeAnyGroup } from "../groups/describe-any-group.ts";
-import { type GroupPosition, positionsOf, sharePositionsOf } from "../groups/group-positions.ts";
-import { type LagForecast, lagForecastOf, ProgressRates, type Rates } from "../groups/rates.ts";
-import { RecordAges } from "../groups/record-ages.ts";
-import { type ShareRecords, storedShareRecords } from "../groups/share-records.ts";
-import { feed } from "../operation.ts";
-import { everySecond } from "./every-second.ts";
+import { fetchGroupPositions, fetchShareGroupPositions, type GroupPosition } from "../groups/group-positions.ts";
+import { type ConsumeAndProduceRates, forecastLag, GroupOffsetTrends, type LagForecast } from "../groups/rates.ts";
+import { RecordAgeCache } from "../groups/record-ages.ts";
+import { fetchShareRecordCounts, type ShareRecordCounts } from "../groups/share-records.ts";
+import { defineLiveFeed } from "../operation.ts";
+import { pollEverySecond } from "./every-second.ts";
 
 export interface PartitionProgress extends GroupPosition {
   /** How long the next record has been waiting; null if unknown. */
   readonly waitingMs: number | null;
   /** Null until there is enough data. */
-  readonly rates: Rates | null;
+  readonly rates: ConsumeAndProduceRates | null;
   readonly outlook: LagForecast | null;
   /** Null for groups that are no share groups, and where the cluster does not say it. */
-  readonly shared: ShareRecords | null;
+  readonly shared: ShareRecordCounts | null;
 }
 
 export interface GroupProgress {
@@ -27,7 +27,7 @@ export interface GroupProgress {
   readonly group: AnyGroup | null;
   readonly partitions: readonly PartitionProgress[];
   /** The rates over all partitions together; null until there is enough data. */
-  readonly rates: Rates | null;
+  readonly rates: ConsumeAndProduceRates | null;
   /** The outlook of the group as a whole. */
   readonly outlook: LagForecast | null;
   readonly trouble: string | null;
@@ -35,17 +35,17 @@ export interface GroupProgress {
 
 const stateMsMax = 5000;
 
-export const groupProgress = feed({
+export const groupProgress = defineLiveFeed({
   input: Type.Object({ group: Type.String() }),
   async run(context, { group: name }, push: (state: GroupProgress) => void, signal) {
     const { admin, clock } = context;
-    const rates = new ProgressRates();
-    const waiting = new RecordAges(admin, clock);
+    const rates = new GroupOffsetTrends();
+    const waiting = new RecordAgeCache(admin, clock);
     const look = async (): Promise<GroupProgress> => {
       const group = await describeAnyGroup(admin, name);
       const read = group.members.flatMap(({ partitions }) => partitions);
       const isShared = group.type === "share";
-      const positions = await (isShared ? sharePositionsOf : positionsOf)(admin, name, read);
+      const positions = await (isShared ? fetchShareGroupPositions : fetchGroupPositions)(admin, name, read);
       // Members of a share group finish records in any order, so its offset alone says little.
       const progress = positions.map(({ lag, endOffset, ...place }) => ({
         ...place,
@@ -77,7 +77,7 @@ export const groupProgress = feed({
       const outlook = outlookFor(group.members.length > 0, lag, longest, rates.whole);
       return { group, partitions, rates: rates.whole, outlook, trouble: null };
     };
-    await everySecond(clock, signal, async () => {
+    await pollEverySecond(clock, signal, async () => {
       try {
         push(await look());
       } catch (error) {
@@ -91,8 +91,13 @@ export const groupProgress = feed({
 
 const partitionName = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`;
 
-function outlookFor(isRead: boolean, lag: number, waitingMs: number | null, rates: Rates | null): LagForecast | null {
-  return isRead || lag === 0 ? lagForecastOf(lag, waitingMs, rates) : { kind: "unread" };
+function outlookFor(
+  isRead: boolean,
+  lag: number,
+  waitingMs: number | null,
+  rates: ConsumeAndProduceRates | null,
+): LagForecast | null {
+  return isRead || lag === 0 ? forecastLag(lag, waitingMs, rates) : { kind: "unread" };
 }
 
 /** Returns undefined if the cluster does not say it, for example because the user may not ask for it. */
@@ -100,9 +105,9 @@ async function sharedRecords(
   { kafka, clock, inside }: ConsoleContext,
   group: string,
   partitions: readonly TopicPartition[],
-): Promise<ReadonlyMap<string, ShareRecords> | undefined> {
+): Promise<ReadonlyMap<string, ShareRecordCounts> | undefined> {
   const deadline = new Deadline(clock, stateMsMax);
-  const stored = await storedShareRecords(kafka.cluster, group, partitions, deadline).catch((error: unknown) => {
+  const stored = await fetchShareRecordCounts(kafka.cluster, group, partitions, deadline).catch((error: unknown) => {
     if (!KafkaError.is(error)) throw error;
     return undefined;
   });

@@ -1,5 +1,5 @@
 /** All feeds, by the names that the page uses. */
-import type { AnyFeed } from "../operation.ts";
+import type { UntypedLiveFeed } from "../operation.ts";
 import { copyRecords } from "./copy-records.ts";
 import { findByKey } from "./find-by-key.ts";
 import { groupProgress } from "./group-progress.ts";
@@ -8,7 +8,7 @@ import { search } from "./search.ts";
 import { tail } from "./tail.ts";
 import { topicLog } from "./topic-log.ts";
 
-export const feeds = {
+export const liveFeeds = {
   copyRecords,
   findByKey,
   groupProgress,
@@ -16,6 +16,6 @@ export const feeds = {
   search,
   tail,
   topicLog,
-} satisfies Record<string, AnyFeed>;
+} satisfies Record<string, UntypedLiveFeed>;
 
-export type Feeds = typeof feeds;
+export type LiveFeeds = typeof liveFeeds;

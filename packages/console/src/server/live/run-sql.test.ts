@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { ConsoleContext } from "../context.ts";
 import type { SqlServer } from "../sql-server.ts";
-import { followFeed } from "../testing/follow-feed.ts";
+import { collectFeedStates } from "../testing/follow-feed.ts";
 import { runSql, type SqlRunState } from "./run-sql.ts";
 
 /** Returns the state that a page gets after all batches of 3,000 rows. */
@@ -17,7 +17,7 @@ async function resultOf(isPush: boolean, batches: number, padding = "", error?: 
     if (error !== undefined) throw error;
   };
   const context = { sql: { run }, isReadOnly: false } as ConsoleContext;
-  const states = await followFeed(runSql, context, { statements: "", fromBeginning: true });
+  const states = await collectFeedStates(runSql, context, { statements: "", fromBeginning: true });
   return states.reduce((older, newer) => runSql.join?.(older, newer) ?? newer);
 }
 

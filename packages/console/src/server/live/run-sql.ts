@@ -6,7 +6,7 @@
  */
 import { Type } from "typebox";
 import { errorMessageOf } from "../failure.ts";
-import { feed } from "../operation.ts";
+import { defineLiveFeed } from "../operation.ts";
 import { requireSqlServer, type SqlRow } from "../sql-server.ts";
 
 const rowsMax = 10_000;
@@ -55,7 +55,7 @@ class RowLimit {
   }
 }
 
-export const runSql = feed({
+export const runSql = defineLiveFeed({
   // The statements decide whether it writes.
   input: Type.Object({ statements: Type.String(), fromBeginning: Type.Boolean() }),
   async run(context, { statements, fromBeginning }, push: (state: SqlRunState) => void, signal) {

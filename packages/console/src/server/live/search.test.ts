@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import type { RecordOrigin } from "@samsa/client";
 import { type ConsoleNode, startConsoleNode } from "../testing/console-node.ts";
-import { followFeed } from "../testing/follow-feed.ts";
-import { type SearchState, search } from "./search.ts";
+import { collectFeedStates } from "../testing/follow-feed.ts";
+import { type RecordSearchState, search } from "./search.ts";
 
 let running: ConsoleNode;
 
@@ -16,7 +16,7 @@ after(() => running?.[Symbol.asyncDispose]());
 
 const everything = { in: ["key", "value", "headers"] as ("key" | "value" | "headers")[] };
 const start = (partitions: number) => Array.from({ length: partitions }, (_, partition) => ({ partition, offset: 0 }));
-const found = (states: readonly SearchState[]) =>
+const found = (states: readonly RecordSearchState[]) =>
   states.flatMap((state) => state.found.map(({ partition, offset }) => `${partition}:${offset}`));
 
 test("a text search looks in the key, value and headers, or only in the selected parts", async () => {
@@ -27,16 +27,16 @@ test("a text search looks in the key, value and headers, or only in the selected
   await producer.send("words", { value: "x", headers: { x: "NEEDLE" }, partition: 1 });
   await producer.send("words", { value: "need", headers: { x: "le" }, partition: 1 });
   const input = { topic: "words", from: start(2), text: "needle" };
-  const all = await followFeed(search, running.context, { ...input, ...everything });
+  const all = await collectFeedStates(search, running.context, { ...input, ...everything });
   assert.deepEqual(found(all).toSorted(), ["0:0", "0:1", "1:0", "1:1"]);
-  const { searched, total, isDone, isFull } = all.at(-1) as SearchState;
+  const { searched, total, isDone, isFull } = all.at(-1) as RecordSearchState;
   assert.deepEqual({ searched, total, isDone, isFull }, { searched: 5, total: 5, isDone: true, isFull: false });
-  const keys = await followFeed(search, running.context, { ...input, in: ["key"] });
+  const keys = await collectFeedStates(search, running.context, { ...input, in: ["key"] });
   assert.deepEqual(found(keys), ["0:0"]);
-  const exact = await followFeed(search, running.context, { ...input, ...everything, matchCase: true });
+  const exact = await collectFeedStates(search, running.context, { ...input, ...everything, matchCase: true });
   assert.deepEqual(found(exact).toSorted(), ["0:1", "1:0"]);
   const until = [{ partition: 0, offset: 1 }];
-  const part = await followFeed(search, running.context, { ...input, from: start(1), until, ...everything });
+  const part = await collectFeedStates(search, running.context, { ...input, from: start(1), until, ...everything });
   assert.deepEqual(found(part), ["0:0"]);
 });
 
@@ -47,7 +47,7 @@ test("compressed records are searched too, also in batches that inflate to megab
     await producer.send("codecs", { value: `${large} ${compression}-needle` });
   }
   const input = { topic: "codecs", from: start(1), text: "-needle", ...everything };
-  assert.deepEqual(found(await followFeed(search, running.context, input)), ["0:4", "0:3", "0:2", "0:1", "0:0"]);
+  assert.deepEqual(found(await collectFeedStates(search, running.context, input)), ["0:4", "0:3", "0:2", "0:1", "0:0"]);
 });
 
 test("a search that reaches its match limit reports that, and the next one continues there", async () => {
@@ -56,13 +56,13 @@ test("a search that reaches its match limit reports that, and the next one conti
   await producer.flush();
   const input = { topic: "many", text: "row", ...everything };
   const offsets = new Set<string>();
-  let until: SearchState["next"] | undefined;
+  let until: RecordSearchState["next"] | undefined;
   for (const count of [500, 500, 200]) {
-    const states = await followFeed(search, running.context, {
+    const states = await collectFeedStates(search, running.context, {
       ...{ ...input, from: start(1) },
       ...(until && { until: [...until] }),
     });
-    const last = states.at(-1) as SearchState;
+    const last = states.at(-1) as RecordSearchState;
     assert.deepEqual([found(states).length, last.isDone, last.isFull], [count, true, count === 500]);
     for (const each of found(states)) offsets.add(each);
     until = last.next;
@@ -79,18 +79,23 @@ test("a search finds records of aborted transactions only on request", async () 
   await assert.rejects(abort);
   await producer.transaction((transaction) => transaction.send("aborted", { value: "needle" }));
   const input = { topic: "aborted", from: start(1), text: "needle", ...everything };
-  assert.deepEqual(found(await followFeed(search, running.context, input)), ["0:2"]);
-  const all = await followFeed(search, running.context, { ...input, isolation: "read_uncommitted" });
+  assert.deepEqual(found(await collectFeedStates(search, running.context, input)), ["0:2"]);
+  const all = await collectFeedStates(search, running.context, { ...input, isolation: "read_uncommitted" });
   assert.deepEqual(found(all), ["0:2", "0:0"]);
 });
 
 test("a filter finds records by their content", async () => {
   const input = { topic: "many", from: start(1) };
-  const states = await followFeed(search, running.context, { ...input, filter: 'value == "row 7" || offset == 1100' });
+  const states = await collectFeedStates(search, running.context, {
+    ...input,
+    filter: 'value == "row 7" || offset == 1100',
+  });
   assert.deepEqual(found(states), ["0:1100", "0:7"]);
-  const both = await followFeed(search, running.context, { ...input, text: "row 110", filter: "offset > 1100" });
+  const both = await collectFeedStates(search, running.context, { ...input, text: "row 110", filter: "offset > 1100" });
   assert.equal(found(both).length, 9);
-  await assert.rejects(followFeed(search, running.context, { ...input, filter: "offset >" }), { code: "BAD_VALUE" });
+  await assert.rejects(collectFeedStates(search, running.context, { ...input, filter: "offset >" }), {
+    code: "BAD_VALUE",
+  });
 });
 
 test("records with a schema are searched in their decoded form", async () => {
@@ -110,7 +115,7 @@ test("records with a schema are searched in their decoded form", async () => {
   };
   const find = async (query: { text: string } | { filter: string }) => {
     const context = { ...running.context, schemas };
-    return found(await followFeed(search, context, { topic: "schemas", from: start(1), ...query }));
+    return found(await collectFeedStates(search, context, { topic: "schemas", from: start(1), ...query }));
   };
   assert.deepEqual(await find({ text: "paid" }), ["0:3", "0:2", "0:1", "0:0"]);
   assert.deepEqual(await find({ filter: 'state = "PAID" and id = 2' }), ["0:3", "0:1"]);

@@ -4,18 +4,23 @@
  */
 import type { RawRecord } from "@samsa/client/internals";
 import { Type } from "typebox";
-import { feed } from "../operation.ts";
+import { defineLiveFeed } from "../operation.ts";
 import { isolationSchema } from "../operations/read-records.ts";
 import { TimeSlicer } from "../records/time-slicer.ts";
-import { type Position, positionSchema, type RecordDto, toRecordDto } from "../records/to-record-dto.ts";
+import {
+  type PartitionPosition,
+  partitionPositionSchema,
+  type RecordDto,
+  toRecordDto,
+} from "../records/to-record-dto.ts";
 import { TopicReader } from "../records/topic-reader.ts";
-import { queryOf, querySchema } from "../search/query.ts";
-import { newestMatches } from "../search/search-topic.ts";
+import { compileSearchQuery, searchQuerySchema } from "../search/query.ts";
+import { searchNewestFirst } from "../search/search-topic.ts";
 
 /** Records that one search returns. A following search continues from `next`. */
 const foundMax = 500;
 
-export interface SearchState {
+export interface RecordSearchState {
   /** The number of offsets that were searched, and of all offsets in the range. */
   readonly searched: number;
   readonly total: number;
@@ -27,24 +32,24 @@ export interface SearchState {
   /** Whether the search has ended because it found 500 records. There may be more. */
   readonly isFull: boolean;
   /** The positions up to which a following search continues, as its `until`. */
-  readonly next: readonly Position[];
+  readonly next: readonly PartitionPosition[];
 }
 
-export const search = feed({
+export const search = defineLiveFeed({
   input: Type.Object({
     topic: Type.String(),
-    from: Type.Array(positionSchema),
+    from: Type.Array(partitionPositionSchema),
     /** By default the end of the log when the search starts. */
-    until: Type.Optional(Type.Array(positionSchema)),
-    ...querySchema,
+    until: Type.Optional(Type.Array(partitionPositionSchema)),
+    ...searchQuerySchema,
     isolation: isolationSchema,
   }),
-  async run(context, input, push: (state: SearchState) => void, signal) {
-    const query = queryOf(input, context);
+  async run(context, input, push: (state: RecordSearchState) => void, signal) {
+    const query = compileSearchQuery(input, context);
     const turns = new TimeSlicer(context.clock);
     const reader = new TopicReader(context, { ...input, signal });
     const keep = (partition: number, record: RawRecord) => toRecordDto(partition, record, context.schemas);
-    const matches = await newestMatches(reader, input, { query, countMax: foundMax, turns, keep });
+    const matches = await searchNewestFirst(reader, input, { query, countMax: foundMax, turns, keep });
     const total = matches.left;
     let count = 0;
     for (let isDone = false; !isDone && !signal.aborted; ) {

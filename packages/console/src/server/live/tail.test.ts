@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { type ConsoleNode, startConsoleNode } from "../testing/console-node.ts";
-import { followFeed } from "../testing/follow-feed.ts";
+import { collectFeedStates } from "../testing/follow-feed.ts";
 import { tail } from "./tail.ts";
 
 let running: ConsoleNode;
@@ -24,7 +24,7 @@ test("the live tail delivers new records in partition order", async () => {
   const send = (index: number) =>
     producer.send("live", { value: `${index}`, partition: index % 2, timestamp: 1000 - index });
   await send(0);
-  await followFeed(tail, running.context, { topic: "live", from: start }, ({ records, skipped }) => {
+  await collectFeedStates(tail, running.context, { topic: "live", from: start }, ({ records, skipped }) => {
     assert.equal(skipped, 0);
     offsets.push(...records.map(({ partition, offset }) => `${partition}:${offset}`));
     if (offsets.length < 20) void send(offsets.length);
@@ -44,7 +44,7 @@ test("a live tail that is far behind gets the newest 500 records and the number 
   await producer.flush();
   const input = { topic: "fast", from: start.slice(0, 1) };
   const isLast = (offset: number | undefined) => offset === 4999;
-  const states = await followFeed(tail, running.context, input, ({ records }) => isLast(records.at(-1)?.offset));
+  const states = await collectFeedStates(tail, running.context, input, ({ records }) => isLast(records.at(-1)?.offset));
   const shown = states.reduce((sum, { records }) => sum + records.length, 0);
   const skipped = states.reduce((sum, state) => sum + state.skipped, 0);
   assert.equal(shown + skipped, 5000);
@@ -62,7 +62,7 @@ test("two live tail updates that a slow page has not received are merged, keepin
 });
 
 test("the live tail of a missing topic fails at once", async () => {
-  await assert.rejects(followFeed(tail, running.context, { topic: "missing", from: start }), {
+  await assert.rejects(collectFeedStates(tail, running.context, { topic: "missing", from: start }), {
     code: "UNKNOWN_TOPIC_OR_PARTITION",
   });
 });

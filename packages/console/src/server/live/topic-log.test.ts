@@ -7,7 +7,7 @@ import { after, before, test } from "node:test";
 import { offsetsAtTime } from "../operations/offsets-at-time.ts";
 import { topicTimes } from "../operations/topic-times.ts";
 import { type ConsoleNode, startConsoleNode } from "../testing/console-node.ts";
-import { followFeed } from "../testing/follow-feed.ts";
+import { collectFeedStates } from "../testing/follow-feed.ts";
 import { type TopicLog, topicLog } from "./topic-log.ts";
 
 let running: ConsoleNode;
@@ -35,7 +35,7 @@ test("a topic page's live data has the start and end offsets and the offsets of 
     { topic: "orders", partition: 1, offset: 10 },
   ]);
   const input = { topic: "orders" };
-  const states = await followFeed(topicLog, running.context, input, ({ groups }) => groups.groups.length === 1);
+  const states = await collectFeedStates(topicLog, running.context, input, ({ groups }) => groups.groups.length === 1);
   const last = states.at(-1);
   const leader = last?.partitions[0]?.leader;
   assert.deepEqual(last?.partitions, [
@@ -57,7 +57,7 @@ test("a topic page's live data has the start and end offsets and the offsets of 
 
 test("a topic page's live data includes share groups", async () => {
   const isThere = ({ groups }: { readonly groups: { readonly readers: number } }) => groups.readers === 1;
-  const states = await followFeed(topicLog, running.context, { topic: "queued" }, isThere);
+  const states = await collectFeedStates(topicLog, running.context, { topic: "queued" }, isThere);
   assert.deepEqual(states.at(-1)?.groups.readers, 1);
 });
 
@@ -72,7 +72,7 @@ test("a topic page's live data covers a thousand groups with few requests", asyn
     );
   const before = kafka.statistics().requests;
   const input = { topic: "crowded" };
-  const states = await followFeed(topicLog, running.context, input, ({ groups }) => groups.readers === count);
+  const states = await collectFeedStates(topicLog, running.context, input, ({ groups }) => groups.readers === count);
   assert.ok(kafka.statistics().requests - before < 100);
   assert.equal(states.at(-1)?.groups.isWhole, true);
   assert.equal(states.at(-1)?.groups.groups.length, 50);
@@ -81,7 +81,7 @@ test("a topic page's live data covers a thousand groups with few requests", asyn
 test("while no broker responds, the page keeps its data and gets the reason", async () => {
   await using other = await startConsoleNode({ topics: { kept: 1 } });
   let stopping: Promise<void> | undefined;
-  const states = await followFeed(topicLog, other.context, { topic: "kept" }, ({ trouble }) => {
+  const states = await collectFeedStates(topicLog, other.context, { topic: "kept" }, ({ trouble }) => {
     stopping ??= other.node.stop();
     return trouble !== undefined;
   });
@@ -90,7 +90,7 @@ test("while no broker responds, the page keeps its data and gets the reason", as
 });
 
 test("a topic page's live data fails at once for a missing topic", async () => {
-  await assert.rejects(followFeed(topicLog, running.context, { topic: "missing" }), {
+  await assert.rejects(collectFeedStates(topicLog, running.context, { topic: "missing" }), {
     code: "UNKNOWN_TOPIC_OR_PARTITION",
   });
 });
@@ -130,7 +130,7 @@ test("a tiered topic page's live data distinguishes local and remote offsets", a
     const producer = kafka.producer();
     for (let index = 0; index < 200; index++) await producer.send("kept", { value: "v".repeat(100) });
     const isMoved = ({ partitions }: TopicLog) => (partitions[0]?.stored?.localStart ?? 0) > 0;
-    const last = (await followFeed(topicLog, tiered.context, { topic: "kept" }, isMoved)).at(-1)?.partitions[0];
+    const last = (await collectFeedStates(topicLog, tiered.context, { topic: "kept" }, isMoved)).at(-1)?.partitions[0];
     assert.deepEqual([last?.start, last?.end], [0, 200]);
     const { localStart = 0, end = 0 } = last?.stored ?? {};
     assert(localStart <= end && end < 200, `${localStart} ${end}`);

@@ -6,16 +6,16 @@ import { Deadline } from "@samsa/client/internals";
 import { Type } from "typebox";
 import type { RemoteStorageInfo, SegmentInfo } from "../context.ts";
 import { errorMessageOf } from "../failure.ts";
-import { feed } from "../operation.ts";
-import { type PartitionEnds, partitionEnds } from "../topic-log/partition-ends.ts";
-import { isTiered, type TieredOffsets, tieredOffsets } from "../topic-log/tiered-offsets.ts";
+import { defineLiveFeed } from "../operation.ts";
+import { fetchPartitionOffsetBounds, type PartitionOffsetBounds } from "../topic-log/partition-ends.ts";
+import { fetchTieredOffsets, isTieredTopic, type TieredOffsets } from "../topic-log/tiered-offsets.ts";
 import { type TopicConsumerGroups, TopicGroupOffsets } from "../topic-log/topic-group-offsets.ts";
-import { everySecond } from "./every-second.ts";
+import { pollEverySecond } from "./every-second.ts";
 
 /** A slower response would be outdated for a live view. */
 const stepMsMax = 5000;
 
-export interface PartitionLog extends PartitionEnds {
+export interface PartitionLog extends PartitionOffsetBounds {
   /** Only available if a Samsa node serves the page itself. */
   readonly segments?: readonly SegmentInfo[] | undefined;
   /** Undefined unless the topic uses remote storage. Sizes and times are available like the segments. */
@@ -29,15 +29,15 @@ export interface TopicLog {
   readonly groups: TopicConsumerGroups;
 }
 
-export const topicLog = feed({
+export const topicLog = defineLiveFeed({
   input: Type.Object({ topic: Type.String() }),
   async run({ admin, kafka, clock, inside }, { topic }, push: (state: TopicLog) => void, signal) {
     const { cluster } = kafka;
     const cursors = new TopicGroupOffsets(cluster, topic);
-    let ends: readonly PartitionEnds[] = [];
+    let ends: readonly PartitionOffsetBounds[] = [];
     let segments: ReadonlyMap<number, readonly SegmentInfo[]> | undefined;
     let stored: ReadonlyMap<number, TieredOffsets & Partial<RemoteStorageInfo>> = new Map();
-    const usesRemoteStorage = await isTiered(admin, topic).catch(unlessResponded);
+    const usesRemoteStorage = await isTieredTopic(admin, topic).catch(unlessResponded);
     const show = (trouble?: string): void => {
       const partitions = ends.map((each) => {
         const copies = stored.get(each.partition);
@@ -45,7 +45,7 @@ export const topicLog = feed({
       });
       push({ partitions, groups: cursors.groupsAt(ends), trouble });
     };
-    await everySecond(clock, signal, async () => {
+    await pollEverySecond(clock, signal, async () => {
       const response = await admin.topics.describe([topic], { timeoutMs: stepMsMax }).catch((error: unknown) => {
         // Without earlier data, the error ends the feed. Otherwise the next request may succeed.
         if (ends.length === 0 || !KafkaError.is(error)) throw error;
@@ -59,12 +59,12 @@ export const topicLog = feed({
       const finding = cursors.step(numbers);
       const deadline = new Deadline(clock, stepMsMax, signal);
       const [copies, insides] = usesRemoteStorage
-        ? await Promise.all([tieredOffsets(cluster, topic, described.partitions, deadline), inside?.stored(topic)])
+        ? await Promise.all([fetchTieredOffsets(cluster, topic, described.partitions, deadline), inside?.stored(topic)])
         : [];
       stored = new Map(Array.from(copies ?? [], ([at, found]) => [at, { ...found, ...insides?.get(at) }]));
       // Requested last, because the end of a log is never below that of its copies.
       [ends, segments] = await Promise.all([
-        partitionEnds(cluster, topic, described.partitions, deadline),
+        fetchPartitionOffsetBounds(cluster, topic, described.partitions, deadline),
         inside?.segments(topic),
       ]);
       show();

@@ -1,8 +1,8 @@
 /** Aborts a hanging transaction. One that its coordinator still manages is refused, since it would be corrupted. */
 import { Type } from "typebox";
-import { operation } from "../operation.ts";
+import { defineApiOperation } from "../operation.ts";
 
-export const abortTransaction = operation({
+export const abortTransaction = defineApiOperation({
   access: "write",
   input: Type.Object({ topic: Type.String(), partition: Type.Integer(), startOffset: Type.Integer() }),
   needs: () => ({ cluster: ["Alter"] }),

@@ -1,19 +1,19 @@
 /** Creates a connector. One with the same name is never replaced. */
-import { connectorFromInput, hasPassword, newConnector, requireConnectWorker } from "../connect-worker.ts";
-import { type Failure, failureOf } from "../failure.ts";
-import { operation } from "../operation.ts";
+import { connectorFromInput, hasLiteralPassword, newConnectorSchema, requireConnectWorker } from "../connect-worker.ts";
+import { type ErrorDto, toErrorDto } from "../failure.ts";
+import { defineApiOperation } from "../operation.ts";
 
-export const addConnector = operation({
+export const addConnector = defineApiOperation({
   access: "write",
-  hasSecrets: hasPassword,
-  input: newConnector,
+  hasSecrets: hasLiteralPassword,
+  input: newConnectorSchema,
   needs: () => ({ cluster: ["Alter"] }),
-  async handle(context, input): Promise<readonly Failure[]> {
+  async handle(context, input): Promise<readonly ErrorDto[]> {
     try {
       await requireConnectWorker(context).add(connectorFromInput(input));
       return [];
     } catch (error) {
-      return [failureOf(error)];
+      return [toErrorDto(error)];
     }
   },
 });

@@ -1,12 +1,12 @@
 /** Adds access rules (ACLs). */
 import { Type } from "typebox";
 import { aclListSchema } from "../access/rule-input.ts";
-import { operation } from "../operation.ts";
-import { itemErrorsOf } from "../refusals.ts";
+import { collectItemErrors } from "../item-errors.ts";
+import { defineApiOperation } from "../operation.ts";
 
-export const addRules = operation({
+export const addRules = defineApiOperation({
   access: "write",
   input: Type.Object({ rules: aclListSchema }),
   needs: () => ({ cluster: ["Alter"] }),
-  handle: async ({ admin }, { rules: added }) => itemErrorsOf(await admin.acls.create(added)),
+  handle: async ({ admin }, { rules: added }) => collectItemErrors(await admin.acls.create(added)),
 });

@@ -2,9 +2,9 @@
 
 import { Type } from "typebox";
 import { mayAlterCluster } from "../access/may-alter-cluster.ts";
-import { operation } from "../operation.ts";
+import { defineApiOperation } from "../operation.ts";
 
-export const canMeasureDisk = operation({
+export const canMeasureDisk = defineApiOperation({
   access: "read",
   input: Type.Object({}),
   handle: async ({ inside, isReadOnly, kafka }) => inside !== undefined && !isReadOnly && mayAlterCluster(kafka),

@@ -1,17 +1,22 @@
 /** The settings of a new or a changed connector, with what is wrong with them. To check them, the worker connects to what they name. */
 import { Type } from "typebox";
-import { connectorFromInput, editedConnector, hasPassword, requireConnectWorker } from "../connect-worker.ts";
-import { operation } from "../operation.ts";
+import {
+  connectorFromInput,
+  editedConnectorSchema,
+  hasLiteralPassword,
+  requireConnectWorker,
+} from "../connect-worker.ts";
+import { defineApiOperation } from "../operation.ts";
 
 const input = Type.Object({
-  ...editedConnector.properties,
+  ...editedConnectorSchema.properties,
   /** Missing for a new connector. */
-  kept: Type.Optional(editedConnector.properties.kept),
+  kept: Type.Optional(editedConnectorSchema.properties.kept),
 });
 
-export const checkConnector = operation({
+export const checkConnector = defineApiOperation({
   access: "write",
-  hasSecrets: hasPassword,
+  hasSecrets: hasLiteralPassword,
   input,
   needs: () => ({ cluster: ["Alter"] }),
   async handle(context, given) {

@@ -1,9 +1,9 @@
 /** Whether the registry would accept a schema as the next version of a subject, and why not. */
-import { operation } from "../operation.ts";
-import { requireRegistry, schemaInput } from "../schema-registry.ts";
+import { defineApiOperation } from "../operation.ts";
+import { newSchemaInputSchema, requireRegistry } from "../schema-registry.ts";
 
-export const checkSchema = operation({
+export const checkSchema = defineApiOperation({
   access: "read",
-  input: schemaInput,
+  input: newSchemaInputSchema,
   handle: async (context, schema) => requireRegistry(context).check(schema),
 });

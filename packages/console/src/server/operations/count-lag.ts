@@ -3,7 +3,7 @@
  * Transaction markers and aborted, deleted or compacted records have offsets, but are never returned.
  */
 import { Type } from "typebox";
-import { operation } from "../operation.ts";
+import { defineApiOperation } from "../operation.ts";
 import { countConsumableRecords } from "../records/count-consumable-records.ts";
 
 const partitionsMax = 200;
@@ -19,7 +19,7 @@ export interface ExactLag {
   readonly isExact: boolean;
 }
 
-export const countLag = operation({
+export const countLag = defineApiOperation({
   access: "read",
   input: Type.Object({
     partitions: Type.Array(

@@ -1,9 +1,9 @@
 /** Creates a topic. Omitted values are the brokers' defaults. */
 import { Type } from "typebox";
-import { operation } from "../operation.ts";
-import { itemErrorsOf } from "../refusals.ts";
+import { collectItemErrors } from "../item-errors.ts";
+import { defineApiOperation } from "../operation.ts";
 
-export const createTopic = operation({
+export const createTopic = defineApiOperation({
   access: "write",
   input: Type.Object({
     name: Type.String(),
@@ -12,5 +12,5 @@ export const createTopic = operation({
     configs: Type.Record(Type.String(), Type.String()),
   }),
   needs: ({ name }) => ({ topic: ["Create", name], cluster: ["Create"] }),
-  handle: async ({ admin }, topic) => itemErrorsOf(await admin.topics.create([topic])),
+  handle: async ({ admin }, topic) => collectItemErrors(await admin.topics.create([topic])),
 });

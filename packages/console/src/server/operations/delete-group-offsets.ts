@@ -3,18 +3,19 @@
  */
 import { Type } from "typebox";
 import { isShareGroup } from "../groups/describe-any-group.ts";
-import { partitionList } from "../groups/reset-input.ts";
-import { operation } from "../operation.ts";
-import { itemErrorsOf } from "../refusals.ts";
+import { partitionListSchema } from "../groups/reset-input.ts";
+import { collectItemErrors } from "../item-errors.ts";
+import { defineApiOperation } from "../operation.ts";
 
-export const deleteGroupOffsets = operation({
+export const deleteGroupOffsets = defineApiOperation({
   access: "write",
-  input: Type.Object({ group: Type.String(), partitions: partitionList }),
+  input: Type.Object({ group: Type.String(), partitions: partitionListSchema }),
   needs: ({ group }) => ({ group: ["Delete", group] }),
   async handle({ admin }, { group, partitions }) {
-    if (!(await isShareGroup(admin, group))) return itemErrorsOf(await admin.groups.deleteOffsets(group, partitions));
+    if (!(await isShareGroup(admin, group)))
+      return collectItemErrors(await admin.groups.deleteOffsets(group, partitions));
     // Share groups only forget whole topics.
     const topics = [...new Set(partitions.map(({ topic }) => topic))];
-    return itemErrorsOf(await admin.shareGroups.deleteOffsets(group, topics));
+    return collectItemErrors(await admin.shareGroups.deleteOffsets(group, topics));
   },
 });

@@ -2,9 +2,14 @@
  * The overview: the health of the cluster with the reason, its brokers, and the changes that the console has noticed.
  */
 import { Type } from "typebox";
-import { healthOf, type TopicHealthInput } from "../cluster/cluster-health.ts";
-import { clusterChangesOf, liveBrokerIds, type RegisteredBroker, registeredBrokers } from "../cluster/live-brokers.ts";
-import { operation } from "../operation.ts";
+import { summarizeClusterHealth, type TopicHealthInput } from "../cluster/cluster-health.ts";
+import {
+  fetchRegisteredBrokers,
+  getClusterChangeTracker,
+  liveBrokerIds,
+  type RegisteredBroker,
+} from "../cluster/live-brokers.ts";
+import { defineApiOperation } from "../operation.ts";
 import { isInternalTopic } from "../topics/internal-topics.ts";
 
 export interface BrokerSummary {
@@ -18,17 +23,17 @@ export interface BrokerSummary {
   readonly notInSync: number;
 }
 
-export const describeCluster = operation({
+export const describeCluster = defineApiOperation({
   access: "read",
   input: Type.Object({}),
   async handle({ admin, clock }) {
-    const changes = clusterChangesOf(admin, clock);
-    const [registered, topics] = await Promise.all([registeredBrokers(admin), admin.topics.list()]);
+    const changes = getClusterChangeTracker(admin, clock);
+    const [registered, topics] = await Promise.all([fetchRegisteredBrokers(admin), admin.topics.list()]);
     const live = liveBrokerIds(registered);
     changes.lookAtBrokers(live, clock.nowMs());
     changes.lookAtTopics(topics, clock.nowMs());
     return {
-      health: healthOf(topics, live),
+      health: summarizeClusterHealth(topics, live),
       brokers: withWork(registered, topics),
       topics: topics.filter((topic) => !isInternalTopic(topic)).length,
       partitions: topics.reduce((sum, { partitions }) => sum + partitions.length, 0),

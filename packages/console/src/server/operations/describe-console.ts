@@ -1,8 +1,8 @@
 /** Describes the console: the cluster that it shows, and whether it is read-only. */
 import { Type } from "typebox";
-import { operation } from "../operation.ts";
+import { defineApiOperation } from "../operation.ts";
 
-export const describeConsole = operation({
+export const describeConsole = defineApiOperation({
   access: "read",
   input: Type.Object({}),
   /** Does not ask the cluster, which may be down. */

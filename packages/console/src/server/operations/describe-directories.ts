@@ -1,10 +1,10 @@
 /** The log directories of the brokers, and the free space on their volumes. */
 import { Type } from "typebox";
 import { errorMessageOf } from "../failure.ts";
-import { operation } from "../operation.ts";
+import { defineApiOperation } from "../operation.ts";
 import { describeDisks } from "../topics/disks.ts";
 
-export const describeDirectories = operation({
+export const describeDirectories = defineApiOperation({
   access: "read",
   input: Type.Object({}),
   needs: () => ({ cluster: ["Describe"] }),

@@ -1,10 +1,10 @@
 /** The controller quorum: the leader, and the lag of the other controllers and the brokers in the metadata log. */
 import { Type } from "typebox";
-import { operation } from "../operation.ts";
+import { defineApiOperation } from "../operation.ts";
 
 type Role = "leader" | "follower" | "observer";
 
-export const describeQuorum = operation({
+export const describeQuorum = defineApiOperation({
   access: "read",
   input: Type.Object({}),
   needs: () => ({ cluster: ["Describe"] }),

@@ -1,10 +1,10 @@
 /** The replicas, leaders and in-sync replicas of these topics. */
 import { Type } from "typebox";
-import { operation } from "../operation.ts";
+import { defineApiOperation } from "../operation.ts";
 
 const topicsMax = 200;
 
-export const describeReplicas = operation({
+export const describeReplicas = defineApiOperation({
   access: "read",
   input: Type.Object({ topics: Type.Array(Type.String(), { maxItems: topicsMax }) }),
   async handle({ admin }, { topics }) {

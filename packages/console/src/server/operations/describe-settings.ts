@@ -1,19 +1,19 @@
 /** All settings of a topic, a broker or a group, with their values, sources and descriptions. */
 import { Type } from "typebox";
-import { operation } from "../operation.ts";
-import { configPermissions, configResource } from "../topics/config-input.ts";
-import { plainText } from "../topics/plain-text.ts";
+import { defineApiOperation } from "../operation.ts";
+import { configPermissions, configResourceSchema } from "../topics/config-input.ts";
+import { htmlToPlainText } from "../topics/plain-text.ts";
 
-export const describeSettings = operation({
+export const describeSettings = defineApiOperation({
   access: "read",
-  input: Type.Object(configResource),
+  input: Type.Object(configResourceSchema),
   needs: (resource) => configPermissions(resource, "DescribeConfigs"),
   async handle({ admin }, resource) {
     const [described] = await admin.configs.describe([resource], { documentation: true });
     if (described?.error !== undefined) throw described.error;
     return (described?.configs ?? []).map(({ synonyms, ...setting }) => ({
       ...setting,
-      documentation: setting.documentation === null ? null : plainText(setting.documentation),
+      documentation: setting.documentation === null ? null : htmlToPlainText(setting.documentation),
       /** The value after a reset; null if there is none. */
       inherited: synonyms.find(({ source }) => source !== setting.source)?.value ?? null,
     }));

@@ -1,10 +1,10 @@
 /** A subject: its versions, its compatibility level, and the topic that uses it. */
 import { Type } from "typebox";
-import { operation } from "../operation.ts";
+import { defineApiOperation } from "../operation.ts";
 import { topicsOfSubjects } from "../platform/subject-topics.ts";
 import { requireRegistry } from "../schema-registry.ts";
 
-export const describeSubject = operation({
+export const describeSubject = defineApiOperation({
   access: "read",
   input: Type.Object({ subject: Type.String({ minLength: 1 }) }),
   async handle(context, { subject }) {

@@ -1,19 +1,24 @@
 /** Changes the settings of an existing connector. Those that are not given get their defaults. */
-import { connectorFromInput, editedConnector, hasPassword, requireConnectWorker } from "../connect-worker.ts";
-import { type Failure, failureOf } from "../failure.ts";
-import { operation } from "../operation.ts";
+import {
+  connectorFromInput,
+  editedConnectorSchema,
+  hasLiteralPassword,
+  requireConnectWorker,
+} from "../connect-worker.ts";
+import { type ErrorDto, toErrorDto } from "../failure.ts";
+import { defineApiOperation } from "../operation.ts";
 
-export const editConnector = operation({
+export const editConnector = defineApiOperation({
   access: "write",
-  hasSecrets: hasPassword,
-  input: editedConnector,
+  hasSecrets: hasLiteralPassword,
+  input: editedConnectorSchema,
   needs: () => ({ cluster: ["Alter"] }),
-  async handle(context, input): Promise<readonly Failure[]> {
+  async handle(context, input): Promise<readonly ErrorDto[]> {
     try {
       await requireConnectWorker(context).edit({ ...connectorFromInput(input), kept: input.kept });
       return [];
     } catch (error) {
-      return [failureOf(error)];
+      return [toErrorDto(error)];
     }
   },
 });

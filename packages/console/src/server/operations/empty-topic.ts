@@ -1,12 +1,12 @@
 /** Deletes all existing records of a topic, but not the topic. */
 import { Type } from "typebox";
-import { operation } from "../operation.ts";
-import { itemErrorsOf } from "../refusals.ts";
+import { collectItemErrors } from "../item-errors.ts";
+import { defineApiOperation } from "../operation.ts";
 
 /** Means the end of the partition when the broker gets the request. */
 const allThereIs = -1;
 
-export const emptyTopic = operation({
+export const emptyTopic = defineApiOperation({
   access: "write",
   input: Type.Object({ topic: Type.String() }),
   needs: ({ topic }) => ({ topic: ["Delete", topic] }),
@@ -14,6 +14,6 @@ export const emptyTopic = operation({
     const [described] = await admin.topics.describe([topic]);
     if (described?.error !== undefined) throw described.error;
     const partitions = (described?.partitions ?? []).map(({ partition }) => ({ topic, partition, offset: allThereIs }));
-    return itemErrorsOf(await admin.records.delete(partitions));
+    return collectItemErrors(await admin.records.delete(partitions));
   },
 });

@@ -3,8 +3,8 @@ import { KafkaError } from "@samsa/client";
 import { type AccessExplanation, explainAccess as decide, resourcesToCheck } from "@samsa/metadata/acls";
 import { Type } from "typebox";
 import { allowsEveryoneWithoutAcl } from "../access/allows-everyone-without-acl.ts";
-import { operationName, principal, resourceSchema } from "../access/rule-input.ts";
-import { operation } from "../operation.ts";
+import { aclOperationSchema, aclResourceSchema, principalSchema } from "../access/rule-input.ts";
+import { defineApiOperation } from "../operation.ts";
 
 export interface ExplainedAccess {
   /** Null if that depends on a setting that the brokers do not say. */
@@ -15,9 +15,14 @@ export interface ExplainedAccess {
   readonly elsewhere: AccessExplanation["elsewhere"];
 }
 
-export const explainAccess = operation({
+export const explainAccess = defineApiOperation({
   access: "read",
-  input: Type.Object({ principal, operation: operationName, ...resourceSchema, host: Type.Optional(Type.String()) }),
+  input: Type.Object({
+    principal: principalSchema,
+    operation: aclOperationSchema,
+    ...aclResourceSchema,
+    host: Type.Optional(Type.String()),
+  }),
   needs: () => ({ cluster: ["Describe"] }),
   async handle({ admin }, question): Promise<ExplainedAccess> {
     const none = { rule: null, elsewhere: [] };

@@ -1,12 +1,12 @@
 /** Open transactions that no coordinator will end, as found by `samsa transactions find-hanging`. */
 import { Type } from "typebox";
 import { errorMessageOf } from "../failure.ts";
-import { operation } from "../operation.ts";
+import { defineApiOperation } from "../operation.ts";
 
 /** Kafka's default for the longest transaction timeout. Younger transactions may still end normally. */
 const openForMsMin = 900_000;
 
-export const findHangingTransactions = operation({
+export const findHangingTransactions = defineApiOperation({
   access: "read",
   input: Type.Object({}),
   async handle({ admin, clock }) {

@@ -2,11 +2,11 @@
 import type { Admin } from "@samsa/client";
 import { Type } from "typebox";
 import { LaggingGroupMonitor, type LaggingGroups } from "../groups/lagging-group-monitor.ts";
-import { operation } from "../operation.ts";
+import { defineApiOperation } from "../operation.ts";
 
 const watches = new WeakMap<Admin, LaggingGroupMonitor>();
 
-export const findLateGroups = operation({
+export const findLateGroups = defineApiOperation({
   access: "read",
   input: Type.Object({}),
   async handle({ admin, clock }): Promise<LaggingGroups> {

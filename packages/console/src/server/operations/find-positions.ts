@@ -1,12 +1,12 @@
 /** Finds positions in a topic: its start, its end, a time or an offset. */
 import { Type } from "typebox";
-import { operation } from "../operation.ts";
-import { partitionsOf } from "../records/partitions-of.ts";
-import type { Position } from "../records/to-record-dto.ts";
+import { defineApiOperation } from "../operation.ts";
+import { fetchPartitionIds } from "../records/partitions-of.ts";
+import type { PartitionPosition } from "../records/to-record-dto.ts";
 import { TopicReader } from "../records/topic-reader.ts";
 import { isolationSchema } from "./read-records.ts";
 
-export const findPositions = operation({
+export const findPositions = defineApiOperation({
   access: "read",
   input: Type.Object({
     topic: Type.String(),
@@ -24,8 +24,8 @@ export const findPositions = operation({
     ]),
     isolation: isolationSchema,
   }),
-  async handle(context, { topic, partitions: given, at, isolation }): Promise<readonly Position[]> {
-    const partitions = given ?? (await partitionsOf(context, topic));
+  async handle(context, { topic, partitions: given, at, isolation }): Promise<readonly PartitionPosition[]> {
+    const partitions = given ?? (await fetchPartitionIds(context, topic));
     const reader = new TopicReader(context, { topic, isolation });
     const bounds = await reader.bounds(partitions);
     const found = typeof at === "object" && "time" in at ? await reader.offsets(partitions, at.time) : undefined;

@@ -1,5 +1,5 @@
 /** All operations, by the names that the page uses: `POST /api/listTopics`. */
-import type { AnyOperation } from "../operation.ts";
+import type { UntypedApiOperation } from "../operation.ts";
 import { abortTransaction } from "./abort-transaction.ts";
 import { addConnector } from "./add-connector.ts";
 import { addPartitions } from "./add-partitions.ts";
@@ -69,7 +69,7 @@ import { setPassword } from "./set-password.ts";
 import { summarizeSubjects } from "./summarize-subjects.ts";
 import { topicTimes } from "./topic-times.ts";
 
-export const operations = {
+export const apiOperations = {
   abortTransaction,
   addConnector,
   addPartitions,
@@ -138,6 +138,6 @@ export const operations = {
   setPassword,
   summarizeSubjects,
   topicTimes,
-} satisfies Record<string, AnyOperation>;
+} satisfies Record<string, UntypedApiOperation>;
 
-export type Operations = typeof operations;
+export type ApiOperations = typeof apiOperations;

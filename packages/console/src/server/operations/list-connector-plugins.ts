@@ -1,9 +1,9 @@
 /** The kinds of connectors that can be created. */
 import { Type } from "typebox";
 import { requireConnectWorker } from "../connect-worker.ts";
-import { operation } from "../operation.ts";
+import { defineApiOperation } from "../operation.ts";
 
-export const listConnectorPlugins = operation({
+export const listConnectorPlugins = defineApiOperation({
   access: "read",
   input: Type.Object({}),
   needs: () => ({ cluster: ["Describe"] }),

@@ -1,10 +1,10 @@
 /** All connectors of the Connect worker by name, with their state and their lag. */
 import { Type } from "typebox";
 import { requireConnectWorker } from "../connect-worker.ts";
-import { operation } from "../operation.ts";
+import { defineApiOperation } from "../operation.ts";
 import { permittedTopics } from "../platform/topic-permissions.ts";
 
-export const listConnectors = operation({
+export const listConnectors = defineApiOperation({
   access: "read",
   input: Type.Object({}),
   needs: () => ({ cluster: ["Describe"] }),

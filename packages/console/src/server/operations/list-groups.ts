@@ -1,9 +1,9 @@
 /** All groups of the cluster by name. Their lag takes longer, and comes from `measureGroups` for a few at a time. */
 import { Type } from "typebox";
 import { errorMessageOf } from "../failure.ts";
-import { operation } from "../operation.ts";
+import { defineApiOperation } from "../operation.ts";
 
-export const listGroups = operation({
+export const listGroups = defineApiOperation({
   access: "read",
   input: Type.Object({}),
   async handle({ admin }) {

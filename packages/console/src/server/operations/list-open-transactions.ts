@@ -1,13 +1,13 @@
 /** The open transactions, with their start times and partitions. */
 import { Type } from "typebox";
 import { errorMessageOf } from "../failure.ts";
-import { operation } from "../operation.ts";
+import { defineApiOperation } from "../operation.ts";
 
 /** Each one takes a request of its own. */
 const describedMax = 200;
 const openStates = ["Ongoing", "PrepareCommit", "PrepareAbort"];
 
-export const listOpenTransactions = operation({
+export const listOpenTransactions = defineApiOperation({
   access: "read",
   input: Type.Object({}),
   async handle({ admin, clock }) {

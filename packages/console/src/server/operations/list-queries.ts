@@ -1,10 +1,10 @@
 /** The persistent queries, with their lag and the rows that they could not process. */
 import { Type } from "typebox";
-import { sumOfLags } from "../groups/group-lag.ts";
-import { operation } from "../operation.ts";
+import { sumPartitionLags } from "../groups/group-lag.ts";
+import { defineApiOperation } from "../operation.ts";
 import { requireSqlServer } from "../sql-server.ts";
 
-export const listQueries = operation({
+export const listQueries = defineApiOperation({
   access: "read",
   input: Type.Object({}),
   needs: () => ({ cluster: ["Alter"] }),
@@ -16,7 +16,7 @@ export const listQueries = operation({
     return queries.map((query) => {
       // The group has the tasks of all servers, also while the query is paused. Not every user may describe it.
       const offsets = offsetsOf.get(query.groupId) ?? [];
-      return offsets.length === 0 ? query : { ...query, lag: sumOfLags(query.groupId, offsets).lag };
+      return offsets.length === 0 ? query : { ...query, lag: sumPartitionLags(query.groupId, offsets).lag };
     });
   },
 });

@@ -1,9 +1,9 @@
 /** The ongoing reassignments of partitions, with the progress of each. */
 import type { Admin, TopicPartition } from "@samsa/client";
 import { Type } from "typebox";
-import { operation } from "../operation.ts";
+import { defineApiOperation } from "../operation.ts";
 
-export const listReassignments = operation({
+export const listReassignments = defineApiOperation({
   access: "read",
   input: Type.Object({}),
   needs: () => ({ cluster: ["Describe"] }),

@@ -1,9 +1,9 @@
 /** All access rules (ACLs) of the cluster. */
 import { type Admin, KafkaError } from "@samsa/client";
 import { Type } from "typebox";
-import { operation } from "../operation.ts";
+import { defineApiOperation } from "../operation.ts";
 
-export const listRules = operation({
+export const listRules = defineApiOperation({
   access: "read",
   input: Type.Object({}),
   needs: () => ({ cluster: ["Describe"] }),

@@ -1,9 +1,9 @@
 /** The streams, tables, columns and functions that the SQL editor completes. */
 import { Type } from "typebox";
-import { operation } from "../operation.ts";
+import { defineApiOperation } from "../operation.ts";
 import { requireSqlServer } from "../sql-server.ts";
 
-export const listSqlNames = operation({
+export const listSqlNames = defineApiOperation({
   access: "read",
   input: Type.Object({}),
   needs: () => ({ cluster: ["Alter"] }),

@@ -1,9 +1,9 @@
 /** The subjects of the schema registry that the user may see. */
 import { Type } from "typebox";
-import { operation } from "../operation.ts";
+import { defineApiOperation } from "../operation.ts";
 import { requireRegistry } from "../schema-registry.ts";
 
-export const listSubjects = operation({
+export const listSubjects = defineApiOperation({
   access: "read",
   input: Type.Object({}),
   handle: async (context) => requireRegistry(context).subjects(),

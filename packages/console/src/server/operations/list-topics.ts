@@ -1,9 +1,9 @@
 /** All topics of the cluster, with the columns that need no further requests. */
 import { Type } from "typebox";
-import { operation } from "../operation.ts";
+import { defineApiOperation } from "../operation.ts";
 import { isInternalTopic } from "../topics/internal-topics.ts";
 
-export const listTopics = operation({
+export const listTopics = defineApiOperation({
   access: "read",
   input: Type.Object({}),
   async handle({ admin }) {

@@ -1,8 +1,8 @@
 /** The users with a SCRAM password. Users in the brokers' files and in certificates are known to no request. */
 import { Type } from "typebox";
-import { operation } from "../operation.ts";
+import { defineApiOperation } from "../operation.ts";
 
-export const listUsers = operation({
+export const listUsers = defineApiOperation({
   access: "read",
   input: Type.Object({}),
   needs: () => ({ cluster: ["Describe"] }),

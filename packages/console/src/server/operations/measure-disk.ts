@@ -2,22 +2,22 @@
 import { KafkaError } from "@samsa/client";
 import { Type } from "typebox";
 import { mayAlterCluster } from "../access/may-alter-cluster.ts";
-import { type DiskTimes, measureDiskTimes } from "../disk-times.ts";
-import { operation } from "../operation.ts";
+import { type DiskBenchmarkResult, runDiskBenchmark } from "../disk-times.ts";
+import { defineApiOperation } from "../operation.ts";
 
-let underWay: Promise<DiskTimes> | undefined;
+let underWay: Promise<DiskBenchmarkResult> | undefined;
 
-export const measureDisk = operation({
+export const measureDisk = defineApiOperation({
   access: "write",
   input: Type.Object({}),
   needs: () => ({ cluster: ["Alter"] }),
-  async handle({ inside, clock, kafka }): Promise<DiskTimes> {
+  async handle({ inside, clock, kafka }): Promise<DiskBenchmarkResult> {
     if (inside === undefined)
       throw new Error("Only a page that a Samsa node serves itself can measure the disk there.");
     // The measurement loads the node's disk.
     if (!(await mayAlterCluster(kafka)))
       throw new KafkaError("CLUSTER_AUTHORIZATION_FAILED", "Measuring the disk requires ALTER on the cluster.");
-    underWay ??= measureDiskTimes(clock).finally(() => {
+    underWay ??= runDiskBenchmark(clock).finally(() => {
       underWay = undefined;
     });
     return underWay;

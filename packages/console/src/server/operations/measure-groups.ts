@@ -1,21 +1,21 @@
 /** The members and the lag of the groups that are visible on the page. */
 import { Type } from "typebox";
 import { describeAnyGroup } from "../groups/describe-any-group.ts";
-import { type GroupLag, lagOfGroup } from "../groups/group-lag.ts";
-import { operation } from "../operation.ts";
+import { fetchGroupLag, type GroupLag } from "../groups/group-lag.ts";
+import { defineApiOperation } from "../operation.ts";
 
 /** No screen shows more rows. */
 const groupsMax = 200;
 
-export interface MeasuredGroup extends GroupLag {
+export interface GroupMetrics extends GroupLag {
   /** Null if the coordinator does not respond. */
   readonly members: number | null;
 }
 
-export const measureGroups = operation({
+export const measureGroups = defineApiOperation({
   access: "read",
   input: Type.Object({ groups: Type.Array(Type.String(), { maxItems: groupsMax }) }),
-  async handle({ admin }, { groups }): Promise<MeasuredGroup[]> {
+  async handle({ admin }, { groups }): Promise<GroupMetrics[]> {
     return Promise.all(
       groups.map(async (name) => {
         const [members, lag] = await Promise.all([
@@ -23,7 +23,7 @@ export const measureGroups = operation({
             (group) => group.members.length,
             () => null,
           ),
-          lagOfGroup(admin, name),
+          fetchGroupLag(admin, name),
         ]);
         return { ...lag, members };
       }),

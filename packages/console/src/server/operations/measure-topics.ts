@@ -1,13 +1,13 @@
 /** The columns for visible topics that `listTopics` does not have: their growth and their retention. */
 import type { Admin, TopicPartition } from "@samsa/client";
 import { Type } from "typebox";
-import { operation } from "../operation.ts";
+import { defineApiOperation } from "../operation.ts";
 
 const topicsMax = 200;
 const whileMs = 60_000;
 const keys = ["cleanup.policy", "retention.ms", "retention.bytes"] as const;
 
-export interface MeasuredTopic {
+export interface TopicMetrics {
   readonly name: string;
   /** The number of records of the last minute; null if it is unknown for a partition. */
   readonly recordsOfLastMinute: number | null;
@@ -15,10 +15,10 @@ export interface MeasuredTopic {
   readonly retention: Readonly<Partial<Record<(typeof keys)[number], string>>>;
 }
 
-export const measureTopics = operation({
+export const measureTopics = defineApiOperation({
   access: "read",
   input: Type.Object({ topics: Type.Array(Type.String(), { maxItems: topicsMax }) }),
-  async handle({ admin, clock }, { topics }): Promise<MeasuredTopic[]> {
+  async handle({ admin, clock }, { topics }): Promise<TopicMetrics[]> {
     const resources = topics.map((name) => ({ type: "topic", name }) as const);
     const [described, configured] = await Promise.all([
       admin.topics.describe(topics),

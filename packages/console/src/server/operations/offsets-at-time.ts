@@ -5,8 +5,8 @@
 import { KafkaError } from "@samsa/client";
 import { Deadline } from "@samsa/client/internals";
 import { Type } from "typebox";
-import { operation } from "../operation.ts";
-import { latest, listOffsets } from "../topic-log/list-offsets.ts";
+import { defineApiOperation } from "../operation.ts";
+import { latestTimestamp, listOffsets } from "../topic-log/list-offsets.ts";
 
 /** Each time takes the leaders one index lookup for each partition. */
 const timesMax = 64;
@@ -17,7 +17,7 @@ export interface OffsetsAtTime {
   readonly offsets: readonly { readonly partition: number; readonly offset: number }[];
 }
 
-export const offsetsAtTime = operation({
+export const offsetsAtTime = defineApiOperation({
   access: "read",
   input: Type.Object({
     topic: Type.String(),
@@ -28,7 +28,7 @@ export const offsetsAtTime = operation({
     if (described?.partitions === undefined) throw described?.error;
     const led = described.partitions.filter(({ leader }) => leader >= 0);
     const deadline = new Deadline(clock, responseMsMax);
-    const ends = await listOffsets(kafka.cluster, led, { topic, timestamp: latest }, deadline);
+    const ends = await listOffsets(kafka.cluster, led, { topic, timestamp: latestTimestamp }, deadline);
     const responses: OffsetsAtTime[] = [];
     // Sequentially, so that opening a page does not burden the brokers.
     for (const time of times) {

@@ -6,10 +6,10 @@ import type { Admin, TopicPartition } from "@samsa/client";
 import { Type } from "typebox";
 import { isShareGroup } from "../groups/describe-any-group.ts";
 import { resetTargetSchema } from "../groups/reset-input.ts";
-import { operation } from "../operation.ts";
-import { itemErrorsOf } from "../refusals.ts";
+import { collectItemErrors } from "../item-errors.ts";
+import { defineApiOperation } from "../operation.ts";
 
-export const planReset = operation({
+export const planReset = defineApiOperation({
   access: "read",
   input: Type.Object({
     group: Type.String(),
@@ -26,7 +26,7 @@ export const planReset = operation({
     return {
       planned: outcomes.filter((each) => each.error === undefined),
       /** Partitions that cannot be reset now, such as those without a leader. */
-      refused: itemErrorsOf(outcomes),
+      refused: collectItemErrors(outcomes),
     };
   },
 });

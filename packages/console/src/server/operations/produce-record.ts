@@ -2,8 +2,8 @@
 import { KafkaError } from "@samsa/client";
 import { type Static, Type } from "typebox";
 import type { ConsoleContext } from "../context.ts";
-import { operation } from "../operation.ts";
-import { partitionsOf } from "../records/partitions-of.ts";
+import { defineApiOperation } from "../operation.ts";
+import { fetchPartitionIds } from "../records/partitions-of.ts";
 
 /** The limit of a request from the page. The topic's own limit may be lower. */
 const requestBytesMax = 16 * 1024 * 1024;
@@ -15,7 +15,7 @@ const partSchema = Type.Union([
   Type.Object({ json: Type.String(), original: Type.Optional(bytesSchema) }),
 ]);
 
-export const produceRecord = operation({
+export const produceRecord = defineApiOperation({
   access: "write",
   input: Type.Object({
     topic: Type.String(),
@@ -29,7 +29,7 @@ export const produceRecord = operation({
   needs: ({ topic }) => ({ topic: ["Write", topic] }),
   async handle(context, { topic, partition, key, value, headers }) {
     // Fails immediately if the topic does not exist; a producer would wait for it.
-    await partitionsOf(context, topic);
+    await fetchPartitionIds(context, topic);
     // Consumers prefer a schema in a header to the one at the start of the bytes.
     const staleHeaders = Object.entries({ __key_schema_id: key, __value_schema_id: value })
       .filter(([, part]) => part !== null && typeof part === "object")

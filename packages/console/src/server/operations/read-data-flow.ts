@@ -1,13 +1,13 @@
 /** The part of the data flow for a picture: that of one node, that of a search, or everything that is connected. */
 import { Type } from "typebox";
-import { byUrgency, lineageOf } from "../data-flow/flow-graph.ts";
-import { readFlow } from "../data-flow/read-flow.ts";
-import { operation } from "../operation.ts";
+import { compareFlowNodesBySeverity, selectLineageSubgraph } from "../data-flow/flow-graph.ts";
+import { readClusterFlow } from "../data-flow/read-flow.ts";
+import { defineApiOperation } from "../operation.ts";
 
 /** A larger picture is neither legible nor laid out quickly. */
 const nodesMax = 80;
 
-export const readDataFlow = operation({
+export const readDataFlow = defineApiOperation({
   access: "read",
   input: Type.Object({
     /** The id of a node. */
@@ -16,7 +16,7 @@ export const readDataFlow = operation({
     find: Type.Optional(Type.String({ maxLength: 1000 })),
   }),
   async handle(context, { focus, find = "" }) {
-    const flow = await readFlow(context);
+    const flow = await readClusterFlow(context);
     const words = find.toLowerCase().split(/\s+/).filter(Boolean);
     const connected = new Set(flow.edges.flatMap(({ from, to }) => [from, to]));
     const seeds = flow.nodes
@@ -25,13 +25,13 @@ export const readDataFlow = operation({
         if (words.length === 0) return connected.has(id) || kind !== "topic" || problem !== null;
         return words.every((word) => `${kind} ${name}`.toLowerCase().includes(word));
       })
-      .toSorted(byUrgency)
+      .toSorted(compareFlowNodesBySeverity)
       .map(({ id }) => id);
-    const part = lineageOf(flow, seeds, nodesMax);
+    const part = selectLineageSubgraph(flow, seeds, nodesMax);
     const isAll = focus === undefined && words.length === 0;
     return {
       ...part,
-      nodes: part.nodes.toSorted(byUrgency),
+      nodes: part.nodes.toSorted(compareFlowNodesBySeverity),
       matches: isAll ? [] : seeds.slice(0, nodesMax),
       /** The number of topics without a known reader or writer, which only a search shows. */
       unconnectedTopics: isAll ? flow.nodes.length - part.total : 0,

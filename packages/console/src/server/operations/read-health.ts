@@ -3,15 +3,15 @@ import { checkHealth, readClusterState, type ServerWorkloads } from "@samsa/heal
 import { Type } from "typebox";
 import { balancerMoves } from "../cluster/balancer-moves.ts";
 import type { ConsoleContext } from "../context.ts";
-import { errorMessageOf, statusOf } from "../failure.ts";
-import { operation } from "../operation.ts";
-import { sharedReading } from "../platform/shared-reading.ts";
+import { errorMessageOf, httpStatusForError } from "../failure.ts";
+import { defineApiOperation } from "../operation.ts";
+import { shareRecentResult } from "../platform/shared-reading.ts";
 import { visibleTables } from "../platform/visible-tables.ts";
 
-export const readHealth = operation({
+export const readHealth = defineApiOperation({
   access: "read",
   input: Type.Object({}),
-  handle: sharedReading(async (context) => {
+  handle: shareRecentResult(async (context) => {
     const [state, workloads] = await Promise.all([readClusterState(context.kafka), readWorkloads(context)]);
     const all = checkHealth(state, workloads);
     // A user's missing permission is no problem of the cluster.
@@ -31,7 +31,7 @@ export const readHealth = operation({
 async function readWorkloads(context: ConsoleContext): Promise<ServerWorkloads> {
   const failedRequests: { subject: string; reason: string }[] = [];
   const noteFailure = (subject: string) => (error: unknown) => {
-    if (statusOf(error) !== 403) failedRequests.push({ subject, reason: errorMessageOf(error) });
+    if (httpStatusForError(error) !== 403) failedRequests.push({ subject, reason: errorMessageOf(error) });
     return null;
   };
   const [queries, tables] = await Promise.all([

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { countConsumableRecords } from "../records/count-consumable-records.ts";
-import type { Position, RecordDto } from "../records/to-record-dto.ts";
+import type { PartitionPosition, RecordDto } from "../records/to-record-dto.ts";
 import { type ConsoleNode, startConsoleNode } from "../testing/console-node.ts";
 import { findPositions } from "./find-positions.ts";
 import { readRecords } from "./read-records.ts";
@@ -22,7 +22,7 @@ const textOf = ({ value }: RecordDto) => (value === null ? null : Buffer.from(va
 
 async function walk(topic: string, direction: "newer" | "older", limit: number): Promise<(string | null)[]> {
   const at = direction === "newer" ? "start" : "end";
-  let from: readonly Position[] = await findPositions.handle(running.context, { topic, at });
+  let from: readonly PartitionPosition[] = await findPositions.handle(running.context, { topic, at });
   const values: (string | null)[] = [];
   for (;;) {
     const input = { topic, from: [...from], direction, limit };

@@ -1,9 +1,9 @@
 /** One version of a subject. */
 import { Type } from "typebox";
-import { operation } from "../operation.ts";
+import { defineApiOperation } from "../operation.ts";
 import { requireRegistry } from "../schema-registry.ts";
 
-export const readSchema = operation({
+export const readSchema = defineApiOperation({
   access: "read",
   input: Type.Object({
     subject: Type.String({ minLength: 1 }),

@@ -4,7 +4,7 @@
  */
 import type { Admin, TopicPartition } from "@samsa/client";
 import { Type } from "typebox";
-import { operation } from "../operation.ts";
+import { defineApiOperation } from "../operation.ts";
 import { isInternalTopic } from "../topics/internal-topics.ts";
 
 const stepMs = 30_000;
@@ -18,7 +18,7 @@ export interface ThroughputSample {
   readonly records: number;
 }
 
-export const readThroughput = operation({
+export const readThroughput = defineApiOperation({
   access: "read",
   input: Type.Object({}),
   async handle({ admin, clock }) {

@@ -1,10 +1,10 @@
 /** The disk usage of each topic on all brokers, including its replicas. */
 import { Type } from "typebox";
 import { errorMessageOf } from "../failure.ts";
-import { operation } from "../operation.ts";
+import { defineApiOperation } from "../operation.ts";
 import { describeDisks } from "../topics/disks.ts";
 
-export const readTopicSizes = operation({
+export const readTopicSizes = defineApiOperation({
   access: "read",
   input: Type.Object({}),
   async handle({ admin }) {

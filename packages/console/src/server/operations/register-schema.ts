@@ -1,9 +1,9 @@
 /** Registers a schema as the next version of a subject. */
-import { operation } from "../operation.ts";
-import { requireRegistry, schemaInput } from "../schema-registry.ts";
+import { defineApiOperation } from "../operation.ts";
+import { newSchemaInputSchema, requireRegistry } from "../schema-registry.ts";
 
-export const registerSchema = operation({
+export const registerSchema = defineApiOperation({
   access: "write",
-  input: schemaInput,
+  input: newSchemaInputSchema,
   handle: async (context, schema) => ({ version: await requireRegistry(context).register(schema) }),
 });

@@ -1,17 +1,17 @@
 /** Removes all passwords of a user. The rules for the name stay. */
 import { Type } from "typebox";
-import { operation } from "../operation.ts";
-import { itemErrorsOf } from "../refusals.ts";
+import { collectItemErrors } from "../item-errors.ts";
+import { defineApiOperation } from "../operation.ts";
 
-export const removeUser = operation({
+export const removeUser = defineApiOperation({
   access: "write",
   input: Type.Object({ name: Type.String() }),
   needs: () => ({ cluster: ["Alter"] }),
   async handle({ admin }, { name }) {
     const [user] = await admin.users.describe([name]);
-    if (user === undefined || user.error !== undefined) return itemErrorsOf(user === undefined ? [] : [user]);
+    if (user === undefined || user.error !== undefined) return collectItemErrors(user === undefined ? [] : [user]);
     const outcomes = [];
     for (const { mechanism } of user.credentials) outcomes.push(...(await admin.users.delete([{ name, mechanism }])));
-    return itemErrorsOf(outcomes);
+    return collectItemErrors(outcomes);
   },
 });

@@ -2,13 +2,13 @@
 import { KafkaError } from "@samsa/client";
 import { Type } from "typebox";
 import { isShareGroup } from "../groups/describe-any-group.ts";
-import { offsetList } from "../groups/reset-input.ts";
-import { operation } from "../operation.ts";
-import { itemErrorsOf } from "../refusals.ts";
+import { offsetListSchema } from "../groups/reset-input.ts";
+import { collectItemErrors } from "../item-errors.ts";
+import { defineApiOperation } from "../operation.ts";
 
-export const resetGroup = operation({
+export const resetGroup = defineApiOperation({
   access: "write",
-  input: Type.Object({ group: Type.String(), offsets: offsetList }),
+  input: Type.Object({ group: Type.String(), offsets: offsetListSchema }),
   needs: ({ group }) => ({ group: ["Read", group] }),
   async handle({ admin }, { group, offsets }) {
     const isShared = await isShareGroup(admin, group);
@@ -19,6 +19,6 @@ export const resetGroup = operation({
         "NON_EMPTY_GROUP",
         `Group ${group} has ${members} member${members === 1 ? "" : "s"} again, so nothing was changed. Stop its applications first.`,
       );
-    return itemErrorsOf(await (isShared ? admin.shareGroups : admin.groups).alterOffsets(group, offsets));
+    return collectItemErrors(await (isShared ? admin.shareGroups : admin.groups).alterOffsets(group, offsets));
   },
 });

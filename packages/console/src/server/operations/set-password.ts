@@ -1,12 +1,12 @@
 /** Sets the password of a user, for each SCRAM mechanism. A user that does not exist is created. */
 import { Type } from "typebox";
-import { operation } from "../operation.ts";
-import { itemErrorsOf } from "../refusals.ts";
+import { collectItemErrors } from "../item-errors.ts";
+import { defineApiOperation } from "../operation.ts";
 
 const textMax = 1000;
 const mechanisms = ["SCRAM-SHA-256", "SCRAM-SHA-512"] as const;
 
-export const setPassword = operation({
+export const setPassword = defineApiOperation({
   access: "write",
   hasSecrets: () => true,
   input: Type.Object({
@@ -18,6 +18,6 @@ export const setPassword = operation({
     const outcomes = [];
     // A request can contain only one change per user.
     for (const mechanism of mechanisms) outcomes.push(...(await admin.users.alter([{ name, mechanism, password }])));
-    return itemErrorsOf(outcomes);
+    return collectItemErrors(outcomes);
   },
 });

@@ -1,13 +1,13 @@
 /** The columns for visible subjects: the latest version, the compatibility level and the topic. */
 import { Type } from "typebox";
-import { operation } from "../operation.ts";
+import { defineApiOperation } from "../operation.ts";
 import { topicsOfSubjects } from "../platform/subject-topics.ts";
 import { requireRegistry } from "../schema-registry.ts";
 
 /** No screen shows more rows. */
 const subjectsMax = 200;
 
-export const summarizeSubjects = operation({
+export const summarizeSubjects = defineApiOperation({
   access: "read",
   input: Type.Object({ subjects: Type.Array(Type.String(), { maxItems: subjectsMax }) }),
   async handle(context, { subjects }) {

@@ -2,12 +2,12 @@
 import { KafkaError } from "@samsa/client";
 import { Deadline } from "@samsa/client/internals";
 import { Type } from "typebox";
-import { operation } from "../operation.ts";
-import { type FoundOffset, listOffsets, newestTime } from "../topic-log/list-offsets.ts";
+import { defineApiOperation } from "../operation.ts";
+import { listOffsets, maxTimestamp, type OffsetAndTimestamp } from "../topic-log/list-offsets.ts";
 
 const responseMsMax = 10_000;
 
-export const topicTimes = operation({
+export const topicTimes = defineApiOperation({
   access: "read",
   input: Type.Object({ topic: Type.String() }),
   /** Undefined if no record has a timestamp. */
@@ -18,7 +18,7 @@ export const topicTimes = operation({
     const deadline = new Deadline(clock, responseMsMax);
     const [first, last] = await Promise.all([
       listOffsets(kafka.cluster, led, { topic, timestamp: 0 }, deadline),
-      listOffsets(kafka.cluster, led, { topic, timestamp: newestTime }, deadline),
+      listOffsets(kafka.cluster, led, { topic, timestamp: maxTimestamp }, deadline),
     ]);
     const oldest = timesOf(first);
     if (oldest.length === 0) return undefined;
@@ -28,6 +28,6 @@ export const topicTimes = operation({
   },
 });
 
-function timesOf(found: ReadonlyMap<number, FoundOffset | KafkaError>): number[] {
+function timesOf(found: ReadonlyMap<number, OffsetAndTimestamp | KafkaError>): number[] {
   return [...found.values()].flatMap((each) => (KafkaError.is(each) || each.timestamp < 0 ? [] : [each.timestamp]));
 }

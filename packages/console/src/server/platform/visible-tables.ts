@@ -4,7 +4,7 @@ import type { ConsoleContext, TableSummary, TablesCatalog } from "../context.ts"
 import { permittedTopics } from "./topic-permissions.ts";
 
 /** The setting that makes a topic a table. */
-export const tableNameKey = "samsa.table.name";
+export const tableNameConfigKey = "samsa.table.name";
 
 export function requireCatalog({ tables }: ConsoleContext): TablesCatalog {
   if (tables === undefined) throw new KafkaError("BAD_VALUE", "This console has no catalog of tables.");

@@ -8,7 +8,7 @@
  * Batch headers have the number of records, but Kafka only sends them together with the records. So counting is as
  * expensive as reading, and stops at a limit; the rest is estimated by its offsets.
  */
-import { type BatchLocation, batchesOf, endOfRecords, FetchedRecords } from "@samsa/client/internals";
+import { type BatchLocation, FetchedRecords, iterateCompleteBatches, nextFetchOffset } from "@samsa/client/internals";
 import { recordBatch } from "@samsa/protocol/records";
 import type { ConsoleContext } from "../context.ts";
 import { type FetchResult, type RecordReader, TopicReader } from "./topic-reader.ts";
@@ -50,7 +50,7 @@ export async function countRecordsBetween(
     if (reading === undefined || reading.bytes.length === 0) position = until;
     else {
       records += countIn(reading, position, until);
-      position = Math.min(until, endOfRecords(reading.bytes, reading.from));
+      position = Math.min(until, nextFetchOffset(reading.bytes, reading.from));
       bytesLeft -= reading.bytes.length;
     }
   }
@@ -60,7 +60,8 @@ export async function countRecordsBetween(
 
 function countIn({ bytes, aborted }: FetchResult, from: number, to: number): number {
   let records = 0;
-  for (const place of batchesOf(bytes, aborted)) if (place.isReadable) records += countOf(bytes, place, from, to);
+  for (const place of iterateCompleteBatches(bytes, aborted))
+    if (place.isReadable) records += countOf(bytes, place, from, to);
   return records;
 }
 

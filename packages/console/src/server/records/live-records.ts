@@ -6,8 +6,8 @@
 import type { PartitionState, RawRecord } from "@samsa/client/internals";
 import { sleep } from "@samsa/env";
 import type { ConsoleContext } from "../context.ts";
-import { prepareSchemas } from "./record-schemas.ts";
-import { type Position, type RecordDto, toRecordDto } from "./to-record-dto.ts";
+import { prefetchRecordSchemas } from "./record-schemas.ts";
+import { type PartitionPosition, type RecordDto, toRecordDto } from "./to-record-dto.ts";
 import { TopicReader, type TopicReaderOptions } from "./topic-reader.ts";
 
 /** The page gets at most this many records at a time. */
@@ -30,14 +30,14 @@ export function mergeNewRecords(older: NewRecords, newer: NewRecords): NewRecord
   return { records: all.slice(left), skipped: older.skipped + newer.skipped + left };
 }
 
-export interface FollowOptions extends TopicReaderOptions {
-  readonly from: readonly Position[];
+export interface FollowRecordsOptions extends TopicReaderOptions {
+  readonly from: readonly PartitionPosition[];
   readonly signal: AbortSignal;
 }
 
 export async function followRecords(
   context: ConsoleContext,
-  { from, ...options }: FollowOptions,
+  { from, ...options }: FollowRecordsOptions,
   push: (state: NewRecords) => void,
 ): Promise<void> {
   const { topic, isolation = "read_committed", signal } = options;
@@ -72,7 +72,7 @@ export async function followRecords(
       if (failures.length > 0) throw failures[0];
       await findAgain(context, options, lost);
       const newest = takeNewest(states, isolation === "read_committed");
-      await prepareSchemas(
+      await prefetchRecordSchemas(
         context,
         newest.records.map(({ record }) => record),
       );

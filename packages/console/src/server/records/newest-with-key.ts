@@ -5,8 +5,8 @@
  * not in it. With a custom partitioner, a newer record may be in another partition.
  */
 import { partitionOfKey, type RawRecord } from "@samsa/client/internals";
-import { OlderRecords } from "./older-records.ts";
-import { responseBytes } from "./open-record-sources.ts";
+import { BackwardRecordSource } from "./backward-record-source.ts";
+import { fetchBytesPerPartition } from "./open-record-sources.ts";
 import type { TimeSlicer } from "./time-slicer.ts";
 import type { PartitionBounds, RecordReader } from "./topic-reader.ts";
 
@@ -27,7 +27,7 @@ export interface KeySearchOptions {
 /** The approximate number of offsets in the first range. */
 const firstRange = 1000;
 
-export async function newestWithKey(options: KeySearchOptions): Promise<FoundRecord | undefined> {
+export async function findNewestRecordByKey(options: KeySearchOptions): Promise<FoundRecord | undefined> {
   const { reader, key, partitions, progress } = options;
   const bounds = await reader.bounds(partitions);
   const total = [...bounds.values()].reduce((sum, { start, end }) => sum + end - start, 0);
@@ -35,9 +35,9 @@ export async function newestWithKey(options: KeySearchOptions): Promise<FoundRec
   let searched = 0;
   const searchOne = async (partition: number): Promise<FoundRecord | undefined> => {
     const { start, end } = bounds.get(partition) as PartitionBounds;
-    const bytesMax = responseBytes(partition === own ? 1 : partitions.length);
+    const bytesMax = fetchBytesPerPartition(partition === own ? 1 : partitions.length);
     const sizes = { bytes: bytesMax, bytesMax, count: firstRange };
-    const records = new OlderRecords({ reader, partition, before: end, start, ...sizes });
+    const records = new BackwardRecordSource({ reader, partition, before: end, start, ...sizes });
     for (let position = end; ; position = records.position) {
       const record = await nextWithKey(records, options);
       searched += position - records.position;
@@ -56,7 +56,10 @@ export async function newestWithKey(options: KeySearchOptions): Promise<FoundRec
 }
 
 /** Returns undefined if none of the loaded records has the key. */
-async function nextWithKey(records: OlderRecords, { key, turns }: KeySearchOptions): Promise<RawRecord | undefined> {
+async function nextWithKey(
+  records: BackwardRecordSource,
+  { key, turns }: KeySearchOptions,
+): Promise<RawRecord | undefined> {
   await records.fill();
   for (let head = records.head; head !== undefined; head = records.head) {
     if (head.key?.equals(key)) return head;

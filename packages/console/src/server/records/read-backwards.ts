@@ -2,7 +2,7 @@
  * Reads a partition backwards. Kafka only reads forwards, so this reads ranges of offsets, each of them forwards and the
  * last one first. Nothing is read twice but the ends of ranges.
  */
-import { batchesOf, endOfRecords } from "@samsa/client/internals";
+import { iterateCompleteBatches, nextFetchOffset } from "@samsa/client/internals";
 import { recordBatch, timestampType } from "@samsa/protocol/records";
 import type { FetchResult, RecordReader } from "./topic-reader.ts";
 
@@ -17,7 +17,7 @@ export interface BackwardReadOptions {
   readonly bytesMax: number;
 }
 
-export interface BackwardRead {
+export interface BackwardReadChunk {
   readonly reading: FetchResult | undefined;
   /** The offsets that belong to this part of the range. */
   readonly from: number;
@@ -39,7 +39,7 @@ const fetchBytesMin = 16 * 1024;
 /** The position of the timestamp in messages from before Kafka 0.11. */
 const messageTimestampAt = 18;
 
-export async function* readBackwards(options: BackwardReadOptions): AsyncGenerator<BackwardRead> {
+export async function* readPartitionBackwards(options: BackwardReadOptions): AsyncGenerator<BackwardReadChunk> {
   const { reader, partition, from: start, end, bytesMax } = options;
   let length = firstRangeOffsets;
   let recordBytes = recordBytesGuess;
@@ -57,7 +57,7 @@ export async function* readBackwards(options: BackwardReadOptions): AsyncGenerat
         time = first.time;
       }
       const from = bytes === 0 ? low : at;
-      at = reading === undefined || reading.bytes.length === 0 ? high : endOfRecords(reading.bytes, reading.from);
+      at = reading === undefined || reading.bytes.length === 0 ? high : nextFetchOffset(reading.bytes, reading.from);
       bytes += reading?.bytes.length ?? 0;
       yield { reading, from, end: high, isLast: at >= high, low, time };
     }
@@ -68,7 +68,7 @@ export async function* readBackwards(options: BackwardReadOptions): AsyncGenerat
 }
 
 function beginningOf(bytes: Buffer): { readonly offset: number; readonly time: number } | undefined {
-  const { value: first } = batchesOf(bytes, []).next();
+  const { value: first } = iterateCompleteBatches(bytes, []).next();
   if (!first) return undefined;
   const { at, isMessage, lastOffset } = first;
   if (isMessage) return { offset: lastOffset, time: Number(bytes.readBigInt64BE(at + messageTimestampAt)) };

@@ -8,7 +8,7 @@ import fc from "fast-check";
 import { type FakeLogEvent, FakePartition, FakeReader, type FakeRecord } from "../testing/fake-log.ts";
 import { arbitraryLogEvent } from "../testing/log-steps.ts";
 import { openRecordSources } from "./open-record-sources.ts";
-import { type Direction, readPage } from "./read-page.ts";
+import { type PagingDirection, readRecordPage } from "./read-page.ts";
 
 const plainRecords = {
   records: [0, 1].map((timestamp) => ({ timestamp, isCompacted: false })),
@@ -18,13 +18,13 @@ const plainRecords = {
 };
 
 type Move =
-  | { readonly direction: Direction; readonly limit: number }
+  | { readonly direction: PagingDirection; readonly limit: number }
   | { readonly partition: number; readonly grows: number }
   | { readonly partition: number; readonly deletes: number };
 
 const partition = fc.nat(3);
 const page = fc.record({
-  direction: fc.constantFrom<Direction>("newer", "older"),
+  direction: fc.constantFrom<PagingDirection>("newer", "older"),
   limit: fc.integer({ min: 1, max: 9 }),
 });
 const move: fc.Arbitrary<Move> = fc.oneof(
@@ -34,7 +34,7 @@ const move: fc.Arbitrary<Move> = fc.oneof(
 );
 
 /** The specification of the merge: the next record has the lowest timestamp, then the lowest partition. */
-function merged(logs: readonly (readonly FakeRecord[])[], direction: Direction): FakeRecord[] {
+function merged(logs: readonly (readonly FakeRecord[])[], direction: PagingDirection): FakeRecord[] {
   const sign = direction === "newer" ? 1 : -1;
   const left = logs.map((log) => (direction === "newer" ? [...log] : log.toReversed()));
   const all: FakeRecord[] = [];
@@ -72,7 +72,7 @@ test("paging in both directions matches what a consumer reads, despite concurren
         const ahead = partitions.map(({ readable }) => readable.filter(isAhead));
         const expected = merged(ahead, direction);
         const sources = await openRecordSources(reader, { from, direction, count: limit });
-        const { records: taken, isAtEnd } = await readPage(sources, direction, limit);
+        const { records: taken, isAtEnd } = await readRecordPage(sources, direction, limit);
         const inOrder = direction === "newer" ? taken : taken.toReversed();
         assert.deepEqual(
           inOrder.map(({ partition: of, record }) => [of, record.offset, record.timestamp]),
@@ -104,7 +104,7 @@ test("a page returns the records before a corrupt batch, and then the error", as
   };
   const read = async (offset: number) => {
     const from = [{ partition: 0, offset }];
-    return readPage(await openRecordSources(damaged, { from, direction: "newer", count: 9 }), "newer", 9);
+    return readRecordPage(await openRecordSources(damaged, { from, direction: "newer", count: 9 }), "newer", 9);
   };
   const { records, isAtEnd } = await read(0);
   assert.deepEqual([records.length, isAtEnd], [2, false]);

@@ -5,9 +5,9 @@
 import type { RawRecord } from "@samsa/client/internals";
 import type { RecordSource } from "./record-source.ts";
 
-export type Direction = "newer" | "older";
+export type PagingDirection = "newer" | "older";
 
-export interface MergedRecord {
+export interface RecordWithPartition {
   readonly partition: number;
   readonly record: RawRecord;
 }
@@ -15,7 +15,7 @@ export interface MergedRecord {
 /** Returns the source with the next record, without removing it; undefined if all sources are at their end. */
 export async function peekNextSource(
   sources: readonly RecordSource[],
-  direction: Direction,
+  direction: PagingDirection,
 ): Promise<RecordSource | undefined> {
   const empty = sources.filter(({ head, isOver }) => head === undefined && !isOver);
   if (empty.length > 0) await Promise.all(empty.map((source) => source.fill()));
@@ -24,15 +24,15 @@ export async function peekNextSource(
   return next;
 }
 
-function comesFirst(source: RecordSource, next: RecordSource | undefined, direction: Direction): boolean {
+function comesFirst(source: RecordSource, next: RecordSource | undefined, direction: PagingDirection): boolean {
   if (next?.head === undefined || source.head === undefined) return true;
   const difference = source.head.timestamp - next.head.timestamp || source.partition - next.partition;
   return direction === "newer" ? difference < 0 : difference > 0;
 }
 
-export interface Page {
+export interface MergedRecordPage {
   /** In log order, in both directions. */
-  readonly records: readonly MergedRecord[];
+  readonly records: readonly RecordWithPartition[];
   /** Whether there were no more records in this direction. */
   readonly isAtEnd: boolean;
 }
@@ -41,8 +41,12 @@ export interface Page {
  * A page may be shorter than requested although there are more records, if the next ones are corrupt or their broker
  * does not respond. The following page rejects with the reason then.
  */
-export async function readPage(sources: readonly RecordSource[], direction: Direction, limit: number): Promise<Page> {
-  const records: MergedRecord[] = [];
+export async function readRecordPage(
+  sources: readonly RecordSource[],
+  direction: PagingDirection,
+  limit: number,
+): Promise<MergedRecordPage> {
+  const records: RecordWithPartition[] = [];
   let isAtEnd = false;
   try {
     for (;;) {

@@ -4,7 +4,7 @@
  */
 import type { FastifyInstance } from "fastify";
 import type { ConsoleContext } from "../context.ts";
-import { failureOf, statusOf } from "../failure.ts";
+import { httpStatusForError, toErrorDto } from "../failure.ts";
 import type { ContextResolver } from "../sign-in/access.ts";
 import { findRecord } from "./find-record.ts";
 
@@ -16,7 +16,7 @@ interface Address {
   readonly header?: string;
 }
 
-export function serveRecords(server: FastifyInstance, contextOf: ContextResolver): void {
+export function registerRecordDownloadRoutes(server: FastifyInstance, contextOf: ContextResolver): void {
   for (const path of ["/record/:topic/:partition/:offset/:part", "/record/:topic/:partition/:offset/:part/:header"])
     server.get<{ Params: Address }>(path, async (request, reply) => {
       const { params } = request;
@@ -30,7 +30,7 @@ export function serveRecords(server: FastifyInstance, contextOf: ContextResolver
           .type("application/octet-stream")
           .send(bytes);
       } catch (error) {
-        return reply.code(statusOf(error)).type("text/plain").send(failureOf(error).message);
+        return reply.code(httpStatusForError(error)).type("text/plain").send(toErrorDto(error).message);
       }
     });
 }

@@ -1,6 +1,6 @@
 /** Keys and values that name a schema in a registry: the page shows and searches them as JSON. */
 import { KafkaError } from "@samsa/client";
-import { prepareRecord, type RawRecord, recordOriginOf } from "@samsa/client/internals";
+import { prepareDeserialization, type RawRecord, recordOriginOf } from "@samsa/client/internals";
 import { messageOf } from "@samsa/env";
 import type { ConsoleContext, SchemaDecodedValue, SchemaReader } from "../context.ts";
 
@@ -16,14 +16,14 @@ const lateUntilMs = new WeakMap<SchemaReader, number>();
  * Resolves when the schemas of the records are known, and soon in any case. A search waits longer, and rejects if
  * the registry is late or refuses the request, because it would miss matches without them.
  */
-export async function prepareSchemas(
+export async function prefetchRecordSchemas(
   { schemas, clock }: Pick<ConsoleContext, "schemas" | "clock">,
   records: readonly RawRecord[],
   { isSearch = false }: { readonly isSearch?: boolean } = {},
 ): Promise<void> {
   if (schemas === undefined) return;
   const types = { key: schemas, value: schemas };
-  const waiting = records.flatMap((record) => prepareRecord(types, record) ?? []);
+  const waiting = records.flatMap((record) => prepareDeserialization(types, record) ?? []);
   if (waiting.length === 0) return;
   const settled = Promise.allSettled(waiting);
   if (!isSearch && clock.monotonicMs() < (lateUntilMs.get(schemas) ?? 0)) return;
@@ -48,7 +48,7 @@ export async function prepareSchemas(
 }
 
 /** Returns undefined if the part names no known schema. */
-export function readBySchema(
+export function decodeWithSchema(
   part: "key" | "value",
   record: RawRecord,
   schemas: SchemaReader | undefined,
@@ -58,9 +58,9 @@ export function readBySchema(
 }
 
 /** Returns the record with JSON in place of what names a schema. */
-export function readableRecord(record: RawRecord, schemas: SchemaReader | undefined): RawRecord {
+export function decodeRecordToJson(record: RawRecord, schemas: SchemaReader | undefined): RawRecord {
   const [key, value] = (["key", "value"] as const).map((part) => {
-    const reading = readBySchema(part, record, schemas);
+    const reading = decodeWithSchema(part, record, schemas);
     return reading === undefined ? record[part] : Buffer.from(reading.text);
   });
   return { ...record, key: key ?? null, value: value ?? null };

@@ -18,18 +18,18 @@ export interface BytesPreview {
   readonly bySchema?: SchemaDecodedValue;
 }
 
-export function bytesPreviewOf(bytes: Buffer | null, bytesMax = previewBytesMax): BytesPreview | null {
+export function toBytesPreview(bytes: Buffer | null, bytesMax = previewBytesMax): BytesPreview | null {
   if (bytes === null) return null;
   return { base64: bytes.toString("base64", 0, Math.min(bytes.length, bytesMax)), size: bytes.length };
 }
 
-export function textOf(bytes: Buffer | null): string | null {
+export function decodeTextOrNull(bytes: Buffer | null): string | null {
   return bytes?.toString() ?? null;
 }
 
 /** Returns null if the bytes are not JSON. Integers are bigints, with all their digits. */
-export function jsonOf(bytes: Buffer | null): unknown {
-  const text = textOf(bytes);
+export function parseJsonOrNull(bytes: Buffer | null): unknown {
+  const text = decodeTextOrNull(bytes);
   return text === null ? null : parseJsonWithBigints(text);
 }
 

@@ -8,8 +8,8 @@
 import type { RawRecord } from "@samsa/client/internals";
 import { type Static, Type } from "typebox";
 import type { SchemaReader } from "../context.ts";
-import { readBySchema } from "./record-schemas.ts";
-import { type BytesPreview, bytesPreviewOf } from "./record-value.ts";
+import { decodeWithSchema } from "./record-schemas.ts";
+import { type BytesPreview, toBytesPreview } from "./record-value.ts";
 
 /** Headers are usually short, and a record may have thousands of them. */
 const headersMax = 50;
@@ -37,11 +37,11 @@ export interface RecordDto {
 }
 
 /** The next record to read in a partition; when reading backwards, the first one that is not read. */
-export const positionSchema = Type.Object({
+export const partitionPositionSchema = Type.Object({
   partition: Type.Integer({ minimum: 0 }),
   offset: Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER }),
 });
-export type Position = Readonly<Static<typeof positionSchema>>;
+export type PartitionPosition = Readonly<Static<typeof partitionPositionSchema>>;
 
 export function toRecordDto(partition: number, record: RawRecord, schemas?: SchemaReader): RecordDto {
   const headers = record.headers?.headers ?? [];
@@ -54,15 +54,15 @@ export function toRecordDto(partition: number, record: RawRecord, schemas?: Sche
     value: shownPart("value", record, schemas),
     headers: headers.slice(0, headersMax).map(({ key, value }) => ({
       name: key.length > headerBytesMax ? `${key.slice(0, headerBytesMax)}…` : key,
-      value: bytesPreviewOf(value, headerBytesMax),
+      value: toBytesPreview(value, headerBytesMax),
     })),
     headerCount: headers.length,
   };
 }
 
 function shownPart(part: "key" | "value", record: RawRecord, schemas: SchemaReader | undefined): BytesPreview | null {
-  const shown = bytesPreviewOf(record[part]);
-  const reading = readBySchema(part, record, schemas);
+  const shown = toBytesPreview(record[part]);
+  const reading = decodeWithSchema(part, record, schemas);
   if (shown === null || reading === undefined) return shown;
   return { ...shown, bySchema: { ...reading, text: reading.text.slice(0, schemaTextMax) } };
 }

@@ -4,14 +4,14 @@
  * No request waits for records that are not written yet.
  */
 import { KafkaError } from "@samsa/client";
-import { Deadline, fetchOnce, type ReadResult } from "@samsa/client/internals";
+import { Deadline, type FetchOnceResult, fetchOnce } from "@samsa/client/internals";
 import type { ConsoleContext } from "../context.ts";
 
-export type Isolation = "read_committed" | "read_uncommitted";
+export type IsolationLevel = "read_committed" | "read_uncommitted";
 
 export interface TopicReaderOptions {
   readonly topic: string;
-  readonly isolation?: Isolation | undefined;
+  readonly isolation?: IsolationLevel | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -21,7 +21,7 @@ export interface PartitionBounds {
   readonly end: number;
 }
 
-export interface FetchResult extends Pick<ReadResult, "bytes" | "aborted" | "records"> {
+export interface FetchResult extends Pick<FetchOnceResult, "bytes" | "aborted" | "records"> {
   /** The offset where reading started: later than requested if the records there were deleted. */
   readonly from: number;
 }

@@ -1,30 +1,30 @@
 /** The matches in a partition before a position, the newest first. */
 import type { RawRecord } from "@samsa/client/internals";
-import { type BackwardRead, readBackwards } from "../records/read-backwards.ts";
-import { findInBatches } from "./find-in-batches.ts";
-import type { MatchesOptions } from "./forward-match-source.ts";
+import { type BackwardReadChunk, readPartitionBackwards } from "../records/read-backwards.ts";
+import { findMatchesInBatches } from "./find-in-batches.ts";
+import type { MatchSourceOptions } from "./forward-match-source.ts";
 
-export interface Match {
+export interface SearchMatch {
   readonly offset: number;
   readonly timestamp: number;
 }
 
-export interface BackwardMatchSourceOptions<Kept extends Match> extends MatchesOptions {
+export interface BackwardMatchSourceOptions<Kept extends SearchMatch> extends MatchSourceOptions {
   /** What is kept of a match until it is taken. */
   readonly keep: (partition: number, record: RawRecord) => Kept;
   /** The search ends after this many matches in all partitions, so older ones need not be kept. */
   readonly countMax: number;
 }
 
-export class BackwardMatchSource<Kept extends Match> {
+export class BackwardMatchSource<Kept extends SearchMatch> {
   readonly partition: number;
   /** All matches from here on were found. */
   searched: number;
   /** The approximate timestamp at that offset. */
   time = Number.POSITIVE_INFINITY;
   readonly #options: BackwardMatchSourceOptions<Kept>;
-  readonly #readings: AsyncGenerator<BackwardRead>;
-  #coming: Promise<IteratorResult<BackwardRead>> | undefined;
+  readonly #readings: AsyncGenerator<BackwardReadChunk>;
+  #coming: Promise<IteratorResult<BackwardReadChunk>> | undefined;
   /** The matches in the current range, in log order. */
   #found: Kept[] = [];
   /** Whether `#found` has all of them. */
@@ -36,7 +36,7 @@ export class BackwardMatchSource<Kept extends Match> {
     this.#options = options;
     this.partition = options.partition;
     this.searched = options.end;
-    this.#readings = readBackwards(options);
+    this.#readings = readPartitionBackwards(options);
   }
 
   get head(): Kept | undefined {
@@ -75,7 +75,7 @@ export class BackwardMatchSource<Kept extends Match> {
     this.ask();
     const { partition, query, turns, keep, countMax } = this.#options;
     if (reading !== undefined)
-      await findInBatches(reading, { partition, from, end }, query, turns, (record) => {
+      await findMatchesInBatches(reading, { partition, from, end }, query, turns, (record) => {
         this.#found.push(keep(partition, record));
         if (this.#found.length < 2 * countMax) return;
         this.#found.splice(0, countMax);

@@ -5,9 +5,9 @@
 import { KafkaError } from "@samsa/client";
 import {
   type BatchLocation,
-  batchesOf,
   copyHeaderBytes,
   FetchedRecords,
+  iterateCompleteBatches,
   type RawRecord,
 } from "@samsa/client/internals";
 import { ProtocolError } from "@samsa/protocol";
@@ -18,14 +18,14 @@ import {
   timestampType,
   visitRecords,
 } from "@samsa/protocol/records";
-import { prepareSchemas, readableRecord } from "../records/record-schemas.ts";
+import { decodeRecordToJson, prefetchRecordSchemas } from "../records/record-schemas.ts";
 import type { TimeSlicer } from "../records/time-slicer.ts";
 import type { FetchResult } from "../records/topic-reader.ts";
-import { inflateBatch } from "./inflate-batch.ts";
-import type { Query, TextQuery } from "./query.ts";
+import { decompressBatchRecords } from "./inflate-batch.ts";
+import type { SearchQuery, TextSearchQuery } from "./query.ts";
 import type { TextPattern } from "./text-pattern.ts";
 
-export interface MatchRange {
+export interface SearchOffsetRange {
   readonly partition: number;
   readonly from: number;
   /** Exclusive. */
@@ -46,10 +46,10 @@ interface Candidate {
 }
 
 /** Calls back with each match in the range, in order. Throws KafkaError for corrupt records. */
-export async function findInBatches(
+export async function findMatchesInBatches(
   { bytes, aborted, from: readFrom }: FetchResult,
-  { partition, from, end }: MatchRange,
-  query: Query,
+  { partition, from, end }: SearchOffsetRange,
+  query: SearchQuery,
   turns: TimeSlicer,
   found: (record: RawRecord) => void,
 ): Promise<void> {
@@ -58,7 +58,7 @@ export async function findInBatches(
     if (query.matches?.(partition, readable) !== false) found(record);
   };
   try {
-    for (const place of batchesOf(bytes, aborted)) {
+    for (const place of iterateCompleteBatches(bytes, aborted)) {
       if (turns.isOver) await turns.next();
       if (place.lastOffset < from) continue;
       if (place.isMessage) findInMessage(bytes, place, query, take);
@@ -74,12 +74,12 @@ export async function findInBatches(
 async function findInBatch(
   batches: Buffer,
   { at, end }: BatchLocation,
-  query: Query,
+  query: SearchQuery,
   turns: TimeSlicer,
   found: Take,
 ): Promise<void> {
   const stored = batches.subarray(at + recordBatchHeaderBytes, end);
-  const bytes = await inflateBatch(recordBatch.compression(batches, at), stored, turns);
+  const bytes = await decompressBatchRecords(recordBatch.compression(batches, at), stored, turns);
   const hasSchemas = query.context?.schemas !== undefined;
   let hasTexts = true;
   for (const { pattern } of query.texts) hasTexts &&= await isSomewhereIn(bytes, pattern, turns);
@@ -99,13 +99,13 @@ async function findInBatch(
   }
 }
 
-async function takeMatches(candidates: readonly Candidate[], query: Query, found: Take): Promise<void> {
+async function takeMatches(candidates: readonly Candidate[], query: SearchQuery, found: Take): Promise<void> {
   const { context, texts, matches } = query;
   const isDecoded = texts.length > 0 || matches !== undefined;
   const named = candidates.filter(({ namesSchema }) => namesSchema).map(({ record }) => record);
-  if (context !== undefined && named.length > 0) await prepareSchemas(context, named, { isSearch: isDecoded });
+  if (context !== undefined && named.length > 0) await prefetchRecordSchemas(context, named, { isSearch: isDecoded });
   for (const { record, namesSchema } of candidates) {
-    const readable = namesSchema && isDecoded ? readableRecord(record, context?.schemas) : record;
+    const readable = namesSchema && isDecoded ? decodeRecordToJson(record, context?.schemas) : record;
     if (!namesSchema || texts.every((text) => isInRecord(record, text) || isInRecord(readable, text)))
       found(record, readable);
   }
@@ -134,7 +134,7 @@ async function isSomewhereIn(bytes: Buffer, pattern: TextPattern, turns: TimeSli
   return false;
 }
 
-function isIn(view: RecordView, { pattern, parts }: TextQuery): boolean {
+function isIn(view: RecordView, { pattern, parts }: TextSearchQuery): boolean {
   const { bytes, keyStart, keyLength, valueStart, valueLength } = view;
   const has = (start: number, length: number): boolean => length >= 0 && pattern.isIn(bytes, start, start + length);
   if (parts.has("key") && has(keyStart, keyLength)) return true;
@@ -160,7 +160,7 @@ function recordOf(view: RecordView, isAppendTime: boolean): RawRecord {
   };
 }
 
-function isInRecord({ key, value, headers }: RawRecord, { pattern, parts }: TextQuery): boolean {
+function isInRecord({ key, value, headers }: RawRecord, { pattern, parts }: TextSearchQuery): boolean {
   if (parts.has("key") && key !== null && pattern.isIn(key)) return true;
   if (parts.has("value") && value !== null && pattern.isIn(value)) return true;
   if (!parts.has("headers") || headers === undefined) return false;
@@ -170,7 +170,7 @@ function isInRecord({ key, value, headers }: RawRecord, { pattern, parts }: Text
 }
 
 /** Messages from before Kafka 0.11 have neither headers nor schemas. */
-function findInMessage(batches: Buffer, { at, end }: BatchLocation, { texts }: Query, found: Take): void {
+function findInMessage(batches: Buffer, { at, end }: BatchLocation, { texts }: SearchQuery, found: Take): void {
   const records = new FetchedRecords("the log", batches.subarray(at, end), 0);
   for (let taken = records.take(); taken.length > 0; taken = records.take())
     for (const record of taken) if (texts.every((text) => isInRecord(record, text))) found(record);

@@ -2,20 +2,20 @@
  * The matches in a partition from a position up to the end that the log had at the start, for copies and files. The next
  * fetch is sent while the previous response is searched.
  */
-import { endOfRecords, type RawRecord } from "@samsa/client/internals";
+import { nextFetchOffset, type RawRecord } from "@samsa/client/internals";
 import type { RecordSource } from "../records/record-source.ts";
 import type { TimeSlicer } from "../records/time-slicer.ts";
 import type { FetchResult, RecordReader } from "../records/topic-reader.ts";
-import { findInBatches } from "./find-in-batches.ts";
-import type { Query } from "./query.ts";
+import { findMatchesInBatches } from "./find-in-batches.ts";
+import type { SearchQuery } from "./query.ts";
 
-export interface MatchesOptions {
+export interface MatchSourceOptions {
   readonly reader: Pick<RecordReader, "read">;
   readonly partition: number;
   readonly from: number;
   /** The end of the range, exclusive. */
   readonly end: number;
-  readonly query: Query;
+  readonly query: SearchQuery;
   /** The maximum size of a fetch. */
   readonly bytesMax: number;
   readonly turns: TimeSlicer;
@@ -24,14 +24,14 @@ export interface MatchesOptions {
 export class ForwardMatchSource implements RecordSource {
   readonly partition: number;
   position: number;
-  readonly #options: MatchesOptions;
+  readonly #options: MatchSourceOptions;
   /** `#ready` has all matches from `position` up to here. */
   #searched: number;
   #coming: Promise<FetchResult | undefined> | undefined;
   #ready: RawRecord[] = [];
   #index = 0;
 
-  constructor(options: MatchesOptions) {
+  constructor(options: MatchSourceOptions) {
     this.#options = options;
     this.partition = options.partition;
     this.position = options.from;
@@ -63,12 +63,12 @@ export class ForwardMatchSource implements RecordSource {
     this.#coming = undefined;
     const from = this.#searched;
     const isAtEnd = reading === undefined || reading.bytes.length === 0;
-    this.#searched = isAtEnd ? end : Math.min(end, endOfRecords(reading.bytes, reading.from));
+    this.#searched = isAtEnd ? end : Math.min(end, nextFetchOffset(reading.bytes, reading.from));
     this.#ask();
     this.#ready = [];
     this.#index = 0;
     if (!isAtEnd)
-      await findInBatches(reading, { partition, from, end }, query, turns, (record) => this.#ready.push(record));
+      await findMatchesInBatches(reading, { partition, from, end }, query, turns, (record) => this.#ready.push(record));
     if (this.#ready.length === 0) this.position = this.#searched;
   }
 

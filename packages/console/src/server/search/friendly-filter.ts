@@ -4,16 +4,16 @@
  */
 import { type FilterToken, tokenizeFilter } from "./filter-tokens.ts";
 
-export interface Span {
+export interface TextSpan {
   readonly start: number;
   /** Exclusive. */
   readonly end: number;
 }
 
-export interface TranslatedFilter {
+export interface CelFilterTranslation {
   readonly cel: string;
   /** Converts a place in `cel` to the place in the original text. */
-  placeOf(place: Span): Span;
+  placeOf(place: TextSpan): TextSpan;
 }
 
 const plainName = /^[A-Za-z_]\w*$/;
@@ -22,7 +22,7 @@ const operators: Readonly<Record<string, string>> = { and: "&&", or: "||", in: "
 /** After these, a number is only a part of what is compared. */
 const calculations: ReadonlySet<string> = new Set(["+", "-", "*", "/", "%", ".", "["]);
 
-export function translateFilter(filter: string): TranslatedFilter {
+export function translateFilterToCel(filter: string): CelFilterTranslation {
   const words = tokenizeFilter(filter);
   const pieces = new Pieces(filter);
   /** The depths of the brackets in which a `not` is open: it applies up to the next `and`, `or` or closing bracket. */
@@ -94,10 +94,10 @@ function nameInCel(words: readonly FilterToken[], index: number): string {
 }
 
 /** The translated words, with the white space that was between them. */
-class Pieces implements TranslatedFilter {
+class Pieces implements CelFilterTranslation {
   cel = "";
   readonly #filter: string;
-  readonly #places: { readonly inCel: Span; readonly inFilter: Span }[] = [];
+  readonly #places: { readonly inCel: TextSpan; readonly inFilter: TextSpan }[] = [];
 
   constructor(filter: string) {
     this.#filter = filter;
@@ -112,7 +112,7 @@ class Pieces implements TranslatedFilter {
     this.cel += piece;
   }
 
-  placeOf({ start, end }: Span): Span {
+  placeOf({ start, end }: TextSpan): TextSpan {
     const touched = this.#places.filter(({ inCel }) => inCel.start < Math.max(end, start + 1) && inCel.end > start);
     const length = this.#filter.length;
     return { start: touched[0]?.inFilter.start ?? length, end: touched.at(-1)?.inFilter.end ?? length };

@@ -11,7 +11,7 @@ const inflatedBytesMax = 2 ** 30;
 const smallBytesMax = 16 * 1024;
 const stepBytes = 4 * 1024 * 1024;
 
-export async function inflateBatch(codec: Compression, stored: Buffer, turns: TimeSlicer): Promise<Buffer> {
+export async function decompressBatchRecords(codec: Compression, stored: Buffer, turns: TimeSlicer): Promise<Buffer> {
   if (codec === compression.NONE) return stored;
   if (stored.length <= smallBytesMax) return decompress(codec, stored, { bytesMax: inflatedBytesMax });
   if (codec === compression.GZIP || codec === compression.ZSTD) return inflateElsewhere(codec, stored);

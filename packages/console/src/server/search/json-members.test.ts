@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parseJsonWithBigints } from "../records/record-value.ts";
-import { jsonMemberPattern } from "./json-members.ts";
+import { compileJsonMemberPattern } from "./json-members.ts";
 
 const isFound = (text: string, json: string, matchCase = false) =>
-  jsonMemberPattern(text, matchCase)?.isIn(parseJsonWithBigints(json));
+  compileJsonMemberPattern(text, matchCase)?.isIn(parseJsonWithBigints(json));
 
 test("a JSON search matches object members in any order, at any depth, among other members", () => {
   const order = '{"id":9007199254740993,"customer":{"city":"Oslo","name":"Ada"},"lines":[{"count":3,"article":"B"}]}';
@@ -19,7 +19,7 @@ test("a JSON search matches object members in any order, at any depth, among oth
 
 test("a search term that is not a JSON object is searched as text", () => {
   for (const text of ['"a":1', "a, b", "12", '["a","b"]', '{"a":'])
-    assert.equal(jsonMemberPattern(text, false), undefined);
+    assert.equal(compileJsonMemberPattern(text, false), undefined);
 });
 
 test("JSON nested deeper than the call stack does not crash a search", () => {

@@ -15,7 +15,7 @@ export interface JsonMemberPattern {
 const textsMax = 8;
 
 /** Returns undefined if the text is neither a JSON object nor several members of one. */
-export function jsonMemberPattern(text: string, matchCase: boolean): JsonMemberPattern | undefined {
+export function compileJsonMemberPattern(text: string, matchCase: boolean): JsonMemberPattern | undefined {
   const whole = parseJsonWithBigints(text);
   const expected = isObject(whole) ? whole : parseJsonWithBigints(`{${text}}`);
   if (!isObject(expected) || Object.keys(expected).length < (expected === whole ? 1 : 2)) return undefined;

@@ -2,10 +2,10 @@
  * The matches of all partitions, the newest first. A match comes when the others have been searched as far back in time,
  * and the order of a partition never changes.
  */
-import type { Position } from "../records/to-record-dto.ts";
-import type { BackwardMatchSource, Match } from "./backward-match-source.ts";
+import type { PartitionPosition } from "../records/to-record-dto.ts";
+import type { BackwardMatchSource, SearchMatch } from "./backward-match-source.ts";
 
-export class MergedMatchSource<Kept extends Match> {
+export class MergedMatchSource<Kept extends SearchMatch> {
   readonly #partitions: readonly BackwardMatchSource<Kept>[];
 
   constructor(partitions: readonly BackwardMatchSource<Kept>[]) {
@@ -30,7 +30,7 @@ export class MergedMatchSource<Kept extends Match> {
   }
 
   /** A search before these positions finds all matches that were not taken. */
-  get positions(): Position[] {
+  get positions(): PartitionPosition[] {
     return this.#partitions.map(({ partition, position }) => ({ partition, offset: position }));
   }
 

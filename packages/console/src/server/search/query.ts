@@ -2,14 +2,14 @@
 import type { RawRecord } from "@samsa/client/internals";
 import { type Static, Type } from "typebox";
 import type { ConsoleContext } from "../context.ts";
-import { jsonOf } from "../records/record-value.ts";
-import { jsonMemberPattern } from "./json-members.ts";
-import { recordFilter } from "./record-filter.ts";
-import { type TextPattern, textPattern } from "./text-pattern.ts";
+import { parseJsonOrNull } from "../records/record-value.ts";
+import { compileJsonMemberPattern } from "./json-members.ts";
+import { compileRecordFilter } from "./record-filter.ts";
+import { compileTextPattern, type TextPattern } from "./text-pattern.ts";
 
 export type RecordPart = "key" | "value" | "headers";
 
-export const querySchema = {
+export const searchQuerySchema = {
   /** Without a text, only the filter applies. */
   text: Type.Optional(Type.String({ minLength: 1, maxLength: 1000 })),
   /** The parts that are searched for the text; all by default. */
@@ -19,42 +19,42 @@ export const querySchema = {
   /** The search is case-insensitive by default. */
   matchCase: Type.Optional(Type.Boolean()),
 };
-const queryInput = Type.Object(querySchema);
-export type QueryInput = Static<typeof queryInput>;
+const queryInput = Type.Object(searchQuerySchema);
+export type SearchQueryInput = Static<typeof queryInput>;
 
-export interface Query {
+export interface SearchQuery {
   /** All of them must occur. */
-  readonly texts: readonly TextQuery[];
+  readonly texts: readonly TextSearchQuery[];
   /** Finds the schemas of records, which are then searched as JSON. */
   readonly context: Pick<ConsoleContext, "schemas" | "clock"> | undefined;
   /** A further condition for records with all texts, in the form in which they are read. */
   readonly matches: ((partition: number, record: RawRecord) => boolean) | undefined;
 }
 
-export interface TextQuery {
+export interface TextSearchQuery {
   readonly pattern: TextPattern;
   readonly parts: ReadonlySet<RecordPart>;
 }
 
 const allParts = ["key", "value", "headers"] as const;
 
-export function isQuery({ text, filter }: QueryInput): boolean {
+export function hasSearchCriteria({ text, filter }: SearchQueryInput): boolean {
   return text !== undefined || filter !== undefined;
 }
 
 /** Throws KafkaError if the filter is invalid. `context`: undefined if no record names a schema. */
-export function queryOf(
-  { text, in: parts = [...allParts], filter, matchCase = false }: QueryInput,
-  context?: Query["context"],
-): Query {
-  const expected = (texts: readonly string[], inParts: readonly RecordPart[], isExact: boolean): TextQuery[] =>
-    texts.map((each) => ({ pattern: textPattern(each, { matchCase: isExact }), parts: new Set(inParts) }));
-  const condition = filter === undefined ? undefined : recordFilter(filter);
+export function compileSearchQuery(
+  { text, in: parts = [...allParts], filter, matchCase = false }: SearchQueryInput,
+  context?: SearchQuery["context"],
+): SearchQuery {
+  const expected = (texts: readonly string[], inParts: readonly RecordPart[], isExact: boolean): TextSearchQuery[] =>
+    texts.map((each) => ({ pattern: compileTextPattern(each, { matchCase: isExact }), parts: new Set(inParts) }));
+  const condition = filter === undefined ? undefined : compileRecordFilter(filter);
   const ofFilter = expected(condition?.texts ?? [], allParts, true);
-  const members = text === undefined ? undefined : jsonMemberPattern(text, matchCase);
+  const members = text === undefined ? undefined : compileJsonMemberPattern(text, matchCase);
   const ofText = expected(members?.texts ?? (text === undefined ? [] : [text]), parts, matchCase);
   const hasMembers = (record: RawRecord): boolean =>
-    members === undefined || partsOf(record, parts).some((bytes) => members.isIn(jsonOf(bytes)));
+    members === undefined || partsOf(record, parts).some((bytes) => members.isIn(parseJsonOrNull(bytes)));
   return {
     context,
     texts: [...ofText, ...ofFilter],

@@ -3,7 +3,7 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { filterErrorIn, recordFilter } from "./record-filter.ts";
+import { compileRecordFilter, findFilterError } from "./record-filter.ts";
 
 const record = (key: string | null, value: string | null) => ({
   ...{ offset: 5, timestamp: 7, timestampType: "create" as const, leaderEpoch: 0, headers: undefined },
@@ -11,7 +11,7 @@ const record = (key: string | null, value: string | null) => ({
   value: value === null ? null : Buffer.from(value),
 });
 const value = '{"id":9007199254740993,"price":99.5,"lines":[{"count":3}],"none":null}';
-const matches = (filter: string, given = record("de-1", value)) => recordFilter(filter).matches(2, given);
+const matches = (filter: string, given = record("de-1", value)) => compileRecordFilter(filter).matches(2, given);
 
 test("a filter can use a record's key, value, JSON fields, headers, partition and offset", () => {
   assert(matches('key.startsWith("de") && json.price > 99'));
@@ -76,11 +76,11 @@ test("a filter's syntax error has its position in the typed text", () => {
     ['value.matches("(a+)+$")', 'value.matches("(a+)+$")', /matches is not allowed/],
     ["a.exists(x, a.exists(y, x == y))", "a.exists(y, x == y)", /within another/],
   ] as const) {
-    const validationError = filterErrorIn(filter);
+    const validationError = findFilterError(filter);
     assert(validationError !== undefined, filter);
     assert.match(validationError.message, reason);
     assert.equal(filter.slice(validationError.start, validationError.end), place, filter);
-    assert.throws(() => recordFilter(filter), { code: "BAD_VALUE" });
+    assert.throws(() => compileRecordFilter(filter), { code: "BAD_VALUE" });
   }
-  assert.equal(filterErrorIn("total > 100"), undefined);
+  assert.equal(findFilterError("total > 100"), undefined);
 });

@@ -7,9 +7,9 @@
 import { type ASTNode, Environment, type ParseError, type ParseResult } from "@marcbachmann/cel-js";
 import { KafkaError } from "@samsa/client";
 import type { RawRecord } from "@samsa/client/internals";
-import { jsonOf, textOf } from "../records/record-value.ts";
+import { decodeTextOrNull, parseJsonOrNull } from "../records/record-value.ts";
 import { celLoopMacros } from "./filter-tokens.ts";
-import { type Span, translateFilter } from "./friendly-filter.ts";
+import { type TextSpan, translateFilterToCel } from "./friendly-filter.ts";
 import { needsNoJsonEscape } from "./json-members.ts";
 
 export interface RecordFilter {
@@ -18,7 +18,7 @@ export interface RecordFilter {
   readonly texts: readonly string[];
 }
 
-export interface FilterError extends Span {
+export interface FilterError extends TextSpan {
   readonly message: string;
 }
 
@@ -35,7 +35,7 @@ const environment = new Environment({ limits: { maxAstNodes: 500, maxDepth: 50 }
 const refused: ReadonlySet<string> = new Set(["matches", "bind"]);
 
 /** Throws KafkaError if the filter is invalid. */
-export function recordFilter(filter: string): RecordFilter {
+export function compileRecordFilter(filter: string): RecordFilter {
   const parsed = parse(filter);
   if ("message" in parsed) throw new KafkaError("BAD_VALUE", `Invalid filter: ${parsed.message}`);
   return {
@@ -51,15 +51,18 @@ export function recordFilter(filter: string): RecordFilter {
 }
 
 /** Returns what is wrong with the filter, and where. */
-export function filterErrorIn(filter: string): FilterError | undefined {
+export function findFilterError(filter: string): FilterError | undefined {
   const parsed = parse(filter);
   return "message" in parsed ? parsed : undefined;
 }
 
 function parse(filter: string): ParseResult | FilterError {
-  const translated = translateFilter(filter);
+  const translated = translateFilterToCel(filter);
   const { cel } = translated;
-  const validationError = (message: string, place: Span): FilterError => ({ message, ...translated.placeOf(place) });
+  const validationError = (message: string, place: TextSpan): FilterError => ({
+    message,
+    ...translated.placeOf(place),
+  });
   try {
     const parsed = environment.parse(cel);
     const { valid, type, error } = parsed.check();
@@ -135,22 +138,22 @@ class FilteredRecord {
   }
 
   get key(): string | null {
-    return textOf(this.#record.key);
+    return decodeTextOrNull(this.#record.key);
   }
 
   get value(): string | null {
-    return textOf(this.#record.value);
+    return decodeTextOrNull(this.#record.value);
   }
 
   /** The value as JSON; null if it is not JSON. */
   get json(): unknown {
-    this.#json ??= jsonOf(this.#record.value);
+    this.#json ??= parseJsonOrNull(this.#record.value);
     return this.#json;
   }
 
   /** If a header is repeated, the last one counts. */
   get headers(): Map<string, string | null> {
     const headers = this.#record.headers?.headers ?? [];
-    return new Map(headers.map(({ key, value }) => [key, textOf(value)]));
+    return new Map(headers.map(({ key, value }) => [key, decodeTextOrNull(value)]));
   }
 }

@@ -7,8 +7,8 @@ import { TimeSlicer } from "../records/time-slicer.ts";
 import { toRecordDto } from "../records/to-record-dto.ts";
 import { FakePartition, FakeReader } from "../testing/fake-log.ts";
 import { arbitraryLogEvent } from "../testing/log-steps.ts";
-import { queryOf } from "./query.ts";
-import { newestMatches } from "./search-topic.ts";
+import { compileSearchQuery } from "./query.ts";
+import { searchNewestFirst } from "./search-topic.ts";
 
 test("pages of search matches contain every record once, newest first in each partition", async () => {
   const turns = new TimeSlicer(createRealWorld({ logger: silentLogger }).clock);
@@ -23,8 +23,8 @@ test("pages of search matches contain every record once, newest first in each pa
       const found = partitions.map((): number[] => []);
       let until = partitions.map(({ partition, end }) => ({ partition, offset: end }));
       for (let isOver = false; !isOver; ) {
-        const options = { query: queryOf({}), countMax, turns, keep: toRecordDto };
-        const matches = await newestMatches(reader, { from, until }, options);
+        const options = { query: compileSearchQuery({}), countMax, turns, keep: toRecordDto };
+        const matches = await searchNewestFirst(reader, { from, until }, options);
         let count = 0;
         while (!matches.isOver && count < countMax) {
           await matches.search();

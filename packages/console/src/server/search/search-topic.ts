@@ -1,18 +1,18 @@
 /** Searches a range of a topic, the newest records first. */
 
-import { responseBytes } from "../records/open-record-sources.ts";
-import type { Position } from "../records/to-record-dto.ts";
+import { fetchBytesPerPartition } from "../records/open-record-sources.ts";
+import type { PartitionPosition } from "../records/to-record-dto.ts";
 import type { RecordReader } from "../records/topic-reader.ts";
-import { BackwardMatchSource, type BackwardMatchSourceOptions, type Match } from "./backward-match-source.ts";
+import { BackwardMatchSource, type BackwardMatchSourceOptions, type SearchMatch } from "./backward-match-source.ts";
 import { MergedMatchSource } from "./merged-match-source.ts";
 
 export interface SearchedRange {
-  readonly from: readonly Position[];
+  readonly from: readonly PartitionPosition[];
   /** By default the current end of the log. */
-  readonly until?: readonly Position[] | undefined;
+  readonly until?: readonly PartitionPosition[] | undefined;
 }
 
-export async function newestMatches<Kept extends Match>(
+export async function searchNewestFirst<Kept extends SearchMatch>(
   reader: RecordReader,
   { from, until = [] }: SearchedRange,
   options: Pick<BackwardMatchSourceOptions<Kept>, "query" | "countMax" | "turns" | "keep">,
@@ -20,7 +20,7 @@ export async function newestMatches<Kept extends Match>(
   const starts = new Map(from.map(({ partition, offset }) => [partition, offset]));
   const ends = new Map(until.map(({ partition, offset }) => [partition, offset]));
   const bounds = await reader.bounds([...starts.keys()]);
-  const bytesMax = responseBytes(bounds.size);
+  const bytesMax = fetchBytesPerPartition(bounds.size);
   return new MergedMatchSource(
     Array.from(bounds, ([partition, { start, end }]) => {
       const range = {

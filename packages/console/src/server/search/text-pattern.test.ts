@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import { textPattern } from "./text-pattern.ts";
+import { compileTextPattern } from "./text-pattern.ts";
 
 const isFound = (text: string, written: string | Buffer, matchCase = false): boolean =>
-  textPattern(text, { matchCase }).isIn(Buffer.from(written as string));
+  compileTextPattern(text, { matchCase }).isIn(Buffer.from(written as string));
 
 test("a text search ignores case unless it is case-sensitive", () => {
   assert(isFound("ÉCOLE", "une école"));
@@ -44,7 +44,7 @@ test("any text is found in its raw and its JSON-encoded bytes, but not if a part
     fc.property(text, text, fc.boolean(), (expected, before, matchCase) => {
       assert(isFound(expected, `${before}${expected}!`, matchCase));
       assert(isFound(expected, JSON.stringify({ before, wanted: expected }), matchCase));
-      const pattern = textPattern(expected, { matchCase });
+      const pattern = compileTextPattern(expected, { matchCase });
       assert(pattern.bytesMax >= Buffer.byteLength(JSON.stringify(expected)) - 2);
     }),
   );

@@ -30,7 +30,10 @@ const spacesMax = 200;
 const spaces = `(?:[ \\t\\r\\n]|\\\\[tnr]){0,${spacesMax}}`;
 const signs: ReadonlySet<string> = new Set("{}[]:,");
 
-export function textPattern(text: string, { matchCase = false }: { readonly matchCase?: boolean } = {}): TextPattern {
+export function compileTextPattern(
+  text: string,
+  { matchCase = false }: { readonly matchCase?: boolean } = {},
+): TextPattern {
   const characters = Array.from(text.replaceAll(/[ \t\r\n]*([{}[\]:,])[ \t\r\n]*/g, "$1"));
   const patternOf = (bytesOf: (form: string) => string[]): RegExp =>
     new RegExp(

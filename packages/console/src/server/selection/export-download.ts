@@ -7,17 +7,17 @@ import type { FastifyInstance } from "fastify";
 import { type Static, Type } from "typebox";
 import { Value } from "typebox/value";
 import type { ConsoleContext } from "../context.ts";
-import { failureOf, statusOf } from "../failure.ts";
+import { httpStatusForError, toErrorDto } from "../failure.ts";
 import { peekNextSource } from "../records/read-page.ts";
-import { prepareSchemas } from "../records/record-schemas.ts";
+import { prefetchRecordSchemas } from "../records/record-schemas.ts";
 import type { RecordSource } from "../records/record-source.ts";
 import { TimeSlicer } from "../records/time-slicer.ts";
 import type { ContextResolver } from "../sign-in/access.ts";
-import { contentTypes, type ExportFormat, firstLine, lineOf } from "./export-format.ts";
-import { selectedRecords, selectionSchema } from "./selected-records.ts";
+import { type ExportFormat, exportContentTypes, exportHeaderLine, formatExportLine } from "./export-format.ts";
+import { openSelectedRecords, recordSelectionSchema } from "./selected-records.ts";
 
 const exportInput = Type.Object({
-  ...selectionSchema,
+  ...recordSelectionSchema,
   format: Type.Enum(["jsonl", "csv"]),
   /** Only so many of them, the oldest first. All by default. */
   limit: Type.Optional(Type.Integer({ minimum: 1 })),
@@ -27,7 +27,7 @@ export type ExportInput = Static<typeof exportInput>;
 /** Records are sent in chunks of about this length. */
 const pieceLength = 64 * 1024;
 
-export function serveExports(server: FastifyInstance, contextOf: ContextResolver): void {
+export function registerExportRoutes(server: FastifyInstance, contextOf: ContextResolver): void {
   server.get<{ Querystring: { input?: string } }>("/export", async (request, reply) => {
     const input = inputOf(request.query.input);
     const context = contextOf(request);
@@ -36,14 +36,14 @@ export function serveExports(server: FastifyInstance, contextOf: ContextResolver
     const ending = new AbortController();
     reply.raw.once("close", () => ending.abort());
     try {
-      const { sources } = await selectedRecords(context, input, ending.signal);
+      const { sources } = await openSelectedRecords(context, input, ending.signal);
       const name = topic.replaceAll(/[^\w.-]/g, "_");
       return reply
         .header("content-disposition", `attachment; filename="${name}.${format}"`)
-        .type(`${contentTypes[format]}; charset=utf-8`)
+        .type(`${exportContentTypes[format]}; charset=utf-8`)
         .send(Readable.from(piecesOf(format, sources, limit, context), { objectMode: false }));
     } catch (error) {
-      return reply.code(statusOf(error)).type("text/plain").send(failureOf(error).message);
+      return reply.code(httpStatusForError(error)).type("text/plain").send(toErrorDto(error).message);
     }
   });
 }
@@ -64,12 +64,12 @@ async function* piecesOf(
   context: ConsoleContext,
 ): AsyncGenerator<string> {
   const turns = new TimeSlicer(context.clock);
-  let piece = firstLine(format);
+  let piece = exportHeaderLine(format);
   for (let count = 0; count < limit; count++) {
     const source = await peekNextSource(sources, "newer");
     if (source?.head === undefined) break;
-    await prepareSchemas(context, [source.head]);
-    piece += lineOf(format, { partition: source.partition, record: source.head }, context.schemas);
+    await prefetchRecordSchemas(context, [source.head]);
+    piece += formatExportLine(format, { partition: source.partition, record: source.head }, context.schemas);
     source.take();
     if (turns.isOver) await turns.next();
     if (piece.length < pieceLength) continue;

@@ -8,8 +8,8 @@
  */
 import { isUtf8 } from "node:buffer";
 import type { SchemaReader } from "../context.ts";
-import type { MergedRecord } from "../records/read-page.ts";
-import { readBySchema } from "../records/record-schemas.ts";
+import type { RecordWithPartition } from "../records/read-page.ts";
+import { decodeWithSchema } from "../records/record-schemas.ts";
 
 export type ExportFormat = "jsonl" | "csv";
 
@@ -51,13 +51,13 @@ const carriageReturn = 0x0d;
 const space = 0x20;
 const del = 0x7f;
 
-export const contentTypes = { jsonl: "application/jsonl", csv: "text/csv" } as const;
+export const exportContentTypes = { jsonl: "application/jsonl", csv: "text/csv" } as const;
 
-export function firstLine(format: ExportFormat): string {
+export function exportHeaderLine(format: ExportFormat): string {
   return format === "csv" ? `${columns.join(",")}\r\n` : "";
 }
 
-export function lineOf(format: ExportFormat, record: MergedRecord, schemas?: SchemaReader): string {
+export function formatExportLine(format: ExportFormat, record: RecordWithPartition, schemas?: SchemaReader): string {
   const exported = exportedRecord(record, schemas);
   if (format === "jsonl") return `${JSON.stringify(exported)}\n`;
   const cells = columns.map((column) => {
@@ -77,10 +77,10 @@ function quoted(cell: string): string {
   return `"${safe.replaceAll('"', '""')}"`;
 }
 
-function exportedRecord({ partition, record }: MergedRecord, schemas: SchemaReader | undefined): ExportedRecord {
+function exportedRecord({ partition, record }: RecordWithPartition, schemas: SchemaReader | undefined): ExportedRecord {
   const { offset, timestamp, timestampType, headers } = record;
   const decoded = (part: "key" | "value"): ReturnType<typeof written> => {
-    const text = readBySchema(part, record, schemas)?.text;
+    const text = decodeWithSchema(part, record, schemas)?.text;
     return text === undefined ? written(record[part]) : { text, encoding: "schema" };
   };
   const [key, value] = [decoded("key"), decoded("value")];

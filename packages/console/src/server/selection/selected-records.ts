@@ -2,30 +2,30 @@
 import { type Static, Type } from "typebox";
 import type { ConsoleContext } from "../context.ts";
 import { isolationSchema } from "../operations/read-records.ts";
-import { openRecordSources, responseBytes } from "../records/open-record-sources.ts";
+import { fetchBytesPerPartition, openRecordSources } from "../records/open-record-sources.ts";
 import type { RecordSource } from "../records/record-source.ts";
 import { TimeSlicer } from "../records/time-slicer.ts";
-import { positionSchema } from "../records/to-record-dto.ts";
+import { partitionPositionSchema } from "../records/to-record-dto.ts";
 import { TopicReader } from "../records/topic-reader.ts";
 import { ForwardMatchSource } from "../search/forward-match-source.ts";
-import { isQuery, queryOf, querySchema } from "../search/query.ts";
-import { newestMatches } from "../search/search-topic.ts";
+import { compileSearchQuery, hasSearchCriteria, searchQuerySchema } from "../search/query.ts";
+import { searchNewestFirst } from "../search/search-topic.ts";
 
 /** Their positions are kept while they are counted. */
 const newestMax = 1_000_000;
 
-export const selectionSchema = {
+export const recordSelectionSchema = {
   topic: Type.String(),
-  from: Type.Array(positionSchema),
+  from: Type.Array(partitionPositionSchema),
   /** By default the current end of the log. */
-  until: Type.Optional(Type.Array(positionSchema)),
-  ...querySchema,
+  until: Type.Optional(Type.Array(partitionPositionSchema)),
+  ...searchQuerySchema,
   /** Only so many of them, the newest ones. All by default. */
   newest: Type.Optional(Type.Integer({ minimum: 1, maximum: newestMax })),
   isolation: isolationSchema,
 };
-const selection = Type.Object(selectionSchema);
-export type Selection = Static<typeof selection>;
+const selection = Type.Object(recordSelectionSchema);
+export type RecordSelection = Static<typeof selection>;
 
 export interface SelectedRecords {
   /** From the oldest to the newest record of each partition. */
@@ -35,14 +35,14 @@ export interface SelectedRecords {
 }
 
 /** Records that are written later are not chosen. */
-export async function selectedRecords(
+export async function openSelectedRecords(
   context: ConsoleContext,
-  { topic, from, until = [], newest, isolation, ...query }: Selection,
+  { topic, from, until = [], newest, isolation, ...query }: RecordSelection,
   signal: AbortSignal,
 ): Promise<SelectedRecords> {
   const reader = new TopicReader(context, { topic, isolation, signal });
   const turns = new TimeSlicer(context.clock);
-  const requested = queryOf(query, context);
+  const requested = compileSearchQuery(query, context);
   const starts = new Map(from.map(({ partition, offset }) => [partition, offset]));
   const ends = new Map(until.map(({ partition, offset }) => [partition, offset]));
   const ranges = Array.from(await reader.bounds([...starts.keys()]), ([partition, { start, end }]) => ({
@@ -53,15 +53,15 @@ export async function selectedRecords(
   if (newest !== undefined) {
     const range = { from, until: ranges.map(({ partition, end }) => ({ partition, offset: end })) };
     const keep = (_: number, { offset, timestamp }: { offset: number; timestamp: number }) => ({ offset, timestamp });
-    const matches = await newestMatches(reader, range, { query: requested, countMax: newest, turns, keep });
+    const matches = await searchNewestFirst(reader, range, { query: requested, countMax: newest, turns, keep });
     for (let count = 0; count < newest && !matches.isOver; count += matches.take(newest - count).length)
       await matches.search();
     const positions = new Map(matches.positions.map(({ partition, offset }) => [partition, offset]));
     for (const each of ranges) each.from = positions.get(each.partition) ?? each.from;
   }
   const total = ranges.reduce((sum, each) => sum + Math.max(0, each.end - each.from), 0);
-  const bytesMax = responseBytes(ranges.length);
-  if (isQuery(query))
+  const bytesMax = fetchBytesPerPartition(ranges.length);
+  if (hasSearchCriteria(query))
     return {
       total,
       sources: ranges.map((range) => new ForwardMatchSource({ ...range, reader, query: requested, bytesMax, turns })),

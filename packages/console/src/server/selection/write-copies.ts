@@ -1,9 +1,9 @@
 /** Writes copies of records to a topic, in order. */
 import { KafkaError, type Producer } from "@samsa/client";
 import { errorMessageOf } from "../failure.ts";
-import type { MergedRecord } from "../records/read-page.ts";
+import type { RecordWithPartition } from "../records/read-page.ts";
 
-export interface CopyOptions {
+export interface RecordCopyOptions {
   readonly keepsPartition: boolean;
   readonly keepsTime: boolean;
   /** How many were written before, for the error message. */
@@ -13,11 +13,11 @@ export interface CopyOptions {
 type Bytes = string | Uint8Array | null;
 
 /** Returns how many were written. Throws KafkaError with the first record that was refused. */
-export async function writeCopies(
+export async function produceRecordCopies(
   producer: Producer<Bytes, Bytes>,
   topic: string,
-  records: readonly MergedRecord[],
-  { keepsPartition, keepsTime, before }: CopyOptions,
+  records: readonly RecordWithPartition[],
+  { keepsPartition, keepsTime, before }: RecordCopyOptions,
 ): Promise<number> {
   const sent = await Promise.allSettled(
     records.map(({ partition, record: { key, value, headers, timestamp } }) =>
@@ -33,7 +33,7 @@ export async function writeCopies(
   const written = sent.filter(({ status }) => status === "fulfilled").length;
   for (const [at, result] of sent.entries()) {
     if (result.status === "fulfilled") continue;
-    const { partition, record } = records[at] as MergedRecord;
+    const { partition, record } = records[at] as RecordWithPartition;
     const where = `The record with offset ${record.offset} in partition ${partition} was refused`;
     const code = KafkaError.is(result.reason) ? result.reason.code : "UNKNOWN_SERVER_ERROR";
     throw new KafkaError(

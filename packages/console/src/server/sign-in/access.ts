@@ -1,22 +1,22 @@
 /** The credentials of a request: the shared login, or those of the authenticated user. */
 import type { FastifyInstance, FastifyRequest } from "fastify";
 import type { ConsoleContext } from "../context.ts";
-import { sessionSecretOf } from "./session-cookie.ts";
-import type { Session, Sessions } from "./sessions.ts";
+import { readSessionCookie } from "./session-cookie.ts";
+import type { Session, SessionStore } from "./sessions.ts";
 
 export type SessionResolver = (request: FastifyRequest) => Session;
 export type ContextResolver = (request: FastifyRequest) => ConsoleContext;
 
-export function sharedSession(context: ConsoleContext): SessionResolver {
+export function createSharedSessionResolver(context: ConsoleContext): SessionResolver {
   const session: Session = { context, ended: new AbortController().signal };
   return () => session;
 }
 
 /** Rejects requests without a session. */
-export function requireSession(server: FastifyInstance, sessions: Sessions): SessionResolver {
+export function requireSession(server: FastifyInstance, sessions: SessionStore): SessionResolver {
   const signedIn = new WeakMap<FastifyRequest, Session>();
   server.addHook("onRequest", async (request, reply) => {
-    const session = sessions.of(sessionSecretOf(request, sessions.cluster));
+    const session = sessions.of(readSessionCookie(request, sessions.cluster));
     if (session === undefined)
       return reply.code(401).send({ error: { code: "NOT_SIGNED_IN", message: "Sign in to see this." } });
     signedIn.set(request, session);

@@ -8,7 +8,7 @@ function nameOf({ headers }: FastifyRequest, cluster = ""): string {
 }
 
 /** Returns "" if the request has no cookie. */
-export function sessionSecretOf(request: FastifyRequest, cluster?: string): string {
+export function readSessionCookie(request: FastifyRequest, cluster?: string): string {
   const start = `${nameOf(request, cluster)}=`;
   const cookies = (request.headers.cookie ?? "").split(";").map((cookie) => cookie.trim());
   return cookies.find((cookie) => cookie.startsWith(start))?.slice(start.length) ?? "";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Kafka } from "@samsa/client";
 import { createSimulation } from "@samsa/env/simulated";
-import { Sessions } from "./sessions.ts";
+import { SessionStore } from "./sessions.ts";
 
 async function signedIn() {
   const simulation = createSimulation({ seed: 1 });
@@ -16,7 +16,7 @@ async function signedIn() {
     return { user, [Symbol.dispose]: () => void visits.open-- };
   };
   const sharedContext = { clock, bootstrapServers: "", inside: undefined, isReadOnly: false };
-  const sessions = new Sessions({ enter }, sharedContext);
+  const sessions = new SessionStore({ enter }, sharedContext);
   const secret = await sessions.signIn({ name: "anna", password: "secret" }, "127.0.0.1");
   const pass = (minutes: number) => simulation.run({ forMs: minutes * 60_000, eventsMax: 10_000 });
   return { sessions, secret, pass, login, visits };

@@ -5,7 +5,7 @@
  */
 import { randomBytes } from "node:crypto";
 import type { Kafka } from "@samsa/client";
-import type { ConsoleContext, SharedContext } from "../context.ts";
+import type { ConsoleContext, SharedConsoleContext } from "../context.ts";
 
 /** Beyond this number, the oldest session ends. */
 const sessionsMax = 1000;
@@ -49,13 +49,13 @@ interface OpenSession extends Session {
   usedMs: number;
 }
 
-export class Sessions {
+export class SessionStore {
   readonly #authenticator: Authenticator;
-  readonly #sharedContext: SharedContext;
+  readonly #sharedContext: SharedConsoleContext;
   /** By secret, in order of creation. */
   readonly #sessions = new Map<string, OpenSession>();
 
-  constructor(authenticator: Authenticator, sharedContext: SharedContext) {
+  constructor(authenticator: Authenticator, sharedContext: SharedConsoleContext) {
     this.#authenticator = authenticator;
     this.#sharedContext = sharedContext;
   }

@@ -2,10 +2,10 @@
 import type { FastifyInstance } from "fastify";
 import { Type } from "typebox";
 import { Value } from "typebox/value";
-import type { Clusters } from "../context.ts";
-import { failureOf } from "../failure.ts";
-import { sessionCookieHeader, sessionSecretOf } from "./session-cookie.ts";
-import type { Sessions } from "./sessions.ts";
+import type { ClusterList } from "../context.ts";
+import { toErrorDto } from "../failure.ts";
+import { readSessionCookie, sessionCookieHeader } from "./session-cookie.ts";
+import type { SessionStore } from "./sessions.ts";
 import { signInError } from "./sign-in-error.ts";
 
 const credentials = Type.Object({
@@ -20,7 +20,7 @@ export interface CurrentUser {
   /** Why signing in is not possible. */
   readonly refusal: string | null;
   /** Null if the page shows one cluster. */
-  readonly clusters: Clusters | null;
+  readonly clusters: ClusterList | null;
 }
 
 /** Null if the login succeeded. */
@@ -28,15 +28,15 @@ export interface SignInResponse {
   readonly refusal: string | null;
 }
 
-export function serveSignIn(
+export function registerSignInRoutes(
   server: FastifyInstance,
-  sessions: Sessions | undefined,
-  clusters: Clusters | null = null,
+  sessions: SessionStore | undefined,
+  clusters: ClusterList | null = null,
 ): void {
   server.post("/api/visitor", async (request): Promise<{ readonly result: CurrentUser }> => {
     const refusal = signInError(request) ?? null;
     const name =
-      refusal === null ? (sessions?.of(sessionSecretOf(request, sessions.cluster))?.context.userName ?? null) : null;
+      refusal === null ? (sessions?.of(readSessionCookie(request, sessions.cluster))?.context.userName ?? null) : null;
     return { result: { signsIn: sessions !== undefined, name, refusal, clusters } };
   });
   if (sessions === undefined) return;
@@ -47,15 +47,15 @@ export function serveSignIn(
     if (!Value.Check(credentials, body)) return { result: { refusal: "Enter a user name and a password." } };
     try {
       const secret = await sessions.signIn(body, request.socket.remoteAddress ?? "");
-      sessions.end(sessionSecretOf(request, sessions.cluster));
+      sessions.end(readSessionCookie(request, sessions.cluster));
       reply.header("set-cookie", sessionCookieHeader(request, secret, sessions.cluster));
       return { result: { refusal: null } };
     } catch (error) {
-      return { result: { refusal: failureOf(error).message } };
+      return { result: { refusal: toErrorDto(error).message } };
     }
   });
   server.post("/api/signOut", async (request, reply) => {
-    sessions.end(sessionSecretOf(request, sessions.cluster));
+    sessions.end(readSessionCookie(request, sessions.cluster));
     reply.header("set-cookie", sessionCookieHeader(request, "", sessions.cluster));
     return { result: {} };
   });

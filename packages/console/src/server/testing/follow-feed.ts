@@ -1,11 +1,11 @@
 /** For tests: subscribes to a feed, like a page that acknowledges every state. */
 import type { Static, TSchema } from "typebox";
 import type { ConsoleContext } from "../context.ts";
-import type { Feed } from "../operation.ts";
+import type { LiveFeed } from "../operation.ts";
 
 /** Calls back with each state until `isEnough` returns true or the feed ends. Returns all states. */
-export async function followFeed<Input extends TSchema, State>(
-  feed: Feed<Input, State>,
+export async function collectFeedStates<Input extends TSchema, State>(
+  feed: LiveFeed<Input, State>,
   context: ConsoleContext,
   input: Static<Input>,
   isEnough: (state: State) => boolean = () => false,

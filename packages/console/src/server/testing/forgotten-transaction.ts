@@ -1,12 +1,12 @@
 /** For tests: a transaction that no coordinator knows, as old clients could leave behind. */
-import { Connections } from "@samsa/client/connections";
+import { ConnectionPool } from "@samsa/client/connections";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { produceRequest } from "@samsa/protocol/messages/produce-request";
 import { produceResponse } from "@samsa/protocol/messages/produce-response";
 import { buildRecordBatch } from "@samsa/protocol/records";
 
 /** Without this setting, the broker rejects such records. */
-export const unverifiedTransactions = { "transaction.partition.verification.enable": "false" };
+export const noTransactionVerificationConfig = { "transaction.partition.verification.enable": "false" };
 /** From version 12 on, the broker itself adds the partition to the transaction. */
 const api = { request: produceRequest, response: produceResponse, highestVersion: 9 };
 const timeoutMs = 10_000;
@@ -14,7 +14,7 @@ export const hangingProducerId = 4000;
 
 /** Writes a record with that timestamp to partition 0 of the topic, and never ends the transaction. */
 export async function leaveTransactionOpen(port: number, topic: string, timestamp: number): Promise<void> {
-  const connections = new Connections(createRealWorld({ logger: silentLogger }), {
+  const connections = new ConnectionPool(createRealWorld({ logger: silentLogger }), {
     ...{ clientId: "forgotten", connectTimeoutMs: timeoutMs, requestTimeoutMs: timeoutMs },
     ...{ tls: undefined, authenticate: undefined },
   });

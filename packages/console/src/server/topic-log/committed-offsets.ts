@@ -36,7 +36,7 @@ interface TopicResponse {
 }
 
 /** Omits groups that the broker no longer coordinates. Without `requested`, it returns all offsets. */
-export async function committedOffsets(
+export async function fetchCommittedOffsets(
   cluster: Cluster,
   broker: number,
   groupIds: readonly string[],
@@ -65,7 +65,7 @@ export async function committedOffsets(
 }
 
 /** The same for share groups: the offset before which all records are finished, and the lag. */
-export async function shareGroupOffsets(
+export async function fetchShareGroupOffsets(
   cluster: Cluster,
   broker: number,
   groupIds: readonly string[],

@@ -7,7 +7,12 @@ import { KafkaError } from "@samsa/client";
 import { type Cluster, Deadline } from "@samsa/client/internals";
 import { listGroupsRequest } from "@samsa/protocol/messages/list-groups-request";
 import { listGroupsResponse } from "@samsa/protocol/messages/list-groups-response";
-import { committedOffsets, type GroupOffsets, type OffsetSelection, shareGroupOffsets } from "./committed-offsets.ts";
+import {
+  fetchCommittedOffsets,
+  fetchShareGroupOffsets,
+  type GroupOffsets,
+  type OffsetSelection,
+} from "./committed-offsets.ts";
 
 const listApi = { request: listGroupsRequest, response: listGroupsResponse };
 /** The interval at which groups are listed, so new ones are found within this time. */
@@ -116,7 +121,7 @@ export class GroupTopicIndex {
       .slice(0, groupsOfStepMax);
     if (due.length === 0) return;
     try {
-      const found = await offsetsOfGroups(this.#cluster, broker, due, deadline);
+      const found = await fetchOffsetsOfGroups(this.#cluster, broker, due, deadline);
       for (const [groupId, offsets] of found) {
         const group = this.#groups.get(groupId);
         const topics = new Set(offsets.keys());
@@ -130,7 +135,7 @@ export class GroupTopicIndex {
 }
 
 /** The offsets of groups of all types, without those that the broker no longer coordinates. */
-export async function offsetsOfGroups(
+export async function fetchOffsetsOfGroups(
   cluster: Cluster,
   broker: number,
   groups: readonly IndexedGroup[],
@@ -141,8 +146,8 @@ export async function offsetsOfGroups(
     groups.filter(({ isShared }) => isShared === isRequested).map(({ groupId }) => groupId);
   const [others, shared] = [idsOf(false), idsOf(true)];
   const found = await Promise.all([
-    others.length === 0 ? noOffsets : committedOffsets(cluster, broker, others, deadline, requested),
-    shared.length === 0 ? noOffsets : shareGroupOffsets(cluster, broker, shared, deadline),
+    others.length === 0 ? noOffsets : fetchCommittedOffsets(cluster, broker, others, deadline, requested),
+    shared.length === 0 ? noOffsets : fetchShareGroupOffsets(cluster, broker, shared, deadline),
   ]);
   return new Map(found.flatMap((offsets) => [...offsets]));
 }
@@ -152,7 +157,7 @@ const noOffsets: ReadonlyMap<string, GroupOffsets> = new Map();
 const surveys = new WeakMap<Cluster, GroupTopicIndex>();
 
 /** The survey of a cluster, which all its users share. */
-export function groupTopicIndexOf(cluster: Cluster): GroupTopicIndex {
+export function getGroupTopicIndex(cluster: Cluster): GroupTopicIndex {
   const survey = surveys.get(cluster) ?? new GroupTopicIndex(cluster);
   surveys.set(cluster, survey);
   return survey;

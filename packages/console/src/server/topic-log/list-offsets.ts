@@ -18,17 +18,17 @@ const replicaIds = {
 } as const;
 
 /** Kafka's special timestamps. A timestamp of 0 finds the first record that has one. */
-export const latest = -1;
-export const earliest = -2;
-export const newestTime = -3;
+export const latestTimestamp = -1;
+export const earliestTimestamp = -2;
+export const maxTimestamp = -3;
 /** The first offset on the leader itself; older records are in remote storage. */
-export const earliestLocal = -4;
+export const earliestLocalTimestamp = -4;
 /** The last offset in remote storage. */
-export const latestTiered = -5;
+export const latestTieredTimestamp = -5;
 /** The first version in which brokers know both. */
 const tieredVersion = 9;
 
-export interface FoundOffset {
+export interface OffsetAndTimestamp {
   /** -1 if no record has at least that timestamp. */
   readonly offset: number;
   readonly timestamp: number;
@@ -51,8 +51,8 @@ export async function listOffsets(
   partitions: readonly PartitionWithLeader[],
   { topic, timestamp, as = "consumer" }: Question,
   deadline: Deadline,
-): Promise<ReadonlyMap<number, FoundOffset | KafkaError>> {
-  const found = new Map<number, FoundOffset | KafkaError>();
+): Promise<ReadonlyMap<number, OffsetAndTimestamp | KafkaError>> {
+  const found = new Map<number, OffsetAndTimestamp | KafkaError>();
   const byLeader = Map.groupBy(partitions, ({ leader }) => leader);
   await Promise.all(
     Array.from(byLeader, async ([broker, led]) => {
@@ -63,7 +63,7 @@ export async function listOffsets(
         topics: [{ name: topic, partitions: requested }],
       };
       try {
-        const lowestVersion = timestamp <= earliestLocal ? tieredVersion : api.lowestVersion;
+        const lowestVersion = timestamp <= earliestLocalTimestamp ? tieredVersion : api.lowestVersion;
         const response = await cluster.send({ broker }, { ...api, lowestVersion }, () => message, { deadline });
         for (const each of response.topics[0]?.partitions ?? []) {
           const { partitionIndex, errorCode, offset } = each;

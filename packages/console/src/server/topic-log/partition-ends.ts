@@ -2,9 +2,15 @@
 import { KafkaError } from "@samsa/client";
 import type { Cluster, Deadline } from "@samsa/client/internals";
 import { errorMessageOf } from "../failure.ts";
-import { earliest, type FoundOffset, latest, listOffsets, type PartitionWithLeader } from "./list-offsets.ts";
+import {
+  earliestTimestamp,
+  latestTimestamp,
+  listOffsets,
+  type OffsetAndTimestamp,
+  type PartitionWithLeader,
+} from "./list-offsets.ts";
 
-export interface PartitionEnds {
+export interface PartitionOffsetBounds {
   readonly partition: number;
   /** The broker that leads the partition; -1 if there is no leader. */
   readonly leader: number;
@@ -18,20 +24,20 @@ export interface PartitionEnds {
   readonly trouble?: string;
 }
 
-export async function partitionEnds(
+export async function fetchPartitionOffsetBounds(
   cluster: Cluster,
   topic: string,
   partitions: readonly PartitionWithLeader[],
   deadline: Deadline,
-): Promise<PartitionEnds[]> {
+): Promise<PartitionOffsetBounds[]> {
   const led = partitions.filter(({ leader }) => leader >= 0);
   const [starts, watermarks] = await Promise.all([
-    listOffsets(cluster, led, { topic, timestamp: earliest }, deadline),
-    listOffsets(cluster, led, { topic, timestamp: latest }, deadline),
+    listOffsets(cluster, led, { topic, timestamp: earliestTimestamp }, deadline),
+    listOffsets(cluster, led, { topic, timestamp: latestTimestamp }, deadline),
   ]);
   // Requested last, because the end of a log is never below its high watermark.
-  const ends = await listOffsets(cluster, led, { topic, timestamp: latest, as: "debugging" }, deadline);
-  return partitions.map(({ partition, leader }): PartitionEnds => {
+  const ends = await listOffsets(cluster, led, { topic, timestamp: latestTimestamp, as: "debugging" }, deadline);
+  return partitions.map(({ partition, leader }): PartitionOffsetBounds => {
     if (leader < 0) return { partition, leader, ...unknown, trouble: "This partition has no leader." };
     const [start, highWatermark, end] = [starts, watermarks, ends].map((each) => offsetOf(each.get(partition)));
     const error = [start, highWatermark].find((each) => typeof each !== "number");
@@ -55,6 +61,6 @@ export async function partitionEnds(
 
 const unknown = { start: -1, highWatermark: -1, end: -1 } as const;
 
-function offsetOf(found: FoundOffset | KafkaError | undefined): number | KafkaError | undefined {
+function offsetOf(found: OffsetAndTimestamp | KafkaError | undefined): number | KafkaError | undefined {
   return found === undefined || KafkaError.is(found) ? found : found.offset;
 }

@@ -1,7 +1,12 @@
 /** Which offsets of a tiered topic are on the brokers, and which in remote storage. */
 import { type Admin, KafkaError } from "@samsa/client";
 import type { Cluster, Deadline } from "@samsa/client/internals";
-import { earliestLocal, latestTiered, listOffsets, type PartitionWithLeader } from "./list-offsets.ts";
+import {
+  earliestLocalTimestamp,
+  latestTieredTimestamp,
+  listOffsets,
+  type PartitionWithLeader,
+} from "./list-offsets.ts";
 
 export interface TieredOffsets {
   /** The first offset on the broker that leads the partition. */
@@ -13,13 +18,13 @@ export interface TieredOffsets {
 const tieredKey = "remote.storage.enable";
 
 /** Resolves to false if the user may not see the topic's settings. */
-export async function isTiered(admin: Admin, topic: string): Promise<boolean> {
+export async function isTieredTopic(admin: Admin, topic: string): Promise<boolean> {
   const [described] = await admin.configs.describe([{ type: "topic", name: topic }], { keys: [tieredKey] });
   return described?.configs?.some(({ value }) => value === "true") === true;
 }
 
 /** Omits partitions whose leader does not respond. */
-export async function tieredOffsets(
+export async function fetchTieredOffsets(
   cluster: Cluster,
   topic: string,
   partitions: readonly PartitionWithLeader[],
@@ -27,8 +32,8 @@ export async function tieredOffsets(
 ): Promise<ReadonlyMap<number, TieredOffsets>> {
   const led = partitions.filter(({ leader }) => leader >= 0);
   const [starts, ends] = await Promise.all([
-    listOffsets(cluster, led, { topic, timestamp: earliestLocal }, deadline),
-    listOffsets(cluster, led, { topic, timestamp: latestTiered }, deadline),
+    listOffsets(cluster, led, { topic, timestamp: earliestLocalTimestamp }, deadline),
+    listOffsets(cluster, led, { topic, timestamp: latestTieredTimestamp }, deadline),
   ]);
   const found = new Map<number, TieredOffsets>();
   for (const { partition } of led) {

@@ -5,8 +5,8 @@
 import { KafkaError } from "@samsa/client";
 import { type Cluster, Deadline } from "@samsa/client/internals";
 import type { GroupOffset } from "./committed-offsets.ts";
-import { groupTopicIndexOf, type IndexedGroup, offsetsOfGroups } from "./group-topic-index.ts";
-import type { PartitionEnds } from "./partition-ends.ts";
+import { fetchOffsetsOfGroups, getGroupTopicIndex, type IndexedGroup } from "./group-topic-index.ts";
+import type { PartitionOffsetBounds } from "./partition-ends.ts";
 
 /** Groups that one step updates. */
 const groupsOfStepMax = 300;
@@ -48,9 +48,9 @@ export class TopicGroupOffsets {
   }
 
   async step(partitions: readonly number[]): Promise<void> {
-    await groupTopicIndexOf(this.#cluster).step();
+    await getGroupTopicIndex(this.#cluster).step();
     const deadline = new Deadline(this.#cluster.world.clock, stepMsMax);
-    const readers = groupTopicIndexOf(this.#cluster).readersOf(this.#topic);
+    const readers = getGroupTopicIndex(this.#cluster).readersOf(this.#topic);
     const ids = new Set(readers.map(({ groupId }) => groupId));
     for (const id of this.#entries.keys()) if (!ids.has(id)) this.#entries.delete(id);
     const requestedMs = ({ groupId }: IndexedGroup): number => this.#entries.get(groupId)?.requestedMs ?? 0;
@@ -67,7 +67,7 @@ export class TopicGroupOffsets {
   ): Promise<void> {
     const topic = this.#topic;
     try {
-      const found = await offsetsOfGroups(this.#cluster, broker, groups, deadline, { topic, partitions });
+      const found = await fetchOffsetsOfGroups(this.#cluster, broker, groups, deadline, { topic, partitions });
       const requestedMs = this.#cluster.world.clock.monotonicMs();
       for (const [id, offsets] of found)
         this.#entries.set(id, { offsets: offsets.get(topic) ?? new Map(), requestedMs });
@@ -77,9 +77,9 @@ export class TopicGroupOffsets {
     }
   }
 
-  groupsAt(ends: readonly PartitionEnds[]): TopicConsumerGroups {
+  groupsAt(ends: readonly PartitionOffsetBounds[]): TopicConsumerGroups {
     const endOf = new Map(ends.map(({ partition, highWatermark }) => [partition, highWatermark]));
-    const survey = groupTopicIndexOf(this.#cluster);
+    const survey = getGroupTopicIndex(this.#cluster);
     const readers = survey.readersOf(this.#topic);
     const groups = readers.flatMap(({ groupId, state }): TopicConsumerGroup[] => {
       const entry = this.#entries.get(groupId);

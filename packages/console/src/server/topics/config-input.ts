@@ -2,7 +2,7 @@
 import { Type } from "typebox";
 import type { RequiredPermissions } from "../failure.ts";
 
-export const configResource = {
+export const configResourceSchema = {
   type: Type.Union([Type.Literal("topic"), Type.Literal("broker"), Type.Literal("group")]),
   /** The id of a broker; "" for the default of all brokers. */
   name: Type.String(),

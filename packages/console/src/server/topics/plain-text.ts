@@ -8,7 +8,7 @@ const tag = new RegExp(`</?(${elements})${attributes}\\s*/?>`, "gi");
 const breaks = /^(br|div|li|ol|p|pre|table|td|th|tr|ul|h\d)$/i;
 const entities: Readonly<Record<string, string>> = { lt: "<", gt: ">", amp: "&", quot: '"', apos: "'", nbsp: " " };
 
-export function plainText(html: string): string {
+export function htmlToPlainText(html: string): string {
   return html
     .replace(tag, (_, name: string) => (breaks.test(name) ? " " : ""))
     .replace(/&(\w+|#\d+);/g, (whole, name: string) =>

@@ -1,8 +1,8 @@
 /** Connectors as the API shows them. */
 import { ConnectError, type Status, type Worker } from "@samsa/connect";
-import type { ConnectCall } from "../call.ts";
+import type { ConnectRestRequest } from "../call.ts";
 
-export function typeOf(worker: Worker, className: string | undefined): "source" | "sink" | "unknown" {
+export function connectorTypeOf(worker: Worker, className: string | undefined): "source" | "sink" | "unknown" {
   return worker.plugins.connector(className ?? "")?.type ?? "unknown";
 }
 
@@ -12,7 +12,7 @@ export function connectorInfoOf(worker: Worker, name: string) {
     name,
     config,
     tasks: tasks.map((_, task) => ({ connector: name, task })),
-    type: typeOf(worker, config["connector.class"]),
+    type: connectorTypeOf(worker, config["connector.class"]),
   };
 }
 
@@ -25,7 +25,7 @@ function stateOf({ state, trace, workerId, version }: Status) {
   };
 }
 
-export function statusOf(worker: Worker, name: string) {
+export function connectorStatusOf(worker: Worker, name: string) {
   const found = worker.storage.configurations.get(name);
   if (found === undefined) throw new ConnectError(404, `No status found for connector ${name}`);
   const { statuses } = worker.storage;
@@ -36,7 +36,7 @@ export function statusOf(worker: Worker, name: string) {
     name,
     connector: stateOf(statuses.connector(name) ?? unassigned),
     tasks: found.tasks.map((_, id) => ({ id, ...stateOf(ofTasks.get(id) ?? unassigned) })),
-    type: typeOf(worker, found.config["connector.class"]),
+    type: connectorTypeOf(worker, found.config["connector.class"]),
   };
 }
 
@@ -44,13 +44,13 @@ type Counts = ReturnType<Worker["counts"]>;
 type CountsByConnector = Readonly<Record<string, { readonly counts: Counts }>>;
 
 /** What the tasks of all workers have done, by connector. */
-export async function taskCountsOfAllWorkers({ worker, look }: ConnectCall): Promise<(name: string) => Counts> {
+export async function taskCountsOfAllWorkers({ worker, look }: ConnectRestRequest): Promise<(name: string) => Counts> {
   const others = await look<CountsByConnector>("/connectors?expand=counts");
   return (name) => [...worker.counts(name), ...others.flatMap((other) => other[name]?.counts ?? [])];
 }
 
 /** How much each connector has done, and how far behind it is. Kafka Connect has no such answer. */
-export async function progressOf(worker: Worker, name: string, counts: Counts) {
+export async function connectorProgressOf(worker: Worker, name: string, counts: Counts) {
   const { config, tasks } = worker.connector(name);
   const sum = (values: readonly number[]): number => values.reduce((all, value) => all + value, 0);
   // The lag is unknown unless every task runs and knows its own.
@@ -59,7 +59,7 @@ export async function progressOf(worker: Worker, name: string, counts: Counts) {
     return known.length > 0 && known.length === tasks.length && known.length === values.length ? sum(known) : null;
   };
   const newest = counts.flatMap(({ newestMs }) => newestMs ?? []);
-  const isSink = typeOf(worker, config["connector.class"]) === "sink";
+  const isSink = connectorTypeOf(worker, config["connector.class"]) === "sink";
   // One group that cannot be described must not hide the other connectors.
   const behind = isSink ? await worker.offsets.behind(worker.connector(name)).catch(() => undefined) : undefined;
   return {

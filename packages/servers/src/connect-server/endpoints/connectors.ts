@@ -1,7 +1,12 @@
 /** `/connectors`: what there is, and its configurations. */
 import { ConnectError, type TargetState, toStringMap } from "@samsa/connect";
-import { noContent, ok, type RegisterRoutes } from "../call.ts";
-import { connectorInfoOf, progressOf, statusOf, taskCountsOfAllWorkers } from "./connector-responses.ts";
+import { noContentResponse, okResponse, type RegisterRoutes } from "../call.ts";
+import {
+  connectorInfoOf,
+  connectorProgressOf,
+  connectorStatusOf,
+  taskCountsOfAllWorkers,
+} from "./connector-responses.ts";
 
 const initialStates: Readonly<Record<string, TargetState>> = {
   RUNNING: "STARTED",
@@ -14,19 +19,19 @@ export const serveConnectors: RegisterRoutes = (route) => {
   route("GET", "/connectors", async (call) => {
     const { worker } = call;
     const expanded = new Set(call.query("expand"));
-    if (expanded.size === 0) return ok(worker.names);
+    if (expanded.size === 0) return okResponse(worker.names);
     const countsOf = expanded.has("progress") ? await taskCountsOfAllWorkers(call) : undefined;
     const entries = worker.names.map(async (name) => [
       name,
       {
         ...(expanded.has("info") ? { info: connectorInfoOf(worker, name) } : {}),
-        ...(expanded.has("status") ? { status: statusOf(worker, name) } : {}),
-        ...(countsOf === undefined ? {} : { progress: await progressOf(worker, name, countsOf(name)) }),
+        ...(expanded.has("status") ? { status: connectorStatusOf(worker, name) } : {}),
+        ...(countsOf === undefined ? {} : { progress: await connectorProgressOf(worker, name, countsOf(name)) }),
         // For other workers, which add up those of all.
         ...(expanded.has("counts") ? { counts: worker.counts(name) } : {}),
       },
     ]);
-    return ok(Object.fromEntries(await Promise.all(entries)));
+    return okResponse(Object.fromEntries(await Promise.all(entries)));
   });
   route("POST", "/connectors", async (call) => {
     const { worker, body } = call;
@@ -49,16 +54,16 @@ export const serveConnectors: RegisterRoutes = (route) => {
       location: `/connectors/${encoded(name)}`,
     };
   });
-  route("GET", "/connectors/:name", async ({ worker, name }) => ok(connectorInfoOf(worker, name)));
+  route("GET", "/connectors/:name", async ({ worker, name }) => okResponse(connectorInfoOf(worker, name)));
   route("DELETE", "/connectors/:name", async ({ worker, name }) => {
     await worker.delete(name);
-    return noContent;
+    return noContentResponse;
   });
-  route("GET", "/connectors/:name/config", async ({ worker, name }) => ok(worker.connector(name).config));
+  route("GET", "/connectors/:name/config", async ({ worker, name }) => okResponse(worker.connector(name).config));
   route("PUT", "/connectors/:name/config", async ({ worker, name, body }) => {
     const isNew = await worker.configure(name, toStringMap(body));
     const info = connectorInfoOf(worker, name);
-    if (!isNew) return ok(info);
+    if (!isNew) return okResponse(info);
     return { status: 201, body: { ...info, tasks: [] }, location: `/connectors/${encoded(name)}` };
   });
   route("PATCH", "/connectors/:name/config", async ({ worker, name, body }) => {
@@ -66,7 +71,7 @@ export const serveConnectors: RegisterRoutes = (route) => {
     const removed = new Set(Object.keys(body).filter((key) => body[key] === null));
     const kept = Object.entries({ ...config, ...toStringMap(body) }).filter(([key]) => !removed.has(key));
     await worker.configure(name, Object.fromEntries(kept));
-    return ok(connectorInfoOf(worker, name));
+    return okResponse(connectorInfoOf(worker, name));
   });
 };
 

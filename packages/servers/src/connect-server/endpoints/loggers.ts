@@ -1,16 +1,16 @@
 /** `/admin/loggers`: the levels of the worker's log. */
 import { ConnectError, levelNamed } from "@samsa/connect";
 import { loggerLevels } from "@samsa/env";
-import { noContent, ok, type RegisterRoutes } from "../call.ts";
+import { noContentResponse, okResponse, type RegisterRoutes } from "../call.ts";
 
 export const serveLoggers: RegisterRoutes = (route) => {
   route("GET", "/admin/loggers", async ({ worker: { loggers } }) =>
-    ok(Object.fromEntries(loggers.names.map((name) => [name, loggers.shown(name)]))),
+    okResponse(Object.fromEntries(loggers.names.map((name) => [name, loggers.shown(name)]))),
   );
   route("GET", "/admin/loggers/:logger", async (call) => {
     const name = call.param("logger");
     const { loggers } = call.worker;
-    if (loggers.names.includes(name)) return ok(loggers.shown(name));
+    if (loggers.names.includes(name)) return okResponse(loggers.shown(name));
     throw new ConnectError(404, `Logger ${name.slice(0, 200)} not found.`);
   });
   route("PUT", "/admin/loggers/:logger", async (call) => {
@@ -18,8 +18,8 @@ export const serveLoggers: RegisterRoutes = (route) => {
     const level = levelNamed(call.body.level);
     if (level === undefined)
       throw new ConnectError(404, `Invalid log level; valid levels are ${loggerLevels.join(", ")}.`);
-    if (call.query("scope")[0] !== "cluster") return ok(call.worker.loggers.set(name, level));
+    if (call.query("scope")[0] !== "cluster") return okResponse(call.worker.loggers.set(name, level));
     await call.worker.setLevelEverywhere(name, level);
-    return noContent;
+    return noContentResponse;
   });
 };

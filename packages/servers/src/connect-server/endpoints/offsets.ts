@@ -1,30 +1,30 @@
 /** `/connectors/NAME/offsets`: how far a connector is, and how to change it. */
 import { asJsonObject, ConnectError, type OffsetEntry } from "@samsa/connect";
-import { type ConnectCall, ok, type RegisterRoutes } from "../call.ts";
-import { typeOf } from "./connector-responses.ts";
+import { type ConnectRestRequest, okResponse, type RegisterRoutes } from "../call.ts";
+import { connectorTypeOf } from "./connector-responses.ts";
 
-export const serveOffsets: RegisterRoutes = (route) => {
+export const serveConnectorOffsets: RegisterRoutes = (route) => {
   const path = "/connectors/:name/offsets";
   route("GET", path, async (call) => {
     const { connector, type } = target(call);
-    return ok({ offsets: await call.worker.offsets.of(connector, type) });
+    return okResponse({ offsets: await call.worker.offsets.of(connector, type) });
   });
   route("PATCH", path, async (call) => {
     const entries = entriesIn(call.body.offsets);
     const { connector, type } = target(call);
     await call.worker.offsets.change(connector, type, entries);
-    return ok({ message: "The offsets for this connector have been altered successfully" });
+    return okResponse({ message: "The offsets for this connector have been altered successfully" });
   });
   route("DELETE", path, async (call) => {
     const { connector, type } = target(call);
     await call.worker.offsets.change(connector, type, undefined);
-    return ok({ message: "The offsets for this connector have been reset successfully" });
+    return okResponse({ message: "The offsets for this connector have been reset successfully" });
   });
 };
 
-function target({ worker, name }: ConnectCall) {
+function target({ worker, name }: ConnectRestRequest) {
   const connector = worker.connector(name);
-  const type = typeOf(worker, connector.config["connector.class"]);
+  const type = connectorTypeOf(worker, connector.config["connector.class"]);
   if (type === "unknown")
     throw new ConnectError(500, `The worker does not have the connector ${connector.config["connector.class"]}.`);
   return { connector, type };

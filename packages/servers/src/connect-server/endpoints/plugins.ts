@@ -1,13 +1,15 @@
 /** `/connector-plugins`: the connectors that there are, and their settings. */
 import { ConnectError, describePlugin, describeValidation, toStringMap } from "@samsa/connect";
-import { ok, type RegisterRoutes } from "../call.ts";
+import { okResponse, type RegisterRoutes } from "../call.ts";
 
 export const servePlugins: RegisterRoutes = (route) => {
-  route("GET", "/connector-plugins", async (call) => ok(call.worker.plugins.list(!call.flag("connectorsOnly", true))));
+  route("GET", "/connector-plugins", async (call) =>
+    okResponse(call.worker.plugins.list(!call.flag("connectorsOnly", true))),
+  );
   route("GET", "/connector-plugins/:plugin/config", async (call) => {
     const described = await describePlugin(call.worker.plugins, call.param("plugin"));
     if (described === undefined) throw new ConnectError(404, call.worker.plugins.unknown(call.param("plugin")));
-    return ok(described);
+    return okResponse(described);
   });
   route("PUT", "/connector-plugins/:plugin/config/validate", async (call) => {
     const { worker } = call;
@@ -20,6 +22,6 @@ export const servePlugins: RegisterRoutes = (route) => {
         `Included connector type ${config["connector.class"]} does not match request type ${plugin.slice(0, 200)}`,
       );
     const { configuration, errors } = await worker.validate(config);
-    return ok({ ...describeValidation(configuration, errors), name: plugin });
+    return okResponse({ ...describeValidation(configuration, errors), name: plugin });
   });
 };

@@ -1,25 +1,31 @@
 /** What connectors and tasks do, how to pause, stop and restart them, and requests for snapshots. */
 import { ConnectError, type TargetState } from "@samsa/connect";
-import { accepted, type ConnectCall, noContent, ok, type RegisterRoutes } from "../call.ts";
-import { connectorInfoOf, statusOf } from "./connector-responses.ts";
+import {
+  acceptedResponse,
+  type ConnectRestRequest,
+  noContentResponse,
+  okResponse,
+  type RegisterRoutes,
+} from "../call.ts";
+import { connectorInfoOf, connectorStatusOf } from "./connector-responses.ts";
 
-export const serveStates: RegisterRoutes = (route) => {
-  route("GET", "/connectors/:name/status", async ({ worker, name }) => ok(statusOf(worker, name)));
-  const target = (path: string, state: TargetState, response: typeof noContent) =>
+export const serveConnectorStates: RegisterRoutes = (route) => {
+  route("GET", "/connectors/:name/status", async ({ worker, name }) => okResponse(connectorStatusOf(worker, name)));
+  const target = (path: string, state: TargetState, response: typeof noContentResponse) =>
     route("PUT", `/connectors/:name/${path}`, async ({ worker, name }) => {
       await worker.setTarget(name, state);
       return response;
     });
-  target("pause", "PAUSED", accepted);
-  target("resume", "STARTED", accepted);
-  target("stop", "STOPPED", noContent);
+  target("pause", "PAUSED", acceptedResponse);
+  target("resume", "STARTED", acceptedResponse);
+  target("stop", "STOPPED", noContentResponse);
   route("POST", "/connectors/:name/restart", async (call) => {
     const { worker, name } = call;
     const includeTasks = call.flag("includeTasks");
     const onlyFailed = call.flag("onlyFailed");
-    const before = worker.storage.configurations.get(name) && statusOf(worker, name);
+    const before = worker.storage.configurations.get(name) && connectorStatusOf(worker, name);
     await worker.restart({ connector: name, includeTasks, onlyFailed });
-    if (!includeTasks && !onlyFailed) return noContent;
+    if (!includeTasks && !onlyFailed) return noContentResponse;
     const isAtRest = worker.connector(name).target !== "STARTED";
     const restarting = <Part extends { readonly state: string }>(part: Part): Part => {
       const isMeant = onlyFailed ? part.state === "FAILED" || part.state === "RESTARTING" : !isAtRest;
@@ -37,30 +43,30 @@ export const serveStates: RegisterRoutes = (route) => {
   });
   route("GET", "/connectors/:name/tasks", async ({ worker, name }) => {
     const { tasks } = worker.connector(name);
-    return ok(tasks.map((config, task) => ({ id: { connector: name, task }, config })));
+    return okResponse(tasks.map((config, task) => ({ id: { connector: name, task }, config })));
   });
   route("GET", "/connectors/:name/tasks/:task/status", async (call) => {
-    const task = statusOf(call.worker, call.name).tasks.find(({ id }) => String(id) === call.param("task"));
+    const task = connectorStatusOf(call.worker, call.name).tasks.find(({ id }) => String(id) === call.param("task"));
     if (task === undefined) throw new ConnectError(404, `No status found for task ${taskName(call)}`);
-    return ok(task);
+    return okResponse(task);
   });
   route("POST", "/connectors/:name/tasks/:task/restart", async (call) => {
     const { worker, name } = call;
     const found = connectorInfoOf(worker, name).tasks.find(({ task }) => String(task) === call.param("task"));
     if (found === undefined) throw new ConnectError(404, `Unknown task: ${taskName(call)}`);
     await worker.restartTask(name, found.task);
-    return noContent;
+    return noContentResponse;
   });
   route("GET", "/connectors/:name/topics", async ({ worker, name }) => {
     worker.connector(name);
-    return ok({ [name]: { topics: worker.storage.statuses.topics(name) } });
+    return okResponse({ [name]: { topics: worker.storage.statuses.topics(name) } });
   });
   route("PUT", "/connectors/:name/topics/reset", async ({ worker, name }) => {
     await worker.resetTopics(name);
-    return accepted;
+    return acceptedResponse;
   });
 };
 
-function taskName(call: ConnectCall): string {
+function taskName(call: ConnectRestRequest): string {
   return `${call.name}-${call.param("task").slice(0, 20)}`;
 }

@@ -2,24 +2,29 @@
 import { KafkaError } from "@samsa/client";
 import { StartError } from "@samsa/commands/calling";
 import {
-  type Config,
-  ConnectService,
-  failureReasonsOf,
+  type ConnectorConfig,
+  ConnectRestClient,
+  connectorFailureReasons,
+  countTasksByWorker,
   type ListedConnector,
   oldestUnwrittenRecordAgeMs,
   type PluginSetting,
-  pluginPath,
+  pluginConfigPath,
   serverUrl,
   WorkerResponseError,
-  workersOf,
   worstConnectorState,
 } from "@samsa/commands/connect-service";
 import { type ConnectError, hasSecretName, isReference, type ListedPlugin, type Validation } from "@samsa/connect";
-import type { ConnectWorker, SharedContext } from "@samsa/console/server";
+import type { ConnectWorker, SharedConsoleContext } from "@samsa/console/server";
 import type { TlsOptions } from "@samsa/env";
-import { allPermissions, type Permission, type Permissions, permissionsOf } from "../../connect-server/permissions.ts";
-import { redactForViewer } from "../../connect-server/viewer-responses.ts";
-import { serverAccessFor } from "../../http-security/access-to.ts";
+import {
+  allowAllAuthorizer,
+  type ConnectAuthorizer,
+  type ConnectPermission,
+  createConnectAuthorizer,
+} from "../../connect-server/permissions.ts";
+import { redactSecretsForViewer } from "../../connect-server/viewer-responses.ts";
+import { createUpstreamAccessResolver } from "../../http-security/upstream-access.ts";
 import { ConnectorTopics } from "./connector-topics.ts";
 
 export interface ConsoleConnectOptions {
@@ -33,7 +38,7 @@ type Setting = Awaited<ReturnType<ConnectWorker["check"]>>[number];
 type Edited = Parameters<ConnectWorker["edit"]>[0];
 type Action = Parameters<ConnectWorker["change"]>[1];
 
-type ExpandedConnector = ListedConnector & { readonly info?: { readonly config?: Config } };
+type ExpandedConnector = ListedConnector & { readonly info?: { readonly config?: ConnectorConfig } };
 
 const stalledMs = 15_000;
 /** These sinks collect records for minutes by design. */
@@ -50,23 +55,23 @@ const requests: Readonly<Record<Action, readonly [method: string, path: string]>
  * `signsIn`: users need the permissions on the cluster that Samsa's workers require, whatever the worker checks itself.
  * Throws `StartError` if the address is invalid.
  */
-export function connectWorkers(
+export function createConnectUpstream(
   { url: written, tls }: ConsoleConnectOptions,
   signsIn: boolean,
-): Pick<SharedContext, "connect" | "connectFor"> {
+): Pick<SharedConsoleContext, "connect" | "connectFor"> {
   const url = serverUrl(written);
   if (url === null) throw new StartError("The address of the Connect worker is invalid. Write http://localhost:8083");
-  const accessOf = serverAccessFor(url, tls);
-  if (!signsIn) return { connect: workerAt(new ConnectService(url.origin, accessOf()), allPermissions) };
+  const accessOf = createUpstreamAccessResolver(url, tls);
+  if (!signsIn) return { connect: workerAt(new ConnectRestClient(url.origin, accessOf()), allowAllAuthorizer) };
   return {
     connectFor: (user, kafka) =>
-      workerAt(new ConnectService(url.origin, accessOf(user)), permissionsOf(user.name, kafka)),
+      workerAt(new ConnectRestClient(url.origin, accessOf(user)), createConnectAuthorizer(user.name, kafka)),
   };
 }
 
-function workerAt(service: ConnectService, permissions: Permissions): ConnectWorker {
+function workerAt(service: ConnectRestClient, permissions: ConnectAuthorizer): ConnectWorker {
   const connectorTopics = new ConnectorTopics(service);
-  const permitted = async <Answer>(permission: Permission, run: () => Promise<Answer>): Promise<Answer> => {
+  const permitted = async <Answer>(permission: ConnectPermission, run: () => Promise<Answer>): Promise<Answer> => {
     try {
       await permissions(permission);
       return await run();
@@ -80,7 +85,7 @@ function workerAt(service: ConnectService, permissions: Permissions): ConnectWor
       permitted("DESCRIBE", async () => {
         const path = "/connectors?expand=status&expand=info&expand=progress";
         // With a login in the URL the worker does not know the user.
-        const response = await redactForViewer(
+        const response = await redactSecretsForViewer(
           permissions,
           await service.request<Record<string, ExpandedConnector>>("GET", path),
         );
@@ -110,7 +115,7 @@ function workerAt(service: ConnectService, permissions: Permissions): ConnectWor
         const config =
           "kept" in requested ? await editedConfiguration(service, requested) : { ...given, "connector.class": plugin };
         const named = name === "" ? config : { ...config, name };
-        const { configs } = await service.request<Validation>("PUT", `${pluginPath(plugin)}/validate`, named);
+        const { configs } = await service.request<Validation>("PUT", `${pluginConfigPath(plugin)}/validate`, named);
         return configs.map(shownSetting);
       }),
     add: ({ connector: name, plugin, settings: given }) =>
@@ -129,13 +134,13 @@ function configPath(connector: string): string {
   return `/connectors/${encodeURIComponent(connector)}/config`;
 }
 
-async function readConnector(service: ConnectService, connector: string): Promise<Edited> {
+async function readConnector(service: ConnectRestClient, connector: string): Promise<Edited> {
   const {
     "connector.class": plugin = "",
     name: _,
     ...given
-  } = await service.request<Config>("GET", configPath(connector));
-  const known = await service.request<readonly PluginSetting[]>("GET", pluginPath(plugin));
+  } = await service.request<ConnectorConfig>("GET", configPath(connector));
+  const known = await service.request<readonly PluginSetting[]>("GET", pluginConfigPath(plugin));
   const typeOf = new Map(known.map((setting) => [setting.name, setting.type]));
   const isSecret = (setting: string): boolean => {
     const type = typeOf.get(setting);
@@ -148,10 +153,10 @@ async function readConnector(service: ConnectService, connector: string): Promis
 }
 
 async function editedConfiguration(
-  service: ConnectService,
+  service: ConnectRestClient,
   { connector, plugin, settings, kept }: Edited,
-): Promise<Config> {
-  const before = await service.request<Config>("GET", configPath(connector));
+): Promise<ConnectorConfig> {
+  const before = await service.request<ConnectorConfig>("GET", configPath(connector));
   const passwords = Object.entries(before).filter(([setting]) => kept.includes(setting));
   return { ...Object.fromEntries(passwords), ...settings, "connector.class": plugin };
 }
@@ -171,8 +176,8 @@ function shownConnector(connector: ExpandedConnector, topics: readonly string[],
     isStalled: isSink && state === "RUNNING" && !batchingSinks.test(plugin) && (progress?.behind_ms ?? 0) >= stalledMs,
     state,
     tasks: status.tasks.length,
-    workers: Array.from(workersOf(connector), ([worker, tasks]) => ({ worker, tasks })),
-    reasons: failureReasonsOf(connector),
+    workers: Array.from(countTasksByWorker(connector), ([worker, tasks]) => ({ worker, tasks })),
+    reasons: connectorFailureReasons(connector),
     progress:
       progress === undefined
         ? null

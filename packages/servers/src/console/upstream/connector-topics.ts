@@ -1,6 +1,6 @@
 /** The topics of connectors. A worker lists those of one connector at a time, so they are reused for a while. */
-import { type Config, type ConnectService, WorkerResponseError } from "@samsa/commands/connect-service";
-import { listOf } from "@samsa/commands/properties";
+import { type ConnectorConfig, type ConnectRestClient, WorkerResponseError } from "@samsa/commands/connect-service";
+import { splitCommaList } from "@samsa/commands/properties";
 
 const reuseMs = 10_000;
 const concurrentRequestsMax = 8;
@@ -8,14 +8,14 @@ const concurrentRequestsMax = 8;
 export interface ConfiguredConnector {
   readonly name: string;
   readonly type: string;
-  readonly config: Config;
+  readonly config: ConnectorConfig;
 }
 
 export class ConnectorTopics {
-  readonly #service: ConnectService;
+  readonly #service: ConnectRestClient;
   #active = new Map<string, { readonly topics: readonly string[]; readonly atMs: number }>();
 
-  constructor(service: ConnectService) {
+  constructor(service: ConnectRestClient) {
     this.#service = service;
   }
 
@@ -27,10 +27,10 @@ export class ConnectorTopics {
     const readNext = async (): Promise<void> => {
       for (const { name, type, config } of pending) {
         // The worker also remembers the topics of earlier configurations.
-        const listed = type === "sink" ? listOf(config.topics ?? "") : [];
+        const listed = type === "sink" ? splitCommaList(config.topics ?? "") : [];
         const topics = listed.length > 0 ? listed : await this.#activeTopics(name, nowMs);
         const planned = type === "sink" ? "" : (config.topic ?? config["kafka.topic"] ?? "");
-        found.set(name, [...new Set(topics.length > 0 ? topics : listOf(planned))].toSorted());
+        found.set(name, [...new Set(topics.length > 0 ? topics : splitCommaList(planned))].toSorted());
       }
     };
     await Promise.all(Array.from({ length: concurrentRequestsMax }, readNext));

@@ -9,13 +9,13 @@ import type { SqlServer } from "@samsa/console/server";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { openService } from "@samsa/sql";
 import { startNode } from "samsa";
-import { clusterLogin } from "../../http-security/cluster-login.ts";
+import { createClusterLogin } from "../../http-security/cluster-login.ts";
 import { UserSessions } from "../../http-security/user-sessions.ts";
 import { createSqlServer } from "../../sql-server/server.ts";
+import { loadAcls } from "../../sql-server/users/load-acls.ts";
 import { createAuthenticator } from "../../sql-server/users/login.ts";
-import { loadAcls } from "../../sql-server/users/read-rules.ts";
-import { schemaRegistries } from "./schema-registry.ts";
-import { sqlServers } from "./sql-server.ts";
+import { createRegistryUpstream } from "./schema-registry.ts";
+import { createSqlUpstream } from "./sql-server.ts";
 
 /** Returns the texts and the values of all rows. */
 async function outputOf(server: SqlServer, statements: string, isReadOnly = false): Promise<string[]> {
@@ -45,7 +45,7 @@ test("the console's clients of SQL and the registry apply the user's permissions
   const own = { ...node.clientOptions, logger: silentLogger };
   const engine = open.use(await openService({ ...own, stateDirectory, readRules: loadAcls }));
   const { clock } = createRealWorld({ logger: silentLogger });
-  const sessions = new UserSessions({ clock, logIn: clusterLogin(() => ({ brokers: node.bootstrapServers })) });
+  const sessions = new UserSessions({ clock, logIn: createClusterLogin(() => ({ brokers: node.bootstrapServers })) });
   open.defer(() => sessions.close());
   const serve = (options: Parameters<typeof createSqlServer>[0]): Promise<string> => {
     const server = createSqlServer(options);
@@ -59,7 +59,7 @@ test("the console's clients of SQL and the registry apply the user's permissions
   const clients = { admin: clientOf("admin"), mia: clientOf("mia") };
   const userOf = (name: string) => ({ name, password: "secret", address: "127.0.0.1" });
   const sqlOf = (name: keyof typeof clients, url: string) =>
-    sqlServers({ url }).sqlFor?.(clients[name], userOf(name)) ?? assert.fail();
+    createSqlUpstream({ url }).sqlFor?.(clients[name], userOf(name)) ?? assert.fail();
   const acl = { principal: "User:mia", resourceType: "TOPIC", resourceName: "pay", operation: "DESCRIBE" } as const;
   await clients.admin.admin().acls.create([acl]);
   await clients.admin.producer().send("pay", { value: '{"id":9007199254740993,"price":12.30,"note":"a salary"}' });
@@ -117,7 +117,8 @@ test("the console's clients of SQL and the registry apply the user's permissions
     "a subject is refused before the registry is requested, which may have another login",
     async () => {
       // The SQL server stands for a registry: a request that reaches it fails in another way.
-      const registry = schemaRegistries({ url: openUrl }).registryFor?.(clients.mia, userOf("mia")) ?? assert.fail();
+      const registry =
+        createRegistryUpstream({ url: openUrl }).registryFor?.(clients.mia, userOf("mia")) ?? assert.fail();
       const schema = { subject: "pay-value", schemaType: "AVRO" as const, schema: '"int"', references: [] };
       const references = [{ name: "R", subject: "other-value", version: 1 }];
       for (const request of [

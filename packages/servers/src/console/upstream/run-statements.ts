@@ -4,13 +4,13 @@
  */
 import { StartError } from "@samsa/commands/calling";
 import {
-  columnsOf,
-  fieldOf,
-  refuseError,
-  rowIn,
-  type SqlService,
+  formatKsqlEntityOrJson,
+  getJsonField,
+  parseResultColumns,
+  parseRowMessage,
+  type SqlRestClient,
   StatementReader,
-  textOfResult,
+  throwIfErrorMessage,
 } from "@samsa/commands/sql-service";
 import type { SqlOutput, SqlRunOptions } from "@samsa/console/server";
 import { parseStatements } from "@samsa/sql/statements";
@@ -18,7 +18,7 @@ import { withVariables } from "@samsa/sql/variables";
 import { printJson } from "@samsa/values";
 
 type Statement = ReturnType<typeof parseStatements>[number];
-type SessionState = Parameters<SqlService["execute"]>[1];
+type SessionState = Parameters<SqlRestClient["execute"]>[1];
 
 interface Step {
   /** Begins with spaces in the place of the statements before it, so that errors have their positions in the editor. */
@@ -39,8 +39,8 @@ function changesSession(statement: Statement): boolean {
 }
 
 /** Nothing runs if a statement has a syntax error, or is refused here. */
-export async function* runStatements(
-  service: SqlService,
+export async function* runSqlStatements(
+  service: SqlRestClient,
   statements: string,
   options: SqlRunOptions,
 ): AsyncGenerator<SqlOutput> {
@@ -59,11 +59,11 @@ export async function* runStatements(
         for (const entity of await service.execute(text, state, signal)) {
           commandSequenceNumber = Math.max(
             commandSequenceNumber,
-            Number(fieldOf(entity, "commandSequenceNumber") ?? -1),
+            Number(getJsonField(entity, "commandSequenceNumber") ?? -1),
           );
-          yield { kind: "text", text: textOfResult(entity, Number.POSITIVE_INFINITY).trimEnd() };
-          for (const warning of [fieldOf(entity, "warnings") ?? []].flat())
-            yield { kind: "warning", text: String(fieldOf(warning, "message")) };
+          yield { kind: "text", text: formatKsqlEntityOrJson(entity, Number.POSITIVE_INFINITY).trimEnd() };
+          for (const warning of [getJsonField(entity, "warnings") ?? []].flat())
+            yield { kind: "warning", text: String(getJsonField(warning, "message")) };
         }
     }
   } finally {
@@ -105,32 +105,32 @@ function stepsOf(statements: string, { fromBeginning, isReadOnly }: SqlRunOption
 }
 
 async function* select(
-  service: SqlService,
+  service: SqlRestClient,
   text: string,
   state: SessionState,
   signal: AbortSignal,
   isPush: boolean,
 ): AsyncGenerator<SqlOutput> {
   for await (const messages of service.query(text, state, signal)) {
-    const rows = messages.flatMap((message) => rowIn(message) ?? []);
-    const schema = fieldOf(fieldOf(messages[0], "header"), "schema");
+    const rows = messages.flatMap((message) => parseRowMessage(message) ?? []);
+    const schema = getJsonField(getJsonField(messages[0], "header"), "schema");
     if (typeof schema === "string")
-      yield { kind: "columns", names: columnsOf(schema).map(({ title }) => title), isPush };
+      yield { kind: "columns", names: parseResultColumns(schema).map(({ title }) => title), isPush };
     if (rows.length > 0)
       yield {
         kind: "rows",
         rows: rows.map(({ values, isDeletion }) => ({ values: values.map(printJson), isDeletion })),
       };
     for (const message of messages) {
-      const warning = fieldOf(message, "warning");
+      const warning = getJsonField(message, "warning");
       if (typeof warning === "string") yield { kind: "warning", text: warning };
-      refuseError(message);
+      throwIfErrorMessage(message);
     }
   }
 }
 
 async function* print(
-  service: SqlService,
+  service: SqlRestClient,
   text: string,
   state: SessionState,
   signal: AbortSignal,

@@ -1,7 +1,7 @@
 /** Lets the console decode keys and values by their schemas. */
 import { KafkaError, type RecordOrigin } from "@samsa/client";
 import type { NodeCredential } from "@samsa/client/connections";
-import type { SchemaReader, SharedContext, SignedInUser } from "@samsa/console/server";
+import type { SchemaReader, SharedConsoleContext, SignedInUser } from "@samsa/console/server";
 import { createRealWorld, messageOf, silentLogger, type TlsOptions } from "@samsa/env";
 import { Registry } from "@samsa/registry";
 import { RegistryApi, RegistryError, type RegistryOptions, registrySettings } from "@samsa/registry/api";
@@ -22,7 +22,7 @@ export interface ConsoleRegistryOptions {
  * Users log in to the cluster, and with the same password to its registry. An address with a login of its own is for all
  * users. Passwords are not sent unencrypted to other machines.
  */
-export function registryOptionsFor(
+export function registryOptionsForUser(
   { url, tls, voucher }: ConsoleRegistryOptions,
   user?: SignedInUser,
 ): RegistryOptions {
@@ -36,12 +36,12 @@ function takesUserLogins(url: string): boolean {
   return !url.includes("@") && urls.every(({ protocol, hostname }) => protocol === "https:" || isLoopback(hostname));
 }
 
-export function schemaReaders(
+export function createSchemaReaderUpstream(
   options: ConsoleRegistryOptions,
   signsIn: boolean,
-): Pick<SharedContext, "schemas" | "schemasFor"> {
-  if (!signsIn || !takesUserLogins(options.url)) return { schemas: schemaReader(registryOptionsFor(options)) };
-  return { schemasFor: (user) => schemaReader(registryOptionsFor(options, user)) };
+): Pick<SharedConsoleContext, "schemas" | "schemasFor"> {
+  if (!signsIn || !takesUserLogins(options.url)) return { schemas: schemaReader(registryOptionsForUser(options)) };
+  return { schemasFor: (user) => schemaReader(registryOptionsForUser(options, user)) };
 }
 
 /** Samsa's registry reports a schema that the user may not read as missing, and Confluent's as forbidden. */

@@ -4,7 +4,7 @@
  */
 import { type Kafka, KafkaError } from "@samsa/client";
 import { StartError } from "@samsa/commands/calling";
-import type { SchemaRegistry, SharedContext } from "@samsa/console/server";
+import type { SchemaRegistry, SharedConsoleContext } from "@samsa/console/server";
 import { createRealWorld, messageOf, silentLogger } from "@samsa/env";
 import {
   RegistryApi,
@@ -13,26 +13,30 @@ import {
   registrySettings,
   schemasTopicDefault,
 } from "@samsa/registry/api";
-import { type Permission, permissionsOf } from "../../registry-server/permissions.ts";
-import { type ConsoleRegistryOptions, registryOptionsFor } from "./schema-reader.ts";
+import { createRegistryAuthorizer, type RegistryPermission } from "../../registry-server/permissions.ts";
+import { type ConsoleRegistryOptions, registryOptionsForUser } from "./schema-reader.ts";
 
 type NewSchema = Parameters<SchemaRegistry["check"]>[0];
 type Registered = Awaited<ReturnType<SchemaRegistry["read"]>>;
 
 const errorCodes = { subjectNotFound: 40401, compatibilityNotConfigured: 40408, invalidSchema: 42201 };
 
-export function schemaRegistries(options: ConsoleRegistryOptions): Pick<SharedContext, "registryFor"> {
-  return { registryFor: (kafka, user) => registryAt(registryOptionsFor(options, user), kafka, user?.name) };
+export function createRegistryUpstream(options: ConsoleRegistryOptions): Pick<SharedConsoleContext, "registryFor"> {
+  return { registryFor: (kafka, user) => registryAt(registryOptionsForUser(options, user), kafka, user?.name) };
 }
 
 function registryAt(options: RegistryOptions, kafka: Kafka, userName: string | undefined): SchemaRegistry {
   const settings = registrySettings(options, silentLogger);
   const api = new RegistryApi(createRealWorld({ logger: silentLogger }), silentLogger, settings);
-  const permissions = permissionsOf(userName ?? "ANONYMOUS", kafka, schemasTopicDefault);
+  const permissions = createRegistryAuthorizer(userName ?? "ANONYMOUS", kafka, schemasTopicDefault);
   const request = <Body>(method: "GET" | "POST" | "PUT", path: string, body?: object) =>
     api.request(method, path, { forMs: 0 }, body).catch(withStartHint) as Promise<Body>;
   /** Returns the subject as a segment of a path. */
-  const authorize = async (permission: Permission, subject: string, references: NewSchema["references"] = []) => {
+  const authorize = async (
+    permission: RegistryPermission,
+    subject: string,
+    references: NewSchema["references"] = [],
+  ) => {
     // URLs resolve these as segments, so the request would be about something else.
     if (subject === "." || subject === "..") throw new KafkaError("BAD_VALUE", `${subject} is not a valid subject.`);
     const referenced = references.map((reference) => reference.subject);

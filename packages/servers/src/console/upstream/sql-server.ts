@@ -8,8 +8,8 @@ import { type Kafka, KafkaError } from "@samsa/client";
 import type { NodeCredential } from "@samsa/client/connections";
 import { StartError } from "@samsa/commands/calling";
 import { type ServerAccess, serverUrl } from "@samsa/commands/connect-service";
-import { SqlService, sendServerRequest, sqlKeywords, typeText } from "@samsa/commands/sql-service";
-import type { PersistentQuerySummary, SharedContext, SqlServer } from "@samsa/console/server";
+import { formatSqlType, SqlRestClient, sendServerRequest, sqlKeywords } from "@samsa/commands/sql-service";
+import type { PersistentQuerySummary, SharedConsoleContext, SqlServer } from "@samsa/console/server";
 import type { TlsOptions } from "@samsa/env";
 import { applicationIdOf } from "@samsa/sql/application-id";
 import type {
@@ -19,10 +19,10 @@ import type {
   SourceDescriptions,
   Sources,
 } from "@samsa/sql/entities";
-import { permissionsOf } from "../../connect-server/permissions.ts";
-import { serverAccessFor } from "../../http-security/access-to.ts";
+import { createConnectAuthorizer } from "../../connect-server/permissions.ts";
+import { createUpstreamAccessResolver } from "../../http-security/upstream-access.ts";
 import { forwardedHeaders } from "./forwarded-headers.ts";
-import { runStatements } from "./run-statements.ts";
+import { runSqlStatements } from "./run-statements.ts";
 
 export interface ConsoleSqlOptions {
   /** May contain a login, which then all users share. */
@@ -36,16 +36,20 @@ const timeoutMs = 10_000;
 const noSession = { properties: new Map(), variables: new Map(), commandSequenceNumber: -1 };
 
 /** Throws `StartError` if the address is invalid. */
-export function sqlServers({ url: written, tls, voucher }: ConsoleSqlOptions): Pick<SharedContext, "sqlFor"> {
+export function createSqlUpstream({
+  url: written,
+  tls,
+  voucher,
+}: ConsoleSqlOptions): Pick<SharedConsoleContext, "sqlFor"> {
   const url = serverUrl(written);
   if (url === null) throw new StartError("The address of the SQL server is invalid. Write http://localhost:8088");
-  const accessOf = serverAccessFor(url, tls);
+  const accessOf = createUpstreamAccessResolver(url, tls);
   return {
     sqlFor(kafka, user) {
       const access = accessOf(user);
-      if (user === undefined) return sqlServerAt(new SqlService(url.origin, access), async () => {});
+      if (user === undefined) return sqlServerAt(new SqlRestClient(url.origin, access), async () => {});
       const hasOwnLogin = url.username === "" && access.login !== undefined;
-      const service = new SqlService(url.origin, access, hasOwnLogin ? forwardedHeaders(voucher, user) : {});
+      const service = new SqlRestClient(url.origin, access, hasOwnLogin ? forwardedHeaders(voucher, user) : {});
       return sqlServerAt(service, async () => {
         if (!hasOwnLogin || !(await requiresLogin(url, accessOf()))) await requireAlter(user.name, kafka);
       });
@@ -67,7 +71,7 @@ async function requiresLogin(url: URL, anonymous: ServerAccess): Promise<boolean
 }
 
 async function requireAlter(userName: string, kafka: Kafka): Promise<void> {
-  await permissionsOf(
+  await createConnectAuthorizer(
     userName,
     kafka,
   )("ALTER").catch((error: unknown) => {
@@ -75,7 +79,7 @@ async function requireAlter(userName: string, kafka: Kafka): Promise<void> {
   });
 }
 
-function sqlServerAt(service: SqlService, authorize: () => Promise<void>): SqlServer {
+function sqlServerAt(service: SqlRestClient, authorize: () => Promise<void>): SqlServer {
   let serviceId: string | undefined;
   const show = async <Entities>(statements: string): Promise<Entities> => {
     await authorize();
@@ -91,7 +95,7 @@ function sqlServerAt(service: SqlService, authorize: () => Promise<void>): SqlSe
       return {
         sources: described.map(({ name, type, topic, fields }) => ({
           ...{ name, topic, kind: type === "TABLE" ? "table" : "stream" },
-          columns: fields.map((field) => ({ name: field.name, type: typeText(field.schema) })),
+          columns: fields.map((field) => ({ name: field.name, type: formatSqlType(field.schema) })),
         })),
         functions: functions.map(({ name }) => name),
         keywords: sqlKeywords,
@@ -109,7 +113,7 @@ function sqlServerAt(service: SqlService, authorize: () => Promise<void>): SqlSe
     },
     async *run(statements, options) {
       await authorize();
-      yield* runStatements(service, statements, options);
+      yield* runSqlStatements(service, statements, options);
     },
   };
 }

@@ -9,12 +9,12 @@ import { createRealWorld, silentLogger } from "@samsa/env";
 import { jsonValues, MetadataFileVersions, Tables, Warehouse } from "@samsa/lake";
 import { FolderStore } from "@samsa/stores";
 import { startNode } from "samsa";
-import { clusterLogin } from "../../http-security/cluster-login.ts";
+import { createClusterLogin } from "../../http-security/cluster-login.ts";
 import { UserSessions } from "../../http-security/user-sessions.ts";
 import { createAuthenticator } from "../../tables-server/login.ts";
 import { createTablesServer } from "../../tables-server/server.ts";
 import { createConsoleHttpServer } from "../http-server.ts";
-import { tablesCatalogs } from "./tables-catalog.ts";
+import { createTablesUpstream } from "./tables-catalog.ts";
 
 const users = { admin: "admin", mia: "secret" };
 const headers = { host: "127.0.0.1", origin: "http://127.0.0.1", "content-type": "application/json" };
@@ -45,7 +45,7 @@ test("users see the tables whose topics they may read, with any write error", as
   });
   open.defer(() => tables.close());
   const { sasl: _, ...connection } = node.clientOptions;
-  const sessions = new UserSessions({ clock: world.clock, logIn: clusterLogin(() => connection) });
+  const sessions = new UserSessions({ clock: world.clock, logIn: createClusterLogin(() => connection) });
   open.defer(() => sessions.close());
   const catalog = createTablesServer({ tables, world, authenticate: createAuthenticator(sessions, world) });
   open.defer(() => catalog.close());
@@ -55,7 +55,7 @@ test("users see the tables whose topics they may read, with any write error", as
   async function loggedIn(name: keyof typeof users, catalogUrl = url) {
     const page = await createConsoleHttpServer({
       ...{
-        login: clusterLogin(() => connection),
+        login: createClusterLogin(() => connection),
         bootstrapServers: node.bootstrapServers,
         tables: { url: catalogUrl },
       },
@@ -116,8 +116,8 @@ test("users see the tables whose topics they may read, with any write error", as
 
 test("the catalog is not listening before the first table, and an invalid catalog URL is rejected", async () => {
   // Nothing listens at the first port of this machine.
-  const { tables } = tablesCatalogs({ url: "http://127.0.0.1:1", address: "http://shop.example:8181" }, false);
+  const { tables } = createTablesUpstream({ url: "http://127.0.0.1:1", address: "http://shop.example:8181" }, false);
   assert.equal(tables?.address, "http://shop.example:8181");
   assert.equal(await tables?.read("orders"), null);
-  assert.throws(() => tablesCatalogs({ url: "http://:x" }, false), /address of the tables' catalog is invalid/);
+  assert.throws(() => createTablesUpstream({ url: "http://:x" }, false), /address of the tables' catalog is invalid/);
 });

@@ -1,10 +1,10 @@
 /** Lets the console show and rebuild the tables of topics. */
 import { StartError } from "@samsa/commands/calling";
 import { serverUrl } from "@samsa/commands/connect-service";
-import { CatalogResponseError, CatalogUnreachableError, TablesService } from "@samsa/commands/tables-service";
-import type { SharedContext, SignedInUser, TablesCatalog } from "@samsa/console/server";
+import { CatalogResponseError, CatalogUnreachableError, TablesRestClient } from "@samsa/commands/tables-service";
+import type { SharedConsoleContext, SignedInUser, TablesCatalog } from "@samsa/console/server";
 import type { TlsOptions } from "@samsa/env";
-import { serverAccessFor } from "../../http-security/access-to.ts";
+import { createUpstreamAccessResolver } from "../../http-security/upstream-access.ts";
 
 export interface ConsoleTablesOptions {
   /** May contain a login, which then all users share. */
@@ -17,15 +17,15 @@ export interface ConsoleTablesOptions {
 }
 
 /** Throws `StartError` if the address is invalid. */
-export function tablesCatalogs(
+export function createTablesUpstream(
   { url: written, tls, address, isListening = () => true }: ConsoleTablesOptions,
   signsIn: boolean,
-): Pick<SharedContext, "tables" | "tablesFor"> {
+): Pick<SharedConsoleContext, "tables" | "tablesFor"> {
   const url = serverUrl(written);
   if (url === null) throw new StartError("The address of the tables' catalog is invalid. Write http://localhost:8181");
-  const accessOf = serverAccessFor(url, tls);
+  const accessOf = createUpstreamAccessResolver(url, tls);
   const catalogFor = (user?: SignedInUser): TablesCatalog => {
-    const service = new TablesService(url.origin, accessOf(user));
+    const service = new TablesRestClient(url.origin, accessOf(user));
     const ifRunning = async <Result>(request: () => Promise<Result>): Promise<Result | null> =>
       !isListening()
         ? null

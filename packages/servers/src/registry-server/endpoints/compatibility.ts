@@ -6,21 +6,21 @@ import {
   incompatibilityText,
   toStoredContent,
 } from "@samsa/registry/server";
-import { parseVersion, type RegistryCall } from "../call.ts";
+import { parseSchemaVersion, type RegistryRestRequest } from "../call.ts";
 import type { RegisterRoutes } from "../routes.ts";
 import { authorizeSchemaRequest } from "../schema-request.ts";
-import { requireVersion } from "./versions.ts";
+import { requireSchemaVersion } from "./versions.ts";
 
 export const serveCompatibility: RegisterRoutes = (route) => {
   route("POST", "/compatibility/subjects/:subject/versions", async (call) => judge(call, undefined));
   route("POST", "/compatibility/subjects/:subject/versions/:version", async (call) => {
-    const version = parseVersion(call.param("version"));
+    const version = parseSchemaVersion(call.param("version"));
     return judge(call, { version });
   });
 };
 
 /** Without `only`, the subject's level determines the versions to compare. */
-async function judge(call: RegistryCall, only: { readonly version: number | undefined } | undefined) {
+async function judge(call: RegistryRestRequest, only: { readonly version: number | undefined } | undefined) {
   const { subject, parts } = call;
   const request = await authorizeSchemaRequest(call, "DESCRIBE");
   const config = configFor(parts.state, subject);
@@ -28,7 +28,9 @@ async function judge(call: RegistryCall, only: { readonly version: number | unde
   // The first version of a subject can be any schema.
   const isFirst = valid.length === 0 && only?.version === undefined;
   const versions =
-    only === undefined || isFirst ? valid : [requireVersion(parts, subject, only.version, { isDeletedFound: false })];
+    only === undefined || isFirst
+      ? valid
+      : [requireSchemaVersion(parts, subject, only.version, { isDeletedFound: false })];
   const level = only === undefined ? config.level : (config.level.replace("_TRANSITIVE", "") as CompatibilityLevel);
   const normalize = call.flag("normalize") || config.normalize;
   const { parsed } = toStoredContent(parts, subject, request, { normalize });

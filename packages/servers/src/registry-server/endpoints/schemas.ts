@@ -1,7 +1,7 @@
 /** `/schemas`: finds schemas by id, as consumers do, and lists all of them. */
 import { RegistryError, type SchemaVersion, type SchemaWithId } from "@samsa/registry/server";
-import type { RegistryCall } from "../call.ts";
-import { PlainText, type RegisterRoutes } from "../routes.ts";
+import type { RegistryRestRequest } from "../call.ts";
+import { RawJsonResponse, type RegisterRoutes } from "../routes.ts";
 import { formatSchemaText, schemaContentResponse, versionResponse } from "../schema-response.ts";
 
 export const serveSchemas: RegisterRoutes = (route) => {
@@ -26,7 +26,7 @@ export const serveSchemas: RegisterRoutes = (route) => {
   });
   route("GET", "/schemas/ids/:id/schema", async (call) => {
     const schema = await readableSchema(call);
-    return new PlainText(formatSchemaText(call.parts, schema, call.text("format")));
+    return new RawJsonResponse(formatSchemaText(call.parts, schema, call.text("format")));
   });
   route("GET", "/schemas/ids/:id/subjects", async (call) => {
     const versions = await readableVersions(call, await readableSchema(call));
@@ -47,7 +47,7 @@ export const serveSchemas: RegisterRoutes = (route) => {
   });
 };
 
-async function readableSchema(call: RegistryCall): Promise<SchemaWithId> {
+async function readableSchema(call: RegistryRestRequest): Promise<SchemaWithId> {
   const text = call.param("id");
   const schema = /^\d{1,10}$/.test(text) ? call.parts.state.schema(call.context, Number(text)) : undefined;
   if (schema === undefined || !(await isReadable(call, schema))) throw noSchema();
@@ -55,11 +55,11 @@ async function readableSchema(call: RegistryCall): Promise<SchemaWithId> {
 }
 
 /** A user may read a schema if he may read one of its subjects. */
-async function isReadable({ permissions }: RegistryCall, { versions }: SchemaWithId): Promise<boolean> {
+async function isReadable({ permissions }: RegistryRestRequest, { versions }: SchemaWithId): Promise<boolean> {
   return (await permissions.visible([...versions], ({ subject }) => subject)).length > 0;
 }
 
-async function readableVersions(call: RegistryCall, { versions }: SchemaWithId): Promise<SchemaVersion[]> {
+async function readableVersions(call: RegistryRestRequest, { versions }: SchemaWithId): Promise<SchemaVersion[]> {
   const requested = call.text("subject");
   const isDeletedShown = call.flag("deleted");
   const shown = [...versions].filter(
@@ -69,7 +69,7 @@ async function readableVersions(call: RegistryCall, { versions }: SchemaWithId):
   return visible.toSorted((a, b) => (a.subject === b.subject ? a.version - b.version : a.subject < b.subject ? -1 : 1));
 }
 
-async function schemasByGuid(call: RegistryCall): Promise<SchemaWithId[]> {
+async function schemasByGuid(call: RegistryRestRequest): Promise<SchemaWithId[]> {
   const schemas = call.parts.state.schemasWithGuid(call.param("guid").toLowerCase());
   const readable = await Promise.all(schemas.map((schema) => isReadable(call, schema)));
   return schemas.filter((_, index) => readable[index]);

@@ -16,7 +16,7 @@ import {
   setConfig,
   setMode,
 } from "@samsa/registry/server";
-import type { RegistryCall } from "../call.ts";
+import type { RegistryRestRequest } from "../call.ts";
 import type { RegisterRoutes } from "../routes.ts";
 
 export const serveSettings: RegisterRoutes = (route) => {
@@ -67,7 +67,7 @@ export const serveSettings: RegisterRoutes = (route) => {
 };
 
 /** Returns undefined for the global settings. */
-async function settingsOf(call: RegistryCall, permission: "DESCRIBE" | "WRITE"): Promise<string | undefined> {
+async function settingsOf(call: RegistryRestRequest, permission: "DESCRIBE" | "WRITE"): Promise<string | undefined> {
   const isOfSubject = call.param("subject") !== "" || call.param("context") !== "";
   const subject = isOfSubject ? call.subject : undefined;
   if (call.param("subject") !== "" && permission === "WRITE" && !call.subject.endsWith(":"))

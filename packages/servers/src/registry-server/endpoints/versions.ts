@@ -8,9 +8,9 @@ import {
   registerSchema,
   type SchemaVersion,
 } from "@samsa/registry/server";
-import type { RegistryCall } from "../call.ts";
-import { parseVersion } from "../call.ts";
-import { PlainText, type RegisterRoutes } from "../routes.ts";
+import type { RegistryRestRequest } from "../call.ts";
+import { parseSchemaVersion } from "../call.ts";
+import { RawJsonResponse, type RegisterRoutes } from "../routes.ts";
 import { authorizeSchemaRequest } from "../schema-request.ts";
 import { formatSchemaText, versionResponse } from "../schema-response.ts";
 
@@ -41,7 +41,7 @@ export const serveVersions: RegisterRoutes = (route) => {
   });
   route("GET", "/subjects/:subject/versions/:version/schema", async (call) => {
     const { identified } = await readableVersion(call);
-    return new PlainText(formatSchemaText(call.parts, identified, call.text("format")));
+    return new RawJsonResponse(formatSchemaText(call.parts, identified, call.text("format")));
   });
   route("GET", "/subjects/:subject/versions/:version/referencedby", async (call) => {
     const found = await readableVersion(call);
@@ -53,24 +53,26 @@ export const serveVersions: RegisterRoutes = (route) => {
   });
   route("DELETE", "/subjects/:subject/versions/:version", async (call) => {
     const { subject } = call;
-    const version = parseVersion(call.param("version"));
+    const version = parseSchemaVersion(call.param("version"));
     await call.permissions.require("WRITE", [subject]);
     const isPermanent = call.flag("permanent");
     return call.registry.change((parts) =>
-      deleteVersion(parts.state, requireVersion(parts, subject, version, { isDeletedFound: true }), { isPermanent }),
+      deleteVersion(parts.state, requireSchemaVersion(parts, subject, version, { isDeletedFound: true }), {
+        isPermanent,
+      }),
     );
   });
 };
 
-async function readableVersion(call: RegistryCall): Promise<SchemaVersion> {
+async function readableVersion(call: RegistryRestRequest): Promise<SchemaVersion> {
   const { subject } = call;
-  const version = parseVersion(call.param("version"));
+  const version = parseSchemaVersion(call.param("version"));
   await call.permissions.require("DESCRIBE", [subject]);
-  return requireVersion(call.parts, subject, version, { isDeletedFound: call.flag("deleted") });
+  return requireSchemaVersion(call.parts, subject, version, { isDeletedFound: call.flag("deleted") });
 }
 
 /** Without a version, returns the latest one that is not deleted. */
-export function requireVersion(
+export function requireSchemaVersion(
   { state }: RegistryContext,
   subject: string,
   version: number | undefined,

@@ -4,7 +4,7 @@
  */
 import type { FastifyInstance } from "fastify";
 import type { SqlServerContext } from "../context.ts";
-import { resolvesWithin } from "../within.ts";
+import { resolvesWithin } from "../resolves-within.ts";
 
 export function serveHealthcheck(server: FastifyInstance, { engine, limits }: SqlServerContext): void {
   server.get("/healthcheck", async (_, reply) => {

@@ -5,11 +5,11 @@
 import { KafkaError } from "@samsa/client";
 import type { Engine, Inserter } from "@samsa/sql";
 import type { FastifyInstance } from "fastify";
+import { readBodyLines } from "../body-lines.ts";
 import type { SqlServerContext } from "../context.ts";
-import { errorResponseOf, type Failure } from "../failure.ts";
-import { linesOf } from "../lines-of.ts";
-import { acceptedMediaType, delimited, json } from "../media-types.ts";
-import { readObject, readRow, textField } from "../request-body.ts";
+import { type KsqlErrorBody, ksqlErrorBodyOf } from "../failure.ts";
+import { delimitedMediaType, jsonMediaType, negotiateMediaType } from "../media-types.ts";
+import { parseInsertRow, parseJsonObject, requireStringField } from "../request-body.ts";
 import { RequestRefused } from "../request-refused.ts";
 import type { StreamingResponse } from "../streaming-response.ts";
 
@@ -17,13 +17,13 @@ export function serveInsertsStream(server: FastifyInstance, { callerOf, response
   void server.register(async (scope) => {
     // The body is streamed, and read line by line.
     scope.removeAllContentTypeParsers();
-    scope.addContentTypeParser(json, async () => undefined);
+    scope.addContentTypeParser(jsonMediaType, async () => undefined);
     scope.post("/inserts-stream", async (request, reply) => {
-      const mediaType = acceptedMediaType(request, [delimited, json]);
+      const mediaType = negotiateMediaType(request, [delimitedMediaType, jsonMediaType]);
       // The request must survive an error, which is still sent as a response.
-      const lines = linesOf(request.raw.iterator({ destroyOnReturn: false }), limits.bodyBytesMax);
+      const lines = readBodyLines(request.raw.iterator({ destroyOnReturn: false }), limits.bodyBytesMax);
       const { value: first = "" } = await lines.next();
-      const target = textField(readObject(first, "The first line"), "target");
+      const target = requireStringField(parseJsonObject(first, "The first line"), "target");
       const inserter = await inserterInto(target, callerOf(request).engine);
       const response = responses.open(request, reply);
       response.begin(reply, mediaType);
@@ -38,12 +38,12 @@ export function serveInsertsStream(server: FastifyInstance, { callerOf, response
         acknowledgements.add(Promise.reject(error));
       }
       await acknowledgements.sent;
-      response.end(mediaType === json ? "]\n" : "");
+      response.end(mediaType === jsonMediaType ? "]\n" : "");
       // Discards the rest of the body after a line that is too long.
       request.raw.resume();
 
       async function insertLine(line: string): Promise<void> {
-        await inserter.insert(readRow(line));
+        await inserter.insert(parseInsertRow(line));
       }
     });
   });
@@ -52,7 +52,7 @@ export function serveInsertsStream(server: FastifyInstance, { callerOf, response
     try {
       return await engine.inserter(target);
     } catch (error) {
-      throw KafkaError.is(error) ? error : new RequestRefused(400, errorResponseOf(error).message);
+      throw KafkaError.is(error) ? error : new RequestRefused(400, ksqlErrorBodyOf(error).message);
     }
   }
 }
@@ -68,7 +68,7 @@ class Acknowledgements {
 
   constructor(response: StreamingResponse, mediaType: string, unreadBytesMax: number) {
     this.#response = response;
-    this.#isArray = mediaType === json;
+    this.#isArray = mediaType === jsonMediaType;
     this.#unreadBytesMax = unreadBytesMax;
     this.sent = response.send(this.#isArray ? "[" : "");
   }
@@ -90,9 +90,9 @@ class Acknowledgements {
 /**
  * An internal error that does not come from the cluster is caused by the row itself, so it is reported as status 400.
  */
-function failureOfRow(error: unknown): Failure {
-  const failure = errorResponseOf(error);
+function failureOfRow(error: unknown): KsqlErrorBody {
+  const failure = ksqlErrorBodyOf(error);
   return failure.error_code >= 50_000 && !KafkaError.is(error)
-    ? errorResponseOf(new RequestRefused(400, failure.message))
+    ? ksqlErrorBodyOf(new RequestRefused(400, failure.message))
     : failure;
 }

@@ -1,11 +1,11 @@
 /** `POST /ksql`: runs statements in order and returns a result for each. SELECT and PRINT have their own endpoints. */
 import { type Entity, parseStatements } from "@samsa/sql";
 import type { FastifyInstance } from "fastify";
-import type { Caller, SqlServerContext } from "../context.ts";
-import { acceptedMediaType, json, ksqlJson } from "../media-types.ts";
-import { type Body, sessionOf, textField } from "../request-body.ts";
+import type { SqlCaller, SqlServerContext } from "../context.ts";
+import { jsonMediaType, ksqlMediaType, negotiateMediaType } from "../media-types.ts";
+import { type JsonBody, requireStringField, sessionFromRequestBody } from "../request-body.ts";
 import { RequestRefused } from "../request-refused.ts";
-import { resolvesWithin } from "../within.ts";
+import { resolvesWithin } from "../resolves-within.ts";
 
 /** The detail code of a 400 for a statement that belongs to the query endpoint. */
 const queryEndpoint = 2;
@@ -13,12 +13,12 @@ const queryEndpoint = 2;
 const notCaughtUp = 1;
 
 export function serveKsql(server: FastifyInstance, { callerOf, limits }: SqlServerContext): void {
-  server.post<{ Body: Body }>("/ksql", async (request, reply) => {
-    const mediaType = acceptedMediaType(request, [ksqlJson, json]);
+  server.post<{ Body: JsonBody }>("/ksql", async (request, reply) => {
+    const mediaType = negotiateMediaType(request, [ksqlMediaType, jsonMediaType]);
     const { body } = request;
     const { engine, outcomes } = callerOf(request);
-    const text = textField(body, "ksql");
-    const session = sessionOf(body);
+    const text = requireStringField(body, "ksql");
+    const session = sessionFromRequestBody(body);
     const { commandSequenceNumber } = body;
     if (isQuery(text))
       throw new RequestRefused(400, "Send SELECT and PRINT to /query-stream or /query, not to /ksql.", queryEndpoint);
@@ -34,7 +34,7 @@ export function serveKsql(server: FastifyInstance, { callerOf, limits }: SqlServ
     return reply.header("content-type", mediaType).send(Buffer.from(JSON.stringify(entities)));
   });
 
-  function keep(entity: Entity, outcomes: Caller["outcomes"]): void {
+  function keep(entity: Entity, outcomes: SqlCaller["outcomes"]): void {
     if (entity["@type"] !== "currentStatus" || entity.commandSequenceNumber < 0) return;
     outcomes.delete(entity.commandId);
     outcomes.set(entity.commandId, entity.commandStatus);

@@ -2,21 +2,22 @@
 import { type QueryResult, type ResultRow, rowJson, typeText } from "@samsa/sql";
 import type { FastifyInstance } from "fastify";
 import type { SqlServerContext } from "../context.ts";
-import { errorResponseOf } from "../failure.ts";
-import { acceptedMediaType, json, ksqlJson } from "../media-types.ts";
+import { ksqlErrorBodyOf } from "../failure.ts";
+import { jsonMediaType, ksqlMediaType, negotiateMediaType } from "../media-types.ts";
 import { printTopicFormat } from "../printed-lines.ts";
-import { type Body, sessionOf, textField } from "../request-body.ts";
-import { type RowsFormat, sendItems, sendRows } from "../send-items.ts";
+import { type JsonBody, requireStringField, sessionFromRequestBody } from "../request-body.ts";
+import { type RowsResponseFormat, streamResponseItems, streamRows } from "../send-items.ts";
 
 export function serveQuery(server: FastifyInstance, { callerOf, responses }: SqlServerContext): void {
-  server.post<{ Body: Body }>("/query", async (request, reply) => {
-    const mediaType = acceptedMediaType(request, [ksqlJson, json]);
-    const text = textField(request.body, "ksql");
-    const session = sessionOf(request.body);
+  server.post<{ Body: JsonBody }>("/query", async (request, reply) => {
+    const mediaType = negotiateMediaType(request, [ksqlMediaType, jsonMediaType]);
+    const text = requireStringField(request.body, "ksql");
+    const session = sessionFromRequestBody(request.body);
     const response = responses.open(request, reply);
     const result = await callerOf(request).engine.query(text, session, response);
-    if (result.type === "lines") await sendItems(reply, response, { items: result.lines, form: printTopicFormat });
-    else await sendRows(reply, response, result, (isLookUp(result) ? rowsAlone : rowsWithMessage)(result, mediaType));
+    if (result.type === "lines")
+      await streamResponseItems(reply, response, { items: result.lines, form: printTopicFormat });
+    else await streamRows(reply, response, result, (isLookUp(result) ? rowsAlone : rowsWithMessage)(result, mediaType));
   });
 }
 
@@ -25,7 +26,7 @@ function isLookUp({ kind, isTable }: QueryResult): boolean {
   return kind === "pull" && isTable;
 }
 
-function rowsAlone(result: QueryResult, mediaType: string): RowsFormat {
+function rowsAlone(result: QueryResult, mediaType: string): RowsResponseFormat {
   const itemOf = rowWriter(result);
   return {
     mediaType,
@@ -33,12 +34,12 @@ function rowsAlone(result: QueryResult, mediaType: string): RowsFormat {
     item: (row) => `,\n${itemOf(row)}`,
     message: (object) => `,\n${object}`,
     end: () => "]\n",
-    failure: (error) => `,\n${JSON.stringify({ errorMessage: errorResponseOf(error) })}]\n`,
+    failure: (error) => `,\n${JSON.stringify({ errorMessage: ksqlErrorBodyOf(error) })}]\n`,
   };
 }
 
 /** Each item ends with its comma, so that clients can parse each line at once. The last item is always a message. */
-function rowsWithMessage(result: QueryResult, mediaType: string): RowsFormat {
+function rowsWithMessage(result: QueryResult, mediaType: string): RowsResponseFormat {
   const itemOf = rowWriter(result);
   const { limit = Number.POSITIVE_INFINITY } = result;
   let count = 0;
@@ -51,7 +52,7 @@ function rowsWithMessage(result: QueryResult, mediaType: string): RowsFormat {
     },
     message: (object) => `${object},\n`,
     end: () => `${JSON.stringify({ finalMessage: count < limit ? "Query Completed" : "Limit Reached" })}]\n`,
-    failure: (error) => `${JSON.stringify({ errorMessage: errorResponseOf(error) })}]\n`,
+    failure: (error) => `${JSON.stringify({ errorMessage: ksqlErrorBodyOf(error) })}]\n`,
   };
 }
 

@@ -34,7 +34,7 @@ interface Following {
   readonly ended: () => void;
 }
 
-export class FakeEngine implements Engine {
+export class FakeSqlEngine implements Engine {
   readonly serviceId = "default_";
   readonly clusterId = "a-cluster";
   readonly streams = new Map<string, Stream>();

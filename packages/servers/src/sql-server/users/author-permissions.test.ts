@@ -14,7 +14,7 @@ import { openService, type Session, type SqlService } from "@samsa/sql";
 import { startNode } from "samsa";
 import { createAuthenticator } from "../../registry-server/login.ts";
 import { createRegistryServer } from "../../registry-server/server.ts";
-import { loadAcls } from "./read-rules.ts";
+import { loadAcls } from "./load-acls.ts";
 
 const users = { server: "1", anna: "2", ben: "3", cleo: "4" };
 const node = await startNode({

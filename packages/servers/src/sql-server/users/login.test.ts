@@ -7,12 +7,12 @@ import { test } from "node:test";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { openService } from "@samsa/sql";
 import { startNode } from "samsa";
-import { clusterLogin } from "../../http-security/cluster-login.ts";
+import { createClusterLogin } from "../../http-security/cluster-login.ts";
 import { forwardedForHeader } from "../../http-security/forwarded-for-header.ts";
 import { UserSessions } from "../../http-security/user-sessions.ts";
 import { createSqlServer } from "../server.ts";
+import { loadAcls } from "./load-acls.ts";
 import { createAuthenticator } from "./login.ts";
-import { loadAcls } from "./read-rules.ts";
 
 const users = { server: "1", anna: "über:2" };
 
@@ -34,7 +34,7 @@ test("requests run as the logged-in user, and health probes need no login", asyn
     logger: silentLogger,
   });
   const { clock } = createRealWorld({ logger: silentLogger });
-  const sessions = new UserSessions({ clock, logIn: clusterLogin(() => ({ brokers: node.bootstrapServers })) });
+  const sessions = new UserSessions({ clock, logIn: createClusterLogin(() => ({ brokers: node.bootstrapServers })) });
   const server = createSqlServer({ engine, authenticate: createAuthenticator(engine, sessions, { tls: undefined }) });
   const address = await server.listen({ host: "127.0.0.1", port: 0 });
   const request = async (path: string, ksql?: string, login?: string) => {

@@ -2,12 +2,12 @@
 
 import type { Engine, SqlService } from "@samsa/sql";
 import type { FastifyRequest } from "fastify";
-import { permissionsOf } from "../../connect-server/permissions.ts";
+import { createConnectAuthorizer } from "../../connect-server/permissions.ts";
 import { authenticateRequest, type RequestSession } from "../../http-security/authenticate-request.ts";
 import type { User } from "../../http-security/user.ts";
 import type { UserSessions } from "../../http-security/user-sessions.ts";
-import type { ConnectRequesterFactory } from "../connect-requester.ts";
-import { createSqlRequester, type SqlRequestOptions } from "../sql-requester.ts";
+import type { ConnectClientFactory } from "../connect-requester.ts";
+import { createQueryForwarder, type QueryForwarderOptions } from "../sql-requester.ts";
 
 export interface SqlSession extends Disposable {
   /** Runs statements as this user. */
@@ -18,8 +18,8 @@ export interface SqlSession extends Disposable {
 export type Authenticator = (request: FastifyRequest) => Promise<SqlSession>;
 
 export interface UpstreamOptions {
-  readonly tls: SqlRequestOptions["tls"];
-  readonly connectRequesterFor?: ConnectRequesterFactory | undefined;
+  readonly tls: QueryForwarderOptions["tls"];
+  readonly connectRequesterFor?: ConnectClientFactory | undefined;
 }
 
 export function createAuthenticator(
@@ -32,8 +32,8 @@ export function createAuthenticator(
     const known = engines.get(user);
     if (known !== undefined) return known;
     const { name, kafka, ended } = user;
-    const sendToConnect = connectRequesterFor?.({ credentials, permissions: permissionsOf(name, kafka) });
-    const forwardQuery = createSqlRequester({ authorization, forwardedFor, tls });
+    const sendToConnect = connectRequesterFor?.({ credentials, permissions: createConnectAuthorizer(name, kafka) });
+    const forwardQuery = createQueryForwarder({ authorization, forwardedFor, tls });
     const engine = service.as({ principal: `User:${name}`, kafka }, forwardQuery, sendToConnect);
     ended.addEventListener("abort", () => void engine[Symbol.asyncDispose]());
     engines.set(user, engine);

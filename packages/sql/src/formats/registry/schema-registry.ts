@@ -1,5 +1,5 @@
 /** What streams and tables need from a schema registry, and its implementation by HTTP. */
-import { loggerOf } from "@samsa/client/internals";
+import { loggerFromOptions } from "@samsa/client/internals";
 import type { Logger, World } from "@samsa/env";
 import { RegistryApi, RegistryError, type RegistryOptions, registrySettings } from "@samsa/registry/api";
 import type { SchemaSource } from "@samsa/registry/schemas";
@@ -37,7 +37,7 @@ export class RemoteRegistry implements SchemaRegistry {
     { world, logger }: { readonly world: World; readonly logger: Logger },
   ) {
     if (options === undefined) return;
-    const log = loggerOf({ logger });
+    const log = loggerFromOptions({ logger });
     const api = new RegistryApi(world, log, registrySettings(options, log));
     this.#client = { api, store: new SchemaStore(api, world.clock) };
   }

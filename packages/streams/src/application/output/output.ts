@@ -7,12 +7,12 @@ import {
   type SentRecord,
   type Transaction,
 } from "@samsa/client";
-import { type Commit, commitOffsets, Deadline } from "@samsa/client/internals";
+import { commitOffsets, Deadline, type GroupOffsetCommit } from "@samsa/client/internals";
 import type { OutgoingRecord } from "../../records/topic-record.ts";
 
 type Bytes = Uint8Array | null;
 
-export interface Output {
+export interface StreamsProducer {
   /** Must have resolved before anything is sent after a commit. */
   begin(): Promise<void>;
   send(record: OutgoingRecord): Promise<SentRecord>;
@@ -20,7 +20,7 @@ export interface Output {
    * Resolves when all sent records are acknowledged and the offsets committed. `now` is called for each try. After a
    * rejection no transaction is open.
    */
-  commit(now: () => Commit): Promise<void>;
+  commit(now: () => GroupOffsetCommit): Promise<void>;
   /**
    * Resolves when all sent records are acknowledged. The result is false if some are lost, or if they are invalid
    * without a commit.
@@ -62,11 +62,11 @@ export function isTransactionLost({ code }: KafkaError): boolean {
 
 const commitMsMax = 60_000;
 
-export function atLeastOnceOutput(kafka: Kafka): Output {
+export function createAtLeastOnceProducer(kafka: Kafka): StreamsProducer {
   return new PlainOutput(kafka);
 }
 
-class PlainOutput implements Output {
+class PlainOutput implements StreamsProducer {
   readonly #kafka: Kafka;
   #producer: Producer<Bytes, Bytes>;
   #isAlone = false;
@@ -96,7 +96,7 @@ class PlainOutput implements Output {
     return sent;
   }
 
-  async commit(now: () => Commit): Promise<void> {
+  async commit(now: () => GroupOffsetCommit): Promise<void> {
     await this.flush();
     if (this.#lost !== undefined) throw this.#lost.error;
     const { cluster } = this.#kafka;
@@ -137,7 +137,7 @@ export interface TransactionSettings {
   readonly transactionTimeoutMs: number;
 }
 
-export function exactlyOnceOutput(kafka: Kafka, settings: TransactionSettings): Output {
+export function createExactlyOnceProducer(kafka: Kafka, settings: TransactionSettings): StreamsProducer {
   return new TransactionalOutput(kafka, settings);
 }
 
@@ -150,7 +150,7 @@ interface OpenTransaction {
 }
 
 /** The client runs a transaction around a function. Here the function stays open from one commit to the next. */
-class TransactionalOutput implements Output {
+class TransactionalOutput implements StreamsProducer {
   readonly #kafka: Kafka;
   readonly #settings: TransactionSettings;
   #isAlone = false;
@@ -189,7 +189,7 @@ class TransactionalOutput implements Output {
     return sendTo(this.#open.transaction, record);
   }
 
-  async commit(now: () => Commit): Promise<void> {
+  async commit(now: () => GroupOffsetCommit): Promise<void> {
     const open = this.#open;
     if (open === undefined) return;
     this.#open = undefined;

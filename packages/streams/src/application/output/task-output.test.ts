@@ -1,14 +1,14 @@
 /** The output of a task stays within bounds. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Output } from "./output.ts";
+import type { StreamsProducer } from "./output.ts";
 import { RejectedOutputRecords } from "./rejected-output-records.ts";
 import { TaskOutput } from "./task-output.ts";
 
 test("a task with much uncommitted output requests a commit before the commit interval ends", async () => {
   const sent = { topic: "out", partition: 0, offset: 0, timestamp: 0 };
   let commits = 0;
-  const output = new TaskOutput({ send: async () => sent } as Partial<Output> as Output, [], {
+  const output = new TaskOutput({ send: async () => sent } as Partial<StreamsProducer> as StreamsProducer, [], {
     refused: new RejectedOutputRecords(),
     handleFailure() {},
     requestCommit: () => void commits++,

@@ -3,7 +3,7 @@ import type { SentRecord } from "@samsa/client";
 import type { OutgoingRecord, TopicRecord } from "../../records/topic-record.ts";
 import { StepError } from "../../runtime/step-error.ts";
 import type { RestoredStore } from "../tasks/store-restorer.ts";
-import type { Output } from "./output.ts";
+import type { StreamsProducer } from "./output.ts";
 import type { RejectedOutputRecords } from "./rejected-output-records.ts";
 
 /** After this many bytes a commit is requested early, because records stay in memory until they are acknowledged. */
@@ -21,7 +21,7 @@ export interface TaskOutputOptions {
 }
 
 export class TaskOutput {
-  readonly #output: Output;
+  readonly #output: StreamsProducer;
   readonly #stores: readonly RestoredStore[];
   readonly #changelogs: ReadonlySet<string>;
   /** The last record sent to each changelog since the last commit, by topic. */
@@ -31,7 +31,7 @@ export class TaskOutput {
   #unflushedBytes = 0;
   #flushing: Promise<void> | undefined;
 
-  constructor(output: Output, stores: readonly RestoredStore[], options: TaskOutputOptions) {
+  constructor(output: StreamsProducer, stores: readonly RestoredStore[], options: TaskOutputOptions) {
     this.#output = output;
     this.#options = options;
     this.#stores = stores;

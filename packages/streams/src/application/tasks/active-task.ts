@@ -9,7 +9,7 @@ import { decodeOffsetMetadata, type OffsetMetadata, unknownTimeMs } from "../../
 import type { TopicRecord } from "../../records/topic-record.ts";
 import type { Task } from "../../runtime/task.ts";
 import type { TaskState } from "../../stores/task-state.ts";
-import { offsetMetadataText } from "../offset-metadata-text.ts";
+import { encodeOffsetMetadataWithinLimit } from "../offset-metadata-text.ts";
 import type { TaskOutput } from "../output/task-output.ts";
 import type { ProcessedOffset } from "../repartition-purge.ts";
 import type { StartOffset, UncommittedProgress } from "../start-offsets.ts";
@@ -19,7 +19,7 @@ import { RepartitionedTableBarrier, type RepartitionedTableBarrierOptions } from
 const queuedMax = 1000;
 const queuedBytesMax = 1024 * 1024;
 
-export interface ActiveTaskParts {
+export interface ActiveTaskDependencies {
   readonly name: string;
   readonly partition: number;
   readonly task: Task;
@@ -34,7 +34,7 @@ export interface ActiveTaskParts {
 }
 
 export class ActiveTask {
-  readonly #parts: ActiveTaskParts;
+  readonly #parts: ActiveTaskDependencies;
   readonly #inputs: PartitionState[];
   /** The inputs whose next record waits for something that its types need, or at the barrier. */
   readonly #preparing = new Set<PartitionState>();
@@ -48,7 +48,7 @@ export class ActiveTask {
   isAhead: boolean;
 
   /** `from` has the starting point of each of the task's topics. */
-  constructor(parts: ActiveTaskParts, from: readonly StartOffset[]) {
+  constructor(parts: ActiveTaskDependencies, from: readonly StartOffset[]) {
     this.#parts = parts;
     this.#barrier = parts.barrier && new RepartitionedTableBarrier(parts.barrier, (topic) => this.#processed(topic));
     this.isAhead = from.some(({ mustBeCommitted }) => mustBeCommitted);
@@ -200,7 +200,7 @@ export class ActiveTask {
     for (const [topic, { offset, timeMs }] of done) {
       // A topic that was deleted and created again starts with lower offsets.
       if (offset === this.#committed.get(topic)) continue;
-      const metadata = offsetMetadataText({ partitionTimeMs: timeMs, processorTimesMs });
+      const metadata = encodeOffsetMetadataWithinLimit({ partitionTimeMs: timeMs, processorTimesMs });
       offsets.push({ topic, partition: this.#parts.partition, offset, metadata });
     }
     return offsets;

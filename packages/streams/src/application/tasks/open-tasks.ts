@@ -2,20 +2,20 @@
 import type { Kafka } from "@samsa/client";
 import type { PartitionReader } from "@samsa/client/internals";
 import type { Logger } from "@samsa/env";
-import { changelogTopic, topicFor } from "../../graph/internal-topics.ts";
+import { changelogTopicName, resolveTopicName } from "../../graph/internal-topics.ts";
 import { subTopologiesOf } from "../../graph/sub-topologies.ts";
-import type { Step, Topology } from "../../graph/topology.ts";
-import { type AssignedTask, taskName } from "../../group/assigned-task.ts";
+import type { Topology, TopologyStep } from "../../graph/topology.ts";
+import { type AssignedTask, formatTaskId } from "../../group/assigned-task.ts";
 import type { GlobalTables } from "../../runtime/global-tables.ts";
 import { Task } from "../../runtime/task.ts";
 import { MemoryState } from "../../stores/memory/memory-storage.ts";
 import type { StateStorage, TaskState } from "../../stores/task-state.ts";
-import type { Standby } from "../instance.ts";
-import type { Output } from "../output/output.ts";
+import type { StandbyTask } from "../instance.ts";
+import type { StreamsProducer } from "../output/output.ts";
 import { TaskOutput, type TaskOutputOptions } from "../output/task-output.ts";
 import type { StartOffsets } from "../start-offsets.ts";
 import { ActiveTask } from "./active-task.ts";
-import type { PartitionTailers } from "./followers.ts";
+import type { PartitionTailers } from "./partition-tailers.ts";
 import type { RepartitionedTableBarrierOptions } from "./repartitioned-table-barrier.ts";
 import { type RestoredStore, StoreRestorer } from "./store-restorer.ts";
 
@@ -28,7 +28,7 @@ export interface TaskOpenerOptions extends TaskOutputOptions {
   readonly topology: Topology;
   readonly applicationId: string;
   readonly storage: StateStorage;
-  readonly output: Output;
+  readonly output: StreamsProducer;
   readonly reader: PartitionReader;
   readonly startOffsets: StartOffsets;
   readonly followers: PartitionTailers;
@@ -41,7 +41,7 @@ export interface TaskOpenerOptions extends TaskOutputOptions {
 export class TaskOpener {
   readonly #options: TaskOpenerOptions;
   /** The steps of each sub-topology; its number is the index. */
-  readonly #subTopologies: readonly (readonly Step[])[];
+  readonly #subTopologies: readonly (readonly TopologyStep[])[];
 
   constructor(options: TaskOpenerOptions) {
     this.#options = options;
@@ -52,7 +52,7 @@ export class TaskOpener {
   async openActive(assigned: AssignedTask, signal: AbortSignal, kept?: TaskState): Promise<ActiveTask> {
     const { kafka, logger, storage, reader, followers, startOffsets, wake } = this.#options;
     const { partition } = assigned;
-    const name = taskName(assigned);
+    const name = formatTaskId(assigned);
     const steps = this.#stepsOf(assigned);
     const stores = this.#storesOf(steps);
     const state = kept ?? (await openState(storage, name, steps));
@@ -73,16 +73,16 @@ export class TaskOpener {
     }
   }
 
-  async openStandby(assigned: AssignedTask, signal: AbortSignal): Promise<Standby> {
+  async openStandby(assigned: AssignedTask, signal: AbortSignal): Promise<StandbyTask> {
     const { storage, followers, logger } = this.#options;
     const steps = this.#stepsOf(assigned);
     const stores = this.#storesOf(steps);
-    const state = await openState(storage, taskName(assigned), steps);
+    const state = await openState(storage, formatTaskId(assigned), steps);
     try {
       const copy = await StoreRestorer.begin(followers, state, stores, assigned.partition, signal);
-      logger.info(`Task ${taskName(assigned)} is a standby`);
+      logger.info(`Task ${formatTaskId(assigned)} is a standby`);
       return {
-        name: taskName(assigned),
+        name: formatTaskId(assigned),
         get lag() {
           return copy.lag;
         },
@@ -110,30 +110,30 @@ export class TaskOpener {
     const { kafka, topology, applicationId } = this.#options;
     const tables = new Map<string, string>();
     for (const [name, source] of topology.awaitedTables) {
-      const topic = topicFor(topology, applicationId, name);
+      const topic = resolveTopicName(topology, applicationId, name);
       // A task that reads the source topic would wait for itself.
       if (topics.includes(topic) && !topics.includes(source)) tables.set(topic, source);
     }
     return tables.size === 0 ? undefined : { kafka, applicationId, partition, topics, tables };
   }
 
-  #stepsOf({ subtopologyId }: AssignedTask): readonly Step[] {
+  #stepsOf({ subtopologyId }: AssignedTask): readonly TopologyStep[] {
     const steps = this.#subTopologies[Number(subtopologyId)];
     if (steps === undefined) throw new Error(`the topology has no sub-topology ${subtopologyId}`);
     return steps;
   }
 
-  #storesOf(steps: readonly Step[]): RestoredStore[] {
+  #storesOf(steps: readonly TopologyStep[]): RestoredStore[] {
     const { topology, applicationId } = this.#options;
     const names = new Set(steps.flatMap((step) => (step.kind === "processor" ? step.stores : [])));
     return [...names].flatMap((name) => {
       const definition = topology.stores.get(name);
       if (definition === undefined || definition.changelog === false) return [];
-      return [{ name, definition, changelog: changelogTopic(applicationId, name) }];
+      return [{ name, definition, changelog: changelogTopicName(applicationId, name) }];
     });
   }
 
-  #newTask({ partition }: AssignedTask, steps: readonly Step[], state: TaskState, output: TaskOutput): Task {
+  #newTask({ partition }: AssignedTask, steps: readonly TopologyStep[], state: TaskState, output: TaskOutput): Task {
     const { topology, applicationId, logger, kafka, globalTables, wake, requestCommit, callMsMax } = this.#options;
     return new Task(topology, steps, {
       applicationId,
@@ -153,7 +153,7 @@ export class TaskOpener {
 }
 
 /** Tasks without stores need no directory. */
-async function openState(storage: StateStorage, task: string, steps: readonly Step[]): Promise<TaskState> {
+async function openState(storage: StateStorage, task: string, steps: readonly TopologyStep[]): Promise<TaskState> {
   const hasStores = steps.some((step) => step.kind === "processor" && step.stores.length > 0);
   return hasStores ? storage.openTask(task) : new MemoryState();
 }

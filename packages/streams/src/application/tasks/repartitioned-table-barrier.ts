@@ -7,9 +7,14 @@
  */
 
 import type { Kafka } from "@samsa/client";
-import { committedOffsets, Deadline, offsetsForTimestamp, specialTimestamp } from "@samsa/client/internals";
+import {
+  Deadline,
+  fetchCommittedOffsets,
+  listOffsetsForTimestamp,
+  listOffsetsTimestamps,
+} from "@samsa/client/internals";
 import { backoffMs } from "@samsa/env";
-import { taskOpenTimeoutMs } from "./followers.ts";
+import { taskOpenTimeoutMs } from "./partition-tailers.ts";
 
 /** The delay between two checks of the progress doubles from the first value to the second. */
 const retryMs = { min: 4, max: 128 };
@@ -102,7 +107,7 @@ export class RepartitionedTableBarrier {
   async #areCommitted(ends: readonly Position[]): Promise<boolean> {
     const { kafka, applicationId } = this.#options;
     const group = { groupId: applicationId, memberId: null, generation: -1 } as const;
-    const behind = before(ends, await committedOffsets(kafka.cluster, group, ends, this.#deadline()));
+    const behind = before(ends, await fetchCommittedOffsets(kafka.cluster, group, ends, this.#deadline()));
     // Nothing is committed for a partition whose records were all deleted.
     return behind.length === 0 || before(behind, await this.#offsets(behind, "earliest")).length === 0;
   }
@@ -113,7 +118,7 @@ export class RepartitionedTableBarrier {
     isReadCommitted = true,
   ): Promise<Position[]> {
     const how = { isReadCommitted, deadline: this.#deadline() };
-    return offsetsForTimestamp(this.#options.kafka.cluster, partitions, specialTimestamp[at], how);
+    return listOffsetsForTimestamp(this.#options.kafka.cluster, partitions, listOffsetsTimestamps[at], how);
   }
 
   /** It has no timeout, because a table may be of any size, and the application may be paused. */

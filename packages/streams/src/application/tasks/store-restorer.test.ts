@@ -5,7 +5,7 @@ import { text } from "@samsa/client";
 import { keyValueStore } from "../../stores/key-value-store.ts";
 import { MemoryState } from "../../stores/memory/memory-storage.ts";
 import type { TaskState } from "../../stores/task-state.ts";
-import type { PartitionTailer, PartitionTailers, TailedPartition } from "./followers.ts";
+import type { PartitionTailer, PartitionTailers, TailedPartition } from "./partition-tailers.ts";
 import { StoreRestorer } from "./store-restorer.ts";
 
 const definition = keyValueStore({ key: text, value: text });

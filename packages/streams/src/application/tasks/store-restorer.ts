@@ -2,11 +2,16 @@
  * Copies the stores of a task from their changelogs: either once, before the task starts, or continuously as a standby.
  */
 import type { Kafka } from "@samsa/client";
-import { Deadline, offsetsForTimestamp, specialTimestamp } from "@samsa/client/internals";
+import { Deadline, listOffsetsForTimestamp, listOffsetsTimestamps } from "@samsa/client/internals";
 import type { StoreDefinition } from "../../stores/store-definition.ts";
 import { restoreRow } from "../../stores/store-definition.ts";
 import type { TaskState } from "../../stores/task-state.ts";
-import { type PartitionTailer, type PartitionTailers, type TailedPartition, taskOpenTimeoutMs } from "./followers.ts";
+import {
+  type PartitionTailer,
+  type PartitionTailers,
+  type TailedPartition,
+  taskOpenTimeoutMs,
+} from "./partition-tailers.ts";
 
 export interface RestoredStore {
   readonly name: string;
@@ -91,7 +96,7 @@ export class StoreRestorer {
     if (this.#followers.size === 0) return;
     const topics = Array.from(this.#followers.keys(), ({ changelog }) => ({ topic: changelog, partition }));
     const deadline = new Deadline(cluster.world.clock, taskOpenTimeoutMs, signal);
-    const ends = await offsetsForTimestamp(cluster, topics, specialTimestamp.latest, {
+    const ends = await listOffsetsForTimestamp(cluster, topics, listOffsetsTimestamps.latest, {
       isReadCommitted: false,
       deadline,
     });

@@ -3,12 +3,12 @@ import { int64, type ValueType } from "@samsa/client";
 import {
   type Aggregation,
   type Aggregator,
-  aggregate,
+  aggregateOperator,
   countAggregator,
   customAggregator,
   reduceAggregator,
 } from "../../operators/aggregate.ts";
-import { materializedRows } from "../../operators/tables/table-rows.ts";
+import { materializedTableRows } from "../../operators/tables/table-rows.ts";
 import type { RecordTypes } from "../../records/stream-record.ts";
 import { keyValueStore } from "../../stores/key-value-store.ts";
 import type { Materialized } from "../options.ts";
@@ -22,15 +22,15 @@ export type AggregationStrategy<Key, Value, RowKey> = <Total>(
 ) => AggregationStep<RowKey, Total>;
 
 /** One total for each key. */
-export function keyedAggregation<Key, Value, Total>(
+export function createKeyedAggregationStep<Key, Value, Total>(
   aggregation: Aggregation<Key, Value, Total>,
   types: RecordTypes<Key, Total>,
 ): AggregationStep<Key, Total> {
   return {
-    operator: aggregate(aggregation),
+    operator: aggregateOperator(aggregation),
     storeDefinition: keyValueStore(types),
     rowKey: types.key,
-    rows: materializedRows(aggregation.store),
+    rows: materializedTableRows(aggregation.store),
   };
 }
 

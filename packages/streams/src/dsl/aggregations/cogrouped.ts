@@ -3,22 +3,22 @@
  * value.
  */
 import { KafkaError } from "@samsa/client";
-import { synchronous } from "../../checks/synchronous.ts";
+import { requireSynchronous } from "../../checks/synchronous.ts";
 import type { TopologyBuilder } from "../../graph/topology-builder.ts";
 import { type Aggregation, customAggregator } from "../../operators/aggregate.ts";
 import type { SessionWindows } from "../../operators/session-aggregate.ts";
 import type { SlidingWindows } from "../../operators/sliding-aggregate.ts";
-import { passThrough } from "../../operators/stateless.ts";
+import { passThroughOperator } from "../../operators/stateless.ts";
 import type { TimeWindows } from "../../operators/window-aggregate.ts";
 import type { RecordTypes } from "../../records/stream-record.ts";
 import type { Windowed } from "../../stores/window-store.ts";
 import { type Materialized, withDefaultTypes } from "../options.ts";
-import { addRepartition, nameRepartition } from "../repartition.ts";
+import { addRepartition, createRepartitionNames } from "../repartition.ts";
 import { Table } from "../table.ts";
-import { keyedAggregation } from "./aggregations.ts";
+import { createKeyedAggregationStep } from "./aggregations.ts";
 import type { AggregationStep, GroupedStep } from "./group.ts";
 import type { Grouped } from "./grouped.ts";
-import { sessionAggregation, type WindowOptions, windowedAggregation } from "./windowed-aggregation.ts";
+import { sessionAggregationStrategy, type WindowOptions, windowedAggregationStrategy } from "./windowed-aggregation.ts";
 
 type Add<Key, Value, Total> = (total: Total, value: Value, key: Key) => Total;
 
@@ -58,7 +58,7 @@ export class Cogrouped<Key, Total> {
   }
 
   aggregate(initial: () => Total, options: Materialized<Key, Total> = {}): Table<Key, Total> {
-    return this.#total(keyedAggregation<Key, unknown, Total>, initial, options);
+    return this.#total(createKeyedAggregationStep<Key, unknown, Total>, initial, options);
   }
 
   /** Aggregates by key and window. */
@@ -72,16 +72,16 @@ export class Cogrouped<Key, Total> {
   }
 
   #windows(windows: TimeWindows | SlidingWindows, kept: Kept): CogroupedWindows<Key, Total> {
-    const totals = windowedAggregation<Key, unknown>(windows, kept);
+    const totals = windowedAggregationStrategy<Key, unknown>(windows, kept);
     return { aggregate: (initial, options = {}) => this.#total(totals, initial, options) };
   }
 
   #sessions(windows: SessionWindows, kept: Kept): CogroupedSessions<Key, Total> {
-    const sessions = sessionAggregation<Key, unknown>(windows, kept);
+    const sessions = sessionAggregationStrategy<Key, unknown>(windows, kept);
     return {
       aggregate: (initial, merge, options = {}) => {
         const merging = (total: Total | null, next: Total, key: Key): Total =>
-          synchronous(merge(total ?? initial(), next, key));
+          requireSynchronous(merge(total ?? initial(), next, key));
         return this.#total((how, types) => sessions({ ...how, merge: merging }, types), initial, options);
       },
     };
@@ -114,7 +114,7 @@ export class Cogrouped<Key, Total> {
     this.#topology.addProcessor(
       name,
       steps.map((step) => step.name),
-      passThrough(),
+      passThroughOperator(),
     );
     const { rowKey, rows } = first;
     return new Table(this.#topology, {
@@ -134,7 +134,7 @@ export class Cogrouped<Key, Total> {
         "BAD_OPTION",
         `${step.name} and another stream of ${store} change their keys: use groupBy(…, { name }), so that each has its own repartition topic`,
       );
-    const repartition = nameRepartition(this.#topology, step.repartitionName ?? store);
+    const repartition = createRepartitionNames(this.#topology, step.repartitionName ?? store);
     const known = this.#sources.get(step);
     if (known !== undefined) return known;
     addRepartition(

@@ -1,15 +1,15 @@
 /** All aggregations of one group share its parent step and its repartition topic. */
 import type { ValueType } from "@samsa/client";
 import type { TopologyBuilder } from "../../graph/topology-builder.ts";
-import type { CreateOperator } from "../../operators/operator.ts";
+import type { OperatorFactory } from "../../operators/operator.ts";
 import type { TableRows } from "../../operators/tables/table-rows.ts";
 import type { RecordTypes } from "../../records/stream-record.ts";
 import type { StoreDefinition } from "../../stores/store-definition.ts";
-import { type KnownTypes, type Materialized, withDefaultTypes } from "../options.ts";
-import { addRepartition, nameRepartition } from "../repartition.ts";
+import { type KnownRecordTypes, type Materialized, withDefaultTypes } from "../options.ts";
+import { addRepartition, createRepartitionNames } from "../repartition.ts";
 import { Table } from "../table.ts";
 
-export interface GroupedStep<Key, Value> extends KnownTypes<Key, Value> {
+export interface GroupedStep<Key, Value> extends KnownRecordTypes<Key, Value> {
   readonly name: string;
   readonly hasNewKey: boolean;
   /** The given name of the repartition topic. If undefined, the topic is named after the store. */
@@ -18,7 +18,7 @@ export interface GroupedStep<Key, Value> extends KnownTypes<Key, Value> {
 
 /** The aggregating step, and how its totals are stored. */
 export interface AggregationStep<RowKey, Total> {
-  readonly operator: CreateOperator;
+  readonly operator: OperatorFactory;
   readonly storeDefinition: StoreDefinition;
   readonly rowKey: RecordTypes<RowKey, Total>["key"];
   /** For steps that look up totals. */
@@ -65,7 +65,7 @@ export class StreamGrouping<Key, Value> {
 
   #repartitioned(store: string): string {
     const { name, repartitionName } = this.step;
-    const repartition = nameRepartition(this.#topology, repartitionName ?? store);
+    const repartition = createRepartitionNames(this.#topology, repartitionName ?? store);
     if (this.#sharedSource !== undefined) return this.#sharedSource;
     const types = withDefaultTypes(this.step, `the topic ${repartition.topic}`, this.#topology);
     addRepartition(this.#topology, name, repartition, types);

@@ -2,11 +2,11 @@
 import { int64, type ValueType } from "@samsa/client";
 import type { TopologyBuilder } from "../../graph/topology-builder.ts";
 import { countAggregator, customAggregator, reduceAggregator } from "../../operators/aggregate.ts";
-import { type TableAggregation, tableAggregate } from "../../operators/tables/table-aggregate.ts";
-import { materializedRows } from "../../operators/tables/table-rows.ts";
+import { type TableAggregation, tableAggregateOperator } from "../../operators/tables/table-aggregate.ts";
+import { materializedTableRows } from "../../operators/tables/table-rows.ts";
 import type { RecordTypes } from "../../records/stream-record.ts";
 import { keyValueStore } from "../../stores/key-value-store.ts";
-import { changeValueType } from "../changed-type.ts";
+import { changeValueType } from "../change-value-type.ts";
 import { type Materialized, withDefaultTypes } from "../options.ts";
 import { Table } from "../table.ts";
 
@@ -64,12 +64,12 @@ export class GroupedTable<Key, Value> {
     const parent = this.#regrouped(store, options.name);
     const name = this.#topology.names.step(prefix, options.name);
     this.#topology.addStore(store, keyValueStore(types), options);
-    this.#topology.addProcessor(name, [parent], tableAggregate({ ...how, store }), store);
+    this.#topology.addProcessor(name, [parent], tableAggregateOperator({ ...how, store }), store);
     return new Table(this.#topology, {
       ...types,
       name,
       enableSendingOldValues: () => true,
-      rows: () => materializedRows(store),
+      rows: () => materializedTableRows(store),
     });
   }
 

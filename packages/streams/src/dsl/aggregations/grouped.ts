@@ -4,11 +4,11 @@ import type { SessionWindows } from "../../operators/session-aggregate.ts";
 import type { SlidingWindows } from "../../operators/sliding-aggregate.ts";
 import type { TimeWindows } from "../../operators/window-aggregate.ts";
 import type { Windowed } from "../../stores/window-store.ts";
-import { Aggregations, keyedAggregation } from "./aggregations.ts";
+import { Aggregations, createKeyedAggregationStep } from "./aggregations.ts";
 import { Cogrouped } from "./cogrouped.ts";
 import { type GroupedStep, StreamGrouping } from "./group.ts";
 import { SessionAggregations } from "./session-aggregations.ts";
-import { sessionAggregation, type WindowOptions, windowedAggregation } from "./windowed-aggregation.ts";
+import { sessionAggregationStrategy, type WindowOptions, windowedAggregationStrategy } from "./windowed-aggregation.ts";
 
 export class Grouped<Key, Value> extends Aggregations<Key, Value, Key> {
   readonly #topology: TopologyBuilder;
@@ -17,7 +17,7 @@ export class Grouped<Key, Value> extends Aggregations<Key, Value, Key> {
   /** @internal */
   constructor(topology: TopologyBuilder, step: GroupedStep<Key, Value>) {
     const group = new StreamGrouping(topology, step);
-    super(group, keyedAggregation);
+    super(group, createKeyedAggregationStep);
     this.#topology = topology;
     this.#group = group;
   }
@@ -29,8 +29,8 @@ export class Grouped<Key, Value> extends Aggregations<Key, Value, Key> {
     windows: TimeWindows | SlidingWindows | SessionWindows,
     options: WindowOptions = {},
   ): Aggregations<Key, Value, Windowed<Key>> | SessionAggregations<Key, Value> {
-    if ("gapMs" in windows) return new SessionAggregations(this.#group, sessionAggregation(windows, options));
-    return new Aggregations(this.#group, windowedAggregation(windows, options));
+    if ("gapMs" in windows) return new SessionAggregations(this.#group, sessionAggregationStrategy(windows, options));
+    return new Aggregations(this.#group, windowedAggregationStrategy(windows, options));
   }
 
   /** Starts a total to which other grouped streams can add. */

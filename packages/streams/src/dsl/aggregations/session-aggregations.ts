@@ -2,7 +2,7 @@
  * Aggregates the records of each session of a key. Sessions can merge, so it must be possible to merge their totals.
  */
 import { int64, type ValueType } from "@samsa/client";
-import { synchronous } from "../../checks/synchronous.ts";
+import { requireSynchronous } from "../../checks/synchronous.ts";
 import { countAggregator, customAggregator, reduceAggregator } from "../../operators/aggregate.ts";
 import type { SessionAggregation } from "../../operators/session-aggregate.ts";
 import type { Windowed } from "../../stores/window-store.ts";
@@ -44,7 +44,7 @@ export class SessionAggregations<Key, Value> {
     options: Materialized<Key, Total> = {},
   ): Table<Windowed<Key>, Total> {
     const merging = (total: Total | null, next: Total, key: Key): Total =>
-      synchronous(merge(total ?? initial(), next, key));
+      requireSynchronous(merge(total ?? initial(), next, key));
     return this.#total("KSTREAM-AGGREGATE-", { ...customAggregator(initial, add), merge: merging }, options, undefined);
   }
 

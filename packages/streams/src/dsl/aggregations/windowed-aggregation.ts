@@ -1,12 +1,16 @@
 /** How totals of windows are computed, emitted and stored. */
 import { KafkaError } from "@samsa/client";
-import { type SessionAggregation, type SessionWindows, sessionAggregate } from "../../operators/session-aggregate.ts";
-import { type SlidingWindows, slidingAggregate } from "../../operators/sliding-aggregate.ts";
-import { sessionRows, windowRows } from "../../operators/tables/table-rows.ts";
-import { endOfTimeMs, type TimeWindows, windowAggregate } from "../../operators/window-aggregate.ts";
-import type { Emit } from "../../operators/window-output.ts";
+import {
+  type SessionAggregation,
+  type SessionWindows,
+  sessionAggregateOperator,
+} from "../../operators/session-aggregate.ts";
+import { type SlidingWindows, slidingAggregateOperator } from "../../operators/sliding-aggregate.ts";
+import { sessionTableRows, windowTableRows } from "../../operators/tables/table-rows.ts";
+import { type TimeWindows, unlimitedWindowEndMs, windowAggregateOperator } from "../../operators/window-aggregate.ts";
+import type { EmitStrategy } from "../../operators/window-output.ts";
 import type { RecordTypes } from "../../records/stream-record.ts";
-import { type Windowed, windowStore } from "../../stores/window-store.ts";
+import { defineWindowStore, type Windowed } from "../../stores/window-store.ts";
 import { sessionWindowed, timeWindowed, windowStoreKeyType } from "../windowed-types.ts";
 import type { AggregationStrategy } from "./aggregations.ts";
 import type { AggregationStep } from "./group.ts";
@@ -16,34 +20,34 @@ export interface WindowOptions {
    * `update` (the default) emits the total after each record. `close` emits only the final total, when the window
    * closes.
    */
-  readonly emit?: Emit;
+  readonly emit?: EmitStrategy;
   /** How long totals can be read. By default, as long as they can change. */
   readonly retentionMs?: number;
 }
 
-export function windowedAggregation<Key, Value>(
+export function windowedAggregationStrategy<Key, Value>(
   windows: TimeWindows | SlidingWindows,
   { emit = "update", retentionMs }: WindowOptions,
 ): AggregationStrategy<Key, Value, Windowed<Key>> {
   const { graceMs } = windows;
-  const isUnlimited = "sizeMs" in windows && (windows.startMs ?? 0) + windows.sizeMs === endOfTimeMs;
+  const isUnlimited = "sizeMs" in windows && (windows.startMs ?? 0) + windows.sizeMs === unlimitedWindowEndMs;
   if (isUnlimited && emit === "close")
     throw new KafkaError("BAD_OPTION", "an unlimited window never closes, so its results would never be emitted");
   const sizeMs = "sizeMs" in windows ? windows.sizeMs : windows.differenceMs;
   // New sliding windows start with the totals of earlier ones, which must still be in the store.
   const neededMs = ("sizeMs" in windows ? sizeMs : 2 * sizeMs) + graceMs;
-  const keptMs = isUnlimited ? endOfTimeMs : checkRetention(retentionMs, neededMs);
+  const keptMs = isUnlimited ? unlimitedWindowEndMs : checkRetention(retentionMs, neededMs);
   return (aggregation, types) => {
     const { store } = aggregation;
     const key = windowStoreKeyType(types.key, sizeMs);
     return {
       operator:
         "sizeMs" in windows
-          ? windowAggregate(windows, aggregation, emit)
-          : slidingAggregate(windows, aggregation, emit),
-      storeDefinition: windowStore({ key, value: types.value, sizeMs, retentionMs: keptMs }),
+          ? windowAggregateOperator(windows, aggregation, emit)
+          : slidingAggregateOperator(windows, aggregation, emit),
+      storeDefinition: defineWindowStore({ key, value: types.value, sizeMs, retentionMs: keptMs }),
       rowKey: timeWindowed(types.key, sizeMs),
-      rows: windowRows(store),
+      rows: windowTableRows(store),
       ...(isUnlimited ? {} : { graceMs }),
     };
   };
@@ -54,7 +58,7 @@ export type SessionAggregationStrategy<Key, Value> = <Total>(
   types: RecordTypes<Key, Total>,
 ) => AggregationStep<Windowed<Key>, Total>;
 
-export function sessionAggregation<Key, Value>(
+export function sessionAggregationStrategy<Key, Value>(
   windows: SessionWindows,
   { emit = "update", retentionMs }: WindowOptions,
 ): SessionAggregationStrategy<Key, Value> {
@@ -66,12 +70,12 @@ export function sessionAggregation<Key, Value>(
     const key = sessionWindowed(types.key);
     // A session that is emitted when it closes must still be in the store then.
     const inStoreMs = emit === "close" ? keptMs + 1 : keptMs;
-    const definition = windowStore({ key, value: types.value, sizeMs: undefined, retentionMs: inStoreMs });
+    const definition = defineWindowStore({ key, value: types.value, sizeMs: undefined, retentionMs: inStoreMs });
     return {
-      operator: sessionAggregate(windows, aggregation, emit),
+      operator: sessionAggregateOperator(windows, aggregation, emit),
       storeDefinition: { ...definition, changelog: { cleanup: "compact,delete", retentionMs: keptMs } },
       rowKey: key,
-      rows: sessionRows(store),
+      rows: sessionTableRows(store),
       graceMs,
     };
   };

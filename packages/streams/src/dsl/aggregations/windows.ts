@@ -6,7 +6,7 @@ import { checkWholeNumbers } from "../../checks/whole-numbers.ts";
 import { functions } from "../../generated/calls.ts";
 import type { SessionWindows } from "../../operators/session-aggregate.ts";
 import type { SlidingWindows } from "../../operators/sliding-aggregate.ts";
-import { endOfTimeMs, type TimeWindows } from "../../operators/window-aggregate.ts";
+import { type TimeWindows, unlimitedWindowEndMs } from "../../operators/window-aggregate.ts";
 
 /** Windows of a fixed size without overlap. Each record is in exactly one. */
 export function tumbling(options: Omit<TimeWindows, "advanceMs" | "startMs">): TimeWindows {
@@ -34,7 +34,7 @@ export function unlimited(options: { readonly startMs?: number } = {}): TimeWind
   checkCall(functions.unlimited, [options]);
   const { startMs = 0 } = options;
   checkWholeNumbers({ startMs }, 0);
-  const sizeMs = endOfTimeMs - startMs;
+  const sizeMs = unlimitedWindowEndMs - startMs;
   return { startMs, sizeMs, advanceMs: sizeMs, graceMs: 0 };
 }
 

@@ -1,24 +1,28 @@
 /** The ten steps of a join by foreign key, and the two topics between its sides. */
 import type { ValueType } from "@samsa/client";
 import { decodeSubscriptionResponse, encodeSubscriptionResponse } from "../../formats/index.ts";
-import type { StepPrefix } from "../../graph/names.ts";
+import type { StepNamePrefix } from "../../graph/names.ts";
 import type { TopologyBuilder } from "../../graph/topology-builder.ts";
 import {
   type ForeignKeyResponse,
-  joinResponses,
-  notifySubscribers,
-  respondToSubscriptions,
-  storeSubscriptions,
-  subscribe,
+  foreignTableJoinOperator,
+  responseJoinOperator,
+  subscriptionJoinOperator,
+  subscriptionReceiveOperator,
+  subscriptionSendOperator,
 } from "../../operators/joins/foreign-key-join.ts";
-import { serializeOrThrow } from "../../records/record-bytes.ts";
-import { type RowSubscription, subscriptionStore, subscriptionType } from "../../stores/joins/subscription-store.ts";
+import { serializeWithOriginalError } from "../../records/record-bytes.ts";
+import {
+  defineSubscriptionStore,
+  type RowSubscription,
+  subscriptionValueType,
+} from "../../stores/joins/subscription-store.ts";
 import { type Materialized, withDefaultTypes } from "../options.ts";
 import type { TableStep } from "../table.ts";
 import { addTableSource } from "../table-source.ts";
 import { partitionWithoutWindow } from "../windowed-types.ts";
 
-export interface ForeignKeyOptions<Key, Value, ForeignKey, Result> extends Materialized<Key, Result> {
+export interface ForeignKeyJoinOptions<Key, Value, ForeignKey, Result> extends Materialized<Key, Result> {
   /** Returns the key of the matching row in the other table; null or undefined if there is none. */
   readonly on: (value: Value, key: Key) => ForeignKey | null | undefined;
 }
@@ -28,18 +32,18 @@ export function addForeignKeyJoin<Key, Value, ForeignKey, Other, Result>(
   kind: "inner" | "left",
   [left, right]: readonly [TableStep<Key, Value>, TableStep<ForeignKey, Other>],
   joiner: (value: Value | null, other: Other | null) => Result,
-  options: ForeignKeyOptions<Key, Value, ForeignKey, Result>,
+  options: ForeignKeyJoinOptions<Key, Value, ForeignKey, Result>,
 ): TableStep<Key, Result> {
   const { on, name: given, store: givenStore, key, value } = options;
   const { names } = topology;
-  const named = (prefix: StepPrefix, ending: string): string =>
+  const named = (prefix: StepNamePrefix, ending: string): string =>
     names.step(prefix, given === undefined ? undefined : given + ending);
   const isLeft = kind === "left";
   const own = withDefaultTypes(left, "the left table of a foreign-key join", topology);
   const foreign = withDefaultTypes(right, "the right table of a foreign-key join", topology);
-  const valueBytes = (row: Value): Buffer => serializeOrThrow(own.value, row);
+  const valueBytes = (row: Value): Buffer => serializeWithOriginalError(own.value, row);
   const isSameKey = (one: ForeignKey, other: ForeignKey): boolean =>
-    serializeOrThrow(foreign.key, one).equals(serializeOrThrow(foreign.key, other));
+    serializeWithOriginalError(foreign.key, one).equals(serializeWithOriginalError(foreign.key, other));
   right.enableSendingOldValues(true);
   left.enableSendingOldValues(true);
 
@@ -47,9 +51,9 @@ export function addForeignKeyJoin<Key, Value, ForeignKey, Other, Result>(
   const subscriber = named("KTABLE-FK-JOIN-SUBSCRIPTION-REGISTRATION-", "-subscription-registration-processor");
   const subscriptionSink = named("KTABLE-SINK-", "-subscription-registration-sink");
   const subscriptionSource = named("KTABLE-SOURCE-", "-subscription-registration-source");
-  const subscriptionTypes = { key: foreign.key, value: subscriptionType(own.key) };
+  const subscriptionTypes = { key: foreign.key, value: subscriptionValueType(own.key) };
   topology.repartitionTopics.add(subscriptions);
-  topology.addProcessor(subscriber, [left.name], subscribe({ on, isSameKey, valueBytes, isLeft }));
+  topology.addProcessor(subscriber, [left.name], subscriptionSendOperator({ on, isSameKey, valueBytes, isLeft }));
   const partitionOf = partitionWithoutWindow<ForeignKey, RowSubscription<Key>>(foreign.key);
   topology.addSink(subscriptionSink, subscriber, subscriptions, subscriptionTypes, partitionOf);
   topology.addSource(subscriptionSource, [subscriptions], subscriptionTypes);
@@ -59,11 +63,11 @@ export function addForeignKeyJoin<Key, Value, ForeignKey, Other, Result>(
   const responder = named("KTABLE-FK-JOIN-SUBSCRIPTION-PROCESSOR-", "-subscription-join-foreign");
   const notifier = named("KTABLE-FK-JOIN-SUBSCRIPTION-PROCESSOR-", "-foreign-join-subscription");
   const rightRows = right.rows();
-  topology.addStore(subscriptionRows, subscriptionStore(foreign.key, own.key));
-  topology.addProcessor(keeper, [subscriptionSource], storeSubscriptions(subscriptionRows), subscriptionRows);
+  topology.addStore(subscriptionRows, defineSubscriptionStore(foreign.key, own.key));
+  topology.addProcessor(keeper, [subscriptionSource], subscriptionReceiveOperator(subscriptionRows), subscriptionRows);
   topology.meet(responder, right.name, subscriptionSource);
-  topology.addProcessor(responder, [keeper], respondToSubscriptions(rightRows), ...rightRows.stores);
-  topology.addProcessor(notifier, [right.name], notifySubscribers(subscriptionRows), subscriptionRows);
+  topology.addProcessor(responder, [keeper], subscriptionJoinOperator(rightRows), ...rightRows.stores);
+  topology.addProcessor(notifier, [right.name], foreignTableJoinOperator(subscriptionRows), subscriptionRows);
 
   const responseTopic = `${named("KTABLE-FK-JOIN-SUBSCRIPTION-RESPONSE-", "-subscription-response")}-topic`;
   const responseSink = named("KTABLE-SINK-", "-subscription-response-sink");
@@ -82,7 +86,7 @@ export function addForeignKeyJoin<Key, Value, ForeignKey, Other, Result>(
   const leftRows = left.rows();
   topology.meet(resolver, left.name, responseSource);
   const resolving = { rows: leftRows, joiner, valueBytes, isLeft };
-  topology.addProcessor(resolver, [responseSource], joinResponses(resolving), ...leftRows.stores);
+  topology.addProcessor(resolver, [responseSource], responseJoinOperator(resolving), ...leftRows.stores);
 
   const name = named("KTABLE-FK-JOIN-OUTPUT-", "-result");
   const store = givenStore ?? names.store("KTABLE-FK-JOIN-OUTPUT-");
@@ -103,7 +107,7 @@ function responseType<Other>(type: ValueType<Other>): ValueType<ForeignKeyRespon
     encode: ({ hash, foreignValue }) =>
       encodeSubscriptionResponse({
         hash,
-        foreignValue: foreignValue === null ? null : serializeOrThrow(type, foreignValue),
+        foreignValue: foreignValue === null ? null : serializeWithOriginalError(type, foreignValue),
       }),
     decode(bytes) {
       const { hash, foreignValue } = decodeSubscriptionResponse(bytes);

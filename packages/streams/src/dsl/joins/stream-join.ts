@@ -1,20 +1,20 @@
 /** The five steps of a join between two streams, and its two or three stores. */
 import { KafkaError } from "@samsa/client";
-import { synchronous } from "../../checks/synchronous.ts";
+import { requireSynchronous } from "../../checks/synchronous.ts";
 import { checkWholeNumbers } from "../../checks/whole-numbers.ts";
-import type { Names } from "../../graph/names.ts";
+import type { StepNameGenerator } from "../../graph/names.ts";
 import type { TopologyBuilder } from "../../graph/topology-builder.ts";
-import { streamSelfJoin } from "../../operators/joins/stream-self-join.ts";
+import { streamSelfJoinOperator } from "../../operators/joins/stream-self-join.ts";
 import {
   type JoinWindows,
-  joinWindowWriter,
+  joinWindowWriteOperator,
   type StreamJoinSide,
-  streamStreamJoin,
+  streamStreamJoinOperator,
 } from "../../operators/joins/stream-stream-join.ts";
-import { passThrough } from "../../operators/stateless.ts";
+import { passThroughOperator } from "../../operators/stateless.ts";
 import type { RecordTypes } from "../../records/stream-record.ts";
-import { joinWindowStore } from "../../stores/joins/join-window-store.ts";
-import { unmatchedStore } from "../../stores/joins/unmatched-store.ts";
+import { defineJoinWindowStore } from "../../stores/joins/join-window-store.ts";
+import { defineUnmatchedRecordStore } from "../../stores/joins/unmatched-store.ts";
 import type { Materialized } from "../options.ts";
 import type { JoinKind } from "./table-join.ts";
 
@@ -50,28 +50,28 @@ export function addStreamJoin<Key, Left, Right, Result>(
   join: (left: Left | null, right: Right | null, key: Key) => Result,
   options: StreamJoinOptions<Key, Result>,
 ): string {
-  const joiner = (one: Left | null, other: Right | null, key: Key): Result => synchronous(join(one, other, key));
+  const joiner = (one: Left | null, other: Right | null, key: Key): Result => requireSynchronous(join(one, other, key));
   const windows = windowsOf(options);
   const names = joinNames(topology.names, kind, options);
   const { leftKeeper, rightKeeper, leftJoin, rightJoin, merge, leftStore, rightStore } = names;
   const retentionMs = windows.beforeMs + windows.afterMs + windows.graceMs;
   topology.meet(merge, left.name, right.name);
-  topology.addStore(leftStore, joinWindowStore({ ...left, retentionMs }), options);
-  topology.addProcessor(leftKeeper, [left.name], joinWindowWriter(leftStore), leftStore);
+  topology.addStore(leftStore, defineJoinWindowStore({ ...left, retentionMs }), options);
+  topology.addProcessor(leftKeeper, [left.name], joinWindowWriteOperator(leftStore), leftStore);
   if (topology.hasSingleStoreSelfJoins && topology.isSameStep(left.name, right.name)) {
     // Both sides of a self-join have the same type.
     const own = joiner as unknown as (one: Left, other: Left, key: Key) => Result;
-    const join = streamSelfJoin({ windows, joiner: own, store: leftStore });
+    const join = streamSelfJoinOperator({ windows, joiner: own, store: leftStore });
     topology.addProcessor(merge, [leftKeeper], join, leftStore);
     // It drops records without key, but they reach it.
     if (kind !== "inner") topology.leftJoins.add(merge);
     return merge;
   }
-  topology.addStore(rightStore, joinWindowStore({ ...right, retentionMs }), options);
-  topology.addProcessor(rightKeeper, [right.name], joinWindowWriter(rightStore), rightStore);
+  topology.addStore(rightStore, defineJoinWindowStore({ ...right, retentionMs }), options);
+  topology.addProcessor(rightKeeper, [right.name], joinWindowWriteOperator(rightStore), rightStore);
   const unmatched = kind === "inner" || options.graceMs === undefined ? [] : [names.unmatched];
   for (const store of unmatched)
-    topology.addStore(store, unmatchedStore(left.key, { left: left.value, right: right.value }), options);
+    topology.addStore(store, defineUnmatchedRecordStore(left.key, { left: left.value, right: right.value }), options);
   const both = { windows, unmatched: unmatched[0] };
   const leftSide: StreamJoinSide<Key, Left, Right, Result> = {
     ...both,
@@ -87,9 +87,9 @@ export function addStreamJoin<Key, Left, Right, Result>(
     others: leftStore,
     isOuter: kind === "outer",
   };
-  topology.addProcessor(leftJoin, [leftKeeper], streamStreamJoin(leftSide), rightStore, ...unmatched);
-  topology.addProcessor(rightJoin, [rightKeeper], streamStreamJoin(rightSide), leftStore, ...unmatched);
-  topology.addProcessor(merge, [leftJoin, rightJoin], passThrough());
+  topology.addProcessor(leftJoin, [leftKeeper], streamStreamJoinOperator(leftSide), rightStore, ...unmatched);
+  topology.addProcessor(rightJoin, [rightKeeper], streamStreamJoinOperator(rightSide), leftStore, ...unmatched);
+  topology.addProcessor(merge, [leftJoin, rightJoin], passThroughOperator());
   if (kind !== "inner") for (const join of [leftJoin, rightJoin]) topology.leftJoins.add(join);
   return merge;
 }
@@ -107,7 +107,7 @@ interface JoinNames {
 
 /** The names of the join's steps and stores, as Kafka Streams generates them. */
 function joinNames(
-  names: Names,
+  names: StepNameGenerator,
   kind: JoinKind,
   { name, store }: Pick<Materialized<unknown, unknown>, "name" | "store">,
 ): JoinNames {

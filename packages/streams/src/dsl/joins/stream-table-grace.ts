@@ -3,8 +3,8 @@ import { KafkaError } from "@samsa/client";
 import { checkWholeNumbers } from "../../checks/whole-numbers.ts";
 import type { StoreSettings, TopologyBuilder } from "../../graph/topology-builder.ts";
 import type { JoinGracePeriod } from "../../operators/joins/stream-table-join.ts";
-import { graceBuffer } from "../../stores/joins/grace-buffer.ts";
-import { type KnownTypes, type Typed, withDefaultTypes } from "../options.ts";
+import { defineGraceBuffer } from "../../stores/joins/grace-buffer.ts";
+import { type KnownRecordTypes, type Typed, withDefaultTypes } from "../options.ts";
 import type { TableStep } from "../table.ts";
 
 export interface TableJoinOptions<Key, Result> extends Typed<Key, Result>, StoreSettings {
@@ -19,7 +19,7 @@ export interface TableJoinOptions<Key, Result> extends Typed<Key, Result>, Store
 export function addJoinGraceBuffer<Key, Value>(
   topology: TopologyBuilder,
   name: string,
-  types: KnownTypes<Key, Value>,
+  types: KnownRecordTypes<Key, Value>,
   table: Pick<TableStep<unknown, unknown>, "name" | "isVersioned">,
   options: TableJoinOptions<Key, unknown>,
 ): JoinGracePeriod | undefined {
@@ -32,6 +32,6 @@ export function addJoinGraceBuffer<Key, Value>(
       `${name} cannot wait for late updates of ${table.name}, which keeps no versions: give it { historyMs }`,
     );
   const store = `${name}-Buffer`;
-  topology.addStore(store, graceBuffer(withDefaultTypes(types, `the store ${store}`, topology)), options);
+  topology.addStore(store, defineGraceBuffer(withDefaultTypes(types, `the store ${store}`, topology)), options);
   return { store, graceMs };
 }

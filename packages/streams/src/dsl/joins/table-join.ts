@@ -1,7 +1,12 @@
 /** The three steps of a join between two tables. */
 import type { TopologyBuilder } from "../../graph/topology-builder.ts";
-import { type JoinSide, joinedRows, mergeJoined, tableTableJoin } from "../../operators/joins/table-table-join.ts";
-import { materializedRows } from "../../operators/tables/table-rows.ts";
+import {
+  joinedTableRows,
+  type TableJoinSide,
+  tableJoinMergeOperator,
+  tableTableJoinOperator,
+} from "../../operators/joins/table-table-join.ts";
+import { materializedTableRows } from "../../operators/tables/table-rows.ts";
 import { keyValueStore } from "../../stores/key-value-store.ts";
 import { type Materialized, withDefaultTypes } from "../options.ts";
 import type { TableStep } from "../table.ts";
@@ -26,8 +31,12 @@ export function addTableJoin<Key, Left, Right, Result>(
   const rightRows = right.rows();
   const leftName = names.step("KTABLE-JOINTHIS-", given === undefined ? undefined : `${given}-join-this`);
   const rightName = names.step("KTABLE-JOINOTHER-", given === undefined ? undefined : `${given}-join-other`);
-  const leftSide: JoinSide<Left, Right, Result> = { joiner, needsOwn: kind !== "outer", needsOther: kind === "inner" };
-  const rightSide: JoinSide<Right, Left, Result> = {
+  const leftSide: TableJoinSide<Left, Right, Result> = {
+    joiner,
+    needsOwn: kind !== "outer",
+    needsOther: kind === "inner",
+  };
+  const rightSide: TableJoinSide<Right, Left, Result> = {
     joiner: (own, other) => joiner(other, own),
     needsOwn: leftSide.needsOther,
     needsOther: leftSide.needsOwn,
@@ -35,9 +44,14 @@ export function addTableJoin<Key, Left, Right, Result>(
   const old = { isSent: false };
   if (store !== undefined)
     topology.addStore(store, keyValueStore(withDefaultTypes({ key, value }, `the store ${store}`, topology)), options);
-  topology.addProcessor(leftName, [left.name], tableTableJoin(leftSide, rightRows, old), ...rightRows.stores);
-  topology.addProcessor(rightName, [right.name], tableTableJoin(rightSide, leftRows, old), ...leftRows.stores);
-  topology.addProcessor(name, [leftName, rightName], mergeJoined(store), ...(store === undefined ? [] : [store]));
+  topology.addProcessor(leftName, [left.name], tableTableJoinOperator(leftSide, rightRows, old), ...rightRows.stores);
+  topology.addProcessor(rightName, [right.name], tableTableJoinOperator(rightSide, leftRows, old), ...leftRows.stores);
+  topology.addProcessor(
+    name,
+    [leftName, rightName],
+    tableJoinMergeOperator(store),
+    ...(store === undefined ? [] : [store]),
+  );
   return {
     name,
     key,
@@ -48,6 +62,6 @@ export function addTableJoin<Key, Left, Right, Result>(
       old.isSent = true;
       return true;
     },
-    rows: () => (store === undefined ? joinedRows(leftSide, leftRows, rightRows) : materializedRows(store)),
+    rows: () => (store === undefined ? joinedTableRows(leftSide, leftRows, rightRows) : materializedTableRows(store)),
   };
 }

@@ -3,11 +3,11 @@
  * left side subscribes to it through one topic and receives responses through another.
  */
 
-import { synchronous } from "../../checks/synchronous.ts";
+import { requireSynchronous } from "../../checks/synchronous.ts";
 import { murmur3, type SubscriptionInstruction } from "../../formats/index.ts";
-import type { Change, StreamRecord } from "../../records/stream-record.ts";
+import type { RowChange, StreamRecord } from "../../records/stream-record.ts";
 import type { RowSubscription, SubscriptionStore } from "../../stores/joins/subscription-store.ts";
-import type { CreateOperator } from "../operator.ts";
+import type { OperatorFactory } from "../operator.ts";
 import type { TableRows } from "../tables/table-rows.ts";
 
 export interface SubscriptionSendOptions<Key, Value, ForeignKey> {
@@ -29,17 +29,17 @@ export interface ForeignKeyResponse<Other> {
 }
 
 /** Left side: updates the subscription when a row changes. */
-export function subscribe<Key, Value, ForeignKey>(
+export function subscriptionSendOperator<Key, Value, ForeignKey>(
   subscribing: SubscriptionSendOptions<Key, Value, ForeignKey>,
-): CreateOperator<Key, Change<Value>> {
+): OperatorFactory<Key, RowChange<Value>> {
   const { on, isLeft, valueBytes } = subscribing;
   return ({ partition, forward, skip }) => ({
     process(record) {
       const { key, value: change } = record;
       if (change.isLate === true) return;
       if (isLeft && change.value === null && change.old === null) return;
-      const before = change.old === null ? null : (synchronous(on(change.old, key)) ?? null);
-      const now = change.value === null ? null : (synchronous(on(change.value, key)) ?? null);
+      const before = change.old === null ? null : (requireSynchronous(on(change.old, key)) ?? null);
+      const now = change.value === null ? null : (requireSynchronous(on(change.value, key)) ?? null);
       if (!isLeft && change.value !== null && now === null) skip("a row without a foreign key cannot be joined");
       const hash = change.value === null ? null : murmur3(valueBytes(change.value));
       for (const [foreignKey, instruction] of instructions(subscribing, before, now)) {
@@ -65,9 +65,9 @@ function instructions<Key, Value, ForeignKey>(
 }
 
 /** Right side: stores the subscriptions. */
-export function storeSubscriptions<ForeignKey, Key>(
+export function subscriptionReceiveOperator<ForeignKey, Key>(
   storeName: string,
-): CreateOperator<ForeignKey | null, RowSubscription<Key>> {
+): OperatorFactory<ForeignKey | null, RowSubscription<Key>> {
   return ({ forward, skip, store }) => {
     const subscriptions = store<SubscriptionStore<ForeignKey, Key>>(storeName);
     return {
@@ -88,9 +88,9 @@ export function storeSubscriptions<ForeignKey, Key>(
 }
 
 /** Right side: responds to each new subscription. */
-export function respondToSubscriptions<ForeignKey, Key, Other>(
+export function subscriptionJoinOperator<ForeignKey, Key, Other>(
   others: TableRows<ForeignKey, Other>,
-): CreateOperator<ForeignKey | null, RowSubscription<Key>> {
+): OperatorFactory<ForeignKey | null, RowSubscription<Key>> {
   return (context) => {
     const find = others.open(context);
     return {
@@ -109,7 +109,9 @@ export function respondToSubscriptions<ForeignKey, Key, Other>(
 }
 
 /** Right side: sends each change of a row to its subscribers. */
-export function notifySubscribers<ForeignKey, Other>(storeName: string): CreateOperator<ForeignKey, Change<Other>> {
+export function foreignTableJoinOperator<ForeignKey, Other>(
+  storeName: string,
+): OperatorFactory<ForeignKey, RowChange<Other>> {
   return ({ forward, store }) => {
     const subscriptions = store<SubscriptionStore<ForeignKey, unknown>>(storeName);
     return {
@@ -141,12 +143,12 @@ export interface ResponseJoinOptions<Key, Value, Other, Result> {
  * Left side: computes the result. A response for an earlier version of the row is ignored, because another one is on its
  * way.
  */
-export function joinResponses<Key, Value, Other, Result>({
+export function responseJoinOperator<Key, Value, Other, Result>({
   rows,
   joiner,
   valueBytes,
   isLeft,
-}: ResponseJoinOptions<Key, Value, Other, Result>): CreateOperator<Key, ForeignKeyResponse<Other>> {
+}: ResponseJoinOptions<Key, Value, Other, Result>): OperatorFactory<Key, ForeignKeyResponse<Other>> {
   return (context) => {
     const find = rows.open(context);
     return {
@@ -156,7 +158,7 @@ export function joinResponses<Key, Value, Other, Result>({
         const isCurrent = row === null || hash === null ? row === hash : murmur3(valueBytes(row.value)).equals(hash);
         if (!isCurrent) return;
         const hasResult = foreignValue !== null || (isLeft && row !== null);
-        const value = hasResult ? synchronous(joiner(row === null ? null : row.value, foreignValue)) : null;
+        const value = hasResult ? requireSynchronous(joiner(row === null ? null : row.value, foreignValue)) : null;
         context.forward({ ...record, value });
       },
     };

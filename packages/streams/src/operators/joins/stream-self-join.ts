@@ -1,21 +1,21 @@
 /** Joins a stream with itself, with one store instead of two, because both sides have the same records. */
 import type { JoinWindowStore } from "../../stores/joins/join-window-store.ts";
 import { ObservedStreamTime } from "../observed-stream-time.ts";
-import type { CreateOperator } from "../operator.ts";
+import type { OperatorFactory } from "../operator.ts";
 import type { JoinWindows } from "./stream-stream-join.ts";
 
-export interface StreamSelfJoin<Key, Value, Result> {
+export interface StreamSelfJoinOptions<Key, Value, Result> {
   readonly windows: JoinWindows;
   readonly joiner: (left: Value, right: Value, key: Key) => Result;
   readonly store: string;
 }
 
 /** Results are ordered by timestamp, as with two stores. */
-export function streamSelfJoin<Key, Value, Result>({
+export function streamSelfJoinOperator<Key, Value, Result>({
   windows: { beforeMs, afterMs, graceMs },
   joiner,
   store: storeName,
-}: StreamSelfJoin<Key, Value, Result>): CreateOperator<Key | null, Value | null> {
+}: StreamSelfJoinOptions<Key, Value, Result>): OperatorFactory<Key | null, Value | null> {
   const retentionMs = beforeMs + afterMs + graceMs;
   return (context) => {
     const { forward, skip, store } = context;

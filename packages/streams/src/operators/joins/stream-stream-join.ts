@@ -5,9 +5,9 @@
 import type { JoinSide } from "../../formats/index.ts";
 import type { StreamRecord } from "../../records/stream-record.ts";
 import type { JoinWindowStore } from "../../stores/joins/join-window-store.ts";
-import type { UnmatchedKey, UnmatchedStore } from "../../stores/joins/unmatched-store.ts";
+import type { UnmatchedRecordKey, UnmatchedRecordStore } from "../../stores/joins/unmatched-store.ts";
 import { ObservedStreamTime } from "../observed-stream-time.ts";
-import type { CreateOperator, Operator, OperatorContext } from "../operator.ts";
+import type { Operator, OperatorContext, OperatorFactory } from "../operator.ts";
 
 /** How much earlier and later a record of the right stream may be than one of the left. */
 export interface JoinWindows {
@@ -30,7 +30,7 @@ export interface StreamJoinSide<Key, Own, Other, Result> {
 }
 
 /** Forwards each record before storing it, so that in a self-join a record is joined with itself only once. */
-export function joinWindowWriter<Key, Value>(storeName: string): CreateOperator<Key | null, Value | null> {
+export function joinWindowWriteOperator<Key, Value>(storeName: string): OperatorFactory<Key | null, Value | null> {
   return (context) => {
     const { forward, store } = context;
     const records = store<JoinWindowStore<Key, Value>>(storeName);
@@ -50,9 +50,9 @@ export function joinWindowWriter<Key, Value>(storeName: string): CreateOperator<
   };
 }
 
-export function streamStreamJoin<Key, Own, Other, Result>(
+export function streamStreamJoinOperator<Key, Own, Other, Result>(
   side: StreamJoinSide<Key, Own, Other, Result>,
-): CreateOperator<Key, Own | null> {
+): OperatorFactory<Key, Own | null> {
   return (context) => new StreamStreamJoin(side, context);
 }
 
@@ -60,7 +60,7 @@ class StreamStreamJoin<Key, Own, Other, Result> implements Operator<Key, Own | n
   readonly #side: StreamJoinSide<Key, Own, Other, Result>;
   readonly #context: OperatorContext;
   readonly #others: JoinWindowStore<Key, Other>;
-  readonly #unmatched: UnmatchedStore<Key, Own | Other> | undefined;
+  readonly #unmatched: UnmatchedRecordStore<Key, Own | Other> | undefined;
   /** Shared by both sides. */
   readonly #observed: ObservedStreamTime | undefined;
   /** How much earlier a record of the other side may be; `#afterMs` is how much later. */
@@ -115,7 +115,7 @@ class StreamStreamJoin<Key, Own, Other, Result> implements Operator<Key, Own | n
    * Emits unmatched records whose windows have closed, with the headers of the record that has advanced stream time.
    * The checks happen at the same records as in Kafka Streams.
    */
-  #emitUnmatched(unmatched: UnmatchedStore<Key, Own | Other>, record: StreamRecord): void {
+  #emitUnmatched(unmatched: UnmatchedRecordStore<Key, Own | Other>, record: StreamRecord): void {
     const { graceMs } = this.#side.windows;
     const { nowMs, emitIntervalMs } = this.#context;
     if (unmatched.earliestMs + this.#afterMs + graceMs >= record.timestamp || nowMs < unmatched.nextLookMs) return;
@@ -136,12 +136,12 @@ class StreamStreamJoin<Key, Own, Other, Result> implements Operator<Key, Own | n
     }
   }
 
-  #isOpen({ side, timestamp }: Omit<UnmatchedKey<Key>, "key">, latestMs: number): boolean {
+  #isOpen({ side, timestamp }: Omit<UnmatchedRecordKey<Key>, "key">, latestMs: number): boolean {
     const { beforeMs, afterMs, graceMs } = this.#side.windows;
     return timestamp + (side === "left" ? afterMs : beforeMs) + graceMs >= latestMs;
   }
 
-  #emit({ key, side, timestamp }: UnmatchedKey<Key>, value: Own | Other, record: StreamRecord): void {
+  #emit({ key, side, timestamp }: UnmatchedRecordKey<Key>, value: Own | Other, record: StreamRecord): void {
     const { joiner } = this.#side;
     const result = side === this.#side.side ? joiner(value as Own, null, key) : joiner(null, value as Other, key);
     this.#context.forward({ ...record, key, value: result, timestamp });

@@ -2,11 +2,11 @@
  * Joins each record with the table's row for its key: the current row, or the row as of the record's timestamp if the
  * table keeps versions. Updates of the table alone have no result.
  */
-import { synchronous } from "../../checks/synchronous.ts";
+import { requireSynchronous } from "../../checks/synchronous.ts";
 import type { StreamRecord } from "../../records/stream-record.ts";
 import type { GraceBuffer, GraceBufferRecord } from "../../stores/joins/grace-buffer.ts";
 import { ObservedStreamTime } from "../observed-stream-time.ts";
-import type { CreateOperator, Origin } from "../operator.ts";
+import type { OperatorFactory, Origin } from "../operator.ts";
 import type { TableRows } from "../tables/table-rows.ts";
 
 /** How long records wait, in stream time, for late updates of the table. */
@@ -15,7 +15,7 @@ export interface JoinGracePeriod {
   readonly graceMs: number;
 }
 
-export interface StreamTableJoin<Key, Value, RowKey, Row, Result> {
+export interface StreamTableJoinOptions<Key, Value, RowKey, Row, Result> {
   readonly rows: TableRows<RowKey, Row>;
   /** Returns the key of the row to join; null or undefined if there is none. */
   readonly on: (value: Value, key: Key) => RowKey | null | undefined;
@@ -27,13 +27,13 @@ export interface StreamTableJoin<Key, Value, RowKey, Row, Result> {
 
 const nowhere: Origin = { topic: "", partition: -1, offset: -1 };
 
-export function streamTableJoin<Key, Value, RowKey, Row, Result>({
+export function streamTableJoinOperator<Key, Value, RowKey, Row, Result>({
   rows,
   on,
   joiner,
   isLeft,
   waiting,
-}: StreamTableJoin<Key, Value, RowKey, Row, Result>): CreateOperator<Key, Value | null> {
+}: StreamTableJoinOptions<Key, Value, RowKey, Row, Result>): OperatorFactory<Key, Value | null> {
   return (context) => {
     const find = rows.open(context);
     const held = waiting && context.store<GraceBuffer<Key, Value>>(waiting.store);
@@ -43,7 +43,10 @@ export function streamTableJoin<Key, Value, RowKey, Row, Result>({
     function joined(record: StreamRecord<Key, Value>, rowKey: RowKey | null): StreamRecord<Key, Result> | null {
       const row = rowKey === null ? null : find(rowKey, record.timestamp);
       if (row === null && !isLeft) return null;
-      return { ...record, value: synchronous(joiner(record.value, row === null ? null : row.value, record.key)) };
+      return {
+        ...record,
+        value: requireSynchronous(joiner(record.value, row === null ? null : row.value, record.key)),
+      };
     }
 
     function emit({ key, value, context: { timestamp, headers, ...origin } }: GraceBufferRecord<Key, Value>): void {
@@ -70,7 +73,7 @@ export function streamTableJoin<Key, Value, RowKey, Row, Result>({
       process(record) {
         const { key, value } = record;
         if (value === null) return context.skip("a record without a value cannot be joined");
-        const rowKey = synchronous(on(value, key)) ?? null;
+        const rowKey = requireSynchronous(on(value, key)) ?? null;
         if (rowKey === null && !isLeft) return context.skip("a record without a key cannot be joined with a table");
         if (rowKey !== null && wait({ ...record, value })) return;
         const result = joined({ ...record, value }, rowKey);

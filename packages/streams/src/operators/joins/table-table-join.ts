@@ -1,25 +1,25 @@
 /**
  * Joins two tables by key. Each side has a step for its own updates, and a merging step forwards the results of both.
  */
-import { synchronous } from "../../checks/synchronous.ts";
-import type { Change } from "../../records/stream-record.ts";
+import { requireSynchronous } from "../../checks/synchronous.ts";
+import type { RowChange } from "../../records/stream-record.ts";
 import type { KeyValueStore } from "../../stores/key-value-store.ts";
-import type { CreateOperator } from "../operator.ts";
+import type { OperatorFactory } from "../operator.ts";
 import type { TableRows } from "../tables/table-rows.ts";
 
 /** One side of a join: `Own` are its rows, `Other` those of the other table. */
-export interface JoinSide<Own, Other, Result> {
+export interface TableJoinSide<Own, Other, Result> {
   readonly joiner: (own: Own | null, other: Other | null) => Result | null;
   /** Whether there is a result only if this side has a row. */
   readonly needsOwn: boolean;
   readonly needsOther: boolean;
 }
 
-export function tableTableJoin<Key, Own, Other, Result>(
-  side: JoinSide<Own, Other, Result>,
+export function tableTableJoinOperator<Key, Own, Other, Result>(
+  side: TableJoinSide<Own, Other, Result>,
   others: TableRows<Key, Other>,
   old: { readonly isSent: boolean },
-): CreateOperator<Key, Change<Own>> {
+): OperatorFactory<Key, RowChange<Own>> {
   return (context) => {
     const findOther = others.open(context);
     return {
@@ -29,7 +29,7 @@ export function tableTableJoin<Key, Own, Other, Result>(
         const other = findOther(record.key);
         if (other === null && (side.needsOther || (value === null && before === null))) return;
         const row = other === null ? null : other.value;
-        const change: Change<Result> = {
+        const change: RowChange<Result> = {
           value: joinRows(side, value, row),
           old: old.isSent ? joinRows(side, before, row) : null,
         };
@@ -41,7 +41,9 @@ export function tableTableJoin<Key, Own, Other, Result>(
 }
 
 /** `storeName` is the store for the results. */
-export function mergeJoined<Key, Result>(storeName: string | undefined): CreateOperator<Key, Change<Result>> {
+export function tableJoinMergeOperator<Key, Result>(
+  storeName: string | undefined,
+): OperatorFactory<Key, RowChange<Result>> {
   return ({ forward, store }) => {
     const rows = storeName === undefined ? undefined : store<KeyValueStore<Key, Result>>(storeName);
     return {
@@ -54,8 +56,8 @@ export function mergeJoined<Key, Result>(storeName: string | undefined): CreateO
 }
 
 /** Computes the results from the rows of both tables if they are not stored. */
-export function joinedRows<Key, Own, Other, Result>(
-  side: JoinSide<Own, Other, Result>,
+export function joinedTableRows<Key, Own, Other, Result>(
+  side: TableJoinSide<Own, Other, Result>,
   own: TableRows<Key, Own>,
   others: TableRows<Key, Other>,
 ): TableRows<Key, Result> {
@@ -75,10 +77,10 @@ export function joinedRows<Key, Own, Other, Result>(
 }
 
 function joinRows<Own, Other, Result>(
-  { joiner, needsOwn, needsOther }: JoinSide<Own, Other, Result>,
+  { joiner, needsOwn, needsOther }: TableJoinSide<Own, Other, Result>,
   own: Own | null,
   other: Other | null,
 ): Result | null {
   const isMissing = own === null ? needsOwn || other === null : needsOther && other === null;
-  return isMissing ? null : synchronous(joiner(own, other));
+  return isMissing ? null : requireSynchronous(joiner(own, other));
 }

@@ -1,10 +1,10 @@
 /** A table whose rows are computed from those of another one, by a filter or by mapping the values. */
 
-import type { Change } from "../../records/stream-record.ts";
+import type { RowChange } from "../../records/stream-record.ts";
 import type { KeyValueStore } from "../../stores/key-value-store.ts";
-import type { CreateOperator } from "../operator.ts";
+import type { OperatorFactory } from "../operator.ts";
 
-export interface TableMapping<Key, Value, Result> {
+export interface TableMapOptions<Key, Value, Result> {
   /** Returns null if the row is not in this table. It is not called for deletions. */
   readonly map: (value: Value, key: Key) => Result | null;
   /** The store for the rows; undefined if they are computed from the other table each time. */
@@ -15,13 +15,13 @@ export interface TableMapping<Key, Value, Result> {
   readonly old: { isSent: boolean };
 }
 
-export function tableMap<Key, Value, Result>(
-  mapping: TableMapping<Key, Value, Result>,
-): CreateOperator<Key, Change<Value>> {
+export function tableMapOperator<Key, Value, Result>(
+  mapping: TableMapOptions<Key, Value, Result>,
+): OperatorFactory<Key, RowChange<Value>> {
   return ({ forward, store }) => {
     const rows = mapping.store === undefined ? undefined : store<KeyValueStore<Key, Result>>(mapping.store);
     const mapped = (value: Value | null, key: Key): Result | null => (value === null ? null : mapping.map(value, key));
-    const oldRow = (change: Change<Value>, key: Key): Result | null =>
+    const oldRow = (change: RowChange<Value>, key: Key): Result | null =>
       rows === undefined ? mapped(change.old, key) : (rows.get(key)?.value ?? null);
     return {
       process(record) {
@@ -32,7 +32,7 @@ export function tableMap<Key, Value, Result>(
         rows?.put(key, value, record.timestamp);
         // A table with its own store always keeps the latest update, so its changes are never late.
         const isLate = change.isLate === true && rows === undefined;
-        const result: Change<Result> = isLate ? { value, old, isLate } : { value, old };
+        const result: RowChange<Result> = isLate ? { value, old, isLate } : { value, old };
         forward({ ...record, value: result });
       },
     };

@@ -15,7 +15,7 @@ export interface TableRows<Key, Value> {
   readonly open: (context: OperatorContext) => RowLookup<Key, Value>;
 }
 
-export function materializedRows<Key, Value>(storeName: string): TableRows<Key, Value> {
+export function materializedTableRows<Key, Value>(storeName: string): TableRows<Key, Value> {
   return {
     stores: [storeName],
     view: storeName,
@@ -26,7 +26,7 @@ export function materializedRows<Key, Value>(storeName: string): TableRows<Key, 
   };
 }
 
-export function versionedRows<Key, Value>(storeName: string): TableRows<Key, Value> {
+export function versionedTableRows<Key, Value>(storeName: string): TableRows<Key, Value> {
   return {
     stores: [storeName],
     view: storeName,
@@ -37,7 +37,7 @@ export function versionedRows<Key, Value>(storeName: string): TableRows<Key, Val
   };
 }
 
-export function windowRows<Key, Value>(storeName: string): TableRows<Windowed<Key>, Value> {
+export function windowTableRows<Key, Value>(storeName: string): TableRows<Windowed<Key>, Value> {
   return {
     stores: [storeName],
     view: storeName,
@@ -49,7 +49,7 @@ export function windowRows<Key, Value>(storeName: string): TableRows<Windowed<Ke
 }
 
 /** The timestamp of a session is its end, whichever record came last. */
-export function sessionRows<Key, Value>(storeName: string): TableRows<Windowed<Key>, Value> {
+export function sessionTableRows<Key, Value>(storeName: string): TableRows<Windowed<Key>, Value> {
   return {
     stores: [storeName],
     view: storeName,
@@ -64,7 +64,7 @@ export function sessionRows<Key, Value>(storeName: string): TableRows<Windowed<K
 }
 
 /** `map` returns null if there is no such row. */
-export function mappedRows<Key, Value, Result>(
+export function mappedTableRows<Key, Value, Result>(
   rows: TableRows<Key, Value>,
   map: (value: Value, key: Key) => Result | null,
 ): TableRows<Key, Result> {

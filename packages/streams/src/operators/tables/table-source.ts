@@ -1,12 +1,14 @@
 /** Converts the records of a topic or stream to rows of a table. */
 
-import type { Change } from "../../records/stream-record.ts";
+import type { RowChange } from "../../records/stream-record.ts";
 import type { KeyValueStore } from "../../stores/key-value-store.ts";
 import type { VersionedStore } from "../../stores/versioned-store.ts";
-import type { CreateOperator } from "../operator.ts";
+import type { OperatorFactory } from "../operator.ts";
 
 /** Without a store, the old value of a row is unknown. */
-export function tableSource<Key, Value>(storeName: string | undefined): CreateOperator<Key | null, Value | null> {
+export function tableSourceOperator<Key, Value>(
+  storeName: string | undefined,
+): OperatorFactory<Key | null, Value | null> {
   return ({ forward, skip, store }) => {
     const rows = storeName === undefined ? undefined : store<KeyValueStore<Key, Value>>(storeName);
     return {
@@ -15,7 +17,7 @@ export function tableSource<Key, Value>(storeName: string | undefined): CreateOp
         if (key === null) return skip("a record without a key cannot be a row of a table");
         const old = rows?.get(key)?.value ?? null;
         rows?.put(key, value, record.timestamp);
-        const change: Change<Value> = { value, old };
+        const change: RowChange<Value> = { value, old };
         forward({ ...record, value: change });
       },
     };
@@ -23,7 +25,7 @@ export function tableSource<Key, Value>(storeName: string | undefined): CreateOp
 }
 
 /** Late updates are inserted into the history and marked as late. */
-export function versionedTableSource<Key, Value>(storeName: string): CreateOperator<Key | null, Value | null> {
+export function versionedTableSourceOperator<Key, Value>(storeName: string): OperatorFactory<Key | null, Value | null> {
   return ({ forward, skip, store }) => {
     const rows = store<VersionedStore<Key, Value>>(storeName);
     return {
@@ -33,7 +35,7 @@ export function versionedTableSource<Key, Value>(storeName: string): CreateOpera
         const old = rows.get(key)?.value ?? null;
         const placement = rows.put(key, value, record.timestamp);
         if (placement === "too late") return skip("it is too late for the history of the table");
-        const change: Change<Value> = placement === "latest" ? { value, old } : { value, old, isLate: true };
+        const change: RowChange<Value> = placement === "latest" ? { value, old } : { value, old, isLate: true };
         forward({ ...record, value: change });
       },
     };

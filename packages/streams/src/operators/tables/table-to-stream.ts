@@ -1,8 +1,8 @@
 /** Converts the updates of a table to records of a stream. A deleted row becomes a record with the value null. */
-import type { Change } from "../../records/stream-record.ts";
-import type { CreateOperator } from "../operator.ts";
+import type { RowChange } from "../../records/stream-record.ts";
+import type { OperatorFactory } from "../operator.ts";
 
-export function tableToStream(): CreateOperator<unknown, Change> {
+export function tableToStreamOperator(): OperatorFactory<unknown, RowChange> {
   return ({ forward }) => ({
     process(record) {
       forward({ ...record, value: record.value.value });

@@ -4,14 +4,14 @@ import { test } from "node:test";
 import { text } from "@samsa/client";
 import { createSimulation } from "@samsa/env/simulated";
 import { MemoryRows } from "../memory/memory-rows.ts";
-import { graceBuffer } from "./grace-buffer.ts";
+import { defineGraceBuffer } from "./grace-buffer.ts";
 
 const records = 5000;
 const graceMs = 2000;
 
 test("the join's grace buffer releases each record once, in timestamp order, also after a restart", () => {
   const { random } = createSimulation({ seed: 1 }).world("held");
-  const definition = graceBuffer({ key: text, value: text });
+  const definition = defineGraceBuffer({ key: text, value: text });
   let looks = 0;
   class WatchedRows extends MemoryRows {
     override between(...range: Parameters<MemoryRows["between"]>): ReturnType<MemoryRows["between"]> {

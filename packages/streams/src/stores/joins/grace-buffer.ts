@@ -109,7 +109,7 @@ export class GraceBuffer<Key, Value> {
 const keyType: ValueType<GraceBufferKey> = { encode: encodeGraceBufferKey, decode: decodeGraceBufferKey };
 const valueType: ValueType<BufferedChange> = { encode: encodeBufferedChange, decode: decodeBufferedChange };
 
-export function graceBuffer<Key, Value>(
+export function defineGraceBuffer<Key, Value>(
   types: RecordTypes<Key, Value>,
 ): StoreDefinition<GraceBufferKey, BufferedChange, GraceBuffer<Key, Value>> {
   return {

@@ -6,20 +6,20 @@
  */
 import type { ValueType } from "@samsa/client";
 import { decodeWindowStoreKey, encodeWindowStoreKey } from "../../formats/index.ts";
-import { serializeOrThrow } from "../../records/record-bytes.ts";
+import { serializeWithOriginalError } from "../../records/record-bytes.ts";
 import type { RecordTypes, StreamRecord } from "../../records/stream-record.ts";
 import type { ValueAndTimestamp } from "../key-value-store.ts";
 import type { StoreContext, StoreDefinition } from "../store-definition.ts";
 import { StoreSerde } from "../store-serde.ts";
 
 /** The key as in the changelog. */
-export interface SequencedKey<Key> {
+export interface JoinWindowKey<Key> {
   readonly key: Key;
   readonly timestamp: number;
   readonly sequence: number;
 }
 
-export interface JoinWindowTypes<Key, Value> extends RecordTypes<Key, Value> {
+export interface JoinWindowStoreOptions<Key, Value> extends RecordTypes<Key, Value> {
   readonly retentionMs: number;
 }
 
@@ -30,13 +30,13 @@ const sequenceMax = 0x7fff_ffff;
 export class JoinWindowStore<Key, Value> {
   /** The highest timestamp so far. */
   latestMs = -1;
-  readonly #types: JoinWindowTypes<Key, Value>;
+  readonly #types: JoinWindowStoreOptions<Key, Value>;
   readonly #bytes: StoreSerde<Key, Value>;
   readonly #context: StoreContext;
   #sequence = 0;
   #sweptMs = 0;
 
-  constructor(types: JoinWindowTypes<Key, Value>, context: StoreContext) {
+  constructor(types: JoinWindowStoreOptions<Key, Value>, context: StoreContext) {
     this.#types = types;
     this.#bytes = new StoreSerde(types, context.name);
     this.#context = context;
@@ -90,9 +90,9 @@ export class JoinWindowStore<Key, Value> {
   }
 }
 
-export function joinWindowStore<Key, Value>(
-  types: JoinWindowTypes<Key, Value>,
-): StoreDefinition<SequencedKey<Key>, Value, JoinWindowStore<Key, Value>> {
+export function defineJoinWindowStore<Key, Value>(
+  types: JoinWindowStoreOptions<Key, Value>,
+): StoreDefinition<JoinWindowKey<Key>, Value, JoinWindowStore<Key, Value>> {
   return {
     key: numberedKey(types.key),
     value: types.value,
@@ -103,10 +103,10 @@ export function joinWindowStore<Key, Value>(
   };
 }
 
-function numberedKey<Key>(type: ValueType<Key>): ValueType<SequencedKey<Key>> {
+function numberedKey<Key>(type: ValueType<Key>): ValueType<JoinWindowKey<Key>> {
   return {
     encode: ({ key, timestamp: startMs, sequence }) =>
-      encodeWindowStoreKey({ key: serializeOrThrow(type, key), startMs, sequence }),
+      encodeWindowStoreKey({ key: serializeWithOriginalError(type, key), startMs, sequence }),
     decode(bytes) {
       const { key, startMs: timestamp, sequence } = decodeWindowStoreKey(bytes);
       return { key: type.decode(key), timestamp, sequence };

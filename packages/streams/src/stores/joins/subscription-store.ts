@@ -5,16 +5,16 @@ import {
   decodeSubscriptionKey,
   encodeSubscription,
   encodeSubscriptionKey,
-  type Subscription,
+  type ForeignKeySubscription,
   subscriptionKeyPrefix,
 } from "../../formats/index.ts";
-import { serializeOrThrow, toBytes } from "../../records/record-bytes.ts";
+import { serializeValue, serializeWithOriginalError } from "../../records/record-bytes.ts";
 import type { RecordTypes, StreamRecord } from "../../records/stream-record.ts";
 import type { StoreContext, StoreDefinition } from "../store-definition.ts";
 import { StoreSerde } from "../store-serde.ts";
 
 /** The subscription of one left row. */
-export interface RowSubscription<Key> extends Omit<Subscription, "primaryKey"> {
+export interface RowSubscription<Key> extends Omit<ForeignKeySubscription, "primaryKey"> {
   readonly primaryKey: Key;
 }
 
@@ -49,7 +49,7 @@ export class SubscriptionStore<ForeignKey, Key> {
 
   /** Returns the subscriptions to one right row, ordered by the bytes of their keys. */
   to(foreignKey: ForeignKey): RowSubscription<Key>[] {
-    const prefix = subscriptionKeyPrefix(toBytes(this.#foreignKey, foreignKey, this.#keyName));
+    const prefix = subscriptionKeyPrefix(serializeValue(this.#foreignKey, foreignKey, this.#keyName));
     return this.#context.rows
       .between(prefix, keyBehind(prefix))
       .filter(([key]) => prefix.equals(key.subarray(0, prefix.length)))
@@ -76,9 +76,10 @@ function keyBehind(prefix: Buffer): Buffer {
   return key;
 }
 
-export function subscriptionType<Key>(keyType: ValueType<Key>): ValueType<RowSubscription<Key>> {
+export function subscriptionValueType<Key>(keyType: ValueType<Key>): ValueType<RowSubscription<Key>> {
   return {
-    encode: (value) => encodeSubscription({ ...value, primaryKey: serializeOrThrow(keyType, value.primaryKey) }),
+    encode: (value) =>
+      encodeSubscription({ ...value, primaryKey: serializeWithOriginalError(keyType, value.primaryKey) }),
     decode(bytes) {
       const value = decodeSubscription(bytes);
       return { ...value, primaryKey: keyType.decode(value.primaryKey) };
@@ -86,7 +87,7 @@ export function subscriptionType<Key>(keyType: ValueType<Key>): ValueType<RowSub
   };
 }
 
-export function subscriptionStore<ForeignKey, Key>(
+export function defineSubscriptionStore<ForeignKey, Key>(
   foreignKeyType: ValueType<ForeignKey>,
   keyType: ValueType<Key>,
 ): StoreDefinition<ForeignAndPrimaryKey<ForeignKey, Key>, RowSubscription<Key>, SubscriptionStore<ForeignKey, Key>> {
@@ -94,15 +95,15 @@ export function subscriptionStore<ForeignKey, Key>(
     key: {
       encode: ({ foreignKey, primaryKey }) =>
         encodeSubscriptionKey({
-          foreignKey: serializeOrThrow(foreignKeyType, foreignKey),
-          primaryKey: serializeOrThrow(keyType, primaryKey),
+          foreignKey: serializeWithOriginalError(foreignKeyType, foreignKey),
+          primaryKey: serializeWithOriginalError(keyType, primaryKey),
         }),
       decode(bytes) {
         const { foreignKey, primaryKey } = decodeSubscriptionKey(bytes);
         return { foreignKey: foreignKeyType.decode(foreignKey), primaryKey: keyType.decode(primaryKey) };
       },
     },
-    value: subscriptionType(keyType),
+    value: subscriptionValueType(keyType),
   };
   return {
     ...types,

@@ -10,37 +10,37 @@ import {
   encodeJoinBufferValues,
   type JoinSide,
 } from "../../formats/index.ts";
-import { serializeOrThrow } from "../../records/record-bytes.ts";
+import { serializeWithOriginalError } from "../../records/record-bytes.ts";
 import type { RecordTypes } from "../../records/stream-record.ts";
 import type { StoreContext, StoreDefinition } from "../store-definition.ts";
 import { StoreSerde } from "../store-serde.ts";
 
-export interface UnmatchedKey<Key> {
+export interface UnmatchedRecordKey<Key> {
   readonly timestamp: number;
   readonly side: JoinSide;
   readonly key: Key;
 }
 
-export interface UnmatchedValue<Value> {
+export interface UnmatchedRecordValue<Value> {
   readonly side: JoinSide;
   readonly value: Value;
 }
 
-export interface UnmatchedRecord<Key, Value> extends Omit<UnmatchedKey<Key>, "key"> {
+export interface UnmatchedRecord<Key, Value> extends Omit<UnmatchedRecordKey<Key>, "key"> {
   /** Several records can have the same key, timestamp and side. */
   readonly read: () => { readonly key: Key; readonly values: readonly Value[] };
 }
 
-type StoredTypes<Key, Value> = RecordTypes<UnmatchedKey<Key>, readonly UnmatchedValue<Value>[]>;
+type StoredTypes<Key, Value> = RecordTypes<UnmatchedRecordKey<Key>, readonly UnmatchedRecordValue<Value>[]>;
 
 const firstPartRows = 64;
 
-export class UnmatchedStore<Key, Value> {
+export class UnmatchedRecordStore<Key, Value> {
   /** A lower bound for the timestamps in the store, from the last check. */
   earliestMs: number = Number.NEGATIVE_INFINITY;
   /** The clock time of the next check for expired records. */
   nextLookMs = 0;
-  readonly #bytes: StoreSerde<UnmatchedKey<Key>, readonly UnmatchedValue<Value>[]>;
+  readonly #bytes: StoreSerde<UnmatchedRecordKey<Key>, readonly UnmatchedRecordValue<Value>[]>;
   readonly #context: StoreContext;
 
   constructor(types: StoredTypes<Key, Value>, context: StoreContext) {
@@ -64,7 +64,7 @@ export class UnmatchedStore<Key, Value> {
     }
   }
 
-  add(at: UnmatchedKey<Key>, value: Value): void {
+  add(at: UnmatchedRecordKey<Key>, value: Value): void {
     const { rows, writeChange } = this.#context;
     const key = this.#bytes.ofKey(at);
     const there = rows.get(key);
@@ -75,7 +75,7 @@ export class UnmatchedStore<Key, Value> {
   }
 
   /** `timestamp` is that of the matching record. */
-  remove(at: UnmatchedKey<Key>, timestamp: number): void {
+  remove(at: UnmatchedRecordKey<Key>, timestamp: number): void {
     const key = this.#bytes.ofKey(at);
     if (this.#context.rows.get(key) === undefined) return;
     this.#context.rows.set(key, null);
@@ -90,13 +90,17 @@ export class UnmatchedStore<Key, Value> {
   }
 }
 
-export function unmatchedStore<Key, Left, Right>(
+export function defineUnmatchedRecordStore<Key, Left, Right>(
   key: ValueType<Key>,
   values: { readonly left: ValueType<Left>; readonly right: ValueType<Right> },
-): StoreDefinition<UnmatchedKey<Key>, readonly UnmatchedValue<Left | Right>[], UnmatchedStore<Key, Left | Right>> {
+): StoreDefinition<
+  UnmatchedRecordKey<Key>,
+  readonly UnmatchedRecordValue<Left | Right>[],
+  UnmatchedRecordStore<Key, Left | Right>
+> {
   const types: StoredTypes<Key, Left | Right> = {
     key: {
-      encode: (at) => encodeJoinBufferKey({ ...at, key: serializeOrThrow(key, at.key) }),
+      encode: (at) => encodeJoinBufferKey({ ...at, key: serializeWithOriginalError(key, at.key) }),
       decode(bytes) {
         const at = decodeJoinBufferKey(bytes);
         return { ...at, key: key.decode(at.key) };
@@ -107,7 +111,7 @@ export function unmatchedStore<Key, Left, Right>(
         encodeJoinBufferValues(
           list.map(({ side, value }) => ({
             side,
-            value: serializeOrThrow(values[side] as ValueType<Left | Right>, value),
+            value: serializeWithOriginalError(values[side] as ValueType<Left | Right>, value),
           })),
         ),
       decode: (bytes) =>
@@ -119,6 +123,6 @@ export function unmatchedStore<Key, Left, Right>(
     changelog: { cleanup: "compact" },
     // All records are one group, ordered by time.
     groupBytes: () => 0,
-    open: (context) => new UnmatchedStore(types, context),
+    open: (context) => new UnmatchedRecordStore(types, context),
   };
 }

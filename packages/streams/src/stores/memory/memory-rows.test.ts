@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
-import type { Row } from "../rows.ts";
+import type { StoreRow } from "../rows.ts";
 import { MemoryRows } from "./memory-rows.ts";
 
 /** The group is the first byte. */
 const keyOf = (group: number, order: number): Buffer => Buffer.from([group, order, 255 - order]);
-const namesOf = (rows: Iterable<Row>): string[] =>
+const namesOf = (rows: Iterable<StoreRow>): string[] =>
   Array.from(rows, ([key, { value }]) => `${key.toString("hex")}=${value}`);
 
 test("after random puts and deletes, range scans of an in-memory store return rows in key order", () => {

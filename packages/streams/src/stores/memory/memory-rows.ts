@@ -1,6 +1,6 @@
 /** Rows in memory. After the first commit, uncommitted changes can be reverted. */
 import type { ValueAndTimestamp } from "../key-value-store.ts";
-import type { KeyPrefixLength, KeyRange, Row, Rows } from "../rows.ts";
+import type { KeyPrefixLength, KeyRange, StoreRow, StoreRows } from "../rows.ts";
 import { SortedKeys } from "./sorted-keys.ts";
 
 interface MemoryRow extends ValueAndTimestamp<string> {
@@ -12,7 +12,7 @@ interface MemoryRow extends ValueAndTimestamp<string> {
  * Keys and values are stored as latin1 strings, which compare like their bytes. They also have their own memory, while
  * a small buffer is often a view that keeps a much larger one alive.
  */
-export class MemoryRows implements Rows {
+export class MemoryRows implements StoreRows {
   readonly #groupBytes: KeyPrefixLength;
   readonly #rows = new Map<string, MemoryRow>();
   /** The keys of each group. Keys that are a whole group by themselves are not included. */
@@ -53,8 +53,8 @@ export class MemoryRows implements Rows {
     if (this.#rows.size > count) this.#added(id, this.#groupBytes(key));
   }
 
-  between(first: Buffer, last: Buffer, countMax: number = Number.POSITIVE_INFINITY): Row[] {
-    const rows: Row[] = [];
+  between(first: Buffer, last: Buffer, countMax: number = Number.POSITIVE_INFINITY): StoreRow[] {
+    const rows: StoreRow[] = [];
     for (const id of this.#inGroup(first, last, false)) {
       rows.push(this.#row(id));
       if (rows.length === countMax) break;
@@ -62,12 +62,12 @@ export class MemoryRows implements Rows {
     return rows;
   }
 
-  lastBetween(first: Buffer, last: Buffer): Row | undefined {
+  lastBetween(first: Buffer, last: Buffer): StoreRow | undefined {
     for (const id of this.#inGroup(first, last, true)) return this.#row(id);
     return undefined;
   }
 
-  *range({ from, to, isReversed }: KeyRange = {}): Generator<Row, void, undefined> {
+  *range({ from, to, isReversed }: KeyRange = {}): Generator<StoreRow, void, undefined> {
     if (this.#all === undefined) {
       this.#all = new SortedKeys();
       for (const id of this.#rows.keys()) this.#all.add(id);
@@ -110,7 +110,7 @@ export class MemoryRows implements Rows {
     return group?.range({ from: first.toString("latin1"), to: last.toString("latin1"), isReversed }) ?? [];
   }
 
-  #row(id: string): Row {
+  #row(id: string): StoreRow {
     return [Buffer.from(id, "latin1"), withBytes(this.#rows.get(id)) as ValueAndTimestamp<Buffer>];
   }
 

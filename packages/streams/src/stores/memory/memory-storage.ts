@@ -1,11 +1,11 @@
 /** Keeps the state in memory. After a restart it is restored from the changelogs. */
 
-import type { Rows } from "../rows.ts";
+import type { StoreRows } from "../rows.ts";
 import type { StoreDefinition } from "../store-definition.ts";
 import type { StateStorage, TaskState } from "../task-state.ts";
 import { MemoryRows } from "./memory-rows.ts";
 
-export function memoryStorage(): StateStorage {
+export function createMemoryStorage(): StateStorage {
   return {
     openTask: async () => new MemoryState(),
     close: async () => {},
@@ -20,7 +20,7 @@ export class MemoryState implements TaskState {
     return this.#stores.has(store);
   }
 
-  openRows(store: string, { groupBytes }: StoreDefinition): Rows {
+  openRows(store: string, { groupBytes }: StoreDefinition): StoreRows {
     const open = this.#stores.get(store);
     if (open !== undefined) return open;
     const rows = new MemoryRows(groupBytes);

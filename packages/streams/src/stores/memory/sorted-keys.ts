@@ -3,7 +3,7 @@
  * with many keys.
  */
 
-export interface TextRange {
+export interface Latin1KeyRange {
   readonly from?: string | undefined;
   /** The last key (inclusive). */
   readonly to?: string | undefined;
@@ -47,7 +47,7 @@ export class SortedKeys {
   }
 
   /** Keys may be added or removed during the iteration. A removed key may still be returned. */
-  *range({ from = "", to, isReversed = false }: TextRange = {}): Generator<string, void, undefined> {
+  *range({ from = "", to, isReversed = false }: Latin1KeyRange = {}): Generator<string, void, undefined> {
     let [first, end] = [from, to === undefined ? undefined : keyBehind(to)];
     for (;;) {
       const keys = isReversed ? this.#lastBefore(first, end) : this.#firstFrom(first, end);

@@ -1,7 +1,7 @@
 /** Random conditions: comparisons and logical operators. */
 import { ksqldbRules as rules } from "../ksqldb-rules.ts";
 import { literals, type RandomExpressions } from "./random-expressions.ts";
-import { call, infix, inside, power, type Term, term } from "./terms.ts";
+import { call, infix, operatorPrecedence, parenthesize, type Term, term } from "./terms.ts";
 
 const comparisons = ["=", "<>", "<", "<=", ">", ">="];
 const patterns = ["'%a%'", "'_'", "'a%'", "'%_%'", "'100%'", "'x_y'", "'%\\%'", "''", "'%''s'"];
@@ -13,24 +13,32 @@ export function randomCondition(make: RandomExpressions, depth: number): Term {
   const not = random.pick(["", "NOT "]);
   /** Postfix conditions, such as `value IS NULL`. */
   const tested = (value: Term, ksqldb: string, postgres: string): Term => ({
-    ...call(`${inside(value, power.sum)} ${not}${ksqldb}`, `(${not}${postgres})`, [value]),
-    power: power.comparison,
+    ...call(`${parenthesize(value, operatorPrecedence.sum)} ${not}${ksqldb}`, `(${not}${postgres})`, [value]),
+    power: operatorPrecedence.comparison,
   });
   return random.pick<() => Term>([
     () => comparison(make, next),
     () => comparison(make, next),
     () => make.leaf("BOOLEAN"),
     () => make.common("BOOLEAN", next),
-    () => make.lazily(() => joined(make, "AND", power.and, next)),
-    () => make.lazily(() => joined(make, "OR", power.or, next)),
+    () => make.lazily(() => joined(make, "AND", operatorPrecedence.and, next)),
+    () => make.lazily(() => joined(make, "OR", operatorPrecedence.or, next)),
     () => {
       const value = randomCondition(make, next);
-      return term(`NOT ${inside(value, power.not)}`, `(NOT ${value.postgres})`, value.needs, power.not);
+      return term(
+        `NOT ${parenthesize(value, operatorPrecedence.not)}`,
+        `(NOT ${value.postgres})`,
+        value.needs,
+        operatorPrecedence.not,
+      );
     },
     () => {
       const { term: value } = make.any(next);
       const text = `IS ${not}NULL`;
-      return { ...call(`${inside(value, power.sum)} ${text}`, `(($1) ${text})`, [value]), power: power.comparison };
+      return {
+        ...call(`${parenthesize(value, operatorPrecedence.sum)} ${text}`, `(($1) ${text})`, [value]),
+        power: operatorPrecedence.comparison,
+      };
     },
     () => {
       const type = random.pick(["INT", "VARCHAR", "DATE"] as const);
@@ -68,9 +76,9 @@ function comparison(make: RandomExpressions, depth: number): Term {
 /** Comparisons within comparisons need parentheses. */
 function compared(one: Term, other: Term, operator: string, postgres: string): Term {
   return {
-    ...infix(operator, power.sum, one, other, postgres),
-    ksqldb: `${inside(one, power.sum)} ${operator} ${inside(other, power.sum)}`,
-    power: power.comparison,
+    ...infix(operator, operatorPrecedence.sum, one, other, postgres),
+    ksqldb: `${parenthesize(one, operatorPrecedence.sum)} ${operator} ${parenthesize(other, operatorPrecedence.sum)}`,
+    power: operatorPrecedence.comparison,
   };
 }
 

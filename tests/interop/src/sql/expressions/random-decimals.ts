@@ -4,7 +4,7 @@
  */
 import { ksqldbRules as rules } from "../ksqldb-rules.ts";
 import { operators, type RandomExpressions } from "./random-expressions.ts";
-import { call, infix, power, type Term, term } from "./terms.ts";
+import { call, infix, operatorPrecedence, type Term, term } from "./terms.ts";
 
 interface Decimal extends Term {
   readonly precision: number;
@@ -75,21 +75,21 @@ function calculated(make: RandomExpressions, depth: number): Decimal {
     case "+":
     case "-": {
       const type = { precision: Math.max(...wholes) + scale + 1, scale };
-      return { ...infix(operator, power.sum, left, right, plain), ...type };
+      return { ...infix(operator, operatorPrecedence.sum, left, right, plain), ...type };
     }
     case "*": {
       const type = { precision: one.precision + other.precision + 1, scale: one.scale + other.scale };
-      return { ...infix(operator, power.product, left, right, plain), ...type };
+      return { ...infix(operator, operatorPrecedence.product, left, right, plain), ...type };
     }
     case "%": {
       const type = { precision: Math.min(...wholes) + scale, scale };
-      return { ...infix(operator, power.product, left, right, plain), ...type };
+      return { ...infix(operator, operatorPrecedence.product, left, right, plain), ...type };
     }
     case "/": {
       const quotientScale = Math.max(6, one.scale + other.precision + 1);
       const type = { precision: one.precision - one.scale + other.scale + quotientScale, scale: quotientScale };
       const quotient = rules.decimalDivision("$1", "$2", quotientScale);
-      return { ...infix(operator, power.product, left, right, quotient), ...type };
+      return { ...infix(operator, operatorPrecedence.product, left, right, quotient), ...type };
     }
   }
 }

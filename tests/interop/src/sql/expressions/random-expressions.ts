@@ -5,7 +5,7 @@ import { ksqldbRules as rules } from "../ksqldb-rules.ts";
 import { commonFunctions, type Parameter } from "./common-functions.ts";
 import { randomCondition } from "./random-conditions.ts";
 import { randomDecimal } from "./random-decimals.ts";
-import { type Column, call, infix, inside, power, type Term, term } from "./terms.ts";
+import { type Column, call, infix, operatorPrecedence, parenthesize, type Term, term } from "./terms.ts";
 
 type Operator = "+" | "-" | "*" | "/" | "%";
 type PlainType = "INT" | "BIGINT" | "DOUBLE" | "VARCHAR" | "DATE";
@@ -139,7 +139,7 @@ export class RandomExpressions {
     const operator = type === "VARCHAR" ? "+" : this.random.pick(type === "DOUBLE" ? operators.slice(0, 3) : operators);
     const otherType = type === "BIGINT" ? this.random.pick(["INT", "BIGINT"] as const) : type;
     const [left, right] = this.operands(this.of(type, depth), this.of(otherType, depth), operator, constant);
-    const own = operator === "+" || operator === "-" ? power.sum : power.product;
+    const own = operator === "+" || operator === "-" ? operatorPrecedence.sum : operatorPrecedence.product;
     if (type === "VARCHAR") return infix(this.random.pick(["+", "||"]), own, left, right, "($1 || $2)");
     if (type === "DOUBLE") return infix(operator, own, left, right, `($1 ${operator} $2)`);
     const wrapped = type === "INT" ? rules.int : rules.bigint;
@@ -150,7 +150,12 @@ export class RandomExpressions {
   #negative(type: ColumnType, depth: number): Term {
     const [value] = this.operands(this.of(type, depth), term("1", "1"), "-", "1");
     const wrapped = type === "INT" ? rules.int : rules.bigint;
-    return term(`- ${inside(value, power.sign)}`, wrapped(`- (${value.postgres})::numeric`), value.needs, power.sign);
+    return term(
+      `- ${parenthesize(value, operatorPrecedence.sign)}`,
+      wrapped(`- (${value.postgres})::numeric`),
+      value.needs,
+      operatorPrecedence.sign,
+    );
   }
 
   /** Puts the value into a STRUCT, MAP or ARRAY, and reads it from there. */

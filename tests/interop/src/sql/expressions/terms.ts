@@ -4,7 +4,16 @@
 import type { ColumnType } from "../finished-input.ts";
 
 /** The precedence of operators. `atom` never needs parentheses. */
-export const power = { or: 1, and: 2, not: 3, comparison: 4, sum: 5, product: 6, sign: 7, atom: 9 } as const;
+export const operatorPrecedence = {
+  or: 1,
+  and: 2,
+  not: 3,
+  comparison: 4,
+  sum: 5,
+  product: 6,
+  sign: 7,
+  atom: 9,
+} as const;
 
 export interface Term {
   readonly ksqldb: string;
@@ -20,7 +29,12 @@ export interface Column {
   readonly type: ColumnType;
 }
 
-export function term(ksqldb: string, postgres: string, needs: readonly string[] = [], own: number = power.atom): Term {
+export function term(
+  ksqldb: string,
+  postgres: string,
+  needs: readonly string[] = [],
+  own: number = operatorPrecedence.atom,
+): Term {
   return { ksqldb, postgres, needs, power: own };
 }
 
@@ -37,11 +51,11 @@ export function call(ksqldb: string, postgres: string, parts: readonly Term[]): 
 
 /** `operator` is ksqlDB's; `postgres` is the whole expression with `$1` and `$2` for the operands. */
 export function infix(operator: string, own: number, left: Term, right: Term, postgres: string): Term {
-  const ksqldb = `${inside(left, own)} ${operator} ${inside(right, own + 1)}`;
+  const ksqldb = `${parenthesize(left, own)} ${operator} ${parenthesize(right, own + 1)}`;
   return { ...call("", postgres, [left, right]), ksqldb, power: own };
 }
 
 /** Adds parentheses if the outer operator has a higher precedence. */
-export function inside({ ksqldb, power: own }: Term, beside: number): string {
+export function parenthesize({ ksqldb, power: own }: Term, beside: number): string {
   return own < beside ? `(${ksqldb})` : ksqldb;
 }

@@ -18,9 +18,9 @@ import { leaveGroupResponse } from "@samsa/protocol/messages/leave-group-respons
 import { syncGroupRequest } from "@samsa/protocol/messages/sync-group-request";
 import { syncGroupResponse } from "@samsa/protocol/messages/sync-group-response";
 import type { Cluster } from "../../../cluster/cluster.ts";
-import { coordinatorErrors } from "../../../cluster/coordinator-errors.ts";
+import { coordinatorErrorCodes } from "../../../cluster/coordinator-errors.ts";
 import { Deadline } from "../../../cluster/deadline.ts";
-import type { Api, RequestBuilder } from "../../../connections/api.ts";
+import type { ApiDefinition, RequestBuilder } from "../../../connections/api.ts";
 import type { ConnectionPurpose } from "../../../connections/connections.ts";
 import { KafkaError } from "../../../kafka-error.ts";
 import type { GroupIdentity } from "../../../offsets/group-identity.ts";
@@ -28,16 +28,16 @@ import { isRetriableGroupError, isRetriablePartitionError } from "../../../offse
 import type { TopicPartition } from "../../../offsets/topic-partition.ts";
 import type { ConsumerSettings } from "../../consumer-options.ts";
 import { HeartbeatDelay } from "../heartbeat-delay.ts";
-import type { AssignmentOwner, Membership } from "../membership.ts";
+import type { AssignmentListener, Membership } from "../membership.ts";
 import type { SubscribedTopics } from "../subscribed-topics.ts";
 import type { Assignor } from "./assignors/assignor.ts";
-import { type CustomAssignor, customAssignment, customSubscription } from "./assignors/custom-assignor.ts";
+import { type CustomAssignor, encodeCustomSubscription, runCustomAssignor } from "./assignors/custom-assignor.ts";
 import {
   decodeAssignment,
   decodeMemberSubscription,
+  decodeSubscribedTopics,
   encodeAssignment,
   encodeSubscription,
-  subscribedTopicsIn,
 } from "./consumer-protocol.ts";
 
 const joinApi = { request: joinGroupRequest, response: joinGroupResponse };
@@ -88,7 +88,7 @@ export class ClassicMembership implements Membership {
   #isOver = false;
   #running: Promise<void> = Promise.resolve();
   readonly #pause: HeartbeatDelay;
-  #owner: AssignmentOwner | undefined;
+  #owner: AssignmentListener | undefined;
 
   constructor(options: ClassicMembershipOptions) {
     this.#options = options;
@@ -106,7 +106,7 @@ export class ClassicMembership implements Membership {
     return this.#leaving.signal.aborted;
   }
 
-  start(owner: AssignmentOwner): void {
+  start(owner: AssignmentListener): void {
     this.#owner = owner;
     this.#running = this.#running.then(() => this.#begin(owner));
   }
@@ -133,7 +133,7 @@ export class ClassicMembership implements Membership {
   }
 
   /** Never rejects. */
-  async #begin(owner: AssignmentOwner): Promise<void> {
+  async #begin(owner: AssignmentListener): Promise<void> {
     if (this.#isOver) return;
     this.#leaving = new AbortController();
     try {
@@ -144,7 +144,7 @@ export class ClassicMembership implements Membership {
     }
   }
 
-  #lose(owner: AssignmentOwner): void {
+  #lose(owner: AssignmentListener): void {
     const lost = this.#owned;
     this.#owned = [];
     if (lost.length > 0) owner.lost(lost);
@@ -163,7 +163,7 @@ export class ClassicMembership implements Membership {
     await this.#send(leaveApi, messageOf, deadline, "requests").catch(() => {});
   }
 
-  async #run(owner: AssignmentOwner): Promise<void> {
+  async #run(owner: AssignmentListener): Promise<void> {
     while (!this.#isLeaving) {
       try {
         await this.#join(owner);
@@ -177,7 +177,7 @@ export class ClassicMembership implements Membership {
   }
 
   /** Rejects if the group will never accept this member. */
-  async #recover(owner: AssignmentOwner, error: KafkaError): Promise<void> {
+  async #recover(owner: AssignmentListener, error: KafkaError): Promise<void> {
     this.#options.logger.debug("The member rejoins its group", { error: error.message });
     const isForgotten = error.code === "UNKNOWN_MEMBER_ID" || error.code === "ILLEGAL_GENERATION";
     if (isForgotten) {
@@ -192,7 +192,7 @@ export class ClassicMembership implements Membership {
     await this.#pause.wait(retryMs);
   }
 
-  async #join(owner: AssignmentOwner): Promise<void> {
+  async #join(owner: AssignmentListener): Promise<void> {
     const { settings, groupId, topics, assignors } = this.#options;
     const deadline = this.#deadline(settings.rebalanceTimeoutMs + responseMsMax);
     if (!this.#isCooperative) await this.#revoke(this.#owned);
@@ -207,7 +207,7 @@ export class ClassicMembership implements Membership {
     });
     const protocols: { readonly name: string; readonly metadata: Buffer }[] = [];
     for (const each of assignors) {
-      const own = "custom" in each ? await customSubscription(each.custom, this.#subscribed) : undefined;
+      const own = "custom" in each ? await encodeCustomSubscription(each.custom, this.#subscribed) : undefined;
       protocols.push({ name: each.name, metadata: own ?? metadata });
     }
     const instance = { groupInstanceId: settings.instanceId ?? null };
@@ -260,7 +260,7 @@ export class ClassicMembership implements Membership {
    * New partitions start at once. Partitions that are no longer assigned are revoked; then the member rejoins, so that
    * another one gets them.
    */
-  async #take(owner: AssignmentOwner, assigned: readonly TopicPartition[]): Promise<void> {
+  async #take(owner: AssignmentListener, assigned: readonly TopicPartition[]): Promise<void> {
     const before = this.#owned;
     const gone = without(before, assigned);
     const added = without(assigned, before);
@@ -321,11 +321,11 @@ export class ClassicMembership implements Membership {
       memberId,
       instanceId,
       subscription,
-      topics: subscribedTopicsIn(subscription),
+      topics: decodeSubscribedTopics(subscription),
     }));
     const groupTopics = new Set([...this.#subscribed, ...members.flatMap(({ topics }) => topics)]);
     const partitionCounts = await this.#partitionCounts(groupTopics);
-    const assignment = await this.#aliveDuring(customAssignment(assignor, { members, partitionCounts }));
+    const assignment = await this.#aliveDuring(runCustomAssignor(assignor, { members, partitionCounts }));
     return members.map(({ memberId }) => {
       const own = assignment.get(memberId) ?? [];
       return { memberId, assignment: ArrayBuffer.isView(own) ? Buffer.from(own) : encodeAssignment(own) };
@@ -418,7 +418,7 @@ export class ClassicMembership implements Membership {
 
   /** Uses the member's own connection, because a join waits for other members. */
   #send<Request, Response extends { readonly errorCode: number }>(
-    api: Api<Request, Response>,
+    api: ApiDefinition<Request, Response>,
     messageOf: RequestBuilder<Request>,
     deadline: Deadline,
     purpose: ConnectionPurpose = `group of consumer ${this.#options.settings.number}`,
@@ -433,7 +433,7 @@ export class ClassicMembership implements Membership {
       async () => {
         const response = await cluster.send(target, api, messageOf, how);
         // Another broker has to be tried, or the same one later. The member handles all other errors itself.
-        if (coordinatorErrors.has(response.errorCode)) throw KafkaError.ofCode(response.errorCode, what);
+        if (coordinatorErrorCodes.has(response.errorCode)) throw KafkaError.ofCode(response.errorCode, what);
         return response;
       },
       target,

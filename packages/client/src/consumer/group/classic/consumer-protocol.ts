@@ -11,7 +11,7 @@ import {
   type ConsumerProtocolSubscription,
   consumerProtocolSubscription,
 } from "@samsa/protocol/messages/consumer-protocol-subscription";
-import { byTopic, type TopicPartition } from "../../../offsets/topic-partition.ts";
+import { groupPartitionsByTopic, type TopicPartition } from "../../../offsets/topic-partition.ts";
 import type { AssignorMember } from "./assignors/assignor.ts";
 
 /** This version has the owned partitions, the generation and the rack. */
@@ -41,7 +41,7 @@ export function encodeSubscription({ topics, owned, generation, rack, isCooperat
 }
 
 function topicsOf(partitions: readonly TopicPartition[]) {
-  return byTopic(partitions, ({ partition }) => partition).map(({ name, partitions: ofTopic }) => ({
+  return groupPartitionsByTopic(partitions, ({ partition }) => partition).map(({ name, partitions: ofTopic }) => ({
     topic: name,
     partitions: ofTopic,
   }));
@@ -71,7 +71,7 @@ function decodeSubscription(metadata: Buffer): ConsumerProtocolSubscription {
 }
 
 /** Returns no topics if the bytes are in another format, as those of a custom assignor may be. */
-export function subscribedTopicsIn(metadata: Buffer): readonly string[] {
+export function decodeSubscribedTopics(metadata: Buffer): readonly string[] {
   try {
     return decodeSubscription(metadata).topics;
   } catch {
@@ -92,10 +92,12 @@ export function decodeMemberSubscription(id: string, instanceId: string | null, 
 }
 
 export function encodeAssignment(partitions: readonly TopicPartition[]): Buffer {
-  const assignedPartitions = byTopic(partitions, ({ partition }) => partition).map(({ name, partitions: ofTopic }) => ({
-    topic: name,
-    partitions: ofTopic,
-  }));
+  const assignedPartitions = groupPartitionsByTopic(partitions, ({ partition }) => partition).map(
+    ({ name, partitions: ofTopic }) => ({
+      topic: name,
+      partitions: ofTopic,
+    }),
+  );
   return versioned(encodeMessage(consumerProtocolAssignment, protocolVersion, { assignedPartitions, userData: null }));
 }
 

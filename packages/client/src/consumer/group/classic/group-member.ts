@@ -15,9 +15,9 @@ import { leaveGroupResponse } from "@samsa/protocol/messages/leave-group-respons
 import { syncGroupRequest } from "@samsa/protocol/messages/sync-group-request";
 import { syncGroupResponse } from "@samsa/protocol/messages/sync-group-response";
 import type { Cluster } from "../../../cluster/cluster.ts";
-import { coordinatorErrors } from "../../../cluster/coordinator-errors.ts";
+import { coordinatorErrorCodes } from "../../../cluster/coordinator-errors.ts";
 import { Deadline } from "../../../cluster/deadline.ts";
-import type { Api, RequestBuilder } from "../../../connections/api.ts";
+import type { ApiDefinition, RequestBuilder } from "../../../connections/api.ts";
 import type { ConnectionPurpose } from "../../../connections/connections.ts";
 import { KafkaError } from "../../../kafka-error.ts";
 import { isRetriablePartitionError } from "../../../offsets/retriable-errors.ts";
@@ -211,7 +211,7 @@ export class GroupMember {
   }
 
   #send<Request, Response extends { readonly errorCode: number }>(
-    api: Api<Request, Response>,
+    api: ApiDefinition<Request, Response>,
     messageOf: RequestBuilder<Request>,
     deadline: Deadline,
     purpose = this.#purpose,
@@ -224,7 +224,7 @@ export class GroupMember {
       deadline,
       async () => {
         const response = await this.#cluster.send(target, api, messageOf, how);
-        if (coordinatorErrors.has(response.errorCode)) throw KafkaError.ofCode(response.errorCode, what);
+        if (coordinatorErrorCodes.has(response.errorCode)) throw KafkaError.ofCode(response.errorCode, what);
         return response;
       },
       target,

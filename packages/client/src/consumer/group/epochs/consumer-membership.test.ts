@@ -9,9 +9,9 @@ import type { Cluster } from "../../../cluster/cluster.ts";
 import { Deadline } from "../../../cluster/deadline.ts";
 import type { RequestBuilder } from "../../../connections/api.ts";
 import { KafkaError } from "../../../kafka-error.ts";
-import { consumerSettings } from "../../consumer-options.ts";
+import { resolveConsumerSettings } from "../../consumer-options.ts";
 import { SubscribedTopics } from "../subscribed-topics.ts";
-import { consumerMembership } from "./consumer-membership.ts";
+import { createConsumerMembership } from "./consumer-membership.ts";
 
 interface Heartbeat {
   readonly memberEpoch: number;
@@ -45,10 +45,10 @@ test("after a lost heartbeat response, the next heartbeat reports the member's f
       return next ?? response;
     },
   };
-  const membership = consumerMembership({
+  const membership = createConsumerMembership({
     cluster: cluster as unknown as Cluster,
     logger: silentLogger,
-    settings: consumerSettings({ group: "g" }, 1),
+    settings: resolveConsumerSettings({ group: "g" }, 1),
     groupId: "g",
     topics: new SubscribedTopics("orders", silentLogger),
   });
@@ -79,10 +79,10 @@ for (const [condition, isSent, expected] of [
         return isJoin ? how.deadline.within(new Promise(() => {}), "no response") : response;
       },
     };
-    const membership = consumerMembership({
+    const membership = createConsumerMembership({
       cluster: cluster as unknown as Cluster,
       logger: silentLogger,
-      settings: consumerSettings({ group: "g" }, 1),
+      settings: resolveConsumerSettings({ group: "g" }, 1),
       groupId: "g",
       topics: new SubscribedTopics("orders", silentLogger),
     });

@@ -6,27 +6,29 @@ import { KafkaError } from "../../../kafka-error.ts";
 import type { ConsumerSettings } from "../../consumer-options.ts";
 import { type SubscribedTopics, toRe2Pattern } from "../subscribed-topics.ts";
 import { HeartbeatMembership, type HeartbeatProtocol, type MemberState } from "./heartbeat-membership.ts";
-import { keyOf, type PartitionOfTopic, partitionsOf } from "./partitions-by-id.ts";
+import { type PartitionWithTopicId, resolveAssignedPartitions, topicIdPartitionKey } from "./partitions-by-id.ts";
 
 const api = { request: consumerGroupHeartbeatRequest, response: consumerGroupHeartbeatResponse };
 const patternVersion = 1;
 
 export interface ConsumerMembershipOptions
-  extends Pick<HeartbeatProtocol<PartitionOfTopic>, "cluster" | "logger" | "groupId"> {
+  extends Pick<HeartbeatProtocol<PartitionWithTopicId>, "cluster" | "logger" | "groupId"> {
   readonly settings: ConsumerSettings;
   readonly topics: SubscribedTopics;
 }
 
-export function consumerMembership(options: ConsumerMembershipOptions): HeartbeatMembership<PartitionOfTopic> {
+export function createConsumerMembership(
+  options: ConsumerMembershipOptions,
+): HeartbeatMembership<PartitionWithTopicId> {
   const { cluster, logger, groupId, settings, topics } = options;
   /** The subscription in the last heartbeat that had one. */
   let subscribed = "";
-  return new HeartbeatMembership<PartitionOfTopic>({
+  return new HeartbeatMembership<PartitionWithTopicId>({
     cluster,
     logger,
     groupId,
     instanceId: settings.instanceId,
-    nameOf: keyOf,
+    nameOf: topicIdPartitionKey,
     // The group has not removed the last member with this instance id yet.
     waitsFor: ({ code }) => code === "UNRELEASED_INSTANCE_ID",
     async send(member, deadline) {
@@ -48,7 +50,10 @@ export function consumerMembership(options: ConsumerMembershipOptions): Heartbea
         throw KafkaError.ofCode(response.errorCode, `heartbeat to group ${groupId}`, response.errorMessage);
       subscribed = requested;
       const { assignment } = response;
-      return { ...response, assignment: assignment && (() => partitionsOf(cluster, assignment.topicPartitions)) };
+      return {
+        ...response,
+        assignment: assignment && (() => resolveAssignedPartitions(cluster, assignment.topicPartitions)),
+      };
     },
   });
 }
@@ -70,7 +75,7 @@ function subscriptionOf(requested: RegExp | readonly string[], isJoining: boolea
 
 function message(
   { groupId, settings }: ConsumerMembershipOptions,
-  { memberId, epoch, isJoining, owned }: MemberState<PartitionOfTopic>,
+  { memberId, epoch, isJoining, owned }: MemberState<PartitionWithTopicId>,
   subscription: Subscription,
 ) {
   return (version: number) => ({
@@ -85,7 +90,7 @@ function message(
   });
 }
 
-function byTopicId(owned: readonly PartitionOfTopic[]) {
+function byTopicId(owned: readonly PartitionWithTopicId[]) {
   const grouped = Map.groupBy(owned, ({ topicId }) => topicId);
   return Array.from(grouped, ([topicId, ofTopic]) => ({
     topicId,

@@ -13,7 +13,7 @@ import { KafkaError } from "../../../kafka-error.ts";
 import type { GroupIdentity } from "../../../offsets/group-identity.ts";
 import { isRetriablePartitionError } from "../../../offsets/retriable-errors.ts";
 import { HeartbeatDelay } from "../heartbeat-delay.ts";
-import type { AssignmentOwner, Membership } from "../membership.ts";
+import type { AssignmentListener, Membership } from "../membership.ts";
 
 const joiningEpoch = 0;
 const leavingEpoch = -1;
@@ -73,7 +73,7 @@ export class HeartbeatMembership<Part> implements Membership<Part> {
   #isOver = false;
   #running: Promise<void> = Promise.resolve();
   readonly #pause: HeartbeatDelay;
-  #owner: AssignmentOwner<Part> | undefined;
+  #owner: AssignmentListener<Part> | undefined;
 
   constructor(group: HeartbeatProtocol<Part>) {
     this.#group = group;
@@ -90,7 +90,7 @@ export class HeartbeatMembership<Part> implements Membership<Part> {
     return this.#leaving.signal.aborted;
   }
 
-  start(owner: AssignmentOwner<Part>): void {
+  start(owner: AssignmentListener<Part>): void {
     this.#owner = owner;
     this.#running = this.#running.then(() => this.#begin(owner));
   }
@@ -119,7 +119,7 @@ export class HeartbeatMembership<Part> implements Membership<Part> {
   }
 
   /** Runs the membership until it ends. Never rejects: after an error it abandons the group and notifies the owner. */
-  async #begin(owner: AssignmentOwner<Part>): Promise<void> {
+  async #begin(owner: AssignmentListener<Part>): Promise<void> {
     if (this.#isOver) return;
     this.#leaving = new AbortController();
     this.#mustSendOwned = true;
@@ -143,7 +143,7 @@ export class HeartbeatMembership<Part> implements Membership<Part> {
     this.#mayBeMember = false;
   }
 
-  async #run(owner: AssignmentOwner<Part>): Promise<void> {
+  async #run(owner: AssignmentListener<Part>): Promise<void> {
     while (!this.#isLeaving) {
       try {
         const response = await this.#send(this.#deadline());
@@ -162,7 +162,7 @@ export class HeartbeatMembership<Part> implements Membership<Part> {
   }
 
   /** Rejects if the group will never accept this member. */
-  async #recover(owner: AssignmentOwner<Part>, error: KafkaError): Promise<void> {
+  async #recover(owner: AssignmentListener<Part>, error: KafkaError): Promise<void> {
     this.#group.logger.debug("The member rejoins its group", { error: error.message });
     this.#mustSendOwned = true;
     if (error.code === "FENCED_MEMBER_EPOCH" || error.code === "UNKNOWN_MEMBER_ID") {
@@ -177,7 +177,7 @@ export class HeartbeatMembership<Part> implements Membership<Part> {
     await this.#pause.wait(retryMs);
   }
 
-  async #take(owner: AssignmentOwner<Part>, assigned: readonly Part[]): Promise<void> {
+  async #take(owner: AssignmentListener<Part>, assigned: readonly Part[]): Promise<void> {
     const { nameOf } = this.#group;
     const names = new Set(assigned.map(nameOf));
     const owned = new Set(this.#owned.map(nameOf));

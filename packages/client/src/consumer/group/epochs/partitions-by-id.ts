@@ -8,19 +8,22 @@ import type { TopicPartition } from "../../../offsets/topic-partition.ts";
 
 const namesMsMax = 30_000;
 
-export interface PartitionOfTopic extends TopicPartition {
+export interface PartitionWithTopicId extends TopicPartition {
   readonly topicId: string;
 }
 
-export function keyOf({ topicId, partition }: Pick<PartitionOfTopic, "topicId" | "partition">): string {
+export function topicIdPartitionKey({
+  topicId,
+  partition,
+}: Pick<PartitionWithTopicId, "topicId" | "partition">): string {
   return `${topicId} ${partition}`;
 }
 
 /** Requests the names of unknown topics. Rejects if a topic does not exist. */
-export async function partitionsOf(
+export async function resolveAssignedPartitions(
   cluster: Cluster,
   assigned: readonly { readonly topicId: string; readonly partitions: readonly number[] }[],
-): Promise<PartitionOfTopic[]> {
+): Promise<PartitionWithTopicId[]> {
   let names = namesById(cluster.metadata);
   if (assigned.some(({ topicId }) => !names.has(topicId)))
     names = namesById(await cluster.allTopics(new Deadline(cluster.world.clock, namesMsMax)));

@@ -10,7 +10,7 @@ const batchFormat = 2;
 const messageBytesMin = 26;
 
 /** Whether a message of the old formats begins here, instead of a batch. */
-export function isMessage(records: Buffer, at: number): boolean {
+export function isLegacyMessage(records: Buffer, at: number): boolean {
   const format = records.length - at < formatBytes ? batchFormat : recordBatch.magic(records, at);
   return format === 0 || format === 1;
 }
@@ -18,13 +18,13 @@ export function isMessage(records: Buffer, at: number): boolean {
 /** Whether the batch or message is complete. A broker may truncate the last one of a response. */
 export function isCompleteBatch(records: Buffer, at: number): boolean {
   const left = records.length - at;
-  const headerBytes = isMessage(records, at) ? messageBytesMin : recordBatchHeaderBytes;
+  const headerBytes = isLegacyMessage(records, at) ? messageBytesMin : recordBatchHeaderBytes;
   return headerBytes <= left && recordBatch.sizeInBytes(records, at) <= left;
 }
 
 /** Returns the end of the batch or message. Throws ProtocolError if its length is invalid. */
 export function batchEndPosition(records: Buffer, at: number): number {
-  if (!isMessage(records, at)) return endOfBatch(records, at);
+  if (!isLegacyMessage(records, at)) return endOfBatch(records, at);
   const sizeInBytes = recordBatch.sizeInBytes(records, at);
   if (sizeInBytes < messageBytesMin || sizeInBytes > records.length - at)
     throw new ProtocolError("length", `a message of ${sizeInBytes} bytes, but only ${records.length - at} remain`);
@@ -32,23 +32,23 @@ export function batchEndPosition(records: Buffer, at: number): number {
 }
 
 /** Returns the last offset of the batch or message. A compressed message has the offset of the last message in it. */
-export function lastOffsetOf(records: Buffer, at: number): number {
-  return isMessage(records, at) ? recordBatch.baseOffset(records, at) : recordBatch.lastOffset(records, at);
+export function lastOffsetOfBatch(records: Buffer, at: number): number {
+  return isLegacyMessage(records, at) ? recordBatch.baseOffset(records, at) : recordBatch.lastOffset(records, at);
 }
 
 /** Returns the offset of the next fetch. It ignores corrupted batches, which the reader detects later. */
-export function endOfRecords(records: Buffer, offset: number): number {
+export function nextFetchOffset(records: Buffer, offset: number): number {
   return positionAfterBatches(records, { offset, leaderEpoch: -1 }).offset;
 }
 
-/** Like `endOfRecords`, with the leader epoch of the last batch, or that of `from` if there is no batch. */
+/** Like `nextFetchOffset`, with the leader epoch of the last batch, or that of `from` if there is no batch. */
 export function positionAfterBatches(records: Buffer, from: LogPosition): LogPosition {
   let { offset, leaderEpoch } = from;
   try {
     for (let at = 0; isCompleteBatch(records, at); ) {
       const next = batchEndPosition(records, at);
-      offset = Math.max(offset, lastOffsetOf(records, at) + 1);
-      leaderEpoch = isMessage(records, at) ? -1 : recordBatch.partitionLeaderEpoch(records, at);
+      offset = Math.max(offset, lastOffsetOfBatch(records, at) + 1);
+      leaderEpoch = isLegacyMessage(records, at) ? -1 : recordBatch.partitionLeaderEpoch(records, at);
       at = next;
     }
   } catch (error) {

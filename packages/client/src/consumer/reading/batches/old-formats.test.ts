@@ -7,7 +7,7 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { buildRecordBatch } from "@samsa/protocol/records";
 import { FetchedRecords } from "../../fetched-records.ts";
-import { endOfRecords } from "./batch-bounds.ts";
+import { nextFetchOffset } from "./batch-bounds.ts";
 import type { RawRecord } from "./raw-record.ts";
 
 interface Fixture {
@@ -28,7 +28,7 @@ function takeAll(records: Buffer, offset: number): RawRecord[] {
   const fetched = new FetchedRecords("old-0", records, offset);
   const all: RawRecord[] = [];
   for (let taken = fetched.take(); taken.length > 0; taken = fetched.take()) all.push(...taken);
-  assert.equal(fetched.nextOffset, endOfRecords(records, offset), "the next fetch begins behind them");
+  assert.equal(fetched.nextOffset, nextFetchOffset(records, offset), "the next fetch begins behind them");
   return all;
 }
 

@@ -4,10 +4,10 @@
  * needs inline styles, which the content security policy forbids.
  */
 import { type KeyboardEvent, type ReactNode, type RefObject, useId, useState } from "react";
-import { positionAt, type TextPosition } from "./text-position.ts";
+import { type TextPosition, textPositionAtOffset } from "./text-position.ts";
 import "./editor.css";
 
-export interface Completions {
+export interface EditorCompletions {
   /** The offset of the word that an option replaces. */
   readonly from: number;
   readonly options: readonly { readonly text: string; readonly detail: string }[];
@@ -19,16 +19,18 @@ interface EditorProps {
   readonly change: (text: string) => void;
   readonly error: TextPosition | undefined;
   /** `isRequested`: by Ctrl+Space, not by typing. */
-  readonly complete?: (text: string, caret: number, isRequested: boolean) => Completions;
+  readonly complete?: (text: string, caret: number, isRequested: boolean) => EditorCompletions;
   /** Called on Ctrl+Enter, and only once while the keys are held. */
   readonly submit?: () => void;
   readonly placeholder?: string;
   readonly ref?: RefObject<HTMLTextAreaElement | null>;
 }
 
-export function Editor({ label, value, change, error, complete, submit, placeholder, ref }: EditorProps) {
+export function CodeEditor({ label, value, change, error, complete, submit, placeholder, ref }: EditorProps) {
   const listId = useId();
-  const [open, setOpen] = useState<Completions & { readonly area: HTMLTextAreaElement; readonly caret: number }>();
+  const [open, setOpen] = useState<
+    EditorCompletions & { readonly area: HTMLTextAreaElement; readonly caret: number }
+  >();
   /** -1 until an arrow key is pressed, so that Enter still begins a line. */
   const [active, setActive] = useState(-1);
   const suggest = (area: HTMLTextAreaElement, isRequested: boolean): void => {
@@ -61,7 +63,7 @@ export function Editor({ label, value, change, error, complete, submit, placehol
     event.preventDefault();
   };
   const lines = value.split("\n");
-  const listLine = open && positionAt(value, open.from);
+  const listLine = open && textPositionAtOffset(value, open.from);
   return (
     <div className="editor">
       <div className="editor-lines">

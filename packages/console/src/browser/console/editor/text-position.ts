@@ -6,7 +6,7 @@ export interface TextPosition {
   readonly column: number;
 }
 
-export function positionAt(text: string, offset: number): TextPosition {
+export function textPositionAtOffset(text: string, offset: number): TextPosition {
   const lines = text.slice(0, offset).split("\n");
   return { line: lines.length, column: (lines.at(-1)?.length ?? 0) + 1 };
 }
@@ -15,7 +15,7 @@ export function positionAt(text: string, offset: number): TextPosition {
 const positionPattern = /\bline:? (\d+)(?:(?::|, col(?:umn)?:? )(\d+))?|\s:(\d+):(\d+)/i;
 
 /** Without a column, the position is the first word of the line. */
-export function positionInMessage(message: string, text: string): TextPosition | undefined {
+export function findPositionInErrorMessage(message: string, text: string): TextPosition | undefined {
   const found = positionPattern.exec(message);
   if (found === null) return undefined;
   const line = Number(found[1] ?? found[3]);

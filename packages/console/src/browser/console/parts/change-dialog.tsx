@@ -1,8 +1,8 @@
 /** A dialog that confirms a change, and shows the equivalent command. An error stays until the dialog is closed. */
 import { type ReactNode, useState } from "react";
-import { ClusterCommand, useConsole } from "./cluster-command.tsx";
+import { ClusterCommandSnippet, useConsoleInfo } from "./cluster-command.tsx";
 import { Dialog } from "./dialog.tsx";
-import { ErrorNotice, type Refusal } from "./notices.tsx";
+import { ErrorNotice, type ErrorWithHint } from "./notices.tsx";
 
 interface ChangeDialogProps {
   readonly title: string;
@@ -14,16 +14,16 @@ interface ChangeDialogProps {
   /** False while a required input is missing. */
   readonly isReady?: boolean;
   /** Returns what the cluster has refused. */
-  readonly change: () => Promise<readonly Refusal[]>;
+  readonly change: () => Promise<readonly ErrorWithHint[]>;
   readonly done: () => void;
   readonly close: () => void;
   readonly children?: ReactNode;
 }
 
-export function ChangeDialog(props: ChangeDialogProps) {
+export function ConfirmChangeDialog(props: ChangeDialogProps) {
   const { title, command, action, isDangerous = false, isReady = true, change, done, close, children } = props;
   const [isBusy, setBusy] = useState(false);
-  const [refusals, setRefusals] = useState<readonly Refusal[]>([]);
+  const [refusals, setRefusals] = useState<readonly ErrorWithHint[]>([]);
   const run = async (): Promise<void> => {
     setBusy(true);
     const refused = await change().catch((error: Error) => [error]);
@@ -41,7 +41,7 @@ export function ChangeDialog(props: ChangeDialogProps) {
         }}
       >
         {children}
-        <ClusterCommand words={command} />
+        <ClusterCommandSnippet words={command} />
         {refusals.map((refusal) => (
           <ErrorNotice key={refusal.message} error={refusal} />
         ))}
@@ -59,6 +59,6 @@ export function ChangeDialog(props: ChangeDialogProps) {
 }
 
 /** Whether the console may write to the cluster, and so shows the buttons for changes. */
-export function useMayChange(): boolean {
-  return useConsole().data?.isReadOnly === false;
+export function useCanModifyCluster(): boolean {
+  return useConsoleInfo().data?.isReadOnly === false;
 }

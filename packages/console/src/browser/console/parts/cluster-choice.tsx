@@ -1,15 +1,15 @@
 /** The choice between the clusters of the page: a link to each, to the same view where it has one. */
-import type { Clusters } from "../../../server/context.ts";
-import { root } from "../root.ts";
+import type { ClusterList } from "../../../server/context.ts";
+import { basePath } from "../root.ts";
 
 /** Another cluster may not have the topic or group of this view, so the link leads to their list. */
 function listHere(): string {
-  const [list = ""] = location.pathname.slice(root.length + 1).split("/");
+  const [list = ""] = location.pathname.slice(basePath.length + 1).split("/");
   return list;
 }
 
-export function ClusterChoice({ clusters: { names, here } }: { readonly clusters: Clusters }) {
-  const above = root.slice(0, root.lastIndexOf("/"));
+export function ClusterSelector({ clusters: { names, here } }: { readonly clusters: ClusterList }) {
+  const above = basePath.slice(0, basePath.lastIndexOf("/"));
   return (
     <details className="clusters">
       <summary aria-label={`Cluster ${here}: choose another`}>{here}</summary>

@@ -1,12 +1,12 @@
 /** A command for the cluster that the page shows, and the description of the console. */
 import { type UseQueryResult, useQuery } from "@tanstack/react-query";
 import { type ApiResult, callApi } from "../api.ts";
-import { Command } from "./command.tsx";
+import { CommandSnippet } from "./command.tsx";
 
 const defaultAddress = "localhost:9092";
 const defaultConnectAddress = /^http:\/\/(localhost|127\.0\.0\.1):8083$/;
 
-export function useConsole(): UseQueryResult<ApiResult<"describeConsole">> {
+export function useConsoleInfo(): UseQueryResult<ApiResult<"describeConsole">> {
   return useQuery({ queryKey: ["console"], queryFn: () => callApi("describeConsole", {}) });
 }
 
@@ -21,17 +21,17 @@ interface ClusterCommandProps {
 /**
  * `samsa connect` gets the address of the Connect worker, and all others that of the cluster. The address is only added if it is not the default. If the console has a login page, the command needs a login too.
  */
-export function ClusterCommand({ line, words = [], input }: ClusterCommandProps) {
-  const { data: shown } = useConsole();
+export function ClusterCommandSnippet({ line, words = [], input }: ClusterCommandProps) {
+  const { data: shown } = useConsoleInfo();
   const { bootstrapServers: address = defaultAddress, userName = null, loginFile = null, connectAddress } = shown ?? {};
   if (words[0] === "connect") {
     const worker = connectAddress && !defaultConnectAddress.test(connectAddress) ? ["--url", connectAddress] : [];
-    return <Command words={[...words, ...worker, ...(userName === null ? [] : ["--user", userName])]} />;
+    return <CommandSnippet words={[...words, ...worker, ...(userName === null ? [] : ["--user", userName])]} />;
   }
   // It works on files, and has no connection.
-  if (line?.startsWith("samsa security ")) return <Command line={line} words={[]} />;
+  if (line?.startsWith("samsa security ")) return <CommandSnippet line={line} words={[]} />;
   const place = address === defaultAddress ? [] : ["--bootstrap-server", address];
   const file = loginFile ?? (userName === null ? null : "client.properties");
   const login = file === null ? [] : ["--command-config", file];
-  return <Command line={line} words={[...words, ...place, ...login]} {...(input !== undefined && { input })} />;
+  return <CommandSnippet line={line} words={[...words, ...place, ...login]} {...(input !== undefined && { input })} />;
 }

@@ -12,7 +12,7 @@ interface CommandProps {
   readonly input?: string;
 }
 
-export function Command({ line = "samsa", words, input }: CommandProps) {
+export function CommandSnippet({ line = "samsa", words, input }: CommandProps) {
   const [isCopied, setCopied] = useState(false);
   const command = [line, ...words.map(shellQuote)].join(" ");
   const text = input === undefined ? command : `printf '%s\\n' ${shellQuote(input)} | ${command}`;

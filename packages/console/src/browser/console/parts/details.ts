@@ -15,7 +15,7 @@ interface Details<Detail> {
 }
 
 /** `callApi` must be a stable function. Rows that are missing in its result are requested again later. */
-export function useDetails<Detail extends Named>(
+export function useRowDetails<Detail extends Named>(
   callApi: (names: string[], signal: AbortSignal) => Promise<readonly Detail[]>,
 ): Details<Detail> {
   const [details, setDetails] = useState<ReadonlyMap<string, Detail>>(new Map());

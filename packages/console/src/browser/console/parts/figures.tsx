@@ -1,7 +1,7 @@
 /** A row of large values, each with its title. */
 import type { ReactNode } from "react";
 
-export function Figures({ values }: { readonly values: Readonly<Record<string, ReactNode>> }) {
+export function MetricList({ values }: { readonly values: Readonly<Record<string, ReactNode>> }) {
   return (
     <dl className="figures">
       {Object.entries(values).map(([title, value]) => (

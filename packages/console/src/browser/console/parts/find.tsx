@@ -15,7 +15,7 @@ interface FindProps {
   readonly all: number;
 }
 
-export function Find({ what, view, found, all }: FindProps) {
+export function FilterInput({ what, view, found, all }: FindProps) {
   const input = useRef<HTMLInputElement>(null);
   useSlashShortcut(input);
   const focusFirstMatch = (): void =>

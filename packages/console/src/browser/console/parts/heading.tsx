@@ -9,7 +9,7 @@ interface HeadingProps {
   readonly children?: ReactNode;
 }
 
-export function Heading({ title, about, children }: HeadingProps) {
+export function PageHeading({ title, about, children }: HeadingProps) {
   useEffect(() => {
     document.title = `${title} · Samsa`;
   }, [title]);

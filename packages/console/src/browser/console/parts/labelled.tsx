@@ -1,7 +1,7 @@
 /** A form field with its label. */
 import type { ReactNode } from "react";
 
-export function Labelled({ title, children }: { readonly title: string; readonly children: ReactNode }) {
+export function LabelledField({ title, children }: { readonly title: string; readonly children: ReactNode }) {
   return (
     // biome-ignore lint/a11y/noLabelWithoutControl: the control is the child
     <label className="labelled">

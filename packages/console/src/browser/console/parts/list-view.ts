@@ -1,21 +1,21 @@
 /** The filter and the sort order of a long list, which are both part of the URL. */
 import { useSearchParams } from "./search-params.ts";
 
-export interface Sort {
+export interface SortOrder {
   readonly by: string;
   readonly isDown: boolean;
 }
 
 export interface ListView {
   readonly find: string;
-  readonly sort: Sort;
+  readonly sort: SortOrder;
   setFind(text: string): void;
   /** Sorts by this column, or reverses the order if the list is already sorted by it. */
   sortBy(name: string): void;
 }
 
 /** `amounts` are the columns that sort in descending order first. */
-export function useListView(defaultValue: Sort, amounts: readonly string[]): ListView {
+export function useListView(defaultValue: SortOrder, amounts: readonly string[]): ListView {
   const [search, change] = useSearchParams();
   const by = search.get("sort") ?? defaultValue.by;
   const isFirstDown = (name: string): boolean =>
@@ -35,7 +35,7 @@ export function useListView(defaultValue: Sort, amounts: readonly string[]): Lis
 }
 
 /** Returns a filter for texts that contain all words of `find`, in any order. */
-export function wordFilter(find: string): (text: string) => boolean {
+export function createWordFilter(find: string): (text: string) => boolean {
   const words = find.toLowerCase().split(/\s+/).filter(Boolean);
   return (text) => {
     const lower = text.toLowerCase();
@@ -44,7 +44,7 @@ export function wordFilter(find: string): (text: string) => boolean {
 }
 
 /** Sorts by a name or an amount. Unknown values are last in either order. */
-export function sortedBy<Row>(
+export function sortRows<Row>(
   rows: readonly Row[],
   valueIn: (row: Row) => string | number | null | undefined,
   isDown: boolean,

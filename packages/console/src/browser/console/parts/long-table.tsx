@@ -1,10 +1,10 @@
 /** A virtual table of any length: only the visible rows are in the page. Arrow keys move between rows. */
 import { useWindowVirtualizer } from "@tanstack/react-virtual";
 import { type CSSProperties, type KeyboardEvent, memo, type ReactNode, useEffect, useRef, useState } from "react";
-import type { Sort } from "./list-view.ts";
+import type { SortOrder } from "./list-view.ts";
 import "./long-table.css";
 
-export interface Column<Row> {
+export interface TableColumn<Row> {
   readonly title: string;
   /** A track of the CSS grid, such as `2fr` or `6rem`. */
   readonly width: string;
@@ -18,9 +18,9 @@ interface LongTableProps<Row> {
   readonly label: string;
   readonly rows: readonly Row[];
   /** The first column names the row, and has the link or button that the arrow keys focus. */
-  readonly columns: readonly Column<Row>[];
+  readonly columns: readonly TableColumn<Row>[];
   readonly keyOf: (row: Row) => string;
-  readonly sort?: Sort;
+  readonly sort?: SortOrder;
   readonly sortBy?: (name: string) => void;
   /** Called with the visible rows. */
   readonly onShown?: (rows: readonly Row[]) => void;
@@ -29,7 +29,7 @@ interface LongTableProps<Row> {
 const defaultRowHeight = 41;
 const rowsBeyondScreen = 8;
 
-export function LongTable<Row>({ label, rows, columns, keyOf, sort, sortBy, onShown }: LongTableProps<Row>) {
+export function VirtualizedTable<Row>({ label, rows, columns, keyOf, sort, sortBy, onShown }: LongTableProps<Row>) {
   const body = useRef<HTMLDivElement>(null);
   const [top, setTop] = useState(0);
   const requested = useRef<number | undefined>(undefined);
@@ -90,7 +90,7 @@ export function LongTable<Row>({ label, rows, columns, keyOf, sort, sortBy, onSh
             ref={virtual.measureElement}
             style={{ transform: `translateY(${start - top}px)` }}
           >
-            <Cells row={rows[index] as never} columns={columns as readonly Column<never>[]} />
+            <Cells row={rows[index] as never} columns={columns as readonly TableColumn<never>[]} />
           </div>
         ))}
       </div>
@@ -100,7 +100,7 @@ export function LongTable<Row>({ label, rows, columns, keyOf, sort, sortBy, onSh
 }
 
 /** Memoized, so that scrolling does not render the cells again. */
-const Cells = memo(function Cells({ row, columns }: { row: never; columns: readonly Column<never>[] }) {
+const Cells = memo(function Cells({ row, columns }: { row: never; columns: readonly TableColumn<never>[] }) {
   return columns.map((column, place) => (
     <div
       key={column.title}
@@ -115,8 +115,8 @@ const Cells = memo(function Cells({ row, columns }: { row: never; columns: reado
 });
 
 interface TitleProps {
-  readonly column: Column<never>;
-  readonly sort: Sort | undefined;
+  readonly column: TableColumn<never>;
+  readonly sort: SortOrder | undefined;
   readonly sortBy: ((name: string) => void) | undefined;
 }
 

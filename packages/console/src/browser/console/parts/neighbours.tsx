@@ -3,11 +3,11 @@ import { useQuery } from "@tanstack/react-query";
 import { Link } from "wouter";
 import { formatCount } from "../../look/format.ts";
 import { type ApiInput, type ApiResult, callApi } from "../api.ts";
-import { flowKinds, flowNodePath, ProblemMark } from "./flow-nodes.tsx";
+import { flowNodeKinds, flowNodePath, ProblemBadge } from "./flow-nodes.tsx";
 
 const refreshMs = 5000;
 
-export function Neighbours({ kind, name }: ApiInput<"readNeighbours">) {
+export function DataFlowNeighbours({ kind, name }: ApiInput<"readNeighbours">) {
   const { data } = useQuery({
     queryKey: ["neighbours", kind, name],
     queryFn: () => callApi("readNeighbours", { kind, name }),
@@ -42,9 +42,9 @@ function Side({ title, side: { nodes, total } }: SideProps) {
       {nodes.map((node) => (
         <span key={node.id}>
           <Link href={flowNodePath(node)}>
-            <span className="quiet">{flowKinds[node.kind].title.toLowerCase()}</span> {node.name}
+            <span className="quiet">{flowNodeKinds[node.kind].title.toLowerCase()}</span> {node.name}
           </Link>{" "}
-          <ProblemMark node={node} />
+          <ProblemBadge node={node} />
         </span>
       ))}
       {total > nodes.length && <span className="quiet">{formatCount(total - nodes.length)} more</span>}

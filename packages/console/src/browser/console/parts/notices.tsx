@@ -1,13 +1,13 @@
 /** Placeholders for a view without data: loading, empty or failed. */
 import { type ReactNode, useEffect, useState } from "react";
-import { ClusterCommand, useConsole } from "./cluster-command.tsx";
+import { ClusterCommandSnippet, useConsoleInfo } from "./cluster-command.tsx";
 
 /** Brokers usually answer sooner. */
 const longMs = 3000;
 
-export function Waiting({ what }: { readonly what: string }) {
+export function LoadingNotice({ what }: { readonly what: string }) {
   const [isLong, setLong] = useState(false);
-  const { data: shown } = useConsole();
+  const { data: shown } = useConsoleInfo();
   useEffect(() => {
     const timer = setTimeout(() => setLong(true), longMs);
     return () => clearTimeout(timer);
@@ -20,7 +20,7 @@ export function Waiting({ what }: { readonly what: string }) {
 }
 
 /** Explains why there is no data, and what the user can do. */
-export function Empty({ title, children }: { readonly title: string; readonly children?: ReactNode }) {
+export function EmptyState({ title, children }: { readonly title: string; readonly children?: ReactNode }) {
   return (
     <div className="notice">
       <h2>{title}</h2>
@@ -29,20 +29,20 @@ export function Empty({ title, children }: { readonly title: string; readonly ch
   );
 }
 
-export interface Refusal {
+export interface ErrorWithHint {
   readonly message: string;
   /** The `samsa` command that solves the problem. */
   readonly cure?: readonly string[] | undefined;
 }
 
-export function ErrorNotice({ error: { message, cure: hint } }: { readonly error: Refusal }) {
+export function ErrorNotice({ error: { message, cure: hint } }: { readonly error: ErrorWithHint }) {
   return (
     <div className="notice trouble" role="alert">
       <p>{message}</p>
       {hint !== undefined && (
         <>
           <p>A cluster administrator can allow it:</p>
-          <ClusterCommand words={hint} />
+          <ClusterCommandSnippet words={hint} />
         </>
       )}
     </div>

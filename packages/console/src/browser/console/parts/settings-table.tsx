@@ -1,15 +1,15 @@
 /** The settings of a topic, a broker or a group: description, value, source, and whether a change needs a restart. */
 import { useQuery } from "@tanstack/react-query";
 import { useMemo, useState } from "react";
-import { settingValueOf } from "../../look/amounts.ts";
+import { parseSettingValue } from "../../look/amounts.ts";
 import { type ApiInput, type ApiResult, callApi } from "../api.ts";
-import { ChangeDialog, useMayChange } from "./change-dialog.tsx";
-import { Find } from "./find.tsx";
-import { Labelled } from "./labelled.tsx";
-import { sortedBy, useListView, wordFilter } from "./list-view.ts";
-import { type Column, LongTable } from "./long-table.tsx";
-import { ErrorNotice, Waiting } from "./notices.tsx";
-import { formatConfigSource, formatConfigValue, isOverridden, settingCommand } from "./settings.ts";
+import { ConfirmChangeDialog, useCanModifyCluster } from "./change-dialog.tsx";
+import { FilterInput } from "./find.tsx";
+import { LabelledField } from "./labelled.tsx";
+import { createWordFilter, sortRows, useListView } from "./list-view.ts";
+import { type TableColumn, VirtualizedTable } from "./long-table.tsx";
+import { ErrorNotice, LoadingNotice } from "./notices.tsx";
+import { buildAlterConfigCommand, formatConfigSource, formatConfigValue, isConfigOverridden } from "./settings.ts";
 
 type Resource = ApiInput<"describeSettings">;
 type Setting = ApiResult<"describeSettings">[number];
@@ -33,25 +33,25 @@ export function SettingsTable({ resource, isStill = false }: SettingsTableProps)
     refetchInterval: isStill ? false : refreshMs,
   });
   const [changed, setChanged] = useState<Setting>();
-  const mayChange = useMayChange();
+  const mayChange = useCanModifyCluster();
   const view = useListView(ownFirst, []);
   const settings = data ?? noSettings;
   const rows = useMemo(() => {
-    const matches = wordFilter(view.find);
+    const matches = createWordFilter(view.find);
     const found = settings.filter((setting) => matches(`${setting.name} ${setting.documentation ?? ""}`));
-    const byName = sortedBy(found, (setting) => setting.name, view.sort.by === "name" && view.sort.isDown);
-    return view.sort.by === "name" ? byName : sortedBy(byName, (setting) => weightOf(setting, { type, name }), true);
+    const byName = sortRows(found, (setting) => setting.name, view.sort.by === "name" && view.sort.isDown);
+    return view.sort.by === "name" ? byName : sortRows(byName, (setting) => weightOf(setting, { type, name }), true);
   }, [settings, type, name, view.find, view.sort.by, view.sort.isDown]);
   const columns = useMemo(
     () => columnsWith({ type, name }, mayChange ? setChanged : undefined),
     [type, name, mayChange],
   );
   if (error !== null) return <ErrorNotice error={error} />;
-  if (data === undefined) return <Waiting what="the settings" />;
+  if (data === undefined) return <LoadingNotice what="the settings" />;
   return (
     <>
-      <Find what="settings" view={view} found={rows.length} all={settings.length} />
-      <LongTable
+      <FilterInput what="settings" view={view} found={rows.length} all={settings.length} />
+      <VirtualizedTable
         label="Settings"
         rows={rows}
         columns={columns}
@@ -76,11 +76,14 @@ export function SettingsTable({ resource, isStill = false }: SettingsTableProps)
 
 /** Sorts values that are set on this resource first, then those set elsewhere, then the defaults. */
 function weightOf(setting: Setting, resource: Resource): number {
-  if (isOverridden(setting, resource)) return 2;
+  if (isConfigOverridden(setting, resource)) return 2;
   return setting.source === "DEFAULT_CONFIG" ? 0 : 1;
 }
 
-function columnsWith(resource: Resource, change: ((setting: Setting) => void) | undefined): readonly Column<Setting>[] {
+function columnsWith(
+  resource: Resource,
+  change: ((setting: Setting) => void) | undefined,
+): readonly TableColumn<Setting>[] {
   return [
     {
       title: "Setting",
@@ -114,7 +117,7 @@ function columnsWith(resource: Resource, change: ((setting: Setting) => void) | 
       width: "minmax(0, 1fr)",
       sortName: "own",
       cell: (setting) => (
-        <span className={isOverridden(setting, resource) ? "mark good" : "quiet"}>
+        <span className={isConfigOverridden(setting, resource) ? "mark good" : "quiet"}>
           {formatConfigSource(setting.source)}
         </span>
       ),
@@ -138,12 +141,12 @@ function ChangeSetting({ resource, setting, done, close }: ChangeSettingProps) {
   const [value, setValue] = useState(setting.value ?? "");
   const [isInherited, setInherited] = useState(false);
   // "14d" and "1 GB" are for people; the brokers only know numbers.
-  const requested = isInherited ? null : settingValueOf(setting.name, value);
+  const requested = isInherited ? null : parseSettingValue(setting.name, value);
   const input = { ...resource, setting: setting.name, value: requested };
   return (
-    <ChangeDialog
+    <ConfirmChangeDialog
       title={setting.name}
-      command={settingCommand(input)}
+      command={buildAlterConfigCommand(input)}
       action="Change the setting"
       isReady={isInherited || requested !== setting.value}
       change={() => callApi("changeSetting", input)}
@@ -151,7 +154,7 @@ function ChangeSetting({ resource, setting, done, close }: ChangeSettingProps) {
       close={close}
     >
       {setting.documentation && <p>{setting.documentation}</p>}
-      <Labelled title="Value">
+      <LabelledField title="Value">
         <input
           className="field"
           value={value}
@@ -160,18 +163,18 @@ function ChangeSetting({ resource, setting, done, close }: ChangeSettingProps) {
           spellCheck={false}
           onChange={({ target }) => setValue(target.value)}
         />
-      </Labelled>
+      </LabelledField>
       {requested !== null && requested !== value && (
         <p className="quiet">
           That is <code>{requested}</code>: {formatConfigValue({ ...setting, value: requested })}.
         </p>
       )}
-      {isOverridden(setting, resource) && (
+      {isConfigOverridden(setting, resource) && (
         <label>
           <input type="checkbox" checked={isInherited} onChange={({ target }) => setInherited(target.checked)} /> Remove
           the override: then {setting.inherited === null ? "the default" : <code>{setting.inherited}</code>} applies
         </label>
       )}
-    </ChangeDialog>
+    </ConfirmChangeDialog>
   );
 }

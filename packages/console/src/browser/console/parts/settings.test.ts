@@ -1,7 +1,7 @@
 /** Values of settings in words, and the command for a change. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { formatConfigValue, settingCommand } from "./settings.ts";
+import { buildAlterConfigCommand, formatConfigValue } from "./settings.ts";
 
 test("large config values are displayed with readable units", () => {
   const of = (name: string, value: string | null) => formatConfigValue({ name, value, source: "DEFAULT_CONFIG" });
@@ -18,15 +18,15 @@ test("large config values are displayed with readable units", () => {
 test("a config change's command names the same resource as the page", () => {
   const change = { type: "topic", name: "orders", setting: "cleanup.policy" } as const;
   assert.equal(
-    settingCommand({ ...change, value: "compact,delete" }).join(" "),
+    buildAlterConfigCommand({ ...change, value: "compact,delete" }).join(" "),
     "configs alter --topic orders --add-config cleanup.policy=[compact,delete]",
   );
   assert.equal(
-    settingCommand({ ...change, value: null }).join(" "),
+    buildAlterConfigCommand({ ...change, value: null }).join(" "),
     "configs alter --topic orders --delete-config cleanup.policy",
   );
   assert.equal(
-    settingCommand({ type: "broker", name: "", setting: "x", value: "1" }).join(" "),
+    buildAlterConfigCommand({ type: "broker", name: "", setting: "x", value: "1" }).join(" "),
     "configs alter --broker-defaults --add-config x=1",
   );
 });

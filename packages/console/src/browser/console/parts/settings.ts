@@ -19,7 +19,7 @@ const sources: Readonly<Record<Setting["source"], string>> = {
 export const formatConfigSource = (source: Setting["source"]): string => sources[source];
 
 /** Whether the value is set on this resource itself, and so can be reset. */
-export function isOverridden(
+export function isConfigOverridden(
   { source }: Pick<Setting, "source">,
   { type, name }: ApiInput<"describeSettings">,
 ): boolean {
@@ -36,7 +36,7 @@ export function formatConfigValue({ name, value }: Setting): string {
   return name.endsWith(".bytes") && amount >= 1024 ? formatBytes(amount) : "";
 }
 
-export function settingCommand({ type, name, setting, value }: ApiInput<"changeSetting">): string[] {
+export function buildAlterConfigCommand({ type, name, setting, value }: ApiInput<"changeSetting">): string[] {
   const whose = type === "broker" && name === "" ? ["--broker-defaults"] : [`--${type}`, name];
   // Brackets keep the command from splitting a value at its commas.
   const text = value?.includes(",") ? `[${value}]` : value;

@@ -1,11 +1,11 @@
 /** The name of the current user, and the sign-out button. */
 import { signOut } from "../api.ts";
-import { root } from "../root.ts";
+import { basePath } from "../root.ts";
 import "./sign-in.css";
 
 export function CurrentUserName({ name }: { readonly name: string }) {
   // Reloading removes all data of this user from the page.
-  const leave = () => signOut().finally(() => location.replace(`${root}/`));
+  const leave = () => signOut().finally(() => location.replace(`${basePath}/`));
   return (
     <p className="visitor">
       {name}

@@ -4,13 +4,13 @@ import { fetchCurrentUser } from "../api.ts";
 import { App } from "../app.tsx";
 import { SignInPage } from "./sign-in-page.tsx";
 
-export const currentUserKey = ["visitor"];
+export const currentUserQueryKey = ["visitor"];
 /** An open page keeps its session alive, and notices when it has expired. */
 const refreshMs = 60_000;
 
 export function SignInGate() {
   const { data: user, isPending } = useQuery({
-    queryKey: currentUserKey,
+    queryKey: currentUserQueryKey,
     queryFn: fetchCurrentUser,
     refetchInterval: ({ state }) => (state.data?.signsIn === true ? refreshMs : false),
   });

@@ -3,11 +3,11 @@ import { useQueryClient } from "@tanstack/react-query";
 import { type FormEvent, useRef, useState } from "react";
 import type { CurrentUser } from "../../../server/sign-in/sign-in-routes.ts";
 import { signIn } from "../api.ts";
-import { ClusterChoice } from "../parts/cluster-choice.tsx";
-import { Heading } from "../parts/heading.tsx";
-import { Labelled } from "../parts/labelled.tsx";
+import { ClusterSelector } from "../parts/cluster-choice.tsx";
+import { PageHeading } from "../parts/heading.tsx";
+import { LabelledField } from "../parts/labelled.tsx";
 import { ErrorNotice } from "../parts/notices.tsx";
-import { root } from "../root.ts";
+import { basePath } from "../root.ts";
 import "../app.css";
 import "../parts/parts.css";
 import "./sign-in.css";
@@ -18,12 +18,12 @@ export function SignInPage({ refusal, clusters }: Pick<CurrentUser, "refusal" | 
       <header className="top">
         <span className="brand">Samsa</span>
         <nav aria-label="Console">
-          <a href={`${root}/introduction`}>Introduction</a>
+          <a href={`${basePath}/introduction`}>Introduction</a>
         </nav>
-        {clusters !== null && <ClusterChoice clusters={clusters} />}
+        {clusters !== null && <ClusterSelector clusters={clusters} />}
       </header>
       <main id="view" className="sign-in">
-        <Heading
+        <PageHeading
           title="Sign in"
           about="Use your user name and password for the cluster. Your permissions determine what you see."
         />
@@ -55,11 +55,11 @@ function SignInForm() {
   };
   return (
     <form className="panel" onSubmit={(event) => void submit(event)}>
-      <Labelled title="Name">
+      <LabelledField title="Name">
         {/* biome-ignore lint/a11y/noAutofocus: the page is there for this field alone */}
         <input className="field" name="name" autoComplete="username" autoCapitalize="none" required autoFocus />
-      </Labelled>
-      <Labelled title="Password">
+      </LabelledField>
+      <LabelledField title="Password">
         <input
           ref={password}
           className="field"
@@ -68,7 +68,7 @@ function SignInForm() {
           autoComplete="current-password"
           required
         />
-      </Labelled>
+      </LabelledField>
       {refusal !== null && <ErrorNotice error={{ message: refusal }} />}
       <button type="submit" className="button main" disabled={isBusy}>
         {isBusy ? "Signing in …" : "Sign in"}

@@ -1,13 +1,13 @@
 /** The figure of chapter 5: Ada and Ben with their clocks, their entries by offset, and the same entries by time. */
 import "./clocks.css";
-import type { ClocksState } from "../../../engine/chapters/clocks.ts";
+import type { ClocksChapterState } from "../../../engine/chapters/clocks.ts";
 import type { RecordSnapshot } from "../../../engine/index.ts";
-import { HostMap } from "../drawing/host-map.ts";
-import { LogStrip } from "../drawing/log-strip.ts";
-import { button, element, setText } from "../element.ts";
-import type { Figure, FigureKind, Task } from "../figure/kind.ts";
+import { HostDiagram } from "../drawing/host-map.ts";
+import { LogDiagram } from "../drawing/log-strip.ts";
+import { createButton, createElement, setText } from "../element.ts";
+import type { Exercise, FigureControls, FigureDefinition } from "../figure/kind.ts";
 
-export const clocksFigure: FigureKind<ClocksState> = { pace: 60, scene, tasks };
+export const clocksFigure: FigureDefinition<ClocksChapterState> = { pace: 60, scene, tasks };
 
 /** The local time of Ada and Ben when the run begins: nine in the morning. */
 const morningMs = 9 * 3_600_000;
@@ -16,11 +16,11 @@ function timeOfDay(ms: number): string {
   return new Date(ms + morningMs).toISOString().slice(11, 16).replace(/^0/, "");
 }
 
-function scene(figure: Figure<ClocksState>): HTMLElement {
+function scene(figure: FigureControls<ClocksChapterState>): HTMLElement {
   const speaker = ({ key }: RecordSnapshot): string => (key ?? "").toLowerCase();
   const spoken = ({ key, timestampMs }: RecordSnapshot): string => `${key} ${timeOfDay(timestampMs)}`;
-  const log = new LogStrip({ classOf: speaker, noteOf: spoken });
-  const sorted = element("ol", { className: "log sorted" });
+  const log = new LogDiagram({ classOf: speaker, noteOf: spoken });
+  const sorted = createElement("ol", { className: "log sorted" });
   let shown = "";
   figure.whenShown(({ replicas }) => {
     log.show(replicas[0]);
@@ -30,30 +30,30 @@ function scene(figure: Figure<ClocksState>): HTMLElement {
     shown = order;
     sorted.replaceChildren(
       ...records.map((record) =>
-        element(
+        createElement(
           "li",
           { className: `entry ${speaker(record)}` },
-          element("span", { className: "value" }, record.value ?? ""),
-          element("span", { className: "note" }, spoken(record)),
+          createElement("span", { className: "value" }, record.value ?? ""),
+          createElement("span", { className: "note" }, spoken(record)),
         ),
       ),
     );
   });
-  return element(
+  return createElement(
     "div",
     { className: "talking" },
     map(figure),
-    element("p", { className: "caption quiet" }, "The log, in the order of the numbers"),
+    createElement("p", { className: "caption quiet" }, "The log, in the order of the numbers"),
     log.element,
-    element("p", { className: "caption quiet" }, "The same entries, sorted by time"),
+    createElement("p", { className: "caption quiet" }, "The same entries, sorted by time"),
     sorted,
   );
 }
 
-function map(figure: Figure<ClocksState>): HTMLElement {
-  const ada = element("span", { className: "value-card" });
-  const ben = element("span", { className: "value-card" });
-  const hosts = new HostMap({
+function map(figure: FigureControls<ClocksChapterState>): HTMLElement {
+  const ada = createElement("span", { className: "value-card" });
+  const ben = createElement("span", { className: "value-card" });
+  const hosts = new HostDiagram({
     places: {
       ada: { name: "Ada", x: 13, y: 68, content: ada },
       "node-1": { name: "Broker", x: 50, y: 68 },
@@ -75,12 +75,12 @@ function map(figure: Figure<ClocksState>): HTMLElement {
   return hosts.element;
 }
 
-function tasks(figure: Figure<ClocksState>): Task[] {
+function tasks(figure: FigureControls<ClocksChapterState>): Exercise[] {
   return [
     {
       name: "talk",
       title: "Let Ada ask, and Ben answer",
-      controls: [button("Ask and answer", () => figure.act("talk"))],
+      controls: [createButton("Ask and answer", () => figure.act("talk"))],
     },
     {
       name: "ahead",
@@ -90,7 +90,7 @@ function tasks(figure: Figure<ClocksState>): Task[] {
         question: "The chat goes on. Which order will be wrong?",
         answers: { numbers: "The order by number", times: "The order by time" },
       },
-      controls: [button("Put Ben’s clock ahead", () => figure.act("setAhead"))],
+      controls: [createButton("Put Ben’s clock ahead", () => figure.act("setAhead"))],
     },
     {
       name: "find",
@@ -100,7 +100,7 @@ function tasks(figure: Figure<ClocksState>): Task[] {
         question: "It is only 9 o’clock. What does the broker find?",
         answers: { nothing: "Nothing", something: "An entry" },
       },
-      controls: [button("Find what was said after 9:30", () => figure.act("find"))],
+      controls: [createButton("Find what was said after 9:30", () => figure.act("find"))],
     },
   ];
 }

@@ -1,36 +1,36 @@
 /** The figure of chapter 7: a log of orders, Ada who cooks them, and Dora who does the bookkeeping. */
 import "./consumers.css";
-import type { ConsumersState } from "../../../engine/chapters/consumers.ts";
-import { HostMap } from "../drawing/host-map.ts";
-import { LogStrip } from "../drawing/log-strip.ts";
-import { button, element, setText } from "../element.ts";
-import type { Figure, FigureKind, Task } from "../figure/kind.ts";
+import type { ConsumersChapterState } from "../../../engine/chapters/consumers.ts";
+import { HostDiagram } from "../drawing/host-map.ts";
+import { LogDiagram } from "../drawing/log-strip.ts";
+import { createButton, createElement, setText } from "../element.ts";
+import type { Exercise, FigureControls, FigureDefinition } from "../figure/kind.ts";
 
-export const consumersFigure: FigureKind<ConsumersState> = { pace: 65, scene, tasks };
+export const consumersFigure: FigureDefinition<ConsumersChapterState> = { pace: 65, scene, tasks };
 
 type Fate = "waiting" | "made" | "twice" | "never";
 
 const notes: Readonly<Record<Fate, string>> = { waiting: "", made: "made", twice: "twice", never: "never" };
 
-function scene(figure: Figure<ConsumersState>): HTMLElement {
-  return element(
+function scene(figure: FigureControls<ConsumersChapterState>): HTMLElement {
+  return createElement(
     "div",
     { className: "consumers" },
     map(figure),
-    element("p", { className: "caption quiet" }, "The orders, and who reads which one next"),
+    createElement("p", { className: "caption quiet" }, "The orders, and who reads which one next"),
     orders(figure),
   );
 }
 
-function map(figure: Figure<ConsumersState>): HTMLElement {
-  const [ada, dora] = [element("span"), element("span")];
-  const [adasLag, dorasLag] = [element("span"), element("span")];
-  const hosts = new HostMap({
+function map(figure: FigureControls<ConsumersChapterState>): HTMLElement {
+  const [ada, dora] = [createElement("span"), createElement("span")];
+  const [adasLag, dorasLag] = [createElement("span"), createElement("span")];
+  const hosts = new HostDiagram({
     places: {
       guests: { name: "Guests", x: 15, y: 60 },
       "node-1": { name: "Broker", x: 48, y: 60 },
-      ada: { name: "Ada", x: 84, y: 35, content: element("div", { className: "doing" }, ada, adasLag) },
-      dora: { name: "Dora", x: 84, y: 83, content: element("div", { className: "doing" }, dora, dorasLag) },
+      ada: { name: "Ada", x: 84, y: 35, content: createElement("div", { className: "doing" }, ada, adasLag) },
+      dora: { name: "Dora", x: 84, y: 83, content: createElement("div", { className: "doing" }, dora, dorasLag) },
     },
     ways: [
       ["guests", "node-1"],
@@ -52,8 +52,8 @@ function map(figure: Figure<ConsumersState>): HTMLElement {
   return hosts.element;
 }
 
-function orders(figure: Figure<ConsumersState>): HTMLElement {
-  let shown: ConsumersState | undefined;
+function orders(figure: FigureControls<ConsumersChapterState>): HTMLElement {
+  let shown: ConsumersChapterState | undefined;
   const fateOf = (offset: number): Fate => {
     if (shown === undefined) return "waiting";
     const { made, committed, inHand } = shown;
@@ -61,7 +61,7 @@ function orders(figure: Figure<ConsumersState>): HTMLElement {
     if (times > 0) return times === 1 ? "made" : "twice";
     return offset < committed && offset !== inHand?.offset ? "never" : "waiting";
   };
-  const log = new LogStrip({
+  const log = new LogDiagram({
     classOf: ({ offset }) => fateOf(offset),
     noteOf: ({ offset }) => notes[fateOf(offset)],
     readers: ["Ada", "Dora"],
@@ -73,12 +73,12 @@ function orders(figure: Figure<ConsumersState>): HTMLElement {
   return log.element;
 }
 
-function tasks(figure: Figure<ConsumersState>): Task[] {
+function tasks(figure: FigureControls<ConsumersChapterState>): Exercise[] {
   return [
     {
       name: "work",
       title: "Let Ada make an order",
-      controls: [button("Make the next order", () => figure.act("work"))],
+      controls: [createButton("Make the next order", () => figure.act("work"))],
     },
     {
       name: "book",
@@ -87,13 +87,13 @@ function tasks(figure: Figure<ConsumersState>): Task[] {
         question: "Dora counts the orders, and reads all of them. Which orders are left for Ada?",
         answers: { nothing: "None, Dora has taken them", all: "All that she has not made yet" },
       },
-      controls: [button("Let Dora read", () => figure.act("book"))],
+      controls: [createButton("Let Dora read", () => figure.act("book"))],
     },
     {
       name: "crash",
       title: "Crash Ada’s computer",
       text: "So far, Ada has told the broker after each order that it is made.",
-      controls: [button("Crash the computer", () => figure.act("crashAfterCommit"))],
+      controls: [createButton("Crash the computer", () => figure.act("crashAfterCommit"))],
     },
     {
       name: "twice",
@@ -103,7 +103,7 @@ function tasks(figure: Figure<ConsumersState>): Task[] {
         question: "Ada makes an order, and crashes before she can tell the broker. How often will it be made?",
         answers: { once: "Once", twice: "Twice", never: "Never" },
       },
-      controls: [button("Make, then crash", () => figure.act("crashBeforeCommit"))],
+      controls: [createButton("Make, then crash", () => figure.act("crashBeforeCommit"))],
     },
     {
       name: "never",
@@ -114,7 +114,7 @@ function tasks(figure: Figure<ConsumersState>): Task[] {
           "Ada tells the broker that an order is made, and crashes before she makes it. How often will it be made?",
         answers: { once: "Once", twice: "Twice", never: "Never" },
       },
-      controls: [button("Tell, then crash", () => figure.act("crashBeforeWork"))],
+      controls: [createButton("Tell, then crash", () => figure.act("crashBeforeWork"))],
     },
   ];
 }

@@ -3,28 +3,28 @@
  * applies twice.
  */
 import "./copy.css";
-import type { CopyState, ReplicatedState } from "../../../engine/chapters/copy.ts";
-import { HostMap } from "../drawing/host-map.ts";
-import { LogStrip } from "../drawing/log-strip.ts";
-import { button, element, setText } from "../element.ts";
-import type { Figure, FigureKind, Task } from "../figure/kind.ts";
+import type { CopyChapterState, ReplicatedState } from "../../../engine/chapters/copy.ts";
+import { HostDiagram } from "../drawing/host-map.ts";
+import { LogDiagram } from "../drawing/log-strip.ts";
+import { createButton, createElement, setText } from "../element.ts";
+import type { Exercise, FigureControls, FigureDefinition } from "../figure/kind.ts";
 
-export const copyFigure: FigureKind<CopyState> = { pace: 60, scene, tasks };
+export const copyFigure: FigureDefinition<CopyChapterState> = { pace: 60, scene, tasks };
 
-function scene(figure: Figure<CopyState>): HTMLElement {
-  return element(
+function scene(figure: FigureControls<CopyChapterState>): HTMLElement {
+  return createElement(
     "div",
     { className: "copying" },
     map(figure),
-    element("p", { className: "caption quiet" }, "The log, and who reads which entry next"),
+    createElement("p", { className: "caption quiet" }, "The log, and who reads which entry next"),
     commands(figure),
   );
 }
 
-function map(figure: Figure<CopyState>): HTMLElement {
-  const old = element("output", { className: "value-card" });
-  const fresh = element("output", { className: "value-card" });
-  const hosts = new HostMap({
+function map(figure: FigureControls<CopyChapterState>): HTMLElement {
+  const old = createElement("output", { className: "value-card" });
+  const fresh = createElement("output", { className: "value-card" });
+  const hosts = new HostDiagram({
     places: {
       you: { name: "You", x: 13, y: 60 },
       "node-1": { name: "Broker", x: 48, y: 60 },
@@ -55,15 +55,15 @@ type Part = "known" | "missing" | "double" | "command";
 
 const notes: Readonly<Record<Part, string>> = { known: "in V", missing: "missing", double: "twice", command: "" };
 
-function commands(figure: Figure<CopyState>): HTMLElement {
-  let shown: CopyState | undefined;
+function commands(figure: FigureControls<CopyChapterState>): HTMLElement {
+  let shown: CopyChapterState | undefined;
   const partOf = (offset: number): Part => {
     const { copy, start = copy?.next } = shown ?? {};
     if (copy === undefined || start === undefined) return "command";
     if (offset < copy.next) return offset < start ? "known" : "double";
     return offset < start ? "missing" : "command";
   };
-  const log = new LogStrip({
+  const log = new LogDiagram({
     classOf: ({ offset }) => partOf(offset),
     noteOf: ({ offset }) => notes[partOf(offset)],
     readers: ["Old", "New"],
@@ -78,24 +78,24 @@ function commands(figure: Figure<CopyState>): HTMLElement {
   return log.element;
 }
 
-function tasks(figure: Figure<CopyState>): Task[] {
+function tasks(figure: FigureControls<CopyChapterState>): Exercise[] {
   return [
     {
       name: "copy",
       title: "Copy the old system’s V",
-      controls: [button("Copy", () => figure.act("copy"))],
+      controls: [createButton("Copy", () => figure.act("copy"))],
     },
     {
       name: "append",
       title: "Append two commands",
       text: "Meanwhile, new entries arrive.",
-      controls: ["+3", "×2"].map((command) => button(`Append ${command}`, () => figure.act("append", command))),
+      controls: ["+3", "×2"].map((command) => createButton(`Append ${command}`, () => figure.act("append", command))),
     },
     {
       name: "sync",
       title: "Catch up",
       text: "Let the new system read what was appended after the copy.",
-      controls: [button("Read the new entries", () => figure.act("replay", "0"))],
+      controls: [createButton("Read the new entries", () => figure.act("replay", "0"))],
     },
     {
       name: "late",
@@ -105,7 +105,7 @@ function tasks(figure: Figure<CopyState>): Task[] {
         question: "So the new system misses one entry. What happens?",
         answers: { noticed: "It notices the gap, and reads the entry", wrong: "Its V is wrong from then on" },
       },
-      controls: [button("Start one too late", () => figure.act("replay", "1"))],
+      controls: [createButton("Start one too late", () => figure.act("replay", "1"))],
     },
     {
       name: "early",
@@ -115,7 +115,7 @@ function tasks(figure: Figure<CopyState>): Task[] {
         question: "So the new system reads an entry that its V already includes. What happens?",
         answers: { noticed: "It notices that, and skips the entry", wrong: "The entry counts twice" },
       },
-      controls: [button("Start one too early", () => figure.act("replay", "-1"))],
+      controls: [createButton("Start one too early", () => figure.act("replay", "-1"))],
     },
   ];
 }

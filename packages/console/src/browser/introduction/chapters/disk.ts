@@ -1,27 +1,27 @@
 /** The figure of chapter 2: a disk as a row of blocks, its moving head, and the time that fifty blocks took. */
 import "./disk.css";
-import type { DiskState } from "../../../engine/chapters/disk.ts";
-import { beetle } from "../drawing/beetle.ts";
-import { button, element, setText } from "../element.ts";
-import type { Figure, FigureKind, Task } from "../figure/kind.ts";
-import { isMotionOff } from "../motion.ts";
+import type { DiskChapterState } from "../../../engine/chapters/disk.ts";
+import { drawBeetle } from "../drawing/beetle.ts";
+import { createButton, createElement, setText } from "../element.ts";
+import type { Exercise, FigureControls, FigureDefinition } from "../figure/kind.ts";
+import { areAnimationsOff } from "../motion.ts";
 
-export const diskFigure: FigureKind<DiskState> = { idlePace: 45, scene, tasks };
+export const diskFigure: FigureDefinition<DiskChapterState> = { idlePace: 45, scene, tasks };
 
 const blocks = 100;
 /** The blocks that the payment uses. */
 const places = { ada: 12, log: 50, ben: 88 } as const;
 
-function scene(figure: Figure<DiskState>): HTMLElement {
-  return element("div", { className: "disk" }, platter(figure), purses(figure), times(figure));
+function scene(figure: FigureControls<DiskChapterState>): HTMLElement {
+  return createElement("div", { className: "disk" }, platter(figure), purses(figure), times(figure));
 }
 
-function platter(figure: Figure<DiskState>): HTMLElement {
-  const cells = Array.from({ length: blocks }, () => element("span"));
-  const head = element("div", { className: "writer" });
-  head.append(beetle());
-  const place = element("div", { className: "platter", ariaHidden: "true" }, ...cells, head);
-  const power = element("p", { className: "caption quiet" });
+function platter(figure: FigureControls<DiskChapterState>): HTMLElement {
+  const cells = Array.from({ length: blocks }, () => createElement("span"));
+  const head = createElement("div", { className: "writer" });
+  head.append(drawBeetle());
+  const place = createElement("div", { className: "platter", ariaHidden: "true" }, ...cells, head);
+  const power = createElement("p", { className: "caption quiet" });
   figure.whenShown(({ state }, nowMs) => {
     const written = new Set(state.purses === undefined ? state.written : Object.values(places));
     cells.forEach((cell, block) => void cell.classList.toggle("written", written.has(block)));
@@ -30,11 +30,11 @@ function platter(figure: Figure<DiskState>): HTMLElement {
     head.classList.toggle("held", !state.isOn);
     setText(power, state.isOn ? "A disk with a hundred blocks" : "A disk without power");
   });
-  return element("div", {}, power, place);
+  return createElement("div", {}, power, place);
 }
 
-function moveHead(head: HTMLElement, { from, to, leavesMs, arrivesMs }: DiskState["head"], nowMs: number): void {
-  const part = isMotionOff() ? 1 : (nowMs - leavesMs) / Math.max(0.001, arrivesMs - leavesMs);
+function moveHead(head: HTMLElement, { from, to, leavesMs, arrivesMs }: DiskChapterState["head"], nowMs: number): void {
+  const part = areAnimationsOff() ? 1 : (nowMs - leavesMs) / Math.max(0.001, arrivesMs - leavesMs);
   const way = Math.min(1, Math.max(0, part));
   head.style.left = `${((from + (to - from) * way + 0.5) * 100) / blocks}%`;
   head.classList.toggle("leftwards", to < from);
@@ -42,16 +42,16 @@ function moveHead(head: HTMLElement, { from, to, leavesMs, arrivesMs }: DiskStat
 }
 
 /** The contents of the payment's three blocks, each below its block. */
-function purses(figure: Figure<DiskState>): HTMLElement {
+function purses(figure: FigureControls<DiskChapterState>): HTMLElement {
   const names = { ada: "Ada", log: "Log", ben: "Ben" } as const;
-  const labels = { ada: element("strong"), log: element("strong"), ben: element("strong") };
+  const labels = { ada: createElement("strong"), log: createElement("strong"), ben: createElement("strong") };
   const cards = Object.entries(places).map(([name, block]) => {
     const key = name as keyof typeof places;
-    const card = element("div", { className: "purse" }, element("span", {}, names[key]), labels[key]);
+    const card = createElement("div", { className: "purse" }, createElement("span", {}, names[key]), labels[key]);
     card.style.left = `${block + 0.5}%`;
     return card;
   });
-  const place = element("div", { className: "purses" }, ...cards);
+  const place = createElement("div", { className: "purses" }, ...cards);
   figure.whenShown(({ state }) => {
     place.classList.toggle("empty", state.purses === undefined);
     if (state.purses === undefined) return;
@@ -71,7 +71,7 @@ function meant(log: string): string {
 }
 
 /** Two bars that compare the times for fifty blocks. */
-function times(figure: Figure<DiskState>): HTMLElement {
+function times(figure: FigureControls<DiskChapterState>): HTMLElement {
   const rows = { inOrderMs: timeRow("In order"), atRandomMs: timeRow("At random") };
   figure.whenShown(({ state }) => {
     const most = Math.max(state.inOrderMs ?? 0, state.atRandomMs ?? 0, 1);
@@ -81,22 +81,22 @@ function times(figure: Figure<DiskState>): HTMLElement {
       rows[key].bar.style.width = `${((took ?? 0) * 100) / most}%`;
     }
   });
-  return element("dl", { className: "times" }, ...rows.inOrderMs.parts, ...rows.atRandomMs.parts);
+  return createElement("dl", { className: "times" }, ...rows.inOrderMs.parts, ...rows.atRandomMs.parts);
 }
 
 function timeRow(name: string) {
-  const bar = element("span", { className: "bar" });
-  const text = element("span");
-  const track = element("span", { className: "track" }, bar);
-  return { bar, text, parts: [element("dt", {}, name), element("dd", {}, track, text)] };
+  const bar = createElement("span", { className: "bar" });
+  const text = createElement("span");
+  const track = createElement("span", { className: "track" }, bar);
+  return { bar, text, parts: [createElement("dt", {}, name), createElement("dd", {}, track, text)] };
 }
 
-function tasks(figure: Figure<DiskState>): Task[] {
+function tasks(figure: FigureControls<DiskChapterState>): Exercise[] {
   return [
     {
       name: "order",
       title: "Write fifty blocks in order",
-      controls: [button("Write in order", () => figure.act("order"), "button main")],
+      controls: [createButton("Write in order", () => figure.act("order"), "button main")],
     },
     {
       name: "random",
@@ -105,7 +105,7 @@ function tasks(figure: Figure<DiskState>): Task[] {
         question: "Again fifty blocks, but at random places. How long will it take?",
         answers: { same: "About as long as in order", longer: "More than five times as long" },
       },
-      controls: [button("Write at random", () => figure.act("random"))],
+      controls: [createButton("Write at random", () => figure.act("random"))],
     },
     {
       name: "half",
@@ -116,14 +116,14 @@ function tasks(figure: Figure<DiskState>): Task[] {
         question: "Who has the 5 coins when the power is back?",
         answers: { whole: "Ada or Ben", gone: "Nobody" },
       },
-      controls: [button("Pay, and pull the plug", () => figure.act("half"))],
+      controls: [createButton("Pay, and pull the plug", () => figure.act("half"))],
     },
     {
       name: "logged",
       title: "The same with a log",
       text: "Before it changes a purse, the program writes into a log what both purses will contain.",
       isBreak: true,
-      controls: [button("Log, pay, and pull the plug", () => figure.act("logged"))],
+      controls: [createButton("Log, pay, and pull the plug", () => figure.act("logged"))],
     },
   ];
 }

@@ -1,33 +1,33 @@
 /** The figure of chapter 10: the broker with the orders, the cooks of one group, and Dora of another group. */
 import "./groups.css";
-import type { CookView, GroupsState } from "../../../engine/chapters/groups.ts";
-import { HostMap } from "../drawing/host-map.ts";
-import { PartitionRow, partitionNumber } from "../drawing/partition-row.ts";
-import { button, element, setText } from "../element.ts";
-import type { Figure, FigureKind, Task } from "../figure/kind.ts";
+import type { GroupMemberView, GroupsChapterState } from "../../../engine/chapters/groups.ts";
+import { HostDiagram } from "../drawing/host-map.ts";
+import { createPartitionBadge, PartitionRow } from "../drawing/partition-row.ts";
+import { createButton, createElement, setText } from "../element.ts";
+import type { Exercise, FigureControls, FigureDefinition } from "../figure/kind.ts";
 
-export const groupsFigure: FigureKind<GroupsState> = { pace: 60, idlePace: 350, scene, tasks };
+export const groupsFigure: FigureDefinition<GroupsChapterState> = { pace: 60, idlePace: 350, scene, tasks };
 
 const names = { ada: "Ada", ben: "Ben", cleo: "Cleo", dora: "Dora" } as const;
 const isCook = (host: string): boolean => host !== "dora";
 
-function scene(figure: Figure<GroupsState>): HTMLElement {
+function scene(figure: FigureControls<GroupsChapterState>): HTMLElement {
   const rows = [0, 1, 2].map((partition) => partitionRow(figure, partition));
-  return element(
+  return createElement(
     "div",
     { className: "restaurant" },
     map(figure),
-    element("p", { className: "caption quiet" }, "The log of orders, and who has made each one"),
-    element("div", { className: "partitions" }, ...rows),
+    createElement("p", { className: "caption quiet" }, "The log of orders, and who has made each one"),
+    createElement("div", { className: "partitions" }, ...rows),
   );
 }
 
-function map(figure: Figure<GroupsState>): HTMLElement {
+function map(figure: FigureControls<GroupsChapterState>): HTMLElement {
   const staff = Object.entries(names).map(([host, name], at) => {
     const place = { name, x: 12.5 + 25 * at, y: 70, content: duty(figure, host) };
     return [host, place] as const;
   });
-  const hosts = new HostMap({
+  const hosts = new HostDiagram({
     places: {
       you: { name: "You", x: 12.5, y: 30 },
       "node-1": { name: "Broker", x: 50, y: 30 },
@@ -36,8 +36,8 @@ function map(figure: Figure<GroupsState>): HTMLElement {
     ways: [["you", "node-1"], ...staff.map(([host]) => ["node-1", host] as const)],
   });
   hosts.element.prepend(
-    element("div", { className: "party" }, element("span", {}, "Group “kitchen”")),
-    element("div", { className: "party other" }, element("span", {}, "Group “books”")),
+    createElement("div", { className: "party" }, createElement("span", {}, "Group “kitchen”")),
+    createElement("div", { className: "party other" }, createElement("span", {}, "Group “books”")),
   );
   figure.whenShown((frame, nowMs) => {
     hosts.show(frame, nowMs);
@@ -50,9 +50,9 @@ function map(figure: Figure<GroupsState>): HTMLElement {
 }
 
 /** What a member of the staff is doing, and the numbers of its partitions in their colours. */
-function duty(figure: Figure<GroupsState>, host: string): HTMLElement {
-  const work = element("span", { className: "work" });
-  const share = element("span", { className: "share" });
+function duty(figure: FigureControls<GroupsChapterState>, host: string): HTMLElement {
+  const work = createElement("span", { className: "work" });
+  const share = createElement("span", { className: "share" });
   let partitions = "";
   figure.whenShown(({ state }) => {
     const shown = state.staff.find((each) => each.host === host);
@@ -62,21 +62,21 @@ function duty(figure: Figure<GroupsState>, host: string): HTMLElement {
     work.classList.toggle("busy", shown.state === "works" && shown.inHand !== undefined);
     if (partitions === String(shown.partitions)) return;
     partitions = String(shown.partitions);
-    const text = element("span", { className: "hidden-text" }, "partitions ");
-    share.replaceChildren(...(partitions === "" ? [] : [text, ...shown.partitions.map(partitionNumber)]));
+    const text = createElement("span", { className: "hidden-text" }, "partitions ");
+    share.replaceChildren(...(partitions === "" ? [] : [text, ...shown.partitions.map(createPartitionBadge)]));
   });
-  return element("div", { className: "duty" }, share, work);
+  return createElement("div", { className: "duty" }, share, work);
 }
 
-function workOf({ host, state, inHand }: CookView, finished: number): string {
+function workOf({ host, state, inHand }: GroupMemberView, finished: number): string {
   if (state === "frozen") return state;
   if (state === "away") return isCook(host) ? "crashed" : "not here";
   return inHand ?? (isCook(host) ? "waits" : `${finished} read`);
 }
 
 /** The orders of a partition, each with the cooks who have made it. */
-function partitionRow(figure: Figure<GroupsState>, partition: number): HTMLElement {
-  let finished: GroupsState["finished"] = [];
+function partitionRow(figure: FigureControls<GroupsChapterState>, partition: number): HTMLElement {
+  let finished: GroupsChapterState["finished"] = [];
   const makersOf = (offset: number) =>
     finished.filter((done) => isCook(done.host) && done.partition === partition && done.offset === offset);
   const row = new PartitionRow(partition, {
@@ -96,12 +96,12 @@ function partitionRow(figure: Figure<GroupsState>, partition: number): HTMLEleme
   return row.element;
 }
 
-function tasks(figure: Figure<GroupsState>): Task[] {
+function tasks(figure: FigureControls<GroupsChapterState>): Exercise[] {
   return [
     {
       name: "order",
       title: "Order three dishes",
-      controls: [button("Order three dishes", () => figure.act("order"), "button main")],
+      controls: [createButton("Order three dishes", () => figure.act("order"), "button main")],
     },
     {
       name: "again",
@@ -115,7 +115,7 @@ function tasks(figure: Figure<GroupsState>): Task[] {
           all: "Every order, from the first one on",
         },
       },
-      controls: [button("Let Dora read", () => figure.act("again"))],
+      controls: [createButton("Let Dora read", () => figure.act("again"))],
     },
     {
       name: "kill",
@@ -127,8 +127,8 @@ function tasks(figure: Figure<GroupsState>): Task[] {
         answers: { nobody: "Nobody, it is lost", other: "Another cook", ada: "Ada, when she comes back" },
       },
       controls: [
-        button("Crash the computer", () => figure.act("kill")),
-        button("Let Ada come back", () => figure.act("revive")),
+        createButton("Crash the computer", () => figure.act("kill")),
+        createButton("Let Ada come back", () => figure.act("revive")),
       ],
     },
     {
@@ -140,7 +140,7 @@ function tasks(figure: Figure<GroupsState>): Task[] {
         question: "How often will the order be made?",
         answers: { once: "Once", twice: "Twice" },
       },
-      controls: [button("Freeze the computer", () => figure.act("freeze"))],
+      controls: [createButton("Freeze the computer", () => figure.act("freeze"))],
     },
   ];
 }

@@ -1,16 +1,16 @@
 /** The figure of chapter 1: the user, the broker with its log, and a consumer that follows the commands in the log. */
-import type { LogState } from "../../../engine/chapters/log.ts";
-import { readCommand, wordCharactersMax } from "../../../engine/value-commands.ts";
-import { HostMap } from "../drawing/host-map.ts";
-import { LogStrip } from "../drawing/log-strip.ts";
-import { button, element, setText } from "../element.ts";
-import type { Figure, FigureKind, Task } from "../figure/kind.ts";
+import type { LogChapterState } from "../../../engine/chapters/log.ts";
+import { inputCharactersMax, parseArithmeticCommand } from "../../../engine/value-commands.ts";
+import { HostDiagram } from "../drawing/host-map.ts";
+import { LogDiagram } from "../drawing/log-strip.ts";
+import { createButton, createElement, setText } from "../element.ts";
+import type { Exercise, FigureControls, FigureDefinition } from "../figure/kind.ts";
 
-export const logFigure: FigureKind<LogState> = { scene, tasks };
+export const logFigure: FigureDefinition<LogChapterState> = { scene, tasks };
 
-function scene(figure: Figure<LogState>): HTMLElement {
-  const value = element("output", { className: "value-card" });
-  const hosts = new HostMap({
+function scene(figure: FigureControls<LogChapterState>): HTMLElement {
+  const value = createElement("output", { className: "value-card" });
+  const hosts = new HostDiagram({
     places: {
       you: { name: "You", x: 13, y: 74 },
       "node-1": { name: "Broker", x: 50, y: 74 },
@@ -22,8 +22,10 @@ function scene(figure: Figure<LogState>): HTMLElement {
     ],
     words: { ApiVersions: "Requests?" },
   });
-  const log = new LogStrip({ classOf: ({ value: text }) => (readCommand(text ?? "") === undefined ? "" : "command") });
-  const copy = element("div", { className: "copy", hidden: true });
+  const log = new LogDiagram({
+    classOf: ({ value: text }) => (parseArithmeticCommand(text ?? "") === undefined ? "" : "command"),
+  });
+  const copy = createElement("div", { className: "copy", hidden: true });
   figure.whenShown((frame, nowMs) => {
     hosts.show(frame, nowMs);
     hosts.mark(
@@ -35,21 +37,21 @@ function scene(figure: Figure<LogState>): HTMLElement {
     setText(value, `V = ${frame.state.value}`);
   });
   showCopy(figure, copy);
-  return element(
+  return createElement(
     "div",
     {},
     hosts.element,
-    element("p", { className: "caption quiet" }, "The log on the broker’s disk"),
+    createElement("p", { className: "caption quiet" }, "The log on the broker’s disk"),
     log.element,
     copy,
   );
 }
 
 /** The copy with two swapped entries, if there is one. */
-function showCopy(figure: Figure<LogState>, place: HTMLElement): void {
+function showCopy(figure: FigureControls<LogChapterState>, place: HTMLElement): void {
   let swapped: readonly number[] = [];
-  const log = new LogStrip({ classOf: ({ offset }) => (swapped.includes(offset) ? "command swapped" : "") });
-  const caption = element("p", { className: "caption quiet" });
+  const log = new LogDiagram({ classOf: ({ offset }) => (swapped.includes(offset) ? "command swapped" : "") });
+  const caption = createElement("p", { className: "caption quiet" });
   place.append(caption, log.element);
   figure.whenShown(({ state: { copied }, replicas }) => {
     place.hidden = copied === undefined;
@@ -60,7 +62,7 @@ function showCopy(figure: Figure<LogState>, place: HTMLElement): void {
   });
 }
 
-function tasks(figure: Figure<LogState>): Task[] {
+function tasks(figure: FigureControls<LogChapterState>): Exercise[] {
   return [
     {
       name: "append",
@@ -72,7 +74,7 @@ function tasks(figure: Figure<LogState>): Task[] {
       name: "value",
       title: "Lead the reader to V = 7",
       text: "The reader calculates a number, V. It starts with 0, and applies every command in the log. Append some commands:",
-      controls: ["+2", "×3", "−1", "×0"].map((command) => button(command, () => figure.act("append", command))),
+      controls: ["+2", "×3", "−1", "×0"].map((command) => createButton(command, () => figure.act("append", command))),
     },
     {
       name: "change",
@@ -86,7 +88,7 @@ function tasks(figure: Figure<LogState>): Task[] {
           impossible: "Nothing, it cannot do that",
         },
       },
-      controls: [button("Change entry 3", () => figure.act("change", "3"))],
+      controls: [createButton("Change entry 3", () => figure.act("change", "3"))],
     },
     {
       name: "swap",
@@ -97,7 +99,7 @@ function tasks(figure: Figure<LogState>): Task[] {
         question: "Will a reader of the copy get the same V?",
         answers: { same: "Yes, the entries are the same", other: "No, another one" },
       },
-      controls: [button("Copy and swap", () => figure.act("swap"))],
+      controls: [createButton("Copy and swap", () => figure.act("swap"))],
     },
     {
       name: "flip",
@@ -113,17 +115,22 @@ function tasks(figure: Figure<LogState>): Task[] {
         },
       },
       controls: [
-        button("Flip a bit of entry 3", () => figure.act("flip", "3")),
-        button("Restart the broker", () => figure.act("restart")),
+        createButton("Flip a bit of entry 3", () => figure.act("flip", "3")),
+        createButton("Restart the broker", () => figure.act("restart")),
       ],
     },
   ];
 }
 
-function wordForm(figure: Figure<LogState>): HTMLElement {
-  const word = element("input", { className: "field", ariaLabel: "A word", placeholder: "time" });
-  word.maxLength = wordCharactersMax;
-  const form = element("form", { className: "word" }, word, element("button", { className: "button main" }, "Append"));
+function wordForm(figure: FigureControls<LogChapterState>): HTMLElement {
+  const word = createElement("input", { className: "field", ariaLabel: "A word", placeholder: "time" });
+  word.maxLength = inputCharactersMax;
+  const form = createElement(
+    "form",
+    { className: "word" },
+    word,
+    createElement("button", { className: "button main" }, "Append"),
+  );
   form.addEventListener("submit", (event) => {
     event.preventDefault();
     figure.act("append", word.value.trim() === "" ? word.placeholder : word.value);

@@ -1,17 +1,17 @@
 /** The figure of chapter 9: lamps that the user switches, the partitions, and a consumer. */
 import "./partitions.css";
-import type { LampView, PartitionsState } from "../../../engine/chapters/partitions.ts";
-import { HostMap } from "../drawing/host-map.ts";
+import type { ExampleLampState, PartitionsChapterState } from "../../../engine/chapters/partitions.ts";
+import { HostDiagram } from "../drawing/host-map.ts";
 import { PartitionRow } from "../drawing/partition-row.ts";
-import { button, element, setText } from "../element.ts";
-import type { Figure, FigureKind, Task } from "../figure/kind.ts";
+import { createButton, createElement, setText } from "../element.ts";
+import type { Exercise, FigureControls, FigureDefinition } from "../figure/kind.ts";
 
-export const partitionsFigure: FigureKind<PartitionsState> = { scene, tasks };
+export const partitionsFigure: FigureDefinition<PartitionsChapterState> = { scene, tasks };
 
 const lamps: readonly string[] = ["bed", "desk", "hall", "kitchen"];
 
-function scene(figure: Figure<PartitionsState>): HTMLElement {
-  const hosts = new HostMap({
+function scene(figure: FigureControls<PartitionsChapterState>): HTMLElement {
+  const hosts = new HostDiagram({
     places: {
       you: { name: "You", x: 13, y: 74 },
       "node-1": { name: "Broker", x: 50, y: 74 },
@@ -25,19 +25,19 @@ function scene(figure: Figure<PartitionsState>): HTMLElement {
   figure.whenShown((frame, nowMs) => hosts.show(frame, nowMs));
   const rows = [0, 1, 2].map((partition) => partitionRow(figure, partition));
   const shown = lamps.map((name) => lamp(figure, name));
-  return element(
+  return createElement(
     "div",
     {},
     hosts.element,
-    element("ul", { className: "lamps", ariaLabel: "Lamps" }, ...shown),
-    element("div", { className: "partitions" }, ...rows),
+    createElement("ul", { className: "lamps", ariaLabel: "Lamps" }, ...shown),
+    createElement("div", { className: "partitions" }, ...rows),
   );
 }
 
-function lamp(figure: Figure<PartitionsState>, name: string): HTMLElement {
-  const written = element("span");
-  const read = element("span");
-  const item = element("li", {}, element("strong", {}, name), written, read);
+function lamp(figure: FigureControls<PartitionsChapterState>, name: string): HTMLElement {
+  const written = createElement("span");
+  const read = createElement("span");
+  const item = createElement("li", {}, createElement("strong", {}, name), written, read);
   figure.whenShown(({ state }) => {
     const shown = state.lamps.find((each) => each.name === name);
     if (shown === undefined) return;
@@ -49,13 +49,13 @@ function lamp(figure: Figure<PartitionsState>, name: string): HTMLElement {
   return item;
 }
 
-function opinionOf({ isOn, seemsOn }: LampView): string {
+function opinionOf({ isOn, seemsOn }: ExampleLampState): string {
   if (seemsOn === undefined) return "Reader: ?";
   return `${seemsOn === isOn ? "Reader" : "Wrong"}: ${seemsOn ? "on" : "off"}`;
 }
 
-function partitionRow(figure: Figure<PartitionsState>, partition: number): HTMLElement {
-  let read: PartitionsState["read"] = [];
+function partitionRow(figure: FigureControls<PartitionsChapterState>, partition: number): HTMLElement {
+  let read: PartitionsChapterState["read"] = [];
   const row = new PartitionRow(partition, {
     classOf: ({ key }) => `key-${lamps.indexOf(key ?? "") + 1}`,
     noteOf({ offset }) {
@@ -71,13 +71,13 @@ function partitionRow(figure: Figure<PartitionsState>, partition: number): HTMLE
   return row.element;
 }
 
-function tasks(figure: Figure<PartitionsState>): Task[] {
+function tasks(figure: FigureControls<PartitionsChapterState>): Exercise[] {
   return [
     {
       name: "same",
       title: "Switch a lamp",
       text: "Watch which partition the entry goes to.",
-      controls: lamps.map((name) => button(`Switch ${name}`, () => figure.act("switch", name))),
+      controls: lamps.map((name) => createButton(`Switch ${name}`, () => figure.act("switch", name))),
     },
     {
       name: "order",
@@ -87,7 +87,7 @@ function tasks(figure: Figure<PartitionsState>): Task[] {
         question: "Will the reader know which lamps are on?",
         answers: { right: "Yes, every lamp", wrong: "No, it will have some wrong" },
       },
-      controls: [button("Read everything", () => figure.act("read", "two"))],
+      controls: [createButton("Read everything", () => figure.act("read", "two"))],
     },
     {
       name: "grow",
@@ -99,9 +99,9 @@ function tasks(figure: Figure<PartitionsState>): Task[] {
         answers: { right: "Yes, every lamp", wrong: "No, it will have one wrong" },
       },
       controls: [
-        button("Add a partition", () => figure.act("grow")),
-        button("Switch the hall lamp", () => figure.act("switch", "hall")),
-        button("Read everything again", () => figure.act("read")),
+        createButton("Add a partition", () => figure.act("grow")),
+        createButton("Switch the hall lamp", () => figure.act("switch", "hall")),
+        createButton("Read everything again", () => figure.act("read")),
       ],
     },
   ];

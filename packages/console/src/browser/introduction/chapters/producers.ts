@@ -1,20 +1,20 @@
 /** The figure of chapter 6: a producer, a broker, the connection between them, and a log that shows its batches. */
 import "./producers.css";
-import type { ProducersState } from "../../../engine/chapters/producers.ts";
-import { HostMap } from "../drawing/host-map.ts";
-import { LogStrip } from "../drawing/log-strip.ts";
-import { button, element } from "../element.ts";
-import type { Figure, FigureKind, Task } from "../figure/kind.ts";
+import type { ProducersChapterState } from "../../../engine/chapters/producers.ts";
+import { HostDiagram } from "../drawing/host-map.ts";
+import { LogDiagram } from "../drawing/log-strip.ts";
+import { createButton, createElement } from "../element.ts";
+import type { Exercise, FigureControls, FigureDefinition } from "../figure/kind.ts";
 
-export const producersFigure: FigureKind<ProducersState> = { scene, tasks };
+export const producersFigure: FigureDefinition<ProducersChapterState> = { scene, tasks };
 
-function scene(figure: Figure<ProducersState>): HTMLElement {
-  const hosts = new HostMap({
+function scene(figure: FigureControls<ProducersChapterState>): HTMLElement {
+  const hosts = new HostDiagram({
     places: { you: { name: "You", x: 15, y: 74 }, "node-1": { name: "Broker", x: 85, y: 74 } },
     ways: [["you", "node-1"]],
   });
   let doubles: readonly number[] = [];
-  const log = new LogStrip({
+  const log = new LogDiagram({
     classOf: ({ offset, batch }) =>
       `${offset === batch ? "first-of-batch" : ""} ${doubles.includes(offset) ? "double" : ""}`,
     noteOf: ({ offset }) => (doubles.includes(offset) ? "again" : ""),
@@ -25,26 +25,26 @@ function scene(figure: Figure<ProducersState>): HTMLElement {
     doubles = frame.state.doubles;
     log.show(frame.replicas[0]);
   });
-  return element(
+  return createElement(
     "div",
     { className: "producing" },
     hosts.element,
-    element("p", { className: "caption quiet" }, "The log, with a gap after each request"),
+    createElement("p", { className: "caption quiet" }, "The log, with a gap after each request"),
     log.element,
   );
 }
 
-function tasks(figure: Figure<ProducersState>): Task[] {
+function tasks(figure: FigureControls<ProducersChapterState>): Exercise[] {
   return [
     {
       name: "send",
       title: "Order something",
-      controls: [button("Order", () => figure.act("send"))],
+      controls: [createButton("Order", () => figure.act("send"))],
     },
     {
       name: "batch",
       title: "Order four things at once",
-      controls: [button("Order four things", () => figure.act("sendMany"))],
+      controls: [createButton("Order four things", () => figure.act("sendMany"))],
     },
     {
       name: "double",
@@ -55,7 +55,7 @@ function tasks(figure: Figure<ProducersState>): Task[] {
         question: "How often will the order be in the log?",
         answers: { once: "Once", twice: "Twice" },
       },
-      controls: [button("Order, and lose the answer", () => figure.act("lose", "plain"))],
+      controls: [createButton("Order, and lose the answer", () => figure.act("lose", "plain"))],
     },
     {
       name: "once",
@@ -66,7 +66,7 @@ function tasks(figure: Figure<ProducersState>): Task[] {
         question: "How often will the order be in the log?",
         answers: { once: "Once", twice: "Twice" },
       },
-      controls: [button("Number it, and lose the answer", () => figure.act("lose", "numbered"))],
+      controls: [createButton("Number it, and lose the answer", () => figure.act("lose", "numbered"))],
     },
   ];
 }

@@ -1,27 +1,27 @@
 /** The figure of chapter 3: a log of commands, its consumers Ada and Ben, and V as it was after any entry. */
 import "./replay.css";
-import type { ReplayState } from "../../../engine/chapters/replay.ts";
-import { HostMap } from "../drawing/host-map.ts";
-import { LogStrip } from "../drawing/log-strip.ts";
-import { button, element, setText } from "../element.ts";
-import type { Figure, FigureKind, Task } from "../figure/kind.ts";
+import type { ReplayChapterState } from "../../../engine/chapters/replay.ts";
+import { HostDiagram } from "../drawing/host-map.ts";
+import { LogDiagram } from "../drawing/log-strip.ts";
+import { createButton, createElement, setText } from "../element.ts";
+import type { Exercise, FigureControls, FigureDefinition } from "../figure/kind.ts";
 
-export const replayFigure: FigureKind<ReplayState> = { scene, tasks };
+export const replayFigure: FigureDefinition<ReplayChapterState> = { scene, tasks };
 
-function scene(figure: Figure<ReplayState>): HTMLElement {
-  return element(
+function scene(figure: FigureControls<ReplayChapterState>): HTMLElement {
+  return createElement(
     "div",
     { className: "replay" },
     map(figure),
-    element("p", { className: "caption quiet" }, "The log, and who reads which entry next"),
+    createElement("p", { className: "caption quiet" }, "The log, and who reads which entry next"),
     commands(figure),
   );
 }
 
-function map(figure: Figure<ReplayState>): HTMLElement {
-  const ada = element("output", { className: "value-card" });
-  const ben = element("output", { className: "value-card" });
-  const hosts = new HostMap({
+function map(figure: FigureControls<ReplayChapterState>): HTMLElement {
+  const ada = createElement("output", { className: "value-card" });
+  const ben = createElement("output", { className: "value-card" });
+  const hosts = new HostDiagram({
     places: {
       you: { name: "You", x: 13, y: 60 },
       "node-1": { name: "Broker", x: 48, y: 60 },
@@ -46,9 +46,9 @@ function map(figure: Figure<ReplayState>): HTMLElement {
 }
 
 /** A press on an entry shows V as it was after that entry. */
-function commands(figure: Figure<ReplayState>): HTMLElement {
+function commands(figure: FigureControls<ReplayChapterState>): HTMLElement {
   let lookedAt = 0;
-  const log = new LogStrip({
+  const log = new LogDiagram({
     classOf: ({ offset, value: command }) =>
       `command ${offset < lookedAt ? "" : "later"} ${/[a-z]/.test(command ?? "") ? "own" : ""}`,
     readers: ["Ada", "Ben"],
@@ -61,7 +61,7 @@ function commands(figure: Figure<ReplayState>): HTMLElement {
   return log.element;
 }
 
-function tasks(figure: Figure<ReplayState>): Task[] {
+function tasks(figure: FigureControls<ReplayChapterState>): Exercise[] {
   return [
     {
       name: "look",
@@ -77,7 +77,7 @@ function tasks(figure: Figure<ReplayState>): Task[] {
         question: "He reads the whole log from its beginning. Which V will he get?",
         answers: { same: "The same as Ada", other: "Another one" },
       },
-      controls: [button("Let Ben read the log", () => figure.act("replay"))],
+      controls: [createButton("Let Ben read the log", () => figure.act("replay"))],
     },
     {
       name: "luck",
@@ -89,8 +89,8 @@ function tasks(figure: Figure<ReplayState>): Task[] {
         answers: { same: "Yes, it is the same log", other: "No" },
       },
       controls: [
-        button("Append +luck", () => figure.act("append", "+luck")),
-        button("Let Ben read it all again", () => figure.act("replay")),
+        createButton("Append +luck", () => figure.act("append", "+luck")),
+        createButton("Let Ben read it all again", () => figure.act("replay")),
       ],
     },
     {
@@ -98,7 +98,7 @@ function tasks(figure: Figure<ReplayState>): Task[] {
       title: "Add the time",
       text: "“+clock” says: add the seconds that your own clock shows.",
       isBreak: true,
-      controls: [button("Append +clock", () => figure.act("append", "+clock"))],
+      controls: [createButton("Append +clock", () => figure.act("append", "+clock"))],
     },
   ];
 }

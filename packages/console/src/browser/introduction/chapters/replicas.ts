@@ -1,31 +1,31 @@
 /** The figure of chapter 11: the user, and five brokers with their replicas. */
 import "./replicas.css";
-import type { ReplicasState } from "../../../engine/chapters/replicas.ts";
-import type { Frame } from "../../../engine/index.ts";
-import { wordCharactersMax } from "../../../engine/value-commands.ts";
-import { HostMap } from "../drawing/host-map.ts";
-import { LogStrip } from "../drawing/log-strip.ts";
-import { button, element, setText } from "../element.ts";
-import type { Figure, FigureKind, Task } from "../figure/kind.ts";
+import type { ReplicasChapterState } from "../../../engine/chapters/replicas.ts";
+import type { SimulationFrame } from "../../../engine/index.ts";
+import { inputCharactersMax } from "../../../engine/value-commands.ts";
+import { HostDiagram } from "../drawing/host-map.ts";
+import { LogDiagram } from "../drawing/log-strip.ts";
+import { createButton, createElement, setText } from "../element.ts";
+import type { Exercise, FigureControls, FigureDefinition } from "../figure/kind.ts";
 
-export const replicasFigure: FigureKind<ReplicasState> = { pace: 60, idlePace: 400, scene, tasks };
+export const replicasFigure: FigureDefinition<ReplicasChapterState> = { pace: 60, idlePace: 400, scene, tasks };
 
 const brokers = [1, 2, 3, 4, 5] as const;
 /** In percent of the map's width. The brokers are below each other, and the messages between them pass on their left. */
 const columns = { you: 10, gate: 25, brokers: 63.5 } as const;
 
-function scene(figure: Figure<ReplicasState>): HTMLElement {
-  const caption = element("p", { className: "caption quiet" });
+function scene(figure: FigureControls<ReplicasChapterState>): HTMLElement {
+  const caption = createElement("p", { className: "caption quiet" });
   figure.whenShown(({ state }) => setText(caption, `The log “${state.topic}” on the disk of each broker`));
-  return element("div", { className: "copies" }, caption, map(figure));
+  return createElement("div", { className: "copies" }, caption, map(figure));
 }
 
-function map(figure: Figure<ReplicasState>): HTMLElement {
+function map(figure: FigureControls<ReplicasChapterState>): HTMLElement {
   const places = brokers.map((id, at) => {
     const place = { x: columns.brokers, y: 10 + 20 * at, gate: columns.gate, name: `Broker ${id}` };
     return [`node-${id}`, { ...place, content: copyOf(figure, id) }] as const;
   });
-  const hosts = new HostMap({
+  const hosts = new HostDiagram({
     places: { you: { name: "You", x: columns.you, y: 50 }, ...Object.fromEntries(places) },
     ways: places.flatMap(([host], at) => [["you", host] as const, [host, places[at + 1]?.[0] ?? host] as const]),
   });
@@ -41,7 +41,7 @@ function map(figure: Figure<ReplicasState>): HTMLElement {
   return hosts.element;
 }
 
-function roleOf({ nodes, replicas, state }: Frame<ReplicasState>, id: number): string {
+function roleOf({ nodes, replicas, state }: SimulationFrame<ReplicasChapterState>, id: number): string {
   if (nodes.find((node) => node.id === id)?.isRunning === false) return "down";
   if (state.leader === id) return state.muted === id ? "leads, cut off" : "leads";
   const copy = replicas.find(({ node, topic }) => node === id && topic === state.topic);
@@ -53,20 +53,20 @@ function roleOf({ nodes, replicas, state }: Frame<ReplicasState>, id: number): s
  * What a broker does, and its replica. An entry is committed when all in-sync replicas have it, which the leader knows
  * first.
  */
-function copyOf(figure: Figure<ReplicasState>, id: number): HTMLElement {
+function copyOf(figure: FigureControls<ReplicasChapterState>, id: number): HTMLElement {
   let counting = 0;
-  const log = new LogStrip({ classOf: ({ offset }) => (offset < counting ? "" : "open") });
-  const role = element("span", { className: "role" });
+  const log = new LogDiagram({ classOf: ({ offset }) => (offset < counting ? "" : "open") });
+  const role = createElement("span", { className: "role" });
   figure.whenShown((frame) => {
     const copies = frame.replicas.filter(({ topic }) => topic === frame.state.topic);
     counting = Math.max(0, ...copies.map(({ highWatermark }) => highWatermark));
     log.show(copies.find(({ node }) => node === id));
     setText(role, roleOf(frame, id));
   });
-  return element("div", { className: "copy" }, role, log.element);
+  return createElement("div", { className: "copy" }, role, log.element);
 }
 
-function tasks(figure: Figure<ReplicasState>): Task[] {
+function tasks(figure: FigureControls<ReplicasChapterState>): Exercise[] {
   return [
     {
       name: "write",
@@ -83,8 +83,8 @@ function tasks(figure: Figure<ReplicasState>): Task[] {
         answers: { yes: "Yes", no: "No" },
       },
       controls: [
-        button("Stop the leader", () => figure.act("stop", "two")),
-        button("Write “still”", () => figure.act("write", "still")),
+        createButton("Stop the leader", () => figure.act("stop", "two")),
+        createButton("Write “still”", () => figure.act("write", "still")),
       ],
     },
     {
@@ -97,9 +97,9 @@ function tasks(figure: Figure<ReplicasState>): Task[] {
         answers: { yes: "Yes", no: "No" },
       },
       controls: [
-        button("Stop a third one", () => figure.act("stop")),
-        button("Write “hello?”", () => figure.act("write", "hello?")),
-        button("Start all", () => figure.act("start")),
+        createButton("Stop a third one", () => figure.act("stop")),
+        createButton("Write “hello?”", () => figure.act("write", "hello?")),
+        createButton("Start all", () => figure.act("start")),
       ],
     },
     {
@@ -111,7 +111,7 @@ function tasks(figure: Figure<ReplicasState>): Task[] {
         question: "What happens to that word when the network is repaired?",
         answers: { copied: "The others copy it", cut: "It is deleted" },
       },
-      controls: [button("Cut off the leader", () => figure.act("mute"))],
+      controls: [createButton("Cut off the leader", () => figure.act("mute"))],
     },
     {
       name: "unclean",
@@ -123,17 +123,22 @@ function tasks(figure: Figure<ReplicasState>): Task[] {
         answers: { back: "It comes back with its broker", gone: "It is lost" },
       },
       controls: [
-        button("Stop the newer copy", () => figure.act("lose")),
-        button("Let the older one lead", () => figure.act("elect")),
+        createButton("Stop the newer copy", () => figure.act("lose")),
+        createButton("Let the older one lead", () => figure.act("elect")),
       ],
     },
   ];
 }
 
-function wordForm(figure: Figure<ReplicasState>): HTMLElement {
-  const word = element("input", { className: "field", ariaLabel: "A word", placeholder: "Grete" });
-  word.maxLength = wordCharactersMax;
-  const form = element("form", { className: "word" }, word, element("button", { className: "button main" }, "Write"));
+function wordForm(figure: FigureControls<ReplicasChapterState>): HTMLElement {
+  const word = createElement("input", { className: "field", ariaLabel: "A word", placeholder: "Grete" });
+  word.maxLength = inputCharactersMax;
+  const form = createElement(
+    "form",
+    { className: "word" },
+    word,
+    createElement("button", { className: "button main" }, "Write"),
+  );
   form.addEventListener("submit", (event) => {
     event.preventDefault();
     figure.act("write", word.value.trim() === "" ? word.placeholder : word.value);

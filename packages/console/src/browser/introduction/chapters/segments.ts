@@ -1,12 +1,12 @@
 /** The figure of chapter 8: the files of a log, a slow consumer, and the files to download. */
 import "./segments.css";
-import type { SegmentsState } from "../../../engine/chapters/segments.ts";
-import { HostMap } from "../drawing/host-map.ts";
-import { SegmentFiles } from "../drawing/segment-files.ts";
-import { button, element, setText } from "../element.ts";
-import type { Figure, FigureKind, Task } from "../figure/kind.ts";
+import type { SegmentsChapterState } from "../../../engine/chapters/segments.ts";
+import { HostDiagram } from "../drawing/host-map.ts";
+import { SegmentFilesView } from "../drawing/segment-files.ts";
+import { createButton, createElement, setText } from "../element.ts";
+import type { Exercise, FigureControls, FigureDefinition } from "../figure/kind.ts";
 
-export const segmentsFigure: FigureKind<SegmentsState> = { pace: 90, idlePace: 300, scene, tasks };
+export const segmentsFigure: FigureDefinition<SegmentsChapterState> = { pace: 90, idlePace: 300, scene, tasks };
 
 const people: readonly string[] = ["Grete", "Franz", "Felice", "Gregor"];
 const captions: Readonly<Record<string, string>> = {
@@ -14,8 +14,8 @@ const captions: Readonly<Record<string, string>> = {
   homes: "Who moved where: the files of this log",
 };
 
-function scene(figure: Figure<SegmentsState>): HTMLElement {
-  const hosts = new HostMap({
+function scene(figure: FigureControls<SegmentsChapterState>): HTMLElement {
+  const hosts = new HostDiagram({
     places: {
       you: { name: "You", x: 13, y: 74 },
       "node-1": { name: "Broker", x: 50, y: 74 },
@@ -26,8 +26,8 @@ function scene(figure: Figure<SegmentsState>): HTMLElement {
       ["node-1", "reader"],
     ],
   });
-  const caption = element("p", { className: "caption quiet" });
-  const files = new SegmentFiles({
+  const caption = createElement("p", { className: "caption quiet" });
+  const files = new SegmentFilesView({
     classOf: ({ key }) => (key === null ? "" : `key-${people.indexOf(key) + 1}`),
     readers: ["Reader"],
   });
@@ -39,16 +39,16 @@ function scene(figure: Figure<SegmentsState>): HTMLElement {
     files.element.classList.toggle("alone", topic !== "diary");
     files.show(replica, topic === "diary" ? { Reader: next } : {});
   });
-  return element("div", {}, hosts.element, caption, files.element);
+  return createElement("div", {}, hosts.element, caption, files.element);
 }
 
-function tasks(figure: Figure<SegmentsState>): Task[] {
+function tasks(figure: FigureControls<SegmentsChapterState>): Exercise[] {
   return [
     {
       name: "segment",
       title: "Fill a file",
       text: "Write into the diary until a new file begins.",
-      controls: [button("Write three days", () => figure.act("write"))],
+      controls: [createButton("Write three days", () => figure.act("write"))],
     },
     {
       name: "retention",
@@ -62,7 +62,7 @@ function tasks(figure: Figure<SegmentsState>): Task[] {
           file: "Delete the oldest file, with all that is in it",
         },
       },
-      controls: [button("Write three more", () => figure.act("write"))],
+      controls: [createButton("Write three more", () => figure.act("write"))],
     },
     {
       name: "compact",
@@ -72,7 +72,7 @@ function tasks(figure: Figure<SegmentsState>): Task[] {
         question: "Which entries can the broker delete?",
         answers: { oldest: "The oldest ones", replaced: "Those of people who moved again later" },
       },
-      controls: [button("Keep the newest of each person", () => figure.act("compact"))],
+      controls: [createButton("Keep the newest of each person", () => figure.act("compact"))],
     },
     {
       name: "leave",
@@ -87,27 +87,27 @@ function tasks(figure: Figure<SegmentsState>): Task[] {
           oldest: "The oldest entry that is left",
         },
       },
-      controls: [button("Send the reader away", () => figure.act("leave"))],
+      controls: [createButton("Send the reader away", () => figure.act("leave"))],
     },
     {
       name: "save",
       title: "Download the files",
       text: "These are real files of Kafka’s format.",
-      controls: [button("Show the files", () => figure.act("save")), downloads(figure)],
+      controls: [createButton("Show the files", () => figure.act("save")), downloads(figure)],
     },
   ];
 }
 
-function downloads(figure: Figure<SegmentsState>): HTMLElement {
-  const list = element("ul", { className: "downloads", ariaLabel: "Files to download" });
-  let shown: SegmentsState["files"] = [];
+function downloads(figure: FigureControls<SegmentsChapterState>): HTMLElement {
+  const list = createElement("ul", { className: "downloads", ariaLabel: "Files to download" });
+  let shown: SegmentsChapterState["files"] = [];
   figure.whenShown(({ state: { files } }) => {
     if (files === shown) return;
     shown = files;
     list.replaceChildren(
       ...files.map(({ name, base64 }) => {
         const href = `data:application/octet-stream;base64,${base64}`;
-        return element("li", {}, element("a", { href, download: name }, name));
+        return createElement("li", {}, createElement("a", { href, download: name }, name));
       }),
     );
   });

@@ -3,50 +3,50 @@
  * changelogs.
  */
 import "./tables.css";
-import type { TablesState } from "../../../engine/chapters/tables.ts";
-import { HostMap } from "../drawing/host-map.ts";
-import { LogStrip } from "../drawing/log-strip.ts";
-import { RowTable } from "../drawing/row-table.ts";
-import { button, element, setText } from "../element.ts";
-import type { Figure, FigureKind, Task } from "../figure/kind.ts";
+import type { TablesChapterState } from "../../../engine/chapters/tables.ts";
+import { HostDiagram } from "../drawing/host-map.ts";
+import { LogDiagram } from "../drawing/log-strip.ts";
+import { KeyValueTableView } from "../drawing/row-table.ts";
+import { createButton, createElement, setText } from "../element.ts";
+import type { Exercise, FigureControls, FigureDefinition } from "../figure/kind.ts";
 
-export const tablesFigure: FigureKind<TablesState> = { pace: 70, idlePace: 300, scene, tasks };
+export const tablesFigure: FigureDefinition<TablesChapterState> = { pace: 70, idlePace: 300, scene, tasks };
 
 const persons = ["Ada", "Ben", "Cleo"];
 const rooms = ["garden", "kitchen", "library"];
 
-function scene(figure: Figure<TablesState>): HTMLElement {
-  const moves = new LogStrip({ textOf: ({ key, value }) => (value === null ? `${key} leaves` : `${key}: ${value}`) });
-  const changes = new LogStrip({ classOf: () => "command", textOf: ({ key, value }) => `${key}: ${value}` });
+function scene(figure: FigureControls<TablesChapterState>): HTMLElement {
+  const moves = new LogDiagram({ textOf: ({ key, value }) => (value === null ? `${key} leaves` : `${key}: ${value}`) });
+  const changes = new LogDiagram({ classOf: () => "command", textOf: ({ key, value }) => `${key}: ${value}` });
   figure.whenShown(({ replicas }) => {
     moves.show(replicas.find(({ topic }) => topic === "moves"));
     changes.show(replicas.find(({ topic }) => topic === "house-people-changelog"));
   });
   const { where, people } = tablesOf(figure);
-  return element(
+  return createElement(
     "div",
     { className: "house" },
     map(figure),
-    element(
+    createElement(
       "div",
       { className: "stream" },
-      element("p", { className: "quiet" }, "A log: who went where"),
+      createElement("p", { className: "quiet" }, "A log: who went where"),
       moves.element,
     ),
     where,
     people,
-    element(
+    createElement(
       "div",
       { className: "stream changes" },
-      element("p", { className: "quiet" }, "Another log: each change of the second table"),
+      createElement("p", { className: "quiet" }, "Another log: each change of the second table"),
       changes.element,
     ),
   );
 }
 
-function map(figure: Figure<TablesState>): HTMLElement {
-  const state = element("span", { className: "role" });
-  const hosts = new HostMap({
+function map(figure: FigureControls<TablesChapterState>): HTMLElement {
+  const state = createElement("span", { className: "role" });
+  const hosts = new HostDiagram({
     places: {
       you: { name: "You", x: 13, y: 70 },
       "node-1": { name: "Broker", x: 47, y: 70 },
@@ -66,9 +66,12 @@ function map(figure: Figure<TablesState>): HTMLElement {
   return hosts.element;
 }
 
-function tablesOf(figure: Figure<TablesState>): { readonly where: HTMLElement; readonly people: HTMLElement } {
-  const where = new RowTable("A table: who is where", ["Who", "Room"]);
-  const people = new RowTable("A table: head count", ["Room", "People"]);
+function tablesOf(figure: FigureControls<TablesChapterState>): {
+  readonly where: HTMLElement;
+  readonly people: HTMLElement;
+} {
+  const where = new KeyValueTableView("A table: who is where", ["Who", "Room"]);
+  const people = new KeyValueTableView("A table: head count", ["Room", "People"]);
   figure.whenShown(({ state }) => {
     where.show(state.where);
     people.show(state.people);
@@ -79,7 +82,7 @@ function tablesOf(figure: Figure<TablesState>): { readonly where: HTMLElement; r
   return { where: where.element, people: people.element };
 }
 
-function tasks(figure: Figure<TablesState>): Task[] {
+function tasks(figure: FigureControls<TablesChapterState>): Exercise[] {
   return [
     {
       name: "move",
@@ -90,7 +93,7 @@ function tasks(figure: Figure<TablesState>): Task[] {
     {
       name: "leave",
       title: "Let Ben leave the house",
-      controls: [button("Ben leaves", () => figure.act("leave", "Ben"))],
+      controls: [createButton("Ben leaves", () => figure.act("leave", "Ben"))],
     },
     {
       name: "lose",
@@ -102,22 +105,22 @@ function tasks(figure: Figure<TablesState>): Task[] {
         answers: { nothing: "Nothing, it starts anew", back: "All that the old one knew" },
       },
       controls: [
-        button("Crash the application", () => figure.act("lose")),
-        button("Start a new one", () => figure.act("start")),
+        createButton("Crash the application", () => figure.act("lose")),
+        createButton("Start a new one", () => figure.act("start")),
       ],
     },
   ];
 }
 
-function moveForm(figure: Figure<TablesState>): HTMLElement {
+function moveForm(figure: FigureControls<TablesChapterState>): HTMLElement {
   const person = choice("Who", persons);
   const room = choice("Room", rooms);
-  const form = element(
+  const form = createElement(
     "form",
     { className: "word" },
     person,
     room,
-    element("button", { className: "button main" }, "Go"),
+    createElement("button", { className: "button main" }, "Go"),
   );
   form.addEventListener("submit", (event) => {
     event.preventDefault();
@@ -127,6 +130,6 @@ function moveForm(figure: Figure<TablesState>): HTMLElement {
 }
 
 function choice(name: string, values: readonly string[]): HTMLSelectElement {
-  const options = values.map((value) => element("option", { value }, value));
-  return element("select", { className: "field", ariaLabel: name }, ...options);
+  const options = values.map((value) => createElement("option", { value }, value));
+  return createElement("select", { className: "field", ariaLabel: name }, ...options);
 }

@@ -1,8 +1,8 @@
 /** A map of hosts, the connections between them, and the beetles that carry messages. */
-import type { Frame, MessageSnapshot } from "../../../engine/index.ts";
-import { element } from "../element.ts";
-import { isMotionOff } from "../motion.ts";
-import { beetle, shape } from "./beetle.ts";
+import type { MessageSnapshot, SimulationFrame } from "../../../engine/index.ts";
+import { createElement } from "../element.ts";
+import { areAnimationsOff } from "../motion.ts";
+import { createSvgElement, drawBeetle } from "./beetle.ts";
 
 export interface HostPosition {
   readonly name: string;
@@ -15,7 +15,7 @@ export interface HostPosition {
   readonly content?: HTMLElement;
 }
 
-export interface HostMapOptions {
+export interface HostDiagramOptions {
   /** By the names of the hosts in the engine. */
   readonly places: Readonly<Record<string, HostPosition>>;
   readonly ways: readonly (readonly [from: string, to: string])[];
@@ -23,21 +23,21 @@ export interface HostMapOptions {
   readonly words?: Readonly<Record<string, string>>;
 }
 
-export class HostMap {
-  readonly element = element("div", { className: "hosts" });
+export class HostDiagram {
+  readonly element = createElement("div", { className: "hosts" });
   readonly #places: Readonly<Record<string, HostPosition>>;
   readonly #words: Readonly<Record<string, string>>;
   readonly #hosts = new Map<string, HTMLElement>();
   readonly #cuts = new Set<string>();
   readonly #carriers = new Map<number, HTMLElement>();
 
-  constructor({ places, ways, words = {} }: HostMapOptions) {
+  constructor({ places, ways, words = {} }: HostDiagramOptions) {
     this.#places = places;
     this.#words = words;
     this.element.append(drawWays(places, ways));
     for (const [host, place] of Object.entries(places)) {
       const { name, content } = place;
-      const made = element("div", { className: "host" }, element("span", { className: "host-name" }, name));
+      const made = createElement("div", { className: "host" }, createElement("span", { className: "host-name" }, name));
       if (content !== undefined) made.append(content);
       put(made, place);
       this.#hosts.set(host, made);
@@ -45,7 +45,7 @@ export class HostMap {
     }
   }
 
-  show({ messages }: Frame<unknown>, nowMs: number): void {
+  show({ messages }: SimulationFrame<unknown>, nowMs: number): void {
     const drawn = messages.filter(({ from, to }) => from !== to && from in this.#places && to in this.#places);
     const ids = new Set(drawn.map(({ id }) => id));
     for (const [id, carrier] of this.#carriers) {
@@ -72,7 +72,7 @@ export class HostMap {
     if (from === undefined || to === undefined) return;
     const carrier = this.#carriers.get(message.id) ?? this.#send(message, gateOf(to) < gateOf(from));
     carrier.classList.toggle("held", message.isHeld);
-    const part = isMotionOff() ? 0.5 : (nowMs - message.sentMs) / Math.max(1, message.arrivesMs - message.sentMs);
+    const part = areAnimationsOff() ? 0.5 : (nowMs - message.sentMs) / Math.max(1, message.arrivesMs - message.sentMs);
     const isStopped = message.isHeld || this.#cuts.has(`${message.from} ${message.to}`);
     const way = Math.min(isStopped ? 0.5 : 1, Math.max(0, part));
     const [start, end] = [gateOf(from), gateOf(to)];
@@ -80,8 +80,8 @@ export class HostMap {
   }
 
   #send(message: MessageSnapshot, isLeftwards: boolean): HTMLElement {
-    const load = element("span", { className: "load" }, this.#loadOf(message));
-    const carrier = element("div", { className: "carrier", ariaHidden: "true" }, load, beetle());
+    const load = createElement("span", { className: "load" }, this.#loadOf(message));
+    const carrier = createElement("div", { className: "carrier", ariaHidden: "true" }, load, drawBeetle());
     carrier.classList.toggle("leftwards", isLeftwards);
     carrier.classList.toggle("answer", !message.isRequest);
     this.#carriers.set(message.id, carrier);
@@ -97,12 +97,22 @@ export class HostMap {
   }
 }
 
-function drawWays(places: HostMapOptions["places"], ways: HostMapOptions["ways"]): SVGElement {
-  const drawing = shape("svg", { viewBox: "0 0 100 100", preserveAspectRatio: "none", "aria-hidden": "true" });
+function drawWays(places: HostDiagramOptions["places"], ways: HostDiagramOptions["ways"]): SVGElement {
+  const drawing = createSvgElement("svg", {
+    viewBox: "0 0 100 100",
+    preserveAspectRatio: "none",
+    "aria-hidden": "true",
+  });
   drawing.classList.add("ways");
   const draw = (x1: number, y1: number, x2: number, y2: number): void =>
     drawing.append(
-      shape("line", { x1: `${x1}`, y1: `${y1}`, x2: `${x2}`, y2: `${y2}`, "vector-effect": "non-scaling-stroke" }),
+      createSvgElement("line", {
+        x1: `${x1}`,
+        y1: `${y1}`,
+        x2: `${x2}`,
+        y2: `${y2}`,
+        "vector-effect": "non-scaling-stroke",
+      }),
     );
   for (const [from, to] of ways) {
     const [start, end] = [places[from], places[to]];

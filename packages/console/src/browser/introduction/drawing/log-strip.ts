@@ -3,9 +3,9 @@
  * above the entries that they read next.
  */
 import type { RecordSnapshot, ReplicaSnapshot } from "../../../engine/index.ts";
-import { button, element, setText } from "../element.ts";
+import { createButton, createElement, setText } from "../element.ts";
 
-export interface LogStripOptions {
+export interface LogDiagramOptions {
   /** CSS classes of an entry, such as `command` or `swapped`. */
   readonly classOf?: (record: RecordSnapshot) => string;
   /** The text on an entry; its value by default. */
@@ -32,14 +32,14 @@ interface Entry {
   readonly note: HTMLElement;
 }
 
-export class LogStrip {
-  readonly element = element("ol", { className: "log" });
-  readonly #options: LogStripOptions;
+export class LogDiagram {
+  readonly element = createElement("ol", { className: "log" });
+  readonly #options: LogDiagramOptions;
   readonly #entries = new Map<number, Entry>();
-  readonly #next = makeEntry(element("span", { className: "value" }, "next"));
+  readonly #next = makeEntry(createElement("span", { className: "value" }, "next"));
   #shown = "";
 
-  constructor(options: LogStripOptions = {}) {
+  constructor(options: LogDiagramOptions = {}) {
     this.#options = options;
     this.#next.item.className = "entry next-entry";
     this.element.append(this.#next.item);
@@ -83,7 +83,9 @@ export class LogStrip {
     const known = this.#entries.get(offset);
     if (known !== undefined) return known;
     const { choose } = this.#options;
-    const value = choose ? button("", () => choose(offset), "value") : element("span", { className: "value" });
+    const value = choose
+      ? createButton("", () => choose(offset), "value")
+      : createElement("span", { className: "value" });
     const entry = makeEntry(value);
     this.#entries.set(offset, entry);
     this.#next.item.before(entry.item);
@@ -96,7 +98,7 @@ export class LogStrip {
     const { readers: known = [] } = this.#options;
     readers.hidden = known.length === 0;
     const here = known.flatMap((name, at) =>
-      places[name] === offset ? [element("span", { className: `reader reader-${at + 1}` }, name)] : [],
+      places[name] === offset ? [createElement("span", { className: `reader reader-${at + 1}` }, name)] : [],
     );
     readers.replaceChildren(...here);
     this.#keepInside(entry);
@@ -116,8 +118,8 @@ export class LogStrip {
 }
 
 function makeEntry(value: HTMLElement): Entry {
-  const readers = element("span", { className: "readers" });
-  const offset = element("span", { className: "offset" });
-  const note = element("span", { className: "note" });
-  return { item: element("li", {}, readers, value, offset, note), readers, value, offset, note };
+  const readers = createElement("span", { className: "readers" });
+  const offset = createElement("span", { className: "offset" });
+  const note = createElement("span", { className: "note" });
+  return { item: createElement("li", {}, readers, value, offset, note), readers, value, offset, note };
 }

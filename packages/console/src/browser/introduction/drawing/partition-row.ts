@@ -1,25 +1,25 @@
 /** One of several partitions: its number, and its log beside it. */
 import "./partition-row.css";
-import { element } from "../element.ts";
-import { LogStrip, type LogStripOptions } from "./log-strip.ts";
+import { createElement } from "../element.ts";
+import { LogDiagram, type LogDiagramOptions } from "./log-strip.ts";
 
 export class PartitionRow {
   readonly element: HTMLElement;
-  readonly log: LogStrip;
+  readonly log: LogDiagram;
 
-  constructor(partition: number, options: LogStripOptions) {
-    this.log = new LogStrip(options);
-    const caption = element(
+  constructor(partition: number, options: LogDiagramOptions) {
+    this.log = new LogDiagram(options);
+    const caption = createElement(
       "p",
       { className: "caption" },
-      element("span", {}, "Partition "),
-      partitionNumber(partition),
+      createElement("span", {}, "Partition "),
+      createPartitionBadge(partition),
     );
-    this.element = element("div", { className: "partition" }, caption, this.log.element);
+    this.element = createElement("div", { className: "partition" }, caption, this.log.element);
   }
 }
 
 /** Each partition has a colour of its own. */
-export function partitionNumber(partition: number): HTMLElement {
-  return element("span", { className: `partition-number partition-${partition}` }, String(partition));
+export function createPartitionBadge(partition: number): HTMLElement {
+  return createElement("span", { className: `partition-number partition-${partition}` }, String(partition));
 }

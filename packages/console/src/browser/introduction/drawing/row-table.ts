@@ -1,20 +1,20 @@
 /** A table of keys and values. A changed row becomes a new element, so that CSS can animate it. */
-import { element } from "../element.ts";
+import { createElement } from "../element.ts";
 
 type Row = readonly [key: string, value: string | number];
 
-export class RowTable {
+export class KeyValueTableView {
   readonly element: HTMLTableElement;
-  readonly #body = element("tbody");
+  readonly #body = createElement("tbody");
   readonly #rows = new Map<string, { readonly value: Row[1]; readonly row: HTMLElement }>();
 
   constructor(caption: string, head: readonly [key: string, value: string]) {
-    const names = head.map((name) => element("th", { scope: "col" }, name));
-    this.element = element(
+    const names = head.map((name) => createElement("th", { scope: "col" }, name));
+    this.element = createElement(
       "table",
       { className: "rows" },
-      element("caption", {}, caption),
-      element("thead", {}, element("tr", {}, ...names)),
+      createElement("caption", {}, caption),
+      createElement("thead", {}, createElement("tr", {}, ...names)),
       this.#body,
     );
   }
@@ -30,7 +30,12 @@ export class RowTable {
       const known = this.#rows.get(key);
       if (known?.value === value) return;
       known?.row.remove();
-      const row = element("tr", {}, element("th", { scope: "row" }, key), element("td", {}, String(value)));
+      const row = createElement(
+        "tr",
+        {},
+        createElement("th", { scope: "row" }, key),
+        createElement("td", {}, String(value)),
+      );
       this.#body.insertBefore(row, this.#body.children[at] ?? null);
       this.#rows.set(key, { value, row });
     });

@@ -1,21 +1,21 @@
 /** The files of a log, each with its name, its size and its entries. The last one is the active segment. */
 import "./segment-files.css";
 import type { ReplicaSnapshot } from "../../../engine/index.ts";
-import { element, setText } from "../element.ts";
-import { LogStrip, type LogStripOptions } from "./log-strip.ts";
+import { createElement, setText } from "../element.ts";
+import { LogDiagram, type LogDiagramOptions } from "./log-strip.ts";
 
 interface File {
   readonly item: HTMLElement;
   readonly caption: HTMLElement;
-  readonly log: LogStrip;
+  readonly log: LogDiagram;
 }
 
-export class SegmentFiles {
-  readonly element = element("ol", { className: "segments", ariaLabel: "Files" });
-  readonly #options: LogStripOptions;
+export class SegmentFilesView {
+  readonly element = createElement("ol", { className: "segments", ariaLabel: "Files" });
+  readonly #options: LogDiagramOptions;
   readonly #files = new Map<number, File>();
 
-  constructor(options: LogStripOptions = {}) {
+  constructor(options: LogDiagramOptions = {}) {
     this.#options = options;
   }
 
@@ -40,9 +40,9 @@ export class SegmentFiles {
   #file(baseOffset: number): File {
     const known = this.#files.get(baseOffset);
     if (known !== undefined) return known;
-    const caption = element("p", { className: "file" });
-    const log = new LogStrip(this.#options);
-    const item = element("li", {}, caption, log.element);
+    const caption = createElement("p", { className: "file" });
+    const log = new LogDiagram(this.#options);
+    const item = createElement("li", {}, caption, log.element);
     const next = [...this.#files].filter(([other]) => other > baseOffset).sort(([a], [b]) => a - b)[0]?.[1].item;
     this.element.insertBefore(item, next ?? null);
     const made = { item, caption, log };

@@ -1,22 +1,22 @@
 /** What is happening, in words. In the middle of an action, the user tells when to go on. */
-import type { Frame } from "../../../engine/index.ts";
-import { button, element, setText } from "../element.ts";
-import type { Player } from "./player.ts";
+import type { SimulationFrame } from "../../../engine/index.ts";
+import { createButton, createElement, setText } from "../element.ts";
+import type { SimulationPlayer } from "./player.ts";
 
-export class Caption {
+export class FigureCaption {
   readonly element: HTMLElement;
-  readonly #text = element("p", { className: "explanation", role: "status" });
+  readonly #text = createElement("p", { className: "explanation", role: "status" });
   readonly #goOn: HTMLButtonElement;
   /** What had the focus before the button got it. */
   #before: Element | null = null;
 
-  constructor(player: Player) {
-    this.#goOn = button("Go on", () => player.goOn(), "button main go-on-button");
+  constructor(player: SimulationPlayer) {
+    this.#goOn = createButton("Go on", () => player.goOn(), "button main go-on-button");
     this.#goOn.hidden = true;
-    this.element = element("div", { className: "caption-bar" }, this.#text, this.#goOn);
+    this.element = createElement("div", { className: "caption-bar" }, this.#text, this.#goOn);
   }
 
-  show({ explanation }: Frame, isPaused: boolean): void {
+  show({ explanation }: SimulationFrame, isPaused: boolean): void {
     setText(this.#text, explanation?.text ?? "");
     if (this.#goOn.hidden !== isPaused) return;
     if (isPaused) this.#takeFocus();

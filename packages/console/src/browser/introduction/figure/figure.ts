@@ -2,28 +2,28 @@
  * `<samsa-figure chapter="log">`: a chapter's simulated cluster, with all its controls. It is paused while it is not
  * visible.
  */
-import type { Frame } from "../../../engine/index.ts";
-import { readActions, writeActions } from "../../../engine/reader-action.ts";
-import { runUrlOf, showAddress } from "../address.ts";
-import { figures } from "../chapters/index.ts";
-import { beetle } from "../drawing/beetle.ts";
-import { button, element } from "../element.ts";
-import { isMotionOff } from "../motion.ts";
-import { Caption } from "./caption.ts";
-import type { Figure } from "./kind.ts";
-import { Player } from "./player.ts";
-import { PlayerBar } from "./player-bar.ts";
-import { TaskList } from "./task-list.ts";
-import { CodeReference } from "./what-ran.ts";
+import type { SimulationFrame } from "../../../engine/index.ts";
+import { decodeUserActions, encodeUserActions } from "../../../engine/reader-action.ts";
+import { readSimulationUrl, updateSimulationUrl } from "../address.ts";
+import { chapterFigures } from "../chapters/index.ts";
+import { drawBeetle } from "../drawing/beetle.ts";
+import { createButton, createElement } from "../element.ts";
+import { areAnimationsOff } from "../motion.ts";
+import { FigureCaption } from "./caption.ts";
+import type { FigureControls } from "./kind.ts";
+import { SimulationPlayer } from "./player.ts";
+import { PlaybackControls } from "./player-bar.ts";
+import { SourceReferenceView } from "./source-reference.ts";
+import { ExerciseList } from "./task-list.ts";
 
 /** On narrow screens the scene and its caption are sticky, unless they take more than this share of the height. */
 const stayingHeightMax = 0.8;
 const defaultPace = 45;
 const defaultIdlePace = 200;
 
-type Show = (frame: Frame<never>, nowMs: number) => void;
+type Show = (frame: SimulationFrame<never>, nowMs: number) => void;
 
-export class FigureElement extends HTMLElement implements Figure<never> {
+export class FigureElement extends HTMLElement implements FigureControls<never> {
   readonly #shows: Show[] = [];
   readonly #sight = new IntersectionObserver((entries) => this.#seen(entries.at(-1)?.isIntersecting === true));
   readonly #size = new ResizeObserver(([entry]) => {
@@ -31,14 +31,14 @@ export class FigureElement extends HTMLElement implements Figure<never> {
     this.classList.toggle("stays", height < innerHeight * stayingHeightMax);
     this.style.setProperty("--view-height", `${height}px`);
   });
-  #player: Player | undefined;
+  #player: SimulationPlayer | undefined;
 
   get chapter(): string {
     return this.getAttribute("chapter") ?? "";
   }
 
   /** For tests: the shown frame. */
-  get frame(): Frame | undefined {
+  get frame(): SimulationFrame | undefined {
     return this.#player?.course.frame;
   }
 
@@ -65,32 +65,34 @@ export class FigureElement extends HTMLElement implements Figure<never> {
   /** Starts the run that the URL describes. */
   open(): void {
     if (this.#player !== undefined) return;
-    const kind = figures[this.chapter];
+    const kind = chapterFigures[this.chapter];
     if (kind === undefined) return;
-    const player = new Player({
+    const player = new SimulationPlayer({
       chapter: this.chapter,
       pace: kind.pace ?? defaultPace,
       idlePace: kind.idlePace ?? defaultIdlePace,
-      isMotionOff,
+      isMotionOff: areAnimationsOff,
       changed: () => this.#show(),
       failed: (error) => this.#fail(error),
     });
     this.#player = player;
-    const bar = new PlayerBar(player, () => void player.begin(player.seed, []).then(() => this.#remember()));
-    const tasks = new TaskList(kind.tasks(this), () => this.#conclude());
-    const caption = new Caption(player);
-    const ran = new CodeReference();
+    const bar = new PlaybackControls(player, () => void player.begin(player.seed, []).then(() => this.#remember()));
+    const tasks = new ExerciseList(kind.tasks(this), () => this.#conclude());
+    const caption = new FigureCaption(player);
+    const ran = new SourceReferenceView();
     this.#shows.push(
       (frame) => caption.show(frame, player.course.isPaused),
       (frame) => ran.show(frame),
       (frame) => tasks.show(frame),
       () => bar.show(),
     );
-    const scene = element("div", { className: "scene" }, kind.scene(this));
-    const view = element("div", { className: "view" }, caption.element, scene);
-    this.replaceChildren(element("div", { className: "starting" }, beetle(), "A broker is starting in your browser …"));
-    const { seed, did } = runUrlOf();
-    void player.begin(seed, readActions(did)).then(() => {
+    const scene = createElement("div", { className: "scene" }, kind.scene(this));
+    const view = createElement("div", { className: "view" }, caption.element, scene);
+    this.replaceChildren(
+      createElement("div", { className: "starting" }, drawBeetle(), "A broker is starting in your browser …"),
+    );
+    const { seed, did } = readSimulationUrl();
+    void player.begin(seed, decodeUserActions(did)).then(() => {
       if (player.course.frame === undefined) return;
       this.replaceChildren(view, tasks.element, ran.element, bar.element);
       this.#sight.observe(this);
@@ -127,7 +129,7 @@ export class FigureElement extends HTMLElement implements Figure<never> {
   #show(): void {
     const course = this.#player?.course;
     if (course?.frame === undefined) return;
-    for (const show of this.#shows) show(course.frame as Frame<never>, course.nowMs);
+    for (const show of this.#shows) show(course.frame as SimulationFrame<never>, course.nowMs);
   }
 
   /** Opens the words below the figure, which would give the answers away before the tasks are done. */
@@ -141,16 +143,16 @@ export class FigureElement extends HTMLElement implements Figure<never> {
 
   #remember(): void {
     const player = this.#player;
-    if (player !== undefined) showAddress(this.chapter, player.seed, writeActions(player.course.actions));
+    if (player !== undefined) updateSimulationUrl(this.chapter, player.seed, encodeUserActions(player.course.actions));
   }
 
   #fail(error: unknown): void {
     const text = Error.isError(error) ? error.message : String(error);
-    const startOver = button("Start over", () => {
-      showAddress(this.chapter, 1, "");
+    const startOver = createButton("Start over", () => {
+      updateSimulationUrl(this.chapter, 1, "");
       this.open();
     });
     this.close();
-    this.replaceChildren(element("div", { className: "starting", role: "alert" }, text, startOver));
+    this.replaceChildren(createElement("div", { className: "starting", role: "alert" }, text, startOver));
   }
 }

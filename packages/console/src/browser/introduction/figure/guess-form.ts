@@ -1,29 +1,39 @@
 /** A question that the user answers before it happens. Afterwards it says whether the answer was right. */
-import { button, element, setText } from "../element.ts";
-import type { Guess } from "./kind.ts";
+import { createButton, createElement, setText } from "../element.ts";
+import type { QuizQuestion } from "./kind.ts";
 
 const unknown = "I do not know";
 
-export class GuessForm {
+export class QuizForm {
   readonly element: HTMLElement;
-  readonly #answers: Guess["answers"];
+  readonly #answers: QuizQuestion["answers"];
   readonly #choices: readonly HTMLButtonElement[];
-  readonly #verdict = element("p", { className: "verdict", hidden: true });
+  readonly #verdict = createElement("p", { className: "verdict", hidden: true });
   #chosen: string | undefined;
 
   /** Calls `chosen` when the user has answered. */
-  constructor({ question, answers }: Guess, chosen: () => void) {
+  constructor({ question, answers }: QuizQuestion, chosen: () => void) {
     this.#answers = answers;
     this.#choices = [...Object.values(answers), unknown].map((response) => {
-      const choice = button(response, () => {
+      const choice = createButton(response, () => {
         this.#choose(response);
         chosen();
       });
       choice.ariaPressed = "false";
       return choice;
     });
-    const choices = element("div", { className: "choices", role: "group", ariaLabel: question }, ...this.#choices);
-    this.element = element("div", { className: "guess" }, element("p", {}, question), choices, this.#verdict);
+    const choices = createElement(
+      "div",
+      { className: "choices", role: "group", ariaLabel: question },
+      ...this.#choices,
+    );
+    this.element = createElement(
+      "div",
+      { className: "guess" },
+      createElement("p", {}, question),
+      choices,
+      this.#verdict,
+    );
   }
 
   #choose(response: string): void {

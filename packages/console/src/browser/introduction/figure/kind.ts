@@ -1,15 +1,15 @@
 /** What a chapter defines for its figure: the speed of time, the scene, and the tasks. */
-import type { Frame } from "../../../engine/index.ts";
+import type { SimulationFrame } from "../../../engine/index.ts";
 
 /** The operations of a figure for its scene and tasks. */
-export interface Figure<State> {
+export interface FigureControls<State> {
   /** Runs one of the chapter's actions at the shown time. */
   act(name: string, argument?: string): void;
   /** Calls `show` for each frame, and for each redraw while time passes. */
-  whenShown(show: (frame: Frame<State>, nowMs: number) => void): void;
+  whenShown(show: (frame: SimulationFrame<State>, nowMs: number) => void): void;
 }
 
-export interface Task {
+export interface Exercise {
   /** The name with which the chapter's engine marks the task as done. */
   readonly name: string;
   /** Short enough for one line. */
@@ -19,23 +19,23 @@ export interface Task {
   /** The task breaks something on purpose. */
   readonly isBreak?: boolean;
   /** Comes before the controls. */
-  readonly guess?: Guess;
+  readonly guess?: QuizQuestion;
   /** Buttons and fields, directly below the title. */
   readonly controls: readonly HTMLElement[];
 }
 
 /** A question that the user answers before it happens. */
-export interface Guess {
+export interface QuizQuestion {
   readonly question: string;
   /** The possible answers, by the outcome that the chapter's engine reports. */
   readonly answers: Readonly<Record<string, string>>;
 }
 
-export interface FigureKind<State> {
+export interface FigureDefinition<State> {
   /** Virtual milliseconds for each real second while messages travel. Each takes 40 to 60; 45 by default. */
   readonly pace?: number;
   /** The same while there is no message to watch; 200 by default. */
   readonly idlePace?: number;
-  readonly scene: (figure: Figure<State>) => HTMLElement;
-  readonly tasks: (figure: Figure<State>) => readonly Task[];
+  readonly scene: (figure: FigureControls<State>) => HTMLElement;
+  readonly tasks: (figure: FigureControls<State>) => readonly Exercise[];
 }

@@ -1,27 +1,27 @@
 /** The play and step buttons, the speed, and a timeline that can be dragged back. */
-import { button, element, setText } from "../element.ts";
-import type { Player } from "./player.ts";
+import { createButton, createElement, setText } from "../element.ts";
+import type { SimulationPlayer } from "./player.ts";
 
 const speeds = [0.25, 0.5, 1, 2, 4];
 
-export class PlayerBar {
+export class PlaybackControls {
   readonly element: HTMLElement;
-  readonly #player: Player;
+  readonly #player: SimulationPlayer;
   readonly #play: HTMLButtonElement;
-  readonly #axis = element("input", { type: "range", className: "axis", min: "0", step: "1", ariaLabel: "Time" });
-  readonly #moment = element("span", { className: "moment quiet" });
+  readonly #axis = createElement("input", { type: "range", className: "axis", min: "0", step: "1", ariaLabel: "Time" });
+  readonly #moment = createElement("span", { className: "moment quiet" });
 
-  constructor(player: Player, startOver: () => void) {
+  constructor(player: SimulationPlayer, startOver: () => void) {
     this.#player = player;
-    this.#play = button("Pause", () => this.#toggle(), "button play");
-    const step = button("One step", () => {
+    this.#play = createButton("Pause", () => this.#toggle(), "button play");
+    const step = createButton("One step", () => {
       player.isPlaying = false;
       void player.step();
     });
-    const speed = element(
+    const speed = createElement(
       "select",
       { className: "field", ariaLabel: "Speed" },
-      ...speeds.map((each) => element("option", { value: String(each), selected: each === 1 }, `${each} ×`)),
+      ...speeds.map((each) => createElement("option", { value: String(each), selected: each === 1 }, `${each} ×`)),
     );
     speed.addEventListener("change", () => {
       player.speed = Number(speed.value);
@@ -30,7 +30,7 @@ export class PlayerBar {
       player.isPlaying = false;
       player.show(Number(this.#axis.value));
     });
-    this.element = element(
+    this.element = createElement(
       "div",
       { className: "player", role: "group", ariaLabel: "Time" },
       this.#play,
@@ -38,7 +38,7 @@ export class PlayerBar {
       this.#axis,
       this.#moment,
       speed,
-      button("Start over", startOver),
+      createButton("Start over", startOver),
     );
   }
 

@@ -2,9 +2,9 @@
  * Plays a run. Virtual time only advances while the figure is visible, and the engine never runs ahead of what is
  * shown. So an action always happens at the time that the user sees.
  */
-import type { ReaderAction } from "../../../engine/index.ts";
-import { EngineClient } from "../engine-client.ts";
-import { RunRecording } from "./course.ts";
+import type { UserAction } from "../../../engine/index.ts";
+import { SimulationWorkerClient } from "../engine-client.ts";
+import { SimulationRecording } from "./recording.ts";
 
 /** Limits the step after the tab was in the background, or on a slow machine. */
 const passedMsMax = 100;
@@ -16,7 +16,7 @@ const hurryMax = 32;
 /** With reduced motion, each frame is shown for this long. */
 const stillMs = 500;
 
-export interface PlayerOptions {
+export interface SimulationPlayerOptions {
   readonly chapter: string;
   /** Virtual milliseconds for each real second at normal speed, while messages travel. */
   readonly pace: number;
@@ -28,13 +28,13 @@ export interface PlayerOptions {
   readonly failed: (error: unknown) => void;
 }
 
-export class Player {
-  readonly course = new RunRecording();
+export class SimulationPlayer {
+  readonly course = new SimulationRecording();
   seed = 1;
   speed = 1;
   isPlaying = true;
-  readonly #options: PlayerOptions;
-  readonly #engine = new EngineClient();
+  readonly #options: SimulationPlayerOptions;
+  readonly #engine = new SimulationWorkerClient();
   /** The number of pending requests to the engine. */
   #asked = 0;
   #tickedAt = 0;
@@ -42,12 +42,12 @@ export class Player {
   #unchangedMs = 0;
   #timer = 0;
 
-  constructor(options: PlayerOptions) {
+  constructor(options: SimulationPlayerOptions) {
     this.#options = options;
   }
 
   /** Starts the run, and repeats the user's actions. */
-  async begin(seed: number, actions: readonly ReaderAction[], untilMs = actions.at(-1)?.atMs ?? 0): Promise<void> {
+  async begin(seed: number, actions: readonly UserAction[], untilMs = actions.at(-1)?.atMs ?? 0): Promise<void> {
     this.seed = seed;
     await this.#ask(async () => {
       const { chapter } = this.#options;

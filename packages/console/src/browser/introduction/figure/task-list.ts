@@ -2,37 +2,37 @@
  * The tasks of a chapter, one open at a time. The engine marks them as done. The next one opens when the user says so,
  * so that no button moves away while the user aims for it.
  */
-import type { Frame } from "../../../engine/index.ts";
-import { beetle } from "../drawing/beetle.ts";
-import { button, element } from "../element.ts";
-import { GuessForm } from "./guess-form.ts";
-import type { Task } from "./kind.ts";
+import type { SimulationFrame } from "../../../engine/index.ts";
+import { drawBeetle } from "../drawing/beetle.ts";
+import { createButton, createElement } from "../element.ts";
+import { QuizForm } from "./guess-form.ts";
+import type { Exercise } from "./kind.ts";
 
 interface Item {
   readonly details: HTMLDetailsElement;
   readonly summary: HTMLElement;
   readonly state: HTMLElement;
   readonly controls: HTMLElement;
-  readonly guess: GuessForm | undefined;
+  readonly guess: QuizForm | undefined;
   readonly next: HTMLElement;
 }
 
-export class TaskList {
+export class ExerciseList {
   readonly element: HTMLElement;
   readonly #items: ReadonlyMap<string, Item>;
   readonly #finished: HTMLElement;
-  #done: Frame["done"] | undefined;
+  #done: SimulationFrame["done"] | undefined;
 
   /** Calls `conclude` when the user wants to read the conclusion. */
-  constructor(tasks: readonly Task[], conclude: () => void) {
+  constructor(tasks: readonly Exercise[], conclude: () => void) {
     this.#items = new Map(tasks.map((task) => [task.name, itemOf(task, () => this.#openNext())]));
-    const items = [...this.#items.values()].map(({ details }) => element("li", {}, details));
-    const conclusion = button("In Kafka’s words", conclude, "button main");
-    this.#finished = element("li", { className: "finished" }, beetle(), "You have done it all.", conclusion);
-    this.element = element("ol", { className: "tasks" }, ...items, this.#finished);
+    const items = [...this.#items.values()].map(({ details }) => createElement("li", {}, details));
+    const conclusion = createButton("In Kafka’s words", conclude, "button main");
+    this.#finished = createElement("li", { className: "finished" }, drawBeetle(), "You have done it all.", conclusion);
+    this.element = createElement("ol", { className: "tasks" }, ...items, this.#finished);
   }
 
-  show({ done, outcomes }: Frame): void {
+  show({ done, outcomes }: SimulationFrame): void {
     const isFirst = this.#done === undefined;
     if (!isFirst && String(done) === String(this.#done)) return;
     this.#done = done;
@@ -63,22 +63,28 @@ export class TaskList {
   }
 }
 
-function itemOf({ title, text, isBreak = false, guess, controls }: Task, openNext: () => void): Item {
-  const state = element("span", { className: "state", role: "img", ariaLabel: "Done", hidden: true }, "✓");
-  const kind = isBreak ? [element("span", { className: "kind" }, "Break it")] : [];
-  const summary = element("summary", {}, ...kind, element("span", { className: "task-title" }, title), state);
-  const acting = element("div", { className: "task-controls", hidden: guess !== undefined }, ...controls);
-  const form = guess && new GuessForm(guess, () => (acting.hidden = false));
-  const next = button("Next", openNext, "button main next-task");
+function itemOf({ title, text, isBreak = false, guess, controls }: Exercise, openNext: () => void): Item {
+  const state = createElement("span", { className: "state", role: "img", ariaLabel: "Done", hidden: true }, "✓");
+  const kind = isBreak ? [createElement("span", { className: "kind" }, "Break it")] : [];
+  const summary = createElement(
+    "summary",
+    {},
+    ...kind,
+    createElement("span", { className: "task-title" }, title),
+    state,
+  );
+  const acting = createElement("div", { className: "task-controls", hidden: guess !== undefined }, ...controls);
+  const form = guess && new QuizForm(guess, () => (acting.hidden = false));
+  const next = createButton("Next", openNext, "button main next-task");
   next.hidden = true;
-  const body = element(
+  const body = createElement(
     "div",
     { className: "task-body" },
-    ...(text === undefined ? [] : [element("p", {}, text)]),
+    ...(text === undefined ? [] : [createElement("p", {}, text)]),
     ...(form ? [form.element] : []),
     acting,
     next,
   );
-  const details = element("details", { name: "task" }, summary, body);
+  const details = createElement("details", { name: "task" }, summary, body);
   return { details, summary, state, controls: acting, guess: form, next };
 }

@@ -31,7 +31,10 @@ export interface CustomAssignor {
 }
 
 /** Returns undefined if the assignor has no subscription of its own. Rejects with KafkaError BAD_OPTION. */
-export function customSubscription(assignor: CustomAssignor, topics: readonly string[]): Promise<Buffer | undefined> {
+export function encodeCustomSubscription(
+  assignor: CustomAssignor,
+  topics: readonly string[],
+): Promise<Buffer | undefined> {
   return blaming(assignor, async () => {
     if (assignor.subscription === undefined) return undefined;
     const bytes = await assignor.subscription(topics);
@@ -41,7 +44,7 @@ export function customSubscription(assignor: CustomAssignor, topics: readonly st
 }
 
 /** Rejects with KafkaError BAD_OPTION. */
-export function customAssignment(assignor: CustomAssignor, group: CustomAssignorGroup): Promise<GroupAssignment> {
+export function runCustomAssignor(assignor: CustomAssignor, group: CustomAssignorGroup): Promise<GroupAssignment> {
   return blaming(assignor, async () => {
     const assignment = await assignor.assign(group);
     if (typeof assignment?.get !== "function") throw new Error("`assign` must return a Map");

@@ -2,20 +2,20 @@
 import { useQueryClient } from "@tanstack/react-query";
 import { useState } from "react";
 import { callApi } from "../../api.ts";
-import { ChangeDialog } from "../../parts/change-dialog.tsx";
-import { Labelled } from "../../parts/labelled.tsx";
-import { aclPresets, newRules, type RuleForm } from "./new-rules.ts";
-import { formatRule, operationArgument, operations, resourceTypes } from "./rule-words.ts";
+import { ConfirmChangeDialog } from "../../parts/change-dialog.tsx";
+import { LabelledField } from "../../parts/labelled.tsx";
+import { aclOperationArgument, aclOperations, formatAclAsSentence, resourceTypeLabels } from "./format-acl.ts";
+import { type AclForm, aclPresets, buildAclsFromForm } from "./new-rules.ts";
 
 interface AddRulesProps {
-  readonly form: RuleForm;
+  readonly form: AclForm;
   readonly close: () => void;
 }
 
-export function AddRules({ form: first, close }: AddRulesProps) {
+export function AddAclsForm({ form: first, close }: AddRulesProps) {
   const [form, setForm] = useState(first);
   const queries = useQueryClient();
-  const { rules, command, problem } = newRules(form);
+  const { rules, command, problem } = buildAclsFromForm(form);
   const { task } = form;
   const field = (
     name: "user" | "task" | "name" | "group" | "host" | "operation" | "resourceType" | "permissionType",
@@ -33,7 +33,7 @@ export function AddRules({ form: first, close }: AddRulesProps) {
     ));
   const isCluster = task === "other" && form.resourceType === "CLUSTER";
   return (
-    <ChangeDialog
+    <ConfirmChangeDialog
       title="Add ACLs"
       command={command}
       action={rules.length === 1 ? "Add the ACL" : `Add ${rules.length} ACLs`}
@@ -46,36 +46,36 @@ export function AddRules({ form: first, close }: AddRulesProps) {
       }}
       close={close}
     >
-      <Labelled title="User">
+      <LabelledField title="User">
         <input {...field("user")} placeholder="alice" autoComplete="off" spellCheck={false} />
-      </Labelled>
-      <Labelled title="Permission for">
+      </LabelledField>
+      <LabelledField title="Permission for">
         <select {...field("task")}>{choices(aclPresets)}</select>
-      </Labelled>
+      </LabelledField>
       {task === "other" && (
         <div className="side-by-side">
-          <Labelled title="Permission">
+          <LabelledField title="Permission">
             <select {...field("permissionType")}>{choices({ ALLOW: "Allow", DENY: "Deny" })}</select>
-          </Labelled>
-          <Labelled title="Operation">
+          </LabelledField>
+          <LabelledField title="Operation">
             <select {...field("operation")}>
-              {choices(Object.fromEntries(operations.map((each) => [each, operationArgument(each)])))}
+              {choices(Object.fromEntries(aclOperations.map((each) => [each, aclOperationArgument(each)])))}
             </select>
-          </Labelled>
-          <Labelled title="Resource type">
-            <select {...field("resourceType")}>{choices(resourceTypes)}</select>
-          </Labelled>
+          </LabelledField>
+          <LabelledField title="Resource type">
+            <select {...field("resourceType")}>{choices(resourceTypeLabels)}</select>
+          </LabelledField>
         </div>
       )}
       {!isCluster && (
-        <Labelled title={task === "other" ? "Resource name" : "Topic"}>
+        <LabelledField title={task === "other" ? "Resource name" : "Topic"}>
           <input {...field("name")} placeholder="orders" autoComplete="off" spellCheck={false} />
-        </Labelled>
+        </LabelledField>
       )}
       {task === "consume" && (
-        <Labelled title="Group">
+        <LabelledField title="Group">
           <input {...field("group")} autoComplete="off" spellCheck={false} />
-        </Labelled>
+        </LabelledField>
       )}
       {!isCluster && (
         <label>
@@ -87,18 +87,18 @@ export function AddRules({ form: first, close }: AddRulesProps) {
           Match names with this prefix
         </label>
       )}
-      <Labelled title="Host">
+      <LabelledField title="Host">
         <input {...field("host")} placeholder="any" autoComplete="off" spellCheck={false} />
-      </Labelled>
+      </LabelledField>
       {problem === undefined ? (
         <ul className="rules-added">
           {rules.map((rule) => (
-            <li key={formatRule(rule)}>{formatRule(rule)}</li>
+            <li key={formatAclAsSentence(rule)}>{formatAclAsSentence(rule)}</li>
           ))}
         </ul>
       ) : (
         <p className="quiet">{problem}</p>
       )}
-    </ChangeDialog>
+    </ConfirmChangeDialog>
   );
 }

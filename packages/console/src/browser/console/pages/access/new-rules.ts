@@ -1,13 +1,13 @@
 /** Validates the form for new ACLs, and converts it to ACLs and to arguments of `samsa acls add`. */
 import {
-  clusterName,
-  type Operation,
-  principalOf,
-  type ResourceType,
-  type Rule,
-  resourceArguments,
-  ruleCommand,
-} from "./rule-words.ts";
+  type Acl,
+  type AclOperation,
+  type AclResourceType,
+  aclResourceArguments,
+  buildAclCommand,
+  clusterResourceName,
+  userNameToPrincipal,
+} from "./format-acl.ts";
 
 /** Consuming and producing take several ACLs, as with `samsa acls add --consumer`. */
 export const aclPresets = {
@@ -18,7 +18,7 @@ export const aclPresets = {
 
 export type AclPreset = keyof typeof aclPresets;
 
-export interface RuleForm {
+export interface AclForm {
   readonly user: string;
   readonly task: AclPreset;
   /** The name of the topic, or of the resource. */
@@ -28,44 +28,44 @@ export interface RuleForm {
   readonly isPrefix: boolean;
   readonly host: string;
   /** Only for `other`. */
-  readonly operation: Operation | "ALL";
-  readonly resourceType: ResourceType;
-  readonly permissionType: Rule["permissionType"];
+  readonly operation: AclOperation | "ALL";
+  readonly resourceType: AclResourceType;
+  readonly permissionType: Acl["permissionType"];
 }
 
-export const emptyForm: RuleForm = {
+export const emptyAclForm: AclForm = {
   ...{ user: "", task: "consume", name: "", group: "*", isPrefix: false, host: "" },
   ...{ operation: "READ", resourceType: "TOPIC", permissionType: "ALLOW" },
 };
 
 interface NewRules {
-  readonly rules: readonly Rule[];
+  readonly rules: readonly Acl[];
   readonly command: readonly string[];
   /** What is missing, as a sentence. */
   readonly problem: string | undefined;
 }
 
-type Granted = Pick<Rule, "resourceType" | "resourceName" | "operation">;
+type Granted = Pick<Acl, "resourceType" | "resourceName" | "operation">;
 
-export function newRules(form: RuleForm): NewRules {
+export function buildAclsFromForm(form: AclForm): NewRules {
   const { task, permissionType } = form;
   const isCluster = task === "other" && form.resourceType === "CLUSTER";
-  const name = isCluster ? clusterName : form.name.trim();
+  const name = isCluster ? clusterResourceName : form.name.trim();
   const group = form.group.trim();
   const shared = {
     patternType: form.isPrefix && !isCluster ? "PREFIXED" : "LITERAL",
-    principal: principalOf(form.user.trim() || "NAME"),
+    principal: userNameToPrincipal(form.user.trim() || "NAME"),
     host: form.host.trim() || "*",
     permissionType: task === "other" ? permissionType : "ALLOW",
   } as const;
-  const rules = grantedBy(form, name, group).map((granted): Rule => ({ ...shared, ...granted }));
+  const rules = grantedBy(form, name, group).map((granted): Acl => ({ ...shared, ...granted }));
   const [first] = rules;
   const command =
     task === "other" && first !== undefined
-      ? ruleCommand("add", first)
+      ? buildAclCommand("add", first)
       : [
           ...["acls", "add", "--allow", shared.principal, task === "consume" ? "--consumer" : "--producer"],
-          ...resourceArguments({ resourceType: "TOPIC", resourceName: name || "TOPIC" }),
+          ...aclResourceArguments({ resourceType: "TOPIC", resourceName: name || "TOPIC" }),
           ...(task === "consume" ? ["--group", group] : []),
           ...(form.isPrefix ? ["--resource-pattern-type", "prefixed"] : []),
           ...(shared.host === "*" ? [] : ["--allow-host", shared.host]),
@@ -73,7 +73,7 @@ export function newRules(form: RuleForm): NewRules {
   return { rules, command, problem: problemOf(form, name, group) };
 }
 
-function grantedBy({ task, operation, resourceType }: RuleForm, resourceName: string, group: string): Granted[] {
+function grantedBy({ task, operation, resourceType }: AclForm, resourceName: string, group: string): Granted[] {
   const topic = { resourceType: "TOPIC", resourceName } as const;
   if (task === "other") return [{ resourceType, resourceName, operation }];
   if (task === "produce")
@@ -85,7 +85,7 @@ function grantedBy({ task, operation, resourceType }: RuleForm, resourceName: st
   ];
 }
 
-function problemOf({ user, task, isPrefix }: RuleForm, name: string, group: string): string | undefined {
+function problemOf({ user, task, isPrefix }: AclForm, name: string, group: string): string | undefined {
   if (user.trim() === "") return "Enter a user, or * for everybody.";
   if (name === "") return "Enter a name, or * for all.";
   if (task === "consume" && group === "") return "Enter a group, or * for all.";

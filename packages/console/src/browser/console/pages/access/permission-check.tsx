@@ -1,46 +1,46 @@
 /** The question whether a user may do something, with the ACL that decides. The question is part of the URL. */
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
 import { type ApiInput, type ApiResult, callApi } from "../../api.ts";
-import { ClusterCommand } from "../../parts/cluster-command.tsx";
-import { Labelled } from "../../parts/labelled.tsx";
+import { ClusterCommandSnippet } from "../../parts/cluster-command.tsx";
+import { LabelledField } from "../../parts/labelled.tsx";
 import { ErrorNotice } from "../../parts/notices.tsx";
 import { useSearchParams } from "../../parts/search-params.ts";
-import { emptyForm, type RuleForm } from "./new-rules.ts";
 import {
-  clusterName,
+  type AclOperation,
+  type AclResourceType,
+  aclOperationArgument,
+  aclOperations,
+  clusterResourceName,
   formatAcl,
-  formatAction,
-  type Operation,
-  operationArgument,
-  operations,
-  principalOf,
-  type ResourceType,
-  resourceTypes,
-  userOf,
-} from "./rule-words.ts";
+  formatOperationOnResource,
+  principalToUserName,
+  resourceTypeLabels,
+  userNameToPrincipal,
+} from "./format-acl.ts";
+import { type AclForm, emptyAclForm } from "./new-rules.ts";
 
 type AccessRequest = ApiInput<"explainAccess">;
 type Explained = ApiResult<"explainAccess">;
 
 interface QuestionProps {
   /** Opens the form that allows it; undefined if the console may only read. */
-  readonly allow: ((form: RuleForm) => void) | undefined;
+  readonly allow: ((form: AclForm) => void) | undefined;
 }
 
 /** A permission for all operations is one for each of them. */
-const checkedOperations = operations.filter((each): each is Operation => each !== "ALL");
+const checkedOperations = aclOperations.filter((each): each is AclOperation => each !== "ALL");
 
 const has = <Key extends string>(object: Readonly<Record<Key, string>>, key: string): key is Key =>
   Object.hasOwn(object, key);
 
-export function PermissionCheck({ allow }: QuestionProps) {
+export function PermissionCheckForm({ allow }: QuestionProps) {
   const [search, changeSearch] = useSearchParams();
   const textOf = (name: string, defaultValue = ""): string => search.get(name) ?? defaultValue;
   const [user, does, on, name] = [textOf("user"), textOf("does", "READ"), textOf("on", "TOPIC"), textOf("name")];
   const operation = checkedOperations.find((each) => each === does) ?? "READ";
-  const resourceType: ResourceType = has(resourceTypes, on) ? on : "TOPIC";
-  const resourceName = resourceType === "CLUSTER" ? clusterName : name.trim();
-  const requested: AccessRequest = { principal: principalOf(user), operation, resourceType, resourceName };
+  const resourceType: AclResourceType = has(resourceTypeLabels, on) ? on : "TOPIC";
+  const resourceName = resourceType === "CLUSTER" ? clusterResourceName : name.trim();
+  const requested: AccessRequest = { principal: userNameToPrincipal(user), operation, resourceType, resourceName };
   const isWhole = user.trim() !== "" && resourceName !== "";
   const { data, error } = useQuery({
     queryKey: ["access", requested],
@@ -57,31 +57,31 @@ export function PermissionCheck({ allow }: QuestionProps) {
     <section className="question panel" aria-labelledby="question">
       <h2 id="question">Check permissions</h2>
       <div className="question-fields">
-        <Labelled title="User name">
+        <LabelledField title="User name">
           <input {...field("user")} value={user} placeholder="alice" autoComplete="off" spellCheck={false} />
-        </Labelled>
-        <Labelled title="Operation">
+        </LabelledField>
+        <LabelledField title="Operation">
           <select {...field("does")} value={operation}>
             {checkedOperations.map((each) => (
               <option key={each} value={each}>
-                {operationArgument(each)}
+                {aclOperationArgument(each)}
               </option>
             ))}
           </select>
-        </Labelled>
-        <Labelled title="Resource type">
+        </LabelledField>
+        <LabelledField title="Resource type">
           <select {...field("on")} value={resourceType}>
-            {Object.entries(resourceTypes).map(([each, words]) => (
+            {Object.entries(resourceTypeLabels).map(([each, words]) => (
               <option key={each} value={each}>
                 {words}
               </option>
             ))}
           </select>
-        </Labelled>
+        </LabelledField>
         {resourceType !== "CLUSTER" && (
-          <Labelled title="Resource name">
+          <LabelledField title="Resource name">
             <input {...field("name")} value={name} placeholder="orders" autoComplete="off" spellCheck={false} />
-          </Labelled>
+          </LabelledField>
         )}
       </div>
       {isWhole && error !== null && <ErrorNotice error={error} />}
@@ -93,8 +93,8 @@ export function PermissionCheck({ allow }: QuestionProps) {
 }
 
 /** Consuming and producing take more than one ACL. */
-function formFor({ principal, operation, resourceType, resourceName: name }: AccessRequest): RuleForm {
-  const form = { ...emptyForm, user: userOf(principal), name, operation, resourceType };
+function formFor({ principal, operation, resourceType, resourceName: name }: AccessRequest): AclForm {
+  const form = { ...emptyAclForm, user: principalToUserName(principal), name, operation, resourceType };
   const isOfRecords = resourceType === "TOPIC" && (operation === "READ" || operation === "WRITE");
   return { ...form, task: !isOfRecords ? "other" : operation === "READ" ? "consume" : "produce" };
 }
@@ -120,14 +120,14 @@ function Decision({ requested, explained, allow }: DecisionProps) {
   return (
     <div className="decision" role="status">
       <p>
-        <strong className={isAllowed === true ? "yes" : "no"}>{response}</strong>: {userOf(principal)}{" "}
-        {isAllowed === false ? "may not" : "may"} {formatAction(operation, requested)}. {reason}
+        <strong className={isAllowed === true ? "yes" : "no"}>{response}</strong>: {principalToUserName(principal)}{" "}
+        {isAllowed === false ? "may not" : "may"} {formatOperationOnResource(operation, requested)}. {reason}
         {isAllowed === null && " If the brokers' allow.everyone.if.no.acl.found is true, it is allowed."}
       </p>
       {rule !== null && <p className="rule">{formatAcl(rule)}</p>}
       {elsewhere.map(({ host, isAllowed: isAllowedThere, rule: other }) => (
         <p key={host}>
-          From {host}, {userOf(principal)} {isAllowedThere === true ? "may" : "may not"}
+          From {host}, {principalToUserName(principal)} {isAllowedThere === true ? "may" : "may not"}
           {other !== null && <>: {formatAcl(other)}</>}.
         </p>
       ))}
@@ -139,7 +139,7 @@ function Decision({ requested, explained, allow }: DecisionProps) {
           Allow it
         </button>
       )}
-      <ClusterCommand words={["acls", "explain", principal, operationArgument(operation), place]} />
+      <ClusterCommandSnippet words={["acls", "explain", principal, aclOperationArgument(operation), place]} />
     </div>
   );
 }

@@ -2,35 +2,35 @@
 import { useQueryClient } from "@tanstack/react-query";
 import { useMemo, useState } from "react";
 import { type ApiResult, callApi } from "../../api.ts";
-import { ChangeDialog, useMayChange } from "../../parts/change-dialog.tsx";
-import { Find } from "../../parts/find.tsx";
-import { sortedBy, useListView, wordFilter } from "../../parts/list-view.ts";
-import { type Column, LongTable } from "../../parts/long-table.tsx";
-import { Waiting } from "../../parts/notices.tsx";
+import { ConfirmChangeDialog, useCanModifyCluster } from "../../parts/change-dialog.tsx";
+import { FilterInput } from "../../parts/find.tsx";
+import { createWordFilter, sortRows, useListView } from "../../parts/list-view.ts";
+import { type TableColumn, VirtualizedTable } from "../../parts/long-table.tsx";
+import { LoadingNotice } from "../../parts/notices.tsx";
 import {
+  type Acl,
+  aclOperationArgument,
+  buildAclCommand,
   formatAcl,
-  formatResource,
-  formatRule,
-  operationArgument,
-  type Rule,
-  ruleCommand,
-  userOf,
-} from "./rule-words.ts";
+  formatAclAsSentence,
+  formatAclResource,
+  principalToUserName,
+} from "./format-acl.ts";
 
 const byUser = { by: "user", isDown: false };
-const noRules: readonly Rule[] = [];
+const noRules: readonly Acl[] = [];
 
 /** `data` is null without an authorizer, and undefined until it is read. */
-export function Rules({ rules: data }: { readonly rules: ApiResult<"listRules"> | undefined }) {
+export function AclsSection({ rules: data }: { readonly rules: ApiResult<"listRules"> | undefined }) {
   const view = useListView(byUser, []);
-  const mayChange = useMayChange();
-  const [removed, setRemoved] = useState<Rule>();
+  const mayChange = useCanModifyCluster();
+  const [removed, setRemoved] = useState<Acl>();
   const rules = data ?? noRules;
   const rows = useMemo(() => {
-    const matches = wordFilter(view.find);
-    const values = { user: ({ principal }: Rule) => userOf(principal), on: formatResource };
-    const found = rules.filter((rule) => matches(`${rule.principal} ${formatRule(rule)}`));
-    return sortedBy(found, values[view.sort.by as keyof typeof values] ?? values.user, view.sort.isDown);
+    const matches = createWordFilter(view.find);
+    const values = { user: ({ principal }: Acl) => principalToUserName(principal), on: formatAclResource };
+    const found = rules.filter((rule) => matches(`${rule.principal} ${formatAclAsSentence(rule)}`));
+    return sortRows(found, values[view.sort.by as keyof typeof values] ?? values.user, view.sort.isDown);
   }, [rules, view.find, view.sort.by, view.sort.isDown]);
   const columns = useMemo(() => columnsWith(mayChange ? setRemoved : undefined), [mayChange]);
   return (
@@ -38,7 +38,7 @@ export function Rules({ rules: data }: { readonly rules: ApiResult<"listRules"> 
       <h2 id="rules" className="section">
         ACLs
       </h2>
-      {data === undefined && <Waiting what="the ACLs" />}
+      {data === undefined && <LoadingNotice what="the ACLs" />}
       {data === null && (
         <p className="notice quiet">
           The cluster has no authorizer, so all operations are allowed. Set authorizer.class.name in the broker
@@ -48,8 +48,8 @@ export function Rules({ rules: data }: { readonly rules: ApiResult<"listRules"> 
       {data?.length === 0 && <p className="quiet">There is no ACL yet.</p>}
       {rules.length > 0 && (
         <>
-          <Find what="ACLs" view={view} found={rows.length} all={rules.length} />
-          <LongTable
+          <FilterInput what="ACLs" view={view} found={rows.length} all={rules.length} />
+          <VirtualizedTable
             label="ACLs"
             rows={rows}
             columns={columns}
@@ -64,9 +64,14 @@ export function Rules({ rules: data }: { readonly rules: ApiResult<"listRules"> 
   );
 }
 
-function columnsWith(remove: ((rule: Rule) => void) | undefined): readonly Column<Rule>[] {
+function columnsWith(remove: ((rule: Acl) => void) | undefined): readonly TableColumn<Acl>[] {
   return [
-    { title: "User", width: "minmax(0, 1.5fr)", sortName: "user", cell: ({ principal }) => userOf(principal) },
+    {
+      title: "User",
+      width: "minmax(0, 1.5fr)",
+      sortName: "user",
+      cell: ({ principal }) => principalToUserName(principal),
+    },
     {
       title: "Operation",
       width: "minmax(0, 1.5fr)",
@@ -75,11 +80,11 @@ function columnsWith(remove: ((rule: Rule) => void) | undefined): readonly Colum
           <span className={permissionType === "ALLOW" ? "mark good" : "mark bad"}>
             {permissionType === "ALLOW" ? "Allow" : "Deny"}
           </span>{" "}
-          {operationArgument(operation)}
+          {aclOperationArgument(operation)}
         </>
       ),
     },
-    { title: "Resource", width: "minmax(0, 2fr)", sortName: "on", cell: formatResource },
+    { title: "Resource", width: "minmax(0, 2fr)", sortName: "on", cell: formatAclResource },
     { title: "Host", width: "minmax(0, 1fr)", cell: ({ host }) => (host === "*" ? "any" : host) },
     ...(remove === undefined
       ? []
@@ -87,11 +92,11 @@ function columnsWith(remove: ((rule: Rule) => void) | undefined): readonly Colum
           {
             title: "Change",
             width: "6rem",
-            cell: (rule: Rule) => (
+            cell: (rule: Acl) => (
               <button
                 type="button"
                 className="button small"
-                aria-label={`Remove the ACL: ${formatRule(rule)}`}
+                aria-label={`Remove the ACL: ${formatAclAsSentence(rule)}`}
                 onClick={() => remove(rule)}
               >
                 Remove
@@ -102,13 +107,13 @@ function columnsWith(remove: ((rule: Rule) => void) | undefined): readonly Colum
   ];
 }
 
-function RemoveRule({ rule, close }: { readonly rule: Rule; readonly close: () => void }) {
+function RemoveRule({ rule, close }: { readonly rule: Acl; readonly close: () => void }) {
   const queries = useQueryClient();
   const isAllowing = rule.permissionType === "ALLOW";
   return (
-    <ChangeDialog
+    <ConfirmChangeDialog
       title="Remove this ACL?"
-      command={[...ruleCommand("remove", rule), "--force"]}
+      command={[...buildAclCommand("remove", rule), "--force"]}
       action="Remove the ACL"
       isDangerous
       change={() => callApi("removeRule", { rule })}
@@ -125,6 +130,6 @@ function RemoveRule({ rule, close }: { readonly rule: Rule; readonly close: () =
           ? "Applications that need it will be denied, unless another ACL allows the operation."
           : "Other ACLs will apply, and may allow the operation."}
       </p>
-    </ChangeDialog>
+    </ConfirmChangeDialog>
   );
 }

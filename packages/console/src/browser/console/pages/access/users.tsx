@@ -3,20 +3,20 @@ import { useQuery, useQueryClient } from "@tanstack/react-query";
 import { useRef, useState } from "react";
 import { formatCount } from "../../../look/format.ts";
 import { type ApiResult, callApi } from "../../api.ts";
-import { ChangeDialog, useMayChange } from "../../parts/change-dialog.tsx";
-import { useConsole } from "../../parts/cluster-command.tsx";
-import { Labelled } from "../../parts/labelled.tsx";
-import { type Column, LongTable } from "../../parts/long-table.tsx";
-import { ErrorNotice, Waiting } from "../../parts/notices.tsx";
-import { formatRule, type Rule } from "./rule-words.ts";
+import { ConfirmChangeDialog, useCanModifyCluster } from "../../parts/change-dialog.tsx";
+import { useConsoleInfo } from "../../parts/cluster-command.tsx";
+import { LabelledField } from "../../parts/labelled.tsx";
+import { type TableColumn, VirtualizedTable } from "../../parts/long-table.tsx";
+import { ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
+import { type Acl, formatAclAsSentence } from "./format-acl.ts";
 
 type User = ApiResult<"listUsers">[number];
 type Change = { readonly kind: "add" | "password" | "remove"; readonly name: string };
 
-export function Users({ rules }: { readonly rules: readonly Rule[] }) {
+export function UsersSection({ rules }: { readonly rules: readonly Acl[] }) {
   const { data, error } = useQuery({ queryKey: ["users"], queryFn: () => callApi("listUsers", {}) });
   const queries = useQueryClient();
-  const mayChange = useMayChange();
+  const mayChange = useCanModifyCluster();
   const [change, setChange] = useState<Change>();
   const close = () => setChange(undefined);
   const done = (): void => {
@@ -24,7 +24,7 @@ export function Users({ rules }: { readonly rules: readonly Rule[] }) {
     close();
   };
   const rulesOf = (name: string) => rules.filter(({ principal }) => principal === `User:${name}`);
-  const columns: readonly Column<User>[] = [
+  const columns: readonly TableColumn<User>[] = [
     { title: "User", width: "minmax(0, 2fr)", cell: ({ name }) => name },
     { title: "SCRAM mechanisms", width: "minmax(0, 2fr)", cell: ({ mechanisms }) => mechanisms.join(", ") },
     { title: "ACLs", width: "5rem", isAmount: true, cell: ({ name }) => formatCount(rulesOf(name).length) },
@@ -70,9 +70,9 @@ export function Users({ rules }: { readonly rules: readonly Rule[] }) {
         )}
       </div>
       {error !== null && <ErrorNotice error={error} />}
-      {data === undefined && error === null && <Waiting what="the users" />}
+      {data === undefined && error === null && <LoadingNotice what="the users" />}
       {data !== undefined && data.length > 0 && (
-        <LongTable label="Users" rows={data} columns={columns} keyOf={({ name }) => name} />
+        <VirtualizedTable label="Users" rows={data} columns={columns} keyOf={({ name }) => name} />
       )}
       {data !== undefined && (
         <p className="quiet small below">
@@ -103,7 +103,7 @@ function SetPassword({ name: known, done, close }: UserDialogProps) {
   const field = useRef<HTMLInputElement>(null);
   const [hasPassword, setHasPassword] = useState(false);
   return (
-    <ChangeDialog
+    <ConfirmChangeDialog
       title={known === "" ? "Add a user" : `Set the password of ${known}`}
       command={["users", "add", name.trim() || "NAME"]}
       action={known === "" ? "Add the user" : "Set the password"}
@@ -113,7 +113,7 @@ function SetPassword({ name: known, done, close }: UserDialogProps) {
       close={close}
     >
       {known === "" && (
-        <Labelled title="Name">
+        <LabelledField title="Name">
           <input
             className="field"
             value={name}
@@ -121,9 +121,9 @@ function SetPassword({ name: known, done, close }: UserDialogProps) {
             spellCheck={false}
             onChange={({ target }) => setName(target.value)}
           />
-        </Labelled>
+        </LabelledField>
       )}
-      <Labelled title="Password">
+      <LabelledField title="Password">
         <input
           ref={field}
           className="field"
@@ -131,22 +131,22 @@ function SetPassword({ name: known, done, close }: UserDialogProps) {
           autoComplete="new-password"
           onChange={({ target }) => setHasPassword(target.value !== "")}
         />
-      </Labelled>
+      </LabelledField>
       <p className="quiet">
         {known === ""
           ? "The user can log in with SCRAM-SHA-256 and SCRAM-SHA-512. The command asks for the password."
           : "Applications need the new password from their next connection on."}
       </p>
-    </ChangeDialog>
+    </ConfirmChangeDialog>
   );
 }
 
 const rulesShownMax = 5;
 
-function RemoveUser({ name, rules, done, close }: UserDialogProps & { readonly rules: readonly Rule[] }) {
-  const isOneself = useConsole().data?.userName === name;
+function RemoveUser({ name, rules, done, close }: UserDialogProps & { readonly rules: readonly Acl[] }) {
+  const isOneself = useConsoleInfo().data?.userName === name;
   return (
-    <ChangeDialog
+    <ConfirmChangeDialog
       title={`Remove ${name}?`}
       command={["users", "remove", name]}
       action="Remove the user"
@@ -165,12 +165,12 @@ function RemoveUser({ name, rules, done, close }: UserDialogProps & { readonly r
           </p>
           <ul className="rules-added">
             {rules.slice(0, rulesShownMax).map((rule) => (
-              <li key={formatRule(rule)}>{formatRule(rule)}</li>
+              <li key={formatAclAsSentence(rule)}>{formatAclAsSentence(rule)}</li>
             ))}
             {rules.length > rulesShownMax && <li>… and {formatCount(rules.length - rulesShownMax)} more</li>}
           </ul>
         </>
       )}
-    </ChangeDialog>
+    </ConfirmChangeDialog>
   );
 }

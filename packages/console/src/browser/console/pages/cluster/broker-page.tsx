@@ -2,26 +2,26 @@
 import { useQuery } from "@tanstack/react-query";
 import { Link } from "wouter";
 import { callApi } from "../../api.ts";
-import { Heading } from "../../parts/heading.tsx";
+import { PageHeading } from "../../parts/heading.tsx";
 import { SettingsTable } from "../../parts/settings-table.tsx";
 import { BrokersTable } from "./brokers-table.tsx";
 import "./cluster.css";
-import { Directories } from "./directories.tsx";
+import { LogDirectoriesSection } from "./directories.tsx";
 
 export function BrokerPage({ id }: { readonly id: string }) {
   const { data } = useQuery({ queryKey: ["cluster"], queryFn: () => callApi("describeCluster", {}) });
   const broker = data?.brokers.find((each) => String(each.id) === id);
   return (
     <>
-      <Heading title={`Broker ${id}`} about="The broker's partitions, log directories and configuration.">
+      <PageHeading title={`Broker ${id}`} about="The broker's partitions, log directories and configuration.">
         <Link className="button" href="/cluster">
           All brokers
         </Link>
-      </Heading>
+      </PageHeading>
       {broker !== undefined && (
         <>
           <BrokersTable brokers={[broker]} />
-          <Directories broker={broker.id} />
+          <LogDirectoriesSection broker={broker.id} />
         </>
       )}
       <h2 className="section">Settings</h2>

@@ -2,11 +2,11 @@
 import { Link } from "wouter";
 import { formatCount } from "../../../look/format.ts";
 import type { ApiResult } from "../../api.ts";
-import { ScrolledTable } from "./section.tsx";
+import { ScrollableTable } from "./section.tsx";
 
 export function BrokersTable({ brokers }: { readonly brokers: ApiResult<"describeCluster">["brokers"] }) {
   return (
-    <ScrolledTable label="Brokers">
+    <ScrollableTable label="Brokers">
       <thead>
         <tr>
           <th>Broker</th>
@@ -33,6 +33,6 @@ export function BrokersTable({ brokers }: { readonly brokers: ApiResult<"describ
           </tr>
         ))}
       </tbody>
-    </ScrolledTable>
+    </ScrollableTable>
   );
 }

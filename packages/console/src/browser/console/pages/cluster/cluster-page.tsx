@@ -1,26 +1,26 @@
 /** The whole cluster: brokers and controllers, the replicas of each partition, and what is in progress. */
-import { Heading } from "../../parts/heading.tsx";
-import { ErrorNotice, Waiting } from "../../parts/notices.tsx";
+import { PageHeading } from "../../parts/heading.tsx";
+import { ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
 import { useCluster } from "../../parts/use-cluster.ts";
 import { BrokersTable } from "./brokers-table.tsx";
 import "./cluster.css";
-import { Controllers } from "./controllers.tsx";
-import { Directories } from "./directories.tsx";
-import { Reassignments } from "./reassignments.tsx";
-import { Replicas } from "./replicas.tsx";
-import { Transactions } from "./transactions.tsx";
+import { ControllersSection } from "./controllers.tsx";
+import { LogDirectoriesSection } from "./directories.tsx";
+import { ReassignmentsSection } from "./reassignments.tsx";
+import { ReplicasSection } from "./replicas.tsx";
+import { TransactionsSection } from "./transactions.tsx";
 
 export function ClusterPage() {
   const { data, error } = useCluster();
   return (
     <>
-      <Heading title="Cluster" about="Brokers, controllers and replica placement.">
+      <PageHeading title="Cluster" about="Brokers, controllers and replica placement.">
         <a className="button" href="#replicas">
           Replica map
         </a>
-      </Heading>
+      </PageHeading>
       {error !== null && <ErrorNotice error={error} />}
-      {data === undefined && error === null && <Waiting what="the cluster" />}
+      {data === undefined && error === null && <LoadingNotice what="the cluster" />}
       {data !== undefined && (
         <>
           <p className={`health ${data.health.state}`} role="status">
@@ -28,11 +28,11 @@ export function ClusterPage() {
           </p>
           <h2 className="section">Brokers</h2>
           <BrokersTable brokers={data.brokers} />
-          <Controllers />
-          <Directories absent={data.brokers.filter(({ isServing }) => !isServing).map(({ id }) => id)} />
-          <Reassignments />
-          <Transactions />
-          <Replicas brokers={data.brokers} />
+          <ControllersSection />
+          <LogDirectoriesSection absent={data.brokers.filter(({ isServing }) => !isServing).map(({ id }) => id)} />
+          <ReassignmentsSection />
+          <TransactionsSection />
+          <ReplicasSection brokers={data.brokers} />
         </>
       )}
     </>

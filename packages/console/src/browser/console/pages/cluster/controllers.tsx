@@ -2,7 +2,7 @@
 import { useQuery } from "@tanstack/react-query";
 import { formatCount, formatDuration } from "../../../look/format.ts";
 import { type ApiResult, callApi } from "../../api.ts";
-import { ScrolledTable, Section } from "./section.tsx";
+import { PageSection, ScrollableTable } from "./section.tsx";
 
 type Replica = ApiResult<"describeQuorum">["replicas"][number];
 
@@ -12,14 +12,14 @@ const lateMs = 10_000;
 
 const roles = { leader: "Leader", follower: "Voter", observer: "Observer" } as const;
 
-export function Controllers() {
+export function ControllersSection() {
   const response = useQuery({
     queryKey: ["quorum"],
     queryFn: () => callApi("describeQuorum", {}),
     refetchInterval: refreshMs,
   });
   return (
-    <Section title="Controllers" what="the controllers" response={response}>
+    <PageSection title="Controllers" what="the controllers" response={response}>
       {({ leaderId, leaderEpoch, replicas }) => (
         <>
           <p className="sentence">
@@ -32,7 +32,7 @@ export function Controllers() {
               </>
             )}
           </p>
-          <ScrolledTable label="Voters and observers of the controller quorum">
+          <ScrollableTable label="Voters and observers of the controller quorum">
             <thead>
               <tr>
                 <th>Node</th>
@@ -55,10 +55,10 @@ export function Controllers() {
                 </tr>
               ))}
             </tbody>
-          </ScrolledTable>
+          </ScrollableTable>
         </>
       )}
-    </Section>
+    </PageSection>
   );
 }
 

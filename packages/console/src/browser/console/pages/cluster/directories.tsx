@@ -4,7 +4,7 @@ import { Link } from "wouter";
 import { formatBytes, formatCount } from "../../../look/format.ts";
 import { type ApiResult, callApi } from "../../api.ts";
 import { ErrorNotice } from "../../parts/notices.tsx";
-import { ScrolledTable, Section } from "./section.tsx";
+import { PageSection, ScrollableTable } from "./section.tsx";
 
 type Directory = ApiResult<"describeDirectories">["directories"][number];
 
@@ -19,20 +19,20 @@ interface DirectoriesProps {
   readonly absent?: readonly number[];
 }
 
-export function Directories({ broker, absent = [] }: DirectoriesProps) {
+export function LogDirectoriesSection({ broker, absent = [] }: DirectoriesProps) {
   const response = useQuery({
     queryKey: ["directories"],
     queryFn: () => callApi("describeDirectories", {}),
     refetchInterval: refreshMs,
   });
   return (
-    <Section title="Disks" what="the directories" response={response}>
+    <PageSection title="Disks" what="the directories" response={response}>
       {({ directories, missing }) => (
         <>
           {missing.map((message) => (
             <ErrorNotice key={message} error={{ message }} />
           ))}
-          <ScrolledTable label="Log directories">
+          <ScrollableTable label="Log directories">
             <thead>
               <tr>
                 {broker === undefined && <th>Broker</th>}
@@ -62,7 +62,7 @@ export function Directories({ broker, absent = [] }: DirectoriesProps) {
                   </tr>
                 ))}
             </tbody>
-          </ScrolledTable>
+          </ScrollableTable>
           <p className="below">
             <Link href="/topics?sort=size&internal">Show the largest topics</Link>
           </p>
@@ -73,7 +73,7 @@ export function Directories({ broker, absent = [] }: DirectoriesProps) {
           )}
         </>
       )}
-    </Section>
+    </PageSection>
   );
 }
 

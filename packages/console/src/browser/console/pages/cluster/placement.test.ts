@@ -1,7 +1,7 @@
 /** The replicas in the picture: their states, and which are shown if there are too many. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { replicasOn, unhealthyFirst } from "./placement.ts";
+import { replicasOnBroker, sortUnhealthyFirst } from "./placement.ts";
 
 const partitions = [
   { partition: 0, leader: 1, replicas: [1, 2], inSyncReplicas: [1, 2] },
@@ -11,10 +11,10 @@ const partitions = [
 ];
 
 test("each replica of a broker gets its state, and unhealthy replicas are listed first", () => {
-  const states = (broker: number) => replicasOn(broker, partitions, 10).shown.map(({ state }) => state);
+  const states = (broker: number) => replicasOnBroker(broker, partitions, 10).shown.map(({ state }) => state);
   assert.deepEqual(states(1), ["leads", "leads"]);
   assert.deepEqual(states(2), ["follows", "behind", "lost"]);
-  assert.deepEqual(replicasOn(2, partitions, 1), { shown: [{ partition: 1, state: "behind" }], more: 2 });
+  assert.deepEqual(replicasOnBroker(2, partitions, 1), { shown: [{ partition: 1, state: "behind" }], more: 2 });
 });
 
 test("topics with leaderless partitions are sorted first, and internal topics last", () => {
@@ -22,7 +22,7 @@ test("topics with leaderless partitions are sorted first, and internal topics la
     ...{ name, notInSync, withoutLeader },
     isInternal: name.startsWith("_"),
   });
-  const sorted = unhealthyFirst([
+  const sorted = sortUnhealthyFirst([
     topic("_own", 0),
     topic("_late", 9),
     topic("b", 0),

@@ -1,14 +1,14 @@
 /** The replicas in the picture: leaders, followers, replicas out of sync, and the order by urgency. */
-export interface Placement {
+export interface ReplicaPlacement {
   readonly partition: number;
   readonly leader: number;
   readonly replicas: readonly number[];
   readonly inSyncReplicas: readonly number[];
 }
 
-export type ReplicaState = keyof typeof stateLabels;
+export type ReplicaState = keyof typeof replicaStateLabels;
 
-export const stateLabels = {
+export const replicaStateLabels = {
   leads: "is the leader here",
   follows: "is in sync here",
   behind: "is not in sync here",
@@ -21,7 +21,11 @@ interface ShownReplicas {
 }
 
 /** The replicas on a broker. If there are too many, those with problems are shown first. */
-export function replicasOn(broker: number, partitions: readonly Placement[], shownMax: number): ShownReplicas {
+export function replicasOnBroker(
+  broker: number,
+  partitions: readonly ReplicaPlacement[],
+  shownMax: number,
+): ShownReplicas {
   const held = partitions
     .filter(({ replicas }) => replicas.includes(broker))
     .map((each) => ({ partition: each.partition, state: stateOn(broker, each) }));
@@ -31,7 +35,7 @@ export function replicasOn(broker: number, partitions: readonly Placement[], sho
   return { shown: chosen.toSorted((a, b) => a.partition - b.partition), more: held.length - chosen.length };
 }
 
-function stateOn(broker: number, { leader, inSyncReplicas }: Placement): ReplicaState {
+function stateOn(broker: number, { leader, inSyncReplicas }: ReplicaPlacement): ReplicaState {
   if (leader < 0) return "lost";
   if (leader === broker) return "leads";
   return inSyncReplicas.includes(broker) ? "follows" : "behind";
@@ -45,7 +49,7 @@ interface ListedTopic {
 }
 
 /** Among topics with the same state, internal ones come last. */
-export function unhealthyFirst<Topic extends ListedTopic>(topics: readonly Topic[]): Topic[] {
+export function sortUnhealthyFirst<Topic extends ListedTopic>(topics: readonly Topic[]): Topic[] {
   return topics.toSorted(
     (a, b) =>
       Number(b.withoutLeader > 0) - Number(a.withoutLeader > 0) ||

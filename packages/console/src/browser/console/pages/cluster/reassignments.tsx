@@ -3,7 +3,7 @@ import { useQuery } from "@tanstack/react-query";
 import { formatBytes, formatCount } from "../../../look/format.ts";
 import { type ApiResult, callApi } from "../../api.ts";
 import { UsageBar } from "./directories.tsx";
-import { ScrolledTable, Section } from "./section.tsx";
+import { PageSection, ScrollableTable } from "./section.tsx";
 
 type Reassignment = ApiResult<"listReassignments">[number];
 
@@ -11,14 +11,14 @@ const refreshMs = 2000;
 /** Rows that are shown; the others are only counted. */
 const shownMax = 50;
 
-export function Reassignments() {
+export function ReassignmentsSection() {
   const response = useQuery({
     queryKey: ["reassignments"],
     queryFn: () => callApi("listReassignments", {}),
     refetchInterval: refreshMs,
   });
   return (
-    <Section title="Reassignments" what="the reassignments" response={response}>
+    <PageSection title="Reassignments" what="the reassignments" response={response}>
       {(underWay) =>
         underWay.length === 0 ? (
           <p className="quiet">No reassignments are in progress.</p>
@@ -26,7 +26,7 @@ export function Reassignments() {
           <UnderWay underWay={underWay} />
         )
       }
-    </Section>
+    </PageSection>
   );
 }
 
@@ -40,7 +40,7 @@ function UnderWay({ underWay }: { readonly underWay: readonly Reassignment[] }) 
           : `${formatCount(underWay.length)} partitions are being reassigned`}
         : {formatBytes(total("copiedBytes"))} of {formatBytes(total("bytes"))} are copied.
       </p>
-      <ScrolledTable label="Reassignments in progress">
+      <ScrollableTable label="Reassignments in progress">
         <thead>
           <tr>
             <th>Partition</th>
@@ -63,7 +63,7 @@ function UnderWay({ underWay }: { readonly underWay: readonly Reassignment[] }) 
             </tr>
           ))}
         </tbody>
-      </ScrolledTable>
+      </ScrollableTable>
       {underWay.length > shownMax && (
         <p className="quiet">… and {formatCount(underWay.length - shownMax)} more partitions.</p>
       )}

@@ -8,13 +8,13 @@ import { useMemo } from "react";
 import { Link } from "wouter";
 import { formatCount } from "../../../look/format.ts";
 import { type ApiResult, callApi } from "../../api.ts";
-import { useDetails } from "../../parts/details.ts";
-import { Find } from "../../parts/find.tsx";
-import { useListView, wordFilter } from "../../parts/list-view.ts";
-import { type Column, LongTable } from "../../parts/long-table.tsx";
+import { useRowDetails } from "../../parts/details.ts";
+import { FilterInput } from "../../parts/find.tsx";
+import { createWordFilter, useListView } from "../../parts/list-view.ts";
+import { type TableColumn, VirtualizedTable } from "../../parts/long-table.tsx";
 import { useSearchParams } from "../../parts/search-params.ts";
-import { type Placement, replicasOn, stateLabels, unhealthyFirst } from "./placement.ts";
-import { Section } from "./section.tsx";
+import { type ReplicaPlacement, replicaStateLabels, replicasOnBroker, sortUnhealthyFirst } from "./placement.ts";
+import { PageSection } from "./section.tsx";
 
 type Listed = ApiResult<"listTopics">[number];
 type Broker = ApiResult<"describeCluster">["brokers"][number];
@@ -29,26 +29,26 @@ const noTopics: readonly Listed[] = [];
 const nameOf = ({ name }: Listed): string => name;
 const describe = (topics: string[], signal: AbortSignal) => callApi("describeReplicas", { topics }, signal);
 
-export function Replicas({ brokers }: { readonly brokers: readonly Broker[] }) {
+export function ReplicasSection({ brokers }: { readonly brokers: readonly Broker[] }) {
   const response = useQuery({
     queryKey: ["topics"],
     queryFn: () => callApi("listTopics", {}),
     refetchInterval: refreshMs,
   });
   const view = useListView(defaultSort, []);
-  const { details, onShown } = useDetails(describe);
+  const { details, onShown } = useRowDetails(describe);
   const [search, changeSearch] = useSearchParams();
   const from = Math.max(0, Math.min(brokers.length - 1, Number(search.get("from")) || 0));
   const shown = useMemo(() => brokers.slice(from, from + brokersAtOnce), [brokers, from]);
   const topics = response.data ?? noTopics;
   const rows = useMemo(() => {
-    const matches = wordFilter(view.find);
-    return unhealthyFirst(topics.filter(({ name }) => matches(name)));
+    const matches = createWordFilter(view.find);
+    return sortUnhealthyFirst(topics.filter(({ name }) => matches(name)));
   }, [topics, view.find]);
   const columns = useMemo(() => columnsWith(shown, details), [shown, details]);
   const goTo = (first: string): void => changeSearch((next) => next.set("from", first));
   return (
-    <Section title="Replicas" what="the topics" response={response}>
+    <PageSection title="Replicas" what="the topics" response={response}>
       {({ length }) =>
         length === 0 ? (
           <p className="quiet">There are no topics yet.</p>
@@ -56,7 +56,7 @@ export function Replicas({ brokers }: { readonly brokers: readonly Broker[] }) {
           <>
             <Legend />
             <div className="find-line">
-              <Find what="topics" view={view} found={rows.length} all={topics.length} />
+              <FilterInput what="topics" view={view} found={rows.length} all={topics.length} />
               {brokers.length > brokersAtOnce && (
                 <select
                   className="field"
@@ -74,7 +74,7 @@ export function Replicas({ brokers }: { readonly brokers: readonly Broker[] }) {
                 </select>
               )}
             </div>
-            <LongTable
+            <VirtualizedTable
               label="Replicas of each topic on each broker"
               rows={rows}
               columns={columns}
@@ -84,7 +84,7 @@ export function Replicas({ brokers }: { readonly brokers: readonly Broker[] }) {
           </>
         )
       }
-    </Section>
+    </PageSection>
   );
 }
 
@@ -100,8 +100,8 @@ function Legend() {
 
 function columnsWith(
   brokers: readonly Broker[],
-  details: ReadonlyMap<string, { readonly partitions: readonly Placement[] }>,
-): readonly Column<Listed>[] {
+  details: ReadonlyMap<string, { readonly partitions: readonly ReplicaPlacement[] }>,
+): readonly TableColumn<Listed>[] {
   return [
     {
       title: "Topic",
@@ -116,15 +116,19 @@ function columnsWith(
   ];
 }
 
-function Boxes({ broker, partitions }: { readonly broker: number; readonly partitions: readonly Placement[] }) {
-  const replicas = replicasOn(broker, partitions, boxesMax);
+function Boxes({ broker, partitions }: { readonly broker: number; readonly partitions: readonly ReplicaPlacement[] }) {
+  const replicas = replicasOnBroker(broker, partitions, boxesMax);
   if (replicas.shown.length === 0) return null;
   return (
     <ul className="replicas">
       {replicas.shown.map(({ partition, state }) => (
-        <li key={partition} className={`replica ${state}`} title={`Partition ${partition} ${stateLabels[state]}`}>
+        <li
+          key={partition}
+          className={`replica ${state}`}
+          title={`Partition ${partition} ${replicaStateLabels[state]}`}
+        >
           {partition}
-          <span className="hidden-text"> {stateLabels[state]}</span>
+          <span className="hidden-text"> {replicaStateLabels[state]}</span>
         </li>
       ))}
       {replicas.more > 0 && <li className="quiet">and {formatCount(replicas.more)} more</li>}

@@ -1,6 +1,6 @@
 /** A section of the page with its own request, so an error in one does not hide the others. */
 import { type ReactNode, useEffect, useRef } from "react";
-import { ErrorNotice, Waiting } from "../../parts/notices.tsx";
+import { ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
 
 interface SectionProps<Data> {
   readonly title: string;
@@ -10,12 +10,12 @@ interface SectionProps<Data> {
   readonly children: (data: Data) => ReactNode;
 }
 
-export function Section<Data>({ title, what, response, children }: SectionProps<Data>) {
+export function PageSection<Data>({ title, what, response, children }: SectionProps<Data>) {
   const { data, error, dataUpdatedAt } = response;
   return (
     <section id={title.toLowerCase().replaceAll(" ", "-")} aria-label={title}>
       <h2 className="section">{title}</h2>
-      {data === undefined && (error === null ? <Waiting what={what} /> : <ErrorNotice error={error} />)}
+      {data === undefined && (error === null ? <LoadingNotice what={what} /> : <ErrorNotice error={error} />)}
       {data !== undefined && error !== null && (
         <p className="notice warning" role="status">
           Last updated at {new Date(dataUpdatedAt).toLocaleTimeString("en-GB")}. {error.message}
@@ -27,7 +27,7 @@ export function Section<Data>({ title, what, response, children }: SectionProps<
 }
 
 /** A table that may scroll horizontally, also by keyboard. On a phone each row becomes a list of titled values. */
-export function ScrolledTable({ label, children }: { readonly label: string; readonly children: ReactNode }) {
+export function ScrollableTable({ label, children }: { readonly label: string; readonly children: ReactNode }) {
   const table = useRef<HTMLTableElement>(null);
   // The style sheet shows `data-title` on narrow pages.
   useEffect(() => {

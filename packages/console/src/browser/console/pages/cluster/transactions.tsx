@@ -3,9 +3,9 @@ import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import { formatCount, formatDuration } from "../../../look/format.ts";
 import { type ApiResult, callApi } from "../../api.ts";
-import { ChangeDialog, useMayChange } from "../../parts/change-dialog.tsx";
+import { ConfirmChangeDialog, useCanModifyCluster } from "../../parts/change-dialog.tsx";
 import { ErrorNotice } from "../../parts/notices.tsx";
-import { ScrolledTable, Section } from "./section.tsx";
+import { PageSection, ScrollableTable } from "./section.tsx";
 
 type Open = ApiResult<"listOpenTransactions">["transactions"][number];
 type Hanging = ApiResult<"findHangingTransactions">["hanging"][number];
@@ -18,14 +18,14 @@ const partitionsMax = 12;
 
 const formatTime = (ms: number): string => new Date(ms).toLocaleString("en-GB");
 
-export function Transactions() {
+export function TransactionsSection() {
   const response = useQuery({
     queryKey: ["transactions"],
     queryFn: () => callApi("listOpenTransactions", {}),
     refetchInterval: refreshMs,
   });
   return (
-    <Section title="Open transactions" what="the transactions" response={response}>
+    <PageSection title="Open transactions" what="the transactions" response={response}>
       {({ open, transactions, missing }) => (
         <>
           {missing.map((message) => (
@@ -39,13 +39,13 @@ export function Transactions() {
           <HangingOnes />
         </>
       )}
-    </Section>
+    </PageSection>
   );
 }
 
 function OpenOnes({ transactions }: { readonly transactions: readonly Open[] }) {
   return (
-    <ScrolledTable label="List of open transactions">
+    <ScrollableTable label="List of open transactions">
       <thead>
         <tr>
           <th>Transactional id</th>
@@ -70,7 +70,7 @@ function OpenOnes({ transactions }: { readonly transactions: readonly Open[] }) 
           </tr>
         ))}
       </tbody>
-    </ScrolledTable>
+    </ScrollableTable>
   );
 }
 
@@ -88,7 +88,7 @@ function HangingOnes() {
     refetchInterval: hangingRefreshMs,
   });
   const [ending, setEnding] = useState<Hanging>();
-  const mayChange = useMayChange();
+  const mayChange = useCanModifyCluster();
   if (data === undefined || data.hanging.length === 0) return null;
   return (
     <>
@@ -98,7 +98,7 @@ function HangingOnes() {
           : `${formatCount(data.hanging.length)} hanging transactions`}
         : no coordinator will end it, and read_committed consumers cannot read past it.
       </p>
-      <ScrolledTable label="Hanging transactions">
+      <ScrollableTable label="Hanging transactions">
         <thead>
           <tr>
             <th>Partition</th>
@@ -129,7 +129,7 @@ function HangingOnes() {
             </tr>
           ))}
         </tbody>
-      </ScrolledTable>
+      </ScrollableTable>
       {ending !== undefined && (
         <EndTransaction hanging={ending} done={() => void refetch()} close={() => setEnding(undefined)} />
       )}
@@ -146,7 +146,7 @@ interface EndTransactionProps {
 function EndTransaction({ hanging: { topic, partition, startOffset }, done, close }: EndTransactionProps) {
   const place = ["--topic", topic, "--partition", String(partition), "--start-offset", String(startOffset)];
   return (
-    <ChangeDialog
+    <ConfirmChangeDialog
       title={`Abort the transaction in ${topic} ${partition}?`}
       command={["transactions", "abort", ...place]}
       action="Abort the transaction"
@@ -162,6 +162,6 @@ function EndTransaction({ hanging: { topic, partition, startOffset }, done, clos
         The records that it has written from offset {formatCount(startOffset)} on are aborted: read_committed consumers
         skip them and continue. This cannot be undone.
       </p>
-    </ChangeDialog>
+    </ConfirmChangeDialog>
   );
 }

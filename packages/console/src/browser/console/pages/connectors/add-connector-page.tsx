@@ -2,8 +2,8 @@
 import { useQuery } from "@tanstack/react-query";
 import { Link } from "wouter";
 import { type ApiResult, callApi } from "../../api.ts";
-import { Heading } from "../../parts/heading.tsx";
-import { Labelled } from "../../parts/labelled.tsx";
+import { PageHeading } from "../../parts/heading.tsx";
+import { LabelledField } from "../../parts/labelled.tsx";
 import { ErrorNotice } from "../../parts/notices.tsx";
 import { useSearchParams } from "../../parts/search-params.ts";
 import { ConnectorForm } from "./connector-form.tsx";
@@ -20,14 +20,14 @@ export function AddConnectorPage() {
   });
   return (
     <>
-      <Heading title="Create a connector" about="Empty fields use the defaults.">
+      <PageHeading title="Create a connector" about="Empty fields use the defaults.">
         <Link className="button" href="/connectors">
           Back to the connectors
         </Link>
-      </Heading>
+      </PageHeading>
       {error !== null && <ErrorNotice error={error} />}
       {plugins !== undefined && (
-        <Labelled title="Connector">
+        <LabelledField title="Connector">
           <select
             className="field choice-of-connector"
             value={plugin}
@@ -37,7 +37,7 @@ export function AddConnectorPage() {
             <Plugins title="From other systems to topics" plugins={plugins} type="source" />
             <Plugins title="From topics to other systems" plugins={plugins} type="sink" />
           </select>
-        </Labelled>
+        </LabelledField>
       )}
       {plugin !== "" && <ConnectorForm key={plugin} plugin={plugin} />}
     </>

@@ -1,9 +1,9 @@
 /** The dialogs that stop, resume, restart or delete a connector. */
 import type { ReactNode } from "react";
 import { type ApiInput, callApi } from "../../api.ts";
-import { ChangeDialog } from "../../parts/change-dialog.tsx";
+import { ConfirmChangeDialog } from "../../parts/change-dialog.tsx";
 
-export type Action = ApiInput<"changeConnector">["action"];
+export type ConnectorAction = ApiInput<"changeConnector">["action"];
 
 interface Words {
   /** The label of the buttons. */
@@ -11,7 +11,7 @@ interface Words {
   readonly about: ReactNode;
 }
 
-export const actions: Readonly<Record<Action, Words>> = {
+export const connectorActionLabels: Readonly<Record<ConnectorAction, Words>> = {
   stop: {
     name: "Stop",
     about: "It copies nothing until it is resumed, and then continues where it has stopped.",
@@ -26,15 +26,15 @@ export const actions: Readonly<Record<Action, Words>> = {
 
 interface ChangeConnectorProps {
   readonly connector: string;
-  readonly action: Action;
+  readonly action: ConnectorAction;
   readonly done: () => void;
   readonly close: () => void;
 }
 
-export function ChangeConnector({ connector, action, done, close }: ChangeConnectorProps) {
-  const { name, about } = actions[action];
+export function ConnectorActionDialog({ connector, action, done, close }: ChangeConnectorProps) {
+  const { name, about } = connectorActionLabels[action];
   return (
-    <ChangeDialog
+    <ConfirmChangeDialog
       title={`${name} ${connector}?`}
       command={["connect", action, connector]}
       action={`${name} the connector`}
@@ -44,6 +44,6 @@ export function ChangeConnector({ connector, action, done, close }: ChangeConnec
       close={close}
     >
       <p>{about}</p>
-    </ChangeDialog>
+    </ConfirmChangeDialog>
   );
 }

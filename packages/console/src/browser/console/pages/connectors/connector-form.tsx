@@ -3,12 +3,12 @@ import { useQuery, useQueryClient } from "@tanstack/react-query";
 import { useMemo, useState } from "react";
 import { useLocation } from "wouter";
 import { callApi } from "../../api.ts";
-import { ClusterCommand } from "../../parts/cluster-command.tsx";
-import { Labelled } from "../../parts/labelled.tsx";
-import { ErrorNotice, type Refusal, Waiting } from "../../parts/notices.tsx";
+import { ClusterCommandSnippet } from "../../parts/cluster-command.tsx";
+import { LabelledField } from "../../parts/labelled.tsx";
+import { ErrorNotice, type ErrorWithHint, LoadingNotice } from "../../parts/notices.tsx";
 import "./connectors.css";
-import { type ConnectorConfig, connectorFormOf, connectorRequest } from "./connector-input.ts";
-import { type Setting, SettingField } from "./setting-field.tsx";
+import { buildConnectorRequest, type ConnectorConfig, connectorToFormValues } from "./connector-input.ts";
+import { type ConnectorSetting, SettingField } from "./setting-field.tsx";
 
 /** They have fields of their own. */
 const ofForm: ReadonlySet<string> = new Set(["name", "connector.class"]);
@@ -26,30 +26,33 @@ export function ConnectorForm({ plugin, edited }: ConnectorFormProps) {
     staleTime: Number.POSITIVE_INFINITY,
   });
   if (error !== null) return <ErrorNotice error={error} />;
-  if (data === undefined) return <Waiting what="its settings" />;
+  if (data === undefined) return <LoadingNotice what="its settings" />;
   const settings = data.settings.filter(({ name }) => !ofForm.has(name));
   return <Fields plugin={plugin} settings={settings} edited={edited} />;
 }
 
 interface FieldsProps {
   readonly plugin: string;
-  readonly settings: readonly Setting[];
+  readonly settings: readonly ConnectorSetting[];
   readonly edited: ConnectorConfig | undefined;
 }
 
 function Fields({ plugin, settings, edited }: FieldsProps) {
-  const [start] = useState(() => connectorFormOf(edited, settings));
+  const [start] = useState(() => connectorToFormValues(edited, settings));
   const [name, setName] = useState(start.name);
   const [values, setValues] = useState(start.values);
   const [others, setOthers] = useState(start.others);
-  const [checked, setChecked] = useState<readonly Setting[]>([]);
-  const [refusals, setRefusals] = useState<readonly Refusal[]>([]);
+  const [checked, setChecked] = useState<readonly ConnectorSetting[]>([]);
+  const [refusals, setRefusals] = useState<readonly ErrorWithHint[]>([]);
   const [isBusy, setBusy] = useState(false);
   const [, go] = useLocation();
   const queries = useQueryClient();
-  const { input, command, problem } = connectorRequest({ name, plugin, values, others, kept: edited?.kept }, settings);
+  const { input, command, problem } = buildConnectorRequest(
+    { name, plugin, values, others, kept: edited?.kept },
+    settings,
+  );
   const mistakes = useMemo(() => new Map(checked.map((setting) => [setting.name, setting.mistakes])), [checked]);
-  const isFirst = ({ name, isRequired, isImportant, value }: Setting): boolean =>
+  const isFirst = ({ name, isRequired, isImportant, value }: ConnectorSetting): boolean =>
     isRequired || (isImportant && value === "") || start.values[name] !== undefined;
   const more = settings.filter((setting) => !isFirst(setting));
   const withField = new Set(settings.map((setting) => setting.name));
@@ -73,7 +76,7 @@ function Fields({ plugin, settings, edited }: FieldsProps) {
     await save().catch((error: Error) => setRefusals([error]));
     setBusy(false);
   };
-  const fieldsOf = (shown: readonly Setting[]) => (
+  const fieldsOf = (shown: readonly ConnectorSetting[]) => (
     <div className="settings">
       {shown.map((setting) => (
         <SettingField
@@ -96,7 +99,7 @@ function Fields({ plugin, settings, edited }: FieldsProps) {
       }}
     >
       {edited === undefined && (
-        <Labelled title="Name">
+        <LabelledField title="Name">
           <input
             className="field"
             value={name}
@@ -105,7 +108,7 @@ function Fields({ plugin, settings, edited }: FieldsProps) {
             spellCheck={false}
             onChange={({ target }) => setName(target.value)}
           />
-        </Labelled>
+        </LabelledField>
       )}
       {fieldsOf(settings.filter(isFirst))}
       <details open={more.some((setting) => (mistakes.get(setting.name) ?? []).length > 0) || undefined}>
@@ -116,7 +119,7 @@ function Fields({ plugin, settings, edited }: FieldsProps) {
             {fieldsOf(more.filter((setting) => setting.group === group))}
           </section>
         ))}
-        <Labelled title="Other settings, one on each line">
+        <LabelledField title="Other settings, one on each line">
           <textarea
             className="field"
             rows={4}
@@ -125,9 +128,9 @@ function Fields({ plugin, settings, edited }: FieldsProps) {
             spellCheck={false}
             onChange={({ target }) => setOthers(target.value)}
           />
-        </Labelled>
+        </LabelledField>
       </details>
-      <ClusterCommand words={command} />
+      <ClusterCommandSnippet words={command} />
       {without.flatMap((setting) =>
         setting.mistakes.map((validationError) => (
           <ErrorNotice

@@ -1,15 +1,15 @@
 /** What the form of a connector sends, and the command that it shows. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { connectorFormOf, connectorRequest } from "./connector-input.ts";
-import type { Setting } from "./setting-field.tsx";
+import { buildConnectorRequest, connectorToFormValues } from "./connector-input.ts";
+import type { ConnectorSetting } from "./setting-field.tsx";
 
-const known = [{ name: "url", type: "PASSWORD" }] as unknown as readonly Setting[];
+const known = [{ name: "url", type: "PASSWORD" }] as unknown as readonly ConnectorSetting[];
 const form = { name: " shop ", plugin: "redis", values: { topics: "orders", "key.prefix": "" }, others: "" };
 
 test("the connector form sends only filled settings, and its command omits passwords", () => {
   const values = { ...form.values, url: "redis://:secret@db" };
-  const { input, command, problem } = connectorRequest({ ...form, values, others: "transforms = a\n\n" }, known);
+  const { input, command, problem } = buildConnectorRequest({ ...form, values, others: "transforms = a\n\n" }, known);
   const settings = { topics: "orders", transforms: "a" };
   assert.deepEqual(input, { connector: "shop", plugin: "redis", settings, passwords: { url: "redis://:secret@db" } });
   assert.deepEqual(command, ["connect", "add", "shop", "redis", "topics=orders", "url=PASSWORD", "transforms=a"]);
@@ -19,7 +19,7 @@ test("the connector form sends only filled settings, and its command omits passw
 test("the connector form shows a reference to a secret, and rejects a line without a setting name", () => {
   // biome-ignore lint/suspicious/noTemplateCurlyInString: that is how secrets are written
   const url = "${env:URL}";
-  const { command, problem } = connectorRequest({ ...form, values: { url }, others: "oops" }, known);
+  const { command, problem } = buildConnectorRequest({ ...form, values: { url }, others: "oops" }, known);
   assert.equal(command[4], `url=${url}`);
   assert.match(problem ?? "", /“oops” is not a setting/);
 });
@@ -27,12 +27,12 @@ test("the connector form shows a reference to a secret, and rejects a line witho
 test("connector settings survive a round trip through the form, and passwords are kept unless retyped", () => {
   const settings = { "key.prefix": "a", "transforms.route.regex": "a=b" };
   const edited = { connector: "shop", plugin: "redis", settings, kept: ["url"] };
-  const fields = [...known, { name: "key.prefix", type: "STRING" }] as unknown as readonly Setting[];
-  const start = connectorFormOf(edited, fields);
+  const fields = [...known, { name: "key.prefix", type: "STRING" }] as unknown as readonly ConnectorSetting[];
+  const start = connectorToFormValues(edited, fields);
   assert.deepEqual(start, { name: "shop", values: { "key.prefix": "a" }, others: "transforms.route.regex=a=b" });
-  const { input, command } = connectorRequest({ ...start, plugin: "redis", kept: edited.kept }, fields);
+  const { input, command } = buildConnectorRequest({ ...start, plugin: "redis", kept: edited.kept }, fields);
   assert.deepEqual(input, { ...edited, passwords: {} });
   assert.equal(command.at(-1), "url=PASSWORD");
   const typed = { ...start, plugin: "redis", values: { url: "redis://db" }, kept: edited.kept };
-  assert.deepEqual(connectorRequest(typed, fields).input.kept, []);
+  assert.deepEqual(buildConnectorRequest(typed, fields).input.kept, []);
 });

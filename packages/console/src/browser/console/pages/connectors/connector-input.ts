@@ -1,6 +1,6 @@
 /** Converts the form of a connector to input for the server and to arguments of `samsa connect add`, and settings to a form. */
 import type { ApiInput, ApiResult } from "../../api.ts";
-import type { Setting } from "./setting-field.tsx";
+import type { ConnectorSetting } from "./setting-field.tsx";
 
 interface Form {
   readonly name: string;
@@ -22,9 +22,9 @@ interface ConnectorRequest {
 }
 
 /** The form with the settings of a connector; an empty one if there is none. */
-export function connectorFormOf(
+export function connectorToFormValues(
   edited: ConnectorConfig | undefined,
-  known: readonly Setting[],
+  known: readonly ConnectorSetting[],
 ): Omit<Form, "plugin" | "kept"> {
   const { connector: name = "", settings = {} } = edited ?? {};
   const fields = new Set(known.map((setting) => setting.name));
@@ -36,9 +36,9 @@ export function connectorFormOf(
   };
 }
 
-export function connectorRequest(
+export function buildConnectorRequest(
   { name, plugin, values, others, kept }: Form,
-  known: readonly Setting[],
+  known: readonly ConnectorSetting[],
 ): ConnectorRequest {
   const isPassword = new Set(known.filter(({ type }) => type === "PASSWORD").map((setting) => setting.name));
   const lines = others.split("\n").filter((line) => line.trim() !== "");

@@ -1,45 +1,45 @@
 /** One connector: its state with the reason, its progress, and its place in the data flow. */
 import { useState } from "react";
 import { formatCount } from "../../../look/format.ts";
-import { useMayChange } from "../../parts/change-dialog.tsx";
-import { Figures } from "../../parts/figures.tsx";
-import { Heading } from "../../parts/heading.tsx";
-import { nameInAddress } from "../../parts/name-path.ts";
-import { Neighbours } from "../../parts/neighbours.tsx";
-import { Empty, ErrorNotice, Waiting } from "../../parts/notices.tsx";
-import { type Action, ChangeConnector } from "./change-connector.tsx";
-import { ConnectorState } from "./connector-state.tsx";
-import { formatLag } from "./connector-words.ts";
+import { useCanModifyCluster } from "../../parts/change-dialog.tsx";
+import { MetricList } from "../../parts/figures.tsx";
+import { PageHeading } from "../../parts/heading.tsx";
+import { resourceNameFromUrl } from "../../parts/name-path.ts";
+import { DataFlowNeighbours } from "../../parts/neighbours.tsx";
+import { EmptyState, ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
+import { type ConnectorAction, ConnectorActionDialog } from "./change-connector.tsx";
+import { ConnectorStateBadge } from "./connector-state.tsx";
 import { ConnectorActions } from "./connectors-page.tsx";
+import { formatConnectorLag } from "./format-connector.ts";
 import { useConnectors } from "./use-connectors.ts";
 
 export function ConnectorPage() {
-  const name = nameInAddress();
+  const name = resourceNameFromUrl();
   const { data, error, refetch } = useConnectors();
   const connector = data?.find((each) => each.name === name);
-  const mayChange = useMayChange();
-  const [action, setAction] = useState<Action>();
+  const mayChange = useCanModifyCluster();
+  const [action, setAction] = useState<ConnectorAction>();
   return (
     <>
-      <Heading title={name} about={connector && `A ${connector.type} connector of the class ${connector.plugin}.`}>
+      <PageHeading title={name} about={connector && `A ${connector.type} connector of the class ${connector.plugin}.`}>
         {mayChange && connector !== undefined && <ConnectorActions connector={connector} choose={setAction} />}
-      </Heading>
-      <Neighbours kind="connector" name={name} />
+      </PageHeading>
+      <DataFlowNeighbours kind="connector" name={name} />
       {error !== null && <ErrorNotice error={error} />}
-      {data === undefined && error === null && <Waiting what="the connector" />}
-      {data !== undefined && connector === undefined && <Empty title="There is no such connector" />}
+      {data === undefined && error === null && <LoadingNotice what="the connector" />}
+      {data !== undefined && connector === undefined && <EmptyState title="There is no such connector" />}
       {connector !== undefined && (
         <div className="stack">
           <section aria-label="State">
-            <ConnectorState connector={connector} />
+            <ConnectorStateBadge connector={connector} />
           </section>
-          <Figures
+          <MetricList
             values={{
               Tasks: formatCount(connector.tasks),
               ...(connector.progress !== null && {
                 Records: formatCount(connector.progress.records),
                 Skipped: formatCount(connector.progress.skipped),
-                Behind: formatLag(connector),
+                Behind: formatConnectorLag(connector),
               }),
             }}
           />
@@ -49,7 +49,7 @@ export function ConnectorPage() {
         </div>
       )}
       {action !== undefined && (
-        <ChangeConnector
+        <ConnectorActionDialog
           connector={name}
           action={action}
           done={() => {

@@ -1,5 +1,5 @@
 /** The state of a connector, and if it does not run, the reason and what helps. */
-import { type Connector, errorMessagesIn } from "./connector-words.ts";
+import { type Connector, extractTraceMessages } from "./format-connector.ts";
 
 interface Look {
   readonly name: string;
@@ -20,16 +20,16 @@ const looks: Readonly<Record<string, Look>> = {
 const stalled: Look = { name: "Running, but behind", style: "mark warn" };
 const states = Object.keys(looks);
 
-export const severityOf = ({ state }: Connector): number => states.indexOf(state);
+export const connectorSeverity = ({ state }: Connector): number => states.indexOf(state);
 
-export function ConnectorState({ connector: { state, reasons, isStalled } }: { readonly connector: Connector }) {
+export function ConnectorStateBadge({ connector: { state, reasons, isStalled } }: { readonly connector: Connector }) {
   const { name, style, next } = isStalled ? stalled : (looks[state] ?? { name: state, style: "mark" });
   return (
     <>
       <span className={style}>{name}</span>
       {reasons.map((reason) => (
         <p key={reason} className="reason">
-          {errorMessagesIn(reason)}
+          {extractTraceMessages(reason)}
         </p>
       ))}
       {reasons.length > 0 && next !== undefined && <p className="quiet small">{next}</p>}

@@ -2,17 +2,17 @@
 import { useMemo, useState } from "react";
 import { Link } from "wouter";
 import { formatCount } from "../../../look/format.ts";
-import { useMayChange } from "../../parts/change-dialog.tsx";
-import { useConsole } from "../../parts/cluster-command.tsx";
-import { Find } from "../../parts/find.tsx";
-import { Heading } from "../../parts/heading.tsx";
-import { sortedBy, useListView, wordFilter } from "../../parts/list-view.ts";
-import { type Column, LongTable } from "../../parts/long-table.tsx";
-import { pathSegmentOf } from "../../parts/name-path.ts";
-import { Empty, ErrorNotice, Waiting } from "../../parts/notices.tsx";
-import { type Action, actions, ChangeConnector } from "./change-connector.tsx";
-import { ConnectorState, severityOf } from "./connector-state.tsx";
-import { type Connector, formatLag, isIdle } from "./connector-words.ts";
+import { useCanModifyCluster } from "../../parts/change-dialog.tsx";
+import { useConsoleInfo } from "../../parts/cluster-command.tsx";
+import { FilterInput } from "../../parts/find.tsx";
+import { PageHeading } from "../../parts/heading.tsx";
+import { createWordFilter, sortRows, useListView } from "../../parts/list-view.ts";
+import { type TableColumn, VirtualizedTable } from "../../parts/long-table.tsx";
+import { nameToPathSegment } from "../../parts/name-path.ts";
+import { EmptyState, ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
+import { type ConnectorAction, ConnectorActionDialog, connectorActionLabels } from "./change-connector.tsx";
+import { ConnectorStateBadge, connectorSeverity } from "./connector-state.tsx";
+import { type Connector, formatConnectorLag, isConnectorIdle } from "./format-connector.ts";
 import { useConnectors } from "./use-connectors.ts";
 import "./connectors.css";
 
@@ -23,16 +23,16 @@ const nameOf = ({ name }: Connector): string => name;
 
 interface Change {
   readonly connector: string;
-  readonly action: Action;
+  readonly action: ConnectorAction;
 }
 
 export function ConnectorsPage() {
-  const { data: shown } = useConsole();
-  const mayChange = useMayChange();
+  const { data: shown } = useConsoleInfo();
+  const mayChange = useCanModifyCluster();
   const hasWorker = shown !== undefined && shown.connectAddress !== null;
   return (
     <>
-      <Heading
+      <PageHeading
         title="Connectors"
         about="They copy data from other systems to topics, and from topics to other systems."
       >
@@ -41,7 +41,7 @@ export function ConnectorsPage() {
             Create a connector
           </Link>
         )}
-      </Heading>
+      </PageHeading>
       {shown !== undefined && !hasWorker && <NoWorker />}
       {hasWorker && <Connectors />}
     </>
@@ -51,23 +51,23 @@ export function ConnectorsPage() {
 function Connectors() {
   const { data, error, refetch } = useConnectors();
   const view = useListView(byState, ["records", "behind"]);
-  const mayChange = useMayChange();
+  const mayChange = useCanModifyCluster();
   const [change, setChange] = useState<Change>();
   const connectors = data ?? noConnectors;
   const rows = useMemo(() => {
-    const matches = wordFilter(view.find);
+    const matches = createWordFilter(view.find);
     const found = connectors.filter(({ name, type, state, plugin, topics }) =>
       matches(`${name} ${type} ${state} ${plugin} ${topics.join(" ")}`),
     );
     const values = {
       name: nameOf,
-      state: severityOf,
+      state: connectorSeverity,
       type: ({ type }: Connector) => type,
       records: ({ progress }: Connector) => progress?.records,
       behind: ({ progress }: Connector) => progress?.waitingMs,
     };
-    const byName = sortedBy(found, nameOf, false);
-    return sortedBy(byName, values[view.sort.by as keyof typeof values] ?? nameOf, view.sort.isDown);
+    const byName = sortRows(found, nameOf, false);
+    return sortRows(byName, values[view.sort.by as keyof typeof values] ?? nameOf, view.sort.isDown);
   }, [connectors, view.find, view.sort.by, view.sort.isDown]);
   const hasSeveral = new Set(connectors.flatMap(({ workers }) => workers.map(({ worker }) => worker))).size > 1;
   const columns = useMemo(() => columnsWith(mayChange ? setChange : undefined, hasSeveral), [mayChange, hasSeveral]);
@@ -75,17 +75,17 @@ function Connectors() {
   return (
     <>
       {error !== null && <ErrorNotice error={error} />}
-      {data === undefined && error === null && <Waiting what="the connectors" />}
+      {data === undefined && error === null && <LoadingNotice what="the connectors" />}
       {data?.length === 0 && (
-        <Empty title="There is no connector yet">
+        <EmptyState title="There is no connector yet">
           <p>Create one here, or by a command. This one copies the rows of a file to a topic:</p>
           <code>samsa connect add orders-in file-source file=orders.csv topic=orders</code>
-        </Empty>
+        </EmptyState>
       )}
       {connectors.length > 0 && (
         <>
-          <Find what="connectors" view={view} found={rows.length} all={connectors.length} />
-          <LongTable
+          <FilterInput what="connectors" view={view} found={rows.length} all={connectors.length} />
+          <VirtualizedTable
             label="Connectors"
             rows={rows}
             columns={columns}
@@ -96,7 +96,7 @@ function Connectors() {
         </>
       )}
       {change !== undefined && (
-        <ChangeConnector
+        <ConnectorActionDialog
           {...change}
           done={() => {
             close();
@@ -112,19 +112,19 @@ function Connectors() {
 function columnsWith(
   change: ((change: Change) => void) | undefined,
   hasSeveralWorkers: boolean,
-): readonly Column<Connector>[] {
+): readonly TableColumn<Connector>[] {
   return [
     {
       title: "Connector",
       width: "minmax(0, 2fr)",
       sortName: "name",
-      cell: ({ name }) => <Link href={`/connectors/${pathSegmentOf(name)}`}>{name}</Link>,
+      cell: ({ name }) => <Link href={`/connectors/${nameToPathSegment(name)}`}>{name}</Link>,
     },
     {
       title: "State",
       width: "minmax(0, 3.5fr)",
       sortName: "state",
-      cell: (connector) => <ConnectorState connector={connector} />,
+      cell: (connector) => <ConnectorStateBadge connector={connector} />,
     },
     {
       title: "Class",
@@ -145,13 +145,13 @@ function columnsWith(
       sortName: "records",
       cell: ({ progress }) => progress !== null && formatCount(progress.records),
     },
-    { title: "Behind", width: "minmax(0, 1.5fr)", sortName: "behind", cell: formatLag },
+    { title: "Behind", width: "minmax(0, 1.5fr)", sortName: "behind", cell: formatConnectorLag },
     ...(hasSeveralWorkers ? [workers] : []),
     ...(change === undefined ? [] : [changes(change)]),
   ];
 }
 
-const workers: Column<Connector> = {
+const workers: TableColumn<Connector> = {
   title: "Workers",
   width: "minmax(10rem, 2fr)",
   cell: ({ workers: own }) =>
@@ -162,7 +162,7 @@ const workers: Column<Connector> = {
     )),
 };
 
-function changes(change: (change: Change) => void): Column<Connector> {
+function changes(change: (change: Change) => void): TableColumn<Connector> {
   return {
     title: "Changes",
     width: "18.5rem",
@@ -178,12 +178,14 @@ function changes(change: (change: Change) => void): Column<Connector> {
 
 interface ConnectorActionsProps {
   readonly connector: Connector;
-  readonly choose: (action: Action) => void;
+  readonly choose: (action: ConnectorAction) => void;
   readonly isSmall?: boolean;
 }
 
 export function ConnectorActions({ connector, choose, isSmall = false }: ConnectorActionsProps) {
-  const possible: readonly Action[] = isIdle(connector) ? ["resume", "remove"] : ["restart", "stop", "remove"];
+  const possible: readonly ConnectorAction[] = isConnectorIdle(connector)
+    ? ["resume", "remove"]
+    : ["restart", "stop", "remove"];
   const className = isSmall ? "button small" : "button";
   return (
     <div className="actions">
@@ -199,10 +201,10 @@ export function ConnectorActions({ connector, choose, isSmall = false }: Connect
           key={action}
           type="button"
           className={className}
-          aria-label={`${actions[action].name} ${connector.name}`}
+          aria-label={`${connectorActionLabels[action].name} ${connector.name}`}
           onClick={() => choose(action)}
         >
-          {actions[action].name}
+          {connectorActionLabels[action].name}
         </button>
       ))}
     </div>
@@ -219,11 +221,11 @@ function formatTopics({ topics }: Connector): string {
 
 function NoWorker() {
   return (
-    <Empty title="No Connect worker is configured">
+    <EmptyState title="No Connect worker is configured">
       <p>Start a node with a Connect worker, and the console finds it:</p>
       <code>samsa start --connect</code>
       <p>For any other worker, Samsa's or Kafka's, pass its URL to the console:</p>
       <code>samsa console --connect http://localhost:8083</code>
-    </Empty>
+    </EmptyState>
   );
 }

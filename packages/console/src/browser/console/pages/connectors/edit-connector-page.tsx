@@ -2,8 +2,8 @@
 import { useQuery } from "@tanstack/react-query";
 import { Link } from "wouter";
 import { callApi } from "../../api.ts";
-import { Heading } from "../../parts/heading.tsx";
-import { ErrorNotice, Waiting } from "../../parts/notices.tsx";
+import { PageHeading } from "../../parts/heading.tsx";
+import { ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
 import { ConnectorForm } from "./connector-form.tsx";
 
 export function EditConnectorPage({ connector }: { readonly connector: string }) {
@@ -16,16 +16,16 @@ export function EditConnectorPage({ connector }: { readonly connector: string })
   });
   return (
     <>
-      <Heading
+      <PageHeading
         title={`Settings of ${connector}`}
         about="Empty fields use the defaults. The connector continues where it is."
       >
         <Link className="button" href="/connectors">
           Back to the connectors
         </Link>
-      </Heading>
+      </PageHeading>
       {error !== null && <ErrorNotice error={error} />}
-      {data === undefined && error === null && <Waiting what="its settings" />}
+      {data === undefined && error === null && <LoadingNotice what="its settings" />}
       {data !== undefined && <ConnectorForm plugin={data.plugin} edited={data} />}
     </>
   );

@@ -2,14 +2,14 @@
 import { useId } from "react";
 import type { ApiResult } from "../../api.ts";
 
-export type Setting = ApiResult<"checkConnector">["settings"][number];
+export type ConnectorSetting = ApiResult<"checkConnector">["settings"][number];
 
 const passwordHint =
   // biome-ignore lint/suspicious/noTemplateCurlyInString: that is how secrets are written
   "The worker's REST API shows it as text, unless it is a reference such as ${env:NAME}.";
 
 interface SettingFieldProps {
-  readonly setting: Setting;
+  readonly setting: ConnectorSetting;
   /** Empty for the default. */
   readonly value: string;
   /** The worker has a password, which the page does not know. */

@@ -1,7 +1,7 @@
 /** Positions the nodes and edges of the data flow, in pixels. */
 import { type EdgeLabel, Graph, type GraphLabel, layout, type NodeLabel } from "@dagrejs/dagre";
 
-export const nodeSize = { width: 176, height: 64 } as const;
+export const flowNodeSize = { width: 176, height: 64 } as const;
 const labelSize = { width: 64, height: 34 } as const;
 
 interface Point {
@@ -15,11 +15,11 @@ export interface FlowLayout {
   readonly height: number;
   /** The centres, by id. */
   readonly nodes: ReadonlyMap<string, Point>;
-  /** By `edgeKey`: the path in SVG's notation, and the centre of the label. */
+  /** By `flowEdgeKey`: the path in SVG's notation, and the centre of the label. */
   readonly edges: ReadonlyMap<string, Point & { readonly path: string }>;
 }
 
-export const edgeKey = (from: string, to: string): string => JSON.stringify([from, to]);
+export const flowEdgeKey = (from: string, to: string): string => JSON.stringify([from, to]);
 
 export function layoutFlow(
   ids: readonly string[],
@@ -37,7 +37,7 @@ export function layoutFlow(
   // The library joins names with control characters, which those of groups may contain.
   const numbers = new Map(ids.map((id, index) => [id, `n${index}`]));
   const numberOf = (id: string): string => numbers.get(id) ?? "";
-  for (const number of numbers.values()) graph.setNode(number, { ...nodeSize });
+  for (const number of numbers.values()) graph.setNode(number, { ...flowNodeSize });
   for (const [from, to] of edges) graph.setEdge(numberOf(from), numberOf(to), { ...labelSize, labelpos: "c" });
   layout(graph);
   const centreOf = ({ x = 0, y = 0 }: { readonly x?: number; readonly y?: number }): Point => ({ x, y });
@@ -50,7 +50,7 @@ export function layoutFlow(
         const edge = graph.edge(numberOf(from), numberOf(to));
         const [start, end] = [from, to].map((id) => centreOf(graph.node(numberOf(id)))) as [Point, Point];
         const path = pathThrough(start, (edge.points ?? []).slice(1, -1), end, isVertical);
-        return [edgeKey(from, to), { ...centreOf(edge), path }];
+        return [flowEdgeKey(from, to), { ...centreOf(edge), path }];
       }),
     ),
   };
@@ -58,7 +58,9 @@ export function layoutFlow(
 
 /** A curve from the middle of one node's side to that of the other, parallel to the flow at each point. */
 function pathThrough(start: Point, between: readonly Point[], end: Point, isVertical: boolean): string {
-  const [axis, half] = isVertical ? (["y", nodeSize.height / 2] as const) : (["x", nodeSize.width / 2] as const);
+  const [axis, half] = isVertical
+    ? (["y", flowNodeSize.height / 2] as const)
+    : (["x", flowNodeSize.width / 2] as const);
   const sign = Math.sign(end[axis] - start[axis]);
   let last = { ...start, [axis]: start[axis] + sign * half };
   let path = `M${last.x},${last.y}`;

@@ -4,12 +4,12 @@ import { useRef } from "react";
 import { Link } from "wouter";
 import { formatCount } from "../../../look/format.ts";
 import { type ApiResult, callApi } from "../../api.ts";
-import { flowKinds, flowNodePath, ProblemMark } from "../../parts/flow-nodes.tsx";
-import { Heading } from "../../parts/heading.tsx";
-import { Empty, ErrorNotice, Waiting } from "../../parts/notices.tsx";
+import { flowNodeKinds, flowNodePath, ProblemBadge } from "../../parts/flow-nodes.tsx";
+import { PageHeading } from "../../parts/heading.tsx";
+import { EmptyState, ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
 import { useSearchParams } from "../../parts/search-params.ts";
 import { useSlashShortcut } from "../../parts/use-slash.ts";
-import { FlowPicture } from "./flow-picture.tsx";
+import { FlowDiagram } from "./flow-picture.tsx";
 import "./flow.css";
 
 type Flow = ApiResult<"readDataFlow">;
@@ -38,7 +38,10 @@ export function FlowPage() {
   const isAll = find === "" && focus === null;
   return (
     <>
-      <Heading title="Data flow" about="Where the data comes from and where it goes, with rates and lags in records." />
+      <PageHeading
+        title="Data flow"
+        about="Where the data comes from and where it goes, with rates and lags in records."
+      />
       <search className="find">
         <input
           ref={input}
@@ -63,17 +66,17 @@ export function FlowPage() {
       </search>
       <div className="stack">
         {error !== null && <ErrorNotice error={error} />}
-        {data === undefined && error === null && <Waiting what="the data flow" />}
+        {data === undefined && error === null && <LoadingNotice what="the data flow" />}
         {data?.missing.map((message) => (
           <p key={message} className="notice warning" role="status">
             {message}
           </p>
         ))}
-        {data?.total === 0 && (isAll ? <NoFlow /> : <Empty title="Nothing in the data flow has this name" />)}
+        {data?.total === 0 && (isAll ? <NoFlow /> : <EmptyState title="Nothing in the data flow has this name" />)}
         {data !== undefined && data.total > 0 && (
           <>
             <Problems flow={data} />
-            <FlowPicture nodes={data.nodes} edges={data.edges} matches={data.matches} />
+            <FlowDiagram nodes={data.nodes} edges={data.edges} matches={data.matches} />
           </>
         )}
       </div>
@@ -99,7 +102,8 @@ function Problems({ flow }: { readonly flow: Flow }) {
     <ul className="entries panel" aria-label="Problems">
       {nodes.slice(0, problemsMax).map((node) => (
         <li key={node.id}>
-          <ProblemMark node={node} /> {flowKinds[node.kind].title} <Link href={flowNodePath(node)}>{node.name}</Link>
+          <ProblemBadge node={node} /> {flowNodeKinds[node.kind].title}{" "}
+          <Link href={flowNodePath(node)}>{node.name}</Link>
           {node.problem?.reason && `: ${node.problem.reason}`}
         </li>
       ))}
@@ -110,9 +114,9 @@ function Problems({ flow }: { readonly flow: Flow }) {
 
 function NoFlow() {
   return (
-    <Empty title="No data flows yet">
+    <EmptyState title="No data flows yet">
       <p>A topic appears here when a group, a connector, a query or a table reads or writes it. For example:</p>
       <code>samsa consume greetings --group readers</code>
-    </Empty>
+    </EmptyState>
   );
 }

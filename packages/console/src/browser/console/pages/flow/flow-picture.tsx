@@ -3,8 +3,8 @@ import { useEffect, useMemo, useRef, useState, useSyncExternalStore } from "reac
 import { Link } from "wouter";
 import type { FlowEdge, FlowGraph, FlowNode } from "../../../../server/data-flow/flow-graph.ts";
 import { formatCount } from "../../../look/format.ts";
-import { flowKinds, flowNodePath, ProblemMark } from "../../parts/flow-nodes.tsx";
-import { edgeKey, layoutFlow, nodeSize } from "./flow-layout.ts";
+import { flowNodeKinds, flowNodePath, ProblemBadge } from "../../parts/flow-nodes.tsx";
+import { flowEdgeKey, flowNodeSize, layoutFlow } from "./flow-layout.ts";
 
 /** A picture that is wider than this allows scrolls, because smaller texts are not legible. */
 const zoomMin = 0.75;
@@ -20,7 +20,7 @@ interface FlowPictureProps extends FlowGraph {
   readonly matches: readonly string[];
 }
 
-export function FlowPicture({ nodes, edges, matches }: FlowPictureProps) {
+export function FlowDiagram({ nodes, edges, matches }: FlowPictureProps) {
   const isNarrow = useSyncExternalStore(onResize, () => narrow.matches);
   // Nothing moves when only the numbers or the states change.
   const shape = JSON.stringify([nodes.map(({ id }) => id).sort(), edges.map(({ from, to }) => [from, to]).sort()]);
@@ -61,12 +61,12 @@ export function FlowPicture({ nodes, edges, matches }: FlowPictureProps) {
             </marker>
           ))}
           {edges.map((edge) => {
-            const key = edgeKey(edge.from, edge.to);
+            const key = flowEdgeKey(edge.from, edge.to);
             return <path key={key} d={layout.edges.get(key)?.path} className={isFailed(edge) ? "failed" : undefined} />;
           })}
         </svg>
         {edges.map((edge) => {
-          const key = edgeKey(edge.from, edge.to);
+          const key = flowEdgeKey(edge.from, edge.to);
           const { x: left, y: top } = layout.edges.get(key) ?? {};
           return (
             <p key={key} className="flow-label" style={{ left, top }} aria-hidden="true">
@@ -82,11 +82,11 @@ export function FlowPicture({ nodes, edges, matches }: FlowPictureProps) {
             key={node.id}
             href={flowNodePath(node)}
             className={`flow-node ${node.kind} ${node.problem?.severity ?? ""} ${matches.includes(node.id) ? "match" : ""}`}
-            style={{ left: x, top: y, ...nodeSize }}
+            style={{ left: x, top: y, ...flowNodeSize }}
             title={describe(node, edges, byId)}
           >
             <span className="flow-kind">
-              {flowKinds[node.kind].title} <ProblemMark node={node} />
+              {flowNodeKinds[node.kind].title} <ProblemBadge node={node} />
             </span>{" "}
             <span className="flow-name">{node.name}</span>
           </Link>

@@ -4,9 +4,9 @@
  */
 import { useState } from "react";
 import { formatCount } from "../../../look/format.ts";
-import { useMayChange } from "../../parts/change-dialog.tsx";
-import { RemoveMember } from "./group-changes.tsx";
-import { type GroupProgress, records } from "./group-words.tsx";
+import { useCanModifyCluster } from "../../parts/change-dialog.tsx";
+import { formatRecordCount, type GroupProgress } from "./format-group.tsx";
+import { RemoveMemberDialog } from "./group-changes.tsx";
 
 type Group = NonNullable<GroupProgress["group"]>;
 type Member = Group["members"][number];
@@ -22,9 +22,9 @@ interface LogPosition {
 
 const nameOf = ({ topic, partition }: LogPosition): string => `${topic}-${partition}`;
 
-export function Assignment({ name, state }: { readonly name: string; readonly state: GroupProgress }) {
+export function GroupAssignmentView({ name, state }: { readonly name: string; readonly state: GroupProgress }) {
   const [leaving, setLeaving] = useState<Member>();
-  const mayChange = useMayChange();
+  const mayChange = useCanModifyCluster();
   const members = state.group?.members ?? [];
   const isClassic = state.group?.type === "classic";
   const lags = new Map(state.partitions.map((each) => [nameOf(each), each.lag]));
@@ -66,7 +66,7 @@ export function Assignment({ name, state }: { readonly name: string; readonly st
           </li>
         )}
       </ul>
-      {leaving !== undefined && <RemoveMember name={name} member={leaving} close={() => setLeaving(undefined)} />}
+      {leaving !== undefined && <RemoveMemberDialog name={name} member={leaving} close={() => setLeaving(undefined)} />}
     </section>
   );
 }
@@ -120,7 +120,7 @@ function Box({
   readonly lag: number | null;
   readonly most: number;
 }) {
-  const words = lag === null ? "nothing committed" : `${records(lag)} behind`;
+  const words = lag === null ? "nothing committed" : `${formatRecordCount(lag)} behind`;
   return (
     <li className="box" title={`Partition ${partition}: ${words}`}>
       <span className="fill" style={{ blockSize: `${((lag ?? 0) / most) * 100}%` }} />

@@ -2,9 +2,9 @@
 import { useState } from "react";
 import { formatCount } from "../../../look/format.ts";
 import { callApi } from "../../api.ts";
-import { ChangeDialog } from "../../parts/change-dialog.tsx";
-import { Labelled } from "../../parts/labelled.tsx";
-import { type GroupProgress, groupCommand, records } from "./group-words.tsx";
+import { ConfirmChangeDialog } from "../../parts/change-dialog.tsx";
+import { LabelledField } from "../../parts/labelled.tsx";
+import { formatRecordCount, type GroupProgress, groupCommandName } from "./format-group.tsx";
 
 interface DialogProps {
   readonly name: string;
@@ -17,12 +17,12 @@ interface GroupDialogProps extends DialogProps {
 
 const membersOf = ({ group }: GroupProgress): number => group?.members.length ?? 0;
 
-export function DeleteGroup({ name, state, done, close }: GroupDialogProps & { readonly done: () => void }) {
+export function DeleteGroupDialog({ name, state, done, close }: GroupDialogProps & { readonly done: () => void }) {
   const members = membersOf(state);
   return (
-    <ChangeDialog
+    <ConfirmChangeDialog
       title={`Delete group ${name}?`}
-      command={[groupCommand(state), "delete", name]}
+      command={[groupCommandName(state), "delete", name]}
       action="Delete the group"
       isDangerous
       isReady={members === 0}
@@ -37,7 +37,7 @@ export function DeleteGroup({ name, state, done, close }: GroupDialogProps & { r
         </p>
       )}
       <DeletedOffsets partitions={state.partitions} />
-    </ChangeDialog>
+    </ConfirmChangeDialog>
   );
 }
 
@@ -50,8 +50,10 @@ function DeletedOffsets({ partitions }: Pick<GroupProgress, "partitions">) {
   return (
     <p>
       This deletes the group's offsets for {formatNames(topics)}.{" "}
-      {unread === 0 ? "It has no lag there." : `${records(unread)} there ${unread === 1 ? "is" : "are"} unread.`} The
-      records stay. If the group consumes these topics again, auto.offset.reset decides where it starts.
+      {unread === 0
+        ? "It has no lag there."
+        : `${formatRecordCount(unread)} there ${unread === 1 ? "is" : "are"} unread.`}{" "}
+      The records stay. If the group consumes these topics again, auto.offset.reset decides where it starts.
     </p>
   );
 }
@@ -63,7 +65,7 @@ function formatNames(names: readonly string[]): string {
   return `${names.slice(0, namesMax).join(", ")}${more > 0 ? ` and ${formatCount(more)} more topics` : ""}`;
 }
 
-export function DeleteOffsets({
+export function DeleteOffsetsDialog({
   name,
   topics,
   state,
@@ -74,9 +76,9 @@ export function DeleteOffsets({
   const places = deleted.map(({ partition }) => ({ topic, partition }));
   const reads = state.group?.members.some(({ partitions }) => partitions.some((each) => each.topic === topic)) ?? false;
   return (
-    <ChangeDialog
+    <ConfirmChangeDialog
       title="Delete the offsets for a topic"
-      command={[groupCommand(state), "delete-offsets", name, "--topic", topic]}
+      command={[groupCommandName(state), "delete-offsets", name, "--topic", topic]}
       action="Delete the offsets"
       isDangerous
       isReady={places.length > 0}
@@ -84,27 +86,27 @@ export function DeleteOffsets({
       done={close}
       close={close}
     >
-      <Labelled title="Topic">
+      <LabelledField title="Topic">
         <select className="field" value={topic} onChange={({ target }) => setTopic(target.value)}>
           {topics.map((each) => (
             <option key={each}>{each}</option>
           ))}
         </select>
-      </Labelled>
+      </LabelledField>
       {reads && (
         <p className="notice warning">Members are subscribed to this topic. Stop them before deleting its offsets.</p>
       )}
       <DeletedOffsets partitions={deleted} />
-    </ChangeDialog>
+    </ConfirmChangeDialog>
   );
 }
 
 type Member = NonNullable<GroupProgress["group"]>["members"][number];
 
-export function RemoveMember({ name, member, close }: DialogProps & { readonly member: Member }) {
+export function RemoveMemberDialog({ name, member, close }: DialogProps & { readonly member: Member }) {
   const { memberId, partitions } = member;
   return (
-    <ChangeDialog
+    <ConfirmChangeDialog
       title={`Remove ${member.instanceId ?? member.clientId} from the group?`}
       command={["groups", "remove-member", name, "--member", memberId]}
       action="Remove the member"
@@ -116,6 +118,6 @@ export function RemoveMember({ name, member, close }: DialogProps & { readonly m
         Its {partitions.length === 1 ? "partition goes" : `${partitions.length} partitions go`} to the other members. A
         member that is still running rejoins automatically.
       </p>
-    </ChangeDialog>
+    </ConfirmChangeDialog>
   );
 }

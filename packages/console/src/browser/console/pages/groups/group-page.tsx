@@ -3,28 +3,28 @@ import { useMemo, useState } from "react";
 import { Link, useLocation } from "wouter";
 import { formatCount, formatDuration } from "../../../look/format.ts";
 import { useFeed } from "../../live.ts";
-import { useMayChange } from "../../parts/change-dialog.tsx";
-import { Heading } from "../../parts/heading.tsx";
-import { sortedBy, useListView } from "../../parts/list-view.ts";
-import { type Column, LongTable } from "../../parts/long-table.tsx";
-import { nameInAddress } from "../../parts/name-path.ts";
-import { Neighbours } from "../../parts/neighbours.tsx";
-import { Empty, ErrorNotice, Waiting } from "../../parts/notices.tsx";
-import { Assignment } from "./assignment.tsx";
-import { DeleteGroup, DeleteOffsets } from "./group-changes.tsx";
+import { useCanModifyCluster } from "../../parts/change-dialog.tsx";
+import { PageHeading } from "../../parts/heading.tsx";
+import { sortRows, useListView } from "../../parts/list-view.ts";
+import { type TableColumn, VirtualizedTable } from "../../parts/long-table.tsx";
+import { resourceNameFromUrl } from "../../parts/name-path.ts";
+import { DataFlowNeighbours } from "../../parts/neighbours.tsx";
+import { EmptyState, ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
+import { GroupAssignmentView } from "./assignment.tsx";
 import {
-  formatForecast,
-  formatTrend,
+  formatLagForecast,
+  formatLagTrend,
+  formatRecordCount,
   type GroupProgress,
   GroupStateBadge,
-  groupCommand,
-  groupPath,
-  records,
-} from "./group-words.tsx";
+  groupCommandName,
+  groupPagePath,
+} from "./format-group.tsx";
+import { DeleteGroupDialog, DeleteOffsetsDialog } from "./group-changes.tsx";
 import { ShareGroupRecordStates } from "./shared-records.tsx";
-import { type ExactLag, partitionName, useExactLags } from "./true-lags.ts";
-import { lastReset } from "./undo.ts";
-import { UndoReset } from "./undo-reset.tsx";
+import { loadLastOffsetReset } from "./undo.ts";
+import { UndoOffsetReset } from "./undo-reset.tsx";
+import { type ExactLag, formatTopicPartition, useExactLags } from "./use-exact-lags.ts";
 import "./groups.css";
 
 type Partition = GroupProgress["partitions"][number];
@@ -32,17 +32,17 @@ type Partition = GroupProgress["partitions"][number];
 const worstFirst = { by: "lag", isDown: true };
 
 export function GroupPage() {
-  const name = nameInAddress();
+  const name = resourceNameFromUrl();
   const { state, error } = useFeed("groupProgress", { group: name });
   return (
     <>
-      <Heading title={name} about={state?.group && <About group={state.group} />}>
+      <PageHeading title={name} about={state?.group && <About group={state.group} />}>
         <Actions name={name} state={state} />
-      </Heading>
-      <Neighbours kind="group" name={name} />
+      </PageHeading>
+      <DataFlowNeighbours kind="group" name={name} />
       {error !== undefined && <ErrorNotice error={error} />}
       {state?.trouble && <ErrorNotice error={{ message: `${state.trouble} Retrying …` }} />}
-      {state === undefined && error === undefined && <Waiting what="the group" />}
+      {state === undefined && error === undefined && <LoadingNotice what="the group" />}
       {state?.group && <Progress name={name} state={state} />}
     </>
   );
@@ -63,17 +63,17 @@ function About({ group }: { readonly group: NonNullable<GroupProgress["group"]> 
 function Actions({ name, state }: { readonly name: string; readonly state: GroupProgress | undefined }) {
   const [open, setOpen] = useState<"delete" | "offsets">();
   const [, go] = useLocation();
-  const [reset, setReset] = useState(() => lastReset(name));
+  const [reset, setReset] = useState(() => loadLastOffsetReset(name));
   const close = () => setOpen(undefined);
-  if (!useMayChange() || !state?.group) return null;
+  if (!useCanModifyCluster() || !state?.group) return null;
   const topics = [...new Set(state.partitions.filter(({ offset }) => offset !== null).map(({ topic }) => topic))];
   return (
     <>
-      <Link className="button" href={`${groupPath(name)}/reset`}>
+      <Link className="button" href={`${groupPagePath(name)}/reset`}>
         Reset offsets
       </Link>
       {reset !== undefined && (
-        <UndoReset name={name} tool={groupCommand(state)} reset={reset} done={() => setReset(undefined)} />
+        <UndoOffsetReset name={name} tool={groupCommandName(state)} reset={reset} done={() => setReset(undefined)} />
       )}
       {topics.length > 0 && (
         <button type="button" className="button" onClick={() => setOpen("offsets")}>
@@ -84,9 +84,9 @@ function Actions({ name, state }: { readonly name: string; readonly state: Group
         Delete
       </button>
       {open === "delete" && (
-        <DeleteGroup name={name} state={state} close={close} done={() => go("/groups", { replace: true })} />
+        <DeleteGroupDialog name={name} state={state} close={close} done={() => go("/groups", { replace: true })} />
       )}
-      {open === "offsets" && <DeleteOffsets name={name} topics={topics} state={state} close={close} />}
+      {open === "offsets" && <DeleteOffsetsDialog name={name} topics={topics} state={state} close={close} />}
     </>
   );
 }
@@ -101,8 +101,8 @@ function Progress({ name, state }: { readonly name: string; readonly state: Grou
       lag: ({ lag }: Partition) => lag,
       waiting: ({ waitingMs }: Partition) => waitingMs,
     };
-    const byName = sortedBy(partitions, values.name, false);
-    return sortedBy(byName, values[view.sort.by as keyof typeof values] ?? values.lag, view.sort.isDown);
+    const byName = sortRows(partitions, values.name, false);
+    return sortRows(byName, values[view.sort.by as keyof typeof values] ?? values.lag, view.sort.isDown);
   }, [partitions, view.sort.by, view.sort.isDown]);
   const { details: trueLags, onShown } = useExactLags(partitions);
   const columns = useMemo(
@@ -120,11 +120,11 @@ function Progress({ name, state }: { readonly name: string; readonly state: Grou
       <dl className="figures">
         <div>
           <dt>Lag</dt>
-          <dd>{records(lag)}</dd>
+          <dd>{formatRecordCount(lag)}</dd>
         </div>
         <div>
           <dt>Trend</dt>
-          <dd>{rates === null ? <span className="quiet">measuring …</span> : formatTrend(rates)}</dd>
+          <dd>{rates === null ? <span className="quiet">measuring …</span> : formatLagTrend(rates)}</dd>
         </div>
         <div>
           <dt>Age of the oldest unconsumed record</dt>
@@ -132,22 +132,22 @@ function Progress({ name, state }: { readonly name: string; readonly state: Grou
         </div>
         <div>
           <dt>Outlook</dt>
-          <dd>{outlook === null ? <span className="quiet">measuring …</span> : formatForecast(outlook)}</dd>
+          <dd>{outlook === null ? <span className="quiet">measuring …</span> : formatLagForecast(outlook)}</dd>
         </div>
       </dl>
       {isShared && <ShareGroupRecordStates partitions={partitions} />}
-      <Assignment name={name} state={state} />
+      <GroupAssignmentView name={name} state={state} />
       <h2 className="section">Partitions</h2>
       {partitions.length === 0 ? (
-        <Empty title="The group has read nothing yet">
+        <EmptyState title="The group has read nothing yet">
           <p>It has no committed offsets, and no member has a partition.</p>
-        </Empty>
+        </EmptyState>
       ) : (
-        <LongTable
+        <VirtualizedTable
           label="Partitions"
           rows={rows}
           columns={columns}
-          keyOf={partitionName}
+          keyOf={formatTopicPartition}
           onShown={onShown}
           sort={view.sort}
           sortBy={view.sortBy}
@@ -161,7 +161,7 @@ function columnsOf(
   partitions: readonly Partition[],
   /** Undefined for share groups, whose lag has only unfinished records. */
   trueLags: ReadonlyMap<string, ExactLag> | undefined,
-): readonly Column<Partition>[] {
+): readonly TableColumn<Partition>[] {
   const most = Math.max(1, ...partitions.map(({ lag }) => lag ?? 0));
   const amount = (value: number | null) => (value === null ? "–" : formatCount(value));
   return [
@@ -183,7 +183,9 @@ function columnsOf(
             title: "True lag",
             width: "6rem",
             isAmount: true,
-            cell: (each: Partition) => <ReadableRecords lag={each.lag} counted={trueLags.get(partitionName(each))} />,
+            cell: (each: Partition) => (
+              <ReadableRecords lag={each.lag} counted={trueLags.get(formatTopicPartition(each))} />
+            ),
           },
           {
             title: "Compared",
@@ -201,16 +203,18 @@ function columnsOf(
     },
     { title: "Offset", width: "5rem", isAmount: true, cell: ({ offset }) => amount(offset) },
     { title: "End", width: "5rem", isAmount: true, cell: ({ endOffset }) => amount(endOffset) },
-    { title: "Outlook", width: "minmax(6rem, 1.5fr)", cell: ({ outlook }) => formatForecast(outlook) },
+    { title: "Outlook", width: "minmax(6rem, 1.5fr)", cell: ({ outlook }) => formatLagForecast(outlook) },
   ];
 }
 
-const sharedColumns: readonly Column<Partition>[] = (["acquired", "redelivered", "archived"] as const).map((kind) => ({
-  title: { acquired: "Acquired", redelivered: "Redelivered", archived: "Archived" }[kind],
-  width: "5.5rem",
-  isAmount: true,
-  cell: ({ shared }) => (shared === null || shared[kind] === null ? "–" : formatCount(shared[kind])),
-}));
+const sharedColumns: readonly TableColumn<Partition>[] = (["acquired", "redelivered", "archived"] as const).map(
+  (kind) => ({
+    title: { acquired: "Acquired", redelivered: "Redelivered", archived: "Archived" }[kind],
+    width: "5.5rem",
+    isAmount: true,
+    cell: ({ shared }) => (shared === null || shared[kind] === null ? "–" : formatCount(shared[kind])),
+  }),
+);
 
 /** Kafka's lag counts offsets, and not every offset has a readable record. */
 function ReadableRecords({ lag, counted }: { readonly lag: number | null; readonly counted: ExactLag | undefined }) {

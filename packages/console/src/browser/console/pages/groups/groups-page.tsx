@@ -4,13 +4,13 @@ import { useMemo } from "react";
 import { Link } from "wouter";
 import { formatCount } from "../../../look/format.ts";
 import { type ApiResult, callApi } from "../../api.ts";
-import { useDetails } from "../../parts/details.ts";
-import { Find } from "../../parts/find.tsx";
-import { Heading } from "../../parts/heading.tsx";
-import { sortedBy, useListView, wordFilter } from "../../parts/list-view.ts";
-import { type Column, LongTable } from "../../parts/long-table.tsx";
-import { Empty, ErrorNotice, Waiting } from "../../parts/notices.tsx";
-import { GroupStateBadge, groupPath } from "./group-words.tsx";
+import { useRowDetails } from "../../parts/details.ts";
+import { FilterInput } from "../../parts/find.tsx";
+import { PageHeading } from "../../parts/heading.tsx";
+import { createWordFilter, sortRows, useListView } from "../../parts/list-view.ts";
+import { type TableColumn, VirtualizedTable } from "../../parts/long-table.tsx";
+import { EmptyState, ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
+import { GroupStateBadge, groupPagePath } from "./format-group.tsx";
 import "./groups.css";
 import { useAllLags } from "./all-lags.ts";
 
@@ -28,36 +28,36 @@ export function GroupsPage() {
     refetchInterval: refreshMs,
   });
   const view = useListView(byName, ["lag"]);
-  const { details: measured, onShown } = useDetails(measure);
+  const { details: measured, onShown } = useRowDetails(measure);
   const groups = data?.groups ?? noGroups;
   const { lags, isWhole } = useAllLags(view.sort.by === "lag" ? groups : noGroups);
   const found = useMemo(() => {
-    const matches = wordFilter(view.find);
+    const matches = createWordFilter(view.find);
     return groups.filter(({ name, state, type }) => matches(`${name} ${state} ${type}`));
   }, [groups, view.find]);
   const rows = useMemo(() => {
     const values = { name: nameOf, state: stateOf, type: typeOf, lag: ({ name }: Listed) => lags.get(name)?.lag };
-    return sortedBy(found, values[view.sort.by as keyof typeof values] ?? nameOf, view.sort.isDown);
+    return sortRows(found, values[view.sort.by as keyof typeof values] ?? nameOf, view.sort.isDown);
   }, [found, lags, view.sort.by, view.sort.isDown]);
   const columns = useMemo(() => columnsWith(measured), [measured]);
   return (
     <>
-      <Heading title="Groups" about="The groups of this cluster and their lag." />
+      <PageHeading title="Groups" about="The groups of this cluster and their lag." />
       {error !== null && <ErrorNotice error={error} />}
-      {data === undefined && error === null && <Waiting what="the groups" />}
+      {data === undefined && error === null && <LoadingNotice what="the groups" />}
       {data?.missing.map((message) => (
         <ErrorNotice key={message} error={{ message: `Some groups may be missing: ${message}` }} />
       ))}
       {data?.groups.length === 0 && data.missing.length === 0 && <NoGroups />}
       {groups.length > 0 && (
         <>
-          <Find what="groups" view={view} found={found.length} all={groups.length} />
+          <FilterInput what="groups" view={view} found={found.length} all={groups.length} />
           {view.sort.by === "lag" && !isWhole && (
             <p className="quiet" role="status">
               Loading the lag of {formatCount(lags.size)} of {formatCount(groups.length)} groups …
             </p>
           )}
-          <LongTable
+          <VirtualizedTable
             label="Groups"
             rows={rows}
             columns={columns}
@@ -77,7 +77,7 @@ const nameOf = ({ name }: Listed): string => name;
 const stateOf = ({ state }: Listed): string => state;
 const typeOf = ({ type }: Listed): string => type;
 
-function columnsWith(measured: ReadonlyMap<string, Measured>): Column<Listed>[] {
+function columnsWith(measured: ReadonlyMap<string, Measured>): TableColumn<Listed>[] {
   const amount = (value: number | null | undefined) =>
     value === undefined ? "" : value === null ? "?" : formatCount(value);
   return [
@@ -85,7 +85,7 @@ function columnsWith(measured: ReadonlyMap<string, Measured>): Column<Listed>[] 
       title: "Group",
       width: "minmax(0, 3fr)",
       sortName: "name",
-      cell: ({ name }) => <Link href={groupPath(name)}>{name}</Link>,
+      cell: ({ name }) => <Link href={groupPagePath(name)}>{name}</Link>,
     },
     { title: "State", width: "8rem", sortName: "state", cell: ({ state }) => <GroupStateBadge state={state} /> },
     { title: "Type", width: "5.5rem", sortName: "type", cell: typeOf },
@@ -118,9 +118,9 @@ function Worst({ measured }: { readonly measured: Measured | undefined }) {
 
 function NoGroups() {
   return (
-    <Empty title="There are no consumer groups yet">
+    <EmptyState title="There are no consumer groups yet">
       <p>Consumers that share a topic's records form a group. This one reads all records of a topic:</p>
       <code>samsa consume TOPIC --group NAME --from-beginning</code>
-    </Empty>
+    </EmptyState>
   );
 }

@@ -8,45 +8,56 @@ import { Link } from "wouter";
 import { formatCount } from "../../../look/format.ts";
 import { type ApiResult, callApi } from "../../api.ts";
 import { useFeed } from "../../live.ts";
-import { useMayChange } from "../../parts/change-dialog.tsx";
-import { ClusterCommand } from "../../parts/cluster-command.tsx";
-import { Heading } from "../../parts/heading.tsx";
-import { Labelled } from "../../parts/labelled.tsx";
-import { type Column, LongTable } from "../../parts/long-table.tsx";
-import { nameInAddress } from "../../parts/name-path.ts";
-import { ErrorNotice, Waiting } from "../../parts/notices.tsx";
+import { useCanModifyCluster } from "../../parts/change-dialog.tsx";
+import { ClusterCommandSnippet } from "../../parts/cluster-command.tsx";
+import { PageHeading } from "../../parts/heading.tsx";
+import { LabelledField } from "../../parts/labelled.tsx";
+import { type TableColumn, VirtualizedTable } from "../../parts/long-table.tsx";
+import { resourceNameFromUrl } from "../../parts/name-path.ts";
+import { ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
 import { useSearchParams } from "../../parts/search-params.ts";
-import { type GroupProgress, groupCommand, groupPath, records } from "./group-words.tsx";
+import { formatRecordCount, type GroupProgress, groupCommandName, groupPagePath } from "./format-group.tsx";
 import "./groups.css";
-import { isResetMode, parseResetRequest, type ResetMode, type ResetRequest, resetModes } from "./reset-goal.ts";
-import { type CompletedReset, rememberReset } from "./undo.ts";
-import { UndoReset } from "./undo-reset.tsx";
+import {
+  isOffsetResetMode,
+  type OffsetResetMode,
+  type OffsetResetRequest,
+  offsetResetModeLabels,
+  parseOffsetResetRequest,
+} from "./reset-request.ts";
+import { type CompletedOffsetReset, saveOffsetResetForUndo } from "./undo.ts";
+import { UndoOffsetReset } from "./undo-reset.tsx";
 
 type Planned = ApiResult<"planReset">["planned"][number];
 
-export function ResetPage() {
-  const name = nameInAddress();
+export function ResetOffsetsPage() {
+  const name = resourceNameFromUrl();
   const [search] = useSearchParams();
   const way = search.get("to") ?? "earliest";
   const value = search.get("value") ?? "";
   const places = search.get("topics") ?? "";
   const { state } = useFeed("groupProgress", { group: name });
-  const tool = groupCommand(state ?? { group: null });
+  const tool = groupCommandName(state ?? { group: null });
   const resetRequest = useMemo(
-    () => parseResetRequest(name, { way: isResetMode(way) ? way : "earliest", value, places, tool }, Date.now()),
+    () =>
+      parseOffsetResetRequest(
+        name,
+        { way: isOffsetResetMode(way) ? way : "earliest", value, places, tool },
+        Date.now(),
+      ),
     [name, way, value, places, tool],
   );
   return (
     <>
-      <Heading
+      <PageHeading
         title={`Reset ${name}`}
         about="Choose the group's new offsets. You see a preview before anything changes."
       >
-        <Link className="button" href={groupPath(name)}>
+        <Link className="button" href={groupPagePath(name)}>
           Back to the group
         </Link>
-      </Heading>
-      <Choice way={isResetMode(way) ? way : "earliest"} value={value} places={places} />
+      </PageHeading>
+      <Choice way={isOffsetResetMode(way) ? way : "earliest"} value={value} places={places} />
       {typeof resetRequest === "string" ? (
         <p className="notice quiet">{resetRequest}</p>
       ) : (
@@ -57,12 +68,12 @@ export function ResetPage() {
 }
 
 interface ChoiceProps {
-  readonly way: ResetMode;
+  readonly way: OffsetResetMode;
   readonly value: string;
   readonly places: string;
 }
 
-const valueTitles: Partial<Record<ResetMode, string>> = {
+const valueTitles: Partial<Record<OffsetResetMode, string>> = {
   offset: "Offset",
   shift: "Records",
   time: "Time",
@@ -78,17 +89,17 @@ function Choice({ way, value, places }: ChoiceProps) {
   const title = valueTitles[way];
   return (
     <div className="choice">
-      <Labelled title="Reset to">
+      <LabelledField title="Reset to">
         <select className="field" value={way} onChange={({ target }) => change({ to: target.value, value: "" })}>
-          {Object.entries(resetModes).map(([each, words]) => (
+          {Object.entries(offsetResetModeLabels).map(([each, words]) => (
             <option key={each} value={each}>
               {words}
             </option>
           ))}
         </select>
-      </Labelled>
+      </LabelledField>
       {title !== undefined && (
-        <Labelled title={title}>
+        <LabelledField title={title}>
           <input
             className="field"
             type={way === "time" ? "datetime-local" : "text"}
@@ -97,10 +108,10 @@ function Choice({ way, value, places }: ChoiceProps) {
             value={value}
             onChange={({ target }) => change({ value: target.value })}
           />
-        </Labelled>
+        </LabelledField>
       )}
       {way === "list" ? (
-        <Labelled title="Topic, partition and offset, a line for each partition">
+        <LabelledField title="Topic, partition and offset, a line for each partition">
           <textarea
             className="field"
             rows={6}
@@ -108,16 +119,16 @@ function Choice({ way, value, places }: ChoiceProps) {
             value={value}
             onChange={({ target }) => change({ value: target.value })}
           />
-        </Labelled>
+        </LabelledField>
       ) : (
-        <Labelled title="In these topics">
+        <LabelledField title="In these topics">
           <input
             className="field"
             placeholder="all that the group has read"
             value={places}
             onChange={({ target }) => change({ topics: target.value })}
           />
-        </Labelled>
+        </LabelledField>
       )}
     </div>
   );
@@ -125,7 +136,7 @@ function Choice({ way, value, places }: ChoiceProps) {
 
 interface PreviewProps {
   readonly name: string;
-  readonly resetRequest: ResetRequest;
+  readonly resetRequest: OffsetResetRequest;
   readonly group: GroupProgress["group"];
 }
 
@@ -138,7 +149,7 @@ function Preview({ name, resetRequest, group }: PreviewProps) {
     staleTime: Number.POSITIVE_INFINITY,
   });
   if (error !== null) return <ErrorNotice error={error} />;
-  if (data === undefined) return <Waiting what="the offsets" />;
+  if (data === undefined) return <LoadingNotice what="the offsets" />;
   const { planned, refused } = data;
   const skipped = planned.reduce((sum, each) => sum + Math.max(0, movedBy(each)), 0);
   const again = planned.reduce((sum, each) => sum + Math.max(0, -movedBy(each)), 0);
@@ -162,7 +173,7 @@ function Preview({ name, resetRequest, group }: PreviewProps) {
             isReady={!isPlaceholderData}
             done={() => void refetch()}
           />
-          <LongTable label="What changes" rows={planned} columns={columns} keyOf={keyOf} />
+          <VirtualizedTable label="What changes" rows={planned} columns={columns} keyOf={keyOf} />
         </>
       )}
     </>
@@ -171,15 +182,17 @@ function Preview({ name, resetRequest, group }: PreviewProps) {
 
 function formatOutcome(again: number, skipped: number): string {
   if (again === 0 && skipped === 0) return "Skips nothing and reads nothing again.";
-  if (skipped === 0) return `Reads ${records(again)} again.`;
-  return again === 0 ? `Skips ${records(skipped)}.` : `Reads ${records(again)} again and skips ${records(skipped)}.`;
+  if (skipped === 0) return `Reads ${formatRecordCount(again)} again.`;
+  return again === 0
+    ? `Skips ${formatRecordCount(skipped)}.`
+    : `Reads ${formatRecordCount(again)} again and skips ${formatRecordCount(skipped)}.`;
 }
 
 /** Positive if records are skipped. */
 const movedBy = ({ current, offset }: Planned): number => (current === null ? 0 : offset - current);
 const keyOf = ({ topic, partition }: Planned): string => `${topic}-${partition}`;
 
-const columns: readonly Column<Planned>[] = [
+const columns: readonly TableColumn<Planned>[] = [
   { title: "Partition", width: "minmax(0, 2fr)", cell: ({ topic, partition }) => `${topic} ${partition}` },
   {
     title: "From",
@@ -206,21 +219,21 @@ function meaningOf(planned: Planned): string {
   const moved = movedBy(planned);
   if (planned.current === null) return "begins here";
   if (moved === 0) return "stays";
-  return moved > 0 ? `skips ${records(moved)}` : `reads ${records(-moved)} again`;
+  return moved > 0 ? `skips ${formatRecordCount(moved)}` : `reads ${formatRecordCount(-moved)} again`;
 }
 
 interface ExecuteProps {
   readonly name: string;
   readonly group: GroupProgress["group"];
-  readonly resetRequest: ResetRequest;
+  readonly resetRequest: OffsetResetRequest;
   readonly planned: readonly Planned[];
   readonly isReady: boolean;
   readonly done: () => void;
 }
 
 function Execute({ name, group, resetRequest, planned, isReady, done }: ExecuteProps) {
-  const mayChange = useMayChange();
-  const [reset, setReset] = useState<CompletedReset>();
+  const mayChange = useCanModifyCluster();
+  const [reset, setReset] = useState<CompletedOffsetReset>();
   const [outcome, setOutcome] = useState<readonly { readonly message: string }[]>();
   const members = group?.members.length ?? 0;
   const execute = async (): Promise<void> => {
@@ -228,7 +241,7 @@ function Execute({ name, group, resetRequest, planned, isReady, done }: ExecuteP
     const refused = await callApi("resetGroup", { group: name, offsets }).catch((error: Error) => [error]);
     setOutcome(refused);
     // Some partitions may have been reset although others were refused.
-    if (refused.length < offsets.length) setReset(rememberReset(name, planned));
+    if (refused.length < offsets.length) setReset(saveOffsetResetForUndo(name, planned));
     done();
   };
   if (!mayChange) return <p className="notice quiet">This console is read-only.</p>;
@@ -240,7 +253,7 @@ function Execute({ name, group, resetRequest, planned, isReady, done }: ExecuteP
           cannot be reset. Stop its applications. A member that crashed is removed after its session timeout.
         </p>
       )}
-      <ClusterCommand words={resetRequest.command} />
+      <ClusterCommandSnippet words={resetRequest.command} />
       <button type="button" className="button main" disabled={!isReady || members > 0} onClick={() => void execute()}>
         Reset {planned.length === 1 ? "1 partition" : `${formatCount(planned.length)} partitions`}
       </button>
@@ -250,9 +263,9 @@ function Execute({ name, group, resetRequest, planned, isReady, done }: ExecuteP
       {reset !== undefined && (
         <div className="notice" role="status">
           <p>Done: the group resumes at these offsets.</p>
-          <UndoReset
+          <UndoOffsetReset
             name={name}
-            tool={groupCommand({ group })}
+            tool={groupCommandName({ group })}
             reset={reset}
             done={() => {
               setReset(undefined);

@@ -1,6 +1,6 @@
 /** What became of the records of a share group: available, acquired, redelivered and archived. */
 import { formatCount } from "../../../look/format.ts";
-import type { GroupProgress } from "./group-words.tsx";
+import type { GroupProgress } from "./format-group.tsx";
 
 export function ShareGroupRecordStates({ partitions }: Pick<GroupProgress, "partitions">) {
   const lag = partitions.reduce((sum, each) => sum + (each.lag ?? 0), 0);

@@ -2,29 +2,29 @@
 import { useState } from "react";
 import { formatCount } from "../../../look/format.ts";
 import { callApi } from "../../api.ts";
-import { ChangeDialog, useMayChange } from "../../parts/change-dialog.tsx";
-import type { Refusal } from "../../parts/notices.tsx";
-import { type CompletedReset, forgetReset } from "./undo.ts";
+import { ConfirmChangeDialog, useCanModifyCluster } from "../../parts/change-dialog.tsx";
+import type { ErrorWithHint } from "../../parts/notices.tsx";
+import { type CompletedOffsetReset, clearLastOffsetReset } from "./undo.ts";
 
 interface UndoResetProps {
   readonly name: string;
   /** The `samsa` command for groups of this type. */
   readonly tool: string;
-  readonly reset: CompletedReset;
+  readonly reset: CompletedOffsetReset;
   readonly done: () => void;
 }
 
 /** The command takes the offsets from a file, which the shell writes first. */
 const linesShownMax = 50;
 
-export function UndoReset({ name, tool, reset, done }: UndoResetProps) {
+export function UndoOffsetReset({ name, tool, reset, done }: UndoResetProps) {
   const [isOpen, setOpen] = useState(false);
-  const mayChange = useMayChange();
+  const mayChange = useCanModifyCluster();
   const { atMs, offsets } = reset;
   const known = offsets.flatMap(({ before, ...place }) => (before === null ? [] : [{ ...place, offset: before }]));
   const unknown = offsets.filter(({ before }) => before === null);
   if (!mayChange) return null;
-  const undo = async (): Promise<readonly Refusal[]> => {
+  const undo = async (): Promise<readonly ErrorWithHint[]> => {
     // First, because share groups only forget whole topics.
     const partitions = unknown.map(({ topic, partition }) => ({ topic, partition }));
     const kept = partitions.length === 0 ? [] : await callApi("deleteGroupOffsets", { group: name, partitions });
@@ -41,13 +41,13 @@ export function UndoReset({ name, tool, reset, done }: UndoResetProps) {
         Undo the reset
       </button>
       {isOpen && (
-        <ChangeDialog
+        <ConfirmChangeDialog
           title={`Undo the reset of ${name}?`}
           command={[tool, "reset-offsets", name, "--from-file", "offsets.csv", "--execute"]}
           action="Undo"
           change={undo}
           done={() => {
-            forgetReset(name);
+            clearLastOffsetReset(name);
             setOpen(false);
             done();
           }}
@@ -67,7 +67,7 @@ export function UndoReset({ name, tool, reset, done }: UndoResetProps) {
               </pre>
             </details>
           )}
-        </ChangeDialog>
+        </ConfirmChangeDialog>
       )}
     </>
   );

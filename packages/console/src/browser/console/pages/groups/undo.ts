@@ -1,10 +1,10 @@
 /** Remembers the offsets before the last reset of each group in this browser, so that the reset can be undone. */
 import type { ApiResult } from "../../api.ts";
-import { root } from "../../root.ts";
+import { basePath } from "../../root.ts";
 
 type Planned = ApiResult<"planReset">["planned"][number];
 
-export interface CompletedReset {
+export interface CompletedOffsetReset {
   readonly atMs: number;
   readonly offsets: readonly {
     readonly topic: string;
@@ -15,9 +15,9 @@ export interface CompletedReset {
 }
 
 /** The root distinguishes the clusters of one console. */
-const keyOf = (group: string): string => `samsa-reset ${root} ${group}`;
+const keyOf = (group: string): string => `samsa-reset ${basePath} ${group}`;
 
-export function rememberReset(group: string, planned: readonly Planned[]): CompletedReset {
+export function saveOffsetResetForUndo(group: string, planned: readonly Planned[]): CompletedOffsetReset {
   const offsets = planned.map(({ topic, partition, current }) => ({ topic, partition, before: current }));
   const reset = { atMs: Date.now(), offsets };
   try {
@@ -28,15 +28,15 @@ export function rememberReset(group: string, planned: readonly Planned[]): Compl
   return reset;
 }
 
-export function lastReset(group: string): CompletedReset | undefined {
+export function loadLastOffsetReset(group: string): CompletedOffsetReset | undefined {
   try {
-    return (JSON.parse(localStorage.getItem(keyOf(group)) ?? "null") as CompletedReset | null) ?? undefined;
+    return (JSON.parse(localStorage.getItem(keyOf(group)) ?? "null") as CompletedOffsetReset | null) ?? undefined;
   } catch {
     return undefined;
   }
 }
 
-export function forgetReset(group: string): void {
+export function clearLastOffsetReset(group: string): void {
   try {
     localStorage.removeItem(keyOf(group));
   } catch {

@@ -1,25 +1,25 @@
 /** The connectors that do not run, each with its reason. */
 import { Link } from "wouter";
 import { formatCount } from "../../../look/format.ts";
-import { pathSegmentOf } from "../../parts/name-path.ts";
-import { type Connector, errorMessagesIn } from "../connectors/connector-words.ts";
+import { nameToPathSegment } from "../../parts/name-path.ts";
+import { type Connector, extractTraceMessages } from "../connectors/format-connector.ts";
 
 const shownMax = 6;
 
-export const isFailing = ({ state }: Connector): boolean => state === "FAILED" || state === "RESTARTING";
+export const isConnectorFailing = ({ state }: Connector): boolean => state === "FAILED" || state === "RESTARTING";
 
 /** The page of connectors has the whole reason. */
-const firstLineOf = (reason: string): string => errorMessagesIn(reason).split("\n")[0] ?? "";
+const firstLineOf = (reason: string): string => extractTraceMessages(reason).split("\n")[0] ?? "";
 
 export function FailedConnectors({ connectors }: { readonly connectors: readonly Connector[] }) {
-  const troubled = connectors.filter(isFailing);
+  const troubled = connectors.filter(isConnectorFailing);
   if (troubled.length === 0) return null;
   return (
     <section className="late health warn" aria-label="Failing connectors">
       <ul>
         {troubled.slice(0, shownMax).map(({ name, state, reasons }) => (
           <li key={name}>
-            The connector <Link href={`/connectors/${pathSegmentOf(name)}`}>{name}</Link>{" "}
+            The connector <Link href={`/connectors/${nameToPathSegment(name)}`}>{name}</Link>{" "}
             {state === "FAILED" ? "has failed" : "is retrying"}
             {reasons.length > 0 && `: ${firstLineOf(reasons[0] ?? "")}`}
           </li>

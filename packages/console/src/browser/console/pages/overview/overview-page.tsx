@@ -4,15 +4,15 @@ import { lazy, Suspense } from "react";
 import { Link } from "wouter";
 import { formatCount } from "../../../look/format.ts";
 import { type ApiResult, callApi } from "../../api.ts";
-import { Heading } from "../../parts/heading.tsx";
-import { ErrorNotice, Waiting } from "../../parts/notices.tsx";
+import { PageHeading } from "../../parts/heading.tsx";
+import { ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
 import { useCluster } from "../../parts/use-cluster.ts";
 import { BrokersTable } from "../cluster/brokers-table.tsx";
-import type { Connector } from "../connectors/connector-words.ts";
+import type { Connector } from "../connectors/format-connector.ts";
 import { useConnectors } from "../connectors/use-connectors.ts";
-import { FailedConnectors, isFailing } from "./failed-connectors.tsx";
-import { LateGroups } from "./late-groups.tsx";
-import { BalancerMoves, Findings, type PlatformHealth, Servers } from "./platform.tsx";
+import { FailedConnectors, isConnectorFailing } from "./failed-connectors.tsx";
+import { LaggingGroupsSection } from "./lagging-groups.tsx";
+import { BalancerMoves, HealthFindings, type PlatformHealth, ServersSection } from "./platform.tsx";
 import "./overview.css";
 
 type Cluster = ApiResult<"describeCluster">;
@@ -38,9 +38,9 @@ export function OverviewPage() {
   });
   return (
     <>
-      <Heading title="Overview" about={data && <Amounts cluster={data} />} />
+      <PageHeading title="Overview" about={data && <Amounts cluster={data} />} />
       {error !== null && <ErrorNotice error={error} />}
-      {data === undefined && error === null && <Waiting what="the cluster" />}
+      {data === undefined && error === null && <LoadingNotice what="the cluster" />}
       {data !== undefined && (
         <>
           <Health health={data.health} groups={groups} connectors={connectors} platform={platform} />
@@ -48,7 +48,7 @@ export function OverviewPage() {
           <Written />
           <h2 className="section">Brokers</h2>
           <BrokersTable brokers={data.brokers} />
-          {platform !== undefined && <Servers servers={platform.servers} />}
+          {platform !== undefined && <ServersSection servers={platform.servers} />}
           <h2 className="section">Recent changes</h2>
           <Changes cluster={data} />
         </>
@@ -75,7 +75,7 @@ function Health({ health: { state, sentence }, groups, connectors, platform }: H
     state === "good" &&
     areGroupsWell &&
     platform?.lacksPermissions === false &&
-    connectors?.some(isFailing) === false &&
+    connectors?.some(isConnectorFailing) === false &&
     findings?.every(({ severity }) => severity === "notice");
   return (
     <>
@@ -84,8 +84,8 @@ function Health({ health: { state, sentence }, groups, connectors, platform }: H
         {sentence}
       </p>
       {connectors !== undefined && <FailedConnectors connectors={connectors} />}
-      {groups !== undefined && <LateGroups groups={groups} />}
-      {findings !== undefined && <Findings findings={findings} />}
+      {groups !== undefined && <LaggingGroupsSection groups={groups} />}
+      {findings !== undefined && <HealthFindings findings={findings} />}
       {platform?.lacksPermissions && (
         <p className="quiet sentence">
           Some health checks are left out, because you may not describe the whole cluster.
@@ -113,7 +113,7 @@ function Written() {
   });
   const total = data?.written.reduce((sum, { records }) => sum + records, 0) ?? 0;
   const minutes = ((data?.written.length ?? 0) * (data?.stepMs ?? 0)) / 60_000;
-  if (data === undefined) return <Waiting what="how much was written" />;
+  if (data === undefined) return <LoadingNotice what="how much was written" />;
   if (data.written.length === 0) return null;
   return (
     <section className="written panel" aria-labelledby="written">

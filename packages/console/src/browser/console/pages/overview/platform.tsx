@@ -1,8 +1,8 @@
 /** The findings of `samsa health`, the moves of the balancer, and the servers beside the brokers. */
 import { Link } from "wouter";
 import type { ApiResult } from "../../api.ts";
-import { ClusterCommand } from "../../parts/cluster-command.tsx";
-import { ScrolledTable } from "../cluster/section.tsx";
+import { ClusterCommandSnippet } from "../../parts/cluster-command.tsx";
+import { ScrollableTable } from "../cluster/section.tsx";
 
 export type PlatformHealth = ApiResult<"readHealth">;
 
@@ -12,7 +12,7 @@ const severities = {
   notice: ["Notice", "mark"],
 } as const;
 
-export function Findings({ findings }: Pick<PlatformHealth, "findings">) {
+export function HealthFindings({ findings }: Pick<PlatformHealth, "findings">) {
   if (findings.length === 0) return null;
   return (
     <ul className="entries panel findings" aria-label="Findings">
@@ -23,7 +23,7 @@ export function Findings({ findings }: Pick<PlatformHealth, "findings">) {
               <span className={severities[severity][1]}>{severities[severity][0]}</span> {cause}
             </summary>
             <p>{advice}</p>
-            {command !== null && <ClusterCommand line={command} />}
+            {command !== null && <ClusterCommandSnippet line={command} />}
           </details>
         </li>
       ))}
@@ -76,12 +76,12 @@ const serverStates = {
   failed: ["Failed", "mark bad"],
 } as const;
 
-export function Servers({ servers }: Pick<PlatformHealth, "servers">) {
+export function ServersSection({ servers }: Pick<PlatformHealth, "servers">) {
   if (servers.length === 0) return null;
   return (
     <>
       <h2 className="section">Servers</h2>
-      <ScrolledTable label="Servers">
+      <ScrollableTable label="Servers">
         <thead>
           <tr>
             <th>Server</th>
@@ -106,7 +106,7 @@ export function Servers({ servers }: Pick<PlatformHealth, "servers">) {
             );
           })}
         </tbody>
-      </ScrolledTable>
+      </ScrollableTable>
     </>
   );
 }

@@ -2,16 +2,16 @@
 import { useQuery, useQueryClient } from "@tanstack/react-query";
 import { useEffect, useState } from "react";
 import { useLocation } from "wouter";
-import type { NewSchema, SchemaCheck } from "../../../../server/schema-registry.ts";
+import type { NewSchema, SchemaCheckResult } from "../../../../server/schema-registry.ts";
 import { callApi } from "../../api.ts";
-import { Editor } from "../../editor/editor.tsx";
-import { ChangeDialog, useMayChange } from "../../parts/change-dialog.tsx";
-import { Heading } from "../../parts/heading.tsx";
-import { Labelled } from "../../parts/labelled.tsx";
-import { nameInAddress } from "../../parts/name-path.ts";
-import { ErrorNotice, Waiting } from "../../parts/notices.tsx";
-import { SchemaDiff, schemaTypes, subjectPath, useSchema, WithRegistry } from "./registry-parts.tsx";
-import { formatSchema, locateSchemaError, positionOfPointer, type SchemaError } from "./schema-text.ts";
+import { CodeEditor } from "../../editor/editor.tsx";
+import { ConfirmChangeDialog, useCanModifyCluster } from "../../parts/change-dialog.tsx";
+import { PageHeading } from "../../parts/heading.tsx";
+import { LabelledField } from "../../parts/labelled.tsx";
+import { resourceNameFromUrl } from "../../parts/name-path.ts";
+import { ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
+import { RequireRegistry, SchemaDiff, schemaTypeLabels, subjectPagePath, useSchema } from "./registry-parts.tsx";
+import { formatSchema, locateJsonPointer, locateSchemaError, type SchemaError } from "./schema-text.ts";
 
 const typingPauseMs = 300;
 const fileNames = { AVRO: "schema.avsc", JSON: "schema.json", PROTOBUF: "schema.proto" } as const;
@@ -21,29 +21,30 @@ const example =
 export function NewSubjectPage() {
   return (
     <>
-      <Heading title="Register a schema" about="The subject for the values of the topic orders is orders-value." />
-      <WithRegistry>
+      <PageHeading title="Register a schema" about="The subject for the values of the topic orders is orders-value." />
+      <RequireRegistry>
         <SchemaForm first={{ subject: "", schemaType: "AVRO", schema: example, references: [] }} />
-      </WithRegistry>
+      </RequireRegistry>
     </>
   );
 }
 
 export function NewVersionPage() {
-  const subject = nameInAddress();
+  const subject = resourceNameFromUrl();
   return (
     <>
-      <Heading title={`New version of ${subject}`} about="The registry checks the schema while you type." />
-      <WithRegistry>
+      <PageHeading title={`New version of ${subject}`} about="The registry checks the schema while you type." />
+      <RequireRegistry>
         <NewVersion key={subject} subject={subject} />
-      </WithRegistry>
+      </RequireRegistry>
     </>
   );
 }
 
 function NewVersion({ subject }: { readonly subject: string }) {
   const { data, error } = useSchema(subject, "latest");
-  if (data === undefined) return error === null ? <Waiting what="the latest version" /> : <ErrorNotice error={error} />;
+  if (data === undefined)
+    return error === null ? <LoadingNotice what="the latest version" /> : <ErrorNotice error={error} />;
   const { schemaType, references } = data;
   return <SchemaForm first={{ subject, schemaType, references, schema: formatSchema(data.schema) }} />;
 }
@@ -75,36 +76,36 @@ function SchemaForm({ first }: { readonly first: NewSchema }) {
     check?.outcome === "invalid" ? locateSchemaError(check.messages.join(" "), schema, schemaType) : undefined;
   // Other pointers lead into the earlier version.
   const ofNewSchema = check?.messages.find((message) => message.includes("reader: new schema"));
-  const position = invalid?.position ?? positionOfPointer(ofNewSchema ?? "", schema);
+  const position = invalid?.position ?? locateJsonPointer(ofNewSchema ?? "", schema);
   const [isConfirming, setConfirming] = useState(false);
-  const isReady = useMayChange() && check?.outcome === "compatible";
+  const isReady = useCanModifyCluster() && check?.outcome === "compatible";
   return (
     <div className="stack">
       {isNewSubject && (
         <div className="side-by-side schema-names">
-          <Labelled title="Subject">
+          <LabelledField title="Subject">
             <input
               className="field"
               value={subject}
               onChange={({ target }) => setDraft({ ...draft, subject: target.value.trim() })}
             />
-          </Labelled>
-          <Labelled title="Type">
+          </LabelledField>
+          <LabelledField title="Type">
             <select
               className="field"
               value={schemaType}
               onChange={({ target }) => setDraft({ ...draft, schemaType: target.value as typeof schemaType })}
             >
-              {Object.entries(schemaTypes).map(([value, title]) => (
+              {Object.entries(schemaTypeLabels).map(([value, title]) => (
                 <option key={value} value={value}>
                   {title}
                 </option>
               ))}
             </select>
-          </Labelled>
+          </LabelledField>
         </div>
       )}
-      <Editor
+      <CodeEditor
         label="Schema"
         value={schema}
         change={(text) => setDraft({ ...draft, schema: text })}
@@ -129,7 +130,7 @@ function SchemaForm({ first }: { readonly first: NewSchema }) {
 }
 
 interface CheckResultProps {
-  readonly check: SchemaCheck | undefined;
+  readonly check: SchemaCheckResult | undefined;
   readonly invalid: SchemaError | undefined;
 }
 
@@ -176,20 +177,20 @@ function Register({ draft, before, close }: RegisterProps) {
     `${each.name}=${each.subject}:${each.version}`,
   ]);
   return (
-    <ChangeDialog
+    <ConfirmChangeDialog
       title={`Register this version of ${subject}?`}
       command={["schemas", "register", subject, fileNames[schemaType], ...referenceOptions]}
       action="Register"
       change={async () => {
         const { version } = await callApi("registerSchema", draft);
         queries.removeQueries({ queryKey: ["schemas"] });
-        go(`${subjectPath(subject)}?version=${version}`, { replace: true });
+        go(`${subjectPagePath(subject)}?version=${version}`, { replace: true });
         return [];
       }}
       done={close}
       close={close}
     >
       {before !== undefined && <SchemaDiff older={before} newer={formatSchema(schema)} />}
-    </ChangeDialog>
+    </ConfirmChangeDialog>
   );
 }

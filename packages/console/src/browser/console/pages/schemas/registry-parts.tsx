@@ -2,15 +2,15 @@
 import { type UseQueryResult, useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { type ApiInput, type ApiResult, callApi } from "../../api.ts";
-import { useConsole } from "../../parts/cluster-command.tsx";
-import { pathSegmentOf } from "../../parts/name-path.ts";
-import { Empty } from "../../parts/notices.tsx";
-import { schemaDiff } from "./schema-text.ts";
+import { useConsoleInfo } from "../../parts/cluster-command.tsx";
+import { nameToPathSegment } from "../../parts/name-path.ts";
+import { EmptyState } from "../../parts/notices.tsx";
+import { diffSchemas } from "./schema-text.ts";
 import "./schemas.css";
 
-export const schemaTypes = { AVRO: "Avro", JSON: "JSON Schema", PROTOBUF: "Protobuf" } as const;
+export const schemaTypeLabels = { AVRO: "Avro", JSON: "JSON Schema", PROTOBUF: "Protobuf" } as const;
 
-export const subjectPath = (subject: string): string => `/schemas/${pathSegmentOf(subject)}`;
+export const subjectPagePath = (subject: string): string => `/schemas/${nameToPathSegment(subject)}`;
 
 export function useSchema(
   subject: string,
@@ -25,24 +25,24 @@ export function useSchema(
   });
 }
 
-export function WithRegistry({ children }: { readonly children: ReactNode }) {
-  const { data: shown } = useConsole();
+export function RequireRegistry({ children }: { readonly children: ReactNode }) {
+  const { data: shown } = useConsoleInfo();
   if (shown === undefined) return null;
   if (shown.registryAddress !== null) return children;
   return (
-    <Empty title="No schema registry is configured">
+    <EmptyState title="No schema registry is configured">
       <p>Start a node with a schema registry, and the console finds it:</p>
       <code>samsa start --registry</code>
       <p>For any other registry, Samsa's or Confluent's, pass its URL to the console:</p>
       <code>samsa console --registry http://localhost:8081</code>
-    </Empty>
+    </EmptyState>
   );
 }
 
 export function SchemaDiff({ older, newer }: { readonly older: string; readonly newer: string }) {
   return (
     <pre className="code-block schema-diff">
-      {schemaDiff(older, newer).map(({ change, text }, index) => {
+      {diffSchemas(older, newer).map(({ change, text }, index) => {
         const Line = ({ added: "ins", removed: "del", same: "span" } as const)[change];
         return (
           // biome-ignore lint/suspicious/noArrayIndexKey: a line is identified by its number

@@ -1,7 +1,7 @@
 /** Formatting and comparing schemas, and the positions of their errors. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { formatSchema, locateSchemaError, schemaDiff } from "./schema-text.ts";
+import { diffSchemas, formatSchema, locateSchemaError } from "./schema-text.ts";
 
 const record = (fields: string) => formatSchema(`{"type":"record","name":"A","fields":[${fields}]}`);
 const id = '{"name":"id","type":"long","default":9007199254740993}';
@@ -15,7 +15,7 @@ test("a formatted schema keeps its numbers and the spaces in its strings", () =>
 });
 
 test("the difference for a new last field is one added line", () => {
-  const changed = schemaDiff(record(id), record(`${id},{"name":"b","type":"int"}`)).filter(
+  const changed = diffSchemas(record(id), record(`${id},{"name":"b","type":"int"}`)).filter(
     ({ change }) => change !== "same",
   );
   assert.deepEqual(changed, [{ change: "added", text: '    { "name": "b", "type": "int" }' }]);

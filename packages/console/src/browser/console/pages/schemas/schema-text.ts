@@ -1,16 +1,16 @@
 /** Schemas as text: formatted, compared, and with the position of an error. */
 import { diffLines } from "diff";
-import { positionAt, positionInMessage, type TextPosition } from "../../editor/text-position.ts";
+import { findPositionInErrorMessage, type TextPosition, textPositionAtOffset } from "../../editor/text-position.ts";
 import { findJsonError } from "../topic/json-error.ts";
-import { jsonTokens } from "../topic/json-text.ts";
+import { tokenizeJson } from "../topic/json-text.ts";
 
-/** An object or a list without others in it, as `jsonTokens` prints it. Strings have no line feeds. */
+/** An object or a list without others in it, as `tokenizeJson` prints it. Strings have no line feeds. */
 const innermost = /[{[]\n(?:.*[^{[\n]\n)+? *[}\]]/g;
 const lineLengthMax = 70;
 
 /** Registries store JSON in one line. Numbers stay as they are written, and a short field gets one line. */
 export function formatSchema(schema: string): string {
-  const tokens = jsonTokens(schema);
+  const tokens = tokenizeJson(schema);
   if (tokens === undefined) return schema.trimEnd();
   const expanded = tokens.map(({ text }) => text).join("");
   return expanded.replace(innermost, (block, offset: number) => {
@@ -27,7 +27,7 @@ export interface DiffLine {
 /** Comparing takes quadratic time. Beyond so many changed lines, all lines count as changed. */
 const changedLinesMax = 2000;
 
-export function schemaDiff(older: string, newer: string): DiffLine[] {
+export function diffSchemas(older: string, newer: string): DiffLine[] {
   // A new last field adds a comma to the line before it.
   const comparator = (a: string, b: string) => a.replace(/,?\n?$/, "") === b.replace(/,?\n?$/, "");
   const options = { maxEditLength: changedLinesMax, comparator };
@@ -54,13 +54,13 @@ export interface SchemaError {
  */
 export function locateSchemaError(message: string, schema: string, schemaType: string): SchemaError {
   if (schemaType === "PROTOBUF") {
-    const reported = positionInMessage(message, schema);
+    const reported = findPositionInErrorMessage(message, schema);
     return { message, position: positionOfName(message, schema, "", reported?.line) ?? reported };
   }
   const json = withoutComments(schema);
   const syntax = findJsonError(json);
   if (syntax !== undefined) return { message: `The schema is not JSON: ${syntax.message}.`, position: syntax };
-  return { message, position: positionOfPointer(message, json) ?? positionOfName(message, json, '"') };
+  return { message, position: locateJsonPointer(message, json) ?? positionOfName(message, json, '"') };
 }
 
 /** Finds the last name that the message quotes or ends with, only within `line` if there is one. */
@@ -78,7 +78,7 @@ function positionOfName(message: string, schema: string, quote: string, line?: n
 }
 
 /** Finds the value at a pointer such as `/fields/0/type`. */
-export function positionOfPointer(message: string, json: string): TextPosition | undefined {
+export function locateJsonPointer(message: string, json: string): TextPosition | undefined {
   const pointer = /(?:^|: )(\/.*?): /.exec(message)?.[1];
   if (pointer === undefined) return undefined;
   /** For each open bracket, the index or the name of the current value; null while a name is expected. */
@@ -88,7 +88,7 @@ export function positionOfPointer(message: string, json: string): TextPosition |
     if (token === "}" || token === "]") path.pop();
     else if (token === ",") path[path.length - 1] = typeof last === "number" ? last + 1 : null;
     else if (last === null) path[path.length - 1] = token.slice(1, -1).replaceAll("~", "~0").replaceAll("/", "~1");
-    else if (`/${path.join("/")}` === pointer) return positionAt(json, index);
+    else if (`/${path.join("/")}` === pointer) return textPositionAtOffset(json, index);
     else if (token === "{" || token === "[") path.push(token === "{" ? null : 0);
   }
   return undefined;

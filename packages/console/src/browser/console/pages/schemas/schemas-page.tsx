@@ -3,15 +3,15 @@ import { useQuery } from "@tanstack/react-query";
 import { useMemo } from "react";
 import { Link } from "wouter";
 import { type ApiResult, callApi } from "../../api.ts";
-import { useMayChange } from "../../parts/change-dialog.tsx";
-import { useConsole } from "../../parts/cluster-command.tsx";
-import { useDetails } from "../../parts/details.ts";
-import { Find } from "../../parts/find.tsx";
-import { Heading } from "../../parts/heading.tsx";
-import { useListView, wordFilter } from "../../parts/list-view.ts";
-import { type Column, LongTable } from "../../parts/long-table.tsx";
-import { Empty, ErrorNotice, Waiting } from "../../parts/notices.tsx";
-import { schemaTypes, subjectPath, WithRegistry } from "./registry-parts.tsx";
+import { useCanModifyCluster } from "../../parts/change-dialog.tsx";
+import { useConsoleInfo } from "../../parts/cluster-command.tsx";
+import { useRowDetails } from "../../parts/details.ts";
+import { FilterInput } from "../../parts/find.tsx";
+import { PageHeading } from "../../parts/heading.tsx";
+import { createWordFilter, useListView } from "../../parts/list-view.ts";
+import { type TableColumn, VirtualizedTable } from "../../parts/long-table.tsx";
+import { EmptyState, ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
+import { RequireRegistry, schemaTypeLabels, subjectPagePath } from "./registry-parts.tsx";
 
 type Summary = ApiResult<"summarizeSubjects">[number];
 type Row = Pick<Summary, "name">;
@@ -21,20 +21,23 @@ const byName = { by: "name", isDown: false };
 const summarize = (subjects: string[], signal: AbortSignal) => callApi("summarizeSubjects", { subjects }, signal);
 
 export function SchemasPage() {
-  const hasRegistry = useConsole().data?.registryAddress != null;
-  const mayChange = useMayChange();
+  const hasRegistry = useConsoleInfo().data?.registryAddress != null;
+  const mayChange = useCanModifyCluster();
   return (
     <>
-      <Heading title="Schemas" about="A subject has the versions of the schema for the keys or the values of a topic.">
+      <PageHeading
+        title="Schemas"
+        about="A subject has the versions of the schema for the keys or the values of a topic."
+      >
         {hasRegistry && mayChange && (
           <Link className="button main" href="/schemas/add">
             Register a schema
           </Link>
         )}
-      </Heading>
-      <WithRegistry>
+      </PageHeading>
+      <RequireRegistry>
         <Subjects />
-      </WithRegistry>
+      </RequireRegistry>
     </>
   );
 }
@@ -46,11 +49,11 @@ function Subjects() {
     refetchInterval: refreshMs,
   });
   const view = useListView(byName, []);
-  const { details, onShown } = useDetails(summarize);
+  const { details, onShown } = useRowDetails(summarize);
   const rows = useMemo(
     () =>
       (data ?? [])
-        .filter(wordFilter(view.find))
+        .filter(createWordFilter(view.find))
         .toSorted()
         .map((name) => ({ name })),
     [data, view.find],
@@ -59,25 +62,31 @@ function Subjects() {
   return (
     <>
       {error !== null && <ErrorNotice error={error} />}
-      {data === undefined && error === null && <Waiting what="the subjects" />}
+      {data === undefined && error === null && <LoadingNotice what="the subjects" />}
       {data?.length === 0 && (
-        <Empty title="There is no schema yet">
+        <EmptyState title="There is no schema yet">
           <p>Producers register their schemas themselves. You can also register one here, or by a command:</p>
           <code>samsa schemas register orders-value order.avsc</code>
-        </Empty>
+        </EmptyState>
       )}
       {data !== undefined && data.length > 0 && (
         <>
-          <Find what="subjects" view={view} found={rows.length} all={data.length} />
-          <LongTable label="Subjects" rows={rows} columns={columns} keyOf={({ name }) => name} onShown={onShown} />
+          <FilterInput what="subjects" view={view} found={rows.length} all={data.length} />
+          <VirtualizedTable
+            label="Subjects"
+            rows={rows}
+            columns={columns}
+            keyOf={({ name }) => name}
+            onShown={onShown}
+          />
         </>
       )}
     </>
   );
 }
 
-function columnsWith(details: ReadonlyMap<string, Summary>): readonly Column<Row>[] {
-  const detail = (title: string, width: string, cell: Column<Summary>["cell"]): Column<Row> => ({
+function columnsWith(details: ReadonlyMap<string, Summary>): readonly TableColumn<Row>[] {
+  const detail = (title: string, width: string, cell: TableColumn<Summary>["cell"]): TableColumn<Row> => ({
     ...{ title, width },
     cell({ name }) {
       const summary = details.get(name);
@@ -85,8 +94,8 @@ function columnsWith(details: ReadonlyMap<string, Summary>): readonly Column<Row
     },
   });
   return [
-    { title: "Subject", width: "minmax(0, 3fr)", cell: ({ name }) => <Link href={subjectPath(name)}>{name}</Link> },
-    detail("Type", "7rem", ({ schemaType }) => schemaTypes[schemaType]),
+    { title: "Subject", width: "minmax(0, 3fr)", cell: ({ name }) => <Link href={subjectPagePath(name)}>{name}</Link> },
+    detail("Type", "7rem", ({ schemaType }) => schemaTypeLabels[schemaType]),
     detail("Version", "4rem", ({ version }) => version),
     detail("Compatibility", "13rem", ({ compatibility }) => compatibility),
     detail("Topic", "minmax(0, 2fr)", ({ topic }) => topic && <Link href={`/topics/${topic}`}>{topic}</Link>),

@@ -3,14 +3,14 @@ import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import { Link } from "wouter";
 import { type ApiResult, callApi } from "../../api.ts";
-import { ChangeDialog, useMayChange } from "../../parts/change-dialog.tsx";
+import { ConfirmChangeDialog, useCanModifyCluster } from "../../parts/change-dialog.tsx";
 import { CopyButton } from "../../parts/copy-button.tsx";
-import { Heading } from "../../parts/heading.tsx";
-import { Labelled } from "../../parts/labelled.tsx";
-import { nameInAddress } from "../../parts/name-path.ts";
-import { ErrorNotice, Waiting } from "../../parts/notices.tsx";
+import { PageHeading } from "../../parts/heading.tsx";
+import { LabelledField } from "../../parts/labelled.tsx";
+import { resourceNameFromUrl } from "../../parts/name-path.ts";
+import { ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
 import { useSearchParams } from "../../parts/search-params.ts";
-import { SchemaDiff, schemaTypes, subjectPath, useSchema, WithRegistry } from "./registry-parts.tsx";
+import { RequireRegistry, SchemaDiff, schemaTypeLabels, subjectPagePath, useSchema } from "./registry-parts.tsx";
 import { formatSchema } from "./schema-text.ts";
 
 const levels: Readonly<Record<string, string>> = {
@@ -24,11 +24,11 @@ const levels: Readonly<Record<string, string>> = {
 };
 
 export function SubjectPage() {
-  const subject = nameInAddress();
+  const subject = resourceNameFromUrl();
   return (
-    <WithRegistry>
+    <RequireRegistry>
       <Subject key={subject} subject={subject} />
-    </WithRegistry>
+    </RequireRegistry>
   );
 }
 
@@ -37,27 +37,27 @@ function Subject({ subject }: { readonly subject: string }) {
     queryKey: ["schemas", "subject", subject],
     queryFn: () => callApi("describeSubject", { subject }),
   });
-  const mayChange = useMayChange();
+  const mayChange = useCanModifyCluster();
   const [level, setLevel] = useState<string>();
   return (
     <>
-      <Heading title={subject} about={data && <About {...data} />}>
+      <PageHeading title={subject} about={data && <About {...data} />}>
         {mayChange && data !== undefined && (
           <>
             <button type="button" className="button" onClick={() => setLevel(data.compatibility)}>
               Compatibility …
             </button>
-            <Link className="button main" href={`${subjectPath(subject)}/new`}>
+            <Link className="button main" href={`${subjectPagePath(subject)}/new`}>
               New version
             </Link>
           </>
         )}
-      </Heading>
+      </PageHeading>
       {error !== null && <ErrorNotice error={error} />}
-      {data === undefined && error === null && <Waiting what="the subject" />}
+      {data === undefined && error === null && <LoadingNotice what="the subject" />}
       {data !== undefined && <Versions subject={subject} versions={data.versions} />}
       {level !== undefined && (
-        <ChangeDialog
+        <ConfirmChangeDialog
           title={`The compatibility level of ${subject}`}
           command={["schemas", "level", subject, level]}
           action="Set the level"
@@ -68,15 +68,15 @@ function Subject({ subject }: { readonly subject: string }) {
           }}
           close={() => setLevel(undefined)}
         >
-          <Labelled title="Level">
+          <LabelledField title="Level">
             <select className="field" value={level} onChange={({ target }) => setLevel(target.value)}>
               {Object.keys(levels).map((each) => (
                 <option key={each}>{each}</option>
               ))}
             </select>
-          </Labelled>
+          </LabelledField>
           <p>{levels[level]}</p>
-        </ChangeDialog>
+        </ConfirmChangeDialog>
       )}
     </>
   );
@@ -135,7 +135,7 @@ function Versions({ subject, versions }: { readonly subject: string; readonly ve
         {data !== undefined && (
           <>
             <span className="quiet">
-              {schemaTypes[data.schemaType]}, id {data.id}
+              {schemaTypeLabels[data.schemaType]}, id {data.id}
             </span>
             <CopyButton text={() => formatSchema(data.schema)} label="Copy the schema" />
           </>
@@ -151,7 +151,7 @@ function Versions({ subject, versions }: { readonly subject: string; readonly ve
       {data?.references.map(({ name, subject: referenced, version: at }) => (
         <p key={name}>
           <code>{name}</code> refers to{" "}
-          <Link href={`${subjectPath(referenced)}?version=${at}`}>
+          <Link href={`${subjectPagePath(referenced)}?version=${at}`}>
             {referenced} version {at}
           </Link>
           .

@@ -3,13 +3,13 @@ import { type UseQueryResult, useQuery } from "@tanstack/react-query";
 import { Link } from "wouter";
 import { formatCount } from "../../../look/format.ts";
 import { type ApiResult, callApi } from "../../api.ts";
-import { Figures } from "../../parts/figures.tsx";
-import { Heading } from "../../parts/heading.tsx";
-import { type Column, LongTable } from "../../parts/long-table.tsx";
-import { nameInAddress, pathSegmentOf } from "../../parts/name-path.ts";
-import { Neighbours } from "../../parts/neighbours.tsx";
-import { Empty, ErrorNotice, Waiting } from "../../parts/notices.tsx";
-import { WithSqlServer } from "./with-sql-server.tsx";
+import { MetricList } from "../../parts/figures.tsx";
+import { PageHeading } from "../../parts/heading.tsx";
+import { type TableColumn, VirtualizedTable } from "../../parts/long-table.tsx";
+import { nameToPathSegment, resourceNameFromUrl } from "../../parts/name-path.ts";
+import { DataFlowNeighbours } from "../../parts/neighbours.tsx";
+import { EmptyState, ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
+import { RequireSqlServer } from "./with-sql-server.tsx";
 
 type Query = ApiResult<"listQueries">[number];
 
@@ -32,11 +32,11 @@ function QueryState({ query: { state, rowErrors } }: { readonly query: Query }) 
   return <span className="mark good">Running</span>;
 }
 
-const columns: readonly Column<Query>[] = [
+const columns: readonly TableColumn<Query>[] = [
   {
     title: "Query",
     width: "minmax(0, 2fr)",
-    cell: ({ id }) => <Link href={`/queries/${pathSegmentOf(id)}`}>{id}</Link>,
+    cell: ({ id }) => <Link href={`/queries/${nameToPathSegment(id)}`}>{id}</Link>,
   },
   {
     title: "State",
@@ -58,32 +58,32 @@ export function PersistentQueries() {
     <section aria-label="Persistent queries">
       <h2 className="section">Persistent queries</h2>
       {error !== null && <ErrorNotice error={error} />}
-      {data === undefined && error === null && <Waiting what="the queries" />}
+      {data === undefined && error === null && <LoadingNotice what="the queries" />}
       {data?.length === 0 && (
         <p className="quiet">
           There is none. <code>CREATE TABLE … AS SELECT</code> and <code>CREATE STREAM … AS SELECT</code> start one.
         </p>
       )}
       {data !== undefined && data.length > 0 && (
-        <LongTable label="Persistent queries" rows={data} columns={columns} keyOf={({ id }) => id} />
+        <VirtualizedTable label="Persistent queries" rows={data} columns={columns} keyOf={({ id }) => id} />
       )}
     </section>
   );
 }
 
 export function QueryPage() {
-  const id = nameInAddress();
+  const id = resourceNameFromUrl();
   return (
     <>
-      <Heading title={id} about="A persistent query.">
+      <PageHeading title={id} about="A persistent query.">
         <Link className="button" href="/sql">
           Open the editor
         </Link>
-      </Heading>
-      <Neighbours kind="query" name={id} />
-      <WithSqlServer>
+      </PageHeading>
+      <DataFlowNeighbours kind="query" name={id} />
+      <RequireSqlServer>
         <QueryDetails id={id} />
-      </WithSqlServer>
+      </RequireSqlServer>
     </>
   );
 }
@@ -92,13 +92,13 @@ function QueryDetails({ id }: { readonly id: string }) {
   const { data, error } = useQueries();
   const query = data?.find((each) => each.id === id);
   if (error !== null) return <ErrorNotice error={error} />;
-  if (data === undefined) return <Waiting what="the query" />;
-  if (query === undefined) return <Empty title="There is no such query" />;
+  if (data === undefined) return <LoadingNotice what="the query" />;
+  if (query === undefined) return <EmptyState title="There is no such query" />;
   const { statement, failure, rowErrors } = query;
   return (
     <div className="stack">
       {failure !== null && <ErrorNotice error={{ message: failure }} />}
-      <Figures values={{ State: <QueryState query={query} />, Lag: formatLag(query) }} />
+      <MetricList values={{ State: <QueryState query={query} />, Lag: formatLag(query) }} />
       <pre className="code-block">{statement}</pre>
       <h2>Rows that it could not process</h2>
       {rowErrors.length === 0 ? (

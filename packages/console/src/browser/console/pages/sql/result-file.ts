@@ -4,15 +4,18 @@
  */
 import type { SqlRunState } from "../../../../server/live/run-sql.ts";
 
-export type ResultFormat = "csv" | "jsonl";
+export type SqlResultFileFormat = "csv" | "jsonl";
 
 /** As in the output of `samsa sql --json`. */
 const deletedColumn = "@deleted";
 
 /** A string without its quotes, and any other value as it is. */
-export const cellText = (json: string): string => (json.startsWith('"') ? (JSON.parse(json) as string) : json);
+export const formatResultCell = (json: string): string => (json.startsWith('"') ? (JSON.parse(json) as string) : json);
 
-export function resultText({ columns, rows }: Pick<SqlRunState, "columns" | "rows">, format: ResultFormat): string {
+export function formatSqlResultFile(
+  { columns, rows }: Pick<SqlRunState, "columns" | "rows">,
+  format: SqlResultFileFormat,
+): string {
   const names = columns ?? [];
   if (format === "jsonl")
     return rows
@@ -35,7 +38,7 @@ export function resultText({ columns, rows }: Pick<SqlRunState, "columns" | "row
 /** NULL is an empty cell, and an empty string has quotes. */
 function csvCell(json: string): string {
   if (json === "null") return "";
-  return /^["[{]/.test(json) ? csvText(cellText(json)) : json;
+  return /^["[{]/.test(json) ? csvText(formatResultCell(json)) : json;
 }
 
 /** As in saved messages, an apostrophe keeps spreadsheets from evaluating a text as a formula. */
@@ -43,7 +46,10 @@ function csvText(text: string): string {
   return `"${(/^['=+\-@\t\r\n＝＋－＠]/.test(text) ? `'${text}` : text).replaceAll('"', '""')}"`;
 }
 
-export function resultFileName({ status, rows, rowCount, isPush }: SqlRunState, format: ResultFormat): string {
+export function sqlResultFileName(
+  { status, rows, rowCount, isPush }: SqlRunState,
+  format: SqlResultFileFormat,
+): string {
   if (rows.length < rowCount) return `result-incomplete-newest-${rows.length}-of-${rowCount}-rows.${format}`;
   // A query without an end is always stopped at some point.
   const isComplete = status === "done" || (isPush && status !== "failed");

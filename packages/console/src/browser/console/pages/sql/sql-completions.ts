@@ -1,6 +1,6 @@
 /** Completes the word before the caret with streams, tables, columns, functions and keywords. */
-import type { SqlNames } from "../../../../server/sql-server.ts";
-import type { Completions } from "../../editor/editor.tsx";
+import type { SqlCompletionNames } from "../../../../server/sql-server.ts";
+import type { EditorCompletions } from "../../editor/editor.tsx";
 
 const optionsMax = 8;
 const beforeSources = /\b(?:FROM|JOIN|INTO|DESCRIBE|DROP\s+(?:STREAM|TABLE))\s+$/i;
@@ -8,11 +8,16 @@ const beforeSources = /\b(?:FROM|JOIN|INTO|DESCRIBE|DROP\s+(?:STREAM|TABLE))\s+$
 const notCode = /'[^']*(?:'|$)|--.*|\/\*[\s\S]*?(?:\*\/|$)/g;
 
 /** Names without quotes are converted to upper case. */
-export function quoteName(name: string, keywords: readonly string[]): string {
+export function quoteSqlIdentifier(name: string, keywords: readonly string[]): string {
   return /^[A-Z_][A-Z0-9_]*$/.test(name) && !keywords.includes(name) ? name : `\`${name.replaceAll("`", "``")}\``;
 }
 
-export function sqlCompletions(names: SqlNames, text: string, caret: number, isRequested: boolean): Completions {
+export function sqlCompletions(
+  names: SqlCompletionNames,
+  text: string,
+  caret: number,
+  isRequested: boolean,
+): EditorCompletions {
   const code = text.replace(notCode, (found) => "'".repeat(found.length));
   const start = code.lastIndexOf(";", caret - 1) + 1;
   const before = code.slice(Math.max(start, caret - 200), caret);
@@ -21,7 +26,7 @@ export function sqlCompletions(names: SqlNames, text: string, caret: number, isR
   const isSource = beforeSources.test(code.slice(Math.max(start, from - 200), from));
   const isAfterQuote = before.endsWith("'") || (word === "`" && before.split("`").length % 2 === 1);
   if (isAfterQuote || (word === "" && !isRequested && !isSource)) return { from, options: [] };
-  const quoted = (name: string) => quoteName(name, names.keywords);
+  const quoted = (name: string) => quoteSqlIdentifier(name, names.keywords);
   const sources = names.sources.map(({ name, kind }) => ({ text: quoted(name), detail: kind }));
   const words = new Set(
     code
@@ -50,13 +55,13 @@ export function sqlCompletions(names: SqlNames, text: string, caret: number, isR
 }
 
 /** The statements that show the records of a topic as they arrive. */
-export function queryOfTopic({ sources, keywords }: SqlNames, topic: string): string {
+export function buildTopicQuery({ sources, keywords }: SqlCompletionNames, topic: string): string {
   const known = sources.filter((source) => source.topic === topic);
   const source = known.find(({ kind }) => kind === "stream") ?? known[0];
-  if (source !== undefined) return `SELECT * FROM ${quoteName(source.name, keywords)} EMIT CHANGES;`;
+  if (source !== undefined) return `SELECT * FROM ${quoteSqlIdentifier(source.name, keywords)} EMIT CHANGES;`;
   let name = topic.toUpperCase().replaceAll(/\W/g, "_");
   while (sources.some((each) => each.name === name)) name += "_STREAM";
-  const stream = quoteName(name, keywords);
+  const stream = quoteSqlIdentifier(name, keywords);
   const kafkaTopic = topic.replaceAll("'", "''");
   return `CREATE STREAM IF NOT EXISTS ${stream} WITH (KAFKA_TOPIC = '${kafkaTopic}');\nSELECT * FROM ${stream} EMIT CHANGES;`;
 }

@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { SqlRunState } from "../../../../server/live/run-sql.ts";
-import type { SqlNames } from "../../../../server/sql-server.ts";
-import { resultFileName, resultText } from "./result-file.ts";
-import { queryOfTopic, sqlCompletions } from "./sql-completions.ts";
+import type { SqlCompletionNames } from "../../../../server/sql-server.ts";
+import { formatSqlResultFile, sqlResultFileName } from "./result-file.ts";
+import { buildTopicQuery, sqlCompletions } from "./sql-completions.ts";
 
-const names: SqlNames = {
+const names: SqlCompletionNames = {
   sources: [
     { name: "ORDERS", kind: "table", topic: "orders", columns: [{ name: "CITY", type: "STRING" }] },
     { name: "other one", kind: "stream", topic: "other", columns: [{ name: "cents", type: "BIGINT" }] },
@@ -26,9 +26,9 @@ test("completion offers the columns of the statement's sources, sources after FR
 });
 
 test("the query of a topic uses its stream, or creates one with an unused name", () => {
-  assert.equal(queryOfTopic(names, "other"), "SELECT * FROM `other one` EMIT CHANGES;");
+  assert.equal(buildTopicQuery(names, "other"), "SELECT * FROM `other one` EMIT CHANGES;");
   assert.match(
-    queryOfTopic(names, "Orders"),
+    buildTopicQuery(names, "Orders"),
     /^CREATE STREAM IF NOT EXISTS ORDERS_STREAM WITH \(KAFKA_TOPIC = 'Orders'\);/,
   );
 });
@@ -44,20 +44,20 @@ const result: SqlRunState = {
 
 test("saved results keep all digits, tell NULL from an empty string, and contain no formulas", () => {
   assert.equal(
-    resultText(result, "csv"),
+    formatSqlResultFile(result, "csv"),
     `"ID","'=PRICE","NOTE","'@deleted"\r\n9007199254740993,-12.30,"'=1+1,""a""\n",false\r\n2,,"",true\r\n`,
   );
   assert.equal(
-    resultText(result, "jsonl"),
+    formatSqlResultFile(result, "jsonl"),
     '{"ID":9007199254740993,"=PRICE":-12.30,"NOTE":"=1+1,\\"a\\"\\n"}\n{"ID":2,"=PRICE":null,"NOTE":"","@deleted":true}\n',
   );
 });
 
 test("the file name of a result says if rows are missing", () => {
-  assert.equal(resultFileName(result, "csv"), "result.csv");
+  assert.equal(sqlResultFileName(result, "csv"), "result.csv");
   for (const status of ["limit", "stopped", "failed", "running"] as const)
-    assert.equal(resultFileName({ ...result, status }, "csv"), "result-incomplete-first-2-rows.csv");
+    assert.equal(sqlResultFileName({ ...result, status }, "csv"), "result-incomplete-first-2-rows.csv");
   const push = { ...result, isPush: true, status: "stopped" } as const;
-  assert.equal(resultFileName(push, "jsonl"), "result.jsonl");
-  assert.equal(resultFileName({ ...push, rowCount: 5 }, "jsonl"), "result-incomplete-newest-2-of-5-rows.jsonl");
+  assert.equal(sqlResultFileName(push, "jsonl"), "result.jsonl");
+  assert.equal(sqlResultFileName({ ...push, rowCount: 5 }, "jsonl"), "result-incomplete-newest-2-of-5-rows.jsonl");
 });

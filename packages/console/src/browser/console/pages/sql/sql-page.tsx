@@ -1,19 +1,19 @@
 /** The SQL editor with its results, and the persistent queries. A link can fill the editor, but never runs it. */
 import { useQuery, useQueryClient } from "@tanstack/react-query";
 import { useEffect, useRef, useState } from "react";
-import type { SqlNames } from "../../../../server/sql-server.ts";
+import type { SqlCompletionNames } from "../../../../server/sql-server.ts";
 import { callApi } from "../../api.ts";
-import { Editor } from "../../editor/editor.tsx";
-import { positionInMessage } from "../../editor/text-position.ts";
-import { useConsole } from "../../parts/cluster-command.tsx";
-import { Heading } from "../../parts/heading.tsx";
-import { ErrorNotice, Waiting } from "../../parts/notices.tsx";
+import { CodeEditor } from "../../editor/editor.tsx";
+import { findPositionInErrorMessage } from "../../editor/text-position.ts";
+import { useConsoleInfo } from "../../parts/cluster-command.tsx";
+import { PageHeading } from "../../parts/heading.tsx";
+import { ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
 import { useSearchParams } from "../../parts/search-params.ts";
 import { PersistentQueries } from "./queries.tsx";
-import { queryOfTopic, quoteName, sqlCompletions } from "./sql-completions.ts";
+import { buildTopicQuery, quoteSqlIdentifier, sqlCompletions } from "./sql-completions.ts";
 import { SqlResult } from "./sql-result.tsx";
-import { useSqlRun } from "./use-sql-run.ts";
-import { WithSqlServer } from "./with-sql-server.tsx";
+import { useSqlExecution } from "./use-sql-run.ts";
+import { RequireSqlServer } from "./with-sql-server.tsx";
 import "./sql.css";
 
 /** By user name. Statements may contain passwords, so they are neither in the URL nor in the browser's storage. */
@@ -22,10 +22,10 @@ const drafts = new Map<string | null, string>();
 export function SqlPage() {
   return (
     <>
-      <Heading title="SQL" about="Queries over topics, which run once or continue with each new record." />
-      <WithSqlServer>
+      <PageHeading title="SQL" about="Queries over topics, which run once or continue with each new record." />
+      <RequireSqlServer>
         <Workspace />
-      </WithSqlServer>
+      </RequireSqlServer>
     </>
   );
 }
@@ -39,7 +39,7 @@ function Workspace() {
     gcTime: 0,
   });
   if (names === undefined)
-    return error === null ? <Waiting what="the streams and tables" /> : <ErrorNotice error={error} />;
+    return error === null ? <LoadingNotice what="the streams and tables" /> : <ErrorNotice error={error} />;
   return (
     <>
       <Statements names={names} />
@@ -48,16 +48,18 @@ function Workspace() {
   );
 }
 
-function Statements({ names }: { readonly names: SqlNames }) {
-  const userName = useConsole().data?.userName ?? null;
+function Statements({ names }: { readonly names: SqlCompletionNames }) {
+  const userName = useConsoleInfo().data?.userName ?? null;
   const [search, changeSearch] = useSearchParams();
   const topic = search.get("topic");
-  const [text, setText] = useState(() => (topic === null ? (drafts.get(userName) ?? "") : queryOfTopic(names, topic)));
+  const [text, setText] = useState(() =>
+    topic === null ? (drafts.get(userName) ?? "") : buildTopicQuery(names, topic),
+  );
   const [fromBeginning, setFromBeginning] = useState(true);
   /** The editor's text at the last run. The position of an error is only valid for it. */
   const [textOfRun, setTextOfRun] = useState<string>();
   const area = useRef<HTMLTextAreaElement>(null);
-  const { result, start, stop } = useSqlRun();
+  const { result, start, stop } = useSqlExecution();
   const queries = useQueryClient();
   const textCount = result?.texts.length ?? 0;
   useEffect(() => {
@@ -77,17 +79,19 @@ function Statements({ names }: { readonly names: SqlNames }) {
   const [first] = names.sources;
   return (
     <div className="stack">
-      <Editor
+      <CodeEditor
         ref={area}
         label="Statements"
-        placeholder={first ? `SELECT * FROM ${quoteName(first.name, names.keywords)} EMIT CHANGES;` : "SHOW TOPICS;"}
+        placeholder={
+          first ? `SELECT * FROM ${quoteSqlIdentifier(first.name, names.keywords)} EMIT CHANGES;` : "SHOW TOPICS;"
+        }
         value={text}
         change={(changed) => {
           setText(changed);
           drafts.set(userName, changed);
           if (topic !== null) changeSearch((next) => next.delete("topic"));
         }}
-        error={result?.error && textOfRun === text ? positionInMessage(result.error, text) : undefined}
+        error={result?.error && textOfRun === text ? findPositionInErrorMessage(result.error, text) : undefined}
         complete={(...at) => sqlCompletions(names, ...at)}
         submit={run}
       />

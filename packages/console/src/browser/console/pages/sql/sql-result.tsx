@@ -3,7 +3,7 @@ import { useVirtualizer } from "@tanstack/react-virtual";
 import { useRef } from "react";
 import type { SqlRunState } from "../../../../server/live/run-sql.ts";
 import { formatCount } from "../../../look/format.ts";
-import { cellText, type ResultFormat, resultFileName, resultText } from "./result-file.ts";
+import { formatResultCell, formatSqlResultFile, type SqlResultFileFormat, sqlResultFileName } from "./result-file.ts";
 
 const formats = { csv: "CSV", jsonl: "JSON Lines" } as const;
 const rowHeight = 33;
@@ -60,10 +60,12 @@ function formatStatus({ status, rows, rowCount, isPush }: SqlRunState): string {
   return `${state}${count}${isPush && rowCount > 1 ? ", the newest first" : ""}.${cut}`;
 }
 
-function save(result: SqlRunState, format: ResultFormat): void {
+function save(result: SqlRunState, format: SqlResultFileFormat): void {
   const link = document.createElement("a");
-  link.href = URL.createObjectURL(new Blob([resultText(result, format)], { type: "application/octet-stream" }));
-  link.download = resultFileName(result, format);
+  link.href = URL.createObjectURL(
+    new Blob([formatSqlResultFile(result, format)], { type: "application/octet-stream" }),
+  );
+  link.download = sqlResultFileName(result, format);
   link.click();
   URL.revokeObjectURL(link.href);
 }
@@ -117,7 +119,7 @@ function Rows({ result: { columns, rows, rowCount, isPush } }: { readonly result
 
 function Cell({ json, isDeletion }: { readonly json: string; readonly isDeletion: boolean }) {
   if (json === "null") return <td className="quiet sql-null">{isDeletion ? "deleted" : "NULL"}</td>;
-  const text = cellText(json);
+  const text = formatResultCell(json);
   const shown = text.length > cellLengthMax ? `${text.slice(0, cellLengthMax)}…` : text;
   return <td title={shown}>{shown}</td>;
 }

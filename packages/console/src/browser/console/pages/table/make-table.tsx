@@ -1,6 +1,6 @@
 /** The dialog that makes a topic a table. */
 import { callApi } from "../../api.ts";
-import { ChangeDialog } from "../../parts/change-dialog.tsx";
+import { ConfirmChangeDialog } from "../../parts/change-dialog.tsx";
 
 const defaultAddress = /^http:\/\/(localhost|127\.0\.0\.1):8181$/;
 
@@ -12,10 +12,10 @@ interface MakeTableProps {
   readonly close: () => void;
 }
 
-export function MakeTable({ topic, address, done, close }: MakeTableProps) {
+export function CreateTableDialog({ topic, address, done, close }: MakeTableProps) {
   const place = defaultAddress.test(address) ? [] : ["--tables-url", address];
   return (
-    <ChangeDialog
+    <ConfirmChangeDialog
       title={`Make ${topic} a table?`}
       command={["topics", "alter", topic, "--table", ...place]}
       action="Make it a table"
@@ -27,6 +27,6 @@ export function MakeTable({ topic, address, done, close }: MakeTableProps) {
         DuckDB, pandas, Spark and other engines can then read the topic as a table, with a column for each field of its
         records. Producers and consumers are not affected.
       </p>
-    </ChangeDialog>
+    </ConfirmChangeDialog>
   );
 }

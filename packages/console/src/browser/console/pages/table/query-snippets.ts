@@ -18,7 +18,7 @@ export interface QuerySnippet {
 const password = "PASSWORD";
 const rowsMax = 10;
 
-export function querySnippets(place: TableLocation): readonly QuerySnippet[] {
+export function buildQuerySnippets(place: TableLocation): readonly QuerySnippet[] {
   return [
     { engine: "DuckDB", text: forDuckdb(place) },
     { engine: "pandas", text: forPandas(place) },

@@ -1,12 +1,12 @@
 /** The table of a topic: how complete it is, how other programs read it, and its columns. */
 import { formatBytes, formatCount } from "../../../look/format.ts";
 import type { ApiResult } from "../../api.ts";
-import { useConsole } from "../../parts/cluster-command.tsx";
+import { useConsoleInfo } from "../../parts/cluster-command.tsx";
 import { CopyButton } from "../../parts/copy-button.tsx";
 import { Dialog } from "../../parts/dialog.tsx";
-import { Figures } from "../../parts/figures.tsx";
-import { ErrorNotice, type Refusal } from "../../parts/notices.tsx";
-import { querySnippets } from "./query-snippets.ts";
+import { MetricList } from "../../parts/figures.tsx";
+import { ErrorNotice, type ErrorWithHint } from "../../parts/notices.tsx";
+import { buildQuerySnippets } from "./query-snippets.ts";
 import "./table.css";
 
 type Table = NonNullable<ApiResult<"describeTable">["table"]>;
@@ -18,7 +18,7 @@ interface TableDialogProps {
   /** The URL of the catalog. */
   readonly address: string;
   /** Why the catalog gives no response. */
-  readonly error: Refusal | null;
+  readonly error: ErrorWithHint | null;
   readonly close: () => void;
 }
 
@@ -29,7 +29,7 @@ export function TableDialog({ topic, table, address, error, close }: TableDialog
       {table === null && error === null && (
         <p>The table is not ready. If that takes longer than a minute, see the node's log.</p>
       )}
-      {table !== null && <TableState table={table} address={address} level={3} />}
+      {table !== null && <TableStateBadge table={table} address={address} level={3} />}
       <div className="actions">
         <button type="button" className="button" onClick={close}>
           Close
@@ -46,10 +46,10 @@ interface TableStateProps {
   readonly level: 2 | 3;
 }
 
-export function TableState({ table, address, level }: TableStateProps) {
+export function TableStateBadge({ table, address, level }: TableStateProps) {
   const Title = `h${level}` as const;
   const { name, columns, rows, files, bytes, lag, unfitRows, problem, warnings = [] } = table;
-  const { data: shown } = useConsole();
+  const { data: shown } = useConsoleInfo();
   const figures = {
     Rows: formatCount(rows),
     Files: formatCount(files),
@@ -63,7 +63,7 @@ export function TableState({ table, address, level }: TableStateProps) {
       {warnings.map((message) => (
         <ErrorNotice key={message} error={{ message }} />
       ))}
-      <Figures values={figures} />
+      <MetricList values={figures} />
       {(lag ?? 0) > 0 && (
         <p className="quiet">The lag is what the table does not have yet. A query through the catalog adds it first.</p>
       )}
@@ -72,7 +72,7 @@ export function TableState({ table, address, level }: TableStateProps) {
           What does not fit into its column is in <code>kafka_unfit</code>.
         </p>
       )}
-      {querySnippets({ address, table: name, userName: shown?.userName ?? null }).map(({ engine, text }) => (
+      {buildQuerySnippets({ address, table: name, userName: shown?.userName ?? null }).map(({ engine, text }) => (
         <section key={engine} className="table-lines" aria-label={engine}>
           <Title>{engine}</Title>
           <CopyButton text={() => text} label={`Copy the lines for ${engine}`} />

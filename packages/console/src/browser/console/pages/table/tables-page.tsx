@@ -4,16 +4,16 @@ import { type ReactNode, useMemo, useState } from "react";
 import { Link, useLocation } from "wouter";
 import { formatBytes, formatCount } from "../../../look/format.ts";
 import { type ApiResult, callApi } from "../../api.ts";
-import { ChangeDialog, useMayChange } from "../../parts/change-dialog.tsx";
-import { useConsole } from "../../parts/cluster-command.tsx";
-import { Find } from "../../parts/find.tsx";
-import { Heading } from "../../parts/heading.tsx";
-import { sortedBy, useListView, wordFilter } from "../../parts/list-view.ts";
-import { type Column, LongTable } from "../../parts/long-table.tsx";
-import { nameInAddress, pathSegmentOf } from "../../parts/name-path.ts";
-import { Neighbours } from "../../parts/neighbours.tsx";
-import { Empty, ErrorNotice, Waiting } from "../../parts/notices.tsx";
-import { TableState } from "./table-dialog.tsx";
+import { ConfirmChangeDialog, useCanModifyCluster } from "../../parts/change-dialog.tsx";
+import { useConsoleInfo } from "../../parts/cluster-command.tsx";
+import { FilterInput } from "../../parts/find.tsx";
+import { PageHeading } from "../../parts/heading.tsx";
+import { createWordFilter, sortRows, useListView } from "../../parts/list-view.ts";
+import { type TableColumn, VirtualizedTable } from "../../parts/long-table.tsx";
+import { nameToPathSegment, resourceNameFromUrl } from "../../parts/name-path.ts";
+import { DataFlowNeighbours } from "../../parts/neighbours.tsx";
+import { EmptyState, ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
+import { TableStateBadge } from "./table-dialog.tsx";
 
 type Table = NonNullable<ApiResult<"listTables">["tables"]>[number];
 
@@ -30,12 +30,12 @@ function useTables(): UseQueryResult<ApiResult<"listTables">> {
 /** Shows the children if the catalog runs, and otherwise how to start it. */
 function WithTables({ children }: { readonly children: (tables: readonly Table[]) => ReactNode }) {
   const { data, error } = useTables();
-  const { data: shown } = useConsole();
+  const { data: shown } = useConsoleInfo();
   if (error !== null) return <ErrorNotice error={error} />;
-  if (data === undefined) return <Waiting what="the tables" />;
+  if (data === undefined) return <LoadingNotice what="the tables" />;
   if (data.tables !== null) return children(data.tables);
   return (
-    <Empty title="No catalog of tables is running">
+    <EmptyState title="No catalog of tables is running">
       <p>A node with a location for tables starts its catalog with the first table:</p>
       <code>samsa start --tables ./tables</code>
       <code>samsa topics alter orders --table</code>
@@ -45,14 +45,14 @@ function WithTables({ children }: { readonly children: (tables: readonly Table[]
           <code>samsa console --tables http://localhost:8181</code>
         </>
       )}
-    </Empty>
+    </EmptyState>
   );
 }
 
 export function TablesPage() {
   return (
     <>
-      <Heading title="Tables" about="Topics that DuckDB, pandas, Spark and other engines read as Iceberg tables." />
+      <PageHeading title="Tables" about="Topics that DuckDB, pandas, Spark and other engines read as Iceberg tables." />
       <WithTables>{(tables) => <TableList tables={tables} />}</WithTables>
     </>
   );
@@ -70,10 +70,10 @@ function Health({ table: { problem, warnings = [], unfitRows } }: { readonly tab
   );
 }
 
-const columns: readonly Column<Table>[] = [
+const columns: readonly TableColumn<Table>[] = [
   {
     ...{ title: "Table", width: "minmax(0, 2fr)", sortName: "name" },
-    cell: ({ name, topic }) => <Link href={`/tables/${pathSegmentOf(topic)}`}>{name}</Link>,
+    cell: ({ name, topic }) => <Link href={`/tables/${nameToPathSegment(topic)}`}>{name}</Link>,
   },
   { title: "State", width: "minmax(0, 3fr)", sortName: "state", cell: (table) => <Health table={table} /> },
   { title: "Topic", width: "minmax(0, 2fr)", cell: ({ topic }) => <Link href={`/topics/${topic}`}>{topic}</Link> },
@@ -90,23 +90,23 @@ function TableList({ tables }: { readonly tables: readonly Table[] }) {
   const view = useListView(byState, ["rows", "lag", "bytes"]);
   const { by, isDown } = view.sort;
   const rows = useMemo(() => {
-    const matches = wordFilter(view.find);
+    const matches = createWordFilter(view.find);
     const found = tables.filter(({ name, topic }) => matches(`${name} ${topic}`));
     const valueIn = (table: Table) =>
       by === "state" ? severityOf(table) : by === "rows" || by === "lag" || by === "bytes" ? table[by] : table.name;
-    return sortedBy(sortedBy(found, nameOf, false), valueIn, isDown);
+    return sortRows(sortRows(found, nameOf, false), valueIn, isDown);
   }, [tables, view.find, by, isDown]);
   if (tables.length === 0)
     return (
-      <Empty title="There is no table yet">
+      <EmptyState title="There is no table yet">
         <p>Make a topic a table on its page, or by a command:</p>
         <code>samsa topics alter orders --table</code>
-      </Empty>
+      </EmptyState>
     );
   return (
     <>
-      <Find what="tables" view={view} found={rows.length} all={tables.length} />
-      <LongTable
+      <FilterInput what="tables" view={view} found={rows.length} all={tables.length} />
+      <VirtualizedTable
         label="Tables"
         rows={rows}
         columns={columns}
@@ -119,17 +119,17 @@ function TableList({ tables }: { readonly tables: readonly Table[] }) {
 }
 
 export function TablePage() {
-  const topic = nameInAddress();
+  const topic = resourceNameFromUrl();
   const { data, refetch } = useTables();
   const table = data?.tables?.find((each) => each.topic === topic);
-  const address = useConsole().data?.tablesAddress ?? "";
-  const mayChange = useMayChange();
+  const address = useConsoleInfo().data?.tablesAddress ?? "";
+  const mayChange = useCanModifyCluster();
   const [open, setOpen] = useState<"rebuild" | "end">();
   const [, go] = useLocation();
   const close = (): void => setOpen(undefined);
   return (
     <>
-      <Heading
+      <PageHeading
         title={table?.name ?? topic}
         about={table && `An Iceberg table with a row for each ${table.isLatest ? "key" : "record"} of its topic.`}
       >
@@ -143,21 +143,21 @@ export function TablePage() {
             </button>
           </>
         )}
-      </Heading>
-      <Neighbours kind="table" name={topic} />
+      </PageHeading>
+      <DataFlowNeighbours kind="table" name={topic} />
       <WithTables>
         {() =>
           table === undefined ? (
-            <Empty title="There is no such table" />
+            <EmptyState title="There is no such table" />
           ) : (
             <div className="stack table-page">
-              <TableState table={table} address={address} level={2} />
+              <TableStateBadge table={table} address={address} level={2} />
             </div>
           )
         }
       </WithTables>
       {open === "rebuild" && table !== undefined && (
-        <ChangeDialog
+        <ConfirmChangeDialog
           title={`Rebuild the table ${table.name}?`}
           command={["tables", "rebuild", table.name]}
           action="Rebuild the table"
@@ -173,10 +173,10 @@ export function TablePage() {
             This empties the table, which has {formatCount(table.rows)} row{table.rows === 1 ? "" : "s"}, and fills it
             again from the topic {topic}. Rows whose records the topic no longer has are lost.
           </p>
-        </ChangeDialog>
+        </ConfirmChangeDialog>
       )}
       {open === "end" && table !== undefined && (
-        <ChangeDialog
+        <ConfirmChangeDialog
           title={`End the table ${table.name}?`}
           command={["topics", "alter", topic, "--no-table"]}
           action="End the table"
@@ -188,7 +188,7 @@ export function TablePage() {
           <p>
             New records of the topic {topic} are no longer written to the table. The topic and the table's files remain.
           </p>
-        </ChangeDialog>
+        </ConfirmChangeDialog>
       )}
     </>
   );

@@ -3,17 +3,17 @@ import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import { formatCount } from "../../../look/format.ts";
 import { type ApiResult, callApi } from "../../api.ts";
-import { useMayChange } from "../../parts/change-dialog.tsx";
-import { useConsole } from "../../parts/cluster-command.tsx";
-import { MakeTable } from "./make-table.tsx";
+import { useCanModifyCluster } from "../../parts/change-dialog.tsx";
+import { useConsoleInfo } from "../../parts/cluster-command.tsx";
+import { CreateTableDialog } from "./make-table.tsx";
 import { TableDialog } from "./table-dialog.tsx";
 
 const refreshMs = 5000;
 /** While the table is not ready. */
 const soonMs = 1000;
 
-export function TopicTable({ topic }: { readonly topic: string }) {
-  const { data: shown } = useConsole();
+export function TopicIcebergTable({ topic }: { readonly topic: string }) {
+  const { data: shown } = useConsoleInfo();
   const address = shown?.tablesAddress ?? null;
   const { data, error, refetch } = useQuery({
     queryKey: ["table", topic],
@@ -23,7 +23,7 @@ export function TopicTable({ topic }: { readonly topic: string }) {
       state.data?.isRequested === true && state.data.table === null ? soonMs : refreshMs,
   });
   const [isOpen, setOpen] = useState(false);
-  const mayChange = useMayChange();
+  const mayChange = useCanModifyCluster();
   if (address === null || (data === undefined && error === null)) return null;
   const isTable = error !== null || data?.table != null || data?.isRequested === true;
   if (!isTable && !mayChange) return null;
@@ -37,7 +37,7 @@ export function TopicTable({ topic }: { readonly topic: string }) {
         <TableDialog topic={topic} table={data?.table ?? null} address={address} error={error} close={close} />
       )}
       {isOpen && !isTable && (
-        <MakeTable
+        <CreateTableDialog
           topic={topic}
           address={address}
           done={() => {

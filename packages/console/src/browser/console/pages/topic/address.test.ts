@@ -1,7 +1,7 @@
 /** The state of a view survives a round trip through its address. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { formatLogPosition, parseLogPosition, parsePartitions, parseRecord } from "./address.ts";
+import { formatLogPosition, parseLogPosition, parsePartitionFilter, parseRecordLocation } from "./address.ts";
 
 test("a log position survives a round trip through the URL", () => {
   const places = [
@@ -16,8 +16,8 @@ test("a log position survives a round trip through the URL", () => {
 });
 
 test("a record location and partitions are parsed from the URL, and invalid text is ignored", () => {
-  assert.deepEqual(parseRecord("3:12"), { partition: 3, offset: 12 });
-  assert.equal(parseRecord("time:12"), undefined);
-  assert.deepEqual(parsePartitions("0,12,x"), new Set([0, 12]));
-  assert.equal(parsePartitions(""), undefined);
+  assert.deepEqual(parseRecordLocation("3:12"), { partition: 3, offset: 12 });
+  assert.equal(parseRecordLocation("time:12"), undefined);
+  assert.deepEqual(parsePartitionFilter("0,12,x"), new Set([0, 12]));
+  assert.equal(parsePartitionFilter(""), undefined);
 });

@@ -7,7 +7,7 @@ export interface RecordLocation {
 }
 
 /** Parameters of the URL. */
-export type AddressParts = Readonly<
+export type TopicUrlParams = Readonly<
   Partial<Record<"at" | "partitions" | "record" | "find" | "in" | "log", string | undefined>>
 >;
 
@@ -29,13 +29,13 @@ export function formatRecordLocation({ partition, offset }: RecordLocation): str
   return `${partition}:${offset}`;
 }
 
-export function parseRecord(text: string | null): RecordLocation | undefined {
+export function parseRecordLocation(text: string | null): RecordLocation | undefined {
   const place = parseLogPosition(text);
   return typeof place === "object" && "partition" in place ? place : undefined;
 }
 
 /** Returns undefined for all partitions. */
-export function parsePartitions(text: string | null): ReadonlySet<number> | undefined {
+export function parsePartitionFilter(text: string | null): ReadonlySet<number> | undefined {
   const numbers = (text ?? "").split(",").filter((each) => /^\d{1,9}$/u.test(each));
   return numbers.length === 0 ? undefined : new Set(numbers.map(Number));
 }

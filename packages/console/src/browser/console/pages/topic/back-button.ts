@@ -3,12 +3,12 @@
  * state names it. Closing it on the page goes back too, so no entry is left over.
  */
 import type { HistoryEntry } from "../../parts/search-params.ts";
-import type { AddressParts } from "./address.ts";
+import type { TopicUrlParams } from "./address.ts";
 
 const steps = ["record", "find"] as const;
 
 /** The entry for a change of the address. */
-export function historyEntryFor(parts: AddressParts): HistoryEntry {
+export function historyEntryFor(parts: TopicUrlParams): HistoryEntry {
   const current = new URLSearchParams(location.search);
   const opened = steps.find((step) => parts[step] && !current.has(step));
   if (opened !== undefined) return { isNew: true, state: opened };
@@ -18,7 +18,7 @@ export function historyEntryFor(parts: AddressParts): HistoryEntry {
 }
 
 /** Whether the previous entry has just these parts closed. */
-export function isUndoneByBack(parts: AddressParts): boolean {
+export function matchesPreviousHistoryEntry(parts: TopicUrlParams): boolean {
   const isClosing = Object.values(parts).every((value) => !value);
   return isClosing && steps.some((step) => step in parts && history.state === step);
 }
@@ -26,7 +26,7 @@ export function isUndoneByBack(parts: AddressParts): boolean {
 let isGoingBack = false;
 
 /** A second call before the browser has gone back does nothing. */
-export function goBack(): void {
+export function goBackInHistory(): void {
   if (isGoingBack) return;
   isGoingBack = true;
   addEventListener("popstate", () => (isGoingBack = false), { once: true });

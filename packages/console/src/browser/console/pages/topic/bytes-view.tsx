@@ -3,18 +3,18 @@ import { useMemo, useState } from "react";
 import type { BytesPreview } from "../../../../server/records/record-value.ts";
 import { formatBytes, formatCount } from "../../../look/format.ts";
 import { CopyButton } from "../../parts/copy-button.tsx";
-import { type JsonToken, jsonTokens } from "./json-text.ts";
+import { type JsonToken, tokenizeJson } from "./json-text.ts";
 import { TextWithControlCharacters } from "./marked-text.tsx";
-import { markControlCharacters, textParts } from "./record-text.ts";
+import { decodeTextParts, markControlCharacters } from "./record-text.ts";
 import {
-  bytesOf,
-  guessKind,
-  hexText,
-  kindNames,
-  numberText,
-  possibleKinds,
-  textOf,
-  type ValueKind,
+  type DisplayFormat,
+  decodeBase64,
+  decodeNumberAsText,
+  decodeUtf8,
+  displayFormatLabels,
+  formatHexDump,
+  guessDisplayFormat,
+  possibleDisplayFormats,
 } from "./value-kinds.ts";
 
 interface BytesViewProps {
@@ -32,17 +32,17 @@ const shownBytesMax = 512 * 1024;
 const colouredTokensMax = 20_000;
 
 /** What the server has read by the value's schema is there besides the bytes. */
-type Reading = ValueKind | "schema";
+type Reading = DisplayFormat | "schema";
 const encoder = new TextEncoder();
 
 export function BytesView({ title, bytes, missing, address }: BytesViewProps) {
   const [loaded, setLoaded] = useState<Uint8Array>();
   const [chosen, setChosen] = useState<Reading>();
   const [error, setError] = useState<string>();
-  const known = useMemo(() => loaded ?? bytesOf(bytes?.base64 ?? ""), [loaded, bytes]);
+  const known = useMemo(() => loaded ?? decodeBase64(bytes?.base64 ?? ""), [loaded, bytes]);
   const isWhole = bytes === null || known.length === bytes.size;
   const text = bytes?.bySchema === undefined ? undefined : encoder.encode(bytes.bySchema.text);
-  const reading: Reading = chosen ?? (text === undefined ? guessKind(known, isWhole) : "schema");
+  const reading: Reading = chosen ?? (text === undefined ? guessDisplayFormat(known, isWhole) : "schema");
   const kind = reading === "schema" ? "json" : reading;
   const read = reading === "schema" && text !== undefined ? text : known;
   if (bytes === null || bytes.size === 0)
@@ -72,9 +72,9 @@ export function BytesView({ title, bytes, missing, address }: BytesViewProps) {
           onChange={({ currentTarget }) => setChosen(currentTarget.value as Reading)}
         >
           {bytes.bySchema !== undefined && <option value="schema">{bytes.bySchema.schema}</option>}
-          {possibleKinds(known).map((each) => (
+          {possibleDisplayFormats(known).map((each) => (
             <option key={each} value={each}>
-              {kindNames[each]}
+              {displayFormatLabels[each]}
             </option>
           ))}
         </select>
@@ -107,12 +107,12 @@ export function BytesView({ title, bytes, missing, address }: BytesViewProps) {
   );
 }
 
-function Content({ bytes, kind, isWhole }: { bytes: Uint8Array; kind: ValueKind; isWhole: boolean }) {
-  if (kind === "hex") return hexText(bytes);
-  if (kind !== "json" && kind !== "text") return numberText(bytes, kind);
-  const text = textOf(bytes, isWhole);
-  const tokens = kind === "json" && text !== undefined ? jsonTokens(text, isWhole) : undefined;
-  if (tokens === undefined) return <TextWithControlCharacters parts={textParts(bytes)} />;
+function Content({ bytes, kind, isWhole }: { bytes: Uint8Array; kind: DisplayFormat; isWhole: boolean }) {
+  if (kind === "hex") return formatHexDump(bytes);
+  if (kind !== "json" && kind !== "text") return decodeNumberAsText(bytes, kind);
+  const text = decodeUtf8(bytes, isWhole);
+  const tokens = kind === "json" && text !== undefined ? tokenizeJson(text, isWhole) : undefined;
+  if (tokens === undefined) return <TextWithControlCharacters parts={decodeTextParts(bytes)} />;
   if (tokens.length > colouredTokensMax)
     return <TextWithControlCharacters parts={markControlCharacters(tokens.map((token) => token.text).join(""))} />;
   return tokens.map((token, at) => (
@@ -131,10 +131,10 @@ function JsonWord({ token: { kind, text } }: { readonly token: JsonToken }) {
 }
 
 /** Copies the original characters, not the names that replace invisible ones on the page. */
-function copiedText(bytes: Uint8Array, kind: ValueKind): string {
+function copiedText(bytes: Uint8Array, kind: DisplayFormat): string {
   if (kind === "hex") return Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
-  if (kind !== "json" && kind !== "text") return numberText(bytes, kind);
+  if (kind !== "json" && kind !== "text") return decodeNumberAsText(bytes, kind);
   const text = new TextDecoder("utf-8", { ignoreBOM: true }).decode(bytes);
-  const tokens = kind === "json" ? jsonTokens(text) : undefined;
+  const tokens = kind === "json" ? tokenizeJson(text) : undefined;
   return tokens === undefined ? text : tokens.map((token) => token.text).join("");
 }

@@ -1,23 +1,23 @@
 /** Writes messages to another topic, such as those of a dead-letter topic back to where they came from. */
 import { type FormEvent, useEffect, useRef, useState } from "react";
 import { Link } from "wouter";
-import type { CopyState } from "../../../../server/live/copy-records.ts";
+import type { RecordCopyProgress } from "../../../../server/live/copy-records.ts";
 import { formatCount } from "../../../look/format.ts";
-import { followJob } from "../../live.ts";
+import { subscribeToJob } from "../../live.ts";
 import { Dialog } from "../../parts/dialog.tsx";
 import { ErrorNotice } from "../../parts/notices.tsx";
-import { useRecordSelection } from "./chosen-records.tsx";
-import { TopicField } from "./topic-field.tsx";
-import type { TopicAddress } from "./use-topic-address.ts";
+import { TopicNameInput } from "./topic-field.tsx";
+import { useRecordSelection } from "./use-record-selection.tsx";
+import type { TopicUrlState } from "./use-topic-address.ts";
 
 interface CopyDialogProps {
   readonly topic: string;
   readonly partitions: readonly number[];
-  readonly address: TopicAddress;
+  readonly address: TopicUrlState;
   readonly close: () => void;
 }
 
-export function CopyDialog({ topic, partitions, address, close }: CopyDialogProps) {
+export function CopyRecordsDialog({ topic, partitions, address, close }: CopyDialogProps) {
   const { selection, fields } = useRecordSelection({ topic, partitions, address });
   const [to, setTo] = useState("");
   const [keepsPartition, setKeepsPartition] = useState(false);
@@ -33,7 +33,7 @@ export function CopyDialog({ topic, partitions, address, close }: CopyDialogProp
         {fields}
         <div className="produce-line">
           To topic
-          <TopicField topic={to} change={setTo} />
+          <TopicNameInput topic={to} change={setTo} />
         </div>
         <label className="produce-line">
           Partition
@@ -78,26 +78,26 @@ export function CopyDialog({ topic, partitions, address, close }: CopyDialogProp
   );
 }
 
-function formatState({ written, searched, total }: CopyState, isRunning: boolean, hasFailed: boolean): string {
+function formatState({ written, searched, total }: RecordCopyProgress, isRunning: boolean, hasFailed: boolean): string {
   const words = `${hasFailed ? "At least " : ""}${formatCount(written)} written`;
   if (hasFailed) return words;
   if (isRunning) return `${words}, ${formatCount(searched)} of ${formatCount(total)} messages read`;
   return searched < total ? `Cancelled: ${words}` : words;
 }
 
-type CopyInput = Parameters<typeof followJob<"copyRecords">>[1];
+type CopyInput = Parameters<typeof subscribeToJob<"copyRecords">>[1];
 
 /** Closing the dialog ends the copy. */
 function useCopy() {
-  const [state, setState] = useState<CopyState>();
+  const [state, setState] = useState<RecordCopyProgress>();
   const [error, setError] = useState<Error>();
-  const work = useRef<ReturnType<typeof followJob>>(undefined);
+  const work = useRef<ReturnType<typeof subscribeToJob>>(undefined);
   useEffect(() => () => work.current?.close(), []);
   const start = (input: CopyInput): void => {
     work.current?.close();
     setError(undefined);
     setState({ written: 0, searched: 0, total: 0, isDone: false });
-    work.current = followJob("copyRecords", input, setState, setError);
+    work.current = subscribeToJob("copyRecords", input, setState, setError);
   };
   const isRunning = state !== undefined && !state.isDone && error === undefined;
   return { state, error, start, isRunning, stop: () => work.current?.stop() };

@@ -3,43 +3,43 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import {
   applyTextAreaEdit,
-  commandOf,
-  type Draft,
+  buildProduceCommand,
+  bytesToDraftPart,
+  changeDraftPartKind,
   draftFromSchemaValue,
-  draftPart,
-  emptyDraft,
-  encodedPart,
-  withKind,
-  withOriginalBytes,
+  emptyRecordDraft,
+  encodeDraftPart,
+  type RecordDraft,
+  restoreOriginalBytes,
 } from "./draft.ts";
 
 const text = (value: string) => ({ kind: "text", text: value }) as const;
 
 test("the produce form distinguishes text, hex, empty and null values", () => {
-  assert.equal(encodedPart(text("grün")), Buffer.from("grün").toString("base64"));
-  assert.equal(encodedPart(text("")), "");
-  assert.equal(encodedPart({ kind: "null", text: "ignored" }), null);
-  assert.equal(encodedPart({ kind: "hex", text: "00 fF\n10" }), Buffer.from([0, 255, 16]).toString("base64"));
-  for (const wrong of ["0", "0x00", "zz"]) assert.equal(encodedPart({ kind: "hex", text: wrong }), undefined);
+  assert.equal(encodeDraftPart(text("grün")), Buffer.from("grün").toString("base64"));
+  assert.equal(encodeDraftPart(text("")), "");
+  assert.equal(encodeDraftPart({ kind: "null", text: "ignored" }), null);
+  assert.equal(encodeDraftPart({ kind: "hex", text: "00 fF\n10" }), Buffer.from([0, 255, 16]).toString("base64"));
+  for (const wrong of ["0", "0x00", "zz"]) assert.equal(encodeDraftPart({ kind: "hex", text: wrong }), undefined);
   const long = "é".repeat(100_000);
-  assert.equal(encodedPart(text(long)), Buffer.from(long).toString("base64"));
+  assert.equal(encodeDraftPart(text(long)), Buffer.from(long).toString("base64"));
 });
 
 test("the produce form loads an existing record with the same bytes", () => {
   for (const bytes of [Buffer.from("text"), Buffer.from('{"a":1}'), Buffer.from([0, 255, 3]), Buffer.alloc(8, 7)])
-    assert.equal(encodedPart(draftPart(bytes)), bytes.toString("base64"));
-  assert.equal(encodedPart(draftPart(null)), null);
+    assert.equal(encodeDraftPart(bytesToDraftPart(bytes)), bytes.toString("base64"));
+  assert.equal(encodeDraftPart(bytesToDraftPart(null)), null);
 });
 
 test("the command shown in the produce form writes the same record, or no command is shown", () => {
-  const draft: Draft = { ...emptyDraft, value: text("hello") };
-  assert.deepEqual(commandOf(draft, "orders"), { input: "hello", words: ["produce", "orders"] });
+  const draft: RecordDraft = { ...emptyRecordDraft, value: text("hello") };
+  assert.deepEqual(buildProduceCommand(draft, "orders"), { input: "hello", words: ["produce", "orders"] });
   const full = { ...draft, key: text("k"), headers: [{ name: "h", value: text("1") }] };
-  assert.deepEqual(commandOf(full, "orders"), {
+  assert.deepEqual(buildProduceCommand(full, "orders"), {
     input: "h:1\tk\thello",
     words: ["produce", "orders", "--reader-property", "parse.key=true", "--reader-property", "parse.headers=true"],
   });
-  const others: Draft[] = [
+  const others: RecordDraft[] = [
     { ...draft, partition: 0 },
     { ...draft, value: text("two\nlines") },
     { ...draft, value: { kind: "null", text: "" } },
@@ -48,7 +48,7 @@ test("the command shown in the produce form writes the same record, or no comman
     { ...draft, value: { kind: "schema", text: "{}" } },
     { ...full, headers: [{ name: "a,b", value: text("1") }] },
   ];
-  for (const other of others) assert.equal(commandOf(other, "orders"), undefined);
+  for (const other of others) assert.equal(buildProduceCommand(other, "orders"), undefined);
 });
 
 test("the produce form loads a value with a schema as JSON, unless it is truncated or its schema id is in a header", () => {
@@ -73,8 +73,8 @@ test("an edit in a text area keeps the carriage returns of the text", () => {
 
 test("a key with a schema keeps its bytes after its type was changed and changed back", () => {
   const original = { kind: "hex", text: "00000000010a" } as const;
-  const loaded: Draft = { ...emptyDraft, key: { kind: "schema", text: "5", original } };
-  const key = withKind(withKind(loaded.key, "text"), "schema");
-  assert.equal(withOriginalBytes({ ...loaded, key }, loaded).key, original);
-  assert.equal(withOriginalBytes({ ...loaded, key: { ...key, text: "6" } }, loaded).key.text, "6");
+  const loaded: RecordDraft = { ...emptyRecordDraft, key: { kind: "schema", text: "5", original } };
+  const key = changeDraftPartKind(changeDraftPartKind(loaded.key, "text"), "schema");
+  assert.equal(restoreOriginalBytes({ ...loaded, key }, loaded).key, original);
+  assert.equal(restoreOriginalBytes({ ...loaded, key: { ...key, text: "6" } }, loaded).key.text, "6");
 });

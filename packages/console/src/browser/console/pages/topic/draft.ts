@@ -2,25 +2,25 @@
 import type { BytesPreview } from "../../../../server/records/record-value.ts";
 import type { HeaderDto } from "../../../../server/records/to-record-dto.ts";
 import { findJsonError, type JsonSyntaxError } from "./json-error.ts";
-import { guessKind, textOf } from "./value-kinds.ts";
+import { decodeUtf8, guessDisplayFormat } from "./value-kinds.ts";
 
-export interface DraftPart {
+export interface RecordDraftPart {
   /** Null is a missing value, unlike an empty text. With a schema, the text is JSON. */
   readonly kind: "text" | "hex" | "null" | "schema";
   readonly text: string;
   /** The stored form of a part that was decoded by its schema, until it is edited. */
-  readonly original?: DraftPart;
+  readonly original?: RecordDraftPart;
 }
 
-export interface Draft {
+export interface RecordDraft {
   /** Undefined if the key determines the partition, as in Kafka's producers. */
   readonly partition: number | undefined;
-  readonly key: DraftPart;
-  readonly value: DraftPart;
-  readonly headers: readonly { readonly name: string; readonly value: DraftPart }[];
+  readonly key: RecordDraftPart;
+  readonly value: RecordDraftPart;
+  readonly headers: readonly { readonly name: string; readonly value: RecordDraftPart }[];
 }
 
-export const emptyDraft: Draft = {
+export const emptyRecordDraft: RecordDraft = {
   partition: undefined,
   key: { kind: "null", text: "" },
   value: { kind: "text", text: "" },
@@ -28,16 +28,19 @@ export const emptyDraft: Draft = {
 };
 
 /** Converts a part of an existing record. `bytes` must be complete. */
-export function draftPart(bytes: Uint8Array | null): DraftPart {
+export function bytesToDraftPart(bytes: Uint8Array | null): RecordDraftPart {
   if (bytes === null) return { kind: "null", text: "" };
-  const kind = guessKind(bytes);
-  const text = kind === "text" || kind === "json" ? textOf(bytes) : undefined;
+  const kind = guessDisplayFormat(bytes);
+  const text = kind === "text" || kind === "json" ? decodeUtf8(bytes) : undefined;
   if (text !== undefined) return { kind: "text", text };
   return { kind: "hex", text: Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("") };
 }
 
 /** Returns undefined if the record names the schema in a header, or if the text is cut. */
-export function draftFromSchemaValue(bytes: BytesPreview | null, headers: readonly HeaderDto[]): DraftPart | undefined {
+export function draftFromSchemaValue(
+  bytes: BytesPreview | null,
+  headers: readonly HeaderDto[],
+): RecordDraftPart | undefined {
   const text = bytes?.bySchema?.text;
   if (text === undefined || headers.some(({ name }) => /^__(key|value)_schema_id$/.test(name))) return undefined;
   return findJsonError(text) === undefined ? { kind: "schema", text } : undefined;
@@ -47,21 +50,21 @@ export function draftFromSchemaValue(bytes: BytesPreview | null, headers: readon
  * The topic's latest schema can encode the same JSON as other bytes, and so as another key. A 64-bit integer can also
  * look like a value with a schema. A part counts as unedited if an edit was undone.
  */
-export function withOriginalBytes(draft: Draft, loaded: Draft): Draft {
-  const restored = (part: DraftPart, { kind, text, original }: DraftPart): DraftPart =>
+export function restoreOriginalBytes(draft: RecordDraft, loaded: RecordDraft): RecordDraft {
+  const restored = (part: RecordDraftPart, { kind, text, original }: RecordDraftPart): RecordDraftPart =>
     part.kind === kind && part.text === text ? (original ?? part) : part;
   return { ...draft, key: restored(draft.key, loaded.key), value: restored(draft.value, loaded.value) };
 }
 
 /** The text as a text area has it: each CR and CRLF is a line feed. */
-export function withLineFeeds(text: string): string {
+export function normalizeLineEnds(text: string): string {
   return text.replaceAll(/\r\n?/g, "\n");
 }
 
 /** Applies an edit in a text area to the text. Other line breaks stay as they are, and new ones are like the first. */
 export function applyTextAreaEdit(text: string, edited: string): string {
   if (!text.includes("\r")) return edited;
-  const shown = withLineFeeds(text);
+  const shown = normalizeLineEnds(text);
   const sameMax = Math.min(shown.length, edited.length);
   let [head, tail] = [0, 0];
   while (head < sameMax && shown[head] === edited[head]) head++;
@@ -72,18 +75,21 @@ export function applyTextAreaEdit(text: string, edited: string): string {
 }
 
 /** Hex shows the stored bytes of a decoded part that was not edited. */
-export function withKind({ text, original }: DraftPart, kind: DraftPart["kind"]): DraftPart {
+export function changeDraftPartKind(
+  { text, original }: RecordDraftPart,
+  kind: RecordDraftPart["kind"],
+): RecordDraftPart {
   return original?.kind === kind ? original : { kind, text };
 }
 
 /** Returns the mistake in a text that looks like JSON: it begins with an object or a list. */
-export function validationErrorIn({ kind, text }: DraftPart): JsonSyntaxError | undefined {
+export function findDraftJsonError({ kind, text }: RecordDraftPart): JsonSyntaxError | undefined {
   const looksLikeJson = kind === "text" && /^\s*(?:\{|\[\s*(?:["{[\]\d-]|true|false|null))/u.test(text);
   return looksLikeJson || kind === "schema" ? findJsonError(text) : undefined;
 }
 
 /** Encodes the part as Base64 for the server. Returns undefined if the text is not valid hex. */
-export function encodedPart({ kind, text }: DraftPart): string | null | undefined {
+export function encodeDraftPart({ kind, text }: RecordDraftPart): string | null | undefined {
   if (kind === "null") return null;
   const bytes = kind === "hex" ? bytesOfHex(text) : new TextEncoder().encode(text);
   return bytes && base64Of(bytes);
@@ -118,7 +124,10 @@ interface ShellCommand {
  * Returns undefined if the command cannot produce the same record: it reads lines of text with a tab after the key, and
  * chooses the partition by the key.
  */
-export function commandOf({ partition, key, value, headers }: Draft, topic: string): ShellCommand | undefined {
+export function buildProduceCommand(
+  { partition, key, value, headers }: RecordDraft,
+  topic: string,
+): ShellCommand | undefined {
   const parts = [key, value, ...headers.map((header) => header.value)];
   const texts = [...parts.map(({ text }) => text), ...headers.map(({ name }) => name)];
   const isPlain = value.kind !== "null" && parts.every(({ kind }) => kind === "text" || kind === "null");

@@ -1,24 +1,24 @@
 /** Saves messages as a file: all of the topic, or the matches of the search. */
 import type { ExportInput } from "../../../../server/selection/export-download.ts";
 import { Dialog } from "../../parts/dialog.tsx";
-import { root } from "../../root.ts";
-import { useRecordSelection } from "./chosen-records.tsx";
-import type { TopicAddress } from "./use-topic-address.ts";
+import { basePath } from "../../root.ts";
+import { useRecordSelection } from "./use-record-selection.tsx";
+import type { TopicUrlState } from "./use-topic-address.ts";
 
 interface ExportDialogProps {
   readonly topic: string;
   readonly partitions: readonly number[];
-  readonly address: TopicAddress;
+  readonly address: TopicUrlState;
   readonly close: () => void;
 }
 
 const formats = { jsonl: "JSON Lines", csv: "CSV" } as const;
 
-export function ExportDialog({ topic, partitions, address, close }: ExportDialogProps) {
+export function ExportRecordsDialog({ topic, partitions, address, close }: ExportDialogProps) {
   const { selection, fields } = useRecordSelection({ topic, partitions, address });
   const addressOf = (format: ExportInput["format"]): string => {
     const input = { ...selection, format };
-    return `${root}/export?input=${encodeURIComponent(JSON.stringify(input))}`;
+    return `${basePath}/export?input=${encodeURIComponent(JSON.stringify(input))}`;
   };
   return (
     <Dialog title={`Save messages of ${topic}`} close={close}>

@@ -15,7 +15,7 @@ export function formatTime(time: number, now: number = Date.now()): string {
 }
 
 /** Like `formatTime`, with milliseconds. */
-export function exactTime(time: number, now: number = Date.now()): string {
+export function formatTimeWithMillis(time: number, now: number = Date.now()): string {
   return format(time, now, exact, exactWithYear);
 }
 

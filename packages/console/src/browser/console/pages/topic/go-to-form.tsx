@@ -12,7 +12,7 @@ interface GoToFormProps {
 
 type Kind = "start" | "end" | "record" | "time" | "offset";
 
-export function GoToForm({ at, isSearch, goTo }: GoToFormProps) {
+export function GoToPositionForm({ at, isSearch, goTo }: GoToFormProps) {
   const known = isSearch && (typeof at === "string" || "partition" in at) ? "end" : at;
   const [kind, setKind] = useState<Kind>(kindOf(known));
   const [text, setText] = useState(textOf(known));

@@ -1,7 +1,7 @@
 /** The history of a topic: the number of records over time, and the offsets of its partitions at any time. */
 import type { OffsetsAtTime } from "../../../../server/operations/offsets-at-time.ts";
-import type { Position } from "../../../../server/records/to-record-dto.ts";
-import type { Bounds } from "./rows.ts";
+import type { PartitionPosition } from "../../../../server/records/to-record-dto.ts";
+import type { PartitionOffsetRanges } from "./rows.ts";
 
 /** Each interval takes the brokers one index lookup for each partition. */
 const lookupsMax = 2000;
@@ -44,7 +44,11 @@ export function interpolateOffsets(history: readonly OffsetsAtTime[], time: numb
  * Returns positions with about `count` records before them. All partitions are split at about the same time, according
  * to the history, so the records after the positions belong together.
  */
-export function positionsAtRecordCount(history: readonly OffsetsAtTime[], bounds: Bounds, count: number): Position[] {
+export function positionsAtRecordCount(
+  history: readonly OffsetsAtTime[],
+  bounds: PartitionOffsetRanges,
+  count: number,
+): PartitionPosition[] {
   const known = history.map(({ offsets }) => new Map(offsets.map(({ partition, offset }) => [partition, offset])));
   const cuts = [
     (partition: number) => bounds.get(partition)?.start,
@@ -55,7 +59,7 @@ export function positionsAtRecordCount(history: readonly OffsetsAtTime[], bounds
       return { partition, offset: Math.max(start, Math.min(end, offsetOf(partition) ?? start)) };
     }),
   );
-  const sum = (cut: readonly Position[]): number =>
+  const sum = (cut: readonly PartitionPosition[]): number =>
     cut.reduce((all, { partition, offset }) => all + offset - (bounds.get(partition)?.start ?? 0), 0);
   const after = Math.max(
     1,

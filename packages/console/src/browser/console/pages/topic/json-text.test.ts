@@ -1,10 +1,10 @@
 /** Formatted JSON keeps every significant character. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { jsonLine, jsonTokens } from "./json-text.ts";
+import { formatJsonOnOneLine, tokenizeJson } from "./json-text.ts";
 
 const laidOut = (text: string) =>
-  jsonTokens(text)
+  tokenizeJson(text)
     ?.map((token) => token.text)
     .join("");
 
@@ -17,13 +17,13 @@ test("JSON is indented like JSON.stringify does it", () => {
 test("formatting JSON preserves 64-bit numbers, duplicate keys and unusual number notations", () => {
   const text = '{"id":9223372036854775807,"id":1.0e+2,"s":"\\u0041"}';
   assert.equal(laidOut(text), '{\n  "id": 9223372036854775807,\n  "id": 1.0e+2,\n  "s": "\\u0041"\n}');
-  assert.equal(jsonLine(' { "a" : [ 9007199254740993 , " x " ] } '), '{"a":[9007199254740993," x "]}');
+  assert.equal(formatJsonOnOneLine(' { "a" : [ 9007199254740993 , " x " ] } '), '{"a":[9007199254740993," x "]}');
 });
 
 test("text that is not JSON is not formatted", () => {
   for (const text of ["", "{", "{a:1}", "hello", "1 2", "NaN"]) {
-    assert.equal(jsonTokens(text), undefined);
-    assert.equal(jsonLine(text), undefined);
+    assert.equal(tokenizeJson(text), undefined);
+    assert.equal(formatJsonOnOneLine(text), undefined);
   }
 });
 
@@ -31,10 +31,10 @@ test("truncated JSON is formatted as far as it goes", () => {
   const text = JSON.stringify({ id: 9, list: [1, 'a " \\ b', { c: null }], end: "text" });
   for (let length = 1; length < text.length; length++) {
     const cut = text.slice(0, length);
-    const shown = jsonTokens(cut, false)
+    const shown = tokenizeJson(cut, false)
       ?.map((token) => token.text)
       .join("");
     assert.equal(shown?.replaceAll(/\s/gu, ""), cut.replaceAll(/\s/gu, ""));
   }
-  assert.equal(jsonTokens("plain {}", false), undefined);
+  assert.equal(tokenizeJson("plain {}", false), undefined);
 });

@@ -2,10 +2,10 @@
  * Formats JSON, with every number and string as written. Numbers are not parsed, since that would round 64-bit ones.
  */
 
-export type JsonKind = "name" | "string" | "number" | "word" | "sign";
+export type JsonTokenKind = "name" | "string" | "number" | "word" | "sign";
 
 export interface JsonToken {
-  readonly kind: JsonKind;
+  readonly kind: JsonTokenKind;
   /** Punctuation includes the white space around it. */
   readonly text: string;
 }
@@ -15,7 +15,7 @@ const indent = "  ";
 const pattern = /"(?:[^"\\]|\\.)*(?:"|\\?$)|[-+\w.]+|[{}[\]:,]/gsu;
 
 /** Returns undefined if the text is not JSON. A truncated text (`isWhole` is false) only has to look like JSON. */
-export function jsonTokens(text: string, isWhole = true): JsonToken[] | undefined {
+export function tokenizeJson(text: string, isWhole = true): JsonToken[] | undefined {
   if (isWhole ? !isJson(text) : !/^\s*[[{]/u.test(text)) return undefined;
   const words = text.match(pattern) ?? [];
   const tokens: JsonToken[] = [];
@@ -40,7 +40,7 @@ export function jsonTokens(text: string, isWhole = true): JsonToken[] | undefine
 }
 
 /** Formats JSON on one line, for lists. */
-export function jsonLine(text: string): string | undefined {
+export function formatJsonOnOneLine(text: string): string | undefined {
   if (!isJson(text)) return undefined;
   return text.replaceAll(/"(?:[^"\\]|\\.)*"|[ \t\r\n]+/gsu, (word) => (word.startsWith('"') ? word : ""));
 }
@@ -54,7 +54,7 @@ function isJson(text: string): boolean {
   }
 }
 
-function kindOf(word: string, next: string | undefined): JsonKind {
+function kindOf(word: string, next: string | undefined): JsonTokenKind {
   if (word.startsWith('"')) return next === ":" ? "name" : "string";
   return /^[-\d]/u.test(word) ? "number" : "word";
 }

@@ -1,22 +1,22 @@
 /** Loads an existing record as a draft, with all its bytes. */
 import type { BytesPreview } from "../../../../server/records/record-value.ts";
 import type { RecordDto } from "../../../../server/records/to-record-dto.ts";
-import { type Draft, type DraftPart, draftFromSchemaValue, draftPart } from "./draft.ts";
-import { recordAddress } from "./record-address.ts";
-import { bytesOf } from "./value-kinds.ts";
+import { bytesToDraftPart, draftFromSchemaValue, type RecordDraft, type RecordDraftPart } from "./draft.ts";
+import { recordDownloadUrl } from "./record-address.ts";
+import { decodeBase64 } from "./value-kinds.ts";
 
 /** The server truncates longer names, and appends an ellipsis. */
 const headerNameMax = 256;
 
-export async function loadDraft(topic: string, record: RecordDto): Promise<Draft> {
+export async function loadRecordDraft(topic: string, record: RecordDto): Promise<RecordDraft> {
   if (record.headerCount > record.headers.length) throw new Error("The record has too many headers to be edited here.");
   if (record.headers.some(({ name }) => name.length > headerNameMax))
     throw new Error("The record has a header whose name is too long to be edited here.");
-  const decoded = (bytes: BytesPreview | null, original: DraftPart): DraftPart => {
+  const decoded = (bytes: BytesPreview | null, original: RecordDraftPart): RecordDraftPart => {
     const part = draftFromSchemaValue(bytes, record.headers);
     return part === undefined ? original : { ...part, original };
   };
-  const address = recordAddress(topic, record);
+  const address = recordDownloadUrl(topic, record);
   const [key, value, ...headers] = await Promise.all([
     load(`${address}/key`, record.key),
     load(`${address}/value`, record.value),
@@ -26,14 +26,14 @@ export async function loadDraft(topic: string, record: RecordDto): Promise<Draft
     partition: record.partition,
     key: decoded(record.key, key),
     value: decoded(record.value, value),
-    headers: record.headers.map(({ name }, at) => ({ name, value: headers[at] ?? draftPart(null) })),
+    headers: record.headers.map(({ name }, at) => ({ name, value: headers[at] ?? bytesToDraftPart(null) })),
   };
 }
 
-async function load(address: string, bytes: BytesPreview | null): Promise<DraftPart> {
-  const known = bytes && bytesOf(bytes.base64);
-  if (known === null || known.length === bytes?.size) return draftPart(known);
+async function load(address: string, bytes: BytesPreview | null): Promise<RecordDraftPart> {
+  const known = bytes && decodeBase64(bytes.base64);
+  if (known === null || known.length === bytes?.size) return bytesToDraftPart(known);
   const response = await fetch(address);
   if (!response.ok) throw new Error("The record no longer exists.");
-  return draftPart(new Uint8Array(await response.arrayBuffer()));
+  return bytesToDraftPart(new Uint8Array(await response.arrayBuffer()));
 }

@@ -5,7 +5,7 @@ import { LogView } from "../../../log-view/log-view.ts";
 import type { LogViewModel } from "../../../log-view/shown-log.ts";
 import { formatBytes, formatCount, formatDuration } from "../../../look/format.ts";
 import { TieredStorageSummary } from "./tiered-storage-summary.tsx";
-import { type Moment, TimeAxis } from "./time-axis.tsx";
+import { type OffsetsAtTimestamp, TimeAxis } from "./time-axis.tsx";
 import { assignGroupColors, toLogViewInput, visibleRecordCount } from "./to-log-view-input.ts";
 
 const spans = [1_000_000, 100_000, 10_000, 1000, 100, 30] as const;
@@ -18,9 +18,9 @@ interface LogPanelProps {
   ) => void;
 }
 
-export function LogPanel({ topic, log, readFrom }: LogPanelProps) {
+export function TopicLogPanel({ topic, log, readFrom }: LogPanelProps) {
   const [span, setSpan] = useState<number>();
-  const [moment, setMoment] = useState<Moment>();
+  const [moment, setMoment] = useState<OffsetsAtTimestamp>();
   const [hidden, setHidden] = useState<ReadonlySet<string>>(new Set());
   const [pointed, setPointed] = useState<{ readonly partition: number; readonly offset: number }>();
   const groups = useMemo(() => assignGroupColors(log.groups.groups), [log]);

@@ -2,24 +2,24 @@
 import type { TopicLog } from "../../../../server/live/topic-log.ts";
 import { formatCount } from "../../../look/format.ts";
 import { formatTime } from "./format-time.ts";
-import { LogPanel } from "./log-panel.tsx";
+import { TopicLogPanel } from "./log-panel.tsx";
 import { assignGroupColors } from "./to-log-view-input.ts";
-import { useHistory } from "./use-history.ts";
+import { useOffsetHistory } from "./use-history.ts";
 import { useRecordCount } from "./use-record-count.ts";
-import type { TopicAddress } from "./use-topic-address.ts";
+import type { TopicUrlState } from "./use-topic-address.ts";
 
 interface LogStripProps {
   readonly topic: string;
   readonly log: TopicLog;
-  readonly address: TopicAddress;
+  readonly address: TopicUrlState;
 }
 
 /** Further groups are counted. */
 const groupsMax = 3;
 
-export function LogStrip({ topic, log, address: { isLogOpen, change, goTo } }: LogStripProps) {
+export function TopicLogDiagram({ topic, log, address: { isLogOpen, change, goTo } }: LogStripProps) {
   const { partitions } = log;
-  const [oldest] = useHistory(topic, partitions.length);
+  const [oldest] = useOffsetHistory(topic, partitions.length);
   const recordCount = useRecordCount(topic, log);
   const groups = assignGroupColors(log.groups.groups).toSorted((a, b) => b.lag - a.lag);
   const others = groups.length - groupsMax;
@@ -49,7 +49,7 @@ export function LogStrip({ topic, log, address: { isLogOpen, change, goTo } }: L
         {others > 0 && <span className="quiet">{formatCount(others)} more</span>}
         {oldest !== undefined && <span className="quiet log-fold-time">since {formatTime(oldest.time)}</span>}
       </button>
-      {isLogOpen && <LogPanel topic={topic} log={log} readFrom={goTo} />}
+      {isLogOpen && <TopicLogPanel topic={topic} log={log} readFrom={goTo} />}
     </section>
   );
 }

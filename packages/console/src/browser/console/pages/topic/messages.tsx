@@ -8,26 +8,26 @@ import { callApi } from "../../api.ts";
 import { ErrorNotice } from "../../parts/notices.tsx";
 import { useSlashShortcut } from "../../parts/use-slash.ts";
 import { formatLogPosition, formatRecordLocation, type RecordLocation } from "./address.ts";
-import { GoToForm } from "./go-to-form.tsx";
+import { GoToPositionForm } from "./go-to-form.tsx";
 import { RecordDetails } from "./record-details.tsx";
 import { RecordList } from "./record-list.tsx";
-import type { Bounds } from "./rows.ts";
+import type { PartitionOffsetRanges } from "./rows.ts";
 import { SearchForm } from "./search-form.tsx";
-import { type Search, searchParts } from "./search-query.ts";
+import { type RecordSearch, toSearchUrlParams } from "./search-query.ts";
 import { SearchResults } from "./search-results.tsx";
-import { useHistory } from "./use-history.ts";
+import { useOffsetHistory } from "./use-history.ts";
 import { useRecords } from "./use-records.ts";
-import type { TopicAddress } from "./use-topic-address.ts";
+import type { TopicUrlState } from "./use-topic-address.ts";
 
 interface MessagesProps {
   readonly topic: string;
   readonly partitions: readonly PartitionLog[];
-  readonly address: TopicAddress;
+  readonly address: TopicUrlState;
   /** Undefined if the console is read-only. */
   readonly writeAgain: ((record: RecordDto) => void) | undefined;
 }
 
-export function Messages({ topic, partitions, address, writeAgain }: MessagesProps) {
+export function TopicMessagesView({ topic, partitions, address, writeAgain }: MessagesProps) {
   const { at, opened, search, filter, goTo, change } = address;
   const input = useRef<HTMLInputElement>(null);
   const list = useRef<HTMLDivElement>(null);
@@ -36,7 +36,7 @@ export function Messages({ topic, partitions, address, writeAgain }: MessagesPro
   const [selected, setSelected] = useState<RecordLocation>();
   // biome-ignore lint/correctness/useExhaustiveDependencies: the text says when the set of partitions changes
   const bounds = useMemo(() => boundsOf(partitions, address.partitions), [partitions, filter]);
-  const history = useHistory(topic, partitions.length);
+  const history = useOffsetHistory(topic, partitions.length);
   // Rows neither move under the pointer, nor while somebody reads a record.
   const isHeld = isPointedAt || opened !== undefined;
   const records = useRecords({ topic, bounds, history, address, isLive: isLive && !isHeld });
@@ -50,9 +50,9 @@ export function Messages({ topic, partitions, address, writeAgain }: MessagesPro
     },
     [change],
   );
-  const find = (next: Search | undefined): void => {
+  const find = (next: RecordSearch | undefined): void => {
     setSelected(undefined);
-    change(searchParts(next));
+    change(toSearchUrlParams(next));
   };
   const close = (): void => change({ record: undefined });
   const select = (place: RecordDto): void => (opened === undefined ? setSelected(place) : open(place));
@@ -68,7 +68,7 @@ export function Messages({ topic, partitions, address, writeAgain }: MessagesPro
     <section className="messages" aria-label="Messages">
       <div className="messages-tools">
         <SearchForm search={search} input={input} find={find} goToList={() => list.current?.focus()} />
-        <GoToForm
+        <GoToPositionForm
           at={at}
           isSearch={search !== undefined}
           goTo={(place) => (search === undefined ? goTo(place) : change({ at: formatLogPosition(place) }))}
@@ -155,7 +155,10 @@ export function Messages({ topic, partitions, address, writeAgain }: MessagesPro
 }
 
 /** Unavailable partitions are omitted. */
-function boundsOf(partitions: readonly PartitionLog[], requested: ReadonlySet<number> | undefined): Bounds {
+function boundsOf(
+  partitions: readonly PartitionLog[],
+  requested: ReadonlySet<number> | undefined,
+): PartitionOffsetRanges {
   const shown = partitions.filter(
     ({ partition, trouble }) => trouble === undefined && requested?.has(partition) !== false,
   );

@@ -1,10 +1,10 @@
 /** Previews of values on one line. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { previewOf } from "./preview-line.ts";
+import { buildBytesPreview } from "./preview-line.ts";
 
 function lineOf(bytes: Buffer, size = bytes.length): string {
-  return previewOf({ base64: bytes.toString("base64"), size })
+  return buildBytesPreview({ base64: bytes.toString("base64"), size })
     .map(({ text, mark }) => (mark === undefined ? text : `[${text}]`))
     .join("");
 }

@@ -1,8 +1,8 @@
 /** A one-line preview of a key or a value, for the list. */
 import type { BytesPreview } from "../../../../server/records/record-value.ts";
-import { jsonLine } from "./json-text.ts";
-import { markControlCharacters, type TextPart, textParts } from "./record-text.ts";
-import { bytesOf, guessKind, numberText, textOf } from "./value-kinds.ts";
+import { formatJsonOnOneLine } from "./json-text.ts";
+import { decodeTextParts, markControlCharacters, type TextPart } from "./record-text.ts";
+import { decodeBase64, decodeNumberAsText, decodeUtf8, guessDisplayFormat } from "./value-kinds.ts";
 
 /** No screen has room for a longer line. */
 const charactersMax = 400;
@@ -11,7 +11,7 @@ const hexBytesMax = 64;
 const known = new WeakMap<BytesPreview, readonly TextPart[]>();
 
 /** Cached for each value, since the list is redrawn often. */
-export function previewOf(bytes: BytesPreview): readonly TextPart[] {
+export function buildBytesPreview(bytes: BytesPreview): readonly TextPart[] {
   const parts = known.get(bytes) ?? preview(bytes);
   known.set(bytes, parts);
   return parts;
@@ -19,17 +19,17 @@ export function previewOf(bytes: BytesPreview): readonly TextPart[] {
 
 function preview({ base64, size, bySchema }: BytesPreview): readonly TextPart[] {
   if (bySchema !== undefined)
-    return markControlCharacters((jsonLine(bySchema.text) ?? bySchema.text).slice(0, charactersMax));
-  const bytes = bytesOf(base64);
+    return markControlCharacters((formatJsonOnOneLine(bySchema.text) ?? bySchema.text).slice(0, charactersMax));
+  const bytes = decodeBase64(base64);
   const isWhole = bytes.length === size;
-  const kind = guessKind(bytes, isWhole);
+  const kind = guessDisplayFormat(bytes, isWhole);
   if (kind === "hex") {
     const hex = Array.from(bytes.subarray(0, hexBytesMax), (byte) => byte.toString(16).padStart(2, "0")).join(" ");
     return [{ text: hex }];
   }
-  if (kind !== "json" && kind !== "text") return [{ text: numberText(bytes, kind) }];
-  const text = textOf(bytes, isWhole);
-  if (text === undefined) return textParts(bytes.subarray(0, charactersMax));
-  const line = (kind === "json" ? jsonLine(text) : undefined) ?? text.replaceAll(/\s+/gu, " ");
+  if (kind !== "json" && kind !== "text") return [{ text: decodeNumberAsText(bytes, kind) }];
+  const text = decodeUtf8(bytes, isWhole);
+  if (text === undefined) return decodeTextParts(bytes.subarray(0, charactersMax));
+  const line = (kind === "json" ? formatJsonOnOneLine(text) : undefined) ?? text.replaceAll(/\s+/gu, " ");
   return markControlCharacters(line.slice(0, charactersMax));
 }

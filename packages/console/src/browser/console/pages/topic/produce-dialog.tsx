@@ -2,35 +2,35 @@
 import { type FormEvent, type Ref, useEffect, useRef, useState } from "react";
 import { Link } from "wouter";
 import { callApi } from "../../api.ts";
-import { ClusterCommand, useConsole } from "../../parts/cluster-command.tsx";
+import { ClusterCommandSnippet, useConsoleInfo } from "../../parts/cluster-command.tsx";
 import { Dialog } from "../../parts/dialog.tsx";
 import { ErrorNotice } from "../../parts/notices.tsx";
 import { formatRecordLocation, type RecordLocation } from "./address.ts";
 import {
   applyTextAreaEdit,
-  commandOf,
-  type Draft,
-  type DraftPart,
-  emptyDraft,
-  encodedPart,
-  validationErrorIn,
-  withKind,
-  withLineFeeds,
-  withOriginalBytes,
+  buildProduceCommand,
+  changeDraftPartKind,
+  emptyRecordDraft,
+  encodeDraftPart,
+  findDraftJsonError,
+  normalizeLineEnds,
+  type RecordDraft,
+  type RecordDraftPart,
+  restoreOriginalBytes,
 } from "./draft.ts";
-import { TopicField } from "./topic-field.tsx";
+import { TopicNameInput } from "./topic-field.tsx";
 
 interface ProduceDialogProps {
   readonly topic: string;
   readonly partitions: number;
-  readonly draft?: Draft | undefined;
+  readonly draft?: RecordDraft | undefined;
   readonly close: () => void;
   /** Opens the record that was produced. */
   readonly show: (place: RecordLocation) => void;
 }
 
-export function ProduceDialog({ topic, partitions, draft: given = emptyDraft, close, show }: ProduceDialogProps) {
-  const [draft, setDraft] = useState<Draft>(given);
+export function ProduceDialog({ topic, partitions, draft: given = emptyRecordDraft, close, show }: ProduceDialogProps) {
+  const [draft, setDraft] = useState<RecordDraft>(given);
   const [to, setTo] = useState(topic);
   const [written, setWritten] = useState<RecordLocation & { readonly topic: string }>();
   const [error, setError] = useState<Error>();
@@ -39,12 +39,12 @@ export function ProduceDialog({ topic, partitions, draft: given = emptyDraft, cl
   const [isWarned, setWarned] = useState(false);
   const valueField = useRef<HTMLTextAreaElement>(null);
   useEffect(() => valueField.current?.focus(), []);
-  const change = (changes: Partial<Draft>): void => {
+  const change = (changes: Partial<RecordDraft>): void => {
     setDraft({ ...draft, ...changes });
     setWarned(false);
   };
-  const validationError = validationErrorIn(draft.value);
-  const command = commandOf(draft, to);
+  const validationError = findDraftJsonError(draft.value);
+  const command = buildProduceCommand(draft, to);
   const send = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
     // Ctrl+Enter also submits while the button is disabled.
@@ -59,7 +59,7 @@ export function ProduceDialog({ topic, partitions, draft: given = emptyDraft, cl
     }
     setSending(true);
     try {
-      const input = inputOf(to, to === topic ? withOriginalBytes(draft, given) : draft, given);
+      const input = inputOf(to, to === topic ? restoreOriginalBytes(draft, given) : draft, given);
       setWritten({ ...(await callApi("produceRecord", input)), topic: to });
     } catch (refused) {
       setError(Error.isError(refused) ? refused : new Error(String(refused)));
@@ -86,7 +86,7 @@ export function ProduceDialog({ topic, partitions, draft: given = emptyDraft, cl
         <div className="produce-place">
           <div className="produce-line">
             Topic
-            <TopicField
+            <TopicNameInput
               topic={to}
               change={(name) => {
                 setTo(name);
@@ -135,14 +135,14 @@ export function ProduceDialog({ topic, partitions, draft: given = emptyDraft, cl
             </span>
           )}
         </div>
-        {command !== undefined && <ClusterCommand input={command.input} words={command.words} />}
+        {command !== undefined && <ClusterCommandSnippet input={command.input} words={command.words} />}
       </form>
     </Dialog>
   );
 }
 
-function inputOf(topic: string, { partition, key, value, headers }: Draft, loaded: Draft) {
-  const partOf = (name: "key" | "value", part: DraftPart) => {
+function inputOf(topic: string, { partition, key, value, headers }: RecordDraft, loaded: RecordDraft) {
+  const partOf = (name: "key" | "value", part: RecordDraftPart) => {
     const { original } = loaded[name];
     if (part.kind !== "schema") return encoded(name, part);
     return { json: part.text, original: original === undefined ? null : encoded(name, original) };
@@ -156,8 +156,8 @@ function inputOf(topic: string, { partition, key, value, headers }: Draft, loade
   };
 }
 
-function encoded(name: string, part: DraftPart): string | null {
-  const bytes = encodedPart(part);
+function encoded(name: string, part: RecordDraftPart): string | null {
+  const bytes = encodeDraftPart(part);
   if (bytes === undefined)
     throw new Error(`The ${name} is not valid hex: it needs two digits from 0 to f for each byte.`);
   return bytes;
@@ -165,15 +165,15 @@ function encoded(name: string, part: DraftPart): string | null {
 
 interface PartFieldProps {
   readonly name: string;
-  readonly part: DraftPart;
+  readonly part: RecordDraftPart;
   readonly rows: number;
   readonly field?: Ref<HTMLTextAreaElement>;
-  readonly change: (part: DraftPart) => void;
+  readonly change: (part: RecordDraftPart) => void;
 }
 
 function PartField({ name, part, rows, field, change }: PartFieldProps) {
   const isNull = part.kind === "null";
-  const hasSchemas = useConsole().data?.hasSchemas === true;
+  const hasSchemas = useConsoleInfo().data?.hasSchemas === true;
   return (
     <div className="produce-part">
       <div className="produce-line">
@@ -182,7 +182,9 @@ function PartField({ name, part, rows, field, change }: PartFieldProps) {
           className="field small"
           aria-label={`${name} is`}
           value={part.kind}
-          onChange={({ currentTarget }) => change(withKind(part, currentTarget.value as DraftPart["kind"]))}
+          onChange={({ currentTarget }) =>
+            change(changeDraftPartKind(part, currentTarget.value as RecordDraftPart["kind"]))
+          }
         >
           <option value="text">Text</option>
           <option value="hex">Hex</option>
@@ -197,7 +199,7 @@ function PartField({ name, part, rows, field, change }: PartFieldProps) {
         rows={rows}
         spellCheck={false}
         placeholder={isNull ? "null" : "empty"}
-        value={isNull ? "" : withLineFeeds(part.text)}
+        value={isNull ? "" : normalizeLineEnds(part.text)}
         onChange={({ currentTarget: { value: text } }) =>
           change(isNull ? { kind: "text", text } : { kind: part.kind, text: applyTextAreaEdit(part.text, text) })
         }
@@ -207,8 +209,8 @@ function PartField({ name, part, rows, field, change }: PartFieldProps) {
 }
 
 interface HeadersProps {
-  readonly headers: Draft["headers"];
-  readonly change: (headers: Draft["headers"]) => void;
+  readonly headers: RecordDraft["headers"];
+  readonly change: (headers: RecordDraft["headers"]) => void;
 }
 
 const headerRowsMax = 4;
@@ -234,7 +236,7 @@ function Headers({ headers, change }: HeadersProps) {
             rows={value.text.split(/\r\n?|\n/, headerRowsMax).length}
             spellCheck={false}
             placeholder={value.kind === "null" ? "null" : "Value"}
-            value={withLineFeeds(value.text)}
+            value={normalizeLineEnds(value.text)}
             onChange={({ currentTarget }) => {
               const text = applyTextAreaEdit(value.text, currentTarget.value);
               change(headers.with(at, { name, value: { kind: value.kind === "hex" ? "hex" : "text", text } }));

@@ -6,12 +6,12 @@ import { formatBytes, formatCount } from "../../../look/format.ts";
 import { CopyButton } from "../../parts/copy-button.tsx";
 import { formatRecordLocation } from "./address.ts";
 import { BytesView } from "./bytes-view.tsx";
-import { exactTime } from "./format-time.ts";
+import { formatTimeWithMillis } from "./format-time.ts";
 import { TextWithControlCharacters } from "./marked-text.tsx";
-import { Preview } from "./preview.tsx";
-import { recordAddress } from "./record-address.ts";
+import { BytesPreviewLine } from "./preview.tsx";
+import { recordDownloadUrl } from "./record-address.ts";
 import { markControlCharacters } from "./record-text.ts";
-import { bytesOf, guessKind, textOf } from "./value-kinds.ts";
+import { decodeBase64, decodeUtf8, guessDisplayFormat } from "./value-kinds.ts";
 
 interface RecordDetailsProps {
   readonly topic: string;
@@ -29,7 +29,7 @@ const previewedBytesMax = 256;
 
 export function RecordDetails({ topic, record, close, seek, findKey, writeAgain }: RecordDetailsProps) {
   const { partition, offset, timestamp, timestampType, key, value, headers, headerCount } = record;
-  const address = recordAddress(topic, record);
+  const address = recordDownloadUrl(topic, record);
   const keyText = formatKey(key);
   return (
     <aside className="panel record-details" aria-label="The record">
@@ -45,7 +45,7 @@ export function RecordDetails({ topic, record, close, seek, findKey, writeAgain 
         </button>
       </div>
       <p>
-        {exactTime(timestamp)}{" "}
+        {formatTimeWithMillis(timestamp)}{" "}
         <span className="quiet small">
           {timestamp >= 0 && timestamp}
           {timestampType === "append" && ", set by the broker"}
@@ -98,7 +98,7 @@ export function RecordDetails({ topic, record, close, seek, findKey, writeAgain 
                 <TextWithControlCharacters parts={markControlCharacters(name)} />
               </dt>
               <dd>
-                <Preview bytes={bytes} missing="null" />{" "}
+                <BytesPreviewLine bytes={bytes} missing="null" />{" "}
                 {bytes !== null && isLong(bytes) && <a href={`${address}/header/${at}`}>{formatBytes(bytes.size)}</a>}
               </dd>
             </Fragment>
@@ -118,9 +118,9 @@ function isLong({ size }: BytesPreview): boolean {
 /** Returns undefined if the key is not text, or too long to search for. */
 function formatKey(key: BytesPreview | null): string | undefined {
   if (key === null || key.size === 0 || isLong(key)) return undefined;
-  const bytes = bytesOf(key.base64);
-  const kind = guessKind(bytes);
-  return kind === "text" || kind === "json" ? textOf(bytes) : undefined;
+  const bytes = decodeBase64(key.base64);
+  const kind = guessDisplayFormat(bytes);
+  return kind === "text" || kind === "json" ? decodeUtf8(bytes) : undefined;
 }
 
 function linkTo(record: RecordDto): string {

@@ -13,8 +13,8 @@ import {
 import type { RecordDto } from "../../../../server/records/to-record-dto.ts";
 import { formatCount } from "../../../look/format.ts";
 import { formatRecordLocation, type RecordLocation } from "./address.ts";
-import { exactTime } from "./format-time.ts";
-import { Preview } from "./preview.tsx";
+import { formatTimeWithMillis } from "./format-time.ts";
+import { BytesPreviewLine } from "./preview.tsx";
 import type { RecordRows } from "./records-in-view.ts";
 
 const rowPixels = 30;
@@ -186,14 +186,14 @@ const RecordRow = memo(function RecordRow({ record, row, total, isSelected, open
       style={{ transform: `translateY(${row * rowPixels}px)` }}
       onClick={() => open(record)}
     >
-      <span className="record-time">{exactTime(timestamp)}</span>
+      <span className="record-time">{formatTimeWithMillis(timestamp)}</span>
       <span className="record-partition">{partition}</span>
       <span className="record-offset">{formatCount(offset)}</span>
       <span className="record-key">
-        <Preview bytes={key} missing="no key" />
+        <BytesPreviewLine bytes={key} missing="no key" />
       </span>
       <span className="record-value">
-        <Preview bytes={value} missing={key === null ? "null" : "tombstone"} />
+        <BytesPreviewLine bytes={value} missing={key === null ? "null" : "tombstone"} />
       </span>
     </div>
   );

@@ -1,9 +1,9 @@
 /** Records are displayed exactly, and cannot affect the page. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { textParts } from "./record-text.ts";
+import { decodeTextParts } from "./record-text.ts";
 
-const of = (text: string) => textParts(new TextEncoder().encode(text));
+const of = (text: string) => decodeTextParts(new TextEncoder().encode(text));
 
 test("plain text in any language is displayed unchanged", () => {
   for (const text of ["grüße", "שלום", "日本語", "👩‍💻", "a\tb\nc", "<script>"]) assert.deepEqual(of(text), [{ text }]);
@@ -30,7 +30,7 @@ test("invalid UTF-8 bytes are displayed one by one, where a decoder would reject
     [0x61, 0x80],
   ];
   for (const bytes of cases) {
-    const parts = textParts(Uint8Array.from(bytes));
+    const parts = decodeTextParts(Uint8Array.from(bytes));
     assert.equal(parts.filter(({ mark }) => mark === "byte").length, bytes.filter((byte) => byte >= 0x80).length);
   }
   // Compares all pairs of bytes with the platform's own decoder.
@@ -38,7 +38,7 @@ test("invalid UTF-8 bytes are displayed one by one, where a decoder would reject
   for (let first = 0x80; first < 0x100; first++)
     for (let second = 0x70; second < 0x100; second += 3) {
       const bytes = Uint8Array.from([first, second]);
-      const isValid = textParts(bytes).every(({ mark }) => mark !== "byte");
+      const isValid = decodeTextParts(bytes).every(({ mark }) => mark !== "byte");
       let expected = true;
       try {
         strict.decode(bytes);

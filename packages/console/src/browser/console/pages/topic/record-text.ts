@@ -23,7 +23,7 @@ const names = new Map([
   [0x7f, "DEL"],
 ]);
 
-export function textParts(bytes: Uint8Array): TextPart[] {
+export function decodeTextParts(bytes: Uint8Array): TextPart[] {
   const parts: TextPart[] = [];
   let start = 0;
   const addText = (end: number): void => {

@@ -2,8 +2,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { RecordPage } from "../../../../server/operations/read-records.ts";
-import type { Position, RecordDto } from "../../../../server/records/to-record-dto.ts";
-import { emptyWindow, type RecordWindow, recordsMax, withNewerRecords, withOlderRecords } from "./record-window.ts";
+import type { PartitionPosition, RecordDto } from "../../../../server/records/to-record-dto.ts";
+import {
+  addNewerRecords,
+  addOlderRecords,
+  emptyRecordWindow,
+  type RecordWindow,
+  windowRecordsMax,
+} from "./record-window.ts";
 
 /** Partition 0 has every third record. */
 const log = Array.from({ length: 9000 }, (_, at): RecordDto => {
@@ -21,7 +27,7 @@ const log = Array.from({ length: 9000 }, (_, at): RecordDto => {
   };
 });
 
-function read(from: readonly Position[], direction: "newer" | "older", limit: number): RecordPage {
+function read(from: readonly PartitionPosition[], direction: "newer" | "older", limit: number): RecordPage {
   const offsets = new Map(from.map(({ partition, offset }) => [partition, offset]));
   const isNewer = ({ partition, offset }: RecordDto) => offset >= (offsets.get(partition) ?? 0);
   const left = log.filter((record) => isNewer(record) === (direction === "newer"));
@@ -35,8 +41,8 @@ function read(from: readonly Position[], direction: "newer" | "older", limit: nu
   return { records, next, isAtEnd: records.length === left.length };
 }
 
-const older = (window: RecordWindow) => withOlderRecords(window, read(window.older, "older", 300));
-const newer = (window: RecordWindow) => withNewerRecords(window, read(window.newer, "newer", 300));
+const older = (window: RecordWindow) => addOlderRecords(window, read(window.older, "older", 300));
+const newer = (window: RecordWindow) => addNewerRecords(window, read(window.newer, "newer", 300));
 const timesOf = ({ records }: RecordWindow) => records.map(({ timestamp }) => timestamp);
 
 function assertWhole(window: RecordWindow): void {
@@ -45,11 +51,11 @@ function assertWhole(window: RecordWindow): void {
     timesOf(window),
     Array.from(window.records, (_, at) => first + at),
   );
-  assert.ok(window.records.length <= recordsMax);
+  assert.ok(window.records.length <= windowRecordsMax);
 }
 
 test("the window of loaded records can move to both ends of the log and back", () => {
-  let window = emptyWindow([
+  let window = emptyRecordWindow([
     { partition: 0, offset: 1000 },
     { partition: 1, offset: 2000 },
   ]);

@@ -3,10 +3,10 @@
  * it grows at one end it drops records at the other, so its size stays bounded.
  */
 import type { RecordPage } from "../../../../server/operations/read-records.ts";
-import type { Position, RecordDto } from "../../../../server/records/to-record-dto.ts";
+import type { PartitionPosition, RecordDto } from "../../../../server/records/to-record-dto.ts";
 
 /** Enough to scroll back a little without loading again. */
-export const recordsMax = 2000;
+export const windowRecordsMax = 2000;
 
 export interface RecordWindow {
   /** In log order. */
@@ -14,22 +14,22 @@ export interface RecordWindow {
   /** The number of the first record, counted from the first one that was loaded. Older records have smaller numbers. */
   readonly serial: number;
   /** The positions from which older records are loaded. */
-  readonly older: readonly Position[];
+  readonly older: readonly PartitionPosition[];
   /** The positions from which newer records are loaded. */
-  readonly newer: readonly Position[];
+  readonly newer: readonly PartitionPosition[];
   readonly isAtStart: boolean;
   readonly isAtEnd: boolean;
 }
 
-export function emptyWindow(at: readonly Position[]): RecordWindow {
+export function emptyRecordWindow(at: readonly PartitionPosition[]): RecordWindow {
   return { records: [], serial: 0, older: at, newer: at, isAtStart: false, isAtEnd: false };
 }
 
-export function withOlderRecords(window: RecordWindow, page: RecordPage): RecordWindow {
+export function addOlderRecords(window: RecordWindow, page: RecordPage): RecordWindow {
   const all = [...page.records, ...window.records];
-  const forgotten = all.slice(recordsMax);
+  const forgotten = all.slice(windowRecordsMax);
   return {
-    records: all.slice(0, recordsMax),
+    records: all.slice(0, windowRecordsMax),
     serial: window.serial - page.records.length,
     older: page.next,
     // Each partition continues with the first of its dropped records.
@@ -42,9 +42,9 @@ export function withOlderRecords(window: RecordWindow, page: RecordPage): Record
   };
 }
 
-export function withNewerRecords(window: RecordWindow, page: RecordPage): RecordWindow {
+export function addNewerRecords(window: RecordWindow, page: RecordPage): RecordWindow {
   const all = [...window.records, ...page.records];
-  const forgotten = all.slice(0, Math.max(0, all.length - recordsMax));
+  const forgotten = all.slice(0, Math.max(0, all.length - windowRecordsMax));
   return {
     records: all.slice(forgotten.length),
     serial: window.serial + forgotten.length,

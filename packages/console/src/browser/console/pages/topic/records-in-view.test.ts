@@ -1,12 +1,12 @@
 /** Each record keeps its row while the list grows, jumps and follows the end. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Position, RecordDto } from "../../../../server/records/to-record-dto.ts";
-import { type RecordRequests, RecordsInView } from "./records-in-view.ts";
-import { rowCountBefore, rowsMax } from "./rows.ts";
+import type { PartitionPosition, RecordDto } from "../../../../server/records/to-record-dto.ts";
+import { type RecordListApi, RecordListModel } from "./records-in-view.ts";
+import { recordListRowsMax, rowCountBefore } from "./rows.ts";
 
 /** A partition whose length the test sets. */
-class Log implements RecordRequests {
+class Log implements RecordListApi {
   end: number;
   readonly start: number;
 
@@ -19,7 +19,7 @@ class Log implements RecordRequests {
     return new Map([[0, { start: this.start, end: this.end }]]);
   }
 
-  async read([from]: readonly Position[], direction: "newer" | "older", limit: number) {
+  async read([from]: readonly PartitionPosition[], direction: "newer" | "older", limit: number) {
     const at = from?.offset ?? 0;
     const low = direction === "newer" ? at : Math.max(this.start, at - limit);
     const high = direction === "newer" ? Math.min(this.end, at + limit) : at;
@@ -51,14 +51,14 @@ function recordAt(offset: number): RecordDto {
   };
 }
 
-async function viewOf(log: Log): Promise<RecordsInView> {
-  const view = new RecordsInView(log);
+async function viewOf(log: Log): Promise<RecordListModel> {
+  const view = new RecordListModel(log);
   view.grow(log.bounds);
   await view.jump("end");
   return view;
 }
 
-function rowOf(view: RecordsInView, offset: number): number {
+function rowOf(view: RecordListModel, offset: number): number {
   const { records, first } = view.rows();
   const at = records.findIndex((record) => record.offset === offset);
   assert.notEqual(at, -1, `${offset} is loaded`);
@@ -83,7 +83,7 @@ test("the record list loads distant records by their row number", async () => {
 test("a topic with more records than the list has rows still shows its first and last record", async () => {
   const log = new Log(0, 10_000_000);
   const view = await viewOf(log);
-  assert.equal(view.rows().total, rowsMax);
+  assert.equal(view.rows().total, recordListRowsMax);
   await view.jumpToRow(100, async () => [{ partition: 0, offset: 2500 }]);
   assert.equal(rowOf(view, 2500), 100 + view.rows().moved);
   while (!view.rows().isAtStart) await view.load("older");

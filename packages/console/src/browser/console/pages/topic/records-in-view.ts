@@ -6,9 +6,9 @@
  * than a page can have rows. It is corrected at the start and the end of the log, where the user does not notice.
  */
 import type { RecordPage } from "../../../../server/operations/read-records.ts";
-import type { Position, RecordDto } from "../../../../server/records/to-record-dto.ts";
-import { emptyWindow, type RecordWindow, withNewerRecords, withOlderRecords } from "./record-window.ts";
-import { type Bounds, offsetCount, rowCountBefore } from "./rows.ts";
+import type { PartitionPosition, RecordDto } from "../../../../server/records/to-record-dto.ts";
+import { addNewerRecords, addOlderRecords, emptyRecordWindow, type RecordWindow } from "./record-window.ts";
+import { offsetCount, type PartitionOffsetRanges, rowCountBefore } from "./rows.ts";
 
 export type LogPosition =
   | "start"
@@ -18,12 +18,12 @@ export type LogPosition =
   | { readonly partition: number; readonly offset: number };
 
 /** The requests that the list sends. */
-export interface RecordRequests {
-  read(from: readonly Position[], direction: "newer" | "older", limit: number): Promise<RecordPage>;
+export interface RecordListApi {
+  read(from: readonly PartitionPosition[], direction: "newer" | "older", limit: number): Promise<RecordPage>;
   find(
     partitions: readonly number[],
     at: Exclude<LogPosition, { readonly partition: number }>,
-  ): Promise<readonly Position[]>;
+  ): Promise<readonly PartitionPosition[]>;
 }
 
 export interface RecordRows {
@@ -51,11 +51,11 @@ const pageRecords = 200;
 /** If the list is further behind than this, it jumps to the end. */
 const followedMax = 1000;
 
-export class RecordsInView {
-  readonly #requests: RecordRequests;
+export class RecordListModel {
+  readonly #requests: RecordListApi;
   readonly #listeners = new Set<() => void>();
-  #bounds: Bounds = new Map();
-  #window: RecordWindow = emptyWindow([]);
+  #bounds: PartitionOffsetRanges = new Map();
+  #window: RecordWindow = emptyRecordWindow([]);
   /** The row of record number 0. */
   #shift = 0;
   #moved = 0;
@@ -67,7 +67,7 @@ export class RecordsInView {
   #loading = new Set<"older" | "newer">();
   #rows: RecordRows;
 
-  constructor(requests: RecordRequests) {
+  constructor(requests: RecordListApi) {
     this.#requests = requests;
     this.#rows = this.#view();
   }
@@ -80,7 +80,7 @@ export class RecordsInView {
   readonly rows = (): RecordRows => this.#rows;
 
   /** Updates the start and the end of the shown partitions. */
-  grow(bounds: Bounds): void {
+  grow(bounds: PartitionOffsetRanges): void {
     this.#bounds = bounds;
     this.#changed();
   }
@@ -91,12 +91,14 @@ export class RecordsInView {
   }
 
   /** Shows the records for a row that is not loaded. `positions` returns the positions after `count` records. */
-  async jumpToRow(row: number, positions: (count: number) => Promise<readonly Position[]>): Promise<void> {
+  async jumpToRow(row: number, positions: (count: number) => Promise<readonly PartitionPosition[]>): Promise<void> {
     const count = (row / Math.max(1, rowCountBefore(this.#bounds))) * offsetCount(this.#bounds);
     await this.#jumpBy(async () => ({ positions: await positions(count), row }));
   }
 
-  async #jumpBy(find: () => Promise<{ positions: readonly Position[]; row?: number; isEnd?: boolean }>): Promise<void> {
+  async #jumpBy(
+    find: () => Promise<{ positions: readonly PartitionPosition[]; row?: number; isEnd?: boolean }>,
+  ): Promise<void> {
     const jump = ++this.#jumps;
     this.#isJumping = true;
     this.#error = undefined;
@@ -107,7 +109,7 @@ export class RecordsInView {
       const older = await this.#requests.read(positions, "older", pageRecords);
       const newer = await this.#requests.read(positions, "newer", pageRecords);
       if (jump !== this.#jumps) return;
-      this.#window = withNewerRecords(withOlderRecords(emptyWindow(positions), older), newer);
+      this.#window = addNewerRecords(addOlderRecords(emptyRecordWindow(positions), older), newer);
       this.#shift = row ?? rowCountBefore(this.#bounds, positions);
       this.#putRight();
       // More records may have arrived since the end of the log was requested.
@@ -121,7 +123,7 @@ export class RecordsInView {
     this.#changed();
   }
 
-  async #positionsOf(to: LogPosition): Promise<readonly Position[]> {
+  async #positionsOf(to: LogPosition): Promise<readonly PartitionPosition[]> {
     const partitions = [...this.#bounds.keys()];
     if (typeof to === "string" || !("partition" in to)) return this.#requests.find(partitions, to);
     const { partition, offset } = to;
@@ -140,8 +142,7 @@ export class RecordsInView {
     try {
       const page = await this.#requests.read(this.#window[direction], direction, limit);
       if (jump !== this.#jumps) return;
-      this.#window =
-        direction === "older" ? withOlderRecords(this.#window, page) : withNewerRecords(this.#window, page);
+      this.#window = direction === "older" ? addOlderRecords(this.#window, page) : addNewerRecords(this.#window, page);
       this.#putRight();
       this.#error = undefined;
     } catch (error) {

@@ -4,12 +4,12 @@
  */
 import { type FormEvent, type KeyboardEvent, type RefObject, useState } from "react";
 import { type ApiResult, callApi } from "../../api.ts";
-import { looksLikeConditions, type Search, type SearchKind, searchKinds } from "./search-query.ts";
+import { looksLikeFieldFilter, type RecordSearch, type RecordSearchKind, searchKindLabels } from "./search-query.ts";
 
 interface SearchFormProps {
-  readonly search: Search | undefined;
+  readonly search: RecordSearch | undefined;
   readonly input: RefObject<HTMLInputElement | null>;
-  readonly find: (search: Search | undefined) => void;
+  readonly find: (search: RecordSearch | undefined) => void;
   /** Moves the focus to the list. */
   readonly goToList: () => void;
 }
@@ -18,7 +18,7 @@ type FilterSyntaxError = NonNullable<ApiResult<"checkFilter">>;
 
 export function SearchForm({ search, input, find, goToList }: SearchFormProps) {
   const [written, setText] = useState(search?.text ?? "");
-  const [kind, setKind] = useState<SearchKind>();
+  const [kind, setKind] = useState<RecordSearchKind>();
   const [validationError, setValidationError] = useState<FilterSyntaxError>();
   const [shown, setShown] = useState(search);
   // Another search came from elsewhere, such as a key in a record. The field keeps its focus.
@@ -27,12 +27,12 @@ export function SearchForm({ search, input, find, goToList }: SearchFormProps) {
     setText(search?.text ?? "");
     setKind(undefined);
   }
-  const run = async (chosen: SearchKind | undefined): Promise<void> => {
+  const run = async (chosen: RecordSearchKind | undefined): Promise<void> => {
     // What was copied often ends with a space.
     const text = written.trim();
     setText(text);
     setValidationError(undefined);
-    const guessed = chosen ?? (looksLikeConditions(text) ? "fields" : search?.kind === "key" ? "key" : "text");
+    const guessed = chosen ?? (looksLikeFieldFilter(text) ? "fields" : search?.kind === "key" ? "key" : "text");
     // Another search for the same text stays what it was.
     const next = { text, kind: chosen === undefined && search?.text === text ? search.kind : guessed };
     const found = next.kind === "fields" && text !== "" ? await callApi("checkFilter", { filter: text }) : null;
@@ -64,14 +64,14 @@ export function SearchForm({ search, input, find, goToList }: SearchFormProps) {
           aria-label="Where to search"
           value={kind ?? search?.kind ?? "text"}
           onChange={({ currentTarget }) => {
-            const chosen = currentTarget.value as SearchKind;
+            const chosen = currentTarget.value as RecordSearchKind;
             setKind(chosen);
             if (written !== "") void run(chosen);
           }}
         >
-          {(Object.keys(searchKinds) as SearchKind[]).map((each) => (
+          {(Object.keys(searchKindLabels) as RecordSearchKind[]).map((each) => (
             <option key={each} value={each}>
-              {searchKinds[each]}
+              {searchKindLabels[each]}
             </option>
           ))}
         </select>

@@ -1,7 +1,7 @@
 /** Conditions on fields are told apart from a text to find. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { looksLikeConditions } from "./search-query.ts";
+import { looksLikeFieldFilter } from "./search-query.ts";
 
 test("search input is recognised as a filter condition or as plain text", () => {
   for (const text of [
@@ -14,7 +14,7 @@ test("search input is recognised as a filter condition or as plain text", () => 
     'key.startsWith("de")',
     'json.price == 5 || key == "a"',
   ])
-    assert(looksLikeConditions(text), text);
+    assert(looksLikeFieldFilter(text), text);
   for (const text of [
     "ORD-012345",
     '"orderId":"ORD-012345"',
@@ -28,5 +28,5 @@ test("search input is recognised as a filter condition or as plain text", () => 
     "=1+1",
     "the file contains errors",
   ])
-    assert(!looksLikeConditions(text), text);
+    assert(!looksLikeFieldFilter(text), text);
 });

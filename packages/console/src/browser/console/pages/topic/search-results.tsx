@@ -7,21 +7,21 @@ import type { RecordLocation } from "./address.ts";
 import { formatTime } from "./format-time.ts";
 import { RecordList } from "./record-list.tsx";
 import type { LogPosition, RecordRows } from "./records-in-view.ts";
-import type { Bounds } from "./rows.ts";
-import type { Search } from "./search-query.ts";
+import type { PartitionOffsetRanges } from "./rows.ts";
+import type { RecordSearch } from "./search-query.ts";
 import { type SearchProgress, useSearch } from "./use-search.ts";
 
 interface SearchResultsProps {
   readonly topic: string;
-  readonly search: Search;
+  readonly search: RecordSearch;
   readonly at: LogPosition;
-  readonly bounds: Bounds;
+  readonly bounds: PartitionOffsetRanges;
   readonly list: Ref<HTMLDivElement>;
   readonly selected: RecordLocation | undefined;
   readonly select: (record: RecordDto) => void;
   readonly open: (record: RecordDto) => void;
   readonly close: () => void;
-  readonly find: (search: Search | undefined) => void;
+  readonly find: (search: RecordSearch | undefined) => void;
 }
 
 const nothing = (): void => {};

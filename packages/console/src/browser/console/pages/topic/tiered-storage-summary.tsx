@@ -1,9 +1,9 @@
 /** Where the records of a tiered topic are: on the brokers, in remote storage, or in both; and what is not copied yet. */
 import type { PartitionLog } from "../../../../server/live/topic-log.ts";
-import { tieredSummaryOf } from "./tiered-summary.ts";
+import { summarizeTieredStorage } from "./tiered-summary.ts";
 
 export function TieredStorageSummary({ partitions }: { readonly partitions: readonly PartitionLog[] }) {
-  const summary = tieredSummaryOf(partitions);
+  const summary = summarizeTieredStorage(partitions);
   if (summary === undefined) return null;
   return (
     <ul className="log-places" aria-label="Where the records are">

@@ -10,7 +10,10 @@ interface TieredSummary {
 }
 
 /** Returns undefined unless the topic uses remote storage. Sizes and times are left out if they are not known. */
-export function tieredSummaryOf(partitions: readonly PartitionLog[], nowMs = Date.now()): TieredSummary | undefined {
+export function summarizeTieredStorage(
+  partitions: readonly PartitionLog[],
+  nowMs = Date.now(),
+): TieredSummary | undefined {
   const tiered = partitions.flatMap(({ stored, ...log }) => (stored === undefined ? [] : [{ ...log, stored }]));
   if (tiered.length === 0) return undefined;
   const sum = (of: (log: (typeof tiered)[number]) => number): number =>

@@ -3,11 +3,11 @@ import { useEffect, useRef, useState } from "react";
 import { callApi } from "../../api.ts";
 import { formatTime } from "./format-time.ts";
 import { interpolateOffsets, recordsPerInterval } from "./history.ts";
-import { useHistory } from "./use-history.ts";
+import { useOffsetHistory } from "./use-history.ts";
 
 const steps = 2000;
 
-export interface Moment {
+export interface OffsetsAtTimestamp {
   readonly time: number;
   readonly offsets: ReadonlyMap<number, number>;
 }
@@ -17,13 +17,13 @@ interface TimeAxisProps {
   readonly partitions: number;
   /** Shown below the axis until a time is selected. */
   readonly hint: string;
-  readonly moment: Moment | undefined;
-  readonly setMoment: (moment: Moment | undefined) => void;
+  readonly moment: OffsetsAtTimestamp | undefined;
+  readonly setMoment: (moment: OffsetsAtTimestamp | undefined) => void;
   readonly readFrom: (time: number) => void;
 }
 
 export function TimeAxis({ topic, partitions, hint, moment, setMoment, readFrom }: TimeAxisProps) {
-  const history = useHistory(topic, partitions, moment === undefined);
+  const history = useOffsetHistory(topic, partitions, moment === undefined);
   const requestExactly = useNewest(topic, setMoment);
   const [oldest, newest] = [history[0]?.time, history.at(-1)?.time];
   if (oldest === undefined || newest === undefined) return null;
@@ -91,7 +91,7 @@ function Arrivals({ counts, share }: { readonly counts: readonly number[]; reado
 }
 
 /** While the handle is dragged, only one request is in flight, and the next one is for the latest time. */
-function useNewest(topic: string, setMoment: (moment: Moment) => void): (time: number | undefined) => void {
+function useNewest(topic: string, setMoment: (moment: OffsetsAtTimestamp) => void): (time: number | undefined) => void {
   const requested = useRef<number>(undefined);
   const [pendingTime, setPendingTime] = useState<number>();
   useEffect(() => {

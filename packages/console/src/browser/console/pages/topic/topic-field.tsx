@@ -2,7 +2,7 @@
 import { useQuery } from "@tanstack/react-query";
 import { useId } from "react";
 import { callApi } from "../../api.ts";
-import { wordFilter } from "../../parts/list-view.ts";
+import { createWordFilter } from "../../parts/list-view.ts";
 
 interface TopicFieldProps {
   readonly topic: string;
@@ -12,10 +12,10 @@ interface TopicFieldProps {
 /** Browsers are slow with thousands of suggestions. */
 const suggestionsMax = 50;
 
-export function TopicField({ topic, change }: TopicFieldProps) {
+export function TopicNameInput({ topic, change }: TopicFieldProps) {
   const listId = useId();
   const { data: topics = [] } = useQuery({ queryKey: ["topics"], queryFn: () => callApi("listTopics", {}) });
-  const isFound = wordFilter(topic);
+  const isFound = createWordFilter(topic);
   const suggested = topics.filter(({ name, isInternal }) => !isInternal && isFound(name)).slice(0, suggestionsMax);
   return (
     <>

@@ -3,34 +3,34 @@ import { useState } from "react";
 import { Link } from "wouter";
 import type { RecordDto } from "../../../../server/records/to-record-dto.ts";
 import { useFeed } from "../../live.ts";
-import { useConsole } from "../../parts/cluster-command.tsx";
-import { Heading } from "../../parts/heading.tsx";
-import { Neighbours } from "../../parts/neighbours.tsx";
-import { ErrorNotice, Waiting } from "../../parts/notices.tsx";
-import { TopicTable } from "../table/topic-table.tsx";
+import { useConsoleInfo } from "../../parts/cluster-command.tsx";
+import { PageHeading } from "../../parts/heading.tsx";
+import { DataFlowNeighbours } from "../../parts/neighbours.tsx";
+import { ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
+import { TopicIcebergTable } from "../table/topic-table.tsx";
 import { formatRecordLocation } from "./address.ts";
-import { CopyDialog } from "./copy-dialog.tsx";
-import { type Draft, emptyDraft } from "./draft.ts";
-import { ExportDialog } from "./export-dialog.tsx";
-import { loadDraft } from "./load-draft.ts";
-import { LogStrip } from "./log-strip.tsx";
-import { Messages } from "./messages.tsx";
+import { CopyRecordsDialog } from "./copy-dialog.tsx";
+import { emptyRecordDraft, type RecordDraft } from "./draft.ts";
+import { ExportRecordsDialog } from "./export-dialog.tsx";
+import { loadRecordDraft } from "./load-draft.ts";
+import { TopicLogDiagram } from "./log-strip.tsx";
+import { TopicMessagesView } from "./messages.tsx";
 import { ProduceDialog } from "./produce-dialog.tsx";
 import "./messages.css";
 import "./topic.css";
-import { useTopicAddress } from "./use-topic-address.ts";
+import { useTopicUrlState } from "./use-topic-address.ts";
 
 export function TopicPage({ topic }: { readonly topic: string }) {
   const { state: log, error } = useFeed("topicLog", { topic });
-  const address = useTopicAddress();
-  const { data: cluster } = useConsole();
-  const [draft, setDraft] = useState<Draft>();
+  const address = useTopicUrlState();
+  const { data: cluster } = useConsoleInfo();
+  const [draft, setDraft] = useState<RecordDraft>();
   const [taking, setTaking] = useState<"file" | "topic">();
   const [trouble, setTrouble] = useState<Error>();
   const mayWrite = cluster?.isReadOnly === false;
   const writeAgain = (record: RecordDto): void => {
     setTrouble(undefined);
-    loadDraft(topic, record).then(setDraft, setTrouble);
+    loadRecordDraft(topic, record).then(setDraft, setTrouble);
   };
   const partitions = log?.partitions ?? [];
   const shown = partitions
@@ -38,7 +38,7 @@ export function TopicPage({ topic }: { readonly topic: string }) {
     .filter((partition) => address.partitions?.has(partition) ?? true);
   return (
     <div className="topic-page">
-      <Heading title={topic}>
+      <PageHeading title={topic}>
         <Link className="button" href={`/topics/${encodeURIComponent(topic)}/settings`}>
           Settings
         </Link>
@@ -59,24 +59,24 @@ export function TopicPage({ topic }: { readonly topic: string }) {
                 Copy <span className="wide-only">to a topic </span>…
               </span>
             </button>
-            <button type="button" className="button main" onClick={() => setDraft(emptyDraft)}>
+            <button type="button" className="button main" onClick={() => setDraft(emptyRecordDraft)}>
               <span>
                 Write <span className="wide-only">a record </span>…
               </span>
             </button>
           </>
         )}
-      </Heading>
+      </PageHeading>
       {[error, trouble].map((each) => each !== undefined && <ErrorNotice key={each.message} error={each} />)}
       {log?.trouble !== undefined && <ErrorNotice error={{ message: log.trouble }} />}
-      {log === undefined && error === undefined && <Waiting what="the log" />}
+      {log === undefined && error === undefined && <LoadingNotice what="the log" />}
       {log !== undefined && (
         <>
           <div className="topic-places">
-            <LogStrip topic={topic} log={log} address={address} />
-            <TopicTable topic={topic} />
+            <TopicLogDiagram topic={topic} log={log} address={address} />
+            <TopicIcebergTable topic={topic} />
           </div>
-          <Messages
+          <TopicMessagesView
             topic={topic}
             partitions={partitions}
             address={address}
@@ -85,7 +85,7 @@ export function TopicPage({ topic }: { readonly topic: string }) {
         </>
       )}
       {/* Last, so that its links are not between the search and the actions for the Tab key. */}
-      <Neighbours kind="topic" name={topic} />
+      <DataFlowNeighbours kind="topic" name={topic} />
       {draft !== undefined && (
         <ProduceDialog
           topic={topic}
@@ -100,10 +100,10 @@ export function TopicPage({ topic }: { readonly topic: string }) {
         />
       )}
       {taking === "file" && (
-        <ExportDialog topic={topic} partitions={shown} address={address} close={() => setTaking(undefined)} />
+        <ExportRecordsDialog topic={topic} partitions={shown} address={address} close={() => setTaking(undefined)} />
       )}
       {taking === "topic" && (
-        <CopyDialog topic={topic} partitions={shown} address={address} close={() => setTaking(undefined)} />
+        <CopyRecordsDialog topic={topic} partitions={shown} address={address} close={() => setTaking(undefined)} />
       )}
     </div>
   );

@@ -8,7 +8,7 @@ import { sampleTimestamps } from "./history.ts";
 const refreshMs = 30_000;
 const none: readonly OffsetsAtTime[] = [];
 
-export function useHistory(topic: string, partitions: number, isRefreshed = false): readonly OffsetsAtTime[] {
+export function useOffsetHistory(topic: string, partitions: number, isRefreshed = false): readonly OffsetsAtTime[] {
   const { data = none } = useQuery({
     queryKey: ["history", topic, partitions],
     refetchInterval: isRefreshed && refreshMs,

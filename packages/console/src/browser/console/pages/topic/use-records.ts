@@ -4,11 +4,11 @@ import type { OffsetsAtTime } from "../../../../server/operations/offsets-at-tim
 import { callApi } from "../../api.ts";
 import { formatLogPosition } from "./address.ts";
 import { positionsAtRecordCount } from "./history.ts";
-import { type RecordRows, RecordsInView } from "./records-in-view.ts";
-import type { Bounds } from "./rows.ts";
-import type { TopicAddress } from "./use-topic-address.ts";
+import { RecordListModel, type RecordRows } from "./records-in-view.ts";
+import type { PartitionOffsetRanges } from "./rows.ts";
+import type { TopicUrlState } from "./use-topic-address.ts";
 
-export interface Records {
+export interface RecordListState {
   readonly rows: RecordRows;
   /** Whether the list is scrolled to the end, where new records appear. */
   readonly isAtBottom: boolean;
@@ -19,17 +19,17 @@ export interface Records {
 
 interface RecordsOptions {
   readonly topic: string;
-  readonly bounds: Bounds;
+  readonly bounds: PartitionOffsetRanges;
   readonly history: readonly OffsetsAtTime[];
   /** The list jumps to `at` whenever `visits` changes. */
-  readonly address: Pick<TopicAddress, "at" | "visits">;
+  readonly address: Pick<TopicUrlState, "at" | "visits">;
   readonly isLive: boolean;
 }
 
-export function useRecords({ topic, bounds, history, address, isLive }: RecordsOptions): Records {
+export function useRecords({ topic, bounds, history, address, isLive }: RecordsOptions): RecordListState {
   const view = useMemo(
     () =>
-      new RecordsInView({
+      new RecordListModel({
         read: (from, direction, limit) => callApi("readRecords", { topic, from: [...from], direction, limit }),
         find: (partitions, place) => callApi("findPositions", { topic, partitions: [...partitions], at: place }),
       }),

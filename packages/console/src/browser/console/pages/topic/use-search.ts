@@ -1,11 +1,11 @@
 /** A search as React state: the matches so far, what was searched, and what is left. */
 import { useCallback, useEffect, useRef, useState } from "react";
-import type { Position, RecordDto } from "../../../../server/records/to-record-dto.ts";
+import type { PartitionPosition, RecordDto } from "../../../../server/records/to-record-dto.ts";
 import { callApi } from "../../api.ts";
-import { followJob } from "../../live.ts";
+import { subscribeToJob } from "../../live.ts";
 import type { LogPosition } from "./records-in-view.ts";
-import type { Bounds } from "./rows.ts";
-import { queryInput, type Search } from "./search-query.ts";
+import type { PartitionOffsetRanges } from "./rows.ts";
+import { type RecordSearch, toSearchRequest } from "./search-query.ts";
 
 export interface SearchProgress {
   readonly searched: number;
@@ -20,15 +20,15 @@ export interface SearchProgress {
 
 interface SearchOptions {
   readonly topic: string;
-  readonly search: Search;
+  readonly search: RecordSearch;
   /** Only newer records are searched. */
   readonly at: LogPosition;
-  readonly bounds: Bounds;
+  readonly bounds: PartitionOffsetRanges;
 }
 
 interface Part {
   /** The positions up to which this part searches. */
-  readonly until: readonly Position[] | undefined;
+  readonly until: readonly PartitionPosition[] | undefined;
   readonly searchedBefore: number;
 }
 
@@ -39,7 +39,7 @@ export function useSearch({ topic, search, at, bounds }: SearchOptions) {
   const [found, setFound] = useState<readonly RecordDto[]>([]);
   const [state, setState] = useState({ searched: 0, total: 0, time: null as number | null });
   const [part, setPart] = useState(wholeTopic);
-  const [next, setNext] = useState<readonly Position[]>();
+  const [next, setNext] = useState<readonly PartitionPosition[]>();
   const [error, setError] = useState<Error>();
   const [isRunning, setRunning] = useState(true);
   const end = useRef<() => void>(undefined);
@@ -53,12 +53,12 @@ export function useSearch({ topic, search, at, bounds }: SearchOptions) {
       setError(failure);
       setRunning(false);
     };
-    const begin = (from: readonly Position[]): void => {
+    const begin = (from: readonly PartitionPosition[]): void => {
       if (isOver) return;
       const range = { topic, from: [...from], ...(part.until && { until: [...part.until] }) };
-      end.current = followJob(
+      end.current = subscribeToJob(
         "search",
-        { ...range, ...queryInput(search) },
+        { ...range, ...toSearchRequest(search) },
         (progress) => {
           if (progress.found.length > 0) setFound((before) => [...before, ...progress.found]);
           const searched = part.searchedBefore + progress.searched;
@@ -89,7 +89,7 @@ export async function searchStartPositions(
   topic: string,
   at: LogPosition,
   partitions: readonly number[],
-): Promise<readonly Position[]> {
+): Promise<readonly PartitionPosition[]> {
   const from = typeof at === "object" && !("partition" in at) ? at : "start";
   return callApi("findPositions", { topic, partitions: [...partitions], at: from });
 }

@@ -2,18 +2,18 @@
 import { useCallback, useMemo, useState } from "react";
 import { useSearchParams } from "../../parts/search-params.ts";
 import {
-  type AddressParts,
   formatLogPosition,
   parseLogPosition,
-  parsePartitions,
-  parseRecord,
+  parsePartitionFilter,
+  parseRecordLocation,
   type RecordLocation,
+  type TopicUrlParams,
 } from "./address.ts";
-import { goBack, historyEntryFor, isUndoneByBack } from "./back-button.ts";
+import { goBackInHistory, historyEntryFor, matchesPreviousHistoryEntry } from "./back-button.ts";
 import type { LogPosition } from "./records-in-view.ts";
-import { parseSearch, type Search } from "./search-query.ts";
+import { parseSearchUrlParams, type RecordSearch } from "./search-query.ts";
 
-export interface TopicAddress {
+export interface TopicUrlState {
   /** Where the list of messages starts. */
   readonly at: LogPosition;
   /** Counts navigations, including those to the same position. */
@@ -22,24 +22,24 @@ export interface TopicAddress {
   readonly filter: string | undefined;
   readonly partitions: ReadonlySet<number> | undefined;
   readonly opened: RecordLocation | undefined;
-  readonly search: Search | undefined;
+  readonly search: RecordSearch | undefined;
   /** Whether the log is shown as a picture. */
   readonly isLogOpen: boolean;
   readonly goTo: (place: LogPosition) => void;
   /** Undefined and "" remove a parameter from the URL. */
-  readonly change: (parts: AddressParts) => void;
+  readonly change: (parts: TopicUrlParams) => void;
 }
 
-export function useTopicAddress(): TopicAddress {
+export function useTopicUrlState(): TopicUrlState {
   const [address, changeAddress] = useSearchParams();
   const [visits, setVisits] = useState(0);
-  const opened = parseRecord(address.get("record"));
+  const opened = parseRecordLocation(address.get("record"));
   const [text, where] = [address.get("find"), address.get("in")];
   // A link to a record shows the list around it until the user navigates elsewhere.
   const [linked] = useState<LogPosition>(opened ?? "end");
-  const change = useCallback<TopicAddress["change"]>(
+  const change = useCallback<TopicUrlState["change"]>(
     (parts) => {
-      if (isUndoneByBack(parts)) return goBack();
+      if (matchesPreviousHistoryEntry(parts)) return goBackInHistory();
       changeAddress((next) => {
         for (const [name, value] of Object.entries(parts)) {
           if (value) next.set(name, value);
@@ -60,9 +60,9 @@ export function useTopicAddress(): TopicAddress {
     at: address.has("at") ? parseLogPosition(address.get("at")) : linked,
     visits,
     filter: address.get("partitions") ?? undefined,
-    partitions: parsePartitions(address.get("partitions")),
+    partitions: parsePartitionFilter(address.get("partitions")),
     opened,
-    search: useMemo(() => parseSearch(text, where), [text, where]),
+    search: useMemo(() => parseSearchUrlParams(text, where), [text, where]),
     isLogOpen: address.get("log") === "open",
     goTo,
     change,

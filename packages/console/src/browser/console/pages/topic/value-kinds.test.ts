@@ -1,7 +1,13 @@
 /** The detected type of values, and exact numbers. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { bytesOf, guessKind, hexText, numberText, possibleKinds } from "./value-kinds.ts";
+import {
+  decodeBase64,
+  decodeNumberAsText,
+  formatHexDump,
+  guessDisplayFormat,
+  possibleDisplayFormats,
+} from "./value-kinds.ts";
 
 const encode = (text: string) => new TextEncoder().encode(text);
 
@@ -18,33 +24,33 @@ function float64(value: number): Uint8Array {
 }
 
 test("a value's display format is guessed from its bytes", () => {
-  assert.equal(guessKind(encode('{"a":1}')), "json");
-  assert.equal(guessKind(encode('{"a":1')), "text");
-  assert.equal(guessKind(encode('{"a":1'), false), "json");
-  assert.equal(guessKind(encode("hello")), "text");
-  assert.equal(guessKind(encode("12345678")), "text");
-  assert.equal(guessKind(encode("")), "text");
-  assert.equal(guessKind(encode("grün").subarray(0, 3), false), "text");
-  assert.equal(guessKind(int64(42n)), "int64");
-  assert.equal(guessKind(int64(-1n)), "int64");
-  assert.equal(guessKind(float64(19.99)), "float64");
-  assert.equal(guessKind(Uint8Array.from([0, 0, 1, 0])), "int32");
-  assert.equal(guessKind(Uint8Array.from([0xff, 0xff, 0xff, 0xff])), "int32");
-  assert.equal(guessKind(Buffer.from("café", "latin1")), "text");
-  assert.equal(guessKind(Buffer.from("Zürich 8", "latin1")), "text");
-  assert.equal(guessKind(int64(1_797_913_029_379n)), "int64");
-  assert.equal(guessKind(Uint8Array.from([0, 0, 0, 0, 7, 0xff])), "hex");
-  assert.equal(guessKind(encode("a longer text \u0007")), "text");
-  assert.equal(guessKind(Uint8Array.from([...encode("nearly all text"), 0xff])), "text");
+  assert.equal(guessDisplayFormat(encode('{"a":1}')), "json");
+  assert.equal(guessDisplayFormat(encode('{"a":1')), "text");
+  assert.equal(guessDisplayFormat(encode('{"a":1'), false), "json");
+  assert.equal(guessDisplayFormat(encode("hello")), "text");
+  assert.equal(guessDisplayFormat(encode("12345678")), "text");
+  assert.equal(guessDisplayFormat(encode("")), "text");
+  assert.equal(guessDisplayFormat(encode("grün").subarray(0, 3), false), "text");
+  assert.equal(guessDisplayFormat(int64(42n)), "int64");
+  assert.equal(guessDisplayFormat(int64(-1n)), "int64");
+  assert.equal(guessDisplayFormat(float64(19.99)), "float64");
+  assert.equal(guessDisplayFormat(Uint8Array.from([0, 0, 1, 0])), "int32");
+  assert.equal(guessDisplayFormat(Uint8Array.from([0xff, 0xff, 0xff, 0xff])), "int32");
+  assert.equal(guessDisplayFormat(Buffer.from("café", "latin1")), "text");
+  assert.equal(guessDisplayFormat(Buffer.from("Zürich 8", "latin1")), "text");
+  assert.equal(guessDisplayFormat(int64(1_797_913_029_379n)), "int64");
+  assert.equal(guessDisplayFormat(Uint8Array.from([0, 0, 0, 0, 7, 0xff])), "hex");
+  assert.equal(guessDisplayFormat(encode("a longer text \u0007")), "text");
+  assert.equal(guessDisplayFormat(Uint8Array.from([...encode("nearly all text"), 0xff])), "text");
 });
 
 test("64-bit integers are displayed exactly", () => {
   for (const value of [9_223_372_036_854_775_807n, -9_223_372_036_854_775_808n, 9_007_199_254_740_993n])
-    assert.equal(numberText(int64(value), "int64"), String(value));
-  assert.equal(numberText(float64(0.1), "float64"), "0.1");
-  assert.deepEqual(possibleKinds(int64(1n)), ["json", "text", "int64", "float64", "hex"]);
+    assert.equal(decodeNumberAsText(int64(value), "int64"), String(value));
+  assert.equal(decodeNumberAsText(float64(0.1), "float64"), "0.1");
+  assert.deepEqual(possibleDisplayFormats(int64(1n)), ["json", "text", "int64", "float64", "hex"]);
 });
 
 test("binary values are displayed as lines of hex", () => {
-  assert.equal(hexText(bytesOf("AEE=")), `000000  ${"00 41".padEnd(47)}  ·A`);
+  assert.equal(formatHexDump(decodeBase64("AEE=")), `000000  ${"00 41".padEnd(47)}  ·A`);
 });

@@ -2,13 +2,13 @@
  * The types with which the bytes of a key, a value or a header can be decoded. The most likely one is detected, and the
  * user can choose another.
  */
-import { jsonTokens } from "./json-text.ts";
-import { textParts } from "./record-text.ts";
+import { tokenizeJson } from "./json-text.ts";
+import { decodeTextParts } from "./record-text.ts";
 
-export const valueKinds = ["json", "text", "int32", "int64", "float64", "hex"] as const;
-export type ValueKind = (typeof valueKinds)[number];
+export const displayFormats = ["json", "text", "int32", "int64", "float64", "hex"] as const;
+export type DisplayFormat = (typeof displayFormats)[number];
 
-export const kindNames: Readonly<Record<ValueKind, string>> = {
+export const displayFormatLabels: Readonly<Record<DisplayFormat, string>> = {
   json: "JSON",
   text: "Text",
   int32: "Integer, 32 bits",
@@ -23,16 +23,16 @@ const controls = /(?![\t\n\v\f\r])\p{Cc}/u;
 const likelyNumberMax = 1e15;
 const lookedBytesMax = 400;
 
-export function bytesOf(base64: string): Uint8Array {
+export function decodeBase64(base64: string): Uint8Array {
   return Uint8Array.from(atob(base64), (character) => character.charCodeAt(0));
 }
 
 /** `isWhole` is false if the bytes are truncated. */
-export function guessKind(bytes: Uint8Array, isWhole = true): ValueKind {
-  const text = textOf(bytes, isWhole);
+export function guessDisplayFormat(bytes: Uint8Array, isWhole = true): DisplayFormat {
+  const text = decodeUtf8(bytes, isWhole);
   if (text !== undefined && !controls.test(text)) {
     const mayBeJson = /^\s*[[{"]/u.test(text);
-    return mayBeJson && (!isWhole || jsonTokens(text) !== undefined) ? "json" : "text";
+    return mayBeJson && (!isWhole || tokenizeJson(text) !== undefined) ? "json" : "text";
   }
   // Text takes precedence over numbers, whose bytes are rarely all letters.
   if (isMostlyText(bytes)) return "text";
@@ -46,17 +46,17 @@ export function guessKind(bytes: Uint8Array, isWhole = true): ValueKind {
 /** A few invalid bytes are tolerated. */
 function isMostlyText(bytes: Uint8Array): boolean {
   const looked = bytes.subarray(0, lookedBytesMax);
-  const unread = textParts(looked).filter(({ mark }) => mark !== undefined).length;
+  const unread = decodeTextParts(looked).filter(({ mark }) => mark !== undefined).length;
   return unread * 3 < looked.length;
 }
 
 /** The types with which these bytes can be decoded. */
-export function possibleKinds(bytes: Uint8Array): ValueKind[] {
-  return valueKinds.filter((kind) => !(kind in numberBytes) || numberBytes[kind as "int32"] === bytes.length);
+export function possibleDisplayFormats(bytes: Uint8Array): DisplayFormat[] {
+  return displayFormats.filter((kind) => !(kind in numberBytes) || numberBytes[kind as "int32"] === bytes.length);
 }
 
 /** Decodes a number of that type exactly. */
-export function numberText(bytes: Uint8Array, kind: "int32" | "int64" | "float64"): string {
+export function decodeNumberAsText(bytes: Uint8Array, kind: "int32" | "int64" | "float64"): string {
   const view = viewOf(bytes);
   if (kind === "int32") return String(view.getInt32(0));
   return String(kind === "int64" ? view.getBigInt64(0) : view.getFloat64(0));
@@ -65,7 +65,7 @@ export function numberText(bytes: Uint8Array, kind: "int32" | "int64" | "float64
 const bytesOfLine = 16;
 
 /** A hex dump: lines of 16 bytes with their offset and their text. */
-export function hexText(bytes: Uint8Array): string {
+export function formatHexDump(bytes: Uint8Array): string {
   const lines: string[] = [];
   for (let at = 0; at < bytes.length; at += bytesOfLine) {
     const row = [...bytes.subarray(at, at + bytesOfLine)];
@@ -79,7 +79,7 @@ export function hexText(bytes: Uint8Array): string {
 /**
  * Returns undefined if the bytes are not valid UTF-8. If they are truncated, an incomplete last character is ignored.
  */
-export function textOf(bytes: Uint8Array, isWhole = true): string | undefined {
+export function decodeUtf8(bytes: Uint8Array, isWhole = true): string | undefined {
   try {
     return new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes, { stream: !isWhole });
   } catch {

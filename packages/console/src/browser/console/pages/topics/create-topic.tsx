@@ -2,14 +2,14 @@
 import { useState } from "react";
 import { useLocation } from "wouter";
 import { callApi } from "../../api.ts";
-import { ChangeDialog } from "../../parts/change-dialog.tsx";
-import { Labelled } from "../../parts/labelled.tsx";
-import { newTopic } from "./new-topic.ts";
+import { ConfirmChangeDialog } from "../../parts/change-dialog.tsx";
+import { LabelledField } from "../../parts/labelled.tsx";
+import { parseNewTopicForm } from "./new-topic.ts";
 
-export function CreateTopic({ done, close }: { readonly done: () => void; readonly close: () => void }) {
+export function CreateTopicDialog({ done, close }: { readonly done: () => void; readonly close: () => void }) {
   const [form, setForm] = useState({ name: "", partitions: "", replicas: "", keeps: "", settings: "" });
   const [, go] = useLocation();
-  const topic = newTopic(form);
+  const topic = parseNewTopicForm(form);
   const field = (name: keyof typeof form) => ({
     className: "field",
     value: form[name],
@@ -17,7 +17,7 @@ export function CreateTopic({ done, close }: { readonly done: () => void; readon
       setForm((before) => ({ ...before, [name]: target.value })),
   });
   return (
-    <ChangeDialog
+    <ConfirmChangeDialog
       title="Create a topic"
       command={topic.command}
       action="Create"
@@ -29,25 +29,25 @@ export function CreateTopic({ done, close }: { readonly done: () => void; readon
       }}
       close={close}
     >
-      <Labelled title="Name">
+      <LabelledField title="Name">
         {/* biome-ignore lint/a11y/noAutofocus: the dialog begins with it */}
         <input {...field("name")} autoFocus maxLength={249} autoComplete="off" spellCheck={false} />
-      </Labelled>
+      </LabelledField>
       <div className="side-by-side">
-        <Labelled title="Partitions">
+        <LabelledField title="Partitions">
           <input {...field("partitions")} inputMode="numeric" placeholder="default" />
-        </Labelled>
-        <Labelled title="Replicas">
+        </LabelledField>
+        <LabelledField title="Replicas">
           <input {...field("replicas")} inputMode="numeric" placeholder="default" />
-        </Labelled>
-        <Labelled title="Retention">
+        </LabelledField>
+        <LabelledField title="Retention">
           <input {...field("keeps")} placeholder="default, or 3 days" />
-        </Labelled>
+        </LabelledField>
       </div>
-      <Labelled title="Other settings, one on each line">
+      <LabelledField title="Other settings, one on each line">
         <textarea {...field("settings")} rows={3} placeholder="segment.bytes=1 GB" spellCheck={false} />
-      </Labelled>
+      </LabelledField>
       {topic.problem !== undefined && form.name !== "" && <p className="quiet">{topic.problem}</p>}
-    </ChangeDialog>
+    </ConfirmChangeDialog>
   );
 }

@@ -1,12 +1,12 @@
 /** The form for a new topic, as input for the server and as a command. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { newTopic } from "./new-topic.ts";
+import { parseNewTopicForm } from "./new-topic.ts";
 
 const empty = { name: "orders", partitions: "", replicas: "", keeps: "", settings: "" };
 
 test("empty fields of the new topic form use the brokers' defaults", () => {
-  assert.deepEqual(newTopic(empty), {
+  assert.deepEqual(parseNewTopicForm(empty), {
     input: { name: "orders", configs: {} },
     command: ["topics", "create", "orders"],
     problem: undefined,
@@ -14,7 +14,12 @@ test("empty fields of the new topic form use the brokers' defaults", () => {
 });
 
 test("partitions, replicas and configs of a new topic appear in its command", () => {
-  const { input, command } = newTopic({ ...empty, partitions: "3", replicas: "2", settings: "a=b=c\n\n x = 1 " });
+  const { input, command } = parseNewTopicForm({
+    ...empty,
+    partitions: "3",
+    replicas: "2",
+    settings: "a=b=c\n\n x = 1 ",
+  });
   assert.deepEqual(input, { name: "orders", partitions: 3, replicationFactor: 2, configs: { a: "b=c", x: "1" } });
   assert.equal(
     command.join(" "),
@@ -23,14 +28,14 @@ test("partitions, replicas and configs of a new topic appear in its command", ()
 });
 
 test("the new topic form accepts durations and sizes with units", () => {
-  const { input } = newTopic({ ...empty, keeps: "3 days", settings: "segment.bytes=1 GB" });
+  const { input } = parseNewTopicForm({ ...empty, keeps: "3 days", settings: "segment.bytes=1 GB" });
   assert.deepEqual(input.configs, { "retention.ms": "259200000", "segment.bytes": "1073741824" });
-  assert.equal(newTopic({ ...empty, keeps: "no limit" }).input.configs["retention.ms"], "-1");
+  assert.equal(parseNewTopicForm({ ...empty, keeps: "no limit" }).input.configs["retention.ms"], "-1");
 });
 
 test("the new topic form reports invalid input", () => {
-  assert.match(newTopic({ ...empty, keeps: "3" }).problem ?? "", /unit/);
-  assert.match(newTopic({ ...empty, name: "my orders" }).problem ?? "", /name/);
-  assert.match(newTopic({ ...empty, partitions: "many" }).problem ?? "", /whole numbers/);
-  assert.match(newTopic({ ...empty, settings: "retention" }).problem ?? "", /not a setting/);
+  assert.match(parseNewTopicForm({ ...empty, keeps: "3" }).problem ?? "", /unit/);
+  assert.match(parseNewTopicForm({ ...empty, name: "my orders" }).problem ?? "", /name/);
+  assert.match(parseNewTopicForm({ ...empty, partitions: "many" }).problem ?? "", /whole numbers/);
+  assert.match(parseNewTopicForm({ ...empty, settings: "retention" }).problem ?? "", /not a setting/);
 });

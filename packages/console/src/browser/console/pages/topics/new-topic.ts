@@ -2,7 +2,7 @@
  * Validates the form for a new topic, and converts it to input for the server and to arguments of `samsa topics
  * create`.
  */
-import { settingValueOf } from "../../../look/amounts.ts";
+import { parseSettingValue } from "../../../look/amounts.ts";
 import type { ApiInput } from "../../api.ts";
 
 interface Form {
@@ -21,14 +21,14 @@ interface NewTopic {
   readonly problem: string | undefined;
 }
 
-export function newTopic({ name, partitions, replicas, keeps, settings }: Form): NewTopic {
+export function parseNewTopicForm({ name, partitions, replicas, keeps, settings }: Form): NewTopic {
   const lines = settings.split("\n").filter((line) => line.trim() !== "");
   const written = lines.map((line) => {
     const equals = line.indexOf("=");
     const key = line.slice(0, Math.max(0, equals)).trim();
-    return [key, settingValueOf(key, line.slice(equals + 1).trim())] as const;
+    return [key, parseSettingValue(key, line.slice(equals + 1).trim())] as const;
   });
-  const retention = settingValueOf("retention.ms", keeps.trim());
+  const retention = parseSettingValue("retention.ms", keeps.trim());
   const pairs = [...(retention === "" ? [] : [["retention.ms", retention] as const]), ...written];
   const wrong = lines.find((_, index) => written[index]?.[0] === "");
   const counts = {

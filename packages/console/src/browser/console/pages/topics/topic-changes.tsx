@@ -1,8 +1,8 @@
 /** The dialogs that confirm adding partitions to a topic, emptying it and deleting it. */
 import { useState } from "react";
 import { callApi } from "../../api.ts";
-import { ChangeDialog } from "../../parts/change-dialog.tsx";
-import { Labelled } from "../../parts/labelled.tsx";
+import { ConfirmChangeDialog } from "../../parts/change-dialog.tsx";
+import { LabelledField } from "../../parts/labelled.tsx";
 import { TopicUsage } from "./topic-use.tsx";
 import "./topics.css";
 
@@ -12,11 +12,11 @@ interface TopicDialogProps {
   readonly close: () => void;
 }
 
-export function AddPartitions({ topic, now, done, close }: TopicDialogProps & { readonly now: number }) {
+export function AddPartitionsDialog({ topic, now, done, close }: TopicDialogProps & { readonly now: number }) {
   const [requested, setRequested] = useState(String(now + 1));
   const partitions = Number(requested);
   return (
-    <ChangeDialog
+    <ConfirmChangeDialog
       title={`More partitions for ${topic}`}
       command={["topics", "alter", topic, "--partitions", requested]}
       action="Add partitions"
@@ -29,22 +29,27 @@ export function AddPartitions({ topic, now, done, close }: TopicDialogProps & { 
         New records with the same key may then go to another partition than the old ones, and their order is lost. The
         number of partitions cannot be reduced later.
       </p>
-      <Labelled title={`Partitions, now ${now}`}>
+      <LabelledField title={`Partitions, now ${now}`}>
         <input
           className="field"
           inputMode="numeric"
           value={requested}
           onChange={({ target }) => setRequested(target.value)}
         />
-      </Labelled>
-    </ChangeDialog>
+      </LabelledField>
+    </ConfirmChangeDialog>
   );
 }
 
 /** A longer list would push the rest out of the dialog. */
 const placesMax = 50;
 
-export function EmptyTopic({ topic, partitions, done, close }: TopicDialogProps & { readonly partitions: number }) {
+export function EmptyTopicDialog({
+  topic,
+  partitions,
+  done,
+  close,
+}: TopicDialogProps & { readonly partitions: number }) {
   const places = Array.from({ length: Math.min(partitions, placesMax) }, (_, partition) => `${topic}:${partition}:-1`);
   return (
     <NamedDialog
@@ -62,7 +67,7 @@ export function EmptyTopic({ topic, partitions, done, close }: TopicDialogProps 
   );
 }
 
-export function DeleteTopic({ topic, done, close }: TopicDialogProps) {
+export function DeleteTopicDialog({ topic, done, close }: TopicDialogProps) {
   return (
     <NamedDialog
       topic={topic}
@@ -78,16 +83,16 @@ export function DeleteTopic({ topic, done, close }: TopicDialogProps) {
   );
 }
 
-type ChangeProps = Parameters<typeof ChangeDialog>[0];
+type ChangeProps = Parameters<typeof ConfirmChangeDialog>[0];
 
 /** Deleting takes more than a click: the user types the topic's name. */
 function NamedDialog({ topic, children, ...props }: ChangeProps & { readonly topic: string }) {
   const [typed, setTyped] = useState("");
   return (
-    <ChangeDialog {...props} isDangerous isReady={typed === topic}>
+    <ConfirmChangeDialog {...props} isDangerous isReady={typed === topic}>
       <p>{children}</p>
       <TopicUsage topic={topic} />
-      <Labelled title="Type the topic's name">
+      <LabelledField title="Type the topic's name">
         <input
           className="field"
           value={typed}
@@ -95,7 +100,7 @@ function NamedDialog({ topic, children, ...props }: ChangeProps & { readonly top
           spellCheck={false}
           onChange={({ target }) => setTyped(target.value)}
         />
-      </Labelled>
-    </ChangeDialog>
+      </LabelledField>
+    </ConfirmChangeDialog>
   );
 }

@@ -4,10 +4,10 @@ import { useState } from "react";
 import { Link, useLocation } from "wouter";
 import { formatCount } from "../../../look/format.ts";
 import { callApi } from "../../api.ts";
-import { useMayChange } from "../../parts/change-dialog.tsx";
-import { Heading } from "../../parts/heading.tsx";
+import { useCanModifyCluster } from "../../parts/change-dialog.tsx";
+import { PageHeading } from "../../parts/heading.tsx";
 import { SettingsTable } from "../../parts/settings-table.tsx";
-import { AddPartitions, DeleteTopic, EmptyTopic } from "./topic-changes.tsx";
+import { AddPartitionsDialog, DeleteTopicDialog, EmptyTopicDialog } from "./topic-changes.tsx";
 
 type Change = "partitions" | "empty" | "delete";
 
@@ -15,7 +15,7 @@ export function TopicSettingsPage({ topic }: { readonly topic: string }) {
   const { data, refetch } = useQuery({ queryKey: ["topics"], queryFn: () => callApi("listTopics", {}) });
   const [open, setOpen] = useState<Change>();
   const [, go] = useLocation();
-  const mayChange = useMayChange();
+  const mayChange = useCanModifyCluster();
   const found = data?.find(({ name }) => name === topic);
   const close = () => setOpen(undefined);
   const about =
@@ -24,7 +24,7 @@ export function TopicSettingsPage({ topic }: { readonly topic: string }) {
       : `The settings of the topic, which has ${formatCount(found.partitions)} partition${found.partitions === 1 ? "" : "s"}.`;
   return (
     <>
-      <Heading title={topic} about={about}>
+      <PageHeading title={topic} about={about}>
         <Link className="button" href={`/topics/${encodeURIComponent(topic)}`}>
           Messages
         </Link>
@@ -41,9 +41,9 @@ export function TopicSettingsPage({ topic }: { readonly topic: string }) {
             </button>
           </>
         )}
-      </Heading>
+      </PageHeading>
       {open === "partitions" && found !== undefined && (
-        <AddPartitions
+        <AddPartitionsDialog
           topic={topic}
           now={found.partitions}
           done={() => {
@@ -54,10 +54,10 @@ export function TopicSettingsPage({ topic }: { readonly topic: string }) {
         />
       )}
       {open === "empty" && found !== undefined && (
-        <EmptyTopic topic={topic} partitions={found.partitions} done={close} close={close} />
+        <EmptyTopicDialog topic={topic} partitions={found.partitions} done={close} close={close} />
       )}
       {open === "delete" && (
-        <DeleteTopic
+        <DeleteTopicDialog
           topic={topic}
           done={() => {
             void refetch();

@@ -5,7 +5,7 @@ import type { TopicConsumerGroups } from "../../../../server/topic-log/topic-gro
 import { formatBytes, formatCount } from "../../../look/format.ts";
 import { callApi } from "../../api.ts";
 import { useFeed } from "../../live.ts";
-import { groupPath } from "../groups/group-words.tsx";
+import { groupPagePath } from "../groups/format-group.tsx";
 
 const groupsMax = 8;
 
@@ -57,7 +57,7 @@ function Readers({ groups: { groups, readers, isWhole, known, total } }: { reado
       <ul>
         {groups.slice(0, groupsMax).map(({ groupId, state, lag }) => (
           <li key={groupId}>
-            <Link href={groupPath(groupId)}>{groupId}</Link>{" "}
+            <Link href={groupPagePath(groupId)}>{groupId}</Link>{" "}
             {state === "Empty" || state === "Dead" ? "has no members now" : "active"}
             {lag > 0 && `, ${formatCount(lag)} record${lag === 1 ? "" : "s"} behind`}
           </li>

@@ -4,16 +4,16 @@ import { useMemo } from "react";
 import { Link } from "wouter";
 import { formatBytes, formatCount } from "../../../look/format.ts";
 import { type ApiResult, callApi } from "../../api.ts";
-import { useMayChange } from "../../parts/change-dialog.tsx";
-import { useConsole } from "../../parts/cluster-command.tsx";
-import { useDetails } from "../../parts/details.ts";
-import { Find } from "../../parts/find.tsx";
-import { Heading } from "../../parts/heading.tsx";
-import { sortedBy, useListView, wordFilter } from "../../parts/list-view.ts";
-import { type Column, LongTable } from "../../parts/long-table.tsx";
-import { Empty, ErrorNotice, Waiting } from "../../parts/notices.tsx";
+import { useCanModifyCluster } from "../../parts/change-dialog.tsx";
+import { useConsoleInfo } from "../../parts/cluster-command.tsx";
+import { useRowDetails } from "../../parts/details.ts";
+import { FilterInput } from "../../parts/find.tsx";
+import { PageHeading } from "../../parts/heading.tsx";
+import { createWordFilter, sortRows, useListView } from "../../parts/list-view.ts";
+import { type TableColumn, VirtualizedTable } from "../../parts/long-table.tsx";
+import { EmptyState, ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
 import { useSearchParams } from "../../parts/search-params.ts";
-import { CreateTopic } from "./create-topic.tsx";
+import { CreateTopicDialog } from "./create-topic.tsx";
 import { formatRetention } from "./retention.ts";
 
 type Listed = ApiResult<"listTopics">[number];
@@ -38,9 +38,9 @@ export function TopicsPage() {
   });
   const [search, changeSearch] = useSearchParams();
   const view = useListView(byName, ["size", "partitions", "health"]);
-  const { details, onShown } = useDetails(measure);
-  const mayChange = useMayChange();
-  const userName = useConsole().data?.userName ?? null;
+  const { details, onShown } = useRowDetails(measure);
+  const mayChange = useCanModifyCluster();
+  const userName = useConsoleInfo().data?.userName ?? null;
   const hasInternal = search.has("internal");
   const partial = useMemo(() => new Set(disks?.partial), [disks]);
   const sizes = useMemo(() => new Map(disks?.topics.map(({ name, bytes }) => [name, bytes])), [disks]);
@@ -49,7 +49,7 @@ export function TopicsPage() {
     [data, hasInternal],
   );
   const found = useMemo(() => {
-    const matches = wordFilter(view.find);
+    const matches = createWordFilter(view.find);
     return topics.filter(({ name }) => matches(name));
   }, [topics, view.find]);
   const { by, isDown } = view.sort;
@@ -60,23 +60,23 @@ export function TopicsPage() {
       size: ({ name }: Listed) => sizes.get(name),
       health: ({ withoutLeader, notInSync }: Listed) => withoutLeader * 1_000_000 + notInSync,
     };
-    return sortedBy(found, values[by as keyof typeof values] ?? nameOf, isDown);
+    return sortRows(found, values[by as keyof typeof values] ?? nameOf, isDown);
   }, [found, sizes, by, isDown]);
   const columns = useMemo(() => columnsWith({ sizes, partial }, details), [sizes, partial, details]);
   const mark = (name: string, isSet: boolean): void =>
     changeSearch((next) => (isSet ? next.set(name, "") : next.delete(name)));
   return (
     <>
-      <Heading title="Topics" about="Each topic is a log, in one or several partitions.">
+      <PageHeading title="Topics" about="Each topic is a log, in one or several partitions.">
         {mayChange && (
           <button type="button" className="button main" onClick={() => mark("create", true)}>
             Create a topic
           </button>
         )}
-      </Heading>
-      {search.has("create") && <CreateTopic done={() => void refetch()} close={() => mark("create", false)} />}
+      </PageHeading>
+      {search.has("create") && <CreateTopicDialog done={() => void refetch()} close={() => mark("create", false)} />}
       {error !== null && <ErrorNotice error={error} />}
-      {data === undefined && error === null && <Waiting what="the topics" />}
+      {data === undefined && error === null && <LoadingNotice what="the topics" />}
       {disks?.missing.map((message) => (
         <ErrorNotice key={message} error={{ message: `Some sizes are not known: ${message}` }} />
       ))}
@@ -87,14 +87,14 @@ export function TopicsPage() {
         </p>
       )}
       {data !== undefined && topics.length === 0 && (
-        <Empty title={userName === null ? "There is no topic yet" : `There is no topic that ${userName} may see`}>
+        <EmptyState title={userName === null ? "There is no topic yet" : `There is no topic that ${userName} may see`}>
           <p>A topic is a log. Create one here, or send a first record to a name of your choice:</p>
           <code>echo hello | samsa produce greetings</code>
-        </Empty>
+        </EmptyState>
       )}
       {data !== undefined && data.length > 0 && (
         <div className="find-line">
-          <Find what="topics" view={view} found={found.length} all={topics.length} />
+          <FilterInput what="topics" view={view} found={found.length} all={topics.length} />
           <label className="quiet">
             <input type="checkbox" checked={hasInternal} onChange={({ target }) => mark("internal", target.checked)} />{" "}
             Show internal topics
@@ -102,7 +102,7 @@ export function TopicsPage() {
         </div>
       )}
       {topics.length > 0 && (
-        <LongTable
+        <VirtualizedTable
           label="Topics"
           rows={rows}
           columns={columns}
@@ -122,7 +122,10 @@ interface Disks {
   readonly partial: ReadonlySet<string>;
 }
 
-function columnsWith({ sizes, partial }: Disks, details: ReadonlyMap<string, Measured>): readonly Column<Listed>[] {
+function columnsWith(
+  { sizes, partial }: Disks,
+  details: ReadonlyMap<string, Measured>,
+): readonly TableColumn<Listed>[] {
   return [
     {
       title: "Topic",

@@ -1,0 +1,30 @@
+/** What the page says about connectors. */
+import { formatBytes, formatCount, formatDuration } from "../../../look/format.ts";
+import type { ApiResult } from "../../api.ts";
+
+export type Connector = ApiResult<"listConnectors">[number];
+
+export const isConnectorIdle = ({ state }: Connector): boolean => state === "STOPPED" || state === "PAUSED";
+
+/** Frames of a Java stack trace, which Kafka's workers report. */
+const stackFrame = /^\s+(at [\w$.<>/@]+\(|\.\.\. \d+ (more|common))/;
+
+/** The messages in the trace of a failed connector, without the frames of its stack. */
+export function extractTraceMessages(trace: string): string {
+  const lines = trace.split("\n").filter((line) => !stackFrame.test(line));
+  return lines.join("\n").trim();
+}
+
+/** How far a connector is behind, such as `1,204 records, 3 minutes`. */
+export function formatConnectorLag({ progress }: Connector): string {
+  if (progress === null) return "";
+  const { behindRecords, behindBytes, waitingMs } = progress;
+  if (behindRecords === null && behindBytes === null) return "unknown";
+  const isNothing = behindRecords === 0 || (behindRecords === null && behindBytes === 0);
+  if (isNothing) return "nothing";
+  const amount =
+    behindRecords === null
+      ? behindBytes !== null && formatBytes(behindBytes)
+      : `${formatCount(behindRecords)} record${behindRecords === 1 ? "" : "s"}`;
+  return [amount, waitingMs !== null && formatDuration(waitingMs)].filter(Boolean).join(", ");
+}

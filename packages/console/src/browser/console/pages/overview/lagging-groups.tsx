@@ -1,0 +1,40 @@
+/** The groups that are behind, or that nobody reads for, each in a sentence. */
+import type { ReactNode } from "react";
+import { Link } from "wouter";
+import { formatCount, formatDuration } from "../../../look/format.ts";
+import type { ApiResult } from "../../api.ts";
+import { formatLagForecast, formatRecordCount, groupPagePath } from "../groups/format-group.tsx";
+
+type Groups = ApiResult<"findLateGroups">;
+type Late = Groups["late"][number];
+
+const shownMax = 6;
+
+export function LaggingGroupsSection({ groups }: { readonly groups: Groups }) {
+  const { late, more } = groups;
+  const hidden = Math.max(0, late.length - shownMax) + more;
+  if (late.length === 0) return null;
+  return (
+    <section className="late health warn" aria-label="Lagging groups">
+      <ul>
+        {late.slice(0, shownMax).map((group) => (
+          <li key={group.name}>
+            <Link href={groupPagePath(group.name)}>{group.name}</Link> {reasonOf(group)}
+          </li>
+        ))}
+        {hidden > 0 && (
+          <li>
+            … and <Link href="/groups?sort=lag">{formatCount(hidden)} more groups</Link>
+          </li>
+        )}
+      </ul>
+    </section>
+  );
+}
+
+function reasonOf({ lag, hasMembers, waitingMs, outlook }: Late): ReactNode {
+  const late = waitingMs === null ? "" : `, the oldest for ${formatDuration(waitingMs)}`;
+  if (!hasMembers) return `has no members: ${formatRecordCount(lag)} ${lag === 1 ? "waits" : "wait"}${late}.`;
+  const forecast = outlook === null ? "" : ` It ${formatLagForecast(outlook)}.`;
+  return `is behind: ${formatRecordCount(lag)} ${lag === 1 ? "waits" : "wait"}${late}.${forecast}`;
+}

@@ -1,0 +1,9 @@
+/** The errors of an operation that changes several items, one for each refused item. */
+import type { KafkaError } from "@samsa/client";
+import { type ErrorDto, toErrorDto } from "./failure.ts";
+
+export function collectItemErrors<Item extends object>(
+  outcomes: readonly (Item & { readonly error?: KafkaError | undefined })[],
+): ErrorDto[] {
+  return outcomes.flatMap(({ error }) => (error === undefined ? [] : [toErrorDto(error)]));
+}

@@ -1,0 +1,20 @@
+/** How the console and the SQL server log in to other servers of the cluster, and which certificates they trust. */
+import type { ServerAccess } from "@samsa/commands/connect-service";
+import type { TlsOptions } from "@samsa/env";
+import type { Credentials } from "./cluster-login.ts";
+import { isLoopback } from "./open-listener.ts";
+
+/**
+ * A login in the address is for all users. Otherwise users who have logged in have their own, but their
+ * passwords are not sent unencrypted to other machines.
+ */
+export function createUpstreamAccessResolver(
+  { username, password, protocol, hostname }: URL,
+  tls: TlsOptions | undefined,
+): (user?: Pick<Credentials, "name" | "password">) => ServerAccess {
+  const { ca, checksHost = true } = tls ?? {};
+  const access = { checksHost, ...(ca === undefined ? {} : { ca: [ca].flat().map(String) }) };
+  if (username !== "") return () => ({ ...access, login: decodeURIComponent(`${username}:${password}`) });
+  const isSafe = protocol === "https:" || isLoopback(hostname);
+  return (user) => (user !== undefined && isSafe ? { ...access, login: `${user.name}:${user.password}` } : access);
+}

@@ -1,0 +1,110 @@
+/**
+ * Serves `/metrics` and `/metrics/clients` (the clients' own metrics) for Prometheus, and `/healthz` and `/readyz` for
+ * orchestrators and load balancers. The node's own process answers, so a response proves that its event loop is
+ * running.
+ */
+
+import { createHash, timingSafeEqual } from "node:crypto";
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
+import { Readable } from "node:stream";
+import { pipeline } from "node:stream/promises";
+import type { Node } from "@samsa/broker";
+import { findDisallowedHost } from "@samsa/console/foreign-host";
+import { monitoringPaths } from "./monitoring-paths.ts";
+import { ProcessMonitor } from "./process-monitor.ts";
+
+/** Concurrent requests for metrics. */
+const looksMax = 4;
+
+export interface MonitoringAccess {
+  /** The bearer token for `/metrics`; undefined if none is set. */
+  readonly token: string | undefined;
+  /** Whether some clients lack the permission to see all topics. Then `/metrics` requires the token. */
+  readonly isSecured: boolean;
+  /** The accepted host names, besides IP addresses and `localhost`; undefined accepts any. */
+  readonly names: readonly string[] | undefined;
+}
+
+export interface MonitoringOptions {
+  readonly node: Pick<Node, "metrics" | "clientMetrics" | "reasonsAgainstReadiness">;
+  readonly access: MonitoringAccess;
+}
+
+interface TestResponse {
+  readonly status: number;
+  /** Full sentences. */
+  readonly reasons: readonly string[];
+}
+
+export function createMonitoringServer({ node, access }: MonitoringOptions): Server {
+  const metrics = new ProcessMonitor();
+  let looks = 0;
+
+  async function sendMetrics(
+    request: IncomingMessage,
+    response: ServerResponse,
+    page: () => Promise<AsyncIterable<string> | undefined>,
+  ): Promise<void> {
+    const refusal = refusalOf(request, access);
+    if (refusal !== undefined) {
+      response.setHeader("www-authenticate", 'Bearer realm="samsa"');
+      send(request, response, refusal);
+      return;
+    }
+    const pieces = looks < looksMax ? await page() : undefined;
+    if (pieces === undefined) {
+      send(request, response, {
+        status: 503,
+        reasons: ["The node is starting or stopping, or there are too many concurrent requests for metrics."],
+      });
+      return;
+    }
+    looks++;
+    response.setHeader("content-type", "text/plain; version=0.0.4; charset=utf-8");
+    // An error only means that the client has disconnected early.
+    await pipeline(Readable.from(pieces), response).catch(() => {});
+    looks--;
+  }
+
+  return createServer((request, response) => {
+    const [path = "", query] = (request.url ?? "").split("?");
+    response.setHeader("cache-control", "no-store");
+    response.setHeader("x-content-type-options", "nosniff");
+    if (findDisallowedHost(request.headers, access.names) !== undefined)
+      send(request, response, { status: 403, reasons: ["Unknown host name. Use the node's address."] });
+    else if (request.method !== "GET" && request.method !== "HEAD")
+      send(request, response, { status: 405, reasons: ["Only GET is supported."] });
+    else if (path === "/metrics") void sendMetrics(request, response, async () => node.metrics(await metrics.look()));
+    else if (path === "/metrics/clients") void sendMetrics(request, response, async () => node.clientMetrics());
+    else if (path === "/healthz") send(request, response, { status: 200, reasons: [] });
+    else if (path === "/readyz") {
+      const reasons = node.reasonsAgainstReadiness({ caughtUp: new URLSearchParams(query).has("caught-up") });
+      send(request, response, { status: reasons.length === 0 ? 200 : 503, reasons });
+    } else
+      send(request, response, { status: 404, reasons: [`Not found. Available paths: ${monitoringPaths.join(", ")}.`] });
+  });
+}
+
+function send({ headers }: IncomingMessage, response: ServerResponse, { status, reasons }: TestResponse): void {
+  const isJson = headers.accept?.includes("json") === true;
+  response.statusCode = status;
+  response.setHeader("content-type", isJson ? "application/json" : "text/plain; charset=utf-8");
+  response.end(isJson ? JSON.stringify({ ok: status === 200, reasons }) : `${reasons.join("\n") || "ok"}\n`);
+}
+
+function refusalOf({ headers }: IncomingMessage, { token, isSecured }: MonitoringAccess): TestResponse | undefined {
+  if (token === undefined) {
+    if (!isSecured) return undefined;
+    return {
+      status: 401,
+      reasons: ["This node requires authentication: /metrics needs a token, which is set with samsa.metrics.token."],
+    };
+  }
+  const given = /^Bearer +(\S+)$/i.exec(headers.authorization ?? "")?.[1] ?? "";
+  return timingSafeEqual(digest(given), digest(token)) ? undefined : { status: 401, reasons: ["The token is wrong."] };
+}
+
+/** Hashed, because the constant-time comparison needs buffers of equal length. */
+function digest(text: string): Buffer {
+  return createHash("sha256").update(text).digest();
+}

@@ -1,0 +1,253 @@
+/**
+ * Reads partitions of changelogs and global tables continuously and passes each record on. All followers of an instance
+ * share one reader.
+ *
+ * Records are passed on in short slices, so that the processing of other records is not blocked.
+ */
+import type { Kafka } from "@samsa/client";
+import {
+  Deadline,
+  listOffsetsForTimestamp,
+  listOffsetsTimestamps,
+  type PartitionReader,
+  type PartitionState,
+  type RawRecord,
+} from "@samsa/client/internals";
+import type { Clock, Logger } from "@samsa/env";
+
+export interface TailedPartition {
+  readonly topic: string;
+  readonly partition: number;
+  /** Undefined: start at the first record. */
+  readonly offset: number | undefined;
+  readonly apply: (record: RawRecord) => void;
+  /** If it returns a promise, this record and those after it are applied when that resolves. */
+  readonly prepare?: (record: RawRecord) => Promise<unknown> | undefined;
+  /** If it returns a promise, nothing is applied until that resolves. */
+  readonly room?: () => Promise<void> | undefined;
+  /**
+   * Called when the records at the current position no longer exist. Everything applied so far is then invalid, and the
+   * copy starts again.
+   */
+  readonly truncated: () => void;
+}
+
+export interface PartitionTailer {
+  /** The offset of the next record to apply. */
+  readonly position: number;
+  /** The number of records that are not applied yet, according to the broker's last response. */
+  readonly lag: number;
+  /** Resolves when everything before the offset was applied, or when the follower is closed. */
+  reached(end: number): Promise<void>;
+  close(): void;
+}
+
+const sliceMs = 10;
+const recordsBetweenLooks = 100;
+/**
+ * How long brokers may be unavailable while a task is being opened. Kafka Streams has the same default
+ * (`task.timeout.ms`).
+ */
+export const taskOpenTimeoutMs = 300_000;
+const bufferBytes = 8 * 1024 * 1024;
+
+export class PartitionTailers {
+  readonly #kafka: Kafka;
+  readonly #logger: Logger;
+  readonly #clock: Clock;
+  readonly #failed: (error: unknown) => void;
+  readonly #reader: PartitionReader;
+  readonly #followers = new Map<PartitionState, OneFollower>();
+  #isScheduled = false;
+
+  constructor(kafka: Kafka, logger: Logger, failed: (error: unknown) => void) {
+    this.#kafka = kafka;
+    this.#logger = logger;
+    this.#clock = kafka.cluster.world.clock;
+    this.#failed = failed;
+    const restart = (state: PartitionState): void => this.#followers.get(state)?.restart();
+    this.#reader = kafka.partitionReader(
+      { isolation: "read_committed", bufferBytes },
+      // The copy may have records that were truncated from the changelog.
+      { arrived: () => this.#schedule(), outOfRange: restart, truncated: restart, failed },
+    );
+  }
+
+  /** Rejects when the signal aborts. */
+  async follow(followed: TailedPartition, signal?: AbortSignal): Promise<PartitionTailer> {
+    const { topic, partition } = followed;
+    const offset = followed.offset ?? (await this.#startOf(followed, signal));
+    const state = this.#reader.add({ topic, partition, offset });
+    const follower = new OneFollower(followed, state, {
+      restart: () => void this.#restart(follower, state),
+      resume: () => this.#schedule(),
+      failed: this.#failed,
+      remove: () => {
+        this.#followers.delete(state);
+        this.#reader.remove(state);
+      },
+    });
+    this.#followers.set(state, follower);
+    return follower;
+  }
+
+  close(): void {
+    for (const follower of [...this.#followers.values()]) follower.close();
+    this.#reader.close();
+  }
+
+  async #startOf({ topic, partition }: TailedPartition, signal?: AbortSignal): Promise<number> {
+    const deadline = new Deadline(this.#clock, taskOpenTimeoutMs, signal);
+    const { cluster } = this.#kafka;
+    const how = { isReadCommitted: false, deadline };
+    const [found] = await listOffsetsForTimestamp(cluster, [{ topic, partition }], listOffsetsTimestamps.earliest, how);
+    return found?.offset ?? 0;
+  }
+
+  async #restart(follower: OneFollower, state: PartitionState): Promise<void> {
+    this.#logger.warn("A changelog no longer has the records after the copy's position: restarting the copy", {
+      partition: state.name,
+    });
+    try {
+      const start = await this.#startOf(follower.followed);
+      if (!state.isGone) follower.beginAt(start);
+      this.#reader.wake();
+    } catch (error) {
+      if (!state.isGone) this.#failed(error);
+    }
+  }
+
+  #schedule(): void {
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    this.#clock.defer(() => {
+      this.#isScheduled = false;
+      try {
+        if (this.#applySome()) this.#schedule();
+      } catch (error) {
+        this.#failed(error);
+      }
+    });
+  }
+
+  /** Returns true if there is more. */
+  #applySome(): boolean {
+    const endMs = this.#clock.monotonicMs() + sliceMs;
+    for (const follower of this.#followers.values()) {
+      const room = follower.followed.room?.();
+      if (room !== undefined) {
+        void room.then(() => this.#schedule());
+        continue;
+      }
+      while (follower.applySome(recordsBetweenLooks)) if (this.#clock.monotonicMs() > endMs) return true;
+    }
+    this.#reader.wake();
+    return false;
+  }
+}
+
+/** Lets a follower ask `PartitionTailers` to restart or remove it. */
+interface FollowerHooks {
+  readonly restart: () => void;
+  readonly remove: () => void;
+  /** There is more to apply. */
+  readonly resume: () => void;
+  readonly failed: (error: unknown) => void;
+}
+
+class OneFollower implements PartitionTailer {
+  readonly followed: TailedPartition;
+  readonly #state: PartitionState;
+  readonly #hooks: FollowerHooks;
+  #position: number;
+  /** True while the applied records are invalid and the first offset is being looked up. */
+  #isRestarting = false;
+  /** The next record, if it waits for something that its types need. */
+  #preparing: RawRecord | undefined;
+  #waiting: { readonly offset: number; readonly resolve: () => void }[] = [];
+
+  constructor(followed: TailedPartition, state: PartitionState, hooks: FollowerHooks) {
+    this.followed = followed;
+    this.#state = state;
+    this.#hooks = hooks;
+    this.#position = state.fetchOffset ?? 0;
+  }
+
+  get position(): number {
+    return this.#position;
+  }
+
+  get lag(): number {
+    return Math.max(0, this.#state.lastStableOffset - this.#position);
+  }
+
+  async reached(end: number): Promise<void> {
+    // The topic was deleted and created again.
+    if (this.#position > end) this.restart();
+    if (this.#isBehind(end)) await new Promise<void>((resolve) => this.#waiting.push({ offset: end, resolve }));
+  }
+
+  close(): void {
+    this.#hooks.remove();
+    for (const { resolve } of this.#waiting.splice(0)) resolve();
+  }
+
+  restart(): void {
+    if (this.#isRestarting) return;
+    this.#isRestarting = true;
+    this.#state.fetchOffset = undefined;
+    this.#hooks.restart();
+  }
+
+  /** Clears everything and continues at the offset. */
+  beginAt(offset: number): void {
+    this.#isRestarting = false;
+    this.followed.truncated();
+    this.#preparing = undefined;
+    this.#state.seek(offset);
+    this.#position = offset;
+    this.#resolveReached();
+  }
+
+  /** Returns false if no record is available. */
+  applySome(recordsMax: number): boolean {
+    for (let count = 0; count < recordsMax && this.#state.hasReady && this.#preparing === undefined; count++) {
+      const record = this.#state.take();
+      const preparing = record === undefined ? undefined : this.followed.prepare?.(record);
+      if (record !== undefined && preparing !== undefined) {
+        this.#applyWhenPrepared(record, preparing);
+        break;
+      }
+      if (record !== undefined) this.followed.apply(record);
+      // At the end of a response the position is after hidden records, such as transaction markers.
+      this.#position = record === undefined ? this.#state.progress.doneOffset : record.offset + 1;
+    }
+    if (this.#waiting.length > 0) this.#resolveReached();
+    return this.#state.hasReady && this.#preparing === undefined;
+  }
+
+  #applyWhenPrepared(record: RawRecord, preparing: Promise<unknown>): void {
+    this.#preparing = record;
+    preparing
+      .then(() => {
+        // The copy may have been restarted from the beginning in the meantime.
+        if (this.#preparing !== record) return;
+        this.#preparing = undefined;
+        this.followed.apply(record);
+        this.#position = record.offset + 1;
+        this.#resolveReached();
+        this.#hooks.resume();
+      })
+      .catch(this.#hooks.failed);
+  }
+
+  #isBehind(offset: number): boolean {
+    return this.#isRestarting || this.#position < offset;
+  }
+
+  #resolveReached(): void {
+    const reached = this.#waiting.filter(({ offset }) => !this.#isBehind(offset));
+    this.#waiting = this.#waiting.filter(({ offset }) => this.#isBehind(offset));
+    for (const { resolve } of reached) resolve();
+  }
+}
