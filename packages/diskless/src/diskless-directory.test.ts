@@ -47,7 +47,7 @@ async function changeAtRandom({ world }: DisklessDirectory, open: File[]): Promi
   if (open.length > 6) await open.shift()?.close();
 }
 
-test("at random moments, the restored directory equals the node's own, byte for byte", async () => {
+test("a directory restored from the journal at a random moment equals the diskless node's directory, byte for byte", async () => {
   for (let seed = 1; seed <= seeds; seed++) {
     const cluster = new TestBucket(seed);
     const run = async () => {
@@ -76,7 +76,7 @@ test("at random moments, the restored directory equals the node's own, byte for 
   }
 });
 
-simulated("a write that fails half way is journaled as far as it got", async (cluster) => {
+simulated("the journal records the written part of a file write that fails halfway", async (cluster) => {
   const directory = await cluster.open("a");
   cluster.simulation.files("a").capacityBytes = 64 * 1024;
   assert.throws(() => appendText(directory, "log", "x".repeat(100_000)), { code: "ENOSPC" });
@@ -84,7 +84,7 @@ simulated("a write that fails half way is journaled as far as it got", async (cl
   assert.deepEqual(await cluster.restore(), contentOfDirectory(directory.world.files));
 });
 
-simulated("an idle directory writes nothing, even if files are replaced by the same content", async (cluster) => {
+simulated("an idle diskless node uploads nothing, even if files are rewritten unchanged", async (cluster) => {
   const { world } = await cluster.open("a");
   await world.files.replace(`${testPath}/checkpoint`, "1");
   await sleep(world.clock, 11_000);
@@ -98,7 +98,7 @@ simulated("an idle directory writes nothing, even if files are replaced by the s
 });
 
 simulated(
-  "objects are at least the interval apart, and the first one after a pause leaves at once",
+  "journal objects are uploaded at most once per interval, and the first one after an idle period at once",
   async (cluster) => {
     const directory = await cluster.open("a", { intervalMs: 250, checkpointObjects: 1000 });
     const startedMs = cluster.simulation.nowMs;
@@ -110,7 +110,7 @@ simulated(
   },
 );
 
-simulated("packs take at most twice the directory's size, although small files outlive large ones", async (cluster) => {
+simulated("checkpoint packs stay within twice the directory's size as large files are deleted", async (cluster) => {
   const directory = await cluster.open("a", { checkpointObjects: 2 });
   const { files, clock, journal } = directory.world;
   for (let round = 0; round < 30; round++) {
@@ -126,7 +126,7 @@ simulated("packs take at most twice the directory's size, although small files o
   assert.deepEqual(await cluster.restore(), contentOfDirectory(files));
 });
 
-simulated("an idle node notices its successor, and changes no object of tiered storage any more", async (cluster) => {
+simulated("an idle diskless node detects a takeover, and can no longer change remote segments", async (cluster) => {
   const old = await cluster.open("a");
   await appendText(old, "log", "a");
   await old.store.put("shop/lease", objectContentFromBytes(Buffer.from("a")));
@@ -144,7 +144,7 @@ simulated("an idle node notices its successor, and changes no object of tiered s
   );
 });
 
-simulated("a restore and a start that fails its checks fence nobody", async (cluster) => {
+simulated("neither a restore nor a failed start of another node fences the diskless node", async (cluster) => {
   const directory = await cluster.open("a");
   await appendText(directory, "log", "a");
   await cluster.restore();
@@ -154,7 +154,7 @@ simulated("a restore and a start that fails its checks fence nobody", async (clu
   await appendText(directory, "log", "b");
 });
 
-simulated("a start whose packs are replaced during each download checks no incomplete files", async (cluster) => {
+simulated("a diskless start never checks incomplete files if checkpoints interrupt downloads", async (cluster) => {
   const busy = await cluster.open("a");
   const { files, clock, random } = busy.world;
   const rewrite = async (): Promise<void> => {
@@ -180,7 +180,7 @@ simulated("a start whose packs are replaced during each download checks no incom
   assert.equal(contentOfDirectory(successor.world.files).get("meta.properties"), "version=1");
 });
 
-simulated("while the store is away appends are refused and writers wait; then all continues", async (cluster) => {
+simulated("a diskless node refuses appends during an object store outage, and resumes after it", async (cluster) => {
   const directory = await cluster.open("a");
   const { journal, clock, files } = directory.world;
   cluster.bucket.faultOf = () => "unavailable";

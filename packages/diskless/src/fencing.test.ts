@@ -78,7 +78,7 @@ async function runSeed(seed: number, flaw: Flaw = (store) => store): Promise<num
   return acknowledged.length;
 }
 
-test("no acknowledged write is lost while nodes freeze, are killed and take over", async () => {
+test("no acknowledged write is lost while diskless nodes freeze, are killed and take over", async () => {
   let acknowledged = 0;
   for (let seed = 1; seed <= seeds; seed++)
     acknowledged += await runSeed(seed).catch((cause: unknown) => assert.fail(new Error(`seed ${seed}`, { cause })));
@@ -95,7 +95,7 @@ const flaws: Readonly<Record<string, Flaw>> = {
       return isJournal(key);
     },
   }),
-  "the second listing": (store) => {
+  "listing the journal again after the fence is written": (store) => {
     let fence: string | undefined;
     return {
       ...store,
@@ -111,11 +111,11 @@ const flaws: Readonly<Record<string, Flaw>> = {
       },
     };
   },
-  "the comparison of the content": (store) => ({
+  "comparing the content of an existing journal object": (store) => ({
     ...store,
     putNew: async (key, content) => (await store.putNew(key, content)) || (isJournal(key) && content !== fenceObject),
   }),
-  "the wait until the journal names a checkpoint": (store, bucket) => ({
+  "keeping journal objects until their checkpoint is referenced": (store, bucket) => ({
     ...store,
     async putNew(key, content) {
       const isWritten = await store.putNew(key, content);
@@ -127,7 +127,7 @@ const flaws: Readonly<Record<string, Flaw>> = {
       return isWritten;
     },
   }),
-  "the permanence of fences": (store, bucket) => ({
+  "keeping fence objects forever": (store, bucket) => ({
     ...store,
     async delete(keys) {
       const last = keys.findLast(isJournal) ?? "";
@@ -137,7 +137,7 @@ const flaws: Readonly<Record<string, Flaw>> = {
 };
 
 for (const [rule, flaw] of Object.entries(flaws)) {
-  test(`a seed fails without ${rule}`, async (context) => {
+  test(`the fencing simulation detects data loss without ${rule}`, async (context) => {
     for (let seed = 1; seed <= 400; seed++) {
       const failure = await runSeed(seed, flaw).then(
         () => undefined,

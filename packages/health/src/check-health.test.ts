@@ -39,7 +39,7 @@ function verdict(state: ClusterState, ...nodeIds: number[]): string {
   return [mayStop ? "may stop" : "wait", ...obstacles.map(({ kind }) => kind)].join(" ");
 }
 
-test("a node must wait while a partition would fall below its minimum and another replica can still catch up", () => {
+test("a node may not stop while a partition would fall below min.insync.replicas and another replica can catch up", () => {
   assert.equal(verdict(withPartition([4, 2, 3], [4, 2, 3], 2), 4), "may stop");
   assert.equal(verdict(withPartition([4, 2, 3], [4, 2], 2), 4), "wait below-min-insync-replicas");
   assert.equal(verdict(withPartition([4, 2, 3], [2, 3], 2), 4), "may stop");
@@ -48,12 +48,12 @@ test("a node must wait while a partition would fall below its minimum and anothe
   assert.equal(verdict(withPartition([4, 2, 3], [4, 2, 3]), 4), "wait unknown");
 });
 
-test("a partition with too few replicas is named, and not waited for", () => {
+test("a node may stop although a partition has too few replicas to stay available, and the partition is reported", () => {
   assert.equal(verdict(withPartition([4], [4], 1), 4), "may stop no-leader");
   assert.equal(verdict(withPartition([4, 2], [4, 2], 2), 4), "may stop below-min-insync-replicas");
 });
 
-test("a voter must wait until a majority of the others runs and has caught up", () => {
+test("a quorum voter may not stop until the other running, caught-up voters form a majority", () => {
   const lagging = stateWith({ quorum: quorumOf([replica(1), replica(2), replica(3, 5000)]) });
   assert.deepEqual(
     [1, 2, 3, 4].map((id) => verdict(lagging, id)),
@@ -67,12 +67,12 @@ test("a voter must wait until a majority of the others runs and has caught up", 
   assert.equal(verdict(stateWith({ quorum: quorumOf([replica(1)]) }), 1), "may stop quorum");
 });
 
-test("several nodes must not stop together if that breaks what each of them alone would keep", () => {
+test("several nodes may not stop together if that would break the quorum or min.insync.replicas", () => {
   assert.equal(verdict(stateWith({}), 1, 2), "wait quorum");
   assert.equal(verdict(withPartition([4, 2, 3], [4, 2, 3], 2), 4, 2), "wait below-min-insync-replicas");
 });
 
-test("a voter whose id fetches from another directory is reported as replaced", () => {
+test("the health check reports a voter as replaced if its node id fetches with another directory id", () => {
   const quorum = quorumOf([replica(1), replica(2), replica(3, 60_000, "old")], [replica(3, 0, "new")]);
   assert.deepEqual(
     checkHealth(stateWith({ quorum })).map(({ code, command }) => [code, command]),
@@ -80,7 +80,7 @@ test("a voter whose id fetches from another directory is reported as replaced", 
   );
 });
 
-test("a diskless node that refuses records is critical", () => {
+test("the health check reports a diskless node that refuses records as critical", () => {
   const health = { disks: [], remoteStorage: null, certificates: [], journalProblem: "The store is unavailable." };
   const brokers = [{ id: 1, address: undefined, status: "up", health, servers: [] } as const];
   assert.deepEqual(
@@ -89,7 +89,7 @@ test("a diskless node that refuses records is critical", () => {
   );
 });
 
-test("an expired certificate and a failed server are critical, and a console without its port is no finding", () => {
+test("the health check reports an expired certificate and a failed SQL server as critical, but not a failed console", () => {
   const health = { disks: [], remoteStorage: null, certificates: [{ listener: "USERS", expiresMs: nowMs - 60_000 }] };
   const servers = ["console", "sql"].map(
     (name) => ({ name, state: "failed", url: null, requiresLogin: false }) as const,
@@ -104,11 +104,11 @@ test("an expired certificate and a failed server are critical, and a console wit
   );
 });
 
-test("a node that does not respond must wait like one that does, until it is fenced", () => {
+test("an unresponsive node that is not fenced yet may not stop if a partition would fall below min.insync.replicas", () => {
   assert.equal(verdict(withPartition([4, 2, 3], [4, 2], 2, 4), 4), "wait below-min-insync-replicas");
 });
 
-test("the advice for a low disk names what the retention keeps of larger partitions on other nodes", () => {
+test("the retention advice for low disk space states the size of the topic's largest partition on any node", () => {
   const directory = (partition: number, sizeInBytes: number) => {
     const replicas = [{ topic: "t", partition, sizeInBytes, offsetLag: 0, isFuture: false }];
     return [{ path: "/data", totalBytes: 2 ** 40, usableBytes: partition * 2 ** 39, isCordoned: false, replicas }];

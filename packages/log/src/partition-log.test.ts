@@ -161,7 +161,7 @@ async function cutShort(t: TestLog, offset: number, room: number, rest: { upTo?:
   return [result.sizeInBytes / size, result.cutShort];
 }
 
-test("a read reports which limit ended it early", async () => {
+test("a log read reports whether its byte limit or the end of a segment ended it early", async () => {
   const t = await TestLog.open();
   // Three batches per segment; the last ones are cached for readers at the end of the log.
   for (let index = 0; index < 6; index++) {
@@ -182,7 +182,7 @@ test("a read reports which limit ended it early", async () => {
   assert.deepStrictEqual(await cutShort(t, 0, 0, { minOneBatch: false }), [0, "segment"]);
 });
 
-test("a read returns no records at or above its upper offset", async () => {
+test("a log read returns no records at or above the requested end offset", async () => {
   const t = await TestLog.open();
   await t.append(batchOf({ values: ["a"] }));
   await t.append(batchOf({ values: ["b", "c"] }));

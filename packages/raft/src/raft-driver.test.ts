@@ -108,7 +108,7 @@ function fixture(name: string): Buffer {
   return readFileSync(join(import.meta.dirname, "fixtures", name));
 }
 
-test("a first start uses epoch 1 and notifies the listeners once the LeaderChange record is durable", async () => {
+test("a Raft replica's first start uses epoch 1 and notifies the listeners once the LeaderChange record is durable", async () => {
   const { memory, log, client, listener } = await firstRun();
   assert.deepEqual(client.leader, { leaderId: 1, epoch: 1 });
   assert.equal(client.highWatermark, 1);
@@ -206,7 +206,7 @@ test("a Raft listener that throws causes a fatal error and is not called again",
   assert.deepEqual(listener.records, ["a"]);
 });
 
-test("a restart uses the next epoch and delivers all records before it announces leadership", async () => {
+test("a restarted Raft replica uses the next epoch and delivers all records before it announces leadership", async () => {
   const { memory, log, client } = await firstRun();
   client.append(1, words("a", "b"));
   await memory.settle();
@@ -467,7 +467,7 @@ test("a Raft snapshot on a full disk leaves no file, and a later snapshot succee
   assert.deepEqual(faults, []);
 });
 
-test("a cleanup interrupted between the log and the snapshots is completed by the next one", async () => {
+test("a Raft cleanup that is interrupted between deleting the log and the snapshots is completed by the next one", async () => {
   const { memory, log, client } = await firstRun({ retention: { retentionBytes: 0, retentionMs: -1 } });
   for (const text of ["a", "b"]) {
     const last = client.append(1, words(text));

@@ -260,7 +260,7 @@ test("listeners share max.connections, and an inter-broker connection evicts the
   await brokers.close();
 });
 
-test("lowering max.connections closes only the excess connections, not more for those that wait", async () => {
+test("lowering max.connections closes only the excess connections, and none to make room for waiting ones", async () => {
   const logger = collectLines();
   const world = createRealWorld({ logger });
   const limits = { ...options.limits, connectionsMax: 4 };

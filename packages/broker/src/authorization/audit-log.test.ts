@@ -76,7 +76,7 @@ test("audit log lines have Apache Kafka's format and name the deciding rule", ()
   ]);
 });
 
-test("the audit log omits denials that reject no request, and checks for authorized operations", () => {
+test("the audit log omits authorized-operations checks and denials that do not fail a request", () => {
   const { lines, check } = audited();
   check("shop", "WRITE", orders, "choice");
   check("shop", "WRITE", orders, "description");
@@ -100,7 +100,7 @@ test("the authorizer builds no audit log message for an allowed operation unless
   assert.deepEqual([reads, lines], [1, []], "the decision alone reads the name");
 });
 
-test("a repeated denial is logged once, and its count at the end of the minute", async () => {
+test("the audit log has a repeated denial once, and the number of repeats at the end of the minute", async () => {
   const { lines, check, passRound, authorizer } = audited();
   for (let times = 0; times < 1000; times++) check("shop", "WRITE", orders);
   assert.equal(lines.length, 1);
@@ -113,7 +113,7 @@ test("a repeated denial is logged once, and its count at the end of the minute",
   assert.deepEqual(lines.slice(3), [`${lines[0]} {"repeated":1}`], "a node that stops tells what it has counted");
 });
 
-test("a client that is denied many names gets a limited number of lines, and other clients are still logged", async () => {
+test("the audit log limits the lines of a client that is denied many resources, and still logs other clients", async () => {
   const { lines, check, passRound } = audited();
   for (let index = 0; index < 1000; index++) check("shop", "WRITE", { type: "TOPIC", name: `t${index}` });
   assert.equal(lines.length, clientLinesMax);

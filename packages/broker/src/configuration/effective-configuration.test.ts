@@ -100,7 +100,7 @@ test("a dynamic key with an invalid value is ignored, and the other keys apply",
   );
 });
 
-test("a change to the configuration of another broker or of a topic does not recompute this broker's", () => {
+test("a change to the configuration of another broker or of a topic does not recompute this broker's configuration", () => {
   const t = new Recorded();
   t.record(thisBroker, "log.retention.ms", "70000");
   const before = t.inForce;
@@ -137,7 +137,7 @@ test("max.connections.per.ip.overrides accepts host names, and an unknown host f
   });
 });
 
-test("listeners get the broker's and their own connection limits, and an invalid change alters neither", () => {
+test("broker-wide and per-listener connection limits both apply, and an invalid change alters neither", () => {
   const t = new Recorded();
   const bounds = new Map<string, readonly number[]>();
   const listeners = ["PLAINTEXT", "CONTROLLER"].map((name) => ({

@@ -26,7 +26,7 @@ class DifferingCluster extends SimulatedCluster {
   }
 }
 
-test("two brokers with different topic defaults both log the keys, after the start and after a dynamic change", async () => {
+test("two brokers with different topic defaults both log the differing keys, after the start and after a dynamic change", async () => {
   const differences: string[] = [];
   const warn = (message: string): void =>
     void differences.push(...(/records: (.*)\. Give/.exec(message)?.slice(1) ?? []));

@@ -192,7 +192,7 @@ test("above the memory limit for blocked requests, the connections with the most
   assert.deepStrictEqual([budget.bytesHeld, pool.outstanding], [requestBytes, outstanding + 1]);
 });
 
-test("a request's diagnostics event has its duration, and is only published if it began with a subscriber", () => {
+test("a request's diagnostics event has its duration, and is only published if the channel had a subscriber at its start", () => {
   let nowMs = 1000;
   const clock: Clock = {
     nowMs: () => nowMs,

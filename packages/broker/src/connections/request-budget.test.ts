@@ -63,7 +63,7 @@ test("producers are paused at queued.max.requests, and resumed 25% below it", ()
   assert.deepStrictEqual([producer.resumedTimes, budget.full], [1, false]);
 });
 
-test("the request budget works with queued.max.requests=1", () => {
+test("with queued.max.requests=1, one queued request pauses producers and its completion resumes them", () => {
   const budget = new RequestBudget({ requestsMax: 1, bytesMax: 1000 });
   const connection = new Connection(budget);
   budget.enterQueue();
@@ -73,7 +73,7 @@ test("the request budget works with queued.max.requests=1", () => {
   assert.deepStrictEqual([connection.resumedTimes, budget.full], [1, false]);
 });
 
-test("above the limit on blocked requests, the largest connections are closed, except the one that exceeded it", () => {
+test("above the memory limit for blocked requests, the connections with the most bytes are closed, except the current one", () => {
   const budget = new RequestBudget({ requestsMax: 1, bytesMax: 10_000 });
   const connections = [
     new Connection(budget),

@@ -133,7 +133,7 @@ function withThrowingCallback(clock: Clock): { readonly deadlines: Deadlines<str
   return { deadlines, notified };
 }
 
-test("expiring all deadlines fires them at once and leaves no timer, also if one callback throws", () => {
+test("expiring all fetch deadlines fires them at once and leaves no timer, also if one callback throws", () => {
   const clock = new TestClock();
   const { deadlines, notified } = withThrowingCallback(clock);
   for (const [at, member] of ["a", "bad", "b"].entries()) deadlines.add(member, 1010 + at);

@@ -64,7 +64,7 @@ function withTopic(partitions: number, body: (client: TestClient, test: TestNode
   });
 }
 
-test("a partition's bytes count toward min.bytes up to its limit, as if the last batch were truncated", () =>
+test("a partition counts toward a fetch's min.bytes up to its max.bytes, as if the last batch were truncated", () =>
   withTopic(1, async (client, { simulation }) => {
     await produce(client, 0, 3);
     assert.deepStrictEqual(await fetch(client, [0], { partitionMaxBytes: 700_000, minBytes: 650_000 }), [2]);

@@ -71,7 +71,7 @@ async function isWoken(happen: (session: FakeSession) => void, changesSeen = 2):
   return !isUp;
 }
 
-test("records that arrived during a fetch's read wake it at once", async () => {
+test("a fetch does not wait if records arrived while it read the log", async () => {
   assert.strictEqual(await isWoken(() => {}, 1), true);
   assert.strictEqual(await isWoken(() => {}, 2), false);
 });
@@ -99,7 +99,7 @@ test("a waiting fetch wakes at once when a partition's leadership is lost or its
   assert.strictEqual(await isWoken((session) => session.waiters.notifyEach((waiter) => waiter.sessionOver())), true);
 });
 
-test("waiting fetches share a partition limit that includes failed partitions, and a fetch above it returns at once", () => {
+test("a fetch returns at once if all waiting fetches together would have too many partitions, failed ones included", () => {
   const { clock } = createSimulation({ seed: 1 }).world("node");
   const fetches = new ParkedFetches(clock, 10);
   const park = (failedCount: number) =>

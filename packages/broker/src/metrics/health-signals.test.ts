@@ -6,7 +6,7 @@ import { sleep } from "@samsa/env";
 import { combinedRoles, TestCluster } from "../node/test-cluster.ts";
 import { hostOf } from "../simulated/index.ts";
 
-test("a restarted node is caught up when its replicas are in sync, and stays so when one falls behind", async () => {
+test("a restarted node reports that it has caught up once its replicas are in sync, even if one falls behind later", async () => {
   const cluster = new TestCluster({ 1: combinedRoles, 2: ["broker"], 3: ["broker"] }, 1, {
     "replica.lag.time.max.ms": "3000",
   });

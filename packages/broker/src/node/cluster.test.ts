@@ -43,7 +43,7 @@ async function withCluster(roles: Roles, body: (cluster: TestCluster) => Promise
   assert.deepStrictEqual(cluster.errors, []);
 }
 
-test("in three combined nodes, a new topic is usable at once on any node, also after a controller failover", () =>
+test("in a cluster of three combined nodes, a new topic is usable at once on any node, also after a controller failover", () =>
   withCluster({ 1: combinedRoles, 2: combinedRoles, 3: combinedRoles }, async (cluster) => {
     for (const id of [1, 2, 3]) await createTopic(cluster, id, `by${id}`, 3);
     const killed = controllerOf(cluster, 1);

@@ -137,7 +137,7 @@ test("a restarted node has its topics and records, and accepts new ones", () =>
     assert.deepStrictEqual(await fetchValues(client, fetchFrom("orders", 0)), ["before", "after"]);
   }));
 
-test("the segments of a topic's partitions can be inspected", () =>
+test("a node's inspection API lists the log segments of each partition of a topic", () =>
   withNode(async ({ connect, createTopic, node }) => {
     await createTopic("orders", { partitions: 2, configs: { "segment.bytes": "1048576" } });
     const client = await connect();
@@ -178,7 +178,7 @@ test("a dynamically set connection limit applies to the next connection", () =>
     assert.deepStrictEqual(await fetchValues(client, fetchFrom("nothing", 0)), []);
   }));
 
-test("producer ids are unique across restarts and across blocks", () =>
+test("producer ids are unique across restarts and across allocated id blocks", () =>
   withNode(async (test) => {
     const ids = new Set<unknown>();
     const send = async (client: TestClient) => {

@@ -183,7 +183,7 @@ test("a replica with an offline or full log directory is neither waited for nor 
   assert.strictEqual(scenario.leadership.expandInSyncSet(100, 100), undefined);
 });
 
-test("depending on its error, a rejected ISR change is dropped, waits for metadata or is retried", () => {
+test("depending on the error code, a rejected ISR change is dropped, waits for metadata or is retried", () => {
   const scenario = new Scenario({ isr: [1] });
   scenario.fetch(2, 100);
   const response = (change: IsrChange, error: number) =>

@@ -69,7 +69,7 @@ function withTopic(before: MetadataImage, name: keyof typeof topicIds): { delta:
   return { delta, image: delta.apply(before.provenance) };
 }
 
-test("a wait for queued metadata images to be applied does not include images that arrive later", async () => {
+test("a caller that waits for the queued metadata images to be applied does not wait for images that arrive later", async () => {
   const { settle, store, partitions, replicaDirectories } = await setUp();
   const first = withTopic(emptyImage, "a");
   const second = withTopic(first.image, "b");
@@ -106,7 +106,7 @@ test("an error while a metadata image is applied stops the node, rejects waiting
   await settle(store.close());
 });
 
-test("an error in a metadata image without new partitions reaches both the publisher and waiting callers", async () => {
+test("an error in applying a metadata image without new partitions is thrown to the publisher and to waiting callers", async () => {
   const error = new Error("not to be shown");
   const { settle, store, partitions, failures } = await setUp(() => {
     throw error;

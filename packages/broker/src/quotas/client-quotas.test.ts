@@ -75,7 +75,7 @@ test("request_percentage measures event loop time, and its throttle time is capp
   assert.equal(quotas.work(mia, 5000, 0), 1000);
 });
 
-test("a fetch may return ten seconds of its quota, and nothing while its client is throttled", () => {
+test("a fetch returns at most ten seconds' worth of the client's byte rate quota, and nothing while it is throttled", () => {
   const quotas = new ClientQuotas();
   assert.equal(quotas.fetchBytesMax(mia, 0), Number.POSITIVE_INFINITY);
   quotas.update(quotasOf([[{ user: "mia" }, "consumer_byte_rate", 1000]]));

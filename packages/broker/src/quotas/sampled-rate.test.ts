@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { burstSeconds, SampledRate } from "./sampled-rate.ts";
 
-test("a burst of ten seconds of quota is not throttled, and anything above it is", () => {
+test("a client may use ten seconds' worth of its quota in one burst, and is throttled above that", () => {
   const rate = new SampledRate();
   rate.record(10_000, 0);
   assert.equal(rate.overMs(1000, 0), 0);
@@ -15,7 +15,7 @@ test("a burst of ten seconds of quota is not throttled, and anything above it is
   assert.equal(rate.perSecond(10_500), 11_500 / 10.5);
 });
 
-test("usage older than eleven seconds no longer counts toward the rate", () => {
+test("quota usage older than eleven seconds no longer counts toward a client's rate", () => {
   const rate = new SampledRate();
   rate.record(100_000, 0);
   assert.equal(rate.perSecond(10_999), 100_000 / 10.999);

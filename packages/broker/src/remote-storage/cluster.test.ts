@@ -120,7 +120,7 @@ class TieredCluster {
   }
 }
 
-test("each new leader reads the remote segments of earlier leaders and continues to copy", async () => {
+test("each new leader reads the remote segments of earlier leaders and continues to copy segments to remote storage", async () => {
   const t = new TieredCluster();
   await t.run(async () => {
     for (let round = 0; round < 4; round++) {
@@ -137,7 +137,7 @@ test("each new leader reads the remote segments of earlier leaders and continues
   });
 });
 
-test("a replica that was offline for long or lost its disk starts after the remote segments", async () => {
+test("a replica that was offline for long or lost its disk starts its local log after the last remote segment", async () => {
   const t = new TieredCluster();
   await t.run(async () => {
     await t.send(50);
@@ -202,7 +202,7 @@ test("a topic's segments are copied although the store rejects its topic manifes
   });
 });
 
-test("a deleted topic's objects are removed, and the metadata topic cannot be deleted while one needs it", async () => {
+test("a cluster removes a deleted topic's remote objects, and keeps __remote_log_metadata while a tiered topic exists", async () => {
   const t = new TieredCluster();
   await t.run(async () => {
     await t.send(100);
@@ -235,7 +235,7 @@ test("retention and deletion by the leader raise the log start of all replicas",
   });
 });
 
-test("a new replica gets only what is not copied yet with follower.fetch.last.tiered.offset.enable", async () => {
+test("with follower.fetch.last.tiered.offset.enable, a new replica fetches only records that are not in remote storage", async () => {
   const t = new TieredCluster({ "follower.fetch.last.tiered.offset.enable": "true" });
   await t.run(async () => {
     const set = { "local.retention.bytes": "-1" };
@@ -253,7 +253,7 @@ test("a new replica gets only what is not copied yet with follower.fetch.last.ti
   });
 });
 
-test("partitions above the limit of concurrent copies are all copied in one round", async () => {
+test("all partitions are copied to remote storage in one task interval, even if they exceed the concurrency limit", async () => {
   const t = new TieredCluster({
     "remote.log.manager.copier.thread.pool.size": "2",
     "remote.log.manager.task.interval.ms": "5000",
@@ -273,7 +273,7 @@ test("partitions above the limit of concurrent copies are all copied in one roun
   });
 });
 
-test("after an unclean election only the leader's own history is read, copied and kept", async () => {
+test("after an unclean election, only remote segments in the new leader's epoch history are read, copied and kept", async () => {
   const t = new TieredCluster({}, { 1: ["broker"], 2: ["broker"], 3: ["broker"], 4: ["controller"] });
   await t.run(async () => {
     const set = { "unclean.leader.election.enable": "true", "min.insync.replicas": "1" };
@@ -330,7 +330,7 @@ test("a follower of a recovered topic does not confuse new producers with old on
   });
 });
 
-test("each broker saves the schemas before it copies a segment, and waits for them for two minutes", async () => {
+test("each broker backs up _schemas before it copies a segment, and a failing backup delays the copy for two minutes", async () => {
   const t = new TieredCluster(
     { "remote.log.manager.task.interval.ms": "2000" },
     { 1: ["broker"], 2: ["broker"], 3: ["broker"], 4: ["controller"] },
@@ -373,7 +373,7 @@ test("each broker saves the schemas before it copies a segment, and waits for th
   });
 });
 
-test("when tiered storage is enabled again, each replica writes a fence record before it deletes local segments", async () => {
+test("when tiered storage is enabled again, each replica cancels pending remote deletions before it deletes local segments", async () => {
   const t = new TieredCluster();
   await t.run(async () => {
     const alter = (set: Record<string, string>) =>

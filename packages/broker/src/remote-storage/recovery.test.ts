@@ -191,7 +191,7 @@ for (const end of ["stopped", "killed"])
       });
     }));
 
-test("topics that Apache Kafka has copied are recovered without their settings", () =>
+test("topics that Apache Kafka has copied to remote storage are recovered without their settings", () =>
   run(async (simulation) => {
     await writeRecorded(simulation.world(bucketHost).files, "bucket/", "/bucket/shop");
     const recordedMs = 1_797_900_000_000;
@@ -228,7 +228,7 @@ async function writeTransactions(simulation: Simulation, kafka: Kafka): Promise<
 }
 
 for (const lost of ["cluster", "directory"])
-  test(`transactions whose markers were not copied keep their outcome after the loss of the ${lost}`, () =>
+  test(`transactions whose markers are not in remote storage keep their outcome after the loss of the ${lost}`, () =>
     run(async (simulation) => {
       await withCluster(simulation, "first", ({ kafka }) => writeTransactions(simulation, kafka));
       await simulation.world("first").files.removeTree("/data/orders-0");
@@ -254,7 +254,7 @@ for (const lost of ["cluster", "directory"])
       });
     }));
 
-test("a recovery reports the open transactions of a segment whose manifest lacks their outcome", () =>
+test("a topic recovery reports the open transactions of a remote segment whose manifest lacks their outcome", () =>
   run(async (simulation) => {
     await withCluster(simulation, "first", ({ kafka }) => writeTransactions(simulation, kafka));
     const store = new FolderStore(simulation.world(bucketHost).files, "/bucket");

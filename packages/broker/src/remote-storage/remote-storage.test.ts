@@ -148,7 +148,7 @@ test("retention.bytes counts local and remote segments together", () =>
     assert.deepEqual(await readAll(kafka, "orders", 400 - start), values.slice(start));
   }));
 
-test("retention keeps the remote segments whose records are not in the topic's table yet", () =>
+test("retention keeps the remote segments whose records are not in the topic's Iceberg table yet", () =>
   withOldRecords(async (kafka, simulation, node) => {
     await kafka.admin().configs.alter([{ type: "topic", name: "orders", set: { "samsa.table.name": "orders" } }]);
     let topicId = "";
@@ -165,13 +165,13 @@ test("retention keeps the remote segments whose records are not in the topic's t
     await until(simulation, async () => (await offset(kafka, "earliest")) > 300);
   }));
 
-test("with an empty cleanup policy all records are kept, and local retention applies", () =>
+test("a tiered topic with an empty cleanup.policy keeps all records, and local retention applies", () =>
   withOldRecords(async (kafka) => assert.deepEqual(await readAll(kafka, "orders", 400), values), {
     "cleanup.policy": "",
     "retention.bytes": "2000",
   }));
 
-test("a deleted topic's objects are removed, and the metadata topic stays while others need it", () =>
+test("a deleted topic's remote objects are removed, and __remote_log_metadata can only be deleted after the tiered topics", () =>
   withOldRecords(async (kafka, simulation) => {
     const { topics } = kafka.admin();
     const [refused] = await topics.delete(["__remote_log_metadata"]);
@@ -273,7 +273,7 @@ test("remote storage quotas throttle copies and reads without stopping them", ()
     assert(readingMs > 5000 && readingMs < 20_000, String(readingMs));
   }));
 
-test("copying can be paused, and a topic that disables remote storage keeps its local segments", () =>
+test("copying to remote storage can be paused, and a topic that disables remote storage keeps its local segments", () =>
   withOldRecords(async (kafka, simulation) => {
     const { configs: settings } = kafka.admin();
     const alter = (set: Record<string, string>) => settings.alter([{ type: "topic", name: "orders", set }]);

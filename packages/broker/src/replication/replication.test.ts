@@ -262,7 +262,7 @@ test("a consumer is redirected to the replica in its rack, which serves it up to
   await cluster.stop();
 });
 
-test("a raised throttle also applies to the bytes that have exceeded the old one", () => {
+test("raising the replication throttle rate shortens the delay for bytes that exceeded the old rate", () => {
   const quota = new ReplicationQuota(createSimulation({ seed: 1 }).world("host").clock);
   quota.rate = 1;
   quota.record(1000);
@@ -306,7 +306,7 @@ for (const role of ["leader", "follower"]) {
 }
 
 for (const seed of [1, 2, 3, 4, 5, 6]) {
-  test(`no record on two replicas is lost during rolling power failures and network partitions (seed ${seed})`, async () => {
+  test(`no record that reached two replicas is lost during rolling power failures and network partitions (seed ${seed})`, async () => {
     const cluster = await clusterOf([1, 2, 3], { seed, properties: { "replica.lag.time.max.ms": "2000" } });
     cluster.configure({ type: 2, name: topic }, "min.insync.replicas", "2");
     cluster.createTopic([1, 2, 3]);

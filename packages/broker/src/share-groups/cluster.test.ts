@@ -10,7 +10,7 @@ import { combinedRoles, TestCluster } from "../node/test-cluster.ts";
 const recordCount = 600;
 const deliveriesMax = 5;
 
-test("a share group accepts every record although each broker is killed once", async () => {
+test("a share group consumes and acknowledges every record although each broker is killed once", async () => {
   const cluster = new TestCluster({ 1: combinedRoles, 2: combinedRoles, 3: combinedRoles });
   await cluster.settle(async () => {
     await cluster.start();

@@ -10,7 +10,7 @@ import { nodeHost, testNodeConfig } from "../node/test-node.ts";
 import { clientPort, formatSimulatedNode } from "../simulated/index.ts";
 import type { TopicTable } from "./table-topic-registry.ts";
 
-test("retention keeps a topic's records until its table has them", async () => {
+test("retention keeps a topic's records until they are in its Iceberg table", async () => {
   const simulation = createSimulation({ seed: 1 });
   const config = { ...testNodeConfig, logs: { ...testNodeConfig.logs, retentionCheckIntervalMs: 500 } };
   await simulation.settle(

@@ -230,7 +230,7 @@ const step = fc.oneof(
   { weight: 1, arbitrary: restart },
 );
 
-test("random group requests all get a response, groups without live members become empty, and replay restores all", async () => {
+test("random group requests all get a response, groups without live members become empty, and a replay restores the state", async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(step, { maxLength: 60, size: "max" }), async (steps) => {
       const world = new World();

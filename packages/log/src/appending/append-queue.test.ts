@@ -55,7 +55,7 @@ test("a producer that abandoned its first batch continues with a new epoch", asy
   assert.strictEqual((await t.append(fromProducer(0, { producerEpoch: 1 }))).error, 0);
 });
 
-test("a new producer's first batch that a full queue rejected is remembered, also when sequences wrap", async () => {
+test("a new producer's later batches are rejected after a full queue rejected its first, also when sequences wrap", async () => {
   const t = await TestLog.open({ config: { ...smallConfig, segmentBytes: 1 << 27 } });
   const big = batchOf({ values: ["x".repeat(1_000_000)] });
   const append = (records: Buffer): Promise<AppendResult> =>

@@ -192,7 +192,7 @@ test("at most 100 record errors are reported for a batch", () => {
   assert(withoutKeys.errorMessage?.includes("100 or more record errors"));
 });
 
-test("validation accounts for decompressed bytes, and defers batches that decompress to a large size", () => {
+test("append validation counts decompressed bytes, and defers batches that decompress to a large size", () => {
   const spent: number[] = [];
   const turns = { spend: (bytes: number) => spent.push(bytes) };
   const judge = (records: Buffer) => {
@@ -221,7 +221,7 @@ test("validation accounts for decompressed bytes, and defers batches that decomp
 
 const codecs = [compression.GZIP, compression.SNAPPY, compression.LZ4, compression.ZSTD] as const;
 
-test("validation defers a small batch that would block the event loop", () => {
+test("append validation is deferred for a small batch whose records would block the event loop", () => {
   const stuffed = (codec: 1 | 4, stored: Buffer): Buffer => {
     const empty = batchOf({ values: ["a"], compression: codec, timestamp: nowMs });
     const batch = Buffer.concat([empty.subarray(0, recordBatchHeaderBytes), stored]);

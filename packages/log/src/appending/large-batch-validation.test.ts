@@ -112,7 +112,7 @@ const anyBatch = fc
     }),
   );
 
-test("validation in steps gives the same result as in one call, for valid and corrupt batches", () => {
+test("incremental batch validation gives the same result as validation in one call, for valid and corrupt batches", () => {
   const property = fc.property(
     anyBatch,
     anyConfig,

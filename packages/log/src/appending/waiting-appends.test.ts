@@ -72,7 +72,7 @@ for (const end of ["close", "abandon"] as const) {
   });
 }
 
-test("appends over the limit of the wait queue are rejected in order, and a new producer's sequence is kept", async () => {
+test("appends beyond the wait queue's limit are rejected in order, and a new producer cannot skip a rejected batch", async () => {
   const t = await TestLog.open({ config: { ...config, segmentBytes: 1 << 28 } });
   const noise = Buffer.alloc(1_000_000);
   for (let at = 0; at < noise.length; at++) noise[at] = (at * at * 31 + (at >> 7)) & 0x7f;

@@ -120,7 +120,7 @@ function positionsIn(log: Buffer): number[] {
   return positions;
 }
 
-test("verification accepts a cleanly closed log directory, counts its contents and changes nothing", async () => {
+test("log verification accepts a cleanly closed log directory, counts its contents and changes nothing", async () => {
   const directory = await Directory.stopped();
   const before = await directory.everything();
   const { found, isStopped } = await directory.verify();
@@ -140,7 +140,7 @@ test("verification accepts a cleanly closed log directory, counts its contents a
   assert.deepStrictEqual(await directory.problems(logs[1]), []);
 });
 
-test("verification reports every flipped bit that a CRC covers at its batch", async () => {
+test("log verification reports each flipped bit that a CRC covers, with the position of its batch", async () => {
   const directory = await Directory.stopped();
   const paths = await directory.files(".log");
   await fc.assert(
@@ -170,7 +170,7 @@ test("verification reports every flipped bit that a CRC covers at its batch", as
   assert.deepStrictEqual(await directory.problems(), []);
 });
 
-test("verification reports every flipped bit in an index, a producer snapshot or an epoch checkpoint in that file", async () => {
+test("log verification names the file of each flipped bit in an index, a producer snapshot or an epoch checkpoint", async () => {
   const directory = await Directory.stopped();
   const paths = (await directory.files("")).filter((path) => /index$|\.snapshot$|epoch-checkpoint$/.test(path));
   const contents = new Map<string, Buffer>();
@@ -203,7 +203,7 @@ test("verification reports every flipped bit in an index, a producer snapshot or
   );
 });
 
-test("verification finds a missing or truncated segment, a missing index and an unindexed aborted transaction", async () => {
+test("log verification finds a missing or truncated segment, a missing index and an unindexed aborted transaction", async () => {
   for (const [damage, expected] of [
     [
       async (directory: Directory, logs: string[]) => directory.settle(directory.world.files.remove(logs[1] ?? "")),
@@ -250,7 +250,7 @@ test("without checkpoints, verification reports an offset gap between segments o
   assert.match(notes[0]?.what ?? "", /^offsets \d+ to \d+ are missing between two segments: compacted, or lost$/);
 });
 
-test("verification names unreadable files at the top level of the log directory", async () => {
+test("log verification names unreadable files at the top level of the log directory", async () => {
   const checkpoints = ["recovery-point-offset-checkpoint", "replication-offset-checkpoint", "bootstrap.checkpoint"];
   for (const name of ["meta.properties", ...checkpoints, "a-0/quorum-state"]) {
     const directory = await Directory.stopped();
@@ -262,7 +262,7 @@ test("verification names unreadable files at the top level of the log directory"
   }
 });
 
-test("verification accepts both versions of quorum-state and names missing fields", async () => {
+test("log verification accepts both versions of quorum-state and names missing fields", async () => {
   const directory = await Directory.stopped();
   const versions = [
     '{"clusterId":"","leaderId":1,"leaderEpoch":3,"votedId":-1,"appliedOffset":0,"currentVoters":[],"data_version":0}',
@@ -277,7 +277,7 @@ test("verification accepts both versions of quorum-state and names missing field
   assert.match(problem?.what ?? "", /leaderEpoch is undefined/);
 });
 
-test("verification reports a torn tail after a kill as a note, and earlier corruption as a problem", async () => {
+test("log verification reports a torn tail after a kill as a note, and earlier corruption as a problem", async () => {
   const directory = await Directory.filled();
   directory.kill();
   const active = (await directory.files(".log")).at(-1) ?? "";
@@ -296,7 +296,7 @@ test("verification reports a torn tail after a kill as a note, and earlier corru
   assert.strictEqual((await directory.problems())[0]?.what, "CRC does not match");
 });
 
-test("verification tolerates a running broker that appends, rolls and deletes segments", async () => {
+test("log verification tolerates a running broker that appends, rolls and deletes segments", async () => {
   const directory = await Directory.filled();
   const log = directory.store?.get("a", 0);
   assert(log !== undefined);

@@ -26,7 +26,7 @@ async function begunAt200(): Promise<TestLog> {
 
 const offsetsOf = ({ log }: TestLog): number[] => [log.logStartOffset, log.localStartOffset, log.logEndOffset];
 
-test("a log that restarts after the remote segments has their leader epochs and producer state", async () => {
+test("a local log that restarts after the last remote segment has the remote leader epochs and producer state", async () => {
   const t = await begunAt200();
   assert.deepStrictEqual(offsetsOf(t), [10, 200, 200]);
   assert.deepStrictEqual(t.log.leaderEpochs, [{ epoch: 0, startOffset: 10 }, leaderEpochs[1]]);

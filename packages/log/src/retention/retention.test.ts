@@ -63,7 +63,7 @@ test("when all records have expired, the active segment is rolled and offsets co
   assert.strictEqual((await t.append(batchOf({ values: ["next"] }))).baseOffset, 5);
 });
 
-test("expired records stay until the pause of retention after a restore has ended", async () => {
+test("expired records are not deleted while retention is paused after a restore", async () => {
   const t = await filled(5, { retentionMs: 1000 });
   t.log.updateConfig({ ...t.log.config, retentionResumeMs: t.world.clock.nowMs() + 1 });
   await enforce(t);

@@ -110,7 +110,7 @@ test("a clean start that truncates at a corrupt header does not modify bytes tha
   assert.deepStrictEqual([sent.sizeNow(), (await t.text(path)).length < sizeInBytes], [sizeInBytes, true]);
 });
 
-test("the log store reports that no data was lost after a process kill, but not after other unclean shutdowns", async () => {
+test("the log store reports its data as complete after a process kill, but not after other unclean shutdowns", async () => {
   const t = new TestStore(["/one", "/two"]);
   const files = () => t.simulation.files("disk");
   const epochAfter = async (end: (name: string) => void, meanwhile = () => {}): Promise<number> => {

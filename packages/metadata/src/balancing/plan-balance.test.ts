@@ -26,7 +26,7 @@ function partitions(...all: (readonly [replicas: number[], more?: Partial<Partit
 const shown = (moves: readonly PartitionMove[]) =>
   moves.map((each) => `${each.partition} ${each.after} ${each.reason}`);
 
-test("a lost replica is replaced on another machine, not on a cordoned or full broker", () => {
+test("the balancer replaces a lost replica on another machine, not on a cordoned or full broker", () => {
   const brokers = [
     ...[broker(1), broker(2, { isOnline: false }), broker(3, { machine: "host-1" })],
     ...[broker(4, { isCordoned: true }), broker(5, disk(12)), broker(6, disk(16))],
@@ -35,7 +35,7 @@ test("a lost replica is replaced on another machine, not on a cordoned or full b
   assert.deepEqual(shown(moves), ["0 6,1 lost-broker"]);
 });
 
-test("a broker without tables gets no leader of a table, and a replica only if a lost one has no other target", () => {
+test("a broker that writes no Iceberg tables gets no table topic's leader, and its replicas only as a last resort", () => {
   const brokers = [broker(1, { writesTables: true }), broker(2), broker(3)];
   const table = { isTable: true };
   const all = partitions([[1, 2], table], [[1, 2], table], [[1], table], [[1], table]);
@@ -46,7 +46,7 @@ test("a broker without tables gets no leader of a table, and a replica only if a
   assert.deepEqual(healed([...brokers, broker(4, { writesTables: true })]), ["0 4,1 lost-broker"]);
 });
 
-test("a lost replica that cannot be replaced is reported with what is missing", () => {
+test("the balancer reports whether a broker, disk space or a leader is missing to replace a lost replica", () => {
   const brokers = [broker(1), broker(2, { isOnline: false }), broker(3, disk(20))];
   const all = partitions([[1, 2, 3]], [[1, 2], sized(11)], [[2], { hasLeader: false }], [[1, 2], { isTiered: true }]);
   const { moves, blocked } = planBalance({ brokers, partitions: all }, { lostBrokers: [2] });
@@ -59,21 +59,21 @@ test("a lost replica that cannot be replaced is reported with what is missing", 
   ]);
 });
 
-test("brokers that share a disk do not use its free space twice", () => {
+test("the balancer counts the free space of a disk that several brokers share only once", () => {
   const brokers = [broker(1), ...[2, 3].map((id) => broker(id, { machine: "large", ...disk(25) }))];
   const all = partitions([[1], sized(10)], [[1], sized(10)]);
   const { moves, blocked } = planBalance({ brokers, partitions: all }, { lostBrokers: [1] });
   assert.deepEqual([moves.length, blocked.length], [1, 1]);
 });
 
-test("replicas in one rack or on one machine are spread, and the leader stays", () => {
+test("the balancer spreads replicas that share a rack or a machine, and keeps the leader", () => {
   for (const same of [(id: number) => ({ rack: id < 3 ? "a" : "b" }), (id: number) => ({ machine: `${id < 3}` })]) {
     const brokers = [1, 2, 3].map((id) => broker(id, same(id)));
     assert.deepEqual(shown(planBalance({ brokers, partitions: partitions([[1, 2]]) }).moves), ["0 1,3 spread"]);
   }
 });
 
-test("a nearly full disk gives away its largest replica that fits elsewhere", () => {
+test("the balancer moves the largest replica that fits elsewhere off a nearly full disk", () => {
   const brokers = [broker(1, disk(10)), broker(2, disk(35))];
   const all = partitions([[1], sized(40)], [[1], sized(10)], [[1], sized(8)], [[2], sized(60)]);
   assert.deepEqual(shown(planBalance({ brokers, partitions: all }).moves), ["1 2 disk-space"]);
@@ -91,7 +91,7 @@ test("large replicas are balanced by size, small ones by number, and leaders by 
   assert.deepEqual(shown(planBalance({ brokers, partitions: byTraffic }).moves), ["0 2,1 leader-balance"]);
 });
 
-test("new, excluded and under-replicated partitions are not balanced", () => {
+test("the balancer does not move new, excluded or under-replicated partitions", () => {
   for (const more of [{ mobility: "new" }, { mobility: "fixed" }, { inSyncReplicas: [1] }] as const) {
     const all = partitions([[1, 2], more], [[1, 2], more], [[1, 2], more]);
     assert.deepEqual(planBalance({ brokers: [1, 2, 3].map((id) => broker(id)), partitions: all }).moves, []);
@@ -106,7 +106,7 @@ test("offline brokers pause the balancer only if they are on several machines", 
   assert.deepEqual([pausing("host-2"), pausing("host-3")], [[], [2, 3]]);
 });
 
-test("an invalid batch has no moves, and names no other settings than throttles", () => {
+test("an invalid stored balancer batch is parsed as empty, also if it names a setting that is not a throttle", () => {
   const other = '{"moves":[],"throttles":[{"type":"topic","name":"t","key":"retention.ms","value":"-1"}]}';
   for (const text of [undefined, "null", "{", '{"moves":[null]}', '{"moves":[{"topic":1}],"throttles":[]}', other])
     assert.deepEqual(parseBalancerBatch(text), { moves: [], throttles: [] });
@@ -123,7 +123,7 @@ function afterMoves({ brokers, partitions: all }: ClusterLoad, moves: readonly P
   return { brokers: brokers.map((each) => ({ ...each, ...disk(100 - usedGib(each.id)) })), partitions: moved };
 }
 
-test("the moves end in random clusters, and never fill a disk", () => {
+test("the balancer converges in random clusters, and its moves never fill a disk", () => {
   const { random } = createSimulation({ seed: 1 }).world("test");
   for (let round = 0; round < 100; round++) {
     const count = 4 + random.integer(4);

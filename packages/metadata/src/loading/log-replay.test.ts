@@ -41,7 +41,7 @@ test("an aborted metadata transaction leaves the image unchanged", () => {
   assert.deepStrictEqual(names(replay), ["c"]);
 });
 
-test("a transaction that begins inside a batch publishes the earlier records first, but allows no snapshot there", () => {
+test("a metadata transaction that begins inside a batch publishes the earlier records first, but allows no snapshot there", () => {
   const updates = new LogReplay().replayBatch(batch(0, [feature("a"), begin, feature("b"), end]));
   assert.deepStrictEqual(
     updates.map(({ image, batchAligned }) => [

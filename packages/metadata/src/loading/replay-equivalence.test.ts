@@ -141,7 +141,7 @@ function snapshotOf(image: MetadataImage): MetadataRecord[] {
   return [...imageRecords(image)];
 }
 
-test("the live image equals a replay of the whole log, and a replay from a snapshot", async () => {
+test("the live metadata image equals a replay of the whole log, and a replay from a snapshot", async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(command, { maxLength: 60, size: "max" }), fc.nat(), async (commands, cut) => {
       const bed = createTestBed({ idleIntervalMsMax: 3000 });

@@ -76,7 +76,7 @@ test("a leader whose AlterPartition completes its own removal gets NEW_LEADER_EL
   assert.deepStrictEqual([leader, leaderEpoch, isr], [3, 1, [2, 3]]);
 });
 
-test("a reassignment that reorders replicas completes at once, and one that removes some when the rest are in sync", async () => {
+test("a reassignment that reorders replicas completes at once, and one that removes replicas waits for the rest to sync", async () => {
   const bed = await brokers(3);
   const topicId = await createTopic(bed, "t", [[1, 2, 3]]);
   await reassign(bed, [[3, 1, 2]]);
@@ -95,7 +95,7 @@ test("a reassignment that reorders replicas completes at once, and one that remo
   );
 });
 
-test("null replicas cancel a reassignment, whichever replicas are in sync", async () => {
+test("a null replica list cancels a reassignment, whichever replicas are in sync", async () => {
   const bed = await brokers(4);
   const topicId = await createTopic(bed, "t", [[1, 2]]);
   assert.deepStrictEqual(await reassign(bed, [null]), [[errorCode.NO_REASSIGNMENT_IN_PROGRESS, null]]);

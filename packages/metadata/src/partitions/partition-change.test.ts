@@ -56,7 +56,7 @@ test("removing the leader elects the next in-sync replica", () => {
   assert.deepStrictEqual([after.leader, after.isr, after.leaderEpoch], [2, [2, 3], 6]);
 });
 
-test("a replica that leaves an ISR below min.insync.replicas joins the ELR, and the last one leaves no leader", () => {
+test("a replica that leaves an ISR below min.insync.replicas joins the ELR, and an empty ISR means no leader", () => {
   const one = changed(partition({}), { live: [1], targetIsr: [1], minInSyncReplicas: 2 });
   assert.deepStrictEqual([one.leader, one.isr, one.elr], [1, [1], [2, 3]]);
   const none = changed(one, { live: [], targetIsr: [], minInSyncReplicas: 2 });

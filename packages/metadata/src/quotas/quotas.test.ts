@@ -64,7 +64,7 @@ test("AlterClientQuotas rejects an invalid entity", async () => {
   assert.deepEqual(described(bed), []);
 });
 
-test("the controller mutation quota allows a burst of eleven seconds, which the last request may exceed", async () => {
+test("the controller mutation quota allows a burst of eleven seconds' worth, which the last request may exceed", async () => {
   const bed = createTestBed();
   await alter(bed, { user: null }, { controller_mutation_rate: 2 });
   const image = committedImage(bed);
@@ -84,7 +84,7 @@ test("the controller mutation quota allows a burst of eleven seconds, which the 
   assert.equal(quotas.ofRequest({ image, nowMs: 0 }, { apiVersion: 6 }, 6).take(1000), undefined, "the node itself");
 });
 
-test("quota state is evicted for names that are idle, or when there are too many", () => {
+test("quota state is evicted for idle clients, and when too many clients are cached", () => {
   const names = new ClientStateCache<{ readonly made: number }>();
   let made = 0;
   const get = (name: string, nowMs: number) => names.get(name, nowMs, () => ({ made: ++made })).made;

@@ -62,7 +62,7 @@ test("an impossible replica placement is rejected with Kafka's message", () => {
   );
 });
 
-test("replicas are placed on different machines while there are enough, and on all brokers of a large one", () => {
+test("replicas are placed on different machines if possible, and use all brokers of a machine that runs several", () => {
   const machines = ["small", "other", "large", "large", "large", "large"];
   const cluster = machines.map((machine, id) => ({ id, rack: null, fenced: false, machine }));
   for (const replicationFactor of [2, 3, 4]) {

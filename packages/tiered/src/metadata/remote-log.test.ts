@@ -7,7 +7,7 @@ import { RemoteLog } from "./remote-log.ts";
 import { decodeRemoteLogRecord, encodeRemoteLogRecord, type RemoteLogRecord } from "./remote-log-record.ts";
 import { segmentState } from "./remote-segment.ts";
 
-test("records that Apache Kafka wrote are decoded, encoded to the same bytes, and placed in the same partition", () => {
+test("remote log metadata records of Apache Kafka are decoded, encoded to the same bytes, and placed in the same partition", () => {
   const recorded = recordedMetadata();
   assert.equal(recorded.length, 64);
   for (const { hex, partition } of recorded) {
@@ -55,7 +55,7 @@ const ids = (remote: RemoteLog, epochs: Readonly<Record<number, number>>): strin
   return remote.readable({ leaderEpochs }).map(({ id }) => id);
 };
 
-test("a segment's state only goes forward, and unfinished copies are not read", () => {
+test("a remote segment never returns to an earlier state, and unfinished copies are not read", () => {
   const remote = new RemoteLog();
   copy(remote, { id: "a", from: 0, to: 9 });
   assert.deepEqual(ids(remote, { 0: 0 }), ["a"]);

@@ -83,7 +83,7 @@ function openReader() {
   return { fetch, loaded };
 }
 
-test("100 concurrent readers load each of their bytes from the store about once", async () => {
+test("100 concurrent remote readers download each byte from the object store about once", async () => {
   const { fetch, loaded } = openReader();
   const offsets = Array.from({ length: 100 }, (_, reader) => reader * 60);
   let read = 0;

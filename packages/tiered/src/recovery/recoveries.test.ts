@@ -104,7 +104,7 @@ test("each topic is recovered with its next leader epoch, and a rejected topic d
     assert.equal(records.length, 2 * (17 - 8));
   }));
 
-test("a damaged manifest loses only its segment, and leftovers of interrupted copies are removed", () =>
+test("topic recovery skips only the segment with a damaged manifest, and removes objects of interrupted copies", () =>
   withStore(async ({ store, records, recover }) => {
     const [damaged = "", missing = ""] = store.manifests("orders-");
     store.objects.set(damaged, Buffer.from("{"));

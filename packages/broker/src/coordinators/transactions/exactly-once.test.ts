@@ -62,7 +62,7 @@ async function write(kafka: Kafka, round: number): Promise<string[]> {
   return values;
 }
 
-test(`a transactional copy writes each record exactly once despite broker failures (seed ${seed})`, async () => {
+test(`a transactional consume-produce loop writes each record exactly once despite broker failures (seed ${seed})`, async () => {
   const cluster = new TestCluster({ 1: combinedRoles, 2: combinedRoles, 3: combinedRoles }, seed);
   const world = cluster.simulation.world("client");
   await cluster.settle(async () => {

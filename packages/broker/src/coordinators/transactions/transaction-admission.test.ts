@@ -47,7 +47,7 @@ function setUp(
   };
 }
 
-test("a write waits for a transaction that is ending, and later writes stay in order behind it", async () => {
+test("a transactional write waits while the producer's previous transaction ends, and later writes stay in order", async () => {
   const { CONCURRENT_TRANSACTIONS, NONE } = errorCode;
   const { write, reported, pass } = setUp([CONCURRENT_TRANSACTIONS, CONCURRENT_TRANSACTIONS, NONE, NONE]);
   write("first", newClient);
@@ -68,7 +68,7 @@ test("transactional writes queue behind a pending verification, and are not veri
   assert.equal(admission.isAwaited(producer.producerId), false);
 });
 
-test("a write waits for an ending transaction at most for the configured time", async () => {
+test("a transactional write waits for the previous transaction to end for at most the configured time", async () => {
   const { write, reported, pass } = setUp(Array(100).fill(errorCode.CONCURRENT_TRANSACTIONS));
   write("first", newClient);
   await pass(waitMsMax / 2);
@@ -77,7 +77,7 @@ test("a write waits for an ending transaction at most for the configured time", 
   assert.deepEqual(reported, ["first CONCURRENT_TRANSACTIONS"]);
 });
 
-test("an old transactional client's records are rejected after the marker that ended their transaction", async () => {
+test("records of a client without transaction version 2 are rejected after the marker that ended their transaction", async () => {
   const isIn = { errorCode: errorCode.NONE, absent: new Map() };
   const markers = [[], [producer.producerId + 1], [producer.producerId]];
   const { write, reported, pass } = setUp([isIn, isIn, isIn], (admission) => {
@@ -88,7 +88,7 @@ test("an old transactional client's records are rejected after the marker that e
   assert.deepEqual(reported, ["undisturbed NONE", "beside another's NONE", "late INVALID_TXN_STATE"]);
 });
 
-test("an old client's records are rejected after a marker that another leader wrote in the meantime", async () => {
+test("records of a client without transaction version 2 are rejected after an end marker that another leader wrote", async () => {
   const isIn = { errorCode: errorCode.NONE, absent: new Map() };
   const { write, reported, pass } = setUp([isIn], (_, leader) => {
     leader.epoch += 2;

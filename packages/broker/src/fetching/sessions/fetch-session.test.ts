@@ -192,7 +192,7 @@ test("a fetch session reports a new log start offset, a new leader and an error 
   assert.deepStrictEqual(due(client), []);
 });
 
-test("records that arrive between the read and the response are returned by the next fetch", () => {
+test("records that arrive between a session's log read and its response are returned by the next fetch", () => {
   const client = begun();
   const context = client.request({ offsets: new Map([[1, 0]]) });
   const results = client.read(context);
@@ -227,7 +227,7 @@ test("a session that changes from read_committed to read_uncommitted gets the ex
   assert.deepStrictEqual(client.fetch(), new Map([[0, 4]]));
 });
 
-test("a waiter on a fetch session is notified once of its changes", () => {
+test("a fetch that waits on its session is notified once for each changed partition, until it stops waiting", () => {
   const client = begun();
   const { session } = client.request({ offsets: new Map() });
   let notified = 0;

@@ -50,7 +50,7 @@ function resolve(all: FetchSessions, requested: FetchRequestOptions): FetchConte
   return all.resolve(fetchRequestOf(requested), version, () => undefined);
 }
 
-test("an incremental response has only changed partitions, and one that returned records moves to the end", () => {
+test("an incremental fetch response has only changed partitions, and those with records move to the session's end", () => {
   const all = sessions(10);
   const { sessionId, named } = finish(resolve(all, { epoch: 0, partitions: { 0: 0, 1: 0, 2: 0 } }));
   assert.notStrictEqual(sessionId, 0);
@@ -63,7 +63,7 @@ test("an incremental response has only changed partitions, and one that returned
   assert.deepStrictEqual(order, [1, 2, 0]);
 });
 
-test("at the partition limit of all sessions, no new session is created and a growing one is closed", () => {
+test("at the partition limit of the fetch session cache, no new session is created and a growing one is closed", () => {
   const world = createSimulation({ seed: 1 }).world("node");
   const all = new FetchSessions({ clock: world.clock, random: world.random, slots: 10, partitionsMax: 5 });
   const begin = (partitions: Record<number, number>) => finish(resolve(all, { epoch: 0, partitions })).sessionId;
@@ -130,7 +130,7 @@ test("a partition's error is repeated in every incremental response until it cle
   assert.deepStrictEqual(finish(resolve(all, { sessionId, epoch: 3 })).named, []);
 });
 
-test("a wrong session epoch, an unknown session and topic ids in a session without them are rejected", () => {
+test("a fetch is rejected for a wrong session epoch, an unknown session id, or topic ids in a session that uses names", () => {
   const all = sessions(10);
   const { sessionId } = finish(resolve(all, { epoch: 0, partitions: { 0: 0 } }));
   assert.strictEqual(resolve(all, { sessionId, epoch: 5 }).error, errorCode.INVALID_FETCH_SESSION_EPOCH);
@@ -139,7 +139,7 @@ test("a wrong session epoch, an unknown session and topic ids in a session witho
   assert.strictEqual(withIds.error, errorCode.FETCH_SESSION_TOPIC_ID_ERROR);
 });
 
-test("of two concurrent requests in one session, the older one gets a top-level error", () => {
+test("of two concurrent fetches in one fetch session, the older one gets a top-level error", () => {
   const all = sessions(10);
   const { sessionId } = finish(resolve(all, { epoch: 0, partitions: { 0: 0 } }));
   const older = resolve(all, { sessionId, epoch: 1 });
@@ -158,7 +158,7 @@ test("a fetch session is closed when its last partition is forgotten, or by the 
   assert.strictEqual(all.size, 0);
 });
 
-test("a full session cache evicts for a follower or after two minutes, and otherwise serves without a session", () => {
+test("a full fetch session cache evicts a session only for a follower or after two minutes; other fetches are sessionless", () => {
   let nowMs = 0;
   const real = createSimulation({ seed: 1 }).world("node").clock;
   const clock: Clock = { ...real, monotonicMs: () => nowMs };

@@ -77,7 +77,7 @@ test("invalid changes of logger levels get Kafka's error codes and change nothin
   assert.deepEqual([...levels().values()], ["INFO", "INFO"]);
 });
 
-test("a node whose logger has no levels describes no loggers", () =>
+test("DescribeConfigs lists no loggers if the node's logger has no adjustable levels", () =>
   withNode(async ({ connect }) => {
     const client = await connect();
     const resources = ["1", "2", ""].map((resourceName) => ({ resourceType: brokerLogger, resourceName }));

@@ -40,7 +40,7 @@ async function earliest(client: TestClient): Promise<unknown> {
   return response.topics[0]?.partitions[0]?.offset;
 }
 
-test("DeleteRecords survives a restart, and DescribeLogDirs reports the log's size", () =>
+test("the log start offset from DeleteRecords survives a restart, and DescribeLogDirs reports the log's size", () =>
   withNode(async ({ connect, createTopic, restart }) => {
     await createTopic("t");
     const client = await connect();

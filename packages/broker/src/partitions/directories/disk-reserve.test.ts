@@ -89,7 +89,7 @@ for (const [role, id] of [
       await cluster.until(() => cluster.isWhole);
     }));
 
-test("compaction leaves the second half of the reserve, and continues when there is room", () =>
+test("compaction pauses instead of using the last half of the disk reserve, and resumes when there is free space", () =>
   withSmallDisks([1], async (cluster, kafka) => {
     const compacted = { ...configs, "cleanup.policy": "compact", "file.delete.delay.ms": "60000" };
     await kafka.admin().topics.create([{ name: "keys", assignments: [[1]], configs: compacted }]);

@@ -43,7 +43,7 @@ function partitionOf(cluster: TestCluster, topic = "t") {
   return cluster.imageOf(2).topics.topic(topic)?.partitions.get(0) ?? assert.fail(`${topic} is there`);
 }
 
-test("a leader with a full disk hands over within a second, and can lead again when there is space", () =>
+test("a leader with a full disk gives up its leadership within a second, and can lead again when there is space", () =>
   withFullDisk(async (cluster, kafka, makeRoom) => {
     const { clock } = cluster.simulation.world("client");
     const beganMs = clock.monotonicMs();

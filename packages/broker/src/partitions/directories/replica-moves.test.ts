@@ -149,7 +149,7 @@ test("a future replica that can be neither resumed nor renamed does not fail the
     { config },
   ));
 
-test("AlterReplicaLogDirs rejects invalid moves with Kafka's errors, and remembers the directory of a future partition", () =>
+test("AlterReplicaLogDirs rejects invalid moves with Kafka's errors, and remembers the directory for a partition not yet created", () =>
   withNode(
     async (node) => {
       await node.createTopic("t");

@@ -101,7 +101,7 @@ test("a record above max.message.bytes is compressed, or else its dead letter ha
     assert.deepEqual(await letters(kafka, 3), [repetitive, null, "last"]);
   }));
 
-test("dead letters of records in remote storage have their values", () =>
+test("a dead letter includes the original value even if the record is in remote storage", () =>
   withGroup(
     { "remote.storage.enable": "true", "internal.segment.bytes": "1024", "local.retention.bytes": "1" },
     async ({ kafka, sleep }) => {

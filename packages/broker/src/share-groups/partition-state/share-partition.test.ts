@@ -43,7 +43,7 @@ const release = 2;
 const reject = 3;
 const renew = 4;
 
-test("records are acquired in whole batches, and accepting them advances the start offset", () => {
+test("a share partition's records are acquired in whole batches, and accepting them advances the start offset", () => {
   const queue = partition();
   assert.deepEqual(take(queue, { recordsMax: 15 }), ["0-19 ×1"]);
   assert.deepEqual(take(queue, { member: "ben", recordsMax: 1 }), ["20-29 ×1"]);
@@ -57,7 +57,7 @@ test("records are acquired in whole batches, and accepting them advances the sta
   assert.deepEqual([queue.start, queue.end, queue.finishedCount], [30, 30, 0]);
 });
 
-test("records are acquired in ranges of the requested size on batch boundaries, or in the exact number", () => {
+test("a share partition's records are acquired on batch boundaries, or in exactly the requested number", () => {
   assert.deepEqual(take(partition(), { recordsMax: 35, batchSize: 15 }), ["0-19 ×1", "20-39 ×1"]);
   const exact = partition();
   assert.deepEqual(take(exact, { recordsMax: 7, isExact: true }), ["0-6 ×1"]);
@@ -109,7 +109,7 @@ test("records whose acknowledgement could not be stored stay acquired until thei
   assert.deepEqual(take(queue, { recordsMax: 10 }), ["0-9 ×2"]);
 });
 
-test("the records of a member that leaves become available to the others", () => {
+test("the records of a share group member that leaves become available to the others", () => {
   const queue = partition();
   take(queue, { recordsMax: 10 });
   take(queue, { recordsMax: 10, member: "ben" });
@@ -176,7 +176,7 @@ test("a share partition no longer waits for records below the log start offset",
   assert.equal(queue.start, 70);
 });
 
-test("records of aborted transactions are archived without a delivery", () => {
+test("a share partition archives the records of aborted transactions without delivering them", () => {
   const queue = partition();
   const aborted = [{ first: 10, last: 19 }];
   assert.deepEqual(take(queue, { recordsMax: 25, aborted }), ["0-9 ×1", "20-29 ×1"]);
