@@ -98,7 +98,8 @@ export class CacheDirectory {
   /** Empties a marked directory. The content is kept until `deletePrevious`, unless an earlier one is being kept. */
   async clear(): Promise<void> {
     const files = this.#files;
-    if ((await this.state()) !== "cache") throw new DisklessError(`${this.path} is no longer marked as a cache.`);
+    if ((await this.state()) !== "cache")
+      throw new DisklessError(`${this.path} is no longer marked as a diskless cache, so its files are not deleted.`);
     const previous = this.previousPath;
     const isKept = (await files.status(previous)) === undefined;
     await files.makeDirectory(previous);
@@ -138,7 +139,8 @@ export class CacheDirectory {
     const paths = await this.#contents();
     for (const path of paths) {
       const status = await this.#files.status(`${this.path}/${path}`);
-      if (status === undefined) throw new DisklessError(`${this.path}/${path} is a broken link.`);
+      if (status === undefined)
+        throw new DisklessError(`${this.path}/${path} is a broken symbolic link. Repair or remove it.`);
       if (status.isDirectory) {
         tree.apply(["mkdir", path]);
         for (const name of await this.#files.list(`${this.path}/${path}`)) paths.push(`${path}/${name}`);

@@ -90,7 +90,8 @@ export class CheckpointSchedule {
     try {
       await work();
     } catch (error) {
-      if (!this.#options.writer.hasEnded) logger.error("A checkpoint of the journal failed", { error });
+      if (!this.#options.writer.hasEnded)
+        logger.error("A checkpoint of the diskless journal could not be written", { error });
       this.#notBeforeMs = clock.monotonicMs() + retryDelayMs;
     }
     this.#isBusy = false;
@@ -125,7 +126,9 @@ export class CheckpointSchedule {
       await deleteReplacedObjects(store, this.#checkpoint, { fence, previousFence: position.last.fence });
       await deleteOldProbes(this.#world, store);
     } catch (error) {
-      this.#world.logger.warn(`Old objects in ${store.locationOf()} were not deleted`, { problem: messageOf(error) });
+      this.#world.logger.warn(`Obsolete journal objects in ${store.locationOf()} could not be deleted`, {
+        problem: messageOf(error),
+      });
     }
   }
 }

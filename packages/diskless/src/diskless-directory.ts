@@ -176,7 +176,7 @@ class OpenDirectory implements DisklessDirectory, DirectoryJournal {
     const writer = this.#writer;
     writer.beginStop();
     await writer.flush().catch(() => {});
-    writer.end(new DisklessError("The journal is closed."));
+    writer.end(new DisklessError("The diskless journal is closed, because the node is stopping."));
     await this.#parts.directory.unlock();
   }
 }

@@ -187,7 +187,9 @@ export class Download implements JournalPosition {
 
   #absolute(path: string): string {
     if (path !== "" && !hasParentSegment(path)) return `${this.#directory}/${path}`;
-    throw new DisklessError(`${this.#store.locationOf()} names the file "${path}", which is not in the directory.`);
+    throw new DisklessError(
+      `The journal in ${this.#store.locationOf()} has the invalid path "${path}", which is outside the log directory.`,
+    );
   }
 
   #logProgress(progress: string): void {

@@ -36,7 +36,7 @@ export class TreeFile extends TreeEntry {
  */
 export function checkCachedSize(file: File, recorded: TreeFile | undefined): void {
   if (recorded === undefined || file.sizeNow() === recorded.size) return;
-  throw new FileSystemError({ code: "EIO", operation: "another program has changed", path: file.path });
+  throw new FileSystemError({ code: "EIO", operation: "another program has changed the size of", path: file.path });
 }
 
 export class FileTree {

@@ -212,7 +212,7 @@ export class JournalWriter implements ChangeRecorder {
     if (found?.equals(content)) return true;
     // A truncated response must not pass for another writer's object.
     if (found !== undefined && decodeObject(found, store.locationOf(key)) !== undefined) return false;
-    throw new Error(`${key} exists, but could not be read`);
+    throw new Error(`the journal object ${key} exists, but could not be read`);
   }
 
   /** Writes an object whose key only this writer uses. Rejects with the reason of the end. */
@@ -289,7 +289,7 @@ export class JournalWriter implements ChangeRecorder {
   }
 
   #fail(reason: string): void {
-    if (!this.hasEnded) this.#world.logger.error(`The journal has ended: ${reason}`);
+    if (!this.hasEnded) this.#world.logger.error(`The diskless journal accepts no more writes: ${reason}`);
     this.end(new DisklessError(reason));
   }
 

@@ -29,7 +29,10 @@ export async function restoreDirectory(
       throw new DisklessError(`${directory.path} is not empty. Nothing was deleted. Choose an empty directory.`);
     for (let downloads = 0; downloads < downloadsMax; downloads++) {
       const download = await downloadUnlessReplaced(world, { store, directory });
-      if (download === "new") throw new DisklessError(`${store.locationOf()} has no journal.`);
+      if (download === "new")
+        throw new DisklessError(
+          `${store.locationOf()} has no journal of a diskless node. Check the location of the store.`,
+        );
       if (download === "replaced") continue;
       const { tree, last } = download;
       await directory.unmark(tree);

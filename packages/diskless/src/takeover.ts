@@ -138,7 +138,7 @@ async function checkDirectory(
     );
   if (state !== "cache" && (await directory.hasUnfinishedDownload()))
     throw new DisklessError(
-      `${directory.path} has an unfinished download, which cannot be uploaded. The cache from before it is in ${directory.previousPath}, if there was one and enough space. To upload that, move it out and use it as the log directory.`,
+      `${directory.path} has an unfinished download, which cannot be uploaded. The previous cache, if there was one and the disk had room to keep it, is in ${directory.previousPath}. To upload that cache, move it elsewhere and use it as the log directory.`,
     );
   const mayRepeatUpload = state === "data" && entries.length > 0;
   if (!mayRepeatUpload && (await store.untilAvailable(() => store.list(packFolder))).size > 0)

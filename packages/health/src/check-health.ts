@@ -36,7 +36,7 @@ export function checkHealth(state: ClusterState, workloads: ServerWorkloads = {}
 /** `error`: why `readClusterState` has rejected. */
 export function unreachableClusterFinding(error: KafkaError): Finding {
   return finding("cluster-unreachable", "critical", {
-    cause: `No broker can be used: ${error.message}`,
+    cause: `No broker is available: ${error.message}`,
     advice:
       "Check the addresses and the login, and start the nodes that are down. A starting broker waits for a majority of the controllers.",
   });

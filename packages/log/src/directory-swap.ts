@@ -46,7 +46,7 @@ export async function swapDirectories(
     if (future.directory === directories.current) await renamePartition(future, copied).catch(() => {});
     await renamePartition(live, directory);
     if (isDiskFull(failure)) throw failure;
-    throw new DirectorySwapError(`the new directory failed: ${failure.message}`);
+    throw new DirectorySwapError(`the destination log directory failed: ${failure.message}`);
   }
 }
 

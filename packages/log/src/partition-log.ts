@@ -514,7 +514,9 @@ export class PartitionLog {
       await this.#durable();
     } catch (error) {
       const failure = asFileSystemError(error);
-      throw isDiskFull(failure) ? failure : new DirectorySwapError(`the copy cannot be completed: ${failure.message}`);
+      throw isDiskFull(failure)
+        ? failure
+        : new DirectorySwapError(`the future log cannot be flushed: ${failure.message}`);
     }
   }
 
@@ -541,7 +543,7 @@ export class PartitionLog {
     await this.#compaction
       .without(() => this.#changes.alone(close))
       .catch((error: unknown) => {
-        this.#state.context.world.logger.error("log not closed cleanly", {
+        this.#state.context.world.logger.error("a partition's log could not be closed cleanly", {
           partition: this.#state.name,
           problem: String(error),
         });
@@ -608,6 +610,6 @@ async function copyRest(future: PartitionLog, handOver: DirectorySwap): Promise<
   } catch (error) {
     const isOfCopy = error instanceof FileSystemError && error.path.startsWith(`${future.directory}/`);
     if (!isOfCopy || isDiskFull(error)) throw error;
-    throw new DirectorySwapError(`the remaining records cannot be copied: ${error.message}`);
+    throw new DirectorySwapError(`the remaining records cannot be copied to the future log: ${error.message}`);
   }
 }

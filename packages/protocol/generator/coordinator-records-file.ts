@@ -35,7 +35,7 @@ function tableOf(table: string, source: string, records: readonly MessageSchema[
     .filter(({ type }) => type === "coordinator-key")
     .map((key) => {
       const value = ofLog.find(({ type, apiKey }) => type === "coordinator-value" && apiKey === key.apiKey);
-      if (value === undefined) throw new Error(`${key.name} has no value`);
+      if (value === undefined) throw new Error(`the coordinator record key ${key.name} has no value schema`);
       return `  [${key.apiKey}, { key: ${lowerFirst(key.name)}, value: ${lowerFirst(value.name)} }],`;
     });
   return ["", `export const ${table}: CoordinatorRecords = new Map([`, ...rows, "]);"];

@@ -12,7 +12,7 @@ const { stale, orphaned } = differences(expected, existingGeneratedFiles());
 if (process.argv.includes("--check")) {
   for (const path of [...stale, ...orphaned]) console.error(`stale: packages/protocol/${path}`);
   if (stale.length + orphaned.length > 0) {
-    console.error("run: npm run generate");
+    console.error("The generated files are outdated. Run: npm run generate");
     process.exitCode = 1;
   }
 } else {

@@ -103,7 +103,7 @@ function withoutUnused([head = "", ...body]: readonly string[]): string[] {
 
 function functionName(source: readonly string[]): string {
   const name = /^function (\w+)/.exec(source[0] ?? "")?.[1];
-  if (name === undefined) throw new Error(`not a function: ${source[0]}`);
+  if (name === undefined) throw new Error(`generated code must start with a function declaration: ${source[0]}`);
   return name;
 }
 

@@ -224,7 +224,7 @@ class SchemaParser {
     const known = this.#structs.get(name);
     if (known !== undefined) return known;
     const fields = inPlace ?? this.#raw.commonStructs?.find((struct) => struct.name === name)?.fields;
-    if (fields === undefined) throw new Error(`${this.#raw.name}: no struct ${name}`);
+    if (fields === undefined) throw new Error(`the schema ${this.#raw.name} does not define the struct ${name}`);
     const prefix = name.startsWith(this.#raw.name) ? "" : this.#raw.name;
     const struct = { name, typeName: prefix + name, fields: fields.map((field) => this.#field(field)) };
     this.#structs.set(name, struct);

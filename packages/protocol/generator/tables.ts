@@ -65,7 +65,7 @@ export function apiKeysFile(messages: readonly MessageSchema[]): string {
   const facts = [...readFacts<ApiFacts>("apis"), ...readFacts<ApiFacts>("own-apis")];
   const flexibleFrom = (key: number): string => {
     const request = messages.find((message) => message.type === "request" && message.apiKey === key);
-    if (request === undefined) throw new Error(`no request with API key ${key}`);
+    if (request === undefined) throw new Error(`no request schema has the API key ${key}`);
     return Number.isFinite(request.flexibleFrom) ? String(request.flexibleFrom) : "Number.POSITIVE_INFINITY";
   };
   return [

@@ -84,7 +84,7 @@ export function decodeMessage<T>(
   const reader = new Reader(bytes);
   const message = codec.decode(reader, version);
   if (options?.refuseTrailing && reader.remaining > 0) {
-    throw new ProtocolError(codec.name, `${reader.remaining} bytes after the message`);
+    throw new ProtocolError(codec.name, `${reader.remaining} unexpected bytes follow the message`);
   }
   return message;
 }

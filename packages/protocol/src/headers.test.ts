@@ -79,7 +79,7 @@ test("trailing bytes after a message are ignored by default and rejected on requ
   assert.deepEqual(decodeMessage(metadataRequest, 0, bytes).topics, []);
   assert.throws(() => decodeMessage(metadataRequest, 0, bytes, { refuseTrailing: true }), {
     path: "MetadataRequest",
-    reason: "1 bytes after the message",
+    reason: "1 unexpected bytes follow the message",
   });
 });
 

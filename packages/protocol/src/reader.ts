@@ -152,7 +152,8 @@ export class Reader {
   }
 
   #text(length: number, field: string): string {
-    if (length > stringBytesMax) throw new ProtocolError(field, `string of ${length} bytes, over ${stringBytesMax}`);
+    if (length > stringBytesMax)
+      throw new ProtocolError(field, `a string of ${length} bytes exceeds the limit of ${stringBytesMax}`);
     const at = this.skip(length, field);
     if (length <= cachedStringLengthMax) {
       const text = cachedAsciiString(this.buffer, at, length);
@@ -302,11 +303,12 @@ function checkedLength(reader: Reader, length: number, elementBytesMin: number, 
 
 function countElements(reader: Reader, count: number, field: string): void {
   reader.elementsLeft -= count;
-  if (reader.elementsLeft < 0) throw new ProtocolError(field, `${count} elements are above the limit`);
+  if (reader.elementsLeft < 0)
+    throw new ProtocolError(field, `${count} more elements exceed the limit on elements per message`);
 }
 
 function tooShort({ remaining }: Reader, bytes: number, field: string): ProtocolError {
-  return new ProtocolError(field, `needs ${bytes} bytes, ${remaining} remain`);
+  return new ProtocolError(field, `needs ${bytes} bytes, but only ${remaining} remain`);
 }
 
 function isNull(field: string): ProtocolError {

@@ -321,7 +321,8 @@ export class Writer {
 function textBytes(value: string, field: string): number {
   if (typeof value !== "string") throw new ProtocolError(field, `${value} is not a string`);
   const length = Buffer.byteLength(value, "utf8");
-  if (length > stringBytesMax) throw new ProtocolError(field, `string of ${length} bytes, over ${stringBytesMax}`);
+  if (length > stringBytesMax)
+    throw new ProtocolError(field, `a string of ${length} bytes exceeds the limit of ${stringBytesMax}`);
   return length;
 }
 

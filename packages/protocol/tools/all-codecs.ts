@@ -16,7 +16,7 @@ export async function loadCodecs(): Promise<Map<string, SchemaAndCodec>> {
   for (const schema of readSchemas()) {
     const file: Record<string, MessageCodec<AnyMessage>> = await import(`../src/messages/${kebab(schema.name)}.ts`);
     const codec = file[lowerFirst(schema.name)];
-    if (codec === undefined) throw new Error(`no codec of ${schema.name}`);
+    if (codec === undefined) throw new Error(`no codec was generated for the message ${schema.name}`);
     codecs.set(schema.name, { schema, codec });
   }
   return codecs;

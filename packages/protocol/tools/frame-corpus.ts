@@ -16,7 +16,7 @@ export async function loadCorpus(): Promise<CorpusFrame[]> {
   const codecs = await loadCodecs();
   return readVectors().map(({ schema, version, bytes }) => {
     const codec = codecs.get(schema.name)?.codec;
-    if (codec === undefined) throw new Error(`no codec of ${schema.name}`);
+    if (codec === undefined) throw new Error(`no codec was generated for the message ${schema.name}`);
     const header = headerOf(codec, version);
     return { codec, version, bytes: Buffer.concat([header, bytes]), bodyStart: header.length };
   });

@@ -60,7 +60,8 @@ export interface DecodedBatch<T> {
 export function* batchPositions(bytes: Buffer): Generator<number> {
   for (let at = 0; at < bytes.length; ) {
     const end = endOfBatch(bytes, at);
-    if (!recordBatch.isCrcValid(bytes, at)) throw new ProtocolError("crc", `does not fit the batch at position ${at}`);
+    if (!recordBatch.isCrcValid(bytes, at))
+      throw new ProtocolError("crc", `does not match the content of the batch at position ${at}`);
     yield at;
     at = end;
   }

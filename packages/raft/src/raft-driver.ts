@@ -463,7 +463,7 @@ class RaftDriver<T> implements RaftClient<T>, Replica {
       case "answerVote":
         return undefined;
       default:
-        assert.fail(`${effect.type} must be executed by its caller`);
+        assert.fail(`the Raft effect ${effect.type} must be executed by the code that caused it`);
     }
   }
 

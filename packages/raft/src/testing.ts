@@ -35,15 +35,15 @@ export class MemoryWorld {
         bytes: (length) => Buffer.alloc(length, 7),
       },
       network: {
-        listen: () => Promise.reject(new Error("this world has no network")),
-        connect: () => assert.fail("this world has no network"),
-        addressOf: () => assert.fail("this world has no network"),
+        listen: () => Promise.reject(new Error("MemoryWorld has no network")),
+        connect: () => assert.fail("MemoryWorld has no network"),
+        addressOf: () => assert.fail("MemoryWorld has no network"),
       },
       http: {
-        request: () => assert.fail("this world has no network"),
-        stream: () => assert.fail("this world has no network"),
+        request: () => assert.fail("MemoryWorld has no network"),
+        stream: () => assert.fail("MemoryWorld has no network"),
       },
-      threads: { run: () => assert.fail("this world has no threads") },
+      threads: { run: () => assert.fail("MemoryWorld has no threads") },
     };
   }
 
@@ -103,7 +103,7 @@ export class MemoryWorld {
   }
 
   #fileSystem(): FileSystem {
-    const refused = () => assert.fail("raft does not need this");
+    const refused = () => assert.fail("MemoryWorld does not support this file operation");
     const { files } = this;
     return {
       open: async (path, mode) => this.#open(path, mode),
@@ -152,7 +152,7 @@ export class MemoryWorld {
   #open(path: string, mode: string): File {
     if (mode === "write" && !this.files.has(path)) this.files.set(path, Buffer.alloc(0));
     this.#content(path, "open");
-    const refused = () => assert.fail("raft does not need this");
+    const refused = () => assert.fail("MemoryWorld does not support this file operation");
     return {
       path,
       size: async () => this.#content(path, "size").length,

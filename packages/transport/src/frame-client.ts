@@ -147,7 +147,7 @@ class ClientConnection implements ConnectionOwner, FrameReceiver {
     const oldest = this.#waiting[0];
     if (oldest === undefined || frame.bytes.length < 4 || frame.bytes.readInt32BE(0) !== oldest.correlationId) {
       frame.release();
-      this.closed(invalidResponse("a response does not match any request"));
+      this.closed(invalidResponse("a response's correlation id does not match the oldest pending request"));
       return;
     }
     this.#waiting.shift();

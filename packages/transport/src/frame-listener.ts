@@ -160,7 +160,7 @@ export async function listenForFrames(
     if (reason === undefined) return ownerOf(connection);
     const waits = waiting.add(connection);
     if (waits === undefined) return new RefusedConnection(world.logger, connection, reason);
-    world.logger.warn(`A connection from ${connection.remoteAddress} waits: ${reason}`);
+    world.logger.warn(`A connection from ${connection.remoteAddress} must wait to be accepted: ${reason}`);
     return waits;
   });
   return {

@@ -66,7 +66,7 @@ export class InFlightRequest implements RequestSlot {
   }
 
   get frame(): SharedBuffer {
-    if (this.#held === undefined) throw new Error("the frame was released");
+    if (this.#held === undefined) throw new Error("the request's frame was used after its buffer was released");
     return this.#held;
   }
 

@@ -65,7 +65,7 @@ test("a request with too many elements, or too large for its API, closes its con
         client.frames.sendRaw([frame]);
         await client.frames.over;
       }
-      assert.match(lines[0] ?? "", /100001 elements are above the limit/);
+      assert.match(lines[0] ?? "", /100001 more elements exceed the limit/);
       assert.match(lines[1] ?? "", /above the limit of \d+ for requests other than Produce/);
       await bystander.call(fetchRequest, fetchResponse, 12, fetchOf("t", []));
     },

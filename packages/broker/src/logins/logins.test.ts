@@ -230,7 +230,7 @@ test("SASL messages without request headers are accepted, as in Kafka 0.10", () 
     const token = Buffer.from("\0shop\0secret");
     client.frames.sendRaw([Buffer.from([0, 0, 0, token.length]), token]);
     // The empty response has no correlation id, so this client closes the connection.
-    assert.match(String(await client.frames.over), /a response does not match any request/);
+    assert.match(String(await client.frames.over), /correlation id does not match the oldest pending request/);
   }));
 
 test("a SASL session expires unless the same user re-authenticates in time", () =>

@@ -9,7 +9,10 @@ export function plainConversation(passwords: ReadonlyMap<string, string>): SaslC
     const texts = message.toString("utf8").split("\0");
     const [identity = "", user = "", password = ""] = texts;
     if (texts.length !== parts)
-      throw refusal(`the message has ${texts.length} parts`, "Invalid SASL/PLAIN response: expected 3 tokens");
+      throw refusal(
+        `the PLAIN message has ${texts.length} fields; expected ${parts}`,
+        "Invalid SASL/PLAIN response: expected 3 tokens",
+      );
     if (user === "") throw refusal("the user name is empty", "Authentication failed: username not specified");
     if (password === "") throw refusal("the password is empty", "Authentication failed: password not specified");
     const expected = passwords.get(user);

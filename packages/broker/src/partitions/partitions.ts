@@ -158,7 +158,7 @@ export class Partitions {
       try {
         await store.resumeMove(topic, partition, this.#assigner(topic, partition));
       } catch (error) {
-        logger.error(`The move of ${topic}-${partition} cannot be continued`, { error });
+        logger.error(`The move of ${topic}-${partition} to another log directory cannot be resumed`, { error });
       }
     }
   }
@@ -422,7 +422,7 @@ export class Partitions {
     const { store, replicaDirectories } = this.#options;
     const isNew = replicaDirectories.isRegistered && !this.#offline.has(name);
     if (isNew || store.directories.every(({ state }) => state === "online")) return;
-    throw new Error("its log may be in an offline log directory");
+    throw new Error("the partition's log may be in an offline log directory");
   }
 
   #add(partition: Partition): void {

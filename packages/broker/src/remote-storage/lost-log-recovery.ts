@@ -124,7 +124,8 @@ export class LostLogRecovery {
     if (markers.length === 0) return 0;
     await new Promise<void>((resolve, reject) => {
       log.appendAtOffsets({ records: Buffer.concat(markers), owner: undefined }, ({ error }) => {
-        if (error !== errorCode.NONE) reject(new Error(`markers cannot be written: ${errorByCode(error).name}`));
+        if (error !== errorCode.NONE)
+          reject(new Error(`transaction markers cannot be written: ${errorByCode(error).name}`));
         else log.flush((failure) => (failure === undefined ? resolve() : reject(failure)));
       });
     });

@@ -25,9 +25,10 @@ export async function metadataCaughtUp({
   const response = await quorum.describeQuorum(requested, { apiVersion: describeQuorumVersion });
   const partition = response.topics[0]?.partitions[0];
   const error = response.errorCode || (partition?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR);
-  if (error !== errorCode.NONE) throw new Error(`no controller responds: ${errorByCode(error).name}`);
+  if (error !== errorCode.NONE)
+    throw new Error(`the high watermark of the metadata log cannot be read: ${errorByCode(error).name}`);
   const lastOffset = Number(partition?.highWatermark) - 1;
   await watch.until(partitions.visible, ({ provenance }) => provenance.lastContainedOffset >= lastOffset, waitMsMax);
   if (partitions.visible.provenance.lastContainedOffset < lastOffset)
-    throw new Error("this node is behind the metadata of its cluster");
+    throw new Error("this node did not catch up with the cluster's metadata log in time");
 }

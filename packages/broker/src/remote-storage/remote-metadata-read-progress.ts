@@ -68,7 +68,7 @@ export class RemoteMetadataReadProgress {
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
       const problem = error.message;
-      this.#options.logger.warn(`${remoteLogMetadataTopic}: a record is ignored`, { offset, problem });
+      this.#options.logger.warn(`An undecodable record in ${remoteLogMetadataTopic} is ignored`, { offset, problem });
     }
   }
 

@@ -66,7 +66,7 @@ export class SchemasBackup {
       const problem = messageOf(error);
       this.#failingSinceMs ??= clock.monotonicMs();
       if (clock.monotonicMs() - this.#failingSinceMs < delayMsMax)
-        throw new Error(`${schemasTopic} must be saved first: ${problem}`);
+        throw new Error(`${schemasTopic} must be saved to remote storage before segments are copied: ${problem}`);
       const sentence = `${schemasTopic} is not saved in ${store.location}, so a recovery would lack the newest schemas`;
       if (problem !== this.#loggedProblem) logger.error(sentence, { problem });
       this.#loggedProblem = problem;
@@ -118,11 +118,12 @@ async function latestRecords({ from, to, read }: Source, slice: TimeSlice): Prom
     if (value === "") return;
     latest.set(key, value);
     sizeInBytes += Buffer.byteLength(key + value);
-    if (sizeInBytes > schemasBytesMax) throw new Error(`it has more than ${schemasBytesMax} bytes of schemas`);
+    if (sizeInBytes > schemasBytesMax)
+      throw new Error(`${schemasTopic} has more than ${schemasBytesMax} bytes of schemas`);
   };
   for (let offset = from; offset < to; ) {
     const batches = await read(offset);
-    if (batches.length === 0) throw new Error(`it has no record at offset ${offset}`);
+    if (batches.length === 0) throw new Error(`${schemasTopic} has no record at offset ${offset}`);
     for (let at = 0; at < batches.length; at += recordBatch.sizeInBytes(batches, at)) {
       if (!recordBatch.isControl(batches, at))
         forEachRecord(batches, at, { decompressedBytesMax: schemasBytesMax }, ({ key, value }) => {

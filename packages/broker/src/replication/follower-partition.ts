@@ -198,7 +198,8 @@ export class FollowerPartition {
   async #continueBehindRemote(before: "earliestLocal" | "earliestPendingUpload"): Promise<void> {
     const { leaderLog, remoteRecords } = this.#options;
     const isTiered = remoteRecords !== undefined && this.partition.log.isTiered;
-    if (!isTiered) throw new Error("the leader has moved records to remote storage, and this node does not use it");
+    if (!isTiered)
+      throw new Error("the leader has moved records to remote storage, but remote storage is not enabled on this node");
     const last = await leaderLog(this).lastRemoteRecord(before);
     if (last === undefined) return;
     const beginning = await remoteRecords.beginningBehind(this.partition, last);
@@ -247,7 +248,7 @@ export class FollowerPartition {
     if (problem === this.#lastLoggedError) return;
     this.#lastLoggedError = problem;
     const partition = this.partition.log.name;
-    this.#options.logger.warn("A replica cannot follow its leader", { partition, error: problem });
+    this.#options.logger.warn("A follower replica cannot replicate from its leader", { partition, error: problem });
   }
 }
 

@@ -104,7 +104,7 @@ export class IsrChangeQueue {
     if (this.#retry !== undefined) return;
     // Only the first failure in a row is logged.
     if (this.#failures === 0)
-      this.#options.logger.warn("The controller has not changed the in-sync set; retrying", { error });
+      this.#options.logger.warn("The controller did not apply an ISR change; retrying", { error });
     const pauseMs = backoffMs(retryMs, this.#failures++);
     this.#retry = this.#options.clock.setTimer(pauseMs, () => {
       this.#retry = undefined;

@@ -245,7 +245,8 @@ export class ReplicaFetcher {
 
   #connect(purpose: "requests" | "replication"): Promise<BrokerConnection> {
     const address = this.#context.addressOf(this.#leaderId);
-    if (address === undefined) return Promise.reject(new Error("its inter-broker listener is unknown"));
+    if (address === undefined)
+      return Promise.reject(new Error("the address of the leader's inter-broker listener is unknown"));
     return this.#context.connections.to(address, purpose);
   }
 

@@ -31,7 +31,7 @@ export function* protobufFields(message: Buffer): Generator<ProtobufField> {
   };
   const take = (length: number): Buffer => {
     if (length < 0 || at + length > message.length)
-      throw new ProtocolError("", `a field of ${length} bytes with only ${message.length - at} remaining`);
+      throw new ProtocolError("", `a protobuf field has ${length} bytes, but only ${message.length - at} remain`);
     at += length;
     return message.subarray(at - length, at);
   };
@@ -52,7 +52,7 @@ export function* protobufFields(message: Buffer): Generator<ProtobufField> {
         yield { number, bytes: take(4), integer: 0 };
         break;
       default:
-        throw new ProtocolError("", `a field with the unknown wire type ${tag % 8}`);
+        throw new ProtocolError("", `a protobuf field has the unknown wire type ${tag % 8}`);
     }
   }
 }

@@ -63,7 +63,7 @@ function topologyError({ epoch, subtopologies }: Topology): ApiError | undefined
   const ids = new Set(subtopologies.map(({ subtopologyId }) => subtopologyId));
   if (ids.size < subtopologies.length) return invalidTopology("Subtopology ids must be unique.");
   const isLarge = subtopologies.length > subtopologiesMax;
-  return isLarge ? invalidTopology(`A topology may have ${subtopologiesMax} subtopologies.`) : undefined;
+  return isLarge ? invalidTopology(`A topology may have at most ${subtopologiesMax} subtopologies.`) : undefined;
 }
 
 function taskError(request: StreamsGroupHeartbeatRequest): ApiError | undefined {

@@ -18,7 +18,7 @@ function oldBackup({ clusterConfigs, nowMs }: ClusterState): Finding[] {
   return [
     finding("backup-old", "warning", {
       cause: `The last backup is ${readableDuration(nowMs - lastBackupMs)} old.`,
-      advice: "Check the job that runs it, and back up to the same location:",
+      advice: "Check the backup job, and back up to the same location:",
       command: "samsa backup LOCATION",
     }),
   ];
@@ -30,7 +30,7 @@ function unfinishedRestore({ topicConfigs }: ClusterState): Finding[] {
   return [
     finding("restore-unfinished", "critical", {
       cause: `The restore of ${listed(topics)} has not finished, so clients cannot use them.`,
-      advice: "If it does not run any more, continue it from the same location:",
+      advice: "If the restore is no longer running, resume it from the same location:",
       command: "samsa restore LOCATION",
       topics,
     }),

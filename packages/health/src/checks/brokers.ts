@@ -22,7 +22,7 @@ function certificates({ id, health }: BrokerState, nowMs: number): Finding[] {
     Map.groupBy(expiring, ({ expiresMs }) => expiresMs),
     ([expiresMs, same]) => {
       const subject = `The certificate of ${same.map(({ listener }) => listener).join(" and ")} on node ${id}`;
-      const advice = `Replace its file; the node needs no restart. If "samsa security init" created it, run this in the same directory:`;
+      const advice = `Replace the certificate file; the node needs no restart. If "samsa security init" created it, run this in the same directory:`;
       const fields = { advice, command: "samsa security certificate node", nodes: [id] };
       const leftMs = expiresMs - nowMs;
       return leftMs > 0
@@ -70,7 +70,7 @@ function servers({ id, servers: all = [] }: BrokerState): Finding[] {
     .map(({ name, state }) =>
       finding("server-failed", state === "failed" ? "critical" : "warning", {
         cause: `The server ${name} of node ${id} ${state === "failed" ? "has failed" : "has crashed and is restarting"}.`,
-        advice: `The log of node ${id} has the reason.${state === "failed" ? " Remove it, and restart the node." : ""}`,
+        advice: `The log of node ${id} has the reason.${state === "failed" ? " Fix the cause, and restart the node." : ""}`,
         nodes: [id],
       }),
     );

@@ -27,7 +27,7 @@ export function checkReassignments(state: ClusterState): Finding[] {
     if (reason === undefined) return [];
     return finding("reassignment-stalled", "warning", {
       cause: `The reassignment of ${listedPartitions(incoming)} to node ${id} cannot finish, because ${reason}.`,
-      advice: "Remove the cause, or cancel all reassignments:",
+      advice: "Fix the cause, or cancel all reassignments:",
       command: "samsa reassign cancel",
       nodes: [id],
       topics: topicsOf(incoming),

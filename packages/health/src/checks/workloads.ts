@@ -26,14 +26,14 @@ export function checkServerWorkloads({
   const connectors = failedConnectors.map(({ name, reason }) =>
     finding("connector-failed", "critical", {
       cause: `The connector ${name} has failed: ${firstLine(reason)}`,
-      advice: "Remove the cause, and restart it:",
+      advice: "Fix the cause, and restart the connector:",
       command: `samsa connect restart ${shellArgument(name)}`,
     }),
   );
   const queries = failedQueries.map(({ id, reason }) =>
     finding("query-failed", "critical", {
       cause: `The query ${id} has failed: ${firstLine(reason)}`,
-      advice: "Remove the cause; the server restarts the query by itself. This shows its statement and its errors:",
+      advice: "Fix the cause; the server restarts the query automatically. To see its statement and its errors:",
       command: `samsa sql --execute ${shellArgument(`EXPLAIN ${id};`)}`,
     }),
   );
@@ -42,7 +42,7 @@ export function checkServerWorkloads({
       ? largeLag(name, lag ?? 0)
       : finding("table-lagging", isRefused ? "critical" : "warning", {
           cause: `The table ${name} is not written${lag === null ? "" : ` and lags by ${lag} records`}, so its topic's retention waits: ${firstLine(problem)}`,
-          advice: isRefused ? "Remove the cause." : "Remove the cause; the server retries by itself.",
+          advice: isRefused ? "Fix the cause." : "Fix the cause; the server retries automatically.",
         }),
   );
   return [...connectors, ...queries, ...lagging];

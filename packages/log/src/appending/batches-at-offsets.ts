@@ -47,7 +47,7 @@ export function batchesAtOffsets(records: Buffer, endOffset: number): BatchAtOff
 function endOfOldMessage(b: Buffer, at: number): number {
   const end = at + recordBatch.sizeInBytes(b, at);
   if (recordBatch.magic(b, at) < 0 || end - at < oldMessageBytesMin || end > b.length) {
-    throw new ProtocolError("length", `incomplete message of ${end - at} bytes`);
+    throw new ProtocolError("length", `a legacy message of ${end - at} bytes is incomplete or invalid`);
   }
   return end;
 }

@@ -153,7 +153,7 @@ export class WaitingAppends {
   }
 
   #failed(error: unknown): Outcome {
-    this.#tools.logger.error("validating an append failed", { problem: errorWithStack(error) });
+    this.#tools.logger.error("an appended batch could not be validated", { problem: errorWithStack(error) });
     return invalidBatch(errorCode.UNKNOWN_SERVER_ERROR);
   }
 

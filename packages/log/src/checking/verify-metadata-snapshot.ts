@@ -35,7 +35,7 @@ export async function verifyMetadataSnapshot(tools: VerifyContext, path: string,
 /** Returns whether the batch contains the footer. Throws ProtocolError, which the scan reports. */
 function walk(b: Buffer, at: number, found: Verification): boolean {
   if (recordBatch.magic(b, at) !== 2)
-    throw new ProtocolError("magic", "snapshots can only contain batches of the newest format");
+    throw new ProtocolError("magic", "a metadata snapshot may only contain batches with magic 2");
   const isControl = recordBatch.isControl(b, at);
   let isFinished = false;
   forEachRecord(b, at, { decompressedBytesMax: inflatedBytesMax }, (record) => {

@@ -163,7 +163,10 @@ export class CleanedSegment {
         await file.close();
         if ((await world.files.status(file.path)) !== undefined) await world.files.remove(file.path);
       } catch (error) {
-        world.logger.warn("incomplete compaction not removed", { file: file.path, problem: String(error) });
+        world.logger.warn("a file of an incomplete compaction could not be removed", {
+          file: file.path,
+          problem: String(error),
+        });
       }
     }
   }

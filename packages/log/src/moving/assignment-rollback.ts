@@ -43,7 +43,7 @@ export class DirectoryAssignmentRollback {
     try {
       return await assign(directoryId);
     } catch (error) {
-      this.#world.logger.warn("controller not notified of a cancelled replica move", {
+      this.#world.logger.warn("the controller could not be notified of a cancelled replica move", {
         problem: errorWithStack(error),
       });
       return false;

@@ -51,6 +51,6 @@ async function discard(world: World, future: PartitionLog): Promise<void> {
   try {
     await files.removeTree(await markDeleted(world, future));
   } catch (problem) {
-    logger.warn("copy of a partition not removed", { directory, problem: String(problem) });
+    logger.warn("the future log of a partition could not be removed", { directory, problem: String(problem) });
   }
 }

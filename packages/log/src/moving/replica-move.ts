@@ -208,7 +208,7 @@ export class ReplicaMove {
       await log.moveTo(future, { directories: { removed, current }, context: target.context, copyRest, done });
     } catch (error) {
       if (!isDone) throw error;
-      world.logger.warn("old files of a moved replica not closed", {
+      world.logger.warn("the old files of a moved replica could not be closed", {
         directory: removed,
         problem: errorWithStack(error),
       });
@@ -265,7 +265,7 @@ export class ReplicaMove {
     if (error === errorCode.OFFSET_OUT_OF_RANGE) return;
     if (error !== errorCode.NONE) {
       this.#checkUsable();
-      throw new MoveFailure(`cannot read at offset ${offset}: error ${error}`);
+      throw new MoveFailure(`the source log cannot be read at offset ${offset}: error code ${error}`);
     }
     const [first] = parts;
     if (sizeInBytes === 0 || first === undefined) {
@@ -292,7 +292,7 @@ export class ReplicaMove {
     if (error === errorCode.KAFKA_STORAGE_ERROR) {
       throw new FileSystemError({ code: "ENOSPC", operation: "append", path: future.directory });
     }
-    throw new MoveFailure(`the copy rejects the batch at offset ${future.logEndOffset}: error ${error}`);
+    throw new MoveFailure(`the future log rejects the batch at offset ${future.logEndOffset}: error code ${error}`);
   }
 
   async #followOffsets(): Promise<void> {

@@ -162,7 +162,10 @@ export class ReplicaMoves {
       // In a failed directory the copy is left for the next start.
       await (isOffline ? future.abandon() : this.#options.removal.remove(future));
     } catch (error) {
-      this.#world.logger.warn("copy of a partition not removed", { partition: name, problem: errorWithStack(error) });
+      this.#world.logger.warn("the future log of a partition could not be removed", {
+        partition: name,
+        problem: errorWithStack(error),
+      });
     }
   }
 

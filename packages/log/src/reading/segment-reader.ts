@@ -339,7 +339,11 @@ function wholeBatches(b: Buffer, upTo: number): WholeBatches {
     const lastOffset = lastOffsetOf(b, at);
     if (lastOffset >= upTo) break;
     if (lastOffset < nextOffset)
-      return { sizeInBytes: at, nextOffset, problem: `offset ${lastOffset} after ${nextOffset - 1}` };
+      return {
+        sizeInBytes: at,
+        nextOffset,
+        problem: `offset ${lastOffset} is out of order: it follows offset ${nextOffset - 1}`,
+      };
     nextOffset = lastOffset + 1;
     at += sizeInBytes;
   }

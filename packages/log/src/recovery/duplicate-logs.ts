@@ -42,6 +42,9 @@ async function remove({ files, logger }: World, name: string, { directory, log }
   const path = `${directory.path}/${name}`;
   logger.warn("incomplete partition removed, because it is also in another directory", { directory: path });
   await files.removeTree(path).catch((problem: unknown) => {
-    logger.warn("incomplete partition not removed", { directory: path, problem: String(problem) });
+    logger.warn("an incomplete partition directory could not be removed", {
+      directory: path,
+      problem: String(problem),
+    });
   });
 }

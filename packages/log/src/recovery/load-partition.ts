@@ -233,7 +233,7 @@ async function removeOrphans(
     for (const suffix of [offsetIndexSuffix, timeIndexSuffix, transactionIndexSuffix]) {
       const baseOffset = offsetOfFileName(name, suffix);
       if (baseOffset === undefined || bases.has(baseOffset)) continue;
-      context.world.logger.warn("index without a segment removed", { file: `${directory}/${name}` });
+      context.world.logger.warn("removed an index file that has no segment", { file: `${directory}/${name}` });
       await context.world.files.remove(`${directory}/${name}`);
     }
   }
@@ -293,7 +293,7 @@ async function removeSegmentsAfter(load: PartitionLoadContext, index: number, en
   for (const segment of dropped) {
     const isBelow = segment.baseOffset < endOffset;
     context.world.logger.warn(
-      `segment ${isBelow ? "below the end of the one before it" : "behind lost batches"} removed`,
+      `removed a segment that ${isBelow ? "overlaps the previous segment" : "follows lost batches"}`,
       {
         file: segment.log.path,
         offset: endOffset,
@@ -344,7 +344,7 @@ async function readLogEndOffset(load: PartitionLoadContext): Promise<number> {
   }
   if (scanned.position < segment.sizeInBytes) {
     const bytesLost = segment.sizeInBytes - scanned.position;
-    context.world.logger.warn("bytes after the last batch truncated", {
+    context.world.logger.warn("truncated the bytes after the last valid batch of a segment", {
       file: segment.log.path,
       position: scanned.position,
       bytesLost,

@@ -58,7 +58,10 @@ export class PartitionRemoval {
     try {
       await this.#world.files.removeTree(directory);
     } catch (error) {
-      this.#world.logger.warn("deleted partition not removed", { directory, problem: String(error) });
+      this.#world.logger.warn("the directory of a deleted partition could not be removed", {
+        directory,
+        problem: String(error),
+      });
     }
   }
 

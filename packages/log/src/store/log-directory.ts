@@ -427,7 +427,7 @@ export class LogDirectory {
     } catch (error) {
       // Without the file, the next start merely checks the logs.
       if (!(error instanceof FileSystemError)) throw error;
-      this.context.world.logger.warn("log directory not shut down cleanly", {
+      this.context.world.logger.warn("a log directory could not be shut down cleanly", {
         directory: this.path,
         problem: error.message,
       });

@@ -237,7 +237,10 @@ export class LogStore {
     } catch (error) {
       for (const directory of directories)
         await directory.abandon().catch((problem: unknown) => {
-          world.logger.warn("log directory not closed", { directory: directory.path, problem: String(problem) });
+          world.logger.warn("a log directory could not be closed", {
+            directory: directory.path,
+            problem: String(problem),
+          });
         });
       throw error;
     }
@@ -335,7 +338,10 @@ export class LogStore {
     } catch (error) {
       if (isNew) {
         await files.removeTree(path).catch((problem: unknown) => {
-          logger.warn("incomplete partition not removed", { directory: path, problem: String(problem) });
+          logger.warn("an incomplete partition directory could not be removed", {
+            directory: path,
+            problem: String(problem),
+          });
         });
       }
       throw error;
@@ -347,7 +353,8 @@ export class LogStore {
     const requested = id === undefined ? undefined : online.find((directory) => directory.id === id);
     if (requested !== undefined) return requested;
     const [anyway] = online;
-    if (anyway === undefined || id !== undefined) throw new LogDirectoryError(`no log directory ${id ?? ""} is online`);
+    if (anyway === undefined || id !== undefined)
+      throw new LogDirectoryError(`no log directory ${id === undefined ? "" : `with the id ${id} `}is online`);
     const open = online.filter((directory) => !directory.isCordoned);
     const withRoom = open.filter(({ context }) => !context.reserve.isFull);
     const [first = anyway, ...others] = withRoom.length > 0 ? withRoom : open;

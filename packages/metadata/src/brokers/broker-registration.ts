@@ -91,7 +91,7 @@ function newIncarnationRecords(state: ControlState, brokerId: number, clean: boo
 
 function disklessError({ config }: ControlState, nodeId: number): ApiError | undefined {
   if (config.isDiskless !== true || nodeId === config.nodeId) return undefined;
-  return { code: errorCode.INVALID_REGISTRATION, message: "A diskless node accepts no other nodes." };
+  return { code: errorCode.INVALID_REGISTRATION, message: "No other node can join the cluster of a diskless node." };
 }
 
 function identityError(state: ControlState, request: BrokerRegistrationRequest): ApiError | undefined {

@@ -18,12 +18,13 @@ export const restoreMetadata: ControlOperation<RestoreMetadataRequest, RestoreMe
   handle({ image }, { nextProducerIdMin: nextProducerId, credentials }) {
     const refused = (message: string) => ({ records: [], response: refuse(invalidRequest(message)) });
     const previousNextProducerId = image.nextProducerId ?? 0;
-    if (nextProducerId > reservedProducerIdMax) return refused(`The producer id ${nextProducerId} is too high.`);
+    if (nextProducerId > reservedProducerIdMax)
+      return refused(`The producer id ${nextProducerId} is above the maximum of ${reservedProducerIdMax}.`);
     const records: MetadataRecord[] = [];
     for (const { name, mechanism, iterations, ...keys } of credentials) {
       const hasValidIterations = iterations >= scramIterations.min && iterations <= scramIterations.max;
       if (name === "" || !scramHashes.has(mechanism) || !hasValidIterations)
-        return refused(`The credential of user ${name} is invalid.`);
+        return refused(`The SCRAM credential of user ${name} has an invalid name, mechanism or iteration count.`);
       if (image.security.scramCredential(mechanism, name) !== undefined) continue;
       // Copied, because they are views of the request's buffer.
       const copies = {

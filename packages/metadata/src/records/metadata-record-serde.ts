@@ -102,7 +102,8 @@ export const metadataRecordSerde: RecordSerde<MetadataRecord> = {
     if (type === undefined) throw new ProtocolError("MetadataRecord.type", `unknown record type ${number}`);
     const version = reader.uvarint();
     const record = type.decode(reader, version);
-    if (reader.remaining > 0) throw new ProtocolError(record.type, `${reader.remaining} bytes after the record`);
+    if (reader.remaining > 0)
+      throw new ProtocolError(record.type, `${reader.remaining} unexpected bytes follow the record`);
     return record;
   },
 };

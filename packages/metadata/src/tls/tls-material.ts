@@ -82,7 +82,7 @@ async function readStore(
   if (inline === undefined && location === undefined) return undefined;
   if (isPem && password !== undefined)
     throw new ConfigurationError(
-      `ssl.${name}.password is set, but PEM stores have no password; that of a private key is ssl.key.password`,
+      `ssl.${name}.password is set, but PEM stores have no password; for an encrypted private key, set ssl.key.password`,
     );
   if (inline !== undefined)
     return { content: withErrorsAt(setting, () => readPem(inline, keyPassword)), location: setting };

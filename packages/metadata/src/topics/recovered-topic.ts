@@ -31,7 +31,10 @@ export function extractTopicIdentity(
   // Without the identity, a client's request fails like one with any other unknown setting.
   if (isForwarded === true || topicId === undefined) return undefined;
   if (!isTopicId(topicId) || !Number.isSafeInteger(leaderEpoch) || leaderEpoch < 0 || leaderEpoch >= 2 ** 31)
-    return { code: errorCode.INVALID_CONFIG, message: `${idKey} or ${leaderEpochKey} is invalid.` };
+    return {
+      code: errorCode.INVALID_CONFIG,
+      message: `${idKey} must be a topic id, and ${leaderEpochKey} a non-negative 32-bit integer.`,
+    };
   if (image.topics.byId.has(topicId))
     return { code: errorCode.TOPIC_ALREADY_EXISTS, message: `A topic with the id ${topicId} already exists.` };
   configs.delete(idKey);

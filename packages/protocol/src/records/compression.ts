@@ -69,7 +69,8 @@ export function decompress(codec: Compression, bytes: Buffer, options: Decompres
   const { bytesMax, allocate = Buffer.allocUnsafe } = options;
   switch (codec) {
     case compression.NONE:
-      if (bytes.length > bytesMax) throw new ProtocolError("", `${bytes.length} bytes, ${bytesMax} are allowed`);
+      if (bytes.length > bytesMax)
+        throw new ProtocolError("", `the records have ${bytes.length} bytes, but at most ${bytesMax} are allowed`);
       return bytes;
     case compression.GZIP:
       return gunzip(bytes, bytesMax, expectedBytes(codec, bytes, bytesMax));

@@ -18,7 +18,7 @@ const codecBits = 0x07;
 
 export function decompress(codec: Compression, bytes: Buffer, options: DecompressOptions): Buffer {
   if (codec === compression.NONE) return bytes;
-  if (codecs === undefined) throw new ProtocolError("", "the codecs are not loaded");
+  if (codecs === undefined) throw new ProtocolError("", "the decompression codecs are not loaded yet");
   return codecs.decompress(codec, bytes, options);
 }
 

@@ -92,7 +92,7 @@ function readMessage(bytes: Buffer, start: number, end: number): ShallowMessage 
   if (magic !== 0 && magic !== 1) throw wrong(start, `magic ${magic}`);
   const attributes = bytes.readUInt8(magicAt + 1);
   const codec = attributes & compressionBits;
-  if (codec >= compression.ZSTD) throw wrong(start, `compression ${codec}, which message sets do not support`);
+  if (codec >= compression.ZSTD) throw wrong(start, `compression type ${codec} is not supported in message sets`);
   const keyAt = magicAt + 2 + magic * timestampBytes;
   const key = readSized(bytes, keyAt, end);
   const value = readSized(bytes, keyAt + 4 + (key?.length ?? 0), end);

@@ -123,7 +123,7 @@ function textAt(bytes: Buffer, start: number, length: number): string {
 }
 
 export function malformedRecord(index: number, what: string): ProtocolError {
-  return new ProtocolError(`records[${index}]`, `${what} does not fit`);
+  return new ProtocolError(`records[${index}]`, `${what} does not match the size of the record or its batch`);
 }
 
 /** Decompresses the records of a batch, into memory from `allocate` if the codec supports it. Throws ProtocolError. */
@@ -277,7 +277,7 @@ export function visitRecords(
   position.at = at;
   position.index = until;
   if (until < count) return false;
-  if (at !== end) throw new ProtocolError("records", `${end - at} bytes after the last record`);
+  if (at !== end) throw new ProtocolError("records", `${end - at} unexpected bytes follow the last record`);
   return true;
 }
 

@@ -380,7 +380,7 @@ function walkLengths(found: Findings, recordsMax: number): boolean {
   found.indexOfMax = indexOfMax;
   found.hasWideDelta = hasWideDelta;
   if (index < count) return false;
-  if (at !== end) throw new ProtocolError("records", `${end - at} bytes after the last record`);
+  if (at !== end) throw new ProtocolError("records", `${end - at} unexpected bytes follow the last record`);
   return true;
 }
 

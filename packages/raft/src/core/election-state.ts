@@ -81,9 +81,10 @@ function parseObject(text: string): Fields {
   try {
     parsed = JSON.parse(text);
   } catch (cause) {
-    throw new InvalidQuorumStateError("it is not JSON", { cause });
+    throw new InvalidQuorumStateError("the content is not JSON", { cause });
   }
-  if (typeof parsed !== "object" || parsed === null) throw new InvalidQuorumStateError("it is not a JSON object");
+  if (typeof parsed !== "object" || parsed === null)
+    throw new InvalidQuorumStateError("the content is not a JSON object");
   return parsed as Fields;
 }
 

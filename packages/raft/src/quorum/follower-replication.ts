@@ -131,7 +131,7 @@ export class FollowerReplication {
     const offset = own.epoch === epoch ? Math.min(own.endOffset, endOffset) : own.endOffset;
     if (offset < (replica.state.highWatermark ?? 0)) {
       throw new Error(
-        `the leader's metadata log ends at ${offset}, although ${replica.state.highWatermark} was committed`,
+        `the leader's metadata log ends at offset ${offset}, below the committed offset ${replica.state.highWatermark}`,
       );
     }
     await replica.log.truncateTo(offset);

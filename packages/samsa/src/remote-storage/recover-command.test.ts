@@ -104,7 +104,7 @@ test("remote-storage recover lists and recovers topics, and gives the reason for
     const { code, text, stderr } = await recover("packed", "nothing");
     assert.equal(code, 1);
     assert.match(text, /^packed +1 +\d+ .* recovered$/m);
-    assert.match(stderr, /nothing: .* has no segments of it\./);
+    assert.match(stderr, /nothing: .* has no segments of this topic\./);
     assert.match(stderr, /packed: its settings are not in remote storage/);
     assert.match(stderr, /offsets of consumer groups are not in remote storage/);
     assert.match(stderr, /No schemas were restored for packed.*ACLs, users/s);

@@ -67,7 +67,7 @@ export function decodeRemoteLogRecord(value: Buffer, headers: readonly RecordHea
   for (const type of ["segment", "update", "partition"] as const) {
     if (codecs[type].apiKey !== apiKey) continue;
     const message = codecs[type].decode(reader, version);
-    if (reader.remaining > 0) throw new ProtocolError(type, `${reader.remaining} bytes after the record`);
+    if (reader.remaining > 0) throw new ProtocolError(type, `${reader.remaining} unexpected bytes follow the record`);
     const fence = headers.find(({ key }) => key === fenceHeader)?.value?.toString();
     // The cast is safe because the table pairs each type with its own codec.
     return { type, message, ...(fence !== undefined && { fence }) } as RemoteLogRecord;

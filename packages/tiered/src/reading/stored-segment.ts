@@ -163,7 +163,7 @@ export class StoredSegment {
     const decrypt = this.#decrypterOf(manifest);
     if (manifest.chunks.segmentBytes !== this.segment.sizeInBytes) {
       throw new UnreadableObjectError(
-        `${objects.manifest} describes ${manifest.chunks.segmentBytes} bytes, not ${this.segment.sizeInBytes}`,
+        `${objects.manifest} describes a segment of ${manifest.chunks.segmentBytes} bytes; expected ${this.segment.sizeInBytes}`,
       );
     }
     const bytes = await this.#readable(objects.indexes, () => this.#options.store.get(objects.indexes));
@@ -221,7 +221,7 @@ export class StoredSegment {
     }
     const value = Buffer.concat(parts);
     if (value.length !== Math.min(head.rangeBytes, this.segment.sizeInBytes - index * head.rangeBytes)) {
-      throw new UnreadableObjectError(`${log} has chunks of a wrong size`);
+      throw new UnreadableObjectError(`${log} has chunks whose size differs from that in its manifest`);
     }
     return { value, sizeInBytes: value.length };
   }

@@ -140,7 +140,7 @@ test("recovering an unknown topic is rejected, and the id selects between two to
     for (const [key, content] of [...store.objects])
       if (key.startsWith("orders-")) store.objects.set(key.replace(/^orders-.{22}/, other), content);
     assert.deepEqual(statesOf(await recover({ names: ["nothing"] })), [
-      ["nothing", "refused", "memory has no segments of it"],
+      ["nothing", "refused", "memory has no segments of this topic"],
     ]);
     assert.match((await recover({ names: ["orders"] })).topics[0]?.problem ?? "", /several topics with this name/);
     const [recovered, ...more] = (await recover({ names: [other] })).topics;

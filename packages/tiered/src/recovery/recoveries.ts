@@ -134,7 +134,7 @@ export class Recoveries {
     });
     for (const name of names ?? []) {
       if (topics.some((each) => each.name === name || folderOf(each) === name)) continue;
-      topics.push(refused(name, `${store.location} has no segments of it`));
+      topics.push(refused(name, `${store.location} has no segments of this topic`));
     }
     const recoverable = topics.filter(({ state }) => state === "recoverable");
     if (includeSchemas === true) recovery.schemas = await this.#schemasOf(recoverable);

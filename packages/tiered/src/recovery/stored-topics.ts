@@ -79,7 +79,7 @@ class Topics {
     found.partitions.set(Number(partition), segments);
     const known = segments.get(id);
     if (known === undefined && ++this.#segments > segmentsMax)
-      throw new Error(`There are more than ${segmentsMax} segments: recover the topics by name.`);
+      throw new Error(`The object store has more than ${segmentsMax} segments: recover the topics by name.`);
     segments.set(id, {
       id,
       startOffset: Number(offset),

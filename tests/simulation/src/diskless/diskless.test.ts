@@ -152,7 +152,7 @@ simulated("a directory that had other brokers is refused", async (nodes) => {
   await nodes.startOtherBroker();
   nodes.simulation.kill("other");
   await ordinary.stop();
-  await assert.rejects(nodes.start("one"), /cannot be part of a cluster, and this one has the brokers 2/);
+  await assert.rejects(nodes.start("one"), /cannot be part of a cluster, but its metadata also lists the brokers 2/);
 });
 
 simulated("a diskless node accepts neither another broker nor another voter", async (nodes) => {

@@ -31,7 +31,10 @@ export const holdForBackup = defineHandler({
     const { backupId, topics, pauseCommits } = exchange.request;
     const { isHeld: wasHeld, isPaused: wasPaused } = backupHolds.stateOf(backupId);
     if (!backupHolds.hold(backupId, topics)) {
-      exchange.respond({ errorCode: errorCode.POLICY_VIOLATION, errorMessage: "Too many backups are running." });
+      exchange.respond({
+        errorCode: errorCode.POLICY_VIOLATION,
+        errorMessage: "Too many backups are running. Retry when one has ended.",
+      });
       return;
     }
     const isPausing = pauseCommits && topics?.length !== 0;

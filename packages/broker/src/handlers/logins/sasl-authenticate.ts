@@ -49,5 +49,7 @@ function addressIn(text: string | undefined, user: string, { cluster }: Metadata
   if (text === undefined) return undefined;
   const address = verifyForwardedFor(text, user, (nodeId) => cluster.broker(nodeId)?.incarnationId);
   if (address !== undefined) return hostAddress(address);
-  throw new LoginRefusedError("it forwards a user's address without proof from a node of the cluster");
+  throw new LoginRefusedError(
+    "the client forwards a user's address, but cannot prove that it is a node of this cluster",
+  );
 }

@@ -81,7 +81,8 @@ export class BrokerLifecycle {
     for (;;) {
       const response = await this.#sendRegistration();
       if (response.errorCode === errorCode.NONE) {
-        if (typeof response.brokerEpoch !== "number") throw new Error("the broker epoch is not a valid offset");
+        if (typeof response.brokerEpoch !== "number")
+          throw new Error("the controller returned a broker epoch above 2^53");
         this.#epoch = response.brokerEpoch;
         this.#problem = undefined;
         break;

@@ -50,7 +50,7 @@ export async function waitForMetadata(
     : `. Elections use the addresses in the metadata log: ${stored.join(", ")}. Controllers can change their addresses only one at a time`;
   const sentence = `Waiting for an active controller that accepts this node. Configured addresses: ${configured.join(", ")}${moved}`;
   if (!isController) throw new NodeStartError(sentence);
-  world.logger.warn(`${sentence}. This controller waits until a majority of them is running`);
+  world.logger.warn(`${sentence}. This controller waits until a majority of the controllers is running`);
   await watch.until(partitions.visible, isThere);
 }
 
@@ -80,7 +80,7 @@ function refuseOtherBrokers({ cluster }: MetadataImage, nodeId: number): void {
   const others = [...cluster.brokers.keys()].filter((id) => id !== nodeId);
   if (others.length === 0) return;
   throw new NodeStartError(
-    `A diskless node cannot be part of a cluster, and this one has the brokers ${others.join(", ")}, too. \`samsa remote-storage restore\` makes its directory an ordinary one again.`,
+    `A diskless node cannot be part of a cluster, but its metadata also lists the brokers ${others.join(", ")}. Run \`samsa remote-storage restore\` to get an ordinary log directory, and start without diskless mode.`,
   );
 }
 

@@ -129,7 +129,7 @@ function openTokenChecks(startup: NodeStartup, configuration: EffectiveConfigura
 }
 
 async function noTokenKeys(): Promise<never> {
-  throw new Error("this node cannot send HTTP requests");
+  throw new Error("the JWKS cannot be loaded, because this node was created without an HTTP client");
 }
 
 function randomAliveBrokerId(image: MetadataImage, random: World["random"]): number {

@@ -89,7 +89,7 @@ export class NodeStartup {
       try {
         await closer(closing);
       } catch (error) {
-        this.world.logger.error("A part of the node failed to close", { error });
+        this.world.logger.error("A component of the node failed to close during the shutdown", { error });
       }
     }
   }

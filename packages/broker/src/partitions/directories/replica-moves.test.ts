@@ -143,7 +143,7 @@ test("a future replica that can be neither resumed nor renamed does not fail the
       await files.replace(`${copy}/partition.metadata`, Buffer.from("version: 0\ntopic_id: AAAAAAAAAAAAAAAAAAAABw"));
       node.simulation.files(nodeHost).fail({ operations: ["rename"], under: copy });
       await node.restart();
-      assert(node.lines.some((line) => line.includes("cannot be continued")));
+      assert(node.lines.some((line) => line.includes("cannot be resumed")));
       assert.strictEqual(await produce(await node.connect(), "d"), 3);
     },
     { config },
