@@ -39,7 +39,7 @@ after(async () => {
   await node?.stop();
 });
 
-test("a custom assignor gets the bytes of its members, and onJoined gets its result", async () => {
+test("a custom assignor gets the subscription bytes of each member, and onJoined gets the assignment", async () => {
   const assignor: CustomAssignor = {
     name: "chosen",
     subscription: async () => Buffer.from("2"),
@@ -85,7 +85,7 @@ test("an assignor that throws or returns an invalid assignment ends the loop wit
   assert.throws(() => kafka.consumer({ group: "g", topics: "orders", protocol: "consumer", assignors }), /classic/);
 });
 
-test("from by topic starts the named topic as it says, and others at their end", async () => {
+test("the option from can set the start position per topic, and other topics start at their end", async () => {
   await using producer = kafka.producer();
   const onAssigned = () => producer.send("fresh", { value: "second of fresh" });
   const values: string[] = [];
@@ -101,7 +101,7 @@ test("from by topic starts the named topic as it says, and others at their end",
     assert.throws(() => kafka.consumer({ topics: "old", from: from as never }), { code: "BAD_OPTION" });
 });
 
-test("a custom SASL mechanism fails if the broker refuses it, even if it ignores that, or if it sends nothing", async () => {
+test("a custom SASL login fails if the mechanism ignores the broker's rejection or sends no message", async () => {
   const ignoring: CustomLogin = {
     mechanism: "PLAIN",
     authenticate: (exchange) =>

@@ -122,7 +122,7 @@ test("admin.transactions lists an open transaction and ends it on behalf of its 
   await producer.close().catch(() => {});
 });
 
-test("brokers, features, quorum and log directories are described", async () => {
+test("the admin client describes brokers, features, the quorum and log directories", async () => {
   const { cluster, logDirs } = kafka.admin();
   const { brokers } = await cluster.describe();
   assert.deepEqual(
@@ -162,7 +162,7 @@ test("admin.users stores SCRAM credentials, and ACL calls fail without an author
   await assert.rejects(acls.list(), { code: "SECURITY_DISABLED" });
 });
 
-test("on a single broker, impossible admin operations return their error, and unnecessary ones succeed", async () => {
+test("on a single broker, reassignments, elections, feature updates and log directory moves have a result per item", async () => {
   const { partitions, cluster, logDirs } = kafka.admin();
   const requested = [
     { topic: "orders", partition: 0, replicas: [1] },

@@ -63,7 +63,8 @@ export async function describeQuorum(requests: AdminRequestSender, options: Call
     },
   });
   const partition = response.topics[0]?.partitions[0];
-  if (partition === undefined) throw new KafkaError("UNKNOWN_SERVER_ERROR", "the response contains no quorum");
+  if (partition === undefined)
+    throw new KafkaError("UNKNOWN_SERVER_ERROR", "the DescribeQuorum response does not contain the metadata partition");
   return {
     leaderId: partition.leaderId,
     leaderEpoch: partition.leaderEpoch,

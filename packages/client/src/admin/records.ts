@@ -8,8 +8,8 @@ import { groupPartitionsByTopic, type TopicPartition, type TopicPartitionOffset 
 import { type AdminRequestSender, type Outcome, outcomeOfErrorCode, remainingTimeoutMs } from "./requests/requests.ts";
 import { sendToLeaders } from "./requests/send-to-leaders.ts";
 
-/** Kafka's special timestamps for places in the log, and the versions of ListOffsets that know them. */
-const places = {
+/** Kafka's special timestamps for positions in the log, and the versions of ListOffsets that know them. */
+const specialOffsets = {
   latest: { timestamp: -1, lowestVersion: 1 },
   earliest: { timestamp: -2, lowestVersion: 1 },
   "max-timestamp": { timestamp: -3, lowestVersion: 7 },
@@ -19,7 +19,7 @@ const places = {
 } as const;
 
 /** A special offset, or a timestamp in milliseconds, which stands for the first record that is not older. */
-export type OffsetAt = keyof typeof places | number;
+export type OffsetAt = keyof typeof specialOffsets | number;
 
 export interface FoundOffset {
   /** The offset that was found; -1 when there is no such record. */
@@ -51,7 +51,7 @@ export class RecordsAdmin {
     { isolation, ...options }: OffsetsOptions = {},
   ): Promise<Outcome<TopicPartition, FoundOffset>[]> {
     const { timestamp, lowestVersion } =
-      typeof at === "number" ? { timestamp: Math.ceil(at), lowestVersion: 1 } : places[at];
+      typeof at === "number" ? { timestamp: Math.ceil(at), lowestVersion: 1 } : specialOffsets[at];
     const deadline = this.#requests.deadline(options);
     return sendToLeaders(this.#requests, partitions, deadline, async (broker, led) => {
       const topics = groupPartitionsByTopic(led, ({ partition }) => ({

@@ -154,7 +154,7 @@ export class TransactionsAdmin {
           });
           const [found] = transactionStates;
           if (found === undefined)
-            throw new KafkaError("UNKNOWN_SERVER_ERROR", `the response contains nothing for ${what}`);
+            throw new KafkaError("UNKNOWN_SERVER_ERROR", `the broker's response has no result for ${what}`);
           return {
             state: found.transactionState,
             producerId: Number(found.producerId),

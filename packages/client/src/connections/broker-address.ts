@@ -86,7 +86,7 @@ function parseGateway(text: string, tls: TlsOptions | undefined): BrokerAddress 
   if (url.username !== "" || url.password !== "") throw refuse("has a user name; use the option sasl");
   if (tls !== undefined && !isEncrypted) throw refuse("is not encrypted; with TLS it begins with wss://");
   if (tls !== undefined && Object.keys(tls).length > 0)
-    throw refuse("cannot have options for TLS; NODE_EXTRA_CA_CERTS is the file with further authorities");
+    throw refuse("does not support TLS options; set NODE_EXTRA_CA_CERTS to trust additional CAs");
   url.hash = "";
   const port = url.port === "" ? (isEncrypted ? 443 : 80) : Number(url.port);
   return { host: url.hostname.replace(/^\[|\]$/g, ""), port, url: url.href };

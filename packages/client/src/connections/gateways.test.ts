@@ -38,7 +38,7 @@ for (const { brokers, tls, says } of [
   { brokers: "wss://a.example/kafka", tls: { ca: "-----BEGIN" }, says: /NODE_EXTRA_CA_CERTS/ },
   { brokers: "https://a.example/kafka", says: /wss:\/\/ address of a gateway/ },
 ]) {
-  test(`${String(brokers)}${tls === undefined ? "" : " with TLS"} is refused, and the message says why`, () => {
+  test(`the broker address ${String(brokers)}${tls === undefined ? "" : " with TLS"} is refused with the reason`, () => {
     assert.throws(() => new Kafka({ brokers, ...(tls === undefined ? {} : { tls }) }), {
       code: "BAD_OPTION",
       message: says,

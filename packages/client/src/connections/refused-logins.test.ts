@@ -85,10 +85,7 @@ test("expiring SASL credentials are requested from the application for each logi
   assert.deepEqual(sent, ["\0token 1\0secret", "\0token 2\0secret"]);
   const missing = { mechanism: "PLAIN", credentials: () => ({ user: "a" }) as never } as const;
   const other = new Kafka({ brokers: "broker", sasl: missing, world: simulation.world("page") });
-  await assert.rejects(
-    simulation.settle(other.connect(), { eventsMax: 10_000 }),
-    /has returned no { username, password }/,
-  );
+  await assert.rejects(simulation.settle(other.connect(), { eventsMax: 10_000 }), /must return { username, password }/);
 });
 
 test("an OAUTHBEARER token that is not a string is not sent", async () => {

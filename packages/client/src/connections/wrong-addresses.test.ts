@@ -180,7 +180,7 @@ test("an AbortSignal cancels its own call and no other", async () => {
   assert.equal((await others).code, "TIMED_OUT");
 });
 
-test("after close nothing keeps the process alive, and failures of unawaited calls do not crash it", async () => {
+test("a closed client does not keep the process alive, and failures of unawaited calls do not crash it", async () => {
   const [brokers, ending] = [await listen(silent()), await listen(closing())];
   const source = `
     import { Kafka } from ${JSON.stringify(join(import.meta.dirname, "..", "index.ts"))};

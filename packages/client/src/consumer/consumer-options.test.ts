@@ -133,7 +133,7 @@ describe("a handler that exceeds handlerTimeoutMs", () => {
   });
 
   for (const protocol of ["classic", "consumer"] as const) {
-    test(`in a loop, the consumer leaves the group and rejoins when the next record is requested (${protocol})`, async () => {
+    test(`after handlerTimeoutMs in a loop, the consumer leaves its group, and rejoins for the next record (${protocol})`, async () => {
       const topic = `hanging-loop-${protocol}`;
       await createTopic(topic, 2);
       const options = { ...quick, group: topic, topics: topic, protocol, handlerTimeoutMs: 100 };
@@ -203,7 +203,7 @@ test("paused partitions leave their share of the fetch buffer to the others", as
   assert.deepEqual([...read.values()], Array(8).fill(each), "each record once");
 });
 
-test("`close()` awaited in a handler of `run` acts like `break` for its record", async () => {
+test("`close()` awaited in a handler of `run` stops the consumer like `break` in a loop", async () => {
   const topic = "close-in-run";
   await createTopic(topic, 4);
   const consumer: Consumer<Buffer | null, string> = kafka.consumer({ ...quick, group: topic, topics: topic });

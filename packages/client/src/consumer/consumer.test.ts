@@ -187,7 +187,7 @@ describe("`close()` awaited in the consumer's own loop", () => {
     assert.equal(await committedOffset(group.group), 1);
   });
 
-  test("a finished loop does not affect later calls of `close()`", async () => {
+  test("a consumer loop that has ended does not affect later calls of `close()`", async () => {
     const group = await ofItsOwn("close-after-loop", 1);
     const consumer = kafka.consumer(group);
     for await (const _ of consumer) break;

@@ -381,7 +381,10 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
   subscribe(topics: TopicsOption): void {
     checkTopics(topics);
     if (this.#topics === undefined)
-      throw new KafkaError("BAD_OPTION", "a consumer with \\`partitions\\` has no topics");
+      throw new KafkaError(
+        "BAD_OPTION",
+        "subscribe() is not allowed on a consumer with manually assigned `partitions`",
+      );
     this.#topics.change(topics);
     if (this.#isConnected) void this.#newPartitions?.takeSnapshot(this.#deadline({ signal: this.#ending.signal }));
     this.#membership.hurry();
@@ -586,7 +589,10 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
       else {
         const deleted = { topic, partition, offset, nextOffset: first.offset };
         if (onDeleted === undefined)
-          this.#context.logger.warn("Records were deleted before they were read: continuing behind them", deleted);
+          this.#context.logger.warn(
+            "Records were deleted before they were read: continuing at the next available offset",
+            deleted,
+          );
         else await onDeleted(deleted);
         if (state.seeks === seeks) state.seek(first.offset);
       }
@@ -601,7 +607,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
 
   #startOver(state: PartitionState): void {
     const { name, fetchOffset } = state;
-    this.#context.logger.warn("The position is not in the log: resetting it", {
+    this.#context.logger.warn("The fetch offset is out of range: resetting it", {
       partition: name,
       offset: fetchOffset,
     });

@@ -47,9 +47,9 @@ export class DeadLetterWriter {
       } catch (refusal) {
         letter = KafkaError.is(refusal) ? withoutRefused(refusal.code, letter, origin) : undefined;
         if (letter === undefined) throw refusal;
-        const place = { topic: record.topic, partition: record.partition, offset: record.offset };
-        this.#logger.warn("A dead letter is written without the parts that its topic rejects", {
-          ...place,
+        const position = { topic: record.topic, partition: record.partition, offset: record.offset };
+        this.#logger.warn("The dead letter topic rejects parts of a record, so it is written without them", {
+          ...position,
           error: refusal,
         });
       }

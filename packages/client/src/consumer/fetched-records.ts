@@ -41,7 +41,7 @@ interface OpenBatch {
   readonly end: number;
   readonly bytes: Buffer;
   readonly bytesEnd: number;
-  readonly place: RecordCursor;
+  readonly cursor: RecordCursor;
 }
 
 function typeName(type: LegacyMessage["timestampType"]): RawRecord["timestampType"] {
@@ -145,7 +145,7 @@ export class FetchedRecords {
       batch.at,
       batch.bytes,
       batch.bytesEnd,
-      batch.place,
+      batch.cursor,
       recordsAtOnce,
       (view) => {
         if (view.offset < from) return;
@@ -192,13 +192,13 @@ export class FetchedRecords {
   #open(at: number, end: number): OpenBatch {
     if (!recordBatch.isCrcValid(this.#records, at)) throw new ProtocolError("crc", "does not match the batch");
     const codec = recordBatch.compression(this.#records, at);
-    const place = { at: 0, index: 0 };
+    const cursor = { at: 0, index: 0 };
     if (codec === compression.NONE) {
-      place.at = at + recordBatchHeaderBytes;
-      return { at, end, bytes: this.#records, bytesEnd: end, place };
+      cursor.at = at + recordBatchHeaderBytes;
+      return { at, end, bytes: this.#records, bytesEnd: end, cursor };
     }
     const stored = this.#records.subarray(at + recordBatchHeaderBytes, end);
     const bytes = decompress(codec, stored, { bytesMax: inflatedBytesMax });
-    return { at, end, bytes, bytesEnd: bytes.length, place };
+    return { at, end, bytes, bytesEnd: bytes.length, cursor };
   }
 }

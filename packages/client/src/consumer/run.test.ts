@@ -59,7 +59,7 @@ test("`run` processes records concurrently, in order per key, and commits all of
   );
 });
 
-test("each batch has records of one partition, and is delivered again after a break", async () => {
+test("each consumed batch has records of one partition, and is delivered again if the loop breaks", async () => {
   const values = new Set<string>();
   const read = async (batchesMax: number) => {
     const consumer = kafka.consumer({ group: "batches", topics: "work", from: "earliest", value: text });

@@ -46,6 +46,6 @@ test("an offset commit is retried once the member knows the new generation", asy
   assert.equal(await commit({ isAwaited: false }), 2);
 });
 
-test("a commit that blocks a rebalance fails at once instead of waiting for the new generation", async () => {
+test("an offset commit that blocks a rebalance fails at once instead of waiting for the new generation", async () => {
   await assert.rejects(commit({ isAwaited: true }), { code: "ILLEGAL_GENERATION" });
 });

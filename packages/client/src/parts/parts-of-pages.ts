@@ -53,7 +53,7 @@ export class ShareConsumer {
 
 /** For Samsa's other packages, which run in Node. */
 function missing(): never {
-  throw new Error("web pages do not have this part of the client");
+  throw new Error("GroupMember and FencedWriter are not available in browsers");
 }
 
 export const GroupMember: () => never = missing;

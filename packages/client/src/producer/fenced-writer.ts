@@ -60,7 +60,8 @@ export class FencedWriter {
   async append(records: readonly RecordToAppend[], deadline: Deadline): Promise<number> {
     const { topic, partition } = this.#options;
     const identity = this.#identity;
-    if (identity === undefined) throw new KafkaError("INVALID_PRODUCER_EPOCH", `${topic} has another writer`);
+    if (identity === undefined)
+      throw new KafkaError("INVALID_PRODUCER_EPOCH", `topic ${topic} may have another writer; take over first`);
     this.#identity = undefined;
     const bytes = this.#batchOf(records, identity);
     const what = `writing to ${topic}-${partition}`;

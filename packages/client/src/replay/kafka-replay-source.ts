@@ -46,7 +46,7 @@ export function createKafkaReplaySource(kafka: Kafka, { check, ...settings }: Ka
 
 /** Returns the result of a request with one item, or throws its error. */
 function first<Item extends { readonly error?: KafkaError | undefined }>([item]: readonly Item[]) {
-  if (item === undefined || item.error !== undefined) throw item?.error ?? new Error("the response is empty");
+  if (item === undefined || item.error !== undefined) throw item?.error ?? new Error("the broker returned no result");
   return item as Exclude<Item, { readonly error: KafkaError }>;
 }
 

@@ -13,7 +13,7 @@ function fixed<T>(
       return bytes;
     },
     decode(bytes) {
-      if (bytes.length !== length) throw new Error(`${name} has ${length} bytes, not ${bytes.length}`);
+      if (bytes.length !== length) throw new Error(`${name} requires ${length} bytes, but got ${bytes.length}`);
       return read(bytes);
     },
   };
@@ -74,7 +74,7 @@ export const uuid: ValueType<string> = {
   },
   decode(bytes) {
     const value = bytes.toString("latin1");
-    if (!uuidForm.test(value)) throw new Error("it is not a UUID");
+    if (!uuidForm.test(value)) throw new Error("the bytes are not a UUID in text form");
     return value;
   },
 };

@@ -62,7 +62,7 @@ test("an offset reset plan has the old and new offsets, clamped to the log, and 
   }
 });
 
-test("in a reset plan, a partition without a committed offset starts at the end; shifting it or an unknown one fails", async () => {
+test("an offset reset starts an uncommitted partition at its end, but cannot shift it, and fails for an unknown one", async () => {
   const { groups } = kafka.admin();
   const partitions = [
     { topic: "bills", partition: 1 },

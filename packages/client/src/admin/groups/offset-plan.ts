@@ -56,7 +56,7 @@ export async function planOffsetReset(
       return {
         topic,
         partition,
-        error: error ?? new KafkaError("UNKNOWN_SERVER_ERROR", `the response contains nothing for ${name}`),
+        error: error ?? new KafkaError("UNKNOWN_SERVER_ERROR", `the broker's response has no offset for ${name}`),
       };
     const offsets = { current: current.get(name) ?? null, startOffset: start.offset, endOffset: end.offset };
     const requested = requestedOffset(goal, offsets, { name, atTime: atTime?.offset, listed: listed.get(name) });

@@ -141,7 +141,7 @@ export class AdminRequestSender {
     const lost = topic.partitions.filter(({ leader }) => leader < 0).map(({ partition }) => partition);
     if (lost.length === 0) return [];
     const which = `${name} has no leader for its partition${lost.length === 1 ? "" : "s"} ${lost.join(", ")}`;
-    return [new KafkaError("LEADER_NOT_AVAILABLE", `${which}: data stored there is missing`)];
+    return [new KafkaError("LEADER_NOT_AVAILABLE", `${which}, so the result is incomplete`)];
   }
 }
 

@@ -124,7 +124,11 @@ async function authenticateWith(login: CustomLogin, connection: BrokerConnection
   };
   try {
     await login.authenticate({ host, port, send });
-    if (sessionMs === undefined) throw new KafkaError("BAD_OPTION", "`authenticate` has awaited no message");
+    if (sessionMs === undefined)
+      throw new KafkaError(
+        "BAD_OPTION",
+        "`authenticate` has returned without completing a SASL exchange with the broker",
+      );
   } catch (error) {
     throw refusal ?? failed(error, `authentication with ${mechanism} at ${formatBrokerAddress(connection.address)}`);
   }

@@ -46,7 +46,8 @@ export function startScramConversation({ mechanism, username, password, tokenAut
   const prove = async (received: string): Promise<Buffer> => {
     const { r: whole = "", s: salt = "", i: iterations = "" } = attributesOf(received);
     const count = Number(iterations);
-    if (!whole.startsWith(nonce) || whole === nonce) throw failed("the broker's message does not match this login");
+    if (!whole.startsWith(nonce) || whole === nonce)
+      throw failed("the broker's SCRAM nonce does not extend the client's nonce");
     if (!(count >= iterationsMin && count <= iterationsMax))
       throw failed(`the broker requests ${iterations} iterations`);
     const hmac = async (bytes: Uint8Array, text: string): Promise<Buffer> => {
@@ -76,7 +77,7 @@ export function startScramConversation({ mechanism, username, password, tokenAut
       default:
         // The signature is valid once, so the time of the comparison tells nobody anything.
         if (signature === undefined || attributesOf(received.toString("utf8")).v !== signature)
-          throw failed("the broker does not know the password");
+          throw failed("the broker's SCRAM server signature is invalid");
         return undefined;
     }
   };

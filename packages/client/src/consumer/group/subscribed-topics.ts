@@ -103,10 +103,13 @@ export class SubscribedTopics {
     const near = names.filter((name) => part.test(name));
     if (near.length === 0) return;
     this.#explained = pattern;
-    this.#logger.warn(`No topic's whole name matches ${pattern}. ${widened(pattern, near)} would match`, {
-      topics: near.slice(0, namesShownMax).join(", "),
-      count: near.length,
-    });
+    this.#logger.warn(
+      `No topic matches ${pattern}, which must match the whole name. ${widened(pattern, near)} would match`,
+      {
+        topics: near.slice(0, namesShownMax).join(", "),
+        count: near.length,
+      },
+    );
   }
 }
 

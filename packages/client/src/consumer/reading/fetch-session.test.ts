@@ -20,7 +20,7 @@ class ModelBroker {
   reads = new Map<string, string>();
   hasRoom = true;
 
-  answer({ sessionId, sessionEpoch, hasIds, positions, forgotten }: FetchPartitions): FetchResponse {
+  respond({ sessionId, sessionEpoch, hasIds, positions, forgotten }: FetchPartitions): FetchResponse {
     const nameOf = ({ topic, topicId, partition }: (typeof positions)[number]) =>
       `${hasIds ? topicId : topic} ${partition}`;
     const named = positions.map(
@@ -76,7 +76,7 @@ test("a fetch session keeps the broker's partitions in sync despite lost and rej
     }
     const request = session.request(requested);
     const isIncremental = request.sessionEpoch > 0;
-    if (!session.handleResponse(broker.answer(request))) continue;
+    if (!session.handleResponse(broker.respond(request))) continue;
     if (isIncremental) incremental++;
     const now = requested.map(({ topic: name, topicId, partition, fetchOffset, fetchEpoch }) => [
       `${request.hasIds ? topicId : name} ${partition}`,

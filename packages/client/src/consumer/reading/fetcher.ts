@@ -391,7 +391,7 @@ export class Fetcher {
       return true;
     }
     partition.refusedOffset = offset;
-    this.#refused.add(partition, "the position is not in the log", { isNews: false });
+    this.#refused.add(partition, "the fetch offset is outside of the partition's log", { isNews: false });
     return false;
   }
 

@@ -204,7 +204,7 @@ export class TransactionRunner {
       ...(signal === undefined ? {} : { signal }),
     };
     await this.#options.flush(options).catch((error: unknown) => {
-      throw call.isOver ? call.error("a transaction with unacknowledged records", undefined) : error;
+      throw call.isOver ? call.error("flushing the records of the transaction", undefined) : error;
     });
   }
 

@@ -27,7 +27,7 @@ export function batchEndPosition(records: Buffer, at: number): number {
   if (!isLegacyMessage(records, at)) return endOfBatch(records, at);
   const sizeInBytes = recordBatch.sizeInBytes(records, at);
   if (sizeInBytes < messageBytesMin || sizeInBytes > records.length - at)
-    throw new ProtocolError("length", `a message of ${sizeInBytes} bytes, but only ${records.length - at} remain`);
+    throw new ProtocolError("length", `invalid message size ${sizeInBytes}; ${records.length - at} bytes remain`);
   return at + sizeInBytes;
 }
 

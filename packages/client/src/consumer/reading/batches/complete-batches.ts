@@ -37,8 +37,8 @@ export class ReadableBatchFilter {
 
 function isAbort(records: Buffer, at: number): boolean {
   let isAbort = false;
-  const place = { at: at + recordBatchHeaderBytes, index: 0 };
-  visitRecords(records, at, records, endOfBatch(records, at), place, 1, ({ key }) => {
+  const cursor = { at: at + recordBatchHeaderBytes, index: 0 };
+  visitRecords(records, at, records, endOfBatch(records, at), cursor, 1, ({ key }) => {
     isAbort = isAbortMarker(key);
   });
   return isAbort;

@@ -79,12 +79,12 @@ class Balance {
   settle(): ReadonlyMap<string, Placement> {
     for (let hasMoved = true; hasMoved; ) {
       hasMoved = false;
-      for (const place of this.#placements.values()) {
-        const other = this.#leastLoaded(place.partition);
-        if (this.#loadOf(place.member) - this.#loadOf(other) < 2) continue;
-        this.#add(place.member, -1);
+      for (const placement of this.#placements.values()) {
+        const other = this.#leastLoaded(placement.partition);
+        if (this.#loadOf(placement.member) - this.#loadOf(other) < 2) continue;
+        this.#add(placement.member, -1);
         this.#add(other, 1);
-        place.member = other;
+        placement.member = other;
         hasMoved = true;
       }
     }
