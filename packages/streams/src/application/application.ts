@@ -334,7 +334,7 @@ export class Application implements AsyncDisposable {
     }
     logger.error(`The application failed: ${message}`);
     this.#closing = this.#close(closeTimeoutMs).catch((closing: unknown) =>
-      logger.warn("Some parts could not be closed", { error: closing }),
+      logger.warn("Some resources of the application could not be closed", { error: closing }),
     );
     void this.#closing.then(() => {
       this.#states.set("failed");

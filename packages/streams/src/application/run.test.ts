@@ -413,7 +413,7 @@ test("an aggregation never continues from the state of another topic's aggregati
   assert.deepEqual(counts, ["a 1", "a 2", "a 3", "b 1", "a 1"]);
 });
 
-test("an invalid configuration is rejected at the start", async () => {
+test("a streams application with an invalid configuration is rejected at the start", async () => {
   await assert.rejects(
     start("nothing", counting("nothing"), { startTimeoutMs: 1000 }),
     /reads a topic that is missing: nothing-in/,
@@ -431,7 +431,7 @@ test("an invalid configuration is rejected at the start", async () => {
   await assert.rejects(start("no id", counting("a")), /"no id" is not valid in a topic name/);
 });
 
-test("a first start can skip the existing records", async () => {
+test("a streams application can skip the existing input records at its first start", async () => {
   await createTopics("late", 1);
   await send("late-in", "old");
   const builder = new Builder();

@@ -140,5 +140,5 @@ test("a suppress changelog written by Kafka Streams before 2.5.1 is rejected", (
   const headers = [{ key: "v", value: Buffer.of(2) }];
   const record = { key: Buffer.from("a"), value: Buffer.from("x"), timestamp: 0, headers };
   const rows = new MemoryRows((key) => key.length);
-  assert.throws(() => definition?.restore?.(rows, record), /Kafka Streams 2.5.1/);
+  assert.throws(() => definition?.restore?.(rows, record), /Kafka Streams before 2.5.1/);
 });

@@ -41,7 +41,7 @@ export function addSuppression<Key, Value>(
 ): TableStep<Key, Value> {
   const { names } = topology;
   if (table.isVersioned === true)
-    throw new KafkaError("BAD_OPTION", `${table.name} keeps versions, so its updates cannot be suppressed`);
+    throw new KafkaError("BAD_OPTION", `${table.name} is a versioned table, so its updates cannot be suppressed`);
   const { maxRecords = Number.MAX_SAFE_INTEGER, maxBytes = Number.MAX_SAFE_INTEGER } = options;
   checkWholeNumbers({ maxRecords, maxBytes }, 0);
   // Unlike other steps, a named one uses up no number.

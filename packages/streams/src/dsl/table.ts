@@ -153,7 +153,10 @@ export class Table<Key, Value> {
   get view(): View<Key, Value> {
     const { view } = this.#step.rows();
     if (view === undefined)
-      throw new KafkaError("BAD_OPTION", `${this.#step.name} stores no rows that could be read: set a store`);
+      throw new KafkaError(
+        "BAD_OPTION",
+        `${this.#step.name} cannot be queried, because it is not materialized: set { store }`,
+      );
     return { store: view };
   }
 

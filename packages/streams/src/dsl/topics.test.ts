@@ -37,7 +37,7 @@ function placesOf(topology: Topology, key: string, value: string): Record<string
   return Object.fromEntries(sent.map((record) => [record.topic, placeOf(record)]));
 }
 
-test("all windows of a key go to the partition of the key", () => {
+test("a sink writes all windows of a key to the partition of that key", () => {
   const builder = new Builder();
   const byKey = builder.stream("in", texts).groupByKey();
   const times = byKey.window(tumbling({ sizeMs: 10, graceMs: 0 })).count({ changelog: false });
@@ -125,7 +125,7 @@ test("steps after a key change can share one repartition topic", () => {
   assert.throws(() => new Builder({ optimize: ["reuse-source-topics"] }), /optimize\[0\] is "reuse-source-topics"/);
 });
 
-test("a pattern instead of topic names is rejected", () => {
+test("a source with a pattern instead of topic names is rejected", () => {
   const isRefusal = (error: unknown): boolean =>
     KafkaError.is(error) &&
     error.code === "BAD_OPTION" &&

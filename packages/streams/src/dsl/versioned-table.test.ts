@@ -115,7 +115,7 @@ test("a stream-table join with a grace period is rejected if the table is not ve
   const rows = builder.table("t", texts);
   assert.throws(
     () => builder.stream("s", texts).join(rows, (one) => one, { graceMs: 1 }),
-    (error) => KafkaError.is(error) && /keeps no versions: give it \{ historyMs \}/.test(error.message),
+    (error) => KafkaError.is(error) && /not a versioned table: create it with \{ historyMs \}/.test(error.message),
   );
 });
 
@@ -123,6 +123,6 @@ test("suppress on a versioned table is rejected", () => {
   const rows = new Builder().table("t", { ...texts, historyMs: 50 });
   assert.throws(
     () => rows.suppress({ forMs: 10 }),
-    (error) => KafkaError.is(error) && /keeps versions/.test(error.message),
+    (error) => KafkaError.is(error) && /is a versioned table/.test(error.message),
   );
 });

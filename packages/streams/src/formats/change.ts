@@ -66,6 +66,6 @@ function zigzag(length: number): number {
 }
 
 function fromZigzag(value: number): number {
-  if (value % 2 === 1) throw new ProtocolError("newValue", "has a length below 0");
+  if (value % 2 === 1) throw new ProtocolError("newValue", "has a negative length");
   return value / 2;
 }

@@ -236,5 +236,5 @@ test("empty offset metadata decodes to an unknown stream time, and invalid metad
 
 test("a timestamp that is not a safe integer is rejected", () => {
   const key = Buffer.from(`61${"7f".repeat(8)}`, "hex");
-  assert.throws(() => formats.decodeWindowedKey(key), /startMs: \d+ is not an exact number/);
+  assert.throws(() => formats.decodeWindowedKey(key), /startMs: \d+ is not a safe integer/);
 });

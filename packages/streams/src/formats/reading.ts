@@ -4,7 +4,7 @@ import { ProtocolError, type Reader } from "@samsa/protocol";
 /** Timestamps and offsets are numbers here. Larger values are invalid. */
 export function readInt64(reader: Reader, field: string): number {
   const value = reader.int64(field);
-  if (typeof value === "bigint") throw new ProtocolError(field, `${value} is not an exact number`);
+  if (typeof value === "bigint") throw new ProtocolError(field, `${value} is not a safe integer`);
   return value;
 }
 

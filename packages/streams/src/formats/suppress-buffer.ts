@@ -89,6 +89,6 @@ function readContext(reader: Reader): BufferedRecordContext {
 
 function readValue(reader: Reader, length: number, field: string): Buffer | null {
   if (length === isNull) return null;
-  if (length < 0) throw new ProtocolError(field, `has the length ${length}`);
+  if (length < 0) throw new ProtocolError(field, `has the invalid length ${length}`);
   return reader.view(length, field);
 }

@@ -47,7 +47,7 @@ export interface StreamsMembershipOptions {
   /** Called with the partitions of each instance's endpoint. */
   readonly endpointsChanged: (endpoints: readonly StreamsGroupHeartbeatResponseEndpointToPartitions[]) => void;
   /**
-   * Called when the group has another topology. Resolves when the group has dropped it, and rejects if that is
+   * Called when the group has a different topology than this instance. Resolves when the group has dropped it, and rejects if that is
    * impossible.
    */
   readonly graphRefused: (deadline: Deadline) => Promise<void>;
@@ -83,7 +83,9 @@ export function createStreamsMembership(options: StreamsMembershipOptions): Hear
       if (response.errorCode === errorCode.INVALID_REQUEST && member.isJoining && !wasGraphRefused) {
         wasGraphRefused = true;
         await options.graphRefused(deadline);
-        throw new KafkaError("INVALID_REQUEST", `the group ${groupId} has another topology`, { retriable: true });
+        throw new KafkaError("INVALID_REQUEST", `the group ${groupId} has a different topology than this instance`, {
+          retriable: true,
+        });
       }
       if (response.errorCode !== errorCode.NONE)
         throw KafkaError.ofCode(response.errorCode, `heartbeat to group ${groupId}`, response.errorMessage);

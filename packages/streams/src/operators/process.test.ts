@@ -118,7 +118,7 @@ test("invalid use of the processor context is rejected with a hint", () => {
   const driver = drive(builder);
   const refusals = {
     opening: /has no access to the store rows: add \{ stores/,
-    sending: /there is no step elsewhere behind KSTREAM-PROCESSOR-/,
+    sending: /KSTREAM-PROCESSOR-\d+ has no child step elsewhere/,
     waiting: /no input record is being processed/,
   };
   for (const [topic, message] of Object.entries(refusals))

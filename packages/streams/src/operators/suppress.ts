@@ -48,7 +48,7 @@ export function suppressOperator<Key, Value>(
         if (whenFull === "stop" && isOver())
           throw new KafkaError(
             "BAD_OPTION",
-            `${suppression.store} buffers ${held.count} changes in ${held.bytes} bytes, more than ${maxRecords} or ${maxBytes}: increase the limit`,
+            `${suppression.store} buffers ${held.count} changes in ${held.bytes} bytes, more than maxRecords (${maxRecords}) or maxBytes (${maxBytes}): increase the limit`,
           );
         while (isOver()) held.release(emit);
       },

@@ -73,7 +73,8 @@ export class TaskProgress {
   release({ topic, offset }: TopicRecord): void {
     const { held } = this.#partition(topic);
     const record = held.get(offset);
-    if (record === undefined) throw new Error(`the record at offset ${offset} of ${topic} is not held`);
+    if (record === undefined)
+      throw new Error(`the record at offset ${offset} of ${topic} is not pending, so it cannot be released`);
     if (--record.times === 0) held.delete(offset);
   }
 

@@ -110,5 +110,5 @@ test("store changes are delivered one by one, and a slow subscriber gets an erro
 
 test("a table without a store cannot be queried", () => {
   const mapped = new Builder().table("in", texts).mapValues((value) => value.length);
-  assert.throws(() => mapped.view, isRefused(/stores no rows that could be read: set a store/));
+  assert.throws(() => mapped.view, isRefused(/cannot be queried, because it is not materialized/));
 });

@@ -99,7 +99,7 @@ export class Reader<Key, Value> {
   withTimes(): Pick<Reader<Key, ValueAndTimestamp<Value>>, "get" | "range" | "windows"> {
     const view: View<Key, ValueAndTimestamp<Value>> = { store: this.#view.store };
     const none = (): never => {
-      throw this.#refusal("has changes without timestamps");
+      throw this.#refusal("cannot report changes with timestamps");
     };
     return new Reader(view, this.#context, none, ({ value, timestamp }) => ({ value: value as Value, timestamp }));
   }

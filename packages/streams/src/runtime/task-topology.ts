@@ -153,7 +153,7 @@ export class TaskTopology {
       case "sink":
         return this.#sinkProcess(step.name, step.topic);
       case "global":
-        throw new Error(`${step.name} is in no task`);
+        throw new Error(`${step.name} is a global source, which cannot run in a task`);
       case "processor":
         return this.#operatorProcess(step.name, processes);
     }
@@ -196,7 +196,7 @@ export class TaskTopology {
       forwardFrom: (origin, record) => this.#forwardFrom(origin, record, forward),
       forwardTo(child, record) {
         const process = children.get(child);
-        if (process === undefined) throw new KafkaError("BAD_OPTION", `there is no step ${child} behind ${step}`);
+        if (process === undefined) throw new KafkaError("BAD_OPTION", `${step} has no child step ${child}`);
         process(record);
       },
       store: (name) => this.#stores.get(name),
@@ -288,6 +288,6 @@ function toAll(steps: ReadonlyMap<string, Process>): Process {
 
 /** The topology always has what its steps need, so a missing value is a bug. */
 function found<Value>(value: Value | undefined, name: string): Value {
-  if (value === undefined) throw new Error(`the topology has nothing for ${name}`);
+  if (value === undefined) throw new Error(`internal error: the topology lacks a definition for ${name}`);
   return value;
 }

@@ -166,5 +166,8 @@ export function defineSuppressBuffer<Key, Value>(
 function checkVersion({ headers }: ChangelogRecord): void {
   const version = headers.findLast(({ key }) => key === suppressBufferHeader.key)?.value ?? null;
   if (version === null || !Buffer.from(version).equals(suppressBufferHeader.value as Buffer))
-    throw new KafkaError("BAD_VALUE", "a buffered change has a format that Kafka Streams 2.5.1 has abandoned");
+    throw new KafkaError(
+      "BAD_VALUE",
+      "the changelog of suppress has a record in the unsupported format of Kafka Streams before 2.5.1",
+    );
 }

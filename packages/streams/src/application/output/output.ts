@@ -185,7 +185,7 @@ class TransactionalOutput implements StreamsProducer {
 
   send(record: OutgoingRecord): Promise<SentRecord> {
     if (this.#open === undefined)
-      throw new KafkaError("INVALID_TXN_STATE", "nothing can be sent between two transactions");
+      throw new KafkaError("INVALID_TXN_STATE", "a record cannot be sent while no transaction is open");
     return sendTo(this.#open.transaction, record);
   }
 

@@ -105,7 +105,7 @@ export class PartitionTailers {
   }
 
   async #restart(follower: OneFollower, state: PartitionState): Promise<void> {
-    this.#logger.warn("A changelog no longer has the records after the copy's position: restarting the copy", {
+    this.#logger.warn("A store's position is out of range in its changelog: restoring the store from the start", {
       partition: state.name,
     });
     try {

@@ -22,7 +22,7 @@ function begin(follow: PartitionTailers["follow"], state: TaskState, signal: Abo
   );
 }
 
-test("restoring large rows commits the store early", async () => {
+test("a store commits early during its restore if the rows are large", async () => {
   const state = new MemoryState();
   const followed: TailedPartition[] = [];
   const follow = async (each: TailedPartition): Promise<PartitionTailer> => {

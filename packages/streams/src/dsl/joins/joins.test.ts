@@ -152,7 +152,7 @@ test("a join window that cannot match any record is rejected", () => {
   assert.throws(join({ graceMs: -1 }), /graceMs is -1: it must be a whole number of at least 0/);
   assert.throws(join({ withinMs: undefined }), /withinMs is undefined/);
   assert.throws(join({ withinMs: -1 }), /withinMs is -1/);
-  assert.throws(join({ withinMs: 0 }), /records with equal timestamps only match if graceMs is at least 1/);
+  assert.throws(join({ withinMs: 0 }), /join window of 0 ms requires graceMs of at least 1/);
   assert.throws(join({ withinMs: { beforeMs: 5, afterMs: -6 } }), /no records can match/);
 });
 

@@ -145,6 +145,6 @@ function windowsOf<Key, Result>({ withinMs, graceMs }: StreamJoinOptions<Key, Re
     return { beforeMs, afterMs, graceMs: Math.max(0, keptWithoutGraceMs - beforeMs - afterMs) };
   // The retention is the sum of all three, as in Kafka Streams.
   if (beforeMs + afterMs + graceMs === 0)
-    throw new KafkaError("BAD_OPTION", "records with equal timestamps only match if graceMs is at least 1");
+    throw new KafkaError("BAD_OPTION", "a join window of 0 ms requires graceMs of at least 1, or no records can match");
   return { beforeMs, afterMs, graceMs };
 }

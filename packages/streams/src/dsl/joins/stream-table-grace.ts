@@ -29,7 +29,7 @@ export function addJoinGraceBuffer<Key, Value>(
   if (table.isVersioned !== true)
     throw new KafkaError(
       "BAD_OPTION",
-      `${name} cannot wait for late updates of ${table.name}, which keeps no versions: give it { historyMs }`,
+      `${name} cannot wait for late updates of ${table.name}, which is not a versioned table: create it with { historyMs }`,
     );
   const store = `${name}-Buffer`;
   topology.addStore(store, defineGraceBuffer(withDefaultTypes(types, `the store ${store}`, topology)), options);
