@@ -34,7 +34,7 @@ test("several writers of one object all succeed, and the content is that of one 
   }
 });
 
-test("deleting an object removes what crashed writers have left", async () => {
+test("deleting an object also removes the temporary files of its crashed writers", async () => {
   const simulation = createSimulation({ seed: 1 });
   const { files } = simulation.world("host");
   const settle = <T>(work: Promise<T>) => simulation.settle(work, { eventsMax: 1000 });
@@ -67,7 +67,7 @@ test("a failed write leaves no file, and can be retried", async () => {
   assert.equal((await settle(store.get("v1"))).toString(), "b");
 });
 
-test("a listing has the successor of an object that is deleted while it runs", async () => {
+test("a running listing omits an object that is deleted meanwhile, and includes a later one that is added", async () => {
   const simulation = createSimulation({ seed: 1 });
   const store = new FolderStore(simulation.world("host").files, "/store");
   const listed = async (): Promise<string[]> => {

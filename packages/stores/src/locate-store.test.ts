@@ -24,13 +24,13 @@ test("an endpoint without http:// or https:// is refused", () => {
     );
 });
 
-test("an empty variable counts as not set", () => {
+test("an empty environment variable for S3 counts as not set", () => {
   const environment = { AWS_ENDPOINT_URL_S3: "", AWS_REGION: "", AWS_ENDPOINT_URL: "http://127.0.0.1:9000" };
   const { endpoint, region } = resolveS3Location("events", {}, environment);
   assert.deepEqual([endpoint, region], ["http://127.0.0.1:9000", "us-east-1"]);
 });
 
-test("the session token of the environment is only sent with its own key", async () => {
+test("the AWS session token from the environment is sent only with the access key from the environment", async () => {
   const environment = { AWS_ACCESS_KEY_ID: "key", AWS_SECRET_ACCESS_KEY: "secret", AWS_SESSION_TOKEN: "token" };
   assert.equal((await resolveS3Location("events", {}, environment).credentials()).sessionToken, "token");
   assert.equal(

@@ -146,7 +146,7 @@ test("a truncated list without a continuation token fails instead of omitting ob
     await assert.rejects(list, /truncated list without a continuation token/);
   }));
 
-test("a list ends at an empty continuation token", () =>
+test("an S3 listing ends at an empty continuation token", () =>
   withServer(async (server, storeOf) => {
     for (const key of ["a", "b", "c"]) server.objects.set(key, Buffer.alloc(0));
     server.endsWithEmptyToken = true;
