@@ -67,7 +67,7 @@ const next = (consumer: Consumer, name: keyof Consumer["events"]) =>
 const numbers = (count: number) => Array.from({ length: count }, (_, number) => String(number));
 
 describe("the adapter", { concurrency: true }, () => {
-  test("concurrent sends are batched, and keep their order across acks and compression", async (context) => {
+  test("concurrent kafkajs sends are batched, and keep their order even if their acks and compression differ", async (context) => {
     const producer = await producerOf(context);
     let requests = 0;
     producer.on(producer.events.REQUEST, ({ payload }) => payload.apiName === "Produce" && requests++);
@@ -111,7 +111,7 @@ describe("the adapter", { concurrency: true }, () => {
     });
   }
 
-  test("a send with a missing topic or partition, or with a record that is too large, stores nothing and fails alone", async (context) => {
+  test("a send to a missing topic or partition, or of an oversized record, stores nothing and does not fail other sends", async (context) => {
     const topic = "missing";
     const producer = await producerOf(context, { retry: { retries: 1, initialRetryTime: 20 } });
     const admin = kafkaWith().admin();
@@ -150,7 +150,7 @@ describe("the adapter", { concurrency: true }, () => {
     assert.deepEqual(await valuesUpTo(context, topic, "3"), numbers(4));
   });
 
-  test("a send that is not awaited ends with its own transaction", async (context) => {
+  test("an unawaited send in a transaction is committed or aborted with that transaction", async (context) => {
     const producer = await producerOf(context, { transactionalId: "aborted" });
     for (const end of ["abort", "commit"] as const) {
       const transaction = await producer.transaction();
@@ -160,7 +160,7 @@ describe("the adapter", { concurrency: true }, () => {
     assert.deepEqual(await valuesUpTo(context, "aborted", "commit"), ["commit"]);
   });
 
-  test("a handler that takes longer than the session stays in its group", async (context) => {
+  test("a consumer stays in its group while its handler runs longer than the session timeout", async (context) => {
     await (await producerOf(context)).send({ topic: "slow", messages: [{ value: "v" }] });
     const consumer = await consumerOf(context, "slow", { sessionTimeout: 1500, heartbeatInterval: 200 });
     let joins = 0;
@@ -174,7 +174,7 @@ describe("the adapter", { concurrency: true }, () => {
     assert.equal(joins, 1);
   });
 
-  test("a crash before the first commit does not skip the records after the start", async (context) => {
+  test("a consumer that starts at the latest offset and crashes before its first commit receives the failed record again", async (context) => {
     const consumer = await consumerOf(context, "first", { retry: { retries: 0, initialRetryTime: 10 } }, false);
     const offsets: string[] = [];
     await consumer.run({
@@ -188,7 +188,7 @@ describe("the adapter", { concurrency: true }, () => {
     assert.deepEqual(offsets, ["0", "0"]);
   });
 
-  test("a consumer that is stopped during its join or its crash stays stopped", async (context) => {
+  test("a consumer that is stopped while it joins its group or handles a crash does not restart", async (context) => {
     await (await producerOf(context)).send({ topic: "stopped", messages: [{ value: "v" }] });
     const restartOnFailure = () => consumer.disconnect().then(() => true);
     const consumer: Consumer = await consumerOf(context, "stopped", { retry: { retries: 0, restartOnFailure } });
@@ -221,7 +221,7 @@ describe("the adapter", { concurrency: true }, () => {
     });
   });
 
-  test("ssl and SCRAM connect, and an untrusted certificate is refused", async (context) => {
+  test("the kafkajs client connects with ssl and SCRAM, and refuses an untrusted certificate", async (context) => {
     await using secured = await startNode({ tls: true, users: { shop: "secret" } });
     const sasl = { mechanism: "scram-sha-512", username: "shop", password: "secret" } as const;
     const adminWith = (ssl: NonNullable<KafkaConfig["ssl"]>) =>
@@ -253,7 +253,7 @@ describe("the adapter", { concurrency: true }, () => {
     assert.deepEqual([name, type], ["KafkaJSProtocolError", "TOPIC_AUTHORIZATION_FAILED"]);
   });
 
-  test("an option that cannot be honoured is refused by name when the client is created", () => {
+  test("an invalid or unsupported kafkajs option is refused with its name when the client is created", () => {
     const refused = (name: string) => ({ name: "KafkaJSNonRetriableError", message: RegExp(name) });
     assert.throws(() => kafkaWith({ sasl: { mechanism: "gssapi" } as never }), refused("sasl.mechanism"));
     assert.throws(() => kafkaWith({ requestTimeout: "soon" as never }), refused("requestTimeout"));

@@ -146,7 +146,8 @@ function awaitLeaders(session: ClientSession, names: readonly string[], timeoutM
         topics.get(name)?.partitions.every(({ leader }) => leader >= 0) ??
         errors.get(name) === errorCode.TOPIC_AUTHORIZATION_FAILED;
       if (names.every(isReady)) return;
-      if (performance.now() > endMs) throw new KafkaJSTimeout(`the new topics have no leaders after ${timeoutMs} ms`);
+      if (performance.now() > endMs)
+        throw new KafkaJSTimeout(`the new topics still have no leaders after ${timeoutMs} ms`);
       await deadline.sleep(leadersIntervalMs);
     }
   });

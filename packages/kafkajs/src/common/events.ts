@@ -54,7 +54,7 @@ export class InstrumentationEmitter<Events extends ConnectionEvents = Connection
     const event = { id: nextId++, type, timestamp: Date.now(), payload: payloadOf?.() };
     for (const { listener } of listeners) {
       (async () => listener(event))().catch((error: unknown) =>
-        this.#logger.error(`A listener has failed: ${messageOf(error)}`, {
+        this.#logger.error(`An event listener has thrown: ${messageOf(error)}`, {
           eventName: type,
           stack: (error as Error)?.stack,
         }),

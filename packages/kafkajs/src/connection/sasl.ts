@@ -57,7 +57,7 @@ interface TokenOptions {
 /** RFC 7628. Unlike with the client's own option, each token has its own extensions. */
 async function sendToken(options: TokenOptions, { send }: SaslExchange): Promise<void> {
   const { value, extensions } = await options.oauthBearerProvider();
-  if (value === undefined || value === null) throw new Error("oauthBearerProvider has returned no { value }");
+  if (value === undefined || value === null) throw new Error("oauthBearerProvider must return { value: token }");
   const pairs = Object.entries({ auth: `Bearer ${value}`, ...extensions }).map(([name, text]) => `${name}=${text}\x01`);
   const challenge = await send(Buffer.from(`n,,\x01${pairs.join("")}\x01`));
   // The broker describes an invalid token, and refuses the login when the client has confirmed that.
@@ -71,7 +71,7 @@ function providedLogin(sasl: Mechanism, logger: Logger): CustomLogin {
     const saslAuthenticate = async <Parsed>({ request, response }: SaslAuthenticateArgs<Parsed>) => {
       const bytes = await request.encode();
       if (!Buffer.isBuffer(bytes) || bytes.length < lengthBytes || bytes.readInt32BE() !== bytes.length - lengthBytes)
-        throw new Error("request.encode must return a Buffer that begins with the length of the rest");
+        throw new Error("request.encode must return a Buffer with an int32 length prefix");
       const received = await send(bytes.subarray(lengthBytes));
       const length = Buffer.alloc(lengthBytes);
       length.writeInt32BE(received.length);

@@ -164,12 +164,12 @@ export class ClientSession {
     try {
       list = typeof brokers === "function" ? await brokers() : brokers;
     } catch (error) {
-      throw new KafkaJSConnectionError(`the function in brokers has failed: ${messageOf(error)}`);
+      throw new KafkaJSConnectionError(`the brokers option's function has thrown: ${messageOf(error)}`);
     }
     checkListArgument(list, "brokers", { mayBeEmpty: false });
     checkArgument(
       list.every((each) => typeof each === "string" && each !== ""),
-      "brokers must contain only addresses",
+      "brokers must contain only host:port strings",
     );
     return list;
   }

@@ -159,7 +159,7 @@ export class AssignmentFetcher {
   #reset(partition: AssignedPartition): void {
     const { context, firstPositions, topics } = this.#options;
     const { topic, name, fetchOffset: offset } = partition;
-    context.logger.error("The offset is not in the log; continuing as fromBeginning says", {
+    context.logger.error("The offset is out of range; resetting it according to fromBeginning", {
       topic,
       partition: partition.partition,
       offset,

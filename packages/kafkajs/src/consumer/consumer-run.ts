@@ -204,7 +204,7 @@ export class ConsumerRun {
       };
       events.emit("RECEIVED_UNSUBSCRIBED_TOPICS", () => payload);
       logger.warn(
-        "The group has assigned topics that this member has not subscribed; nobody reads these partitions",
+        "The group has assigned topics that this member has not subscribed to; their partitions are not consumed",
         payload,
       );
     }
@@ -267,7 +267,7 @@ export class ConsumerRun {
         for (const partition of generation.partitions) await this.#applySeek(generation, partition);
     } catch (error) {
       this.#options.logger.warn(
-        `Offsets could not be committed before the partitions are given up: ${messageOf(error)}`,
+        `Offsets could not be committed before the partitions were revoked: ${messageOf(error)}`,
       );
     } finally {
       await generation.settled();

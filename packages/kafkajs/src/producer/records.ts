@@ -34,7 +34,7 @@ export function groupMessagesByTopic({ topicMessages = [] }: ProducerBatch): Map
     checkListArgument(messages, "messages");
     checkArgument(
       messages.every(({ value }) => value !== undefined),
-      `a message for ${topic} has no value; use null for none`,
+      `a message for ${topic} has no value; use null for a tombstone`,
     );
     byTopic.set(topic, (byTopic.get(topic) ?? []).concat(messages));
   }

@@ -122,7 +122,7 @@ export class SendQueue {
   #enqueue(byTopic: MessagesByTopic, settings: BatchSettings): Promise<RecordMetadata[]> {
     const { producer } = this;
     if (producer.bytesWaiting > unacknowledgedBytesMax)
-      throw new KafkaJSError(`more than ${unacknowledgedBytesMax} bytes are not acknowledged yet; await the sends`);
+      throw new KafkaJSError(`more than ${unacknowledgedBytesMax} bytes are unacknowledged; await earlier sends first`);
     const units = [...byTopic].flatMap(([topic, messages]) => this.#unitsOf(topic, messages));
     const sending = units.map(({ topic, partition, records }) =>
       producer.sendUnit(topic, partition, records, settings),
