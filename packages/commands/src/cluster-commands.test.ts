@@ -328,7 +328,7 @@ test("offsets lists offsets, and delete-records deletes by arguments or by a JSO
   assert.match(half.output, / 3\n$/);
 });
 
-test("transactions, log directories, cluster and features are described", async () => {
+test("the commands describe transactions, log directories, the cluster and its features", async () => {
   assert.equal((await samsa("transactions", "find-hanging")).code, 0);
   assert.match(
     (await samsa("transactions", "abort", "--topic", "orders", "--partition", "0", "--start-offset", "5")).stderr,
@@ -349,7 +349,7 @@ test("transactions, log directories, cluster and features are described", async 
   assert.match((await samsa("features")).output, /^metadata\.version +7 +33 +30$/m);
 });
 
-test("reassign: Kafka's file moves a replica to the other log directory of its broker", async () => {
+test("reassign with a reassignment JSON file moves a replica to another log directory of its broker", async () => {
   const directories = ["a", "b"].map((name) => join(directory, name));
   await using two = await startNode({ topics: { orders: 1 }, properties: { "log.dirs": directories.join() } });
   const of = async (...args: string[]) => (await call({ brokers: two.bootstrapServers }, args)).output.toString();

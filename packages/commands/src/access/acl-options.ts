@@ -93,7 +93,7 @@ function refuseMisfits(options: AclOptions): void {
   if (options.operation !== undefined)
     throw new StartError(`${role} implies the operations; it cannot be combined with --operation.`);
   if (options.denyPrincipal !== undefined || options.denyHost !== undefined)
-    throw new StartError(`${role} only allows; it cannot be combined with --deny.`);
+    throw new StartError(`${role} creates only ALLOW ACLs; it cannot be combined with --deny.`);
   if (options.topic === undefined) throw new StartError(`${role} requires --topic.`);
   if (options.consumer === true && options.group === undefined) throw new StartError("--consumer requires --group.");
 }

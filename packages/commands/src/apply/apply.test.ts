@@ -77,19 +77,19 @@ test("apply changes nothing without a confirmation; after --yes, --export return
   assert.equal(await exported(), empty);
   assert.equal(JSON.parse((await apply(shop, "--yes", "--json")).output).appliedCount, 6);
   assert.equal(await exported(), shop);
-  assert.match((await samsa("apply", path, "--export")).stderr, /FILE exists/);
+  assert.match((await samsa("apply", path, "--export")).stderr, /FILE already exists/);
   await samsa("apply", `${path}.new`, "--export");
   assert.equal(readFileSync(`${path}.new`, "utf8"), shop);
 });
 
-test("files with a BOM, CR LF or UTF-16 have the same meaning, and Latin-1 is refused with its line", async () => {
+test("apply reads files with a BOM, CRLF or UTF-16 alike, and refuses Latin-1 with the line number", async () => {
   const windows = `\ufeff${shop.replaceAll("\n", "\r\n")}`;
   for (const content of [windows, Buffer.from(windows, "utf16le"), Buffer.from(windows, "utf16le").swap16()])
     assert.deepEqual(await apply(content), matches);
   assert.match((await apply(Buffer.from(shop, "latin1"))).stderr, /^FILE:14: The text is not valid UTF-8/);
 });
 
-test("an invalid file gets all errors with their lines, also those of the cluster, and changes nothing", async () => {
+test("apply reports all errors of a file with line numbers, including those from the cluster, and changes nothing", async () => {
   const invalid = `topics:
   valid:
   unlisted:
@@ -116,7 +116,7 @@ quotas:
   assert.equal(await exported(), shop);
 });
 
-test("syntax errors, duplicate keys, contradictions and empty files are errors with a line", () => {
+test("apply reports syntax errors, duplicate keys, contradictions and empty files with a line number", () => {
   const lines = (text: string) => parseClusterFile(text).errors.map(({ line }) => line);
   const acl = "  - { principal: User:a, topic: a, operations: READ";
   assert.deepEqual(lines("topics:\n  a:\n  a: absent\n"), [3]);
@@ -128,7 +128,7 @@ test("syntax errors, duplicate keys, contradictions and empty files are errors w
   assert.deepEqual(lines("topics:\n  a: &same { partitions: 2 }\n  b: *same\n"), []);
 });
 
-test("only what is marked as absent is deleted, and a shorter retention is shown as a loss", async () => {
+test("apply deletes only what is marked as absent, and warns that a shorter retention deletes records", async () => {
   const shorter = await apply("topics:\n  007:\n    configs:\n      retention.ms: absent\n", "--yes");
   assert.match(
     shorter.output,

@@ -108,7 +108,7 @@ async function exportTo(terminal: Terminal, path: string | undefined, options: A
   if (path === undefined) return terminal.write(text);
   const absolute = resolveFromCallerDirectory(path);
   if (!options.yes && statSync(absolute, { throwIfNoEntry: false }) !== undefined)
-    throw new StartError(`${path} exists. --yes replaces it, with its comments.`);
+    throw new StartError(`${path} already exists. Add --yes to overwrite it; its comments will be lost.`);
   writeFileSync(absolute, text);
   terminal.writeMessage(`Exported to ${path}.`);
 }

@@ -70,7 +70,7 @@ export function parseClusterFile(text: string): ClusterFile {
   const quotas = valid(reader.list(root.get("quotas")), readQuota);
   const uniqueAcls = Array.from(Map.groupBy(acls, ({ acl }) => formatAcl(acl)).values(), ([first, ...others]) => {
     for (const other of others)
-      if (other.isAbsent !== first?.isAbsent) reader.fail(other, `This ACL contradicts that in line ${first?.line}`);
+      if (other.isAbsent !== first?.isAbsent) reader.fail(other, `This ACL contradicts the ACL in line ${first?.line}`);
     return first as DeclaredAcl;
   });
   for (const [first, ...others] of Map.groupBy(quotas, ({ entity }) => formatQuotaEntity(entity)).values())

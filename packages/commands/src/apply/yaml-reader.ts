@@ -51,7 +51,7 @@ export class YamlReader {
       const name = this.text(keyValue);
       if (name === undefined) continue;
       const earlier = entries.get(name);
-      if (earlier !== undefined) this.fail(keyValue, `${name} is already in line ${earlier.line}`);
+      if (earlier !== undefined) this.fail(keyValue, `${name} is a duplicate of the key in line ${earlier.line}`);
       else if (known === undefined || known.includes(name))
         entries.set(name, { ...this.#value(name, node, keyValue.line), line: keyValue.line });
       else this.unknown(keyValue, "key", name, known);
@@ -69,7 +69,9 @@ export class YamlReader {
   text(value: YamlValue | undefined): string | undefined {
     if (value === undefined) return undefined;
     if (isEmpty(value.node)) return this.fail(value, `${value.name} has no value`);
-    return isScalar(value.node) ? String(value.node.value) : this.fail(value, `${value.name} must be one value`);
+    return isScalar(value.node)
+      ? String(value.node.value)
+      : this.fail(value, `${value.name} must be a single value, not a list or a map`);
   }
 
   /** Quotes turn a keyword into text. */

@@ -114,7 +114,7 @@ export class BackupLocation {
       .catch((error: unknown) => {
         throw error instanceof ObjectStoreError && error.problem === "missing" ? refusal("is missing") : error;
       });
-    if (batches.length !== sizeInBytes) throw refusal(`does not have its size of ${sizeInBytes} bytes`);
+    if (batches.length !== sizeInBytes) throw refusal(`does not have the expected size of ${sizeInBytes} bytes`);
     if (crc32c(batches) !== crc) throw refusal("has a wrong checksum");
     return batches;
   }

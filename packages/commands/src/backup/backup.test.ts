@@ -111,7 +111,7 @@ async function rewrite(
   await location.writeManifest({ ...manifest, ...(await change(manifest, location)), number: manifest.number + 1 });
 }
 
-test("a new cluster gets the batches, groups, settings, users, ACLs and quotas, and its connectors are paused", async () => {
+test("a restore into a new cluster brings back batches, groups, settings, users, ACLs and quotas, and pauses connectors", async () => {
   const location = newLocation();
   await using old = await startCluster({ ...withAcls, "log.retention.hours": "-1" }, { orders: 2, emptied: 1 });
   const compact = { "cleanup.policy": "compact" };
@@ -178,7 +178,7 @@ test("a new cluster gets the batches, groups, settings, users, ACLs and quotas, 
   assert.match(await restored.refusal("backup", location, "--keep", "1"), /has the backups of cluster/);
 });
 
-test("transactions under load are restored in all their partitions or in none, and open ones are aborted", async () => {
+test("after a backup under load, each transaction is restored in all its partitions or in none, and open ones are aborted", async () => {
   const location = newLocation();
   await using old = await startCluster({}, { left: 1, "right-offsets": 1, open: 1 });
   const finish = Promise.withResolvers<void>();
@@ -222,7 +222,7 @@ test("transactions under load are restored in all their partitions or in none, a
   assert.deepEqual((await restored.read("open")).records, ["1 =behind the open transaction", "3 =new"]);
 });
 
-test("later backups copy only what is new, unless the topic was recreated, truncated or is compacted", async () => {
+test("a later backup copies only new records, unless the topic was recreated or truncated, or is compacted", async () => {
   const location = newLocation();
   await using old = await startCluster({}, { grown: 1, recreated: 1, diverged: 1, expired: 1, deleted: 1 });
   await old.admin.topics.create([{ name: "state", configs: { "cleanup.policy": "compact" } }]);
@@ -246,8 +246,8 @@ test("later backups copy only what is new, unless the topic was recreated, trunc
   await old.admin.records.delete([{ topic: "expired", partition: 0, offset: 2 }]);
   const { warnings, copiedBytes } = await old.json("backup", location);
   assert.deepEqual(warnings.toSorted(), [
-    "diverged-0 is copied again, because its log no longer ends as in the last backup.",
-    "expired-0: offsets 1 to 1 were deleted since the last backup, and are in none.",
+    "diverged-0 is copied again, because its log has diverged from the last backup.",
+    "expired-0: offsets 1 to 1 were deleted since the last backup, so no backup contains them.",
   ]);
   assert.equal(Math.round(copiedBytes / large.length), 2, "diverged and state");
 
@@ -262,7 +262,7 @@ test("later backups copy only what is new, unless the topic was recreated, trunc
   for (const topic of topics) assert.deepEqual(await restored.read(topic), await old.read(topic), topic);
 });
 
-test("a backup names the offsets that a log has lost, and an empty cluster with the old id cannot replace it", async () => {
+test("a backup warns of a truncated log, and refuses to overwrite backups from a new cluster with the same id", async () => {
   const [location, data] = [newLocation(), newLocation()];
   let firstBatchBytes: number;
   {
@@ -293,7 +293,7 @@ test("a backup names the offsets that a log has lost, and an empty cluster with 
   await replaced.json("backup", location);
 });
 
-test("a backup fails while the partitions of groups or transactions have no leader", async () => {
+test("a backup fails while a partition of the group or transaction coordinator's topic has no leader", async () => {
   await using cluster = await startCluster({}, { orders: 1 });
   const second = await startSecondBroker(cluster);
   const names = ["__consumer_offsets", "__transaction_state"];
@@ -310,7 +310,7 @@ test("a backup fails while the partitions of groups or transactions have no lead
   assert.deepEqual(coordinatorTopics.map(({ name }) => name).toSorted(), names);
 });
 
-test("a damaged or unfinished backup is refused with the object's name, before anything is written", async () => {
+test("restore refuses a damaged or unfinished backup before it writes anything, and names the object", async () => {
   const location = newLocation();
   await using cluster = await startCluster({}, { orders: 1 });
   await cluster.send("orders", "a");
@@ -325,7 +325,7 @@ test("a damaged or unfinished backup is refused with the object's name, before a
   const [second = ""] = recordsFiles(location);
   const bytes = readFileSync(second);
   writeFileSync(second, bytes.subarray(1));
-  assert.ok((await refusal()).includes(`${second}, with records of orders, does not have its size`));
+  assert.ok((await refusal()).includes(`${second}, with records of orders, does not have the expected size`));
   writeFileSync(second, bytes.fill(1, 0, 1));
   assert.match(await refusal("--check"), /has a wrong checksum/);
   const text = readFileSync(manifest, "utf8");
@@ -338,7 +338,7 @@ test("a damaged or unfinished backup is refused with the object's name, before a
   assert.deepEqual(await cluster.admin.topics.list(), []);
 });
 
-test("an interrupted restore keeps its topics closed and can be repeated; offsets beyond 2^32 are kept", async () => {
+test("an interrupted restore keeps its topics closed to clients and can be repeated; offsets beyond 2^32 are kept", async () => {
   const location = newLocation();
   await using cluster = await startCluster({}, { far: 1 });
   await cluster.json("backup", location);
@@ -368,7 +368,7 @@ test("an interrupted restore keeps its topics closed and can be repeated; offset
   assert.deepEqual([start, records], [far - 5, [`${far} =a`, `${far + 9} =b`]]);
 });
 
-test("--topics brings the schemas, and is refused if their ids mean other schemas in the cluster", async () => {
+test("restore --topics also restores schemas, and is refused if the cluster uses their ids for other schemas", async () => {
   const location = newLocation();
   await using cluster = await startCluster({}, { orders: 1 });
   const register = async (subject: string, type: string) => {
@@ -400,7 +400,7 @@ test("--topics brings the schemas, and is refused if their ids mean other schema
   assert.match((await cluster.read("_schemas")).records.at(-1) ?? "", /orders-value.*=\{/);
 });
 
-test("of two backups at once only one gets the manifest; a hold keeps repartition topics from being purged", async () => {
+test("only one of two concurrent backups writes its manifest, and repartition topics are not purged during a backup", async () => {
   const location = newLocation();
   await using cluster = await startCluster({}, { "app-repartition": 1 });
   await cluster.send("app-repartition", "a");
@@ -420,7 +420,7 @@ test("of two backups at once only one gets the manifest; a hold keeps repartitio
   assert.equal((await purge())?.lowWatermark, 1);
 });
 
-test("a topic that a backup has yet to copy is not compacted until the hold is released", async () => {
+test("a topic that a backup has not copied yet is not compacted until the backup releases its hold", async () => {
   await using cluster = await startCluster({ "log.cleaner.backoff.ms": "5" });
   const configs = { "cleanup.policy": "compact", "segment.ms": "1", "min.cleanable.dirty.ratio": "0" };
   const holds = new BackupRetentionHolds(cluster.client, "AAAAAAAAAAAAAAAAAAAAAQ");
@@ -439,7 +439,7 @@ test("a topic that a backup has yet to copy is not compacted until the hold is r
   while ((await firstOffset("pending")) === 0);
 });
 
-test("a restore stops at the reserve of a disk", async () => {
+test("a restore fails when the free disk space is below samsa.disk.reserve.bytes", async () => {
   const location = newLocation();
   await using old = await startCluster({}, { orders: 1 });
   await old.send("orders", "a");
@@ -448,7 +448,7 @@ test("a restore stops at the reserve of a disk", async () => {
   assert.match(await full.refusal("restore", location), /disk is full.*not finished/s);
 });
 
-test("a user who cannot see a topic gets an error instead of a backup without it", async () => {
+test("a backup fails instead of omitting a topic that its user may not see", async () => {
   await using cluster = await startCluster({ ...authorizer, "allow.everyone.if.no.acl.found": "true" }, { hidden: 1 });
   await cluster.admin.acls.create([
     { principal: "User:mia", resourceType: "TOPIC", resourceName: "hidden", operation: "ALL" },

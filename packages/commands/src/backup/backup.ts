@@ -85,7 +85,8 @@ async function backUp(terminal: Terminal, client: BackupClient, url: string, opt
   await location.writeManifest(manifest);
   const set = { [lastBackupKey]: String(Math.floor(manifest.timestamp)) };
   const [recorded] = await client.admin.configs.alter([{ type: "broker", name: "", set }]);
-  if (recorded?.error !== undefined) warn(`samsa health does not learn of this backup: ${recorded.error.message}`);
+  if (recorded?.error !== undefined)
+    warn(`The backup's time could not be recorded for samsa health: ${recorded.error.message}`);
   const deletedBackups = await location.prune(backup.number, options.keep ?? Number.MAX_SAFE_INTEGER).catch((error) => {
     terminal.writeError(`The backup is complete, but older objects were not deleted: ${error.message}`);
     return 0;
@@ -129,13 +130,13 @@ async function previousBackup(
 function refuseOtherCluster({ url }: BackupLocation, last: BackupManifest, cluster: ExportedMetadata): void {
   if (last.clusterId !== cluster.clusterId)
     throw new StartError(
-      `${url} has the backups of cluster ${last.clusterId}, and this is cluster ${cluster.clusterId}. Use another location, or --force to continue there.`,
+      `${url} has the backups of cluster ${last.clusterId}, and this is cluster ${cluster.clusterId}. Use another location, or --force to back up to this one anyway.`,
     );
   const ids = new Set(cluster.topics.map(({ id }) => id));
   if (last.topics.length === 0 || last.topics.some(({ id }) => ids.has(id))) return;
   if (cluster.lastBackupTimestamp === String(Math.floor(last.timestamp))) return;
   throw new StartError(
-    `This cluster has none of the topics of backup ${last.number} in ${url}, so it seems to be a new one with the same id. Restore it first. After a restore, or to start anew, use another location, or --force once to continue there.`,
+    `This cluster has none of the topics of backup ${last.number} in ${url}, so it seems to be a new cluster with the same id. Restore the backup first. To back up this cluster as it is, use another location, or run once with --force.`,
   );
 }
 

@@ -103,7 +103,7 @@ async function reusableObjects(
   const name = nameOf(source);
   if (previous.endOffset < startOffset && !topic.name.endsWith("-repartition"))
     context.warn(
-      `${name}: offsets ${previous.endOffset} to ${startOffset - 1} were deleted since the last backup, and are in none.`,
+      `${name}: offsets ${previous.endOffset} to ${startOffset - 1} were deleted since the last backup, so no backup contains them.`,
     );
   if (previous.endOffset > endOffset) {
     context.warn(
@@ -125,8 +125,7 @@ async function reusableObjects(
   const fetched = await fetchBatches(context, source, position);
   if (typeof fetched === "number") return [];
   if (fetched[0] === undefined || identityOf(fetched[0]) !== previous.lastBatch) {
-    if (!topic.isCompacted)
-      context.warn(`${name} is copied again, because its log no longer ends as in the last backup.`);
+    if (!topic.isCompacted) context.warn(`${name} is copied again, because its log has diverged from the last backup.`);
     return [];
   }
   return isUnchanged || last.sizeInBytes >= reusedBytesMin ? objects : objects.slice(0, -1);

@@ -82,6 +82,7 @@ function hasTopics({ topics }: ExportedMetadata, ids: ReadonlyMap<string, string
 async function untilAllBrokersHave(client: BackupClient, has: (metadata: ExportedMetadata) => boolean): Promise<void> {
   await client.cluster.persist("waiting for the brokers' metadata", client.deadline(), async () => {
     for (const broker of await client.brokers())
-      if (!has(await client.exportMetadata(broker))) throw new KafkaError("TIMED_OUT", `broker ${broker} is behind`);
+      if (!has(await client.exportMetadata(broker)))
+        throw new KafkaError("TIMED_OUT", `broker ${broker} does not have the latest metadata yet`);
   });
 }

@@ -147,5 +147,5 @@ test("consume reports that the records of partitions without a leader are missin
   assert.match(consumed.stderr, /^orders-1 has no leader: its records are missing\.$/m);
   const { code, stderr } = await samsa("transactions");
   assert.equal(code, 1);
-  assert.match(stderr, /^__transaction_state has no leader for its partitions? \d+.*: data stored there is missing$/);
+  assert.match(stderr, /^__transaction_state has no leader for its partitions? \d+.*, so the result is incomplete$/);
 });

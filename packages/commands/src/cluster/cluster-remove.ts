@@ -46,7 +46,9 @@ export async function removeNode(removal: Removal): Promise<void> {
   const broker = load.brokers.find((each) => each.id === id);
   const voter = voters.find((each) => each.id === id);
   if (broker === undefined && voter === undefined && !load.partitions.some(({ replicas }) => replicas.includes(id)))
-    throw new StartError(`Node ${id} is not in the cluster: it has no registration, no vote and no replicas.`);
+    throw new StartError(
+      `Node ${id} is not in the cluster: it is not a registered broker or a voter, and has no replicas.`,
+    );
   const losesVote = voter !== undefined && (await checkVote(removal, voters.length));
   const changes = await planDrain(removal);
   if (changes.length > 0 && options.json !== true) await showReassignmentChanges(terminal, admin, changes);
@@ -54,7 +56,9 @@ export async function removeNode(removal: Removal): Promise<void> {
     return terminal.writeMessage("Nothing was changed.");
   if (broker?.isOnline) await setBrokerCordoned(admin, id, true);
   if (!(await drain(removal)))
-    return terminal.writeError(`Node ${id} is not removed yet. The copies go on, and the same command continues.`);
+    return terminal.writeError(
+      `Node ${id} is not removed yet. Its replicas are still being copied; run the same command again to finish.`,
+    );
   if (losesVote) await removeVote(removal);
   if (broker !== undefined) {
     // Settings outlast the registration, and would cordon a later node with this id.

@@ -57,7 +57,7 @@ export function parseQuotaEntities(
   if (quotaEntities.length > 0 && byType.length < types.length)
     throw new StartError("Quotas of users, clients and IP addresses cannot be combined with other resources.");
   if (new Set(quotaEntities.map((each) => each.type)).size < quotaEntities.length)
-    throw new StartError("Each type can be given only once.");
+    throw new StartError("Each entity type (user, client, ip) can be given only once.");
   if (quotaEntities.length > 1 && quotaEntities.some((each) => each.type === "ip"))
     throw new StartError("An IP address cannot be combined with users and clients.");
   return { quotaEntities, rest: isByWords ? rest : words };

@@ -104,7 +104,9 @@ function levelsToReach(
 ): Map<string, number> {
   if (releaseVersion !== undefined) {
     if (feature.length > 0 || metadata !== undefined)
-      throw new StartError("--release-version sets the levels of all features; it cannot be combined with others.");
+      throw new StartError(
+        "--release-version sets the levels of all features; it cannot be combined with individual features.",
+      );
     // An upgrade leaves features unchanged that are disabled in that release.
     return new Map(
       [...featureLevelsOfRelease(releaseVersion)].filter(([, level]) => action === "downgrade" || level > 0),

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import type { Admin } from "@samsa/client";
 import { checkVoterRemoval } from "./voter-removal.ts";
 
-test("the removal of a voter is refused if another one has just stopped fetching", async (context) => {
+test("removing a quorum voter is refused if another voter has just stopped fetching from the leader", async (context) => {
   let nowMs = 0;
   context.mock.method(performance, "now", () => nowMs);
   const quorum = async () => {

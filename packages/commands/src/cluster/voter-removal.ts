@@ -30,7 +30,7 @@ export async function checkVoterRemoval(admin: Admin, id: number): Promise<void>
     if (performance.now() > deadlineMs) {
       const ids = (replicas: Quorum["voters"]) => replicas.map((voter) => voter.id).join(", ");
       throw new StartError(
-        `Removing controller ${id} would end the quorum: the voters ${ids(others)} would have no running majority (not fetching: ${ids(silent)}). Start or remove those first; --force overrides.`,
+        `Removing controller ${id} would make the quorum unavailable: the voters ${ids(others)} would have no running majority (not fetching: ${ids(silent)}). Start or remove those first; --force overrides.`,
       );
     }
     await sleep(pollMs);

@@ -320,7 +320,7 @@ fault(
   },
 );
 
-test("unknown codes and options that need --without are refused", () =>
+test("health refuses an unknown code in --ignore, and --wait without --without", () =>
   SimulatedCommands.run({ nodes: 1 }, async (cluster) => {
     assert.match((await cluster.samsa("health", "--ignore", "node-dwon")).stderr, /did you mean node-down\?/);
     assert.equal((await cluster.samsa("health", "--wait")).stderr, "--wait requires --without.");

@@ -25,7 +25,7 @@ export async function sendWebRequest({ url, headers = {}, body, tls, timeoutMs }
   try {
     const request = { method, url: target, headers, body, tls: encryption, timeoutMs, responseBytesMax };
     const { status, body: content } = await http.request(request);
-    if (status !== 200) throw new Error(`it responded with status ${status}${reasonIn(content.toString())}`);
+    if (status !== 200) throw new Error(`the server responded with status ${status}${reasonIn(content.toString())}`);
     return content.toString();
   } catch (error) {
     throw new Error(`${protocol}//${host}${pathname}: ${messageOf(error)}`);

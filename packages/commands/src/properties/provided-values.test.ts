@@ -120,6 +120,6 @@ test("an error shows the config provider placeholder, not its resolved value", a
   };
   await assert.rejects(resolveConfigProviders(settings, refuse), { message: "a=${env:SAMSA_TEST_PW} is not a number" });
   await assert.rejects(provided("${env:path:x}"), {
-    message: "a has ${env:path:x}: environment variables have no path",
+    message: "a has ${env:path:x}: EnvVarConfigProvider does not accept a path",
   });
 });

@@ -26,7 +26,7 @@ export const configProvidersByClassName: ReadonlyMap<string, Provider> = new Map
 async function environment(parameters: Parameters): Promise<ConfigProviderLookup> {
   const isAllowed = await wholeMatch(parameters("allowlist.pattern"));
   return (path, key) => {
-    if (path !== "") throw new Error("environment variables have no path");
+    if (path !== "") throw new Error("EnvVarConfigProvider does not accept a path");
     return isAllowed(key) && Object.hasOwn(process.env, key) ? process.env[key] : undefined;
   };
 }

@@ -75,17 +75,17 @@ test("a cordoned broker keeps its replicas, and gets new ones only if --brokers 
   await assert.rejects(planOf(cluster, { replicationFactor: 3 }), /2 brokers are available and not cordoned/);
 });
 
-test("new replicas are placed on another machine", async () => {
+test("a reassignment places new replicas on a different machine than the existing ones", async () => {
   const cluster = { hosts: ["a", "a", "b"], topics: { orders: [[1], [2]], other: [[3], [3]] } };
   assert.deepEqual(await planOf(cluster, { topics: "orders", replicationFactor: 2 }), ["orders 1,3", "orders 2,3"]);
 });
 
-test("the room of a target is that of all its log directories", async () => {
+test("the free space of a target broker is the sum over all its log directories", async () => {
   const cluster = { hosts: ["a", "b"], topics: { orders: [[1], [1]] }, bytes: 600, directories: 2 };
   assert.deepEqual(await planOf(cluster, { replicationFactor: 2 }), ["orders 1,2", "orders 1,2"]);
 });
 
-test("a plan is refused if a target lacks the room or the remote storage", async () => {
+test("a reassignment is refused if a target broker lacks free disk space or remote storage", async () => {
   const cluster = { hosts: ["a", "b"], topics: { orders: [[1], [1]] } };
   await assert.rejects(
     planOf({ ...cluster, bytes: 600 }, { replicationFactor: 2 }),

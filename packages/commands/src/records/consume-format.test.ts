@@ -64,7 +64,10 @@ test("an explicit value type overrides detection, and bytes of the wrong length 
   const seven = int64.encode(7) as Buffer;
   assert.equal(printed(seven, "bytes"), seven.toString("latin1"));
   assert.deepEqual(inJson(seven, "bytes"), { base64: seven.toString("base64") });
-  assert.throws(() => printed("seven", "int64"), { name: "StartError", message: "an int64 has 8 bytes, not 5" });
+  assert.throws(() => printed("seven", "int64"), {
+    name: "StartError",
+    message: "an int64 requires 8 bytes, but got 5",
+  });
 });
 
 test("on a terminal, consume distinguishes null, empty and malformed text, and neutralizes control characters", () => {

@@ -151,7 +151,7 @@ export async function findServerInCluster(kafka: Kafka, search: Search): Promise
     if (!KafkaError.is(error) || !error.code.startsWith("DELEGATION_TOKEN_")) throw error;
     throw new ServerNotFoundError(
       "unusable",
-      `The ${kind.title} at ${server.url} requires a login, and this one has no password. Use a user with a password, or set delegation.token.secret.key on all nodes, which lets certificates and OAuth tokens log in.${urlOption === undefined ? "" : ` ${urlOption} names another ${kind.title}.`}`,
+      `The ${kind.title} at ${server.url} requires a login, but your login to the cluster has no password. Use a user with a password, or set delegation.token.secret.key on all nodes, which lets certificates and OAuth tokens log in.${urlOption === undefined ? "" : ` ${urlOption} names another ${kind.title}.`}`,
     );
   });
   return {
@@ -216,7 +216,8 @@ function noServer(brokers: readonly BrokerWithServers[], { kind, urlOption }: Cl
       `The ${title} of broker ${local.brokerId} only listens on its own machine (${local.url}). The node's setting samsa.${name}.host=0.0.0.0 opens it to others. ${elsewhere}`,
     );
   const [first] = servers.toSorted((one, other) => Number(one.state === "idle") - Number(other.state === "idle"));
-  if (first?.state === "idle") return new ServerNotFoundError("idle", `The ${title} has not been needed yet.`);
+  if (first?.state === "idle")
+    return new ServerNotFoundError("idle", `The ${title} is idle: it starts only when it is needed.`);
   if (first !== undefined)
     return new ServerNotFoundError(
       "unusable",
@@ -231,7 +232,7 @@ function noServer(brokers: readonly BrokerWithServers[], { kind, urlOption }: Cl
   if (brokers.every(({ servers: own }) => own === undefined))
     return new ServerNotFoundError(
       "unknown",
-      `The brokers of this cluster do not report their servers. ${urlOption} names the ${title}.`,
+      `The brokers of this cluster do not report their servers. Specify the ${title} with ${urlOption}.`,
     );
   return new ServerNotFoundError(
     "none",

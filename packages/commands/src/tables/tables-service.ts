@@ -87,7 +87,7 @@ export class TablesRestClient {
     const { status, body } = await sendServerRequest(new URL(path, this.#url), this.#access, request).catch(
       (error: NodeJS.ErrnoException) => {
         throw new CatalogUnreachableError(
-          `No catalog of tables responds at ${this.address}: ${error.message || error.code}.`,
+          `No Iceberg catalog responds at ${this.address}: ${error.message || error.code}.`,
         );
       },
     );

@@ -299,7 +299,7 @@ async function finish({ terminal, admin, options }: Run, changes: readonly Parti
   for (const { after } of changes)
     if (now.get(partitionName(after)) !== after.replicas.join())
       terminal.writeError(
-        `${partitionName(after)} is on ${now.get(partitionName(after)) ?? "no broker"}, not on ${after.replicas.join()}.`,
+        `${partitionName(after)} was not reassigned: it is on ${now.get(partitionName(after)) ?? "no broker"}, not on ${after.replicas.join()}.`,
       );
   if (done.length === 0) return;
   successfulOutcomes(terminal, await admin.partitions.electLeaders(done.map(({ after }) => after)));

@@ -110,7 +110,7 @@ test("a failed query is shown with its error and its lag", () => {
   for (const line of ["Lag        7 (tasks here: 1)", "  No topic."]) assert(described.includes(line), line);
 });
 
-test("an empty list prints a message, and a failed statement prints an error", () => {
+test("the SQL prompt prints a message for an empty list, and an error for a failed statement", () => {
   assert.deepEqual(linesOf({ ...base, "@type": "queries", queries: [] }), ["No running queries.", ""]);
   const commandStatus = { status: "ERROR", message: "The topic is gone.", queryId: null } as const;
   const failed: Entity = { ...base, "@type": "currentStatus", commandId: "", commandStatus, commandSequenceNumber: 1 };

@@ -122,7 +122,7 @@ export function parseRowMessage(message: unknown): ResultRow | undefined {
 /** `schema` has the syntax of CREATE STREAM, so the parser of SQL is used. */
 export function parseResultColumns(schema: string): readonly ResultColumn[] {
   const [source] = parseStatements(`CREATE STREAM result (${schema})`);
-  if (source?.type !== "create source") throw new TypeError("CREATE STREAM creates a source");
+  if (source?.type !== "create source") throw new TypeError("the result's schema is not a list of columns");
   return source.columns.map(({ name, dataType }) => ({
     title: name.name,
     // The width includes a sign and a decimal point.
