@@ -26,11 +26,13 @@ export function checkDisklessSettings(
     );
   const folder = config.layers.fixed.get("rsm.config.storage.root")?.trim();
   if (folder !== undefined && `${resolve(folder)}/`.startsWith(`${directory}/`))
-    throw new StartError(`The store ${folder} is inside the log directory ${directory}, which each start discards.`);
+    throw new StartError(
+      `The store ${folder} is inside the log directory ${directory}, which is cleared at each start.`,
+    );
   if (tablesLocation !== undefined && !config.layers.fixed.has(tablesLocationKey))
     throw new StartError("A diskless node needs a location for its tables: --tables s3://BUCKET/PREFIX.");
   if (`${node.tablesFolder}/`.startsWith(`${directory}/`))
-    throw new StartError(`The tables are inside the log directory ${directory}, which each start discards.`);
+    throw new StartError(`The tables are inside the log directory ${directory}, which is cleared at each start.`);
 }
 
 export interface PlannedDisklessNode {
@@ -52,7 +54,7 @@ export async function checkBeforeFencingJournal(
   const names = (await world.files.list(directory)).filter((name) => name !== ".lock" && name !== "lost+found");
   if (names.length > 0 && !names.includes("meta.properties") && !names.includes(disklessCacheMarkerFile))
     throw new StartError(
-      `The log directory ${directory} is not empty (${names[0]}) and has no meta.properties. A diskless node would make it a cache, which each start discards. Choose another with --override log.dirs=…`,
+      `The log directory ${directory} is not empty (${names[0]}) and has no meta.properties. A diskless node would make it a cache, which is cleared at each start. Choose another with --override log.dirs=…`,
     );
   // This validates the configuration, and opens nothing.
   if (names.includes("meta.properties")) await createNode(world, node);

@@ -64,7 +64,9 @@ async function openDirectory(world: World, config: BrokerConfig, run: DisklessRu
     throw new StartError("--diskless requires a store: --remote-storage s3://BUCKET/PREFIX, or a folder.");
   const store = remoteStorage.open(world);
   if (tablesFolder !== undefined && store.location.startsWith("s3://"))
-    world.logger.warn(`The tables are in ${tablesFolder}, which is not in the journal: that folder needs a volume`);
+    world.logger.warn(
+      `The tables are in ${tablesFolder}, which is not saved in the object store: put that folder on a persistent volume`,
+    );
   const addresses = [...node.listeners, ...servers.requiredAddresses.filter((each) => each !== servers.healthAddress)];
   const beforeFence = (): Promise<void> => checkBeforeFencingJournal(world, config, { node, clusterId, addresses });
   const options = { store, prefix: remoteStorage.prefix, directory: node.metadataLogDirectory, beforeFence };

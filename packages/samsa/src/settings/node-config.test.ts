@@ -29,7 +29,7 @@ test("without a configuration file, a node is broker and controller on 127.0.0.1
   assert.deepEqual([config.topics.defaultReplicationFactor, config.topics.defaultReplicationFactorMax], [1, 3]);
 });
 
-test("an explicit replication factor does not grow with the cluster", () => {
+test("an explicitly set replication factor is not raised when brokers join the cluster", () => {
   const { topics } = nodeConfigWith({ "default.replication.factor": "2" });
   assert.deepEqual([topics.defaultReplicationFactor, topics.defaultReplicationFactorMax], [2, 2]);
 });

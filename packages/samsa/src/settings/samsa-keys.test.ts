@@ -41,7 +41,7 @@ test("an out-of-range value and a misspelled samsa.* key are rejected by name", 
   assert.match(warnings[0] ?? "", /did you mean samsa\.log\.scrub\.interval\.ms\?/);
 });
 
-test("the audit log may have a level of its own", () => {
+test("the audit log's level can be set separately from the node's log level", () => {
   const levelOf = (own: Record<string, string>) => {
     const { config } = validateServerProperties(settings(own), { unknownKeys: "refused" });
     return auditLogLevelOf(config.layers.fixed);

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { overridesOfBroker } from "./join-brokers.ts";
 
-test("overridden listeners get other ports for each broker, and none is used twice", () => {
+test("brokers that join together get distinct ports for overridden listeners", () => {
   const listenersOf = (listeners: string) =>
     [0, 1, 2].map((index) => overridesOfBroker([["listeners", listeners]], index, 3)[0]?.[1]);
   assert.deepEqual(listenersOf("A://[::1]:9092"), ["A://[::1]:9092", "A://[::1]:9093", "A://[::1]:9094"]);

@@ -22,7 +22,9 @@ export async function joinBrokersToCluster(
   if ((await world.files.status(`${first}/meta.properties`)) !== undefined)
     throw new StartError(`${first} belongs to a single node. Choose another directory: --override log.dirs=DIRECTORY`);
   if ((await world.files.status(`${first}/broker-${count + 1}/server.properties`)) !== undefined)
-    throw new StartError(`More than ${count} brokers have joined from ${first}, and all of them may have data.`);
+    throw new StartError(
+      `More than ${count} brokers have joined from ${first}, and all of them may have data. Increase --brokers to start them all.`,
+    );
   const files = new Map<number, string>();
   const usedPorts: number[] = [];
   for (let index = 0; index < count; index++) {

@@ -94,7 +94,7 @@ test("start --join reports missing security settings before it writes any file",
   assert.throws(() => readFileSync(join(directory, "third/server.properties")), { code: "ENOENT" });
 });
 
-test("a node without a location for tables gets a warning only if a topic is a table", async () => {
+test("a joining node without a tables location logs a warning only if a topic is written to a table", async () => {
   await using kafka = new Kafka(first.clientOptions);
   await kafka.admin().topics.create([
     { name: "plain", replicationFactor: 1 },

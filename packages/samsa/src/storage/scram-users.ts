@@ -23,7 +23,7 @@ export function parseScramUserRecord(text: string, random: Random): MetadataReco
   const parts = new Map(inside.split(",").map(partOf));
   const unknown = [...parts.keys()].filter((key) => !known.includes(key));
   if (unknown.length > 0)
-    throw new StartError(`--add-scram accepts ${known.join(", ")}; found ${unknown.length} other names.`);
+    throw new StartError(`--add-scram accepts ${known.join(", ")}; found ${unknown.length} unknown keys.`);
   const user = parts.get("name");
   if (user === undefined || user === "") throw new StartError("You must supply 'name' to add-scram");
   const iterations = Number(parts.get("iterations") ?? scramIterations.min);
