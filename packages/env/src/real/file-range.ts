@@ -99,7 +99,7 @@ export class RealFileRange implements FileRange {
         if (sent < length) await socket.write(this.#takeNow(Math.min(length - sent, waitingBytes)));
       }
       if (this.#position === this.#end) return;
-      if (this.#detached === undefined) throw new Error("The range was released before it was sent");
+      if (this.#detached === undefined) throw new Error("The file range was released before it was sent");
       await socket.write(await this.#detached);
     } catch (error) {
       if (error instanceof FileSystemError) this.#failed(error);

@@ -62,7 +62,7 @@ test("a write of 5,000 buffers keeps their order, synchronously and on the threa
   await file.close();
 });
 
-test("a file read is short only at the end of the file", async () => {
+test("a file read returns fewer bytes than requested only at the end of the file", async () => {
   const file = await files.open(freshPath(), "write");
   file.writeNow([Buffer.from("0123456789")], 0);
   const target = Buffer.alloc(8);
@@ -74,7 +74,7 @@ test("a file read is short only at the end of the file", async () => {
   await file.close();
 });
 
-test("an empty file write succeeds", async () => {
+test("writing zero bytes to a file succeeds", async () => {
   const file = await files.open(freshPath(), "write");
   file.writeNow([], 0);
   file.writeNow([Buffer.alloc(0), Buffer.alloc(0)], 5);

@@ -164,7 +164,7 @@ test("a file range that is not in the page cache is read ahead on the thread poo
   assert(whole.zeroCopyBytes > content.length * 0.9);
 });
 
-test("the end of the bytes sent with sendfile is remembered when the file is reopened", (context) => {
+test("a reopened file remembers up to which position it was sent with sendfile", (context) => {
   const { path, range } = fileOf(context, "/var/tmp");
   for (const each of [range(100, 5000), range(0, 10)]) each.release();
   assert.equal(sentUpToOf(path), 5100);
@@ -177,7 +177,7 @@ function sentUpToOf(path: string): number {
   return position;
 }
 
-test("a file used with sendfile counts as sent to its end if its extended attribute is unreadable", (context) => {
+test("a file counts as completely sent by sendfile if the extended attribute with the sent position is unreadable", (context) => {
   const [sent, unsent] = [fileOf(context), fileOf(context)];
   sent.range(100, 5000).release();
   const program = `const { realFileSystem } = await import(${JSON.stringify(import.meta.resolve("./file-system.ts"))});

@@ -8,7 +8,7 @@ import { realThreadPool, ThreadPoolLimiter } from "./thread-pool.ts";
 setFlagsFromString("--expose-gc");
 const collect = runInNewContext("gc") as () => void;
 
-test("tasks wait in arrival order when their share of the thread pool is in use", () => {
+test("tasks wait in arrival order while their thread pool limiter is at its limit", () => {
   const lane = new ThreadPoolLimiter(2);
   const begun: number[] = [];
   const leaves: (() => void)[] = [];

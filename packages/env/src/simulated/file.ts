@@ -127,7 +127,8 @@ export class SimulatedFile implements File {
   }
 
   #assertUnsent(position: number): void {
-    if (position < this.#sentUpTo) assert.fail(`${this.path} changes at ${position}, within a range that was sent`);
+    if (position < this.#sentUpTo)
+      assert.fail(`${this.path} is modified at byte ${position}, in an already sent range`);
   }
 
   sync(done: (error: FileSystemError | undefined) => void): void {

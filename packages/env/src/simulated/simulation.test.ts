@@ -133,7 +133,7 @@ test("two concurrent simulations do not affect each other", async () => {
   assert.notEqual(other.hash, alone.hash);
 });
 
-test("a different random number alone changes the simulation's trace", async () => {
+test("the trace of a simulation changes if a single random number differs", async () => {
   const hashes = [];
   for (const draws of [1, 2]) {
     const simulation = createSimulation({ seed: 1 });
