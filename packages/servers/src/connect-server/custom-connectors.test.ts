@@ -40,14 +40,14 @@ test("the exports of ES and CommonJS packages become connectors and transforms",
   assert.deepEqual(transforms[0]?.names, ["run"]);
 });
 
-test("a package is refused if it is missing, empty, writable for connectors, or has a taken name", async () => {
+test("a connector package is refused if it is missing, empty or writable by connectors, or has a duplicate name", async () => {
   await assert.rejects(load(["missing"]), /neither a folder nor an installed package.*npm install missing$/);
   await assert.rejects(load(["empty"]), /The package empty does not export source/);
   await assert.rejects(load([bills], [project]), /where every connector can write/);
   await assert.rejects(load(["own", bills]), /Two connectors are called bills/);
 });
 
-test("a key that a custom transform changes loses the columns of the original, which sinks would prefer", async () => {
+test("when a custom transform changes a key, the original key's columns are dropped, so sinks write the new key", async () => {
   const apply = (await load([bills])).transforms[0]?.create({}, "value", () => 0);
   const key = { value: "a@example.org", columns: { value: { EMAIL: "a@example.org" } } };
   const record = { topic: "t", partition: 0, offset: 0, timestampMs: 0, key, value: { value: null } };
@@ -56,7 +56,7 @@ test("a key that a custom transform changes loses the columns of the original, w
   assert.deepEqual([changed?.key.value, changed?.key.columns], ["hidden", undefined]);
 });
 
-test("a custom transform gets a copy, drops only with null, and cannot lose a field to the schema", async () => {
+test("a custom transform gets a copy of the record, drops it only by returning null, and fails on an invalid result", async () => {
   const apply = (await load([bills])).transforms[0]?.create({}, "value", () => 0);
   const schema = { type: "struct", fields: [{ field: "price", type: "int32" }] } as const;
   const value = { schema, value: { price: 1 } };

@@ -37,8 +37,10 @@ export function readClustersFile(file: string): readonly NamedCluster[] {
   const clusters = Array.from(readProperties(file, "utf-8"), ([name, path]): NamedCluster => {
     // Browsers resolve "." and ".." as parts of an address.
     if (name === "" || name === "." || name === ".." || name.length > nameMax)
-      throw new StartError(`"${name}" in ${file} cannot be the name of a cluster.`);
-    if (name.includes("\ufffd")) throw new StartError(`${file} is not in UTF-8: "${name}"`);
+      throw new StartError(
+        `"${name}" in ${file} is not a valid cluster name: it must have 1 to ${nameMax} characters, and not be . or ..`,
+      );
+    if (name.includes("\ufffd")) throw new StartError(`${file} is not valid UTF-8, in the cluster name "${name}"`);
     if (path === "") throw new StartError(`${name} in ${file} names no file: write ${name}=client.properties`);
     const own = resolve(dirname(file), path);
     if (path.includes("=") && !existsSync(own))

@@ -100,9 +100,9 @@ test("a clusters file without a cluster, or with one that cannot be located, is 
     ["empty", /names no cluster/],
     ["lost", /b\.properties cannot be read/],
     ["bare", /has no bootstrap\.servers/],
-    ["dots", /cannot be the name of a cluster/],
+    ["dots", /is not a valid cluster name/],
     ["space", /needs a backslash in .*: far\\ away=bare/],
-    ["old", /is not in UTF-8/],
+    ["old", /is not valid UTF-8/],
     ["token", /basic\.auth\.user\.info in .* is not supported/],
   ] as const) {
     const words = ["console", "--port", "0", "--clusters", join(directory.path, file)];

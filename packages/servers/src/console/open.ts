@@ -15,7 +15,7 @@ const connectionsMax = 500;
 
 export async function open(context: ServerContext, { isReadOnly }: ConsoleSettings): Promise<OpenedServer> {
   const { node, world, users, voucher, certificate, siblings, hosts } = context;
-  if (node === undefined) throw new Error("This console needs a node.");
+  if (node === undefined) throw new Error("This console server can only run as part of a node.");
   const connection = (): KafkaOptions => ({ clientId: "samsa", allowAutoTopicCreation: false, ...users.connection() });
   const [registry, connect, sql, tables] = ["registry", "connect", "sql", "tables"].map((name) => siblings.get(name));
   const server = await createConsoleHttpServer({

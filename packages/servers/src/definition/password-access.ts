@@ -16,7 +16,7 @@ export function passwordAccessRule(name: string, remedy: string): ServerDefiniti
       protocolOf.get(interBrokerListenerName) !== "PLAINTEXT" && authorizerSettings(config.layers.fixed) !== undefined;
     if (listener === undefined || (isPrivileged && !listener.requiresLogin))
       throw new StartError(
-        `users of this node authenticate with certificates or tokens, but its clients with passwords. Add a listener with PLAIN or SCRAM, or ${remedy}`,
+        `this server needs password logins, but the node only accepts certificates or tokens. Add a listener with PLAIN or SCRAM, or ${remedy}`,
       );
     const isHttps = listener.requiresLogin && !isLoopback(host);
     if (isHttps && listener.withCertificate === undefined)

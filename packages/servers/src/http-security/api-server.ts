@@ -56,7 +56,7 @@ const healthPath = "/healthz";
 
 /** No route has a schema, and fastify's validation is as large as the rest of it. */
 const notNeeded = (): never => {
-  throw new Error("No route has a schema.");
+  throw new Error("Routes must not declare a schema: fastify's schema compilers are not included.");
 };
 
 export function createApiServer<Session extends Disposable>(options: ApiServerOptions<Session>): ApiServer<Session> {

@@ -44,7 +44,7 @@ test("only the console runs by default, and a flag, a port or samsa.servers adds
   assert.equal(shown({ "samsa.registry.port": "-1" }, "registry"), "console 9080");
 });
 
-test("tables are written without a catalog port, and the start only needs the catalog if a port was set", () => {
+test("the tables server runs without a catalog port, and is required for the start only if requested with a port", () => {
   const tables = { "samsa.tables.location": "lake", "samsa.console.port": "-1" };
   assert.equal(shown({ ...tables, "samsa.tables.port": "-1" }, "tables"), "tables -1");
   assert.equal(shown(tables, "tables"), "tables 8181");
@@ -63,13 +63,13 @@ test("samsa.servers.host is the default host, and a server's own setting has pre
   );
 });
 
-test("an invalid value is refused with its key", () => {
+test("an invalid server setting is refused with its key", () => {
   assert.throws(() => plan({ "samsa.servers": "ksql" }), /samsa\.servers: expected some of all, registry/);
   assert.throws(() => plan({ "samsa.console.port": "70000" }), /samsa\.console\.port: must be at most 65535/);
   assert.throws(() => plan({ "samsa.console.read.only": "yes" }), /samsa\.console\.read\.only: /);
 });
 
-test("an option of a server sets its key and starts the server", () => {
+test("a server's command-line option sets its configuration key and enables the server", () => {
   const start = new Command().exitOverride().configureOutput({ writeErr: () => {} });
   addServerStartOptions(start);
   start.parse("--secret-env A --secret-env B --functions udf --tables s3://lake --web".split(" "), { from: "user" });

@@ -21,7 +21,7 @@ async function forwardedLogin(secret: string, to: string): Promise<string> {
   return session.userAt?.(to).authorization ?? assert.fail("the node's own token would be forwarded");
 }
 
-test("the primary registry accepts a change that is forwarded for a server of a node without a password", async () => {
+test("the primary registry accepts a forwarded change from a node's own server, which has no password", async () => {
   using session = await registryAt(primaryUrl, "shared")(await forwardedLogin("shared", primaryUrl));
   assert.equal(session.permissions, allowAllAuthorizer);
 });

@@ -60,7 +60,7 @@ export async function runServer(
     }
     const key = serverAddressKeys(definition).port;
     logger.warn(
-      `The ${definition.title} has no port: ${error.code} at ${setup.port}. It runs without one. ${key} changes the port`,
+      `The ${definition.title} cannot listen on port ${setup.port} (${error.code}) and runs without a port. Choose another with ${key}`,
     );
     listen(definition, setup, server, portRetry.msMax).catch(() => {});
   }

@@ -33,15 +33,15 @@ export function parseTablesCatalogSettings(
   if (!/^https?:/i.test(location)) {
     const unused = tablesCatalogKeys.find(({ key }) => text(key) !== undefined)?.key;
     if (unused === undefined) return undefined;
-    throw new StartError(`${unused} requires --tables https://…, the address of the catalog, but that is ${location}.`);
+    throw new StartError(`${unused} requires --tables https://…, the URL of a catalog, but --tables is ${location}.`);
   }
   const url = addressIn(catalogKeys.url, location);
   if (url.search !== "")
-    throw new StartError(`${catalogKeys.url}=${location}: the warehouse belongs into ${catalogKeys.warehouse}.`);
+    throw new StartError(`${catalogKeys.url}=${location}: set the warehouse with ${catalogKeys.warehouse}.`);
   const tokenUrl = text(catalogKeys.tokenUrl);
   const namespace = text(catalogKeys.namespace) ?? defaults.namespace;
   if (namespace.split(".").includes(""))
-    throw new StartError(`${catalogKeys.namespace}=${namespace}: a level of the namespace has no name.`);
+    throw new StartError(`${catalogKeys.namespace}=${namespace}: a level of the namespace is empty.`);
   const loginFile = text(catalogKeys.loginFile);
   return {
     url: url.href,
@@ -58,7 +58,5 @@ function addressIn(key: string, text: string): URL {
   if (url === null || !/^https?:$/.test(url.protocol)) throw new StartError(`${key}=${text} is not a valid URL.`);
   if (url.username === "" && url.password === "") return url;
   // Everybody on the machine can read command lines.
-  throw new StartError(
-    `${key} must not contain a login: it belongs into ${loginVariable} or ${catalogKeys.loginFile}.`,
-  );
+  throw new StartError(`${key} must not contain a login: set it with ${loginVariable} or ${catalogKeys.loginFile}.`);
 }

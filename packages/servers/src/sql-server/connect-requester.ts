@@ -48,7 +48,7 @@ export function createConnectClientFactory(
       } catch (error) {
         if (!(error instanceof WorkerResponseError) || error.status !== 401) throw error;
         throw new Error(
-          `The Connect worker at ${address} requires a login. ksql.connect.url can have one: http://NAME:PASSWORD@HOST`,
+          `The Connect worker at ${address} requires a login. Add it to ksql.connect.url: http://NAME:PASSWORD@HOST`,
         );
       }
     };

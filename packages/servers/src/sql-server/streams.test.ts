@@ -57,7 +57,7 @@ test("a table's rows include the key, and deleted rows are sent in formats that 
   assert.deepEqual(lines.split("\n").slice(1), ["[1,5]", "[2,6]", ""]);
 });
 
-test("the SQL server describes errors in rows on request, in each response format", async () => {
+test("on request, the SQL server reports the errors of single rows in each response format", async () => {
   await using started = await startWithOrders();
   const { server } = started;
   const { engine } = server;

@@ -60,9 +60,12 @@ test("catalog settings are validated at startup", () => {
   assert.throws(() => settingsOf("tables", { [`${catalog}.warehouse`]: "shop" }), /requires --tables https:/);
   assert.throws(
     () => settingsOf("https://mia:secret@polaris"),
-    /must not contain a login: it belongs into SAMSA_TABLES_LOGIN/,
+    /must not contain a login: set it with SAMSA_TABLES_LOGIN/,
   );
-  assert.throws(() => settingsOf("https://polaris?warehouse=shop"), /belongs into samsa\.tables\.catalog\.warehouse/);
+  assert.throws(
+    () => settingsOf("https://polaris?warehouse=shop"),
+    /set the warehouse with samsa\.tables\.catalog\.warehouse/,
+  );
   assert.throws(() => settingsOf("https://"), /not a valid URL/);
-  assert.throws(() => settingsOf("https://polaris", { [`${catalog}.namespace`]: "a..b" }), /has no name/);
+  assert.throws(() => settingsOf("https://polaris", { [`${catalog}.namespace`]: "a..b" }), /namespace is empty/);
 });

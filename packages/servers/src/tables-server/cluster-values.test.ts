@@ -58,7 +58,7 @@ test("samsa.tables.registry takes precedence over the node's registry, which alo
   );
 });
 
-test("in a cluster without a registry, a record with a schema does not wait", async () => {
+test("without a schema registry in the cluster, a record with a schema id is left undecoded instead of blocking the table", async () => {
   await using node = await startNode();
   await using kafka = new Kafka({ ...node.clientOptions, logger: silentLogger });
   const values = clusterRegistryValueReader(kafka, node.clientOptions, world);

@@ -100,5 +100,7 @@ async function refuseFencedBrokers(kafka: Kafka): Promise<void> {
   const { brokers } = await kafka.admin().cluster.describe({ includeFenced: true });
   const fenced = brokers.find(({ isFenced }) => isFenced);
   if (fenced !== undefined)
-    throw new Error(`broker ${fenced.id} is down, and no other runs one. samsa.tables.registry names one.`);
+    throw new Error(
+      `broker ${fenced.id} is down, and no other broker runs a registry. Set samsa.tables.registry to use another.`,
+    );
 }

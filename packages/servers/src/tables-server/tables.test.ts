@@ -329,7 +329,7 @@ test("a table counts the records that were deleted before they were written to i
     assert.match(warnings[0], /missed up to 2 records/);
   }));
 
-test("a table with the latest rows keeps a large value that Debezium marks as unchanged", () =>
+test("a table of the latest rows keeps the previous value of a column that Debezium marks as unchanged", () =>
   withTables(async ({ kafka, add, ask: request, rows }) => {
     await add("orders", "orders", true);
     const unchanged = "__debezium_unavailable_value";

@@ -106,7 +106,7 @@ export class BrokerConnection implements ConnectionOwner {
   #pass(socket: WebSocket, parts: readonly Buffer[], isBinary: boolean): void {
     const bytes = isBinary
       ? this.#introduced(socket, parts)
-      : this.#refuse(socket, new Error("text instead of binary data"));
+      : this.#refuse(socket, new Error("expected binary messages, not text"));
     if (bytes === undefined || bytes.length === 0) return;
     this.#connection.write(bytes);
     if (this.#connection.queuedBytes > this.#limits.unreadByBrokerBytesMax) socket.pause();

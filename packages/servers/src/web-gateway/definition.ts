@@ -77,7 +77,7 @@ export const webGatewayServer = defineServer<WebGatewaySettings>({
     const listener = findListenerForBrowsers(config, host);
     if (listener === undefined)
       throw new StartError(
-        "browser clients have no certificates, and without logins only those on this machine may use a node with ACLs. Add a listener with SASL",
+        "no listener suits browser clients: they cannot use client certificates, and a node with ACLs accepts anonymous ones only from this machine. Add a listener with SASL",
       );
     const isHttps = listener.withCertificate !== undefined && !isLoopback(host) && !settings.isBehindProxy;
     const remedy = `The node has no certificate. ${proxyKey}=true is for a proxy that does TLS, samsa.web.host=127.0.0.1 restricts the port to this machine`;

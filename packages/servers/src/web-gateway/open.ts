@@ -18,7 +18,7 @@ const reportMs = 1000;
 
 export async function open(context: ServerContext, settings: WebGatewaySettings): Promise<OpenedServer> {
   const { node, users, world } = context;
-  if (node === undefined) throw new Error("This gateway needs a node.");
+  if (node === undefined) throw new Error("This gateway server can only run as part of a node.");
   const tls = users.connection().tls === undefined ? undefined : node.certificate && clientTls(node.certificate);
   const server = openGateway(context, settings, { findBrokers: brokersOfNode(node), tls });
   report(world, node, server.gateway);

@@ -99,7 +99,7 @@ test("only local origins may connect, unless others are configured", async (cont
   assert.equal(gateway.stats.refused.origin, 4);
 });
 
-test("repeated rejections with the same cause are logged once", async (context) => {
+test("the gateway logs repeated rejections with the same cause only once", async (context) => {
   const { findBrokers } = await playedBroker(context);
   const { url, lines, gateway } = await openGateway(context, findBrokers);
   await Promise.all(Array.from({ length: 50 }, () => refusalOf(`${url}/kafka`, { origin: "https://a.example" })));
@@ -146,7 +146,7 @@ test("an invalid frame closes only its own connection", async (context) => {
   assert.match(lines.join("\n"), /more than 1000 bytes: samsa\.web\.max\.message\.bytes/);
 });
 
-test("connections above the limit are rejected", async (context) => {
+test("the gateway rejects connections above its limit", async (context) => {
   const { findBrokers } = await playedBroker(context);
   const { url, lines, gateway } = await openGateway(context, findBrokers, { limits: { connectionsMax: 2 } });
   const browsers = [await browserAt(`${url}/kafka`), await browserAt(`${url}/kafka`)];

@@ -99,7 +99,7 @@ test("the Iceberg catalog binds its port once the table writer of a killed broke
     .listen(Number(new URL(place.catalog).port), "127.0.0.1")
     .unref();
   await place.kafka.admin().topics.create([{ name: "orders", configs: { "samsa.table.name": "orders" } }]);
-  await place.broker.daemon.said(/The catalog of the tables has no port/);
+  await place.broker.daemon.said(/The catalog of the tables cannot listen on port/);
   holder.close();
   await place.broker.daemon.said(/The catalog of the tables is ready/);
   assert.equal((await place.shown("orders")).rows, 0);

@@ -39,7 +39,10 @@ function entriesIn(value: unknown): OffsetEntry[] {
   return value.map((entry) => {
     const { partition, offset } = asJsonObject(entry);
     if (typeof partition !== "object" || partition === null || typeof offset !== "object")
-      throw new ConnectError(400, "Each entry has the objects partition and offset; null as its offset resets it.");
+      throw new ConnectError(
+        400,
+        "Each entry of offsets needs the objects partition and offset; a null offset resets the partition.",
+      );
     return { partition: asJsonObject(partition), offset: offset === null ? null : asJsonObject(offset) };
   });
 }

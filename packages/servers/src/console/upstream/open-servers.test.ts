@@ -65,28 +65,36 @@ test("the console's clients of SQL and the registry apply the user's permissions
   await clients.admin.producer().send("pay", { value: '{"id":9007199254740993,"price":12.30,"note":"a salary"}' });
   const admin = sqlOf("admin", openUrl);
 
-  await context.test("statements run in order, with variables and exact values", async () => {
-    const output = await outputOf(
-      admin,
-      `DEFINE t = 'pay';
+  await context.test(
+    "the console runs SQL statements in order, with variables and without rounding values",
+    async () => {
+      const output = await outputOf(
+        admin,
+        `DEFINE t = 'pay';
       CREATE STREAM pay (id BIGINT, price DECIMAL(4,2)) WITH (KAFKA_TOPIC = '\${t}', VALUE_FORMAT = 'JSON');
       CREATE STREAM wrong (note INT) WITH (KAFKA_TOPIC = 'pay', VALUE_FORMAT = 'JSON');
       CREATE STREAM errors WITH (KAFKA_TOPIC = 'pay') AS SELECT * FROM wrong WHERE note < 0;
       SELECT * FROM pay -- without a semicolon`,
-    );
-    assert.equal(output.at(-1), "9007199254740993,12.30");
-  });
+      );
+      assert.equal(output.at(-1), "9007199254740993,12.30");
+    },
+  );
 
-  await context.test("a SQL server that does not authenticate the user requires ALTER on the cluster", async () => {
-    for (const url of [openUrl, securedUrl.replace("//", "//admin:secret@")]) {
-      await assert.rejects(outputOf(sqlOf("mia", url), "SELECT * FROM pay;"), { code: "CLUSTER_AUTHORIZATION_FAILED" });
-      await assert.rejects(sqlOf("mia", url).queries(), { code: "CLUSTER_AUTHORIZATION_FAILED" });
-    }
-    assert.match(String(await outputOf(sqlOf("mia", securedUrl), "SHOW STREAMS;")), /PAY/);
-    await assert.rejects(outputOf(sqlOf("mia", securedUrl), "SELECT * FROM pay;"), /permission|authoriz/i);
-  });
+  await context.test(
+    "if the SQL server does not authenticate users, the console requires ALTER on the cluster",
+    async () => {
+      for (const url of [openUrl, securedUrl.replace("//", "//admin:secret@")]) {
+        await assert.rejects(outputOf(sqlOf("mia", url), "SELECT * FROM pay;"), {
+          code: "CLUSTER_AUTHORIZATION_FAILED",
+        });
+        await assert.rejects(sqlOf("mia", url).queries(), { code: "CLUSTER_AUTHORIZATION_FAILED" });
+      }
+      assert.match(String(await outputOf(sqlOf("mia", securedUrl), "SHOW STREAMS;")), /PAY/);
+      await assert.rejects(outputOf(sqlOf("mia", securedUrl), "SELECT * FROM pay;"), /permission|authoriz/i);
+    },
+  );
 
-  await context.test("row errors quote records only for users who may read them", async () => {
+  await context.test("errors of SQL rows show record contents only to users who may read the records", async () => {
     let [query] = await admin.queries();
     while (query?.rowErrors.length === 0) [query] = await admin.queries();
     assert.match(JSON.stringify(query), /a salary/);
@@ -97,7 +105,7 @@ test("the console's clients of SQL and the registry apply the user's permissions
   });
 
   await context.test(
-    "changes in a read-only console and statements with files are refused before anything runs",
+    "the console refuses SQL that uses files, and changes in read-only mode, before any statement runs",
     async () => {
       for (const change of [
         "DROP STREAM pay",
@@ -106,7 +114,10 @@ test("the console's clients of SQL and the registry apply the user's permissions
         "ALTER SYSTEM 'a' = 'b'",
       ])
         await assert.rejects(outputOf(admin, `SHOW STREAMS;\n ${change};`, true), /Line 2, column 2: .*read-only/);
-      await assert.rejects(outputOf(admin, `DEFINE x = 'STREAMS; DROP STREAM pay'; SHOW \${x};`, true), /A variable/);
+      await assert.rejects(
+        outputOf(admin, `DEFINE x = 'STREAMS; DROP STREAM pay'; SHOW \${x};`, true),
+        /value of a variable/,
+      );
       await assert.rejects(outputOf(admin, "DROP STREAM pay; RUN SCRIPT 'a.sql';"), /only work in samsa sql/);
       await assert.rejects(outputOf(admin, "SELECT * FROM pay; DROP STREAM pay;"), /must be the last statement/);
       assert.deepEqual(await outputOf(admin, "SELECT id FROM pay;", true), ["9007199254740993"]);
@@ -114,7 +125,7 @@ test("the console's clients of SQL and the registry apply the user's permissions
   );
 
   await context.test(
-    "a subject is refused before the registry is requested, which may have another login",
+    "the console refuses a forbidden subject itself, because it may use another login for the registry",
     async () => {
       // The SQL server stands for a registry: a request that reaches it fails in another way.
       const registry =

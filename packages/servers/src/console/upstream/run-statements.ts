@@ -89,7 +89,7 @@ function stepsOf(statements: string, { fromBeginning, isReadOnly }: SqlRunOption
     const text = `${margin}${written}${written.endsWith(";") ? "" : "\n;"}`;
     const [statement, ...others] = parseStatements(withVariables(text, variables));
     if (statement === undefined || others.length > 0)
-      throw refusal("A variable cannot contain the end of a statement.");
+      throw refusal("The value of a variable must not end the statement or add another one.");
     const { type } = statement;
     if (type === "run script" || type === "spool") throw refusal("RUN SCRIPT and SPOOL only work in samsa sql.");
     if (isReadOnly && !readingTypes.has(type) && !changesSession(statement))

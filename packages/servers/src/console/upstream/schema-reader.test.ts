@@ -5,7 +5,7 @@ import { createRealWorld, silentLogger } from "@samsa/env";
 import { FakeRegistry } from "@samsa/registry/testing";
 import { createSchemaReaderUpstream } from "./schema-reader.ts";
 
-test("a value of a JSON Schema keeps all digits of its numbers when it is read and written again", async (context) => {
+test("a value with a JSON Schema keeps all digits of its numbers when it is decoded and encoded again", async (context) => {
   const registry = new FakeRegistry();
   const port = await registry.listen(createRealWorld({ logger: silentLogger }));
   context.after(() => registry.close());
@@ -32,7 +32,7 @@ test("preparing a value rejects if the registry refuses the login, but not for a
   assert.equal(schemas.read(bytes), undefined);
 });
 
-test("an edited value", async (context) => {
+test("a value edited in the console is encoded with its subject's latest schema without silent changes", async (context) => {
   const registry = new FakeRegistry();
   const port = await registry.listen(createRealWorld({ logger: silentLogger }));
   context.after(() => registry.close());
@@ -46,57 +46,69 @@ test("an edited value", async (context) => {
   const [created, cancelled] = ["message Created { string id = 1; }", "message Cancelled { string id = 1; }"];
   const events = addProtobuf("events-value", created + cancelled);
 
-  await context.test("keeps its Protobuf message, also if the latest schema has it at another index", async () => {
-    assert.equal(await writeEdited("events-value", '{"id":"b"}', events, "02020a0161"), "02020a0162");
-    addProtobuf("events-value", cancelled + created);
-    assert.equal(await writeEdited("events-value", '{"id":"b"}', events, "000a0161"), "02020a0162");
-  });
+  await context.test(
+    "an edited value keeps its Protobuf message type, even at another index in the latest schema",
+    async () => {
+      assert.equal(await writeEdited("events-value", '{"id":"b"}', events, "02020a0161"), "02020a0162");
+      addProtobuf("events-value", cancelled + created);
+      assert.equal(await writeEdited("events-value", '{"id":"b"}', events, "000a0161"), "02020a0162");
+    },
+  );
 
-  await context.test("gets the first message of a subject without its own only if it was a first message", async () => {
+  await context.test("a missing Protobuf type is replaced by the first one only if it was the first, too", async () => {
     addProtobuf("others-value", "message Other { string id = 1; }");
     assert.equal(await writeEdited("others-value", '{"id":"b"}', events, "000a0161"), "000a0162");
     await assert.rejects(writeEdited("others-value", '{"id":"b"}', events, "02020a0161"), /no message shop.Cancelled/);
   });
 
-  await context.test("is refused if it has Protobuf fields that its schema lacks", async () => {
+  await context.test("an edited value is refused if it has Protobuf fields that its schema lacks", async () => {
     await assert.rejects(writeEdited("events-value", '{"id":"b"}', events, "000a01611005"), /would be lost/);
   });
 
-  await context.test("is refused if JSON would turn the bytes of an Avro union into a string", async () => {
-    const fields = [{ name: "a", type: ["string", "bytes"] }];
-    const id = registry.add("unions-value", JSON.stringify({ type: "record", name: "R", fields }));
-    assert.equal(await writeEdited("unions-value", '{"a":"b"}', id, "000261"), "000262");
-    await assert.rejects(writeEdited("unions-value", '{"a":"YQ=="}', id, "020261"), /would change/);
-  });
+  await context.test(
+    "an edited value is refused if JSON would turn the bytes of an Avro union into a string",
+    async () => {
+      const fields = [{ name: "a", type: ["string", "bytes"] }];
+      const id = registry.add("unions-value", JSON.stringify({ type: "record", name: "R", fields }));
+      assert.equal(await writeEdited("unions-value", '{"a":"b"}', id, "000261"), "000262");
+      await assert.rejects(writeEdited("unions-value", '{"a":"YQ=="}', id, "020261"), /would change/);
+    },
+  );
 
   const addAvro = (subject: string, type: unknown) =>
     registry.add(subject, JSON.stringify({ type: "record", name: "R", fields: [{ name: "a", type }] }));
 
-  await context.test("with invalid UTF-8 is refused until the replacement character is removed", async () => {
-    const proto2 = 'syntax = "proto2"; message M { optional string a = 1; }';
-    const jsonHex = (hex: string) => `7b2261223a22${hex}227d`;
-    const cases = [
-      ["avro-value", addAvro("avro-value", "string"), "02e9", "06efbfbd"],
-      ["proto2-value", registry.add("proto2-value", proto2, { schemaType: "PROTOBUF" }), "000a01e9", "000a03efbfbd"],
-      ["json-value", registry.add("json-value", "{}", { schemaType: "JSON" }), jsonHex("e9"), jsonHex("efbfbd")],
-    ] as const;
-    for (const [subject, id, invalid, valid] of cases) {
-      await assert.rejects(writeEdited(subject, '{"a":"\ufffd"}', id, invalid), /invalid UTF-8/);
-      assert.match(await writeEdited(subject, '{"a":"é"}', id, invalid), /c3a9/);
-      assert.equal(await writeEdited(subject, '{"a":"\ufffd"}', id, valid), valid);
-    }
-  });
+  await context.test(
+    "an edited value with invalid UTF-8 is refused until the replacement character is removed",
+    async () => {
+      const proto2 = 'syntax = "proto2"; message M { optional string a = 1; }';
+      const jsonHex = (hex: string) => `7b2261223a22${hex}227d`;
+      const cases = [
+        ["avro-value", addAvro("avro-value", "string"), "02e9", "06efbfbd"],
+        ["proto2-value", registry.add("proto2-value", proto2, { schemaType: "PROTOBUF" }), "000a01e9", "000a03efbfbd"],
+        ["json-value", registry.add("json-value", "{}", { schemaType: "JSON" }), jsonHex("e9"), jsonHex("efbfbd")],
+      ] as const;
+      for (const [subject, id, invalid, valid] of cases) {
+        await assert.rejects(writeEdited(subject, '{"a":"\ufffd"}', id, invalid), /invalid UTF-8/);
+        assert.match(await writeEdited(subject, '{"a":"é"}', id, invalid), /c3a9/);
+        assert.equal(await writeEdited(subject, '{"a":"\ufffd"}', id, valid), valid);
+      }
+    },
+  );
 
-  await context.test("is refused if an unedited field has changed between bytes and string", async () => {
-    const bytes = addAvro("promoted-value", { type: "array", items: "bytes" });
-    const string = addAvro("promoted-value", { type: "array", items: "string" });
-    await assert.rejects(writeEdited("promoted-value", '{"a":["x","YQ=="]}', bytes, "02026100"), /field a .*base64/);
-    assert.equal(await writeEdited("promoted-value", '{"a":["a"]}', bytes, "02026100"), "02026100");
-    addAvro("binary-value", { type: "array", items: "bytes" });
-    await assert.rejects(writeEdited("binary-value", '{"a":["abcd"]}', string, "02086162636400"), /field a .*base64/);
-    assert.equal(await writeEdited("binary-value", '{"a":["YQ=="]}', bytes, "02026100"), "02026100");
-    const message = addProtobuf("blobs-value", "message Blob { bytes a = 1; }");
-    addProtobuf("blobs-value", "message Blob { string a = 1; }");
-    await assert.rejects(writeEdited("blobs-value", '{"a":"YQ=="}', message, "000a0161"), /field a .*base64/);
-  });
+  await context.test(
+    "an edited value is refused if an unedited field has changed between bytes and string",
+    async () => {
+      const bytes = addAvro("promoted-value", { type: "array", items: "bytes" });
+      const string = addAvro("promoted-value", { type: "array", items: "string" });
+      await assert.rejects(writeEdited("promoted-value", '{"a":["x","YQ=="]}', bytes, "02026100"), /field a .*base64/);
+      assert.equal(await writeEdited("promoted-value", '{"a":["a"]}', bytes, "02026100"), "02026100");
+      addAvro("binary-value", { type: "array", items: "bytes" });
+      await assert.rejects(writeEdited("binary-value", '{"a":["abcd"]}', string, "02086162636400"), /field a .*base64/);
+      assert.equal(await writeEdited("binary-value", '{"a":["YQ=="]}', bytes, "02026100"), "02026100");
+      const message = addProtobuf("blobs-value", "message Blob { bytes a = 1; }");
+      addProtobuf("blobs-value", "message Blob { string a = 1; }");
+      await assert.rejects(writeEdited("blobs-value", '{"a":"YQ=="}', message, "000a0161"), /field a .*base64/);
+    },
+  );
 });

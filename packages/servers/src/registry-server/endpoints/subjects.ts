@@ -33,6 +33,6 @@ export const serveSubjects: RegisterRoutes = (route) => {
     return call.registry.change(({ state }) => deleteSubject(state, subject, { isPermanent }));
   });
   route("GET", "/subjects/:subject/metadata", async () => {
-    throw new RegistryError(501, "Schemas cannot be looked up by their metadata here.");
+    throw new RegistryError(501, "This registry does not support looking up schemas by metadata.");
   });
 };
