@@ -20,7 +20,7 @@ after(async () => {
   await node?.stop();
 });
 
-test("a gateway's URL connects to any broker, and with a broker id appended to that broker", () => {
+test("the URL of a gateway reaches any broker, and the URL with a broker id reaches that broker", () => {
   const [any] = parseBrokerAddresses("wss://shop.example.org/kafka/?via=eu", undefined);
   assert.deepEqual(any, { host: "shop.example.org", port: 443, url: "wss://shop.example.org/kafka/?via=eu" });
   const third = gatewayAddressOf(any?.url ?? "", 3, { host: "10.0.0.3", port: 9092 });

@@ -137,7 +137,9 @@ export class BackupLocation {
     for (const number of kept) {
       const manifest = await this.readManifest(number);
       if (manifest === undefined)
-        throw new StartError(`${this.manifestUrl(number)} is damaged. No records are deleted until it is removed.`);
+        throw new StartError(
+          `${this.manifestUrl(number)} is damaged. Old backup objects are not deleted until you remove this manifest.`,
+        );
       for (const { key } of backupObjectsOfTopics(manifest.topics)) unused.delete(key);
     }
     await this.#delete([...unused]);

@@ -31,7 +31,7 @@ export async function restoreSettings(
     const keys = Object.keys(configs);
     if (keys.length === 0) continue;
     if (type === "broker" && name !== "") {
-      warn(`Settings of single brokers are not restored. Broker ${name} had: ${formatTruncatedList(keys)}.`);
+      warn(`Per-broker settings are not restored. Broker ${name} had: ${formatTruncatedList(keys)}.`);
       continue;
     }
     const present = target.settings.find((each) => each.type === type && each.name === name)?.configs ?? {};

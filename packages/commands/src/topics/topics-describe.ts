@@ -59,7 +59,8 @@ export async function describeTopics(
     () => formatTopicDescriptions(chosen),
   );
   if (chosen.length === 0 && hasDescribeFilter(options)) terminal.writeMessage("No matching partitions.");
-  if (chosen.length > 0 && options.exitCode === true) terminal.writeError("There are matching partitions.");
+  if (chosen.length > 0 && options.exitCode === true)
+    terminal.writeError("Some partitions match the filter, so --exit-code reports a failure.");
 }
 
 async function withConfigs(terminal: Terminal, admin: Admin, topics: readonly Topic[]): Promise<TopicWithConfigs[]> {

@@ -30,7 +30,7 @@ export function checkTopicEntries(entries: readonly { readonly topic: string }[]
     entries.every((entry) => typeof entry?.topic === "string"),
     `each topic in ${name} must be a string`,
   );
-  checkArgument(new Set(entries.map(({ topic }) => topic)).size === entries.length, `${name} has a topic twice`);
+  checkArgument(new Set(entries.map(({ topic }) => topic)).size === entries.length, `${name} has a duplicate topic`);
 }
 
 /** Returns a whole number that fits into a request. Options often come from the environment, so strings are valid. */

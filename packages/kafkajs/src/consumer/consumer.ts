@@ -80,7 +80,7 @@ export function createConsumer(parts: ConsumerDependencies): Consumer {
       events.emit("CONNECT");
     },
     async subscribe(subscription) {
-      checkArgument(runs.current === undefined, "a running consumer cannot subscribe");
+      checkArgument(runs.current === undefined, "a running consumer cannot subscribe; call subscribe before run");
       const given = topicsIn(subscription);
       // Names count at once, because programs call `run` without awaiting this, or after ignoring its error.
       const names = given.some(isRegExp) ? await matchingTopics(given, session) : (given as string[]);

@@ -17,7 +17,7 @@ export async function open(
   { world, own, sessions, node, siblings, http }: ServerContext,
   settings: TablesSettings,
 ): Promise<OpenedServer> {
-  if (node === undefined) throw new Error("The server of the tables needs a node.");
+  if (node === undefined) throw new Error("The tables server can only run as part of a node.");
   const { place: location, catalog, commitIntervalMs, logDirectories } = settings;
   const registry = configuredRegistryOptions(settings.registry, siblings.get("registry"));
   const kafka = new Kafka({ ...own, logger: world.logger, clientId: "samsa-tables" });

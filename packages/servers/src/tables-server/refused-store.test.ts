@@ -59,7 +59,7 @@ test("an S3 server that ignores If-None-Match is rejected", async () => {
   );
 });
 
-test("the tables location is a directory or a bucket", () => {
+test("the tables location must be a directory or an S3 bucket", () => {
   assert.throws(() => parseTablesLocation("gs://lake"), /only folders and s3:/);
   assert.throws(() => parseTablesLocation("s3://"), /only folders and s3:/);
 });

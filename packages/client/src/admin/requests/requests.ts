@@ -181,7 +181,7 @@ export function throwOnErrorCode(code: number, what: string, message?: string | 
 }
 
 /** Stands for an item that is missing in the response. */
-export const missingItemResponse = { errorCode: -1, errorMessage: "the broker's response does not contain it" };
+export const missingItemResponse = { errorCode: -1, errorMessage: "the broker's response has no result for this item" };
 
 /** Returns the outcome of an item from its error code in the response. */
 export function outcomeOfErrorCode<Item extends object, Result extends object>(

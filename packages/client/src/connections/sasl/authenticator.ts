@@ -162,6 +162,6 @@ async function conversationOf(options: SaslOptions): Promise<SaslConversation> {
   if (options.mechanism === "OAUTHBEARER") return startOAuthBearerConversation(options);
   const login = "credentials" in options ? { ...options, ...(await options.credentials()) } : options;
   if (typeof login.username !== "string" || typeof login.password !== "string")
-    throw new KafkaError("BAD_OPTION", "`credentials` has returned no { username, password }");
+    throw new KafkaError("BAD_OPTION", "`credentials` must return { username, password }");
   return login.mechanism === "PLAIN" ? startPlainConversation(login) : startScramConversation(login);
 }

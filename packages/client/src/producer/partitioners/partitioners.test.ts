@@ -18,7 +18,7 @@ test("records without a key switch partition after 16 KiB, and use all partition
       if (partition !== 2) assert(count >= 5 && count < 75, `partition ${partition} has ${count} of 150`);
   }));
 
-test("records without a key leave a partition whose leader is gone", () =>
+test("records without a key switch to another partition when their partition loses its leader", () =>
   withProducerFixture(async ({ cluster, kafka, timed }) => {
     const partitions = cluster.create("jobs", [0, 1]);
     const producer = kafka.producer();
@@ -30,7 +30,7 @@ test("records without a key leave a partition whose leader is gone", () =>
     assert((await timed(producer.send("jobs", { value: "next" }))) < 50);
   }));
 
-test("new partitions are used as soon as a record names one, and keys follow the new count", () =>
+test("the producer uses added partitions once a record names one, and hashes keys with the new partition count", () =>
   withProducerFixture(async ({ cluster, kafka }) => {
     cluster.create("orders", [0]);
     const producer = kafka.producer();

@@ -60,7 +60,8 @@ export function createConnectUpstream(
   signsIn: boolean,
 ): Pick<SharedConsoleContext, "connect" | "connectFor"> {
   const url = serverUrl(written);
-  if (url === null) throw new StartError("The address of the Connect worker is invalid. Write http://localhost:8083");
+  if (url === null)
+    throw new StartError("The address of the Connect worker is invalid; expected a URL such as http://localhost:8083");
   const accessOf = createUpstreamAccessResolver(url, tls);
   if (!signsIn) return { connect: workerAt(new ConnectRestClient(url.origin, accessOf()), allowAllAuthorizer) };
   return {

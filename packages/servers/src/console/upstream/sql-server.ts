@@ -42,7 +42,8 @@ export function createSqlUpstream({
   voucher,
 }: ConsoleSqlOptions): Pick<SharedConsoleContext, "sqlFor"> {
   const url = serverUrl(written);
-  if (url === null) throw new StartError("The address of the SQL server is invalid. Write http://localhost:8088");
+  if (url === null)
+    throw new StartError("The address of the SQL server is invalid; expected a URL such as http://localhost:8088");
   const accessOf = createUpstreamAccessResolver(url, tls);
   return {
     sqlFor(kafka, user) {

@@ -22,7 +22,8 @@ export function createTablesUpstream(
   signsIn: boolean,
 ): Pick<SharedConsoleContext, "tables" | "tablesFor"> {
   const url = serverUrl(written);
-  if (url === null) throw new StartError("The address of the tables' catalog is invalid. Write http://localhost:8181");
+  if (url === null)
+    throw new StartError("The address of the tables' catalog is invalid; expected a URL such as http://localhost:8181");
   const accessOf = createUpstreamAccessResolver(url, tls);
   const catalogFor = (user?: SignedInUser): TablesCatalog => {
     const service = new TablesRestClient(url.origin, accessOf(user));
