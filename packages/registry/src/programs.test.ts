@@ -181,3 +181,21 @@ test("streams and global tables fetch unknown schemas as records arrive", async 
   for await (const { value } of consumer) if (ids.push(value.id) === 3) break;
   assert.deepEqual(ids, [101, 102, 103]);
 });
+
+test("a reader logs one warning if text is not UTF-8, or a Protobuf field has another type in its schema", async () => {
+  const warnings: string[] = [];
+  const logger = { ...silentLogger, warn: (message: string) => void warnings.push(message) };
+  const schemas = new Registry({ url: `http://127.0.0.1:${port}`, logger });
+  for (const type of [await schemas.avro("a-value", '"string"'), await schemas.json("j-value", { type: "string" })]) {
+    const bytes = Buffer.from(type.encode("x\ufffd") as Buffer);
+    assert.deepEqual([type.decode(bytes), warnings], ["x\ufffd", []]);
+    bytes[bytes.indexOf("x")] = 0xff;
+    assert.deepEqual([type.decode(bytes), type.decode(bytes)], ["\ufffd\ufffd", "\ufffd\ufffd"]);
+    assert.match(warnings.splice(0).join("\n"), /^A record with the schema \d+ has invalid UTF-8.*$/);
+  }
+  const old = await schemas.protobuf("p-value", 'syntax = "proto3"; message M { float a = 1; int32 b = 2; }');
+  const type = await schemas.protobuf("p-value", 'syntax = "proto3"; message M { double a = 1; }');
+  assert.deepEqual([type.decode(old.encode({ b: 1 }) as Buffer), warnings], [{ a: 0 }, []]);
+  type.decode(old.encode({ a: 1 }) as Buffer);
+  assert.match(warnings.join(), /has another type for the field a/);
+});

@@ -8,7 +8,7 @@
  */
 import type { ValueType } from "@samsa/client";
 import { loggerFromOptions } from "@samsa/client/internals";
-import { type Clock, createRealWorld } from "@samsa/env";
+import { type Clock, createRealWorld, type Logger } from "@samsa/env";
 import { RegistryApi } from "./client/registry-api.ts";
 import { type RegistryOptions, registrySettings } from "./client/registry-options.ts";
 import { SchemaStore, type StoredSchema } from "./client/schema-store.ts";
@@ -44,6 +44,7 @@ export interface MessageOptions extends SchemaOptions {
 export class Registry {
   readonly #api: RegistryApi;
   readonly #clock: Clock;
+  readonly #logger: Logger;
   /** By context, because each has its own ids. */
   readonly #stores = new Map<string, SchemaStore>();
 
@@ -54,6 +55,7 @@ export class Registry {
     const world = options.world ?? createRealWorld({ logger });
     this.#api = new RegistryApi(world, logger, settings);
     this.#clock = world.clock;
+    this.#logger = logger;
   }
 
   /**
@@ -79,7 +81,10 @@ export class Registry {
    * in a value of a JSON Schema is a `JSON.rawJSON` object if a double would change it.
    */
   value<T = unknown>({ exactNumbers = false }: { readonly exactNumbers?: boolean } = {}): ValueType<T> {
-    return registryValue({ schemas: this.#storeOf(""), reader: undefined, exactNumbers }, undefined);
+    return registryValue(
+      { schemas: this.#storeOf(""), reader: undefined, logger: this.#logger, exactNumbers },
+      undefined,
+    );
   }
 
   #storeOf(subject: string): SchemaStore {
@@ -114,7 +119,8 @@ export class Registry {
     await schemas.loadVersions(subject, retry);
     const reader = { source, messageName: options.message };
     const guid = options.inHeader === true ? await this.#guidOf(stored, schemas) : undefined;
-    return registryValue({ schemas, reader }, schemaWriterOf(stored, { guid, message: options.message }));
+    const writer = schemaWriterOf(stored, { guid, message: options.message });
+    return registryValue({ schemas, reader, logger: this.#logger }, writer);
   }
 
   /** Not every registry returns it when a schema is registered. */

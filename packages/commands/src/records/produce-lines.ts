@@ -3,6 +3,7 @@
  * that are not UTF-8 are sent unchanged.
  */
 
+import { isUtf8 } from "node:buffer";
 import type { RecordToSend } from "@samsa/client";
 import { messageOf } from "@samsa/env";
 import { StartError } from "../calling/start-error.ts";
@@ -82,6 +83,7 @@ export function withSchemaEncoding(parse: LineParser, writers: KeyValueEncoders)
       const bytes = record[part];
       const write = writers[part];
       if (bytes === null || bytes === undefined || write === undefined) return bytes;
+      if (!isUtf8(bytes)) throw new StartError(`The ${part} of line ${number} is not valid UTF-8.`);
       try {
         return write(bytes.toString());
       } catch (error) {

@@ -126,3 +126,33 @@ test("with a sidecar registry, produce and consume in a pipe leave bytes unchang
   assert.equal(await consume(true, "orders"), decoded);
   assert.notEqual(await consume(true, "orders", "--no-registry"), decoded);
 });
+
+test("consume and produce keep the branch of a union, and report invalid UTF-8 and unknown fields", async (context) => {
+  await using node = await startNode({ topics: { unions: 1, copies: 1, damaged: 1 } });
+  await using registry = await openTestRegistry(new FakeSchemasTopic());
+  const server = createRegistryServer({ registry, authenticate: createAuthenticator(undefined, "_schemas") });
+  context.after(() => server.close());
+  const url = await server.listen({ host: "127.0.0.1", port: 0 });
+  const schemas = new Registry({ url });
+  const samsa = (input: string | Buffer, ...args: readonly string[]) =>
+    callCommand({ brokers: node.bootstrapServers, input }, [...args, "--registry", url]);
+  const consume = (topic: string) => samsa("", "consume", topic, "--from-beginning", "--until-end");
+  const items = ["null", "string", "bytes", "double"];
+  const value = await schemas.avro("unions-value", { type: "array", items });
+  await schemas.avro("copies-value", { type: "array", items });
+  await using kafka = new Kafka({ brokers: node.bootstrapServers });
+  await kafka.producer({ value }).send("unions", { value: ["aGk=", Buffer.from("hi"), "NaN", Number.NaN, 1, null] });
+  const line = '["aGk=",{"bytes":"aGk="},"NaN",{"double":"NaN"},1,null]\n';
+  assert.equal(String((await consume("unions")).output), line);
+  await samsa(line, "produce", "copies");
+  assert.equal(String((await consume("copies")).output), line);
+
+  const refused = await samsa(Buffer.from('["K\xf6ln"]\n', "latin1"), "produce", "copies");
+  assert.match(refused.stderr, /The value of line 1 is not valid UTF-8/);
+  const message = await schemas.protobuf("damaged-value", 'syntax = "proto2"; message M { optional string a = 1; }');
+  const damaged = Buffer.concat([message.encode({}) as Buffer, Buffer.from("0a01f61001", "hex")]);
+  await kafka.producer().send("damaged", { value: damaged });
+  const { stderr } = await consume("damaged");
+  assert.match(stderr, /has invalid UTF-8/);
+  assert.match(stderr, /has fields that the schema lacks/);
+});

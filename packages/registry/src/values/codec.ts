@@ -1,5 +1,5 @@
 /** Encodes and decodes the values of one schema. Each format has its own file. */
-import { isMap } from "@samsa/values";
+import { isExactNumber, isMap } from "@samsa/values";
 import type { Slab } from "./slab.ts";
 
 export interface Encoder {
@@ -33,6 +33,7 @@ export function describeValue(value: unknown): string {
   if (Number.isInteger(value) && !Number.isSafeInteger(value) && Math.abs(value as number) <= 2 ** 64)
     return `${value}, which may be rounded (a bigint is exact)`;
   if (typeof value !== "object" || value === null) return String(value);
+  if (isExactNumber(value)) return value.rawJSON;
   if (Array.isArray(value)) return "a list";
   const { name = "Object" } = value.constructor ?? {};
   return name === "Object" ? "an object" : `an object of the class ${name}`;
@@ -45,7 +46,8 @@ const tagOf = (value: unknown): string => Object.prototype.toString.call(value);
 /** False for Dates, Maps and the like, which have no properties of their own and would be written as empty. */
 export function isRecord(value: unknown): value is Properties {
   if (typeof value !== "object" || value === null) return false;
-  return value.constructor === Object || !/^\[object (\w*Array|Date|Map|Set|Promise|RegExp)]$/.test(tagOf(value));
+  if (value.constructor === Object) return true;
+  return !isExactNumber(value) && !/^\[object (\w*Array|Date|Map|Set|Promise|RegExp)]$/.test(tagOf(value));
 }
 
 /** The entries of a Map or an object. Undefined for other values. */

@@ -235,3 +235,38 @@ test("an Avro value larger than the encoder's shared buffer is encoded completel
     assert.equal(read(source, bytes.subarray(prefix.length)), printJson(value));
   }
 });
+
+test("JSON input is refused if a number would lose its fraction in an integer, or become infinite", () => {
+  const written = (source: SchemaSource, text: string) =>
+    read(source, write(source, textParser(source)(`{"a":${text}}`)));
+  const integers = [avro("long"), avro(["null", "int"]), proto("int64 a = 1;"), proto("enum E { A = 0; } E a = 1;")];
+  const objects = [avro({ type: "map", values: "string" }), avro(record("Empty"))];
+  for (const source of [...integers, ...objects])
+    for (const text of ["4503599627370497.5", "0.99999999999999999999", "1e-400"])
+      assert.throws(() => written(source, text), { message: new RegExp(`^a is ${text};`) });
+  for (const source of [avro("double"), avro(["null", "double"]), proto("double a = 1;")]) {
+    assert.throws(() => written(source, "1e400"), /a is 1e400;/);
+    assert.equal(written(source, "0.10000000000000001"), '{"a":0.1}');
+  }
+  assert.equal(written(avro(["null", "long"]), '"9007199254740993"'), '{"a":9007199254740993}');
+  assert.throws(() => write(proto('int32 a_b = 1 [json_name = "z"];'), { z: 1, a_b: 2 }), /aB is given twice/);
+});
+
+test("a Protobuf enum keeps a number that the schema does not know, also in proto2 and as text", () => {
+  const body = "enum E { A = 0; } optional E a = 1; repeated E b = 2; map<string, E> c = 3;";
+  for (const source of [proto(body), sourceOf("PROTOBUF", `syntax = "proto2"; message M { ${body} }`)]) {
+    const bytes = write(source, { a: 5, b: ["-5", "A"], c: { k: 5 } });
+    assert.equal(read(source, bytes), '{"a":5,"b":[-5,"A"],"c":{"k":5}}');
+  }
+});
+
+test("a Protobuf field with another wire type than in its schema is an error", () => {
+  assert.throws(() => read(proto("int32 a = 1;"), hex("0a0161")), /the field a has another type/);
+  assert.equal(read(proto("int32 a = 1;"), hex("08011001")), '{"a":1}');
+});
+
+test("multipleOf of a JSON Schema compares decimal digits", () => {
+  const cents = json({ type: "number", multipleOf: 0.01 });
+  for (const price of [19.99, 0.07, -4.35, 0, 1e21]) write(cents, price);
+  for (const price of [19.991, 1e-9]) assert.throws(() => write(cents, price), /must be multiple of 0\.01/);
+});

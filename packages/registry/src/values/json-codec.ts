@@ -6,6 +6,7 @@ import { bufferOf, exactNumber, isMap, parseExactJson, parseJson } from "@samsa/
 import type { SchemaSource } from "../schemas/schema.ts";
 import { type Decoder, type Encoder, isBytes } from "./codec.ts";
 import { jsonValidator } from "./json-validator.ts";
+import { recordReplacedText, resetReplacedText } from "./replaced-text.ts";
 
 export function jsonEncoder(source: SchemaSource): Encoder {
   const check = checkOf(source);
@@ -27,20 +28,27 @@ export function jsonEncoder(source: SchemaSource): Encoder {
 
 const longNumber = /\d{16}/;
 
-export const exactJsonDecoder: Decoder = { decode: (bytes, start) => parseExactJson(bytes.toString("utf8", start)) };
+export const exactJsonDecoder: Decoder = { decode: (bytes, start) => parseExactJson(decodeText(bytes, start)) };
 
 /** If `reader` is undefined, values are not validated. */
 export function jsonDecoder(reader: SchemaSource | undefined): Decoder {
   const check = reader === undefined ? undefined : checkOf(reader);
   return {
     decode(bytes, start) {
-      const text = bytes.toString("utf8", start);
+      const text = decodeText(bytes, start);
       if (check === undefined) return parseJson(text);
       const rounded: unknown = JSON.parse(text);
       check(rounded, text);
       return longNumber.test(text) ? parseJson(text) : rounded;
     },
   };
+}
+
+function decodeText(bytes: Buffer, start: number): string {
+  const text = bytes.toString("utf8", start);
+  resetReplacedText();
+  if (text.includes("\ufffd")) recordReplacedText(text, bytes.subarray(start));
+  return text;
 }
 
 /** `isPlain` says that parsing the text would return an equal value. `printJson` would turn NaN into a string. */

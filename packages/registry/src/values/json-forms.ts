@@ -1,5 +1,5 @@
-/** The forms of bytes and floats in JSON that users write. Other values are returned unchanged. */
-import { bytesOfText, floatOfText, type PlainObject } from "@samsa/values";
+/** The forms of bytes and numbers in JSON that users write. Other values are returned unchanged. */
+import { bytesOfText, floatOfText, isExactNumber, type PlainObject } from "@samsa/values";
 
 export function bytesOfJson(json: unknown): unknown {
   if (typeof json !== "string") return json;
@@ -8,12 +8,16 @@ export function bytesOfJson(json: unknown): unknown {
   throw new Error(`${JSON.stringify(json.slice(0, 60))} is not base64; the schema has bytes there`);
 }
 
-/** Doubles below 10^21 are printed as integers, which the parser returns as bigints. */
+/** Fractions are rounded. Doubles below 10^21 are printed as integers, which the parser returns as bigints. */
 export function floatOfJson(json: unknown): unknown {
+  if (isExactNumber(json)) return Number.isFinite(Number(json.rawJSON)) ? Number(json.rawJSON) : json;
   const isSpecial = json === "NaN" || json === "Infinity" || json === "-Infinity";
   const isDouble = typeof json === "bigint" && floatOfText(String(json), "float64") !== undefined;
   return isSpecial || isDouble ? Number(json) : json;
 }
+
+/** Protobuf's JSON mapping and `samsa consume --json` have integers of 64 bits as strings. */
+export const isIntegerText = (json: unknown): json is string => typeof json === "string" && /^-?\d{1,20}$/.test(json);
 
 export function mapProperties(json: PlainObject, convert: (name: string, item: unknown) => unknown): PlainObject {
   return Object.fromEntries(Object.entries(json).map(([name, item]) => [name, convert(name, item)]));

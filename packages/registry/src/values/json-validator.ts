@@ -4,7 +4,8 @@
  */
 // biome-ignore lint/style/noRestrictedImports: nothing else can interrupt a regular expression
 import { createContext, Script } from "node:vm";
-import type { Ajv, Options } from "ajv";
+import { digitsAtScale, parseDecimal } from "@samsa/values";
+import type { Ajv, KeywordDefinition, Options } from "ajv";
 import formats from "ajv-formats";
 import { compileRe2Pattern, createAjv, readSchema, validationMessage } from "../schemas/json/index.ts";
 import { isSchemaObject, type JsonSchema, valueKeywords } from "../schemas/json/json-documents.ts";
@@ -88,9 +89,29 @@ function configured(ajv: Ajv): Ajv {
   ajv.addFormat("url", (text) => URL.canParse(text));
   // The library refuses `id`, which is an unknown keyword since draft-06.
   ajv.removeKeyword("id");
+  ajv.removeKeyword("multipleOf").addKeyword(multipleOf);
   // References to the meta-schemas of other drafts are not checked.
   for (const uri of metaSchemas) if (!(uri in ajv.refs || uri in ajv.schemas)) ajv.addSchema(true, uri);
   return ajv;
+}
+
+/** The library's own keyword divides doubles, so 19.99 is no multiple of 0.01 there. */
+const multipleOf: KeywordDefinition = {
+  keyword: "multipleOf",
+  type: "number",
+  schemaType: "number",
+  errors: false,
+  error: { message: ({ schema }) => `must be multiple of ${schema}` },
+  validate: (divisor: number, value: number) => isMultiple(value, divisor),
+};
+
+function isMultiple(value: number, divisor: number): boolean {
+  // Integers beyond 2^53 arrive rounded, so their digits cannot decide.
+  if (Number.isInteger(value / divisor) && Math.abs(value / divisor) < 1e21) return true;
+  const [decimal, unit] = [parseDecimal(String(value)), parseDecimal(String(divisor))];
+  if (decimal === undefined || unit === undefined || unit.digits === 0n) return false;
+  const digits = digitsAtScale(decimal, unit.scale);
+  return digits !== undefined && digits % unit.digits === 0n;
 }
 
 /** These keywords contain schemas by name. */

@@ -1,13 +1,15 @@
 /** The type of keys and values whose schemas are in a registry. Each record contains the id of its schema. */
 
 import type { RecordOrigin, ValueType } from "@samsa/client";
-import { messageOf } from "@samsa/env";
+import { type Logger, messageOf } from "@samsa/env";
 import type { SchemaKey, SchemaStore } from "../client/schema-store.ts";
 import type { SchemaSource } from "../schemas/schema.ts";
 import { avroDecoder } from "./avro/avro-codec.ts";
+import { withNamedBranches } from "./avro/avro-json.ts";
 import type { Decoder, Encoder } from "./codec.ts";
 import { exactJsonDecoder, jsonDecoder } from "./json-codec.ts";
 import { type ProtobufReader, protobufDecoders } from "./protobuf/protobuf-codec.ts";
+import { lastReplacedText } from "./replaced-text.ts";
 import { Slab } from "./slab.ts";
 import { decodeIndexes, headerName, prefixBytes, readSchemaPrefix } from "./wire-format.ts";
 
@@ -26,6 +28,10 @@ export interface SchemaReaders {
   readonly reader: ProtobufReader | undefined;
   /** Whether numbers in JSON stay as they were written. Only without a reader. */
   readonly exactNumbers?: boolean;
+  /** Whether a value of an Avro union names its branch if its JSON looks like another one. Only without a reader. */
+  readonly namesBranches?: boolean;
+  /** Gets one warning for each schema and each kind of data that its values lack. */
+  readonly logger?: Logger;
 }
 
 /** If `writing` is undefined, the type can only deserialize. */
@@ -39,7 +45,7 @@ export function registryValue<T>(reading: SchemaReaders, writing: SchemaWriter |
     const { source } = reading.schemas.get(key);
     let made: Readers;
     try {
-      made = readersFor(source, reading);
+      made = readersFor(source, reading, lossWarner(key, reading.logger));
     } catch (error) {
       throw new Error(`its schema ${key} is not the expected one: ${messageOf(error)}`, { cause: error });
     }
@@ -103,17 +109,50 @@ interface MessageReaders {
 }
 type Readers = Decoder | MessageReaders;
 
-function readersFor(source: SchemaSource, { reader, exactNumbers }: SchemaReaders): Readers {
+/** `loss` completes the sentence "A record has …". */
+type Warn = (loss: string) => void;
+
+function lossWarner(key: SchemaKey, logger: Logger | undefined): Warn | undefined {
+  if (logger === undefined) return undefined;
+  const logged = new Set<string>();
+  return (loss) => {
+    if (!logged.has(loss)) logger.warn(`A record with the schema ${key} has ${loss}.`);
+    logged.add(loss);
+  };
+}
+
+function withUtf8Warning(decoder: Decoder, warn: Warn | undefined): Decoder {
+  if (warn === undefined) return decoder;
+  return {
+    decode(bytes, start) {
+      const value = decoder.decode(bytes, start);
+      if (lastReplacedText() !== undefined) warn("invalid UTF-8, which is read as U+FFFD");
+      return value;
+    },
+  };
+}
+
+function readersFor(source: SchemaSource, reading: SchemaReaders, warn: Warn | undefined): Readers {
+  const { reader, exactNumbers, namesBranches } = reading;
   const expected = reader?.source.schemaType ?? source.schemaType;
   if (expected !== source.schemaType) throw new Error(`it is of the type ${source.schemaType}, not ${expected}`);
-  if (source.schemaType === "AVRO") return avroDecoder(source, reader?.source);
-  if (source.schemaType === "JSON") return exactNumbers ? exactJsonDecoder : jsonDecoder(reader?.source);
-  const decoderOf = protobufDecoders(source, reader);
+  if (source.schemaType === "AVRO") {
+    const decoder = avroDecoder(source, reader?.source);
+    return withUtf8Warning(namesBranches ? withNamedBranches(decoder, source) : decoder, warn);
+  }
+  if (source.schemaType === "JSON")
+    return withUtf8Warning(exactNumbers ? exactJsonDecoder : jsonDecoder(reader?.source), warn);
+  const onSkipped = (_: number, name: string | undefined): void => {
+    if (name !== undefined) warn?.(`another type for the field ${name}, which is skipped`);
+    // A reader's schema selects the fields that it needs.
+    else if (reader === undefined) warn?.("fields that the schema lacks, which are skipped");
+  };
+  const decoderOf = protobufDecoders(source, reader, warn && onSkipped);
   const known = new Map<string, Decoder>();
   return {
     ofMessage(indexes) {
       const name = indexes.join();
-      const decoder = known.get(name) ?? decoderOf(indexes);
+      const decoder = known.get(name) ?? withUtf8Warning(decoderOf(indexes), warn);
       known.set(name, decoder);
       return decoder;
     },

@@ -1,9 +1,9 @@
-/** As in Java, invalid UTF-8 in the strings of Avro and proto2 becomes U+FFFD. The decoders record that for their callers. */
+/** As in Java, invalid UTF-8 in JSON and in the strings of Avro and proto2 becomes U+FFFD. The decoders record that for their callers. */
 import { isUtf8 } from "@samsa/values";
 
 let replacedText: string | undefined;
 
-/** A string with invalid UTF-8 in the last decoded value of Avro or Protobuf; undefined if it has none. */
+/** A string with invalid UTF-8 in the last decoded value; undefined if it has none. */
 export const lastReplacedText = (): string | undefined => replacedText;
 
 /** Must be called before each value is decoded. */

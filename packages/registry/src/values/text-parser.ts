@@ -1,5 +1,5 @@
 /** Converts JSON that users write to a value of a schema. */
-import { parseExactJson, parseJson } from "@samsa/values";
+import { parseExactJson, parseLosslessJson } from "@samsa/values";
 import { parseAvro } from "../schemas/avro/index.ts";
 import { messageNamed, parseProtobuf } from "../schemas/protobuf/index.ts";
 import type { SchemaSource } from "../schemas/schema.ts";
@@ -11,8 +11,8 @@ export function textParser(source: SchemaSource, messageName?: string): (text: s
   if (source.schemaType === "JSON") return parseExactJson;
   if (source.schemaType === "AVRO") {
     const { type } = parseAvro(source, { isStored: true });
-    return (text) => avroOfJson(type, parseJson(text));
+    return (text) => avroOfJson(type, parseLosslessJson(text));
   }
   const message = messageNamed(parseProtobuf(source), messageName);
-  return (text) => protobufOfJson(message, parseJson(text));
+  return (text) => protobufOfJson(message, parseLosslessJson(text));
 }

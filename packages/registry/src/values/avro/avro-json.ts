@@ -4,8 +4,11 @@
  */
 import { isPlainObject, type PlainObject } from "@samsa/values";
 import { type AvroType, isNamed, type RecordType, type UnionType } from "../../schemas/avro/avro-type.ts";
+import { parseAvro } from "../../schemas/avro/index.ts";
 import { branchName, isUnionWrapped, javaScriptKinds } from "../../schemas/avro/plain-values.ts";
-import { bytesOfJson, floatOfJson, mapProperties } from "../json-forms.ts";
+import type { SchemaSource } from "../../schemas/schema.ts";
+import { type Decoder, isBytes } from "../codec.ts";
+import { bytesOfJson, floatOfJson, isIntegerText, mapProperties } from "../json-forms.ts";
 import { javaScriptKindOf } from "./written-values.ts";
 
 /** Throws for unknown fields and invalid base64. The encoder refuses all other mismatches. */
@@ -17,6 +20,9 @@ export function avroOfJson(type: AvroType, json: unknown, path = ""): unknown {
     case "bytes":
     case "fixed":
       return bytesOfJson(json);
+    case "long":
+      // Smaller ones are never printed as strings.
+      return isIntegerText(json) && !Number.isSafeInteger(Number(json)) ? BigInt(json) : json;
     case "float":
     case "double":
       return floatOfJson(json);
@@ -67,4 +73,43 @@ function isBareValue(branch: AvroType | undefined, name: string | undefined, inn
   if (branch?.kind !== "map") return false;
   const types = branch.values.kind === "union" ? branch.values.branches : [branch.values];
   return bareBranchOf({ kind: "union", branches: types }, inner) !== undefined;
+}
+
+/** Bytes, NaN and infinities are printed as strings. They name their branch if a string would belong to another one. */
+export function withNamedBranches(decoder: Decoder, source: SchemaSource): Decoder {
+  const { type } = parseAvro(source, { isStored: true });
+  return { decode: (bytes, start) => nameBranches(type, decoder.decode(bytes, start)) };
+}
+
+function nameBranches(type: AvroType, value: unknown): unknown {
+  if (value === null) return null;
+  switch (type.kind) {
+    case "union":
+      return nameBranch(type, value);
+    case "array":
+      return (value as readonly unknown[]).map((item) => nameBranches(type.items, item));
+    case "map":
+      return mapProperties(value as PlainObject, (_, item) => nameBranches(type.values, item));
+    case "record":
+      return Object.fromEntries(
+        type.fields.map((field) => [field.name, nameBranches(field.type, (value as PlainObject)[field.name])]),
+      );
+    default:
+      return value;
+  }
+}
+
+function nameBranch(union: UnionType, value: unknown): unknown {
+  const { branches } = union;
+  if (isUnionWrapped(union))
+    return mapProperties(value as PlainObject, (name, inner) =>
+      nameBranches(branches.find((each) => branchName(each) === name) as AvroType, inner),
+    );
+  const branch = bareBranchOf(union, value) as AvroType;
+  const isText = isBytes(value) || (typeof value === "number" && !Number.isFinite(value));
+  if (!isText || bareBranchOf(union, "") === branch) return nameBranches(branch, value);
+  const name = branchName(branch);
+  if (isBareValue(bareBranchOf(union, {}), name, ""))
+    throw new Error(`JSON cannot tell the branch ${name} of a union from the others`);
+  return { [name]: value };
 }

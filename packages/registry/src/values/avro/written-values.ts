@@ -1,5 +1,5 @@
 /** Checks a value against its schema, and returns it as the library writes it: with defaults, and Maps as objects. */
-import { setField } from "@samsa/values";
+import { isExactNumber, setField } from "@samsa/values";
 import type { AvroType, Field, Primitive, RecordType, UnionType } from "../../schemas/avro/avro-type.ts";
 import {
   branchName,
@@ -171,7 +171,8 @@ function ofBareUnion(type: UnionType, records: Records): Prepare {
 
 export function javaScriptKindOf(value: unknown): JavaScriptKind {
   if (value === null) return "null";
-  if (typeof value === "object") return Array.isArray(value) ? "array" : isBytes(value) ? "bytes" : "object";
+  if (Array.isArray(value)) return "array";
+  if (typeof value === "object") return isBytes(value) ? "bytes" : isExactNumber(value) ? "number" : "object";
   return typeof value === "bigint" ? "number" : (typeof value as JavaScriptKind);
 }
 

@@ -10,7 +10,7 @@ import {
 import type { SchemaSource } from "../../schemas/schema.ts";
 import type { Decoder, Encoder } from "../codec.ts";
 import { recordReplacedText, resetReplacedText } from "../replaced-text.ts";
-import { fromProtobufMessage, toProtobufMessage } from "./protobuf-fields.ts";
+import { fromProtobufMessage, type SkippedFieldListener, toProtobufMessage } from "./protobuf-fields.ts";
 
 export interface ProtobufEncoder extends Encoder {
   /** The message's indexes in its file. */
@@ -44,11 +44,12 @@ export interface ProtobufReader {
 
 /**
  * Returns a decoder for each message of the writer's file. If `reader` is undefined, values are returned as they were
- * written.
+ * written. Without `onSkipped`, a field with another wire type is an error.
  */
 export function protobufDecoders(
   writer: SchemaSource,
   reader: ProtobufReader | undefined,
+  onSkipped: SkippedFieldListener = refuseOtherWireType,
 ): (indexes: readonly number[]) => Decoder {
   const written = parseProtobuf(writer);
   const read = reader === undefined ? undefined : messageNamed(parseProtobuf(reader.source), reader.messageName);
@@ -57,19 +58,25 @@ export function protobufDecoders(
     if (read !== undefined && read.name !== type.name)
       throw new Error(`the record is a ${type.fullName.slice(1)}, not a ${read.fullName.slice(1)}`);
     const as = read ?? type;
-    countFields(as);
+    prepareDecoding(as);
     return {
       decode(bytes, start) {
         fieldsLeft = fieldsMax;
         resetReplacedText();
-        return fromProtobufMessage(as, as.decode(new CheckedReader(bytes.subarray(start))));
+        return fromProtobufMessage(as, as.decode(new CheckedReader(bytes.subarray(start))), onSkipped);
       },
     };
   };
 }
 
+function refuseOtherWireType(_: number, name: string | undefined): void {
+  if (name !== undefined) throw new Error(`the field ${name} has another type than in the schema`);
+}
+
 /** The library refuses invalid UTF-8 in proto3, and calls `string` only where it does not. */
 class CheckedReader extends protobuf.BufferReader {
+  override discardUnknown = false;
+
   override string(): string {
     const start = this.pos;
     const text = super.string();
@@ -80,24 +87,33 @@ class CheckedReader extends protobuf.BufferReader {
   }
 }
 
+interface EnumInternals {
+  readonly _features: { enum_type: string };
+}
+
 /** For one record. An empty message takes two bytes, and its value has all fields of its type. */
 const fieldsMax = 20_000_000;
 let fieldsLeft = 0;
-const counted = new WeakSet<protobuf.Type>();
+const prepared = new WeakSet<protobuf.Type>();
 
-/** Replaces the constructors that the library calls for a message and all that it can contain. */
-function countFields(message: protobuf.Type): void {
+/**
+ * Replaces the constructors that the library calls for a message and all that it can contain. It also opens their
+ * enums, because the library would drop unknown numbers in proto2.
+ */
+function prepareDecoding(message: protobuf.Type): void {
   const types = [message];
   for (const type of types) {
-    if (counted.has(type)) continue;
-    counted.add(type);
+    if (prepared.has(type)) continue;
+    prepared.add(type);
     const count = type.fieldsArray.length;
     type.ctor = function Message() {
       fieldsLeft -= count;
       if (fieldsLeft < 0) throw new Error(`the messages of the record have more than ${fieldsMax} fields`);
     } as never;
-    for (const { resolvedType } of type.fieldsArray)
+    for (const { resolvedType } of type.fieldsArray) {
       if (resolvedType instanceof protobuf.Type) types.push(resolvedType);
+      else if (resolvedType) (resolvedType as unknown as EnumInternals)._features.enum_type = "OPEN";
+    }
   }
 }
 

@@ -5,6 +5,7 @@
 import protobuf from "protobufjs";
 import { isMapEntry } from "../../schemas/protobuf/index.ts";
 import { describeValue, entriesOf, fitsFloat, isBytes, isRecord, propertyOf } from "../codec.ts";
+import { isIntegerText } from "../json-forms.ts";
 
 /** The library's representation of a 64-bit integer. */
 interface Halves {
@@ -20,7 +21,7 @@ interface FieldShape {
   readonly name: string;
   readonly read: (value: Values) => unknown;
   readonly toMessage: (value: unknown, path: string) => unknown;
-  readonly fromMessage: (value: never) => unknown;
+  readonly fromMessage: (value: never, onSkipped: SkippedFieldListener) => unknown;
   /** The value of a missing field; undefined if the property is omitted. */
   readonly missing: () => unknown;
 }
@@ -101,17 +102,30 @@ export function fieldNamed(type: protobuf.Type, name: string): protobuf.Field | 
 
 /** In JSON, fields may also have the names of the schema: `unit_price` in place of `unitPrice`. */
 function withCanonicalNames(type: protobuf.Type, given: Values, path: string): Values {
-  return Object.fromEntries(
-    Object.entries(given).map(([name, each]) => {
-      const own = fieldNamed(type, name)?.name;
-      if (own === undefined || (own !== name && Object.hasOwn(given, own)))
-        throw new Error(`the schema has no field ${path}${name}`);
-      return [own, each];
-    }),
-  );
+  const values = new Map<string, unknown>();
+  for (const [name, each] of Object.entries(given)) {
+    const own = fieldNamed(type, name)?.name;
+    if (own === undefined) throw new Error(`the schema has no field ${path}${name}`);
+    if (values.has(own)) throw new Error(`${path}${own} is given twice`);
+    values.set(own, each);
+  }
+  return Object.fromEntries(values);
 }
 
-export function fromProtobufMessage(type: protobuf.Type, message: protobuf.Message | Values): Values {
+/** Gets each field that the decoder has skipped. It has a `name` if the schema has its number, with another wire type. */
+export type SkippedFieldListener = (number: number, name: string | undefined) => void;
+
+export function fromProtobufMessage(
+  type: protobuf.Type,
+  message: protobuf.Message | Values,
+  onSkipped: SkippedFieldListener,
+): Values {
+  const skipped = (message as Values).$unknowns as readonly Uint8Array[] | undefined;
+  if (skipped !== undefined)
+    for (const bytes of skipped) {
+      const number = protobuf.Reader.create(bytes).uint32() >>> 3;
+      onSkipped(number, type.fieldsById[number]?.name);
+    }
   const value: { [name: string]: unknown } = {};
   for (const { field, name, fromMessage, missing } of shapesOf(type)) {
     if (!Object.hasOwn(message, name)) {
@@ -120,12 +134,15 @@ export function fromProtobufMessage(type: protobuf.Type, message: protobuf.Messa
       continue;
     }
     const each = (message as Values)[name];
-    if (field.repeated) value[name] = (each as never[]).map(fromMessage);
+    if (field.repeated) value[name] = (each as never[]).map((item) => fromMessage(item, onSkipped));
     else if (field.map)
       value[name] = Object.fromEntries(
-        Object.entries(each as { [key: string]: never }).map(([key, item]) => [keyOf(field, key), fromMessage(item)]),
+        Object.entries(each as { [key: string]: never }).map(([key, item]) => [
+          keyOf(field, key),
+          fromMessage(item, onSkipped),
+        ]),
       );
-    else value[name] = fromMessage(each as never);
+    else value[name] = fromMessage(each as never, onSkipped);
   }
   return value;
 }
@@ -152,7 +169,7 @@ function conversionOf(field: protobuf.Field): Pick<FieldShape, "toMessage" | "fr
   if (resolvedType instanceof protobuf.Type)
     return {
       toMessage: (value, path) => toProtobufMessage(resolvedType, value, `${path}.`),
-      fromMessage: (value: protobuf.Message) => fromProtobufMessage(resolvedType, value ?? {}),
+      fromMessage: (value: protobuf.Message, onSkipped) => fromProtobufMessage(resolvedType, value ?? {}, onSkipped),
     };
   if (resolvedType instanceof protobuf.Enum) return enumConversion(resolvedType);
   if (/64$/.test(type)) return { toMessage: halvesOf(/^(u|fixed)/.test(type)), fromMessage: numberOf };
@@ -184,11 +201,12 @@ function checkOf(type: string): (value: unknown) => boolean {
   return (value) => Number.isInteger(value) && Number(value) >= min && Number(value) < max;
 }
 
-/** An unknown enum value remains a number, because a newer schema may define it. */
+/** An unknown enum value remains a number, because a newer schema may define it. SQL has it as text. */
 function enumConversion({ name, values, valuesById }: protobuf.Enum): Pick<FieldShape, "toMessage" | "fromMessage"> {
   return {
     toMessage: (value, path) => {
-      const number = typeof value === "string" && Object.hasOwn(values, value) ? values[value] : value;
+      const named = typeof value === "string" && Object.hasOwn(values, value) ? values[value] : value;
+      const number = isIntegerText(named) ? Number(named) : named;
       if (typeof number !== "number" || number !== (number | 0)) throw wrong(path, value, `a value of ${name}`);
       return number;
     },
@@ -220,7 +238,7 @@ function missingOf(field: protobuf.Field): () => unknown {
   if (field.map) return () => ({});
   if (field.hasPresence || field.resolvedType instanceof protobuf.Type) return () => undefined;
   const { fromMessage } = conversionOf(field);
-  const value = field.bytes ? Buffer.alloc(0) : fromMessage(field.defaultValue as never);
+  const value = field.bytes ? Buffer.alloc(0) : fromMessage(field.defaultValue as never, () => {});
   return () => value;
 }
 

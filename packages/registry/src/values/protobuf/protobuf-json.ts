@@ -5,7 +5,7 @@
 import { divide, isPlainObject, type PlainObject, parseTimestamp } from "@samsa/values";
 import protobuf from "protobufjs";
 import { isMapEntry } from "../../schemas/protobuf/index.ts";
-import { bytesOfJson, floatOfJson, mapProperties } from "../json-forms.ts";
+import { bytesOfJson, floatOfJson, isIntegerText, mapProperties } from "../json-forms.ts";
 import { fieldNamed } from "./protobuf-fields.ts";
 
 /** Throws for invalid base64. The encoder refuses all other mismatches. */
@@ -36,7 +36,7 @@ function ofSingle({ type, resolvedType }: protobuf.Field, json: unknown): unknow
   if (type === "bytes") return bytesOfJson(json);
   if (type === "float" || type === "double") return floatOfJson(json);
   if (type === "bool") return json === "true" || (json !== "false" && json);
-  if (typeof json !== "string" || !/^-?\d{1,20}$/.test(json)) return json;
+  if (!isIntegerText(json)) return json;
   return type.endsWith("64") ? BigInt(json) : Number(json);
 }
 

@@ -1,0 +1,13 @@
+/** Decodes values of any schema, so that their JSON is encoded as the same value again. */
+import type { ValueType } from "@samsa/client";
+import { createRealWorld, type Logger } from "@samsa/env";
+import { RegistryApi } from "./client/registry-api.ts";
+import { type RegistryOptions, registrySettings } from "./client/registry-options.ts";
+import { SchemaStore } from "./client/schema-store.ts";
+import { registryValue } from "./values/registry-value.ts";
+
+export function textReader(options: RegistryOptions, logger: Logger): ValueType<unknown> {
+  const world = createRealWorld({ logger });
+  const schemas = new SchemaStore(new RegistryApi(world, logger, registrySettings(options, logger)), world.clock);
+  return registryValue({ schemas, reader: undefined, logger, exactNumbers: true, namesBranches: true }, undefined);
+}
