@@ -38,3 +38,11 @@ export function readExactJson<Result>(read: () => Result): Result {
   isComplete = true;
   return read();
 }
+
+/** V8 searches several times faster for a repeated class than for `{16}`. */
+const longNumbers = new RegExp(`${"[\\d.]".repeat(16)}[\\d.eE+-]*|\\d[eE]-\\d\\d\\d+`, "g");
+
+/** Whether the text may have a fraction that becomes a whole double, such as 0.99999999999999999999. */
+export function hidesFraction(text: string): boolean {
+  return text.match(longNumbers)?.some((number) => /[.-]/.test(number) && Number.isInteger(Number(number))) === true;
+}

@@ -57,6 +57,10 @@ function isEncoded(written: Type, { kind }: SqlType): boolean {
       "digits" in written && encoding !== "text" && (encoding !== undefined || written.digits > 3 || kind === "DATE")
     );
   }
+  if (kind === "INT" || kind === "BIGINT")
+    return (
+      (written.kind === "decimal" || written.kind === "numeric") && (encoding === "bytes" || encoding === "message")
+    );
   if (kind === "DECIMAL" || kind === "DOUBLE") return encoding === "bytes" || encoding === "message";
   if (kind === "BYTES") return encoding === "hex" || encoding === "base64url";
   return kind === "MAP"

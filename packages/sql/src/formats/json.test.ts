@@ -1,6 +1,7 @@
 /** JSON to columns, and columns to JSON. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { parseType } from "@samsa/values";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 import { columnsOf } from "./columns-of.ts";
 import { formatOf } from "./format-of.ts";
@@ -100,4 +101,32 @@ test("the JSON format serializes columns as ksqlDB does", () => {
     ["v INT", null, "null"],
   ];
   for (const [columns, value, json] of cases) assert.equal(write(columns, [value]), `{"V":${json}}`);
+});
+
+test("a JSON number that only its double makes whole loses its fraction with a report", () => {
+  for (const [text, whole] of [
+    ["4503599627370497.5", 4503599627370497],
+    ["0.99999999999999999999", 0],
+    ["1e-400", 0],
+  ] as const) {
+    const [row, reports]: [SqlValue[], string[]] = [[], []];
+    const format = formatOf({ name: "JSON" }, columnsOf("b BIGINT"), "value", { report: (each) => reports.push(each) });
+    format.decode(Buffer.from(`{"b":${text}}`), row, 0);
+    assert.deepEqual([row, reports], [[whole], [`\`B\` is BIGINT, so ${text} has lost its fraction.`]]);
+  }
+  assert.throws(() => read("d DECIMAL(4, 2)", '{"d":1e-400}'), /the JSON has 1e-400/);
+});
+
+test("an integer column reads a JSON field that is declared as a decimal in base64", () => {
+  const readAs = (column: string, type: string, json: string): SqlValue | undefined => {
+    const row: SqlValue[] = [];
+    const written = { kind: "struct", fields: [{ name: "a", type: parseType(type) }] } as const;
+    formatOf({ name: "JSON" }, columnsOf(`a ${column}`), "value", { written }).decode(
+      Buffer.from(`{"a":${json}}`),
+      row,
+      0,
+    );
+    return row[0];
+  };
+  for (const column of ["INT", "BIGINT"]) assert.equal(readAs(column, "decimal(9,0) as bytes", '"1234"'), -2658824);
 });

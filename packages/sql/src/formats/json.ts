@@ -1,7 +1,7 @@
 /** JSON: an object with a field for each column, or the bare value of a single column. */
 
 import { type SqlType, typeText } from "../values/sql-type.ts";
-import { readJson } from "./json-digits.ts";
+import { hidesFraction, readJson } from "./json-digits.ts";
 import { fieldsReader, needsWriterSchemaType, valueReader } from "./json-readers.ts";
 import { fieldsWriter, valueWriter } from "./json-writers.ts";
 import { fastJsonRowReader } from "./plain-json.ts";
@@ -20,7 +20,7 @@ export function jsonFormat(columns: readonly FormatColumn[], isWrapped: boolean,
   const options = isTyped || isChecked || given.written?.kind !== "struct" ? given : { report: given.report };
   const hasDecimals = columns.some(({ type }) => typeText(type).includes("DECIMAL("));
   // A double does not show that it has lost decimal places.
-  const needsDigits = (text: string) => isTyped || (hasDecimals && /[\d.]{16}/.test(text));
+  const needsDigits = (text: string) => isTyped || (hasDecimals && /[\d.]{16}/.test(text)) || hidesFraction(text);
   if (single !== undefined) return bareValue(single, needsDigits, options);
   const detectRenames = renameDetector(columns, "", options);
   const readPlain = isTyped || isChecked ? undefined : fastJsonRowReader(columns, detectRenames);

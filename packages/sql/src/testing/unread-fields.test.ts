@@ -132,3 +132,11 @@ test("a table reports fields and digits of its PROTOBUF_NOSR keys that the PRIMA
   assert.match(write("0a040801100112020801"), /also has a field with the number 2/);
   assert.match(write("0a020801120408011001"), /^AT has milliseconds/);
 });
+
+test("a PROTOBUF_NOSR query reports a field of another type than its column, and a number beyond INT", async (context) => {
+  const service = await open(context, "STREAM t (n INT, s STRUCT<d DOUBLE>)", "VALUE_FORMAT = 'PROTOBUF_NOSR'");
+  const write = (hex: string): string => reasonsAfter(service, null, Buffer.from(hex, "hex"));
+  assert.equal(write("08ffffffffffffffffff011801"), "");
+  assert.match(write("12050d0000803f"), /^The field D has another type than its column/);
+  assert.match(write("088080808010"), /4294967296 is outside the range/);
+});

@@ -1,12 +1,12 @@
 /** PROTOBUF_NOSR: a Protobuf message without a schema id. Its fields are the columns, numbered from 1. */
 import { typeOfSchema } from "@samsa/registry/types";
 import { protobufDecoders, protobufEncoder, Slab } from "@samsa/registry/values";
+import { bigint, type SqlType } from "../../values/sql-type.ts";
 import type { FormatColumn, ReadOptions, RowFormat } from "../row-format.ts";
 import { generatedSchema, type NullableRepresentation } from "./generated-schema.ts";
 import { valueLossCheck } from "./typed-check.ts";
 import { typedColumnsReader, typedReader } from "./typed-readers.ts";
 import { typedWriter } from "./typed-writers.ts";
-import { findUnknownFieldNumber } from "./unknown-numbers.ts";
 import { fieldMismatchReport } from "./unread-fields.ts";
 
 const noPrefix = Buffer.alloc(0);
@@ -20,29 +20,44 @@ export function protobufNosrFormat(
 ): RowFormat {
   const [single] = columns;
   const message = !isWrapped && single?.type.kind === "STRUCT" ? single : undefined;
-  const source = generatedSchema("PROTOBUF", message?.type ?? { kind: "STRUCT", fields: columns }, { nullable });
-  const type = typeOfSchema(source);
-  const [decoder, encoder] = [protobufDecoders(source, undefined)([0]), protobufEncoder(source, undefined)];
+  const whole: SqlType = message?.type ?? { kind: "STRUCT", fields: columns };
+  const source = generatedSchema("PROTOBUF", whole, { nullable });
+  const encoder = protobufEncoder(source, undefined);
+  const readSource = generatedSchema("PROTOBUF", withWideIntegers(whole), { nullable });
+  const type = typeOfSchema(readSource);
+  const decoder = protobufDecoders(readSource, undefined, skippedFieldReporter(options))([0]);
   const readMessage = message && typedReader(type, message.type, message.name);
   const readColumns = typedColumnsReader(type, columns);
-  const write = typedWriter(type, columns, message === undefined);
-  const fields = message?.type.kind === "STRUCT" ? message.type.fields : columns;
-  const primary = options.check?.part === "primaryKey" ? options.check : undefined;
-  const checkTimes = primary && valueLossCheck(type, { kind: "STRUCT", fields }, "", options);
+  const write = typedWriter(typeOfSchema(source), columns, message === undefined);
+  const checkTimes = options.check?.part === "primaryKey" ? valueLossCheck(type, whole, "", options) : undefined;
   const slab = new Slab();
   return {
     decode(bytes, row, from) {
       const plain = decoder.decode(bytes, 0);
       if (readMessage === undefined) readColumns(plain, row, from);
       else row[from] = readMessage(plain);
-      if (primary === undefined) return;
       checkTimes?.(plain);
-      const number = findUnknownFieldNumber(bytes, fields);
-      const unread = number === undefined ? [] : [`a field with the number ${number}`];
-      const misfit = fieldMismatchReport(primary, "", { missing: [], unread });
-      if (misfit !== undefined) options.report?.(misfit);
     },
     encode: (row, from, report) =>
       !isWrapped && (row[from] ?? null) === null ? null : encoder.encode(write(row, from, report), noPrefix, slab),
+  };
+}
+
+/** Integers of 32 and 64 bits have the same wire type, and a field of 32 bits would read only the low ones. */
+function withWideIntegers(type: SqlType): SqlType {
+  if (type.kind === "ARRAY") return { ...type, items: withWideIntegers(type.items) };
+  if (type.kind === "MAP") return { ...type, keys: withWideIntegers(type.keys), values: withWideIntegers(type.values) };
+  if (type.kind === "STRUCT")
+    return { ...type, fields: type.fields.map((field) => ({ ...field, type: withWideIntegers(field.type) })) };
+  return type.kind === "INT" ? bigint : type;
+}
+
+function skippedFieldReporter({ check, report }: ReadOptions): (number: number, name: string | undefined) => void {
+  return (number, name) => {
+    const misfit =
+      name === undefined
+        ? check && fieldMismatchReport(check, "", { missing: [], unread: [`a field with the number ${number}`] })
+        : `The field ${name} has another type than its column, so it is not read.`;
+    if (misfit !== undefined) report?.(misfit);
   };
 }
