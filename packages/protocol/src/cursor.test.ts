@@ -201,7 +201,7 @@ test("Reader returns bytes as views of the frame, without copying", () => {
 test("Reader does not read outside its range of the buffer", () => {
   const reader = new Reader(Buffer.from("0011223344", "hex"), 1, 3);
   assert.equal(reader.remaining, 2);
-  assert.throws(() => reader.int32("field"), { path: "field", reason: "needs 4 bytes, 2 remain" });
+  assert.throws(() => reader.int32("field"), { path: "field", reason: "needs 4 bytes, but only 2 remain" });
   assert.equal(reader.int16(), 0x1122);
   assert.throws(() => reader.int8(), ProtocolError);
   assert.throws(() => new Reader(Buffer.alloc(4), 3, 5), /AssertionError|ERR_ASSERTION/);

@@ -151,7 +151,7 @@ test("a ProtocolError includes the path of its field", () => {
   assert.throws(() => decodeMessage(response, 11, result.subarray(0, -1)), {
     name: "ProtocolError",
     path: "FetchResponse.responses[1].partitions[1].records",
-    message: "FetchResponse.responses[1].partitions[1].records: needs 3 bytes, 2 remain",
+    message: "FetchResponse.responses[1].partitions[1].records: needs 3 bytes, but only 2 remain",
   });
 });
 

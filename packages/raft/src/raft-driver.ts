@@ -460,7 +460,7 @@ class RaftDriver<T> implements RaftClient<T>, Replica {
       case "advanceHighWatermark":
         this.#commit(effect.offset);
         return undefined;
-      case "answerVote":
+      case "respondToVote":
         return undefined;
       default:
         assert.fail(`the Raft effect ${effect.type} must be executed by the code that caused it`);

@@ -127,7 +127,7 @@ test("a fetch deadline that is added again from its callback waits for its new t
 function withThrowingCallback(clock: Clock): { readonly deadlines: Deadlines<string>; readonly notified: string[] } {
   const notified: string[] = [];
   const deadlines = new Deadlines<string>(clock, (member) => {
-    if (member === "bad") throw new Error("a mistake");
+    if (member === "bad") throw new Error("callback failed");
     notified.push(member);
   });
   return { deadlines, notified };
@@ -137,7 +137,7 @@ test("expiring all fetch deadlines fires them at once and leaves no timer, also 
   const clock = new TestClock();
   const { deadlines, notified } = withThrowingCallback(clock);
   for (const [at, member] of ["a", "bad", "b"].entries()) deadlines.add(member, 1010 + at);
-  assert.throws(() => deadlines.notifyAll(), /a mistake/);
+  assert.throws(() => deadlines.notifyAll(), /callback failed/);
   assert.deepEqual(notified, ["a"]);
   clock.goOn(12);
   assert.deepEqual(notified, ["a", "b"]);
@@ -150,7 +150,7 @@ test("a fetch deadline whose callback throws does not prevent the others from fi
   const clock = new TestClock();
   const { deadlines, notified } = withThrowingCallback(clock);
   for (const member of ["a", "bad", "b"]) deadlines.add(member, 1010);
-  assert.throws(() => clock.goOn(10), /a mistake/);
+  assert.throws(() => clock.goOn(10), /callback failed/);
   clock.goOn(10);
   assert.deepEqual(notified.sort(), ["a", "b"]);
 });

@@ -74,7 +74,7 @@ function heldBytes(declaration: string, comeAndGo: string): number {
 test("removed waiters are freed by minor garbage collections, however old the list is", () => {
   const ofWaiterList = heldBytes(
     "const waiters = new WaiterList()",
-    "for (const place of members.map((member) => waiters.add(member))) waiters.remove(place);",
+    "for (const entry of members.map((member) => waiters.add(member))) waiters.remove(entry);",
   );
   assert(ofWaiterList < 5e5, `a list holds ${ofWaiterList} bytes of those who have left`);
 });

@@ -1,6 +1,6 @@
 /**
  * What this node does regularly for tiered partitions: the leader copies segments and applies retention, all replicas
- * release the files of copied ones, and unwanted segments are removed.
+ * release the files of copied ones, and obsolete segments are removed.
  *
  * Invariant: nothing is copied, released or removed before all earlier records of the partition were replayed.
  */
@@ -161,7 +161,7 @@ export class MaintenanceSchedule {
 
   /** The next `release` frees the files, or repeats a failed write. */
   async #fence(log: PartitionLog, known: RemoteLogMetadataEntry): Promise<void> {
-    if (this.#isClosed || this.#unfenced.get(log) !== undefined || this.#isUnwanted(known)) return;
+    if (this.#isClosed || this.#unfenced.get(log) !== undefined || this.#isObsolete(known)) return;
     const writing = writeFence(this.#maintenance, known).catch(() => false);
     this.#unfenced.set(log, writing);
     const isWritten = await writing;
@@ -197,9 +197,9 @@ export class MaintenanceSchedule {
 
   #noteRemovable(): void {
     const { known: all, claims, partitions } = this.#options;
-    for (const known of all) if (this.#isUnwanted(known)) claims.expectRemoval(known);
+    for (const known of all) if (this.#isObsolete(known)) claims.expectRemoval(known);
     for (const partition of partitions.all())
-      if (!partition.log.isTiered || this.#isUnwanted(partition)) this.#unfenced.set(partition.log, undefined);
+      if (!partition.log.isTiered || this.#isObsolete(partition)) this.#unfenced.set(partition.log, undefined);
   }
 
   /** Runs the tasks that are due now, and again after each interval. */
@@ -224,7 +224,7 @@ export class MaintenanceSchedule {
     // For segments that were copied without their schemas. The next copy reports a failure.
     if ([...this.#led].some(({ remote }) => !remote.isEmpty)) this.#options.schemas.save().catch(() => {});
     for (const known of this.#options.known) {
-      if (this.#isUnwanted(known)) this.#clear(known);
+      if (this.#isObsolete(known)) this.#clear(known);
       else if (partitions.getById(known.topicId, known.partition)?.isLeader !== true) {
         this.#led.delete(known);
         this.#tasks.forget(known);
@@ -277,14 +277,14 @@ export class MaintenanceSchedule {
   }
 
   /** Whether the topic was deleted, or has left remote storage (`remote.log.delete.on.disable`). */
-  #isUnwanted({ topicId }: Pick<TieredPartition, "topicId">): boolean {
+  #isObsolete({ topicId }: Pick<TieredPartition, "topicId">): boolean {
     const { topics, configurations } = this.#options.partitions.visible;
     const topic = topics.topicById(topicId);
     return topic === undefined || !isTiered(configurations.properties(configResourceType.topic, topic.name));
   }
 
   /**
-   * Removes the segments of an unwanted partition. The leader of the partition with its records does that, since it is
+   * Removes the segments of an obsolete partition. The leader of the partition with its records does that, since it is
    * there in any case, and so does the last leader, since the other one may be an Apache Kafka.
    */
   #clear(known: RemoteLogMetadataEntry): void {
@@ -296,7 +296,7 @@ export class MaintenanceSchedule {
       return;
     }
     if (!topic.isLoaded(known) || !(this.#led.has(known) || topic.leadsRecordsOf(known))) return;
-    const isOver = () => this.#isClosed || !this.#isUnwanted(known);
+    const isOver = () => this.#isClosed || !this.#isObsolete(known);
     const run = async (): Promise<void> => {
       // The newest first: its record shows replicas that were away that all older segments are deleted, too.
       const segments = [...known.remote.all].sort((one, other) => other.endOffset - one.endOffset);
@@ -314,7 +314,7 @@ export class MaintenanceSchedule {
   #failed(partition: TieredPartition, error: unknown, delayMs: number): void {
     const { logger, store } = this.#options;
     const { topic, partition: index } = partition;
-    const isRemoved = this.#isUnwanted(partition);
+    const isRemoved = this.#isObsolete(partition);
     if (!isRemoved) this.#countsOf(topic).copyErrors++;
     const problem = messageOf(error);
     this.#lastTaskProblem = problem;

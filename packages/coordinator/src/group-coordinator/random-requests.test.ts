@@ -60,7 +60,7 @@ class World {
   }));
   readonly waiting = new Set<Promise<unknown>>();
 
-  readonly send = <Answer>(result: Promise<Answer>, learn: (response: Answer) => void = () => {}): void => {
+  readonly send = <Response>(result: Promise<Response>, learn: (response: Response) => void = () => {}): void => {
     this.waiting.add(result);
     void result.then((response) => {
       this.waiting.delete(result);

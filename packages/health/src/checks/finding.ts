@@ -48,7 +48,7 @@ export interface Finding {
   /** What to do, in whole sentences. The last one introduces the command, and says if it deletes data. */
   readonly advice: string;
   /**
-   * A command line that begins with `samsa`, without the options for the connection. Null if the cure is outside the
+   * A command line that begins with `samsa`, without the options for the connection. Null if the fix is outside the
    * cluster, such as a new certificate.
    */
   readonly command: string | null;

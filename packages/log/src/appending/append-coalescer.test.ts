@@ -62,14 +62,14 @@ test("appends that are removed from the append coalescer are not written", async
 
 test("the append coalescer throws one partition's exception after the other partitions were written", async () => {
   const { turns, written, writer, runTurns } = fixture();
-  const mistaken = writer("a", () => {
-    throw new Error("a mistake");
+  const throwing = writer("a", () => {
+    throw new Error("callback failed");
   });
-  turns.enter(mistaken, ["1"]);
+  turns.enter(throwing, ["1"]);
   turns.enter(writer("b"), ["2"]);
-  await assert.rejects(runTurns, /a mistake/);
+  await assert.rejects(runTurns, /callback failed/);
   assert.deepStrictEqual(written, ["a: 1", "b: 2"]);
-  turns.enter(mistaken, ["3"]);
+  turns.enter(throwing, ["3"]);
   await runTurns();
   assert.deepStrictEqual(written.at(-1), "a: 3");
 });

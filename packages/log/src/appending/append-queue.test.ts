@@ -164,10 +164,10 @@ test("an append callback that throws does not block the callbacks of other appen
   const request = { owner: undefined, leaderEpoch: 0, origin: "client" } as const;
   const others = [0, 1].map((index) => {
     t.log.append({ ...request, records: batchOf({ values: [`bad ${index}`] }) }, () => {
-      throw new Error("my mistake");
+      throw new Error("callback failed");
     });
     t.log.flush(() => {
-      throw new Error("my mistake");
+      throw new Error("callback failed");
     });
     return t.start(batchOf({ values: [`good ${index}`] }));
   });
@@ -177,7 +177,7 @@ test("an append callback that throws does not block the callbacks of other appen
   );
   assert.strictEqual(await t.flush(), undefined);
   const reported = t.lines.filter(
-    ({ level, fields: { problem } }) => level === "error" && String(problem).includes("my mistake"),
+    ({ level, fields: { problem } }) => level === "error" && String(problem).includes("callback failed"),
   );
   assert.strictEqual(reported.length, 4);
 });

@@ -824,7 +824,7 @@ type Step =
   | { readonly kind: "flush" }
   | { readonly kind: "deleteRecords" }
   | { readonly kind: "truncate"; readonly back: number }
-  | { readonly kind: "answerLate"; readonly afterMs: number }
+  | { readonly kind: "respondLate"; readonly afterMs: number }
   | { readonly kind: "fault"; readonly under: "/one" | "/two"; readonly code: "EIO" | "ENOSPC"; readonly hits: number }
   | { readonly kind: "end"; readonly how: "kill" | "crash" | "stop"; readonly events: number };
 
@@ -853,7 +853,7 @@ const steps = fc.array(
     },
     {
       weight: 1,
-      arbitrary: fc.record({ kind: fc.constant("answerLate" as const), afterMs: fc.integer({ min: 0, max: 1500 }) }),
+      arbitrary: fc.record({ kind: fc.constant("respondLate" as const), afterMs: fc.integer({ min: 0, max: 1500 }) }),
     },
     {
       weight: 2,
@@ -911,7 +911,7 @@ class MovingModel {
       case "fault":
         this.#fault(step);
         return;
-      case "answerLate":
+      case "respondLate":
         t.respondsAfterMs = step.afterMs;
         return;
       case "truncate":

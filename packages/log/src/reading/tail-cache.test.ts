@@ -24,7 +24,7 @@ function cached(bytesMax = 1024 * 1024) {
     const bytes = owner.bytes.subarray(0, sizeInBytes).fill(number);
     to.keep({ baseOffset: number * 2, lastOffset: number * 2 + 1, bytes }, owner);
   };
-  return { pool, cache, tail, wanted: tailInUse, keep };
+  return { pool, cache, tail, tailInUse, keep };
 }
 
 function numbersIn(tail: PartitionTail, request: Partial<TailReadRequest> & { offset: number }): number[] | undefined {
@@ -74,7 +74,7 @@ test("the tail cache keeps a large batch in its request's buffer, and copies a b
 });
 
 test("the tail cache evicts the oldest batch of all partitions first and stays within its limit", () => {
-  const { pool, cache, tail, wanted: tailInUse, keep } = cached(100_000);
+  const { pool, cache, tail, tailInUse, keep } = cached(100_000);
   const other = tailInUse();
   keep(tail, 0, 30_000);
   keep(other, 0, 30_000);
@@ -120,7 +120,7 @@ test("the tail cache drops batches below an offset, also within a slab", () => {
 });
 
 test("the tail cache stores nothing for a partition without readers at the log end", () => {
-  const { pool, cache, wanted: tailInUse, keep } = cached(400_000);
+  const { pool, cache, tailInUse, keep } = cached(400_000);
   const unread = cache.partition();
   keep(unread, 1, 1000);
   assert.deepStrictEqual([cache.bytes, pool.outstanding], [0, 0]);

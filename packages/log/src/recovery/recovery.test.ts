@@ -63,7 +63,7 @@ test("recovery truncates at a batch with a flipped bit and deletes all later seg
   await t.kill();
   assert.deepStrictEqual(warnings(t), [
     "segment truncated at its first invalid batch: 00000000000000000004.log, 2910 bytes",
-    "segment behind lost batches removed: 00000000000000000008.log, 3880 bytes",
+    "removed a segment that follows lost batches: 00000000000000000008.log, 3880 bytes",
   ]);
   assert.strictEqual(t.log.logEndOffset, 5);
   assert.strictEqual((await t.values()).length, 5);
@@ -186,7 +186,7 @@ test("recovery drops a segment that overlaps the previous one", async () => {
   t.world.files.openNow(`${directory}/${name}`, "create").writeNow([stale], 0);
   await t.kill();
   assert.deepStrictEqual(warnings(t), [
-    `segment below the end of the one before it removed: ${name}, ${stale.length} bytes`,
+    `removed a segment that overlaps the previous segment: ${name}, ${stale.length} bytes`,
   ]);
   assert.deepStrictEqual(await t.values(), values);
   assert.strictEqual((await t.append(batchOf({ values: ["next"] }))).baseOffset, 3);

@@ -96,14 +96,14 @@ export interface ControllerApi<Request, Response> {
 
 export type SendRequest<Request, Response> = (request: Request, context: RequestContext) => Promise<Response>;
 
-function api<Request, Response, Answer extends Response>(
+function api<Request, Response, OperationResponse extends Response>(
   use: ControllerApiCaller,
   request: MessageCodec<Request>,
   response: MessageCodec<Response>,
-  operation: ControlOperation<Request, Answer>,
+  operation: ControlOperation<Request, OperationResponse>,
 ) {
   // The operation's response may have fields that are not sent.
-  return { use, request, response: response as MessageCodec<unknown> as MessageCodec<Answer>, operation };
+  return { use, request, response: response as MessageCodec<unknown> as MessageCodec<OperationResponse>, operation };
 }
 
 export const controllerApis = {

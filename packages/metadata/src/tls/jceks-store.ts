@@ -80,10 +80,10 @@ function decrypted(info: Buffer, password: string): Buffer {
 }
 
 /** Returns the bytes of a nested ASN.1 value, by its index at each level. */
-function valueAt(node: forge.asn1.Asn1, ...directories: readonly number[]): Buffer {
-  const [place, ...further] = directories;
-  if (place === undefined) return Buffer.from(typeof node.value === "string" ? node.value : "", "latin1");
-  const inner = typeof node.value === "string" ? undefined : node.value[place];
+function valueAt(node: forge.asn1.Asn1, ...indexes: readonly number[]): Buffer {
+  const [index, ...further] = indexes;
+  if (index === undefined) return Buffer.from(typeof node.value === "string" ? node.value : "", "latin1");
+  const inner = typeof node.value === "string" ? undefined : node.value[index];
   if (inner === undefined) throw new KeyStoreError("its private key has an unsupported format");
   return valueAt(inner, ...further);
 }

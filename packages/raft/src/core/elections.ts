@@ -55,7 +55,7 @@ function isMajority({ history }: RaftState, ids: readonly number[]): boolean {
 
 export function stepVoteResponse(
   state: RaftState,
-  { voterId, epoch, isPreVote, isGranted }: Extract<Input, { type: "voteAnswered" }>,
+  { voterId, epoch, isPreVote, isGranted }: Extract<Input, { type: "voteResponded" }>,
   moment: StepContext,
 ): Step {
   const { role } = state;
@@ -97,7 +97,7 @@ export function stepVoteRequest(
     const isGranted = epoch === current.epoch && grants(current, request);
     const votes = isGranted && !isPreVote && votedKeyOf(current) === undefined;
     const next = votes ? voted(current, candidate, moment) : current;
-    effects.push({ type: "answerVote", isGranted });
+    effects.push({ type: "respondToVote", isGranted });
     return next;
   });
 }

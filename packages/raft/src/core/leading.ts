@@ -198,7 +198,7 @@ export function resign(state: RaftState, effects: Effect[], moment: StepContext)
     .toSorted((left, right) => endOffsetOf(state, role, right) - endOffsetOf(state, role, left))
     .map(({ key }) => key);
   const deadlineMs = electionDeadline(state, moment);
-  const resigned: Role = { name: "resigned", untold: successors, successors, deadlineMs };
+  const resigned: Role = { name: "resigned", unnotified: successors, successors, deadlineMs };
   const next = transitionTo(state, { role: resigned, epoch: state.epoch }, effects);
   effects.push({ type: "announceLeader", leaderId: -1, epoch: state.epoch, epochStartOffset: -1 });
   return next;

@@ -94,7 +94,7 @@ export interface Leader {
 export interface Resigned {
   readonly name: "resigned";
   /** Voters that have not acknowledged the resignation, the one with the longest log first. */
-  readonly untold: readonly ReplicaKey[];
+  readonly unnotified: readonly ReplicaKey[];
   readonly successors: readonly ReplicaKey[];
   readonly deadlineMs: number;
 }
@@ -153,7 +153,7 @@ export type Input =
       readonly isPreVote: boolean;
     }
   | {
-      readonly type: "voteAnswered";
+      readonly type: "voteResponded";
       readonly voterId: number;
       readonly epoch: number;
       readonly isPreVote: boolean;
@@ -228,7 +228,7 @@ export type Effect =
       /** The first offset of this node's own epoch; -1 if another node leads. */
       readonly epochStartOffset: number;
     }
-  | { readonly type: "answerVote"; readonly isGranted: boolean }
+  | { readonly type: "respondToVote"; readonly isGranted: boolean }
   | { readonly type: "advanceHighWatermark"; readonly offset: number };
 
 export interface Step {

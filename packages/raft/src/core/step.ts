@@ -85,7 +85,7 @@ export function step(state: RaftState, input: Input, moment: StepContext): Step 
       return stepResignationAcknowledged(state, input.voterId);
     case "voteRequested":
       return stepVoteRequest(state, input, moment);
-    case "voteAnswered":
+    case "voteResponded":
       return stepVoteResponse(state, input, moment);
     case "epochSeen":
       return stepNewerEpoch(state, input, moment);
@@ -142,7 +142,7 @@ function stepTimePassed(state: RaftState, moment: StepContext): Step {
 function stepResignationAcknowledged(state: RaftState, voterId: number): Step {
   const { role } = state;
   if (role.name !== "resigned") return unchangedStep(state);
-  return unchangedStep({ ...state, role: { ...role, untold: role.untold.filter(({ id }) => id !== voterId) } });
+  return unchangedStep({ ...state, role: { ...role, unnotified: role.unnotified.filter(({ id }) => id !== voterId) } });
 }
 
 function stepStart(state: RaftState, input: Extract<Input, { type: "start" }>, moment: StepContext): Step {
@@ -182,7 +182,8 @@ function roleAtStart(
   }
   const { epoch, leaderId, votedKey } = election;
   // A former leader must not lead the same epoch again: records that were not durable may be lost.
-  if (leaderId === localKey.id) return { role: { name: "resigned", untold: [], successors: [], deadlineMs }, epoch };
+  if (leaderId === localKey.id)
+    return { role: { name: "resigned", unnotified: [], successors: [], deadlineMs }, epoch };
   const leaderEndpoint = voterEndpoint(state, leaderId);
   if (leaderEndpoint !== undefined && lastVoters(state.history).length > 1) {
     const role: Role = { name: "follower", leaderId, leaderEndpoint, votedKey, hasFetched: false, deadlineMs };

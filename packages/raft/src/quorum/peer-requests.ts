@@ -126,7 +126,7 @@ export class PeerRequests {
   #pendingRequests(nowMs: number): PendingRequest[] {
     const { state, isStopping } = this.#options.replica;
     const { role } = state;
-    if (role.name === "resigned") return role.untold.flatMap((key) => this.#endEpoch(state, key, role.successors));
+    if (role.name === "resigned") return role.unnotified.flatMap((key) => this.#endEpoch(state, key, role.successors));
     if (isStopping || role.name === "loading") return [];
     if (role.name === "leader") {
       return this.#others(state)
@@ -180,7 +180,7 @@ export class PeerRequests {
         const isGranted = reported?.voteGranted === true;
         // A voter that grants its vote may still return the previous leader.
         if (!isGranted) await this.#noteLeader(reported, response.nodeEndpoints);
-        const input = { type: "voteAnswered", voterId: key.id, epoch: state.epoch, isPreVote, isGranted } as const;
+        const input = { type: "voteResponded", voterId: key.id, epoch: state.epoch, isPreVote, isGranted } as const;
         await replica.inTurn(() => replica.apply(input));
         return true;
       },

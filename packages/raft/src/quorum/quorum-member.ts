@@ -89,14 +89,14 @@ export class QuorumMember implements QuorumRequests {
   /** Resolves when all voters have acknowledged the resignation, or after `waitMsMax`. */
   async farewell(waitMsMax: number): Promise<void> {
     const { clock } = this.#replica.world;
-    const untold = (): number => {
+    const unnotified = (): number => {
       const { role } = this.#replica.state;
-      return role.name === "resigned" ? role.untold.length : 0;
+      return role.name === "resigned" ? role.unnotified.length : 0;
     };
-    if (untold() === 0) return;
+    if (unnotified() === 0) return;
     this.update();
     const deadlineMs = clock.monotonicMs() + waitMsMax;
-    while (untold() > 0 && clock.monotonicMs() < deadlineMs) await sleep(clock, resignationCheckMs);
+    while (unnotified() > 0 && clock.monotonicMs() < deadlineMs) await sleep(clock, resignationCheckMs);
   }
 
   close(): void {

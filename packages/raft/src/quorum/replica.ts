@@ -57,10 +57,10 @@ export function leaderResponseFields(state: RaftState) {
  * Returns the response with only the leader's endpoint for the listener that the request came to. While a cluster
  * changes from plaintext to TLS, its nodes use different listeners.
  */
-export function withListenerEndpoint<Answer extends object>(
+export function withListenerEndpoint<Response extends object>(
   listenerName: string,
-  response: Answer & { readonly nodeEndpoints?: readonly Endpoint[] },
-): Answer {
+  response: Response & { readonly nodeEndpoints?: readonly Endpoint[] },
+): Response {
   if (response.nodeEndpoints === undefined) return response;
   return { ...response, nodeEndpoints: response.nodeEndpoints.filter(({ name }) => name === listenerName) };
 }

@@ -35,7 +35,7 @@ export class VoteHandler {
       });
       return this.#votes(
         errorCode.NONE,
-        effects.some((effect) => effect.type === "answerVote" && effect.isGranted),
+        effects.some((effect) => effect.type === "respondToVote" && effect.isGranted),
       );
     });
   }

@@ -59,7 +59,7 @@ test("share partition state survives a coordinator failover, and pending request
     assert.equal(coordinators.at(-1)?.errorCode, errorCode.INVALID_REQUEST);
 
     const store = otherStore(cluster);
-    const all = <Answer>(send: (key: SharePartitionKey) => Promise<Answer>) => Promise.all(keys.map(send));
+    const all = <Response>(send: (key: SharePartitionKey) => Promise<Response>) => Promise.all(keys.map(send));
     const batches = [{ first: 5, last: 6, state: 2, deliveries: 1 }];
     const update = { stateEpoch: 1, leaderEpoch: 0, startOffset: 4, finishedCount: 2, batches };
     assert.deepEqual(new Set(await all((key) => store.initialize(key, 1, -1))), new Set([errorCode.NONE]));

@@ -57,10 +57,10 @@ test("a JAAS syntax error has the position, but none of the text", () => {
     ["a.Module required password=secret@secret;", "line 1, character 34"],
     ['a.Module required password="secret"', "line 1, character 36"],
   ] as const;
-  for (const [text, place] of messages)
+  for (const [text, position] of messages)
     assert.throws(
       () => parseJaasConfig(text),
-      ({ message }: Error) => message.includes(place) && !message.includes("secret") && !message.includes("Module"),
+      ({ message }: Error) => message.includes(position) && !message.includes("secret") && !message.includes("Module"),
     );
 });
 
