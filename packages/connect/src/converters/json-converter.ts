@@ -4,8 +4,10 @@ import { isPlainObject, parseLosslessJson, printJson } from "@samsa/values";
 import { memoize } from "../connector/cached.ts";
 import type { Data } from "../connector/index.ts";
 import { type Converter, converterPlugin } from "./converter.ts";
-import { jsonDecoder, schemaOfJson, schemaText } from "./json-schemas.ts";
+import { isConnectSchema, jsonDecoder, schemaOfJson, schemaText } from "./json-schemas.ts";
 import { type DecimalFormat, toJsonValue } from "./json-values.ts";
+import { conversionLossCheck } from "./registry/read-losses.ts";
+import { registryTypeOf } from "./registry/registry-types.ts";
 
 export interface JsonOptions {
   /** Undefined: writes none, and reads both. */
@@ -53,7 +55,7 @@ export class JsonConverter implements Converter {
     if (this.#fixed !== undefined) return this.#fixed(json);
     const { schema, payload } = isPlainObject(json) ? json : {};
     const isEnvelope = schema !== undefined && payload !== undefined && Object.keys(json as object).length === 2;
-    if (!isEnvelope || (hasSchemas === undefined && !(isPlainObject(schema) && typeof schema.type === "string"))) {
+    if (!isEnvelope || (hasSchemas === undefined && !isConnectSchema(schema))) {
       if (hasSchemas === undefined) return { value: json };
       throw new Error(
         'The record is not an object with "schema" and "payload" alone, as schemas.enable=true requires.',
@@ -66,7 +68,11 @@ export class JsonConverter implements Converter {
   #readerOf(json: unknown): Reader {
     const schema = schemaOfJson(json);
     const decode = jsonDecoder(schema, this.#options.replacesNull);
-    return (payload) => ({ schema, value: decode(payload) });
+    const findLoss = conversionLossCheck(registryTypeOf(schema, "text"), true);
+    return (payload) => {
+      const [value, loss] = [decode(payload), findLoss?.(payload)];
+      return loss === undefined ? { schema, value } : { schema, value, loss };
+    };
   }
 }
 

@@ -33,6 +33,8 @@ const types: ReadonlySet<unknown> = new Set([
 ]);
 const depthMax = 100;
 
+export const isConnectSchema = (json: unknown): boolean => isPlainObject(json) && types.has(json.type);
+
 /** Throws if the schema is invalid. Its defaults are decoded, and a record cannot set `logical`. */
 export function schemaOfJson(json: unknown, depth = 0): Schema {
   const { logical: _, fields, items, keys, values, default: given, ...rest } = isPlainObject(json) ? json : {};

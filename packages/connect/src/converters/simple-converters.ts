@@ -1,5 +1,5 @@
 /** Text, bytes and single numbers, in the bytes that Kafka's own serializers write. */
-import { bufferOf, integerOf, shortestFloat32 } from "@samsa/values";
+import { bufferOf, type Decode, decoder, integerOf, orThrow, shortestFloat32 } from "@samsa/values";
 import type { SchemaType } from "../connector/index.ts";
 import { type Converter, type ConverterPlugin, converterPlugin } from "./converter.ts";
 import { textBytesOf } from "./value-text.ts";
@@ -102,11 +102,19 @@ function isOfType(value: unknown, type: SchemaType): boolean {
   return typeof value === "number" && (type === "float" || type === "double" || Number.isInteger(value));
 }
 
+/** They refuse a number that the type would round. */
+const floatDecoders: Partial<Record<SchemaType, Decode>> = {
+  float: decoder({ kind: "float32" }),
+  double: decoder({ kind: "float64" }),
+};
+
 function numberConverter({ type, size, write, read }: NumberFormat & { readonly type: SchemaType }): Converter {
+  const decodeFloat = floatDecoders[type];
   return {
-    toBytes(_, { value }) {
+    toBytes(_, { schema, value }) {
       if (value === null) return null;
       if (!isOfType(value, type)) throw new Error(`The value is not of the type ${type}.`);
+      if (decodeFloat !== undefined && schema?.type !== type) orThrow(decodeFloat(value));
       const bytes = Buffer.alloc(size);
       write(bytes, value);
       return bytes;

@@ -4,6 +4,7 @@ import {
   bytesOfText,
   fieldOf,
   isMap,
+  isPlainObject,
   Misfit,
   MisfitError,
   multiplyAdd,
@@ -42,11 +43,14 @@ export interface FieldMapper {
   readonly change: ValueMapper;
 }
 
+const hasMembers = (value: unknown): value is object =>
+  isPlainObject(value) || (typeof value === "object" && value !== null && !ArrayBuffer.isView(value) && !isDate(value));
+
 export function structMapper(fields: readonly FieldMapper[]): ValueMapper {
   // Other names are read directly, so that the getters of a class work.
   const steps = fields.map(({ from, to = from, change }) => ({ from, to, change, isInherited: from in {} }));
   return (value) => {
-    if (typeof value !== "object" || Array.isArray(value)) return misfitError(value, "is not an object");
+    if (!hasMembers(value) || Array.isArray(value)) return misfitError(value, "is not an object");
     const given = (isMap(value) ? Object.fromEntries(value) : value) as PlainObject;
     const changed: Record<string, unknown> = {};
     for (const { from, to, change, isInherited } of steps) {
@@ -62,7 +66,7 @@ export function structMapper(fields: readonly FieldMapper[]): ValueMapper {
 
 export function mapEntriesOf(value: unknown): (readonly [unknown, unknown])[] {
   if (isMap(value)) return [...value];
-  return typeof value === "object" && value !== null ? Object.entries(value) : misfitError(value, "is not a map");
+  return hasMembers(value) ? Object.entries(value) : misfitError(value, "is not a map");
 }
 
 /** JSON has bytes in base64. */

@@ -45,6 +45,8 @@ export interface AnnotatedField extends Field {
   readonly isNullable?: boolean | undefined;
   /** False if a null is omitted, and then read as the default value. */
   readonly hasPresence?: boolean | undefined;
+  /** The field number of Protobuf. */
+  readonly number?: number | undefined;
   /** A plain value. */
   readonly default?: unknown;
   readonly doc?: string | undefined;

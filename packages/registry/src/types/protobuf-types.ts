@@ -69,6 +69,7 @@ function fieldOf(field: Field, graph: Graph): AnnotatedField {
   return {
     name: protoNameOf(field),
     property: field.name,
+    number: field.id,
     type: typeOfField(field, graph),
     isRequired: field.required,
     isNullable: !field.required,

@@ -2,7 +2,7 @@
  * Schemas for values that come without one. They grow with the records: all fields are optional, since others may lack
  * them, and a field is known from its first value on.
  */
-import { isExactNumber, isMap } from "@samsa/values";
+import { floatOfText, isExactNumber, isMap, printUnquoted } from "@samsa/values";
 import type { Schema, SchemaField } from "../../connector/index.ts";
 import { logicalNames, timestampSchema } from "../../connector/logical-names.ts";
 import { isDate, mapEntriesOf, misfitError } from "../value-changes.ts";
@@ -26,7 +26,9 @@ export function widenSchema(known: Schema | undefined, value: unknown, depth = 0
   if (typeof value === "boolean") return among(known, ["boolean"], "boolean");
   if (known?.name === logicalNames.decimal) return known;
   if (typeof value === "string") return among(known, ["string"], "string");
-  if (known?.type === "double" || known?.type === "float") return known;
+  if (known?.type === "double") return known;
+  if (known?.type === "float")
+    return floatOfText(printUnquoted(value), "float32") === undefined ? { type: "double", optional } : known;
   const isInteger = typeof value === "bigint" || Number.isSafeInteger(value);
   return isInteger ? among(known, ["int64", "int32", "int16", "int8"], "int64") : { type: "double", optional };
 }

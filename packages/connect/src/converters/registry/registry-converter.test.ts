@@ -293,3 +293,38 @@ test("the Avro converter reports decimals that it leaves as bytes because they a
   assert.equal((await readWithId("avro", id, [2, 1, 2, 0])).loss, undefined);
   assert.match(String((await readWithId("avro", id, [2, 1, 2, 2, 2, 1, 2, 0, 0])).loss), /decimals within parts/);
 });
+
+test("a Protobuf schema is extended for schemaless values only if its fields keep their numbers", async () => {
+  const written = async (topic: string, fields: string, value: object) => {
+    registry.add(`${topic}-value`, `syntax="proto3"; message M { ${fields} }`, { schemaType: "PROTOBUF" });
+    return (await converterNamed("protobuf").toBytes(topic, { value }))?.subarray(6);
+  };
+  const swapped = "int32 a = 2; int32 b = 1;";
+  assert.deepEqual(await written("ordered", "int32 a = 1;", { c: 3, a: 7 }), Buffer.of(8, 7, 16, 3));
+  assert.deepEqual(await written("fitting", swapped, { a: 7 }), Buffer.of(16, 7));
+  await assert.rejects(written("swapped", swapped, { a: 7, c: 3 }), /other numbers/);
+  await assert.rejects(written("recursive", "int32 a = 1; int32 b = 2; M next = 3;", { b: 7 }), /other numbers/);
+});
+
+test("a schemaless number that a registered float would round needs a double", async () => {
+  const fields = [{ name: "size", type: "float" }];
+  registry.add("floats-value", JSON.stringify({ type: "record", name: "R", fields }));
+  const converter = converterNamed("avro");
+  for (const size of [12.3, 16_777_217, 0.123456789012]) {
+    const { value } = await converter.fromBytes("", await converter.toBytes("floats", { value: { size } }));
+    assert.deepEqual(value, { size });
+  }
+});
+
+test("a refused schemaless value does not change the schema of later values", async () => {
+  const converter = converterNamed("avro");
+  await assert.rejects(async () => converter.toBytes("refused", { value: { "a b": 1, a_b: 2 } }), /exists already/);
+  assert.ok(await converter.toBytes("refused", { value: { id: 1 } }));
+});
+
+test("a Date or bytes in place of a struct are refused", async () => {
+  for (const other of [new Date(5), Buffer.of(1)]) {
+    const value = { items: [other, { id: 1 }] };
+    await assert.rejects(async () => converterNamed("avro").toBytes("mixed", { value }), /is not an object/);
+  }
+});

@@ -12,7 +12,7 @@ import type { Schema } from "../../connector/index.ts";
 import { ConverterUnavailableError } from "../converter.ts";
 import { widenSchema } from "./inferred-schema.ts";
 import { retryOptions, type SubjectStrategy } from "./registry-settings.ts";
-import { registryTypeOf, schemaOfType } from "./registry-types.ts";
+import { physicalTypeOf, registryTypeOf, schemaOfType } from "./registry-types.ts";
 import { registryValueWriter } from "./written-values.ts";
 
 export interface RegistryFormat {
@@ -43,6 +43,8 @@ export class SchemaWriters {
   readonly #writers = new WeakMap<Schema, Map<string, Write>>();
   /** The schemas of values that come without one, by topic. */
   readonly #inferred = new Map<string, Schema | undefined>();
+  /** The topics whose Protobuf schema cannot be extended, because new schemas number their fields by position. */
+  readonly #ownNumbers = new Set<string>();
 
   constructor(options: SchemaWritersOptions) {
     this.#options = options;
@@ -53,9 +55,18 @@ export class SchemaWriters {
   write(topic: string, schema: Schema | undefined, value: unknown): Buffer | Promise<Buffer> {
     if (schema !== undefined) return this.#write(topic, schema, value, false);
     if (!this.#inferred.has(topic)) return this.#readNewest(topic).then(() => this.write(topic, schema, value));
-    const fitting = widenSchema(this.#inferred.get(topic), value);
-    this.#inferred.set(topic, fitting);
-    return this.#write(topic, fitting, value, true);
+    const known = this.#inferred.get(topic);
+    const fitting = widenSchema(known, value);
+    if (fitting === known) return this.#write(topic, fitting, value, true);
+    if (this.#ownNumbers.has(topic))
+      throw new Error(
+        `The value needs a new version of the schema ${this.#subjectOf(topic, undefined)}, whose fields would get other numbers. Register that version, and restart the connector.`,
+      );
+    return Promise.resolve(this.#write(topic, fitting, value, true)).then((bytes) => {
+      // Later values must not inherit the fields of a refused one.
+      this.#inferred.set(topic, fitting);
+      return bytes;
+    });
   }
 
   #write(topic: string, schema: Schema, value: unknown, isInferred: boolean): Buffer | Promise<Buffer> {
@@ -88,6 +99,8 @@ export class SchemaWriters {
       const [change, omit] = [this.#valueWriter(topic, schema, type), omitNulls(type)];
       this.#keep(topic, schema, (value) => omit(change(value)), await this.#typeOf(subject, undefined));
     }
+    if (type !== undefined && stored?.source.schemaType === "PROTOBUF" && !(schema && isNumberedByPosition(type)))
+      this.#ownNumbers.add(topic);
     this.#inferred.set(topic, schema);
   }
 
@@ -122,6 +135,14 @@ export class SchemaWriters {
     const record = schema.name.split(".").map(sanitizeName).join(".");
     return strategy === "RecordNameStrategy" ? record : `${topic}-${record}`;
   }
+}
+
+function isNumberedByPosition(given: AnnotatedType): boolean {
+  const type = physicalTypeOf(given);
+  if (type.kind === "list") return isNumberedByPosition(type.items);
+  if (type.kind === "map") return isNumberedByPosition(type.values);
+  if (type.kind !== "struct") return true;
+  return type.fields.every(({ number, type }, index) => number === index + 1 && isNumberedByPosition(type));
 }
 
 function notThere(error: unknown): undefined {

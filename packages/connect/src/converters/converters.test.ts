@@ -1,0 +1,32 @@
+/** What the converters without a registry do with values that do not fit. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { Data } from "../connector/index.ts";
+import type { ConverterContext } from "./converter.ts";
+import { plainConverter } from "./plain-converter.ts";
+import { numberConverters } from "./simple-converters.ts";
+
+const read = (json: object): Data => plainConverter.fromBytes("", Buffer.from(JSON.stringify(json))) as Data;
+
+test("the float and double converters refuse a number that they would round, unless its schema has their type", () => {
+  const write = (name: string, data: Data) =>
+    numberConverters
+      .find(({ names }) => names[0] === name)
+      ?.create({}, {} as ConverterContext)
+      .toBytes("", data);
+  for (const value of [1e300, 16_777_217]) assert.throws(() => write("float", { value }), /does not fit float32/);
+  assert.throws(() => write("double", { value: 2n ** 53n + 1n }), /does not fit float64/);
+  assert.ok(write("float", { value: 12.3 }));
+  assert.ok(write("float", { schema: { type: "float" }, value: 1 / 3 }));
+});
+
+test("the default converter reads an object with a schema of another kind as plain JSON", () => {
+  const value = { schema: { type: "object" }, payload: { a: 1 } };
+  assert.deepEqual(read(value), { value });
+});
+
+test("a field of the payload that the record's schema lacks is reported", () => {
+  const schema = { type: "struct", fields: [{ field: "id", type: "int32" }] };
+  assert.equal(read({ schema, payload: { id: 1 } }).loss, undefined);
+  assert.match(String(read({ schema, payload: { id: 1, note: "a" } }).loss), /such as note/);
+});
