@@ -121,7 +121,9 @@ export function transformChain(
     const transform = made(`${prefix}type`, () => plugin.create(read.values, side, nowMs));
     if (transform === undefined) continue;
     const apply: Transform =
-      condition === undefined ? transform : (record) => (condition(record) === negate ? record : transform(record));
+      condition === undefined
+        ? transform
+        : (record, report) => (condition(record) === negate ? record : transform(record, report));
     steps.push({ apply, name: plugin.names[0], settings: read.values, hasSide: plugin.hasSides === true });
   }
   const keySteps = (record: ConnectRecord): unknown[] => keyStepsOf(steps, record);
@@ -129,10 +131,10 @@ export function transformChain(
 }
 
 function chained(steps: readonly Transform[]): Transform {
-  return (record) => {
+  return (record, report) => {
     let current: ConnectRecord | undefined = record;
     for (const step of steps) {
-      current = step(current);
+      current = step(current, report);
       if (current === undefined) return undefined;
     }
     return current;

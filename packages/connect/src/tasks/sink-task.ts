@@ -291,7 +291,7 @@ class SinkTask {
       const typed = this.#types.apply(header(typesHeaderName), topic, key, value, consumed.key);
       stage = "TRANSFORMATION";
       const given = { topic, partition, offset, ...typed, headers, timestampMs: timestamp };
-      const changed = transform(given);
+      const changed = transform(given, (problem) => this.#context.progress.problem(problem));
       if (isTruncateDropped(given, changed)) this.#context.progress.problem(droppedTruncateMessage(topic));
       if (changed !== undefined && isOldRowDropped(given, changed))
         this.#context.progress.problem(droppedOldRowMessage(topic));

@@ -336,7 +336,7 @@ class SourceTask {
     try {
       if (record.refused !== undefined) throw new Error(record.refused);
       stage = "TRANSFORMATION";
-      const transformed = transform(given);
+      const transformed = transform(given, this.#options.reportLoss);
       if (isTruncateDropped(given, transformed)) this.#options.reportLoss(droppedTruncateMessage(topic));
       if (transformed === undefined) return undefined;
       if (isOldRowDropped(given, transformed)) this.#options.reportLoss(droppedOldRowMessage(topic));

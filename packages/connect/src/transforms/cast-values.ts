@@ -1,7 +1,18 @@
 /** The conversions of Kafka's `Cast`, which are those of Java's number classes. */
-import { defaultPlaceholder, isExactNumber, placeholderPredicate, shortestFloat32 } from "@samsa/values";
+import {
+  decoder,
+  defaultPlaceholder,
+  isExactNumber,
+  orThrow,
+  placeholderPredicate,
+  shortestFloat32,
+  type Type,
+  textPrinter,
+} from "@samsa/values";
+import { memoize } from "../connector/cached.ts";
 import type { Data, SchemaType } from "../connector/index.ts";
 import { logicalNames } from "../connector/logical-names.ts";
+import { typeOfData } from "../connector/types.ts";
 import { textOf, timeTextOf } from "../converters/value-text.ts";
 
 const integerBits: Partial<Record<SchemaType, number>> = { int8: 8, int16: 16, int32: 32, int64: 64 };
@@ -16,9 +27,10 @@ type Operand = bigint | number | boolean | string | { readonly decimal: string }
 export function castTo(type: SchemaType, data: Data): unknown {
   const { value } = data;
   if (value === null || value === undefined) return null;
-  if (type === "string") return stringOf(data);
+  const decimal = decodedDecimalOf(data);
+  if (type === "string") return decimal ?? stringOf(data);
   if (isBlank(value)) return null;
-  const operand = operandOf(data);
+  const operand = decimal === undefined ? operandOf(data) : { decimal };
   if (operand === undefined) throw new Error("Bytes, lists and structs can only be cast to string.");
   const bits = integerBits[type];
   if (bits !== undefined) {
@@ -29,6 +41,18 @@ export function castTo(type: SchemaType, data: Data): unknown {
     return typeof operand === "string" ? operand.toLowerCase() === "true" : integerOf(operand, 64) !== 0n;
   const number = floatOf(operand);
   return type === "float" ? shortestFloat32(Math.fround(number)) : number;
+}
+
+const decimalReaders = new WeakMap<Type, (value: unknown) => string>();
+
+/** The text of a decimal that is in bytes, a message or a JSON number. Undefined for other values. */
+function decodedDecimalOf(data: Data): string | undefined {
+  const type = typeOfData(data);
+  if ((type?.kind !== "decimal" && type?.kind !== "numeric") || (type.encoding ?? "text") === "text") return undefined;
+  return memoize(decimalReaders, type, () => {
+    const [decode, print] = [decoder(type), textPrinter(type)];
+    return (value) => print(orThrow(decode(value)));
+  })(data.value);
 }
 
 function operandOf({ schema, value }: Data): Operand | undefined {

@@ -8,6 +8,10 @@ import { compilePattern, patternError } from "./patterns.ts";
 import { type Field, fieldAt, SchemaChangeCache, withFields } from "./structs.ts";
 import { transformPlugin } from "./transform.ts";
 
+const sameKeys = "so rows of different tables with the same key replace each other";
+const keyWithoutFields = `The transform route cannot add the table's name to a key without fields, ${sameKeys}. Put it before the transform that extracts the key, or set key.enforce.uniqueness=false if the keys are unique.`;
+const emptyTableName = `The transform route adds an empty name to the keys, ${sameKeys}. Set key.field.replacement.`;
+
 export const logicalTableRouter = transformPlugin({
   names: ["route", "io.debezium.transforms.ByLogicalTableRouter"],
   doc: "Routes the changes of several tables to one topic.",
@@ -44,11 +48,16 @@ export const logicalTableRouter = transformPlugin({
     const topics = compilePattern(config["topic.regex"]);
     const keys = config["key.field.regex"] ? compilePattern(config["key.field.regex"]) : undefined;
     const schemas = new SchemaChangeCache();
-    return (record) => {
+    return (record, report) => {
       const topic = topics.replaced(record.topic, config["topic.replacement"]);
       if (topic === undefined || topic === "") return record;
-      if (!config["key.enforce.uniqueness"] || !isPlainObject(record.key.value)) return { ...record, topic };
+      if (!config["key.enforce.uniqueness"] || (record.key.value ?? null) === null) return { ...record, topic };
+      if (!isPlainObject(record.key.value)) {
+        report?.(keyWithoutFields);
+        return { ...record, topic };
+      }
       const table = keys?.replaced(record.topic, config["key.field.replacement"]) ?? record.topic;
+      if (table === "") report?.(emptyTableName);
       const field: Field = { name: config["key.field.name"], schema: { type: "string" }, value: table };
       return { ...record, topic, key: withFields(record.key, [field], schemas) };
     };

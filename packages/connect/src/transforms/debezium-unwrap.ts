@@ -1,9 +1,17 @@
 /** Debezium's ExtractNewRecordState: the row instead of the event about it. */
+// biome-ignore lint/style/noRestrictedImports: a pure function
+import { isDeepStrictEqual } from "node:util";
 import { isPlainObject } from "@samsa/values";
 import type { Data, Header } from "../connector/index.ts";
 import { truncateHeader } from "../connector/truncate-header.ts";
 import { type Field, fieldAt, fieldsOf, replaceNullSetting, SchemaChangeCache, withFields } from "./structs.ts";
-import { type ConnectRecord, transformPlugin } from "./transform.ts";
+import {
+  type ConnectRecord,
+  isTruncateMarker,
+  type ReportProblem,
+  type Transform,
+  transformPlugin,
+} from "./transform.ts";
 
 /** Fields of the event itself; all others are those of its source. */
 const ofEvent: ReadonlySet<string> = new Set([
@@ -84,6 +92,8 @@ export const unwrap = transformPlugin({
     const route = config["route.by.field"];
     const isRewriting = mode === "rewrite";
     const schemas = new SchemaChangeCache();
+    const topicOf = (row: Data): string | undefined =>
+      route === "" ? undefined : String(fieldAt(row, [route])?.value ?? "") || undefined;
     const unwrapped = (record: ConnectRecord, given: Data, isDeleted: boolean): ConnectRecord => {
       const row = config["replace.null.with.default"] ? { ...given, value: fieldsOf(given, "unwrap", true) } : given;
       const event = record.value;
@@ -93,11 +103,36 @@ export const unwrap = transformPlugin({
       });
       if (isRewriting)
         added.push({ name: "__deleted", schema: { type: "string", optional: true }, value: String(isDeleted) });
-      const topic = route === "" ? record.topic : String(fieldAt(row, [route])?.value ?? record.topic);
-      return { ...record, topic, value: added.length === 0 ? row : withFields(row, added, schemas) };
+      const value = added.length === 0 ? row : withFields({ ...row, value: fieldsOf(row, "unwrap") }, added, schemas);
+      return { ...record, topic: topicOf(row) ?? record.topic, value };
     };
-    return (given) => {
-      if (given.value.value === null) return keepsTombstones ? given : undefined;
+    const lastDeletions = new LastDeletions();
+    const routedDeletion = (record: ConnectRecord, topic: string | undefined, report?: ReportProblem) => {
+      if (route !== "" && topic === undefined) report?.(unroutedDeletion);
+      return { ...record, topic: topic ?? record.topic };
+    };
+    const ofTombstone: Transform = (record, report) => {
+      if (isTruncateMarker(record)) return keepsTombstones ? record : undefined;
+      const deletion = lastDeletions.of(record);
+      const isAlone = deletion === undefined && record.offset !== undefined;
+      if (keepsTombstones || (isAlone && mode === "tombstone")) return routedDeletion(record, deletion?.topic, report);
+      if (isAlone && isRewriting) report?.(missingOldRow);
+      return undefined;
+    };
+    const ofDeletion: Transform = (record, report) => {
+      const before = fieldAt(record.value, ["before"]) ?? { value: null };
+      const topic = topicOf(before);
+      lastDeletions.set(record, topic);
+      if (mode === "drop") return undefined;
+      const routed = routedDeletion(record, topic, report);
+      if (mode === "tombstone") return { ...routed, value: { value: null } };
+      if (before.value !== null) return unwrapped(routed, before, true);
+      if (!keepsTombstones) report?.(missingOldRow);
+      return undefined;
+    };
+    return (given, report) => {
+      if (given.value.value === null) return ofTombstone(given, report);
+      lastDeletions.delete(given);
       if (!isChangeEvent(given.value)) return given;
       const more = headers.flatMap(({ path, name }): Header[] => {
         const found = fieldAt(given.value, path);
@@ -113,13 +148,36 @@ export const unwrap = transformPlugin({
         };
       const after = fieldAt(record.value, ["after"]);
       if (after?.value !== null && after !== undefined) return unwrapped(record, after, false);
-      if (fieldAt(record.value, ["op"])?.value !== "d" || mode === "drop") return undefined;
-      if (mode === "tombstone") return { ...record, value: { value: null } };
-      const before = fieldAt(record.value, ["before"]);
-      return before === undefined || before.value === null ? undefined : unwrapped(record, before, true);
+      return fieldAt(record.value, ["op"])?.value === "d" ? ofDeletion(record, report) : undefined;
     };
   },
 });
+
+const unroutedDeletion =
+  "A deletion has no value for route.by.field, so the transform unwrap leaves it in its original topic, and copies may keep that row. The source must send the whole old row, as with REPLICA IDENTITY FULL, and its topic must not be compacted.";
+const missingOldRow =
+  "The transform unwrap has dropped a deletion without its old row, such as a tombstone after compaction, so copies may lack its __deleted=true. Set delete.tombstone.handling.mode=rewrite-with-tombstone to keep such deletions.";
+
+/** The last record of each partition, if it is a deletion. Its tombstone follows it, unless compaction has removed it. */
+class LastDeletions {
+  readonly #deletions = new Map<string, { readonly key: unknown; readonly topic: string | undefined }>();
+
+  /** `topic`: where the deletion is routed to. */
+  set(record: ConnectRecord, topic: string | undefined): void {
+    this.#deletions.set(partitionNameOf(record), { key: record.key.value, topic });
+  }
+
+  delete(record: ConnectRecord): void {
+    if (this.#deletions.size > 0) this.#deletions.delete(partitionNameOf(record));
+  }
+
+  of(tombstone: ConnectRecord): { readonly topic: string | undefined } | undefined {
+    const deletion = this.#deletions.get(partitionNameOf(tombstone));
+    return isDeepStrictEqual(deletion?.key, tombstone.key.value) ? deletion : undefined;
+  }
+}
+
+const partitionNameOf = ({ topic, partition }: ConnectRecord): string => `${partition} ${topic}`;
 
 function optional(data: Data | undefined): Data["schema"] {
   return data?.schema && { ...data.schema, optional: true };

@@ -3,7 +3,6 @@ import type { Type, Field as TypeField } from "@samsa/values";
 import { isPlainObject, setField } from "@samsa/values";
 import type { Data, Schema, SchemaField } from "../connector/index.ts";
 import { timestampSchema } from "../connector/logical-names.ts";
-import { truncateHeader } from "../connector/truncate-header.ts";
 import {
   type Field,
   fieldOf,
@@ -16,7 +15,14 @@ import {
   withFields,
   withRenamedFields,
 } from "./structs.ts";
-import { type ConnectRecord, kafkaTransforms, parsePair, type TransformPlugin, transformPlugin } from "./transform.ts";
+import {
+  type ConnectRecord,
+  isTruncateMarker,
+  kafkaTransforms,
+  parsePair,
+  type TransformPlugin,
+  transformPlugin,
+} from "./transform.ts";
 
 /** The syntax V2 of KIP-821: dots separate the names, except between backticks. */
 function pathOf(text: string): string[] {
@@ -43,7 +49,8 @@ const extractField = transformPlugin({
   },
   create: (config, side) => {
     const path = config["field.syntax.version"].toUpperCase() === "V2" ? pathOf(config.field) : [config.field];
-    return (record) => {
+    const missing = `A ${side} has no field ${config.field}, so the transform ExtractField makes it null.`;
+    return (record, report) => {
       let data = record[side];
       if (data.value === null) return record;
       for (const name of path) {
@@ -51,6 +58,7 @@ const extractField = transformPlugin({
         const found = fieldOf({ ...data, value }, name);
         if (found.schema === undefined && data.schema !== undefined)
           throw new Error(`The record has no field ${config.field}.`);
+        if (data.schema === undefined && value !== null && !Object.hasOwn(value, name)) report?.(missing);
         data = found;
       }
       return { ...record, [side]: data };
@@ -69,7 +77,11 @@ const hoistField = transformPlugin({
       schema: (schema: Schema): Schema => ({ type: "struct", fields: [{ ...schema, field }], optional: false }),
       logical: (type: Type): Type => ({ kind: "struct", fields: [{ name: field, type }] }),
     };
-    return (record) => ({ ...record, [side]: schemas.apply(record[side], { [field]: record[side].value }, change) });
+    return (record) => {
+      // With a key or a value, sinks would take it for the change of one row.
+      if (isTruncateMarker(record)) return record;
+      return { ...record, [side]: schemas.apply(record[side], { [field]: record[side].value }, change) };
+    };
   },
 });
 
@@ -116,6 +128,10 @@ const insertField = transformPlugin({
   },
 });
 
+/** Only values without a schema get so far. */
+const sameNames = (transform: string, remedy: string): string =>
+  `The transform ${transform} gives two fields the same name, so one of their values is lost. ${remedy}`;
+
 const replaceField = transformPlugin({
   names: ["ReplaceField", `${kafkaTransforms}ReplaceField`],
   doc: "Removes or renames fields.",
@@ -131,11 +147,14 @@ const replaceField = transformPlugin({
     const isKept = (name: string) => !exclude.includes(name) && (include.length === 0 || include.includes(name));
     const rename = (name: string) => (isKept(name) ? (names.get(name) ?? name) : undefined);
     const schemas = new SchemaChangeCache();
-    return (record) => {
+    return (record, report) => {
       const data = record[side];
       if (data.value === null) return record;
       const value = fieldsOf(data, "ReplaceField", replacesNull);
-      return { ...record, [side]: withRenamedFields({ ...data, value }, rename, schemas) };
+      const changed = withRenamedFields({ ...data, value }, rename, schemas);
+      if (names.size > 0 && Object.keys(changed.value as object).length < Object.keys(value).filter(isKept).length)
+        report?.(sameNames("ReplaceField", "Remove the other field with exclude."));
+      return { ...record, [side]: changed };
     };
   },
 });
@@ -164,13 +183,15 @@ const valueToKey = transformPlugin({
         fields: fields.flatMap((field) => structFieldsOf(type).filter(({ name }) => name === field)),
       }),
     };
-    return (record) => {
+    const missing = `A value has none of the fields ${fields.join(", ")}, so the transform ValueToKey gives all such records the same key. For Debezium's envelope, put unwrap before it.`;
+    return (record, report) => {
       // Rows with a key replace those of an earlier snapshot, and a compacted topic would refuse this record.
-      if (record.value.value === null)
-        return record.headers.some(({ key }) => key === truncateHeader) ? undefined : record;
+      if (record.value.value === null) return isTruncateMarker(record) ? undefined : record;
       const value = fieldsOf(record.value, "ValueToKey", replacesNull);
       const key = Object.fromEntries(fields.map((field) => [field, fieldOf({ value }, field).value]));
-      return { ...record, key: schemas.apply(record.value, key, change) };
+      const changed = schemas.apply(record.value, key, change);
+      if (!fields.some((field) => Object.hasOwn(value, field))) report?.(missing);
+      return { ...record, key: changed };
     };
   },
 });
@@ -203,23 +224,28 @@ const flatten = transformPlugin({
       schema: (schema: Schema): Schema => structWithFields(schema, flatFields(schema, "", schema.optional === true)),
       logical: (type: Type): Type => ({ kind: "struct", fields: flatTypes(type, "") }),
     };
-    const flat = (data: Data, prefix: string, into: Record<string, unknown>, depth: number): void => {
+    const flat = (data: Data, prefix: string, add: (name: string, value: unknown) => void, depth: number): void => {
       if (depth > flattenedDepthMax) throw new Error(`The value has more than ${flattenedDepthMax} levels.`);
       for (const [name, value] of Object.entries(fieldsOf(data, "Flatten"))) {
-        const schema = schemaOfField(data.schema, name);
+        const { schema, logical } = fieldOf(data, name);
         const inner = prefix + name + delimiter;
-        if (schema === undefined ? !isPlainObject(value) : schema.type !== "struct")
-          setField(into, prefix + name, value);
-        else if (value !== null) flat({ schema, value }, inner, into, depth + 1);
-        else if (schema !== undefined)
-          for (const { field } of flatFields(schema, inner, true)) setField(into, field, null);
+        if (schema === undefined && value === null && logical?.kind === "struct")
+          for (const field of flatTypes(logical, inner)) add(field.name, null);
+        else if (schema === undefined ? !isPlainObject(value) : schema.type !== "struct") add(prefix + name, value);
+        else if (value !== null) flat({ schema, logical, value }, inner, add, depth + 1);
+        else if (schema !== undefined) for (const { field } of flatFields(schema, inner, true)) add(field, null);
       }
     };
-    return (record) => {
+    return (record, report) => {
       const data = record[side];
       if (data.value === null) return record;
       const value: Record<string, unknown> = {};
-      flat(data, "", value, 0);
+      const add = (name: string, each: unknown): void => {
+        if (data.schema === undefined && Object.hasOwn(value, name))
+          report?.(sameNames("Flatten", "Set another delimiter."));
+        setField(value, name, each);
+      };
+      flat(data, "", add, 0);
       return { ...record, [side]: schemas.apply(data, value, change) };
     };
   },

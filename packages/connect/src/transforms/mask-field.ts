@@ -4,6 +4,7 @@ import type { Data } from "../connector/index.ts";
 import { logicalNames } from "../connector/logical-names.ts";
 import { typeOfData } from "../connector/types.ts";
 import { castTo } from "./cast-values.ts";
+import { isChangeEvent } from "./debezium-unwrap.ts";
 import { type Field, fieldOf, fieldsOf, replaceNullSetting, SchemaChangeCache, withFields } from "./structs.ts";
 import { kafkaTransforms, type TransformPlugin, transformPlugin } from "./transform.ts";
 
@@ -23,9 +24,11 @@ export const maskField: TransformPlugin = transformPlugin({
   },
   create: ({ fields, replacement, "replace.null.with.default": replacesNull }, side) => {
     const schemas = new SchemaChangeCache();
-    return (record) => {
+    const unmasked = `The transform MaskField has not masked ${fields.join(", ")}, because the values are Debezium's envelopes. Put unwrap before it.`;
+    return (record, report) => {
       if (record[side].value === null) return record;
       const value = fieldsOf(record[side], "MaskField", replacesNull);
+      if (isChangeEvent(record[side]) && !fields.some((name) => Object.hasOwn(value, name))) report?.(unmasked);
       const data = { ...record[side], value };
       const masked = fields.flatMap((name): Field[] => {
         const field = fieldOf(data, name);

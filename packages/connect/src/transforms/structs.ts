@@ -150,9 +150,11 @@ export function withRenamedFields(
       const fields = schema.fields?.flatMap((each) => kept(each.field, (field) => ({ ...each, field })));
       return fields === undefined ? schema : structWithFields(schema, fields);
     },
-    logical: (struct) => ({
-      kind: "struct",
-      fields: structFieldsOf(struct).flatMap((each) => kept(each.name, (name) => ({ ...each, name }))),
-    }),
+    logical(struct) {
+      const given = structFieldsOf(struct);
+      const newNames = new Set(given.map(({ name }) => (rename(name) === name ? undefined : rename(name))));
+      const remaining = given.filter(({ name }) => rename(name) !== name || !newNames.has(name));
+      return { kind: "struct", fields: remaining.flatMap((each) => kept(each.name, (name) => ({ ...each, name }))) };
+    },
   });
 }

@@ -1,7 +1,8 @@
 /** Kafka's `TimestampConverter`. */
-import { integerOf, printJson } from "@samsa/values";
+import { integerOf, parseTime as parseIsoTime, parseTimestamp, printJson, type Type } from "@samsa/values";
 import type { Data, Schema } from "../connector/index.ts";
-import { dateSchema, logicalNames, timeSchema, timestampSchema } from "../connector/logical-names.ts";
+import { dateSchema, timeSchema, timestampSchema } from "../connector/logical-names.ts";
+import { typeOfData } from "../connector/types.ts";
 import { isBlank } from "./cast-values.ts";
 import { type DatePattern, datePatternOf } from "./date-patterns/date-pattern.ts";
 import { formatTime } from "./date-patterns/format-time.ts";
@@ -20,6 +21,8 @@ const unitNanoseconds: Readonly<Record<string, bigint>> = {
 
 interface TimeForms {
   readonly pattern: DatePattern;
+  /** The pattern reads ISO text correctly, or not at all. */
+  readonly beginsLikeIso: boolean;
   /** The unit of numbers, in nanoseconds. */
   readonly unit: bigint;
   nowMs(): number;
@@ -38,24 +41,35 @@ function int64Of(value: bigint): number | bigint {
   return integerOf(value);
 }
 
-const dateNames: ReadonlySet<unknown> = new Set([logicalNames.date, "io.debezium.time.Date"]);
-
-/** Throws if the value is not a time. */
-function timeMsOf({ schema, logical, value }: Data, { pattern, unit, nowMs }: TimeForms): number {
-  if (typeof value === "string") {
-    if (pattern.length === 0) throw new Error("TimestampConverter needs format for texts.");
-    return parseTime(value, pattern, nowMs());
-  }
+/** Throws if the value is not a time. A declared type has precedence over `unix.precision`. */
+function timeMsOf(data: Data, forms: TimeForms): number {
+  const { value } = data;
+  const type = typeOfData(data);
+  if (typeof value === "string") return timeMsOfText(value, type, forms);
   const notTime = (): Error => new Error(`${printJson(value).slice(0, 100)} is not a time.`);
   if (typeof value !== "bigint" && !(typeof value === "number" && Number.isFinite(value))) throw notTime();
+  const unit = type !== undefined && "digits" in type ? 10n ** BigInt(9 - type.digits) : forms.unit;
   let timeMs: number;
-  if (dateNames.has(schema?.name) || (schema?.logical ?? logical)?.kind === "date") timeMs = Number(value) * dayMs;
-  else if (schema?.name === logicalNames.time || schema?.name === logicalNames.timestamp) timeMs = Number(value);
+  if (type?.kind === "date") timeMs = Number(value) * dayMs;
   else if (typeof value === "bigint" || Number.isInteger(value))
     timeMs = Number((BigInt(value) * unit) / nanosecondsPerMs);
   else timeMs = Math.floor((value * Number(unit)) / Number(nanosecondsPerMs));
   if (!Number.isSafeInteger(timeMs)) throw notTime();
   return timeMs;
+}
+
+/** A declared time is ISO text, which another pattern can misread: `yyyyMMdd` takes `2024-01-02` for 1 December 2023. */
+function timeMsOfText(text: string, type: Type | undefined, { pattern, beginsLikeIso, nowMs }: TimeForms): number {
+  const isTime = type !== undefined && (type.kind === "date" || "digits" in type);
+  const declaredMs = isTime ? (type.kind === "time" ? parseIsoTime : parseTimestamp)(text, 3) : undefined;
+  if (typeof declaredMs === "number" && !beginsLikeIso) return declaredMs;
+  if (pattern.length === 0) throw new Error("TimestampConverter needs format for texts.");
+  try {
+    return parseTime(text, pattern, nowMs());
+  } catch (error) {
+    if (typeof declaredMs === "number") return declaredMs;
+    throw error;
+  }
 }
 
 export const timestampConverter: TransformPlugin = transformPlugin({
@@ -91,7 +105,8 @@ export const timestampConverter: TransformPlugin = transformPlugin({
     const [targetSchema, write] = targets[target] ?? [timestampSchema, Number];
     if (target === "string" && format === "") throw new Error("TimestampConverter needs format for texts.");
     const unit = unitNanoseconds[config["unix.precision"].toLowerCase()] ?? nanosecondsPerMs;
-    const forms = { pattern: datePatternOf(format), unit, nowMs };
+    const beginsLikeIso = /^(?:[yu]+-MM(?:-dd|$)|HH:mm)/.test(format);
+    const forms = { pattern: datePatternOf(format), beginsLikeIso, unit, nowMs };
     // Also for a required field, since an empty cell becomes null.
     const schema: Schema = { ...targetSchema, optional: true };
     const converted = (data: Data): unknown =>

@@ -1,5 +1,6 @@
 /** Transforms change single records between a connector and Kafka. */
 import type { Data, Header, SettingDefinitions, Settings } from "../connector/index.ts";
+import { truncateHeader } from "../connector/truncate-header.ts";
 
 /** The common part of the records of sources and sinks. */
 export interface ConnectRecord {
@@ -13,8 +14,10 @@ export interface ConnectRecord {
   readonly timestampMs: number | undefined;
 }
 
-/** Returns undefined to drop the record. */
-export type Transform = (record: ConnectRecord) => ConnectRecord | undefined;
+/** Shows a problem in the task's status. The texts are stored, so they must not differ from record to record. */
+export type ReportProblem = (problem: string) => void;
+/** Returns undefined to drop the record. It can be called twice for a record. */
+export type Transform = (record: ConnectRecord, report?: ReportProblem) => ConnectRecord | undefined;
 export type Predicate = (record: ConnectRecord) => boolean;
 export type KeyOrValue = "key" | "value";
 
@@ -49,6 +52,10 @@ export function predicatePlugin<const Definitions extends SettingDefinitions>(
 ): PredicatePlugin {
   return plugin as unknown as PredicatePlugin;
 }
+
+/** Whether the record stands for a truncate record among plain rows. */
+export const isTruncateMarker = ({ value, headers }: ConnectRecord): boolean =>
+  value.value === null && headers.some(({ key }) => key === truncateHeader);
 
 export function parsePair(text: string, setting: string): readonly [string, string] {
   const [from, to, ...others] = text.split(":");

@@ -1,8 +1,10 @@
 /** Kafka's transforms, by the settings that name them, with and without schemas. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { parseType } from "@samsa/values";
 import { transformChain } from "../configuration/record-chain.ts";
 import type { Schema, SinkRecord } from "../connector/index.ts";
+import { truncateHeader } from "../connector/truncate-header.ts";
 import { rowChangeOf } from "../connectors/row-changes/row-change.ts";
 import type { ConnectRecord } from "./transform.ts";
 
@@ -115,4 +117,116 @@ test("Cast to string keeps the placeholder of an unchanged list, so that sinks k
   const cast = chainOf({ type: "Cast", spec: "tags:string,counts:string" });
   const unchanged = recordOf({ tags: [placeholder], counts: [...Buffer.from(placeholder)] });
   assert.deepEqual(cast(unchanged)?.value.value, { tags: placeholder, counts: placeholder });
+});
+
+/** Returns the results of one transform, and the problems that it reports. */
+function applied(settings: Readonly<Record<string, string>>, ...records: readonly ConnectRecord[]) {
+  const [apply, problems] = [chainOf(settings), [] as string[]];
+  const results = records.map((record) => apply(record, (problem) => problems.push(problem)));
+  return { results, problems: problems.join("\n") };
+}
+
+const keyed = (id: unknown, value: unknown): ConnectRecord => ({ ...recordOf(value), key: { value: id } });
+const deletion = (id: number, before: unknown) => keyed({ id }, { op: "d", source: {}, before, after: null });
+const tombstone = (id: number) => keyed({ id }, null);
+const declared = (type: string, value: unknown): ConnectRecord => ({
+  ...recordOf(null),
+  value: { logical: parseType(type), value },
+});
+
+test("unwrap routes deletions and their tombstones like the rows, and reports those that it cannot route", () => {
+  const byRegion = { type: "unwrap", "route.by.field": "region" };
+  for (const mode of [{}, { "delete.handling.mode": "drop", "drop.tombstones": "false" }]) {
+    const { results, problems } = applied({ ...byRegion, ...mode }, deletion(1, { region: "east" }), tombstone(1));
+    assert.deepEqual([results.flatMap((each) => each?.topic ?? []), problems], [["east"], ""]);
+  }
+  for (const record of [deletion(1, { region: null }), deletion(1, { region: "" }), tombstone(1)]) {
+    const { results, problems } = applied(byRegion, record);
+    assert.equal(results[0]?.topic, "orders");
+    assert.match(problems, /no value for route.by.field/);
+  }
+});
+
+test("unwrap in a sink keeps a tombstone whose deletion was compacted away, or reports that it cannot rewrite it", () => {
+  const records = [deletion(1, { id: 1 }), tombstone(1), tombstone(2)];
+  const keys = applied({ type: "unwrap" }, ...records).results.map((each) => each?.key.value);
+  assert.deepEqual(keys, [{ id: 1 }, undefined, { id: 2 }]);
+  const rewrite = { type: "unwrap", "delete.tombstone.handling.mode": "rewrite" };
+  assert.equal(applied(rewrite, ...records.slice(0, 2)).problems, "");
+  for (const record of [tombstone(2), deletion(2, null)]) assert.match(applied(rewrite, record).problems, /old row/);
+});
+
+test("unwrap refuses to add fields to a row that is a string", () => {
+  const document = recordOf({ op: "c", source: {}, after: '{"a":1}' });
+  assert.throws(() => chainOf({ type: "unwrap", "add.fields": "op" })(document), /is a string/);
+});
+
+test("route reports keys that do not get the name of their table", () => {
+  const route = { type: "route", "topic.regex": ".*", "topic.replacement": "all" };
+  const problemsOf = (key: unknown, more = {}) => applied({ ...route, ...more }, keyed(key, order)).problems;
+  assert.match(problemsOf(7), /same key/);
+  assert.match(problemsOf({ id: 7 }, { "key.field.regex": ".*" }), /same key/);
+  assert.equal(problemsOf({ id: 7 }) + problemsOf(null) + problemsOf(7, { "key.enforce.uniqueness": "false" }), "");
+});
+
+test("ValueToKey and ExtractField report a key that they take from missing fields", () => {
+  const problemsOf = (fields: string) => applied({ type: "ValueToKey", fields }, recordOf(order)).problems;
+  assert.match(problemsOf("number"), /none of the fields number/);
+  assert.equal(problemsOf("id,number"), "");
+  assert.match(applied({ type: "ExtractField$Key", field: "number" }, tombstone(1)).problems, /no field number/);
+});
+
+test("Flatten and ReplaceField report a field that replaces another one", () => {
+  const record = recordOf({ a_b: 1, a: { b: 2 } });
+  assert.match(applied({ type: "Flatten", delimiter: "_" }, record).problems, /same name/);
+  assert.equal(applied({ type: "Flatten" }, record).problems, "");
+  const both = declared("struct<new date,old string>", { new: 1, old: "a" });
+  const { results, problems } = applied({ type: "ReplaceField", renames: "new:old" }, both);
+  assert.deepEqual(results[0]?.value, { ...declared("struct<old date>", { old: 1 }).value, schema: undefined });
+  assert.match(problems, /same name/);
+});
+
+test("Flatten sets the fields of a null struct to null if the samsa.types header names them", () => {
+  const record = declared("struct<place struct<city string>>", { place: null });
+  assert.deepEqual(chainOf({ type: "Flatten" })(record)?.value.value, { "place.city": null });
+});
+
+test("HoistField leaves a truncate record unchanged", () => {
+  const truncate = { ...recordOf(null), headers: [{ key: truncateHeader, value: true }] };
+  for (const type of ["HoistField$Key", "HoistField$Value"])
+    assert.deepEqual(chainOf({ type, field: "id" })(truncate), truncate);
+});
+
+test("TimestampConverter reads a time in the unit and form that its type declares", () => {
+  const converted = (type: string, at: unknown, settings: Record<string, string>) =>
+    chainOf({ type: "TimestampConverter", field: "at", ...settings })(declared(`struct<at ${type}>`, { at }))?.value
+      .value;
+  const text = "2023-11-14T22:13:20.123456Z";
+  for (const [type, at] of [
+    ["timestamptz(3)", 1_700_000_000_123],
+    ["timestamp(6)", 1_700_000_000_123_456],
+    ["timestamp(9)", 1_700_000_000_123_456_789n],
+    ["timestamptz(6) as text", text],
+  ] as const) {
+    assert.deepEqual(converted(type, at, { "target.type": "string", format: "yyyyMMdd" }), { at: "20231114" });
+    assert.deepEqual(converted(type, at, { "target.type": "unix", "unix.precision": "seconds" }), { at: 1.7e9 });
+  }
+  const withFormat = (format: string) => converted("timestamp(6) as text", text, { "target.type": "unix", format });
+  assert.deepEqual(withFormat("yyyy-MM-dd"), { at: Date.UTC(2023, 10, 14) });
+  assert.deepEqual(withFormat("yyyy-MM-dd HH:mm"), { at: 1_700_000_000_123 });
+});
+
+test("Cast reads a decimal in the encoding that its type declares", () => {
+  const cast = (type: string, price: unknown, to: string) =>
+    chainOf({ type: "Cast", spec: `price:${to}` })(declared(`struct<price ${type}>`, { price }))?.value.value;
+  assert.deepEqual(cast("decimal(10,2) as bytes", "BM4=", "string"), { price: "12.30" });
+  assert.deepEqual(cast("decimal(10,2) as bytes", "1234", "float64"), { price: -26588.24 });
+  assert.deepEqual(cast("decimal(10,2) as number", 12_345_678.9, "string"), { price: "12345678.90" });
+  assert.deepEqual(cast("decimal as message", { scale: 2, value: "BM4=" }, "int32"), { price: 12 });
+});
+
+test("MaskField reports that it does not mask the fields within Debezium's envelope", () => {
+  const mask = { type: "MaskField", fields: "price" };
+  assert.match(applied(mask, deletion(1, order)).problems, /not masked price/);
+  assert.equal(applied(mask, recordOf(order)).problems, "");
 });

@@ -278,3 +278,26 @@ test("a truncate record dropped by a source's transform is reported in the statu
   assert.match(trace(), /^A table is missing.\nThe table of emptied was truncated/);
   await worker.delete("emptied");
 });
+
+test("a problem that a transform reports is in the status of a source and of a sink", async () => {
+  const colliding = source({
+    config: {},
+    async *read() {
+      yield { records: [{ topic: "plain", key: { value: "7" }, value: { value: "a" } }], offset: { done: true } };
+    },
+  });
+  const ignoring = sink({ config: {}, write: async () => undefined });
+  await using opened = await openTestWorker(node.bootstrapServers, { connectors: { colliding, ignoring } });
+  const { worker, kafka } = opened;
+  const route = {
+    transforms: "r",
+    "transforms.r.type": "route",
+    "transforms.r.topic.regex": ".*",
+    "transforms.r.topic.replacement": "merged",
+  };
+  for (const [name, more] of Object.entries({ colliding: {}, ignoring: { topics: "merged" } })) {
+    await worker.configure(name, { "connector.class": name, ...route, ...more });
+    await until(kafka, () => worker.storage.statuses.tasks(name).get(0)?.trace?.includes("same key") === true);
+  }
+  for (const name of ["colliding", "ignoring"]) await worker.delete(name);
+});
