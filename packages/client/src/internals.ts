@@ -40,7 +40,7 @@ export {
   type MemberState,
 } from "./consumer/group/epochs/heartbeat-membership.ts";
 export type { AssignmentListener } from "./consumer/group/membership.ts";
-export { nextFetchOffset } from "./consumer/reading/batches/batch-bounds.ts";
+export { endOfLastGap, nextFetchOffset } from "./consumer/reading/batches/batch-bounds.ts";
 export { type BatchLocation, iterateCompleteBatches } from "./consumer/reading/batches/complete-batches.ts";
 export { copyHeaderBytes, type RawRecord } from "./consumer/reading/batches/raw-record.ts";
 export { type FetchOnceResult, fetchOnce } from "./consumer/reading/fetch-once.ts";

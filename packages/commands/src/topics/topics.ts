@@ -218,7 +218,7 @@ async function alter(
 }
 
 const resumeWarning =
-  "Compaction no longer waits for the table. If a compacted topic gets this table again, rebuild it: otherwise it can lack records and keep deleted keys.";
+  "Retention and compaction no longer wait for the table. A later --table continues it, and it warns if it has missed records.";
 
 /** Changes whether the topics are tables. */
 async function alterTables(

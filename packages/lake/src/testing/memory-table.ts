@@ -61,7 +61,11 @@ export class MemoryTable {
     this.#appender = new RecordAppender({
       ...{ name: memoryTopic, topic: memoryTopic, listedColumns: options.listedColumns ?? "" },
       ...{ versions: this.#versions, clock: this.#world.clock, random: this.#world.random, logger: silentLogger },
-      reader: { read: (from, how) => this.#read(from, how), partitions: async () => [] },
+      reader: {
+        read: (from, how) => this.#read(from, how),
+        partitions: async () => [],
+        deleteRetentionMs: async () => 0,
+      },
       values: registryValues({ get, load: () => undefined }),
       keysMax: () => 1000,
     });
@@ -124,7 +128,7 @@ export class MemoryTable {
       }
       offsets.set(partition, offset + part.length);
     }
-    return { records, offsets };
+    return { records, offsets, gapEnds: new Map() };
   }
 
   async metadata(): Promise<TableMetadata> {

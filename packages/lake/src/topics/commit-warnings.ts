@@ -9,6 +9,7 @@ import { requiredValuesWarning } from "../table/required-values.ts";
 import { rollbackWarning } from "../table/rollbacks.ts";
 import { featureWarnings } from "../table/supported-features.ts";
 import type { TableMetadata } from "../table/table-metadata.ts";
+import { compactionWarning } from "./compacted-records.ts";
 
 /** A JSON list of the columns with times whose source has nanoseconds. */
 const cutProperty = "samsa.cut.columns";
@@ -71,6 +72,7 @@ export function tableWarningsOf(metadata: TableMetadata): readonly string[] {
   return [
     rollbackProblem(metadata),
     rollbackWarning(metadata),
+    compactionWarning(metadata),
     ...branchProblems(metadata),
     requiredValuesWarning(metadata),
     ...featureWarnings(metadata),

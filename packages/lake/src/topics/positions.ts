@@ -89,10 +89,12 @@ export function progressOf(
   const [behind, moved] = [new Map<number, PartitionPosition>(), new Map<number, PartitionPosition>()];
   const offsets = new Map<number, number>();
   let [missed, truncated, lag] = [0, 0, 0];
+  // A commit with epochs has a position for each partition, so a partition without one is newer than the table.
+  const hasAllPartitions = Array.from(positions.values()).some(({ leaderEpoch }) => leaderEpoch >= 0);
   for (const [partition, { start, end, leaderEpoch }] of ranges) {
     // The first position is committed without records, too, so that records deleted after it count as missed.
     const stored = positions.get(partition);
-    const next = stored?.offset ?? start;
+    const next = stored?.offset ?? (hasAllPartitions ? 0 : start);
     const epochEnd = epochEnds.get(partition) ?? -1;
     const valid = epochEnd < 0 ? next : Math.min(next, epochEnd);
     const offset = Math.max(valid, start);

@@ -27,6 +27,7 @@ import { registryProperties, valueReaderFor } from "../values/registry-use.ts";
 import { RowScanner } from "../values/row-scanner.ts";
 import type { ValueReader } from "../values/value-reader.ts";
 import { warningProperties } from "./commit-warnings.ts";
+import { compactionProperties } from "./compacted-records.ts";
 import { parseDeclaredTypes } from "./declared-types.ts";
 import { positionProperties, type TableProgress } from "./positions.ts";
 import type { ReadResult, TopicReader } from "./topic-reader.ts";
@@ -38,7 +39,7 @@ export interface RecordAppenderOptions {
   /** The names and types of `--columns`; empty for none. */
   readonly listedColumns: string;
   readonly versions: TableVersions;
-  readonly reader: Pick<TopicReader, "read" | "partitions">;
+  readonly reader: Pick<TopicReader, "read" | "partitions" | "deleteRetentionMs">;
   readonly values: ValueReader;
   readonly keysMax: () => number;
   readonly clock: Clock;
@@ -53,6 +54,7 @@ interface NextRecords extends ReadResult {
 
 export class RecordAppender {
   readonly #options: RecordAppenderOptions;
+  readonly #startMs: number;
   /** Empty if each record is a row. */
   readonly #keys: KeyIndex;
   readonly #deletions = new TombstoneTimestamps();
@@ -63,6 +65,7 @@ export class RecordAppender {
 
   constructor(options: RecordAppenderOptions) {
     this.#options = options;
+    this.#startMs = options.clock.nowMs();
     this.#keys = new KeyIndex(options.versions, options.keysMax);
   }
 
@@ -86,7 +89,7 @@ export class RecordAppender {
     const problem = featureProblem(metadata) ?? rollbackProblem(metadata);
     if (problem !== undefined) throw new LakeError("refused", problem);
     const listed = parseDeclaredTypes(typeMappingVersionOf(metadata) === 1 ? "" : listedColumns);
-    const { records: all, offsets, scanned } = await this.#read(metadata, progress, listed);
+    const { records: all, offsets, gapEnds, scanned } = await this.#read(metadata, progress, listed);
     const positions = new Map(progress.moved);
     for (const [partition, { offset: from, leaderEpoch }] of progress.behind) {
       const offset = offsets.get(partition) ?? from;
@@ -101,12 +104,17 @@ export class RecordAppender {
     const current = { columns: currentSchema(metadata).fields, lastId: metadata["last-column-id"] };
     const { columns, lastId } = evolveColumns(current, records, { listed, scanned: scanned?.rows ?? 0 });
     const names = new Set(columns.map((column) => column.name));
+    const compaction = await compactionProperties(metadata, {
+      ...{ ends: progress.ends, gapEnds, writerStartMs: this.#startMs, nowMs: clock.nowMs() },
+      deleteRetentionMs: () => reader.deleteRetentionMs(),
+    });
     const change = {
       ...{ ...tableRows(columns, records), ...deletions, scanned },
       lastColumnId: lastId,
       offsets: new Map(Array.from(positions, ([partition, { offset }]) => [partition, offset])),
       properties: {
         ...positionProperties(metadata, positions, progress),
+        ...compaction,
         ...registryProperties(metadata, values, all, scanned?.rows),
         ...warningProperties(metadata, all, { names, partitions: progress.ends.size }),
       },
@@ -123,7 +131,7 @@ export class RecordAppender {
     const values = valueReaderFor(name, metadata, this.#options.values);
     const [mapping, isLatest] = [typeMappingVersionOf(metadata), keepsOnlyLatestRows(metadata)];
     const decoder = new RecordDecoder({ topic, values, mapping, isLatest, listed });
-    if (behind.size === 0) return { records: [], offsets: new Map() };
+    if (behind.size === 0) return { records: [], offsets: new Map(), gapEnds: new Map() };
     if (!isLatest) {
       const isPlain = decoder.isPlain.bind(decoder);
       const scanner = new RowScanner(currentSchema(metadata).fields, { mapping, listed, isPlain });
@@ -139,7 +147,7 @@ export class RecordAppender {
       const records = await withUnchangedValues(table, read.records, { isLimited: all.records.length > from.size });
       if (records !== undefined) {
         this.#rowsMax *= 2;
-        return { ...read, records };
+        return { ...all, ...read, records };
       }
       this.#rowsMax = Math.ceil(all.records.length / 4);
     }

@@ -204,7 +204,8 @@ export class TableWriter {
     const { commitSlots, committed } = this.#options;
     const version = await this.open();
     const positions = positionsOf(version.metadata);
-    if (run.ranges === undefined || areOffsetRangesStale(positions, run.ranges))
+    // After a rebuild, the ranges of this run are older than the table.
+    if (run.ranges === undefined || positions.size === 0 || areOffsetRangesStale(positions, run.ranges))
       run.ranges = await this.#ranges(positions);
     const progress = progressOf(positions, run.ranges, await this.#reader.epochEnds(positions, run.ranges));
     committed(progress.offsets);

@@ -1,6 +1,6 @@
 /** Reads the committed records of a topic from given offsets on, a limited part at a time. */
 import type { Kafka } from "@samsa/client";
-import { Deadline, fetchEpochEndOffsets, fetchOnce, type RawRecord } from "@samsa/client/internals";
+import { Deadline, endOfLastGap, fetchEpochEndOffsets, fetchOnce, type RawRecord } from "@samsa/client/internals";
 import type { DecodedRecord } from "../columns/decoded-record.ts";
 import { LakeError } from "../lake-error.ts";
 import type { TableTopic } from "../table/table-metadata.ts";
@@ -11,6 +11,15 @@ export interface ReadResult {
   readonly records: readonly DecodedRecord[];
   /** The next offset of each partition that was read. */
   readonly offsets: ReadonlyMap<number, number>;
+  /** For the partitions in which compaction has removed records: the end of the last such offsets. */
+  readonly gapEnds: ReadonlyMap<number, number>;
+}
+
+interface PartitionRead {
+  readonly partition: number;
+  readonly offset: number;
+  readonly records: readonly DecodedRecord[];
+  readonly gapEnd: number | undefined;
 }
 
 export interface ReadOptions {
@@ -64,6 +73,14 @@ export class TopicReader {
     return topic.partitions.map(({ partition }) => ({ topic: name, partition }));
   }
 
+  /** How long compaction keeps tombstones. Rejects with `KafkaError`. */
+  async deleteRetentionMs(): Promise<number> {
+    const resource = { type: "topic", name: this.#topic.topic } as const;
+    const [described] = await this.#kafka.admin().configs.describe([resource], { keys: ["delete.retention.ms"] });
+    if (described?.error !== undefined) throw described.error;
+    return Number(described?.configs[0]?.value ?? 0);
+  }
+
   /**
    * Returns where the leader epochs of those positions end that are from earlier leaders. Rejects with `KafkaError`, with
    * FENCED_LEADER_EPOCH if the ranges are outdated.
@@ -92,6 +109,7 @@ export class TopicReader {
     return {
       records: parts.flatMap(({ records }) => records),
       offsets: new Map(parts.map(({ partition, offset }) => [partition, offset])),
+      gapEnds: new Map(parts.flatMap(({ partition, gapEnd }) => (gapEnd === undefined ? [] : [[partition, gapEnd]]))),
     };
   }
 
@@ -100,16 +118,19 @@ export class TopicReader {
     from: PartitionPosition,
     share: { readonly rows: number; readonly bytes: number },
     { decoder, scan }: ReadOptions,
-  ): Promise<{ readonly partition: number; readonly offset: number; readonly records: readonly DecodedRecord[] }> {
+  ): Promise<PartitionRead> {
     const { cluster } = this.#kafka;
     const { topic, topicId } = this.#topic;
     const records: DecodedRecord[] = [];
     const bytesAtOnce = Math.min(requestBytes.max, Math.max(requestBytes.min, share.bytes));
     const request = { topicId, currentLeaderEpoch: from.leaderEpoch, isReadCommitted: true, bytesMax: bytesAtOnce };
     let { offset } = from;
+    let gapEnd: number | undefined;
     for (let rows = 0, bytes = 0; ; ) {
       const deadline = new Deadline(cluster.world.clock, responseMsMax);
-      const { records: fetched } = await fetchOnce(cluster, { topic, partition, offset }, { ...request, deadline });
+      const response = await fetchOnce(cluster, { topic, partition, offset }, { ...request, deadline });
+      const fetched = response.records;
+      gapEnd = endOfLastGap(response.bytes, offset) ?? gapEnd;
       for (let taken = fetched.take(); taken.length > 0; taken = fetched.take()) {
         for (const record of taken) {
           if (scan?.(partition, record) !== true) {
@@ -121,10 +142,11 @@ export class TopicReader {
           }
           const { key, value, headers } = record;
           bytes += (key?.length ?? 0) + (value?.length ?? 0) + (headers ? headers.end - headers.headersStart : 0);
-          if (++rows >= share.rows || bytes >= share.bytes) return { partition, offset: record.offset + 1, records };
+          if (++rows >= share.rows || bytes >= share.bytes)
+            return { partition, offset: record.offset + 1, records, gapEnd };
         }
       }
-      if (fetched.nextOffset === offset) return { partition, offset, records };
+      if (fetched.nextOffset === offset) return { partition, offset, records, gapEnd };
       offset = fetched.nextOffset;
     }
   }

@@ -41,6 +41,26 @@ export function nextFetchOffset(records: Buffer, offset: number): number {
   return positionAfterBatches(records, { offset, leaderEpoch: -1 }).offset;
 }
 
+/**
+ * Returns the end of the last offsets from `offset` on whose records compaction has removed; undefined if there are none.
+ * A batch that lacks records counts as a whole. Throws ProtocolError if a length is invalid.
+ */
+export function endOfLastGap(records: Buffer, offset: number): number | undefined {
+  let gapEnd: number | undefined;
+  for (let at = 0, next = offset; isCompleteBatch(records, at); at = batchEndPosition(records, at)) {
+    const end = lastOffsetOfBatch(records, at) + 1;
+    if (end <= next) continue;
+    // A compressed message of the old formats has no first offset.
+    if (!isLegacyMessage(records, at)) {
+      const baseOffset = recordBatch.baseOffset(records, at);
+      if (recordBatch.recordCount(records, at) < end - baseOffset) gapEnd = end;
+      else if (baseOffset > next) gapEnd = baseOffset;
+    }
+    next = end;
+  }
+  return gapEnd;
+}
+
 /** Like `nextFetchOffset`, with the leader epoch of the last batch, or that of `from` if there is no batch. */
 export function positionAfterBatches(records: Buffer, from: LogPosition): LogPosition {
   let { offset, leaderEpoch } = from;

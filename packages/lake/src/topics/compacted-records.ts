@@ -1,0 +1,56 @@
+/**
+ * Finds out whether compaction has removed records before the table read them. It waits for a table only while the topic
+ * has that table, and only on Samsa's brokers. Each offset has a record or a marker until compaction removes it, so a gap
+ * shows that. Gaps are usual only among the records from before the table.
+ */
+import { offsetsOf, type TableMetadata } from "../table/table-metadata.ts";
+
+/** The time of the table's first commit, and the end offset that each partition had then. */
+interface FirstRead {
+  readonly startMs: number;
+  readonly ends: Readonly<Record<number, number>>;
+}
+
+const firstReadProperty = "samsa.first.read";
+const compactedProperty = "samsa.missed.compacted";
+
+export interface CompactionCheck {
+  /** The end offsets in the topic. */
+  readonly ends: ReadonlyMap<number, number>;
+  /** See `ReadResult`. */
+  readonly gapEnds: ReadonlyMap<number, number>;
+  /** Since then, the topic has had the table without interruption. */
+  readonly writerStartMs: number;
+  readonly nowMs: number;
+  readonly deleteRetentionMs: () => Promise<number>;
+}
+
+/** The properties that a commit sets. Rejects like `deleteRetentionMs`. */
+export async function compactionProperties(
+  metadata: TableMetadata,
+  check: CompactionCheck,
+): Promise<Record<string, string>> {
+  const { [firstReadProperty]: stored, [compactedProperty]: compacted } = metadata.properties;
+  if (compacted !== undefined) return {};
+  // A table of an earlier release counts from its offsets on.
+  const firstRead: FirstRead =
+    stored === undefined
+      ? { startMs: check.nowMs, ends: Object.fromEntries([...check.ends, ...offsetsOf(metadata)]) }
+      : JSON.parse(stored);
+  return {
+    ...(stored === undefined && { [firstReadProperty]: JSON.stringify(firstRead) }),
+    ...((await hasMissedRecords(firstRead, check)) && { [compactedProperty]: "true" }),
+  };
+}
+
+async function hasMissedRecords({ startMs, ends }: FirstRead, check: CompactionCheck): Promise<boolean> {
+  const { gapEnds, writerStartMs, nowMs } = check;
+  if (Array.from(gapEnds).some(([partition, end]) => end > (ends[partition] ?? 0))) return true;
+  // If the first read was interrupted and has outlasted the tombstones, one of its gaps may have been a tombstone.
+  return gapEnds.size > 0 && writerStartMs > startMs && nowMs - startMs >= (await check.deleteRetentionMs());
+}
+
+export function compactionWarning({ properties }: TableMetadata): string | undefined {
+  if (properties[compactedProperty] === undefined) return undefined;
+  return "Compaction has removed records before the table read them, for example after --no-table. The table may lack records and keep deleted keys. samsa tables rebuild fills it again, with only the records that the topic still has.";
+}

@@ -1,0 +1,139 @@
+/** A table that continues after its topic was no table for a while, so that compaction and retention did not wait. */
+import assert from "node:assert/strict";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, test } from "node:test";
+import { Kafka } from "@samsa/client";
+import { Deadline, fetchOnce } from "@samsa/client/internals";
+import { createRealWorld, silentLogger, sleep } from "@samsa/env";
+import { jsonValues, MetadataFileVersions, Tables, type TableVersions, Warehouse } from "@samsa/lake";
+import { readTableRows } from "@samsa/lake/testing";
+import { FolderStore } from "@samsa/stores";
+import { startNode } from "samsa";
+
+const node = await startNode({ logger: silentLogger, properties: { "log.cleaner.backoff.ms": "10" } });
+const folder = mkdtempSync(join(tmpdir(), "samsa-tables-"));
+const world = createRealWorld({ logger: silentLogger });
+const kafka = new Kafka({ ...node.clientOptions, logger: silentLogger });
+const warehouse = new Warehouse({ store: new FolderStore(world.files, folder), url: `file://${folder}`, prefix: "" });
+const [admin, producer] = [kafka.admin(), kafka.producer()];
+
+after(async () => {
+  await kafka.close();
+  await node.stop();
+  rmSync(folder, { recursive: true, force: true });
+});
+
+const compacted = {
+  "cleanup.policy": "compact",
+  "segment.ms": "1",
+  "delete.retention.ms": "0",
+  "min.cleanable.dirty.ratio": "0",
+};
+const pollIntervalMs = 50;
+const compactionWarning = /Compaction has removed records.* deleted keys.*samsa tables rebuild/;
+
+/** Writes the table of the latest rows until it has all records or its writer fails, and returns its state. */
+async function writeTable(
+  topic: string,
+  { rebuild = false, versions = new MetadataFileVersions(warehouse, topic) as TableVersions } = {},
+) {
+  const options = { world, kafka, values: jsonValues, commitIntervalMs: 1_000_000 };
+  const tables = new Tables({ ...options, versionsOf: () => versions, committed: () => {} });
+  const [found] = await admin.topics.describe([topic]);
+  tables.setTopics([{ topic, topicId: found?.id ?? "", name: topic, isLed: false, isLatest: true }]);
+  try {
+    if (rebuild) await tables.rebuild(topic);
+    await tables.loadForReader(topic);
+    return (await tables.state(topic)) ?? assert.fail("the topic has no table");
+  } finally {
+    await tables.close();
+  }
+}
+
+async function hasKey(table: string, key: string): Promise<boolean> {
+  return (await readTableRows(warehouse, table)).some(({ kafka_key }) => kafka_key === key);
+}
+
+/** Resolves when compaction has removed the record at this offset. */
+async function compact(topic: string, offset: number): Promise<void> {
+  await admin.configs.alter([{ type: "topic", name: topic, set: compacted }]);
+  for (let round = 0; ; round++) {
+    // New records close the segment and start the next cleaning. None of them replaces another one.
+    await producer.send(topic, { partition: 0, key: `filler ${round}`, value: "{}" });
+    const options = { deadline: new Deadline(world.clock, 30_000), isReadCommitted: true, bytesMax: 1 << 20 };
+    const { records } = await fetchOnce(kafka.cluster, { topic, partition: 0, offset }, options);
+    if ((records.take()[0]?.offset ?? offset) > offset) return;
+    await sleep(world.clock, pollIntervalMs);
+  }
+}
+
+test("a table that continues after compaction has removed a tombstone warns until it is rebuilt", async () => {
+  await admin.topics.create([{ name: "paused", partitions: 1 }]);
+  await producer.send("paused", { key: "a", value: "{}" });
+  assert.deepEqual((await writeTable("paused")).warnings, []);
+  await producer.send("paused", { key: "a", value: null });
+  await compact("paused", 1);
+  assert.match((await writeTable("paused")).warnings.join(), compactionWarning);
+  assert(await hasKey("paused", "a"));
+  await admin.configs.alter([{ type: "topic", name: "paused", set: { "cleanup.policy": "delete" } }]);
+  assert.deepEqual((await writeTable("paused", { rebuild: true })).warnings, []);
+  assert(!(await hasKey("paused", "a")));
+});
+
+test("a table does not warn of earlier compaction, of markers or of aborted records", async () => {
+  await admin.topics.create([{ name: "ordinary", partitions: 1 }]);
+  for (const value of ["{}", null]) await producer.send("ordinary", { key: "a", value });
+  await compact("ordinary", 1);
+  await admin.configs.alter([{ type: "topic", name: "ordinary", set: { "cleanup.policy": "delete" } }]);
+  assert.deepEqual((await writeTable("ordinary")).warnings, []);
+  const transactional = kafka.producer({ transactionalId: "shop" });
+  const aborted = transactional.transaction(async (transaction) => {
+    await transaction.send("ordinary", { key: "b", value: "{}" });
+    throw new Error("aborted");
+  });
+  await assert.rejects(aborted);
+  await transactional.transaction((transaction) => transaction.send("ordinary", { key: "c", value: "{}" }));
+  assert.deepEqual((await writeTable("ordinary")).warnings, []);
+  assert(await hasKey("ordinary", "c"));
+});
+
+/** Fails after the first commit. */
+class InterruptedVersions extends MetadataFileVersions {
+  override commit(...[version, change]: Parameters<TableVersions["commit"]>) {
+    return version.number > 1 ? Promise.reject(new Error("interrupted")) : super.commit(version, change);
+  }
+}
+
+for (const [deleteRetentionMs, warns] of [
+  [0, true],
+  [3_600_000, false],
+] as const)
+  test(`a table whose first read of a compacted topic is interrupted ${warns ? "warns after" : "does not warn within"} delete.retention.ms`, async () => {
+    const topic = `interrupted-${deleteRetentionMs}`;
+    // Each partition's share of a commit is 32 MB divided by the number of partitions.
+    await admin.topics.create([{ name: topic, partitions: 40 }]);
+    const large = JSON.stringify({ text: "x".repeat(900_000) });
+    await producer.send(topic, { partition: 0, key: "a", value: large });
+    await producer.send(topic, { partition: 0, key: "a", value: null });
+    for (let partition = 1; partition < 40; partition++)
+      await producer.send(topic, { partition, key: "filler", value: "{}" });
+    await writeTable(topic, { versions: new InterruptedVersions(warehouse, topic) });
+    await compact(topic, 1);
+    const set = { "delete.retention.ms": String(deleteRetentionMs), "cleanup.policy": "delete" };
+    await admin.configs.alter([{ type: "topic", name: topic, set }]);
+    assert.equal(compactionWarning.test((await writeTable(topic)).warnings.join()), warns);
+  });
+
+test("a table that continues counts the deleted records of a partition that was added meanwhile", async () => {
+  await admin.topics.create([{ name: "grown", partitions: 1 }]);
+  await writeTable("grown");
+  await admin.topics.addPartitions([{ name: "grown", partitions: 2 }]);
+  const later = kafka.producer();
+  for (const key of ["a", "b", "c"]) await later.send("grown", { partition: 1, key, value: "{}" });
+  await admin.records.delete([{ topic: "grown", partition: 1, offset: 2 }]);
+  const { rows, missedRecords, warnings } = await writeTable("grown");
+  assert.deepEqual([rows, missedRecords], [1, 2]);
+  assert.match(warnings.join(), /missed up to 2 records.* deleted keys/);
+});
