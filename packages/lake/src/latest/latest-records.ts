@@ -50,12 +50,12 @@ export function latestRecords(
   return { records: kept, deleted, unfitDeleted };
 }
 
-interface RecordPosition {
+export interface RecordPosition {
   readonly partition: number;
   readonly timestampMs: number;
 }
 
 /** A key moves to another partition when partitions are added. Across partitions, only timestamps give an order. */
-function isNewer(record: RecordPosition, before: RecordPosition): boolean {
+export function isNewer(record: RecordPosition, before: RecordPosition): boolean {
   return record.partition === before.partition || record.timestampMs >= before.timestampMs;
 }

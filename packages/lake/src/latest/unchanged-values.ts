@@ -2,7 +2,7 @@
  * PostgreSQL leaves large values that an update has not changed out of its log, and change records have a placeholder for
  * them. A table with the latest rows takes these values from the key's previous record or row.
  */
-import { encoder, isPlainObject, printJson } from "@samsa/values";
+import { encoder, printJson } from "@samsa/values";
 import { isRecordColumn, isSupported, recordColumns } from "../columns/column.ts";
 import { typeOfColumn } from "../columns/column-types.ts";
 import {
@@ -17,7 +17,9 @@ import { readParquetParts } from "../files/read-parquet.ts";
 import { currentSchema, type TableMetadata } from "../table/table-metadata.ts";
 import type { Warehouse } from "../table/warehouse.ts";
 import { jsonFields } from "../values/json-values.ts";
+import { inChangeOrder, oldKeyDeletions, oldKeyOf } from "./key-changes.ts";
 import type { KeyIndex } from "./key-index.ts";
+import { isNewer, type RecordPosition } from "./latest-records.ts";
 import { fillNestedPlaceholders, hasNestedPlaceholder } from "./rows-as-text.ts";
 
 export interface LatestRowsTable {
@@ -28,16 +30,14 @@ export interface LatestRowsTable {
 }
 
 /** A key's previous record or row. */
-type Previous = Pick<DecodedValue, "fields" | "types">;
+type Previous = Pick<DecodedValue, "fields" | "types"> & RecordPosition;
 
 /** Small records can stand for large rows. This limits the previous values of one commit. */
 const unchangedBytesMax = 64 * 1024 * 1024;
-/** The record of a row whose primary key has changed has the old key in this header. */
-const oldKeyHeader = "__debezium.oldkey";
 const unfitColumn = recordColumns[5];
 
 /**
- * Returns the records with the previous values. A placeholder without one remains, and is a misfit. With `isLimited`,
+ * Returns the records with the previous values, each partition in its order. A placeholder without one remains, and is a misfit. With `isLimited`,
  * resolves to undefined if the values are too large for one commit. Rejects with `ObjectStoreError`.
  */
 export async function withUnchangedValues(
@@ -48,23 +48,38 @@ export async function withUnchangedValues(
   const incomplete = incompleteRecords(records);
   if (incomplete.size === 0) return records;
   const bytesMax = isLimited ? unchangedBytesMax : Number.POSITIVE_INFINITY;
-  const keys = new Set(Array.from(incomplete.keys(), previousKey));
+  const keys = new Set(Array.from(incomplete.keys(), (record) => oldKeyOf(record) ?? record.key ?? ""));
   const previous = await storedRows(table, { keys, names: new Set([...incomplete.values()].flat()), bytesMax });
   if (previous === undefined) return undefined;
+  const deletions = oldKeyDeletions(records);
+  /** The rows at the deletions of their old keys, which later records can use again. */
+  const deletedRows = new Map<DecodedRecord, Previous | undefined>(
+    Array.from(deletions.values(), (each) => [each, undefined]),
+  );
+  const previousOf = (record: DecodedRecord): Previous | undefined => {
+    const [oldKey, deletion] = [oldKeyOf(record), deletions.get(record)];
+    if (deletion !== undefined) return deletedRows.get(deletion);
+    const found = previous.get(oldKey ?? record.key ?? "");
+    // Without its deletion, the old key's row in another partition can be an earlier or a later one.
+    return oldKey === undefined || found?.partition === record.partition ? found : undefined;
+  };
   const completed: DecodedRecord[] = [];
   let bytes = 0;
-  for (const record of records) {
+  for (const record of inChangeOrder(records, deletions)) {
     const values = (incomplete.get(record) ?? []).map((name) => {
-      const value = withPrevious(record, name, previous.get(previousKey(record)));
+      const value = withPrevious(record, name, previousOf(record));
       bytes += sizeOf(value);
       return [name, value] as const;
     });
     if (bytes > bytesMax) return undefined;
     const whole = values.length === 0 ? record : { ...record, fields: new Map([...(record.fields ?? []), ...values]) };
     completed.push(whole);
+    if (whole.key === null) continue;
+    const before = previous.get(whole.key);
+    if (deletedRows.has(record)) deletedRows.set(record, before);
     // The old key of a row is deleted before the record with its new key comes.
-    const isDeletion = whole.isTombstone === true || isDeletionEnvelope(whole);
-    if (whole.key !== null && whole.fields !== undefined && !isDeletion) previous.set(whole.key, whole);
+    const isRow = whole.fields !== undefined && whole.isTombstone !== true && !isDeletionEnvelope(whole);
+    if (isRow && (before === undefined || isNewer(whole, before))) previous.set(whole.key, whole);
   }
   return completed;
 }
@@ -90,23 +105,21 @@ function innerValue(value: unknown): unknown {
   return value instanceof UnfitValue ? value.value : value instanceof TypedValue ? value.plain : value;
 }
 
-/** Returns the names of the fields with placeholders, for each record with a key that has some. */
+/** Returns the names of the fields with placeholders, if the record has a key. */
+export function unchangedFields(record: DecodedRecord): readonly string[] {
+  const names: string[] = [];
+  for (const [name, value] of (record.key !== null && record.fields) || [])
+    if (isUnchanged(record, value) || hasNestedPlaceholder(record, name)) names.push(name);
+  return names;
+}
+
 function incompleteRecords(records: readonly DecodedRecord[]): ReadonlyMap<DecodedRecord, readonly string[]> {
   const incomplete = new Map<DecodedRecord, readonly string[]>();
   for (const record of records) {
-    if (record.key === null) continue;
-    for (const [name, value] of record.fields ?? []) {
-      if (isUnchanged(record, value) || hasNestedPlaceholder(record, name))
-        incomplete.set(record, [...(incomplete.get(record) ?? []), name]);
-    }
+    const names = unchangedFields(record);
+    if (names.length > 0) incomplete.set(record, names);
   }
   return incomplete;
-}
-
-function previousKey({ key, headers }: DecodedRecord): string {
-  const all: unknown = headers?.includes(oldKeyHeader) === true ? JSON.parse(headers) : undefined;
-  const oldKey = isPlainObject(all) ? all[oldKeyHeader] : undefined;
-  return typeof oldKey === "string" ? oldKey : (key ?? "");
 }
 
 function sizeOf(value: unknown): number {
@@ -146,7 +159,7 @@ async function storedRows(
   for (const [path, ofFile] of Map.groupBy(found, (row) => row.path)) {
     let first = 0;
     for (const [unfit = [], ...cells] of readParquetParts(await warehouse.read(path), [unfitColumn, ...own])) {
-      for (const { key, position } of ofFile) {
+      for (const { key, position, partition, timestampMs } of ofFile) {
         const row = position - first;
         if (row < 0 || row >= unfit.length) continue;
         const fields = new Map<string, unknown>(
@@ -156,7 +169,7 @@ async function storedRows(
           if (names.has(name)) fields.set(name, new UnfitValue(value));
         for (const value of fields.values()) bytes += sizeOf(value);
         if (bytes > bytesMax) return undefined;
-        rows.set(key, { fields, types });
+        rows.set(key, { fields, types, partition, timestampMs });
       }
       first += unfit.length;
     }

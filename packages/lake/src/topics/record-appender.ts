@@ -5,9 +5,9 @@ import { evolveColumns } from "../columns/schema-evolution.ts";
 import { tableRows } from "../columns/table-rows.ts";
 import type { ParquetFile } from "../files/parquet-file.ts";
 import { LakeError } from "../lake-error.ts";
-import { TombstoneTimestamps } from "../latest/deletion-order.ts";
 import { KeyIndex } from "../latest/key-index.ts";
 import { type LatestRecords, latestRecords } from "../latest/latest-records.ts";
+import { PartitionOrder } from "../latest/partition-order.ts";
 import { lacksKeyColumn, missingOrderColumn } from "../latest/required-columns.ts";
 import { isTruncated, lastTruncateRecords, withTruncatedRows } from "../latest/truncations.ts";
 import { withUnchangedValues } from "../latest/unchanged-values.ts";
@@ -57,7 +57,7 @@ export class RecordAppender {
   readonly #startMs: number;
   /** Empty if each record is a row. */
   readonly #keys: KeyIndex;
-  readonly #deletions = new TombstoneTimestamps();
+  readonly #order = new PartitionOrder();
   /** The names of columns, each with a wider type that it cannot get. */
   readonly #refusedTypes = new Set<string>();
   /** Lowered while the unchanged values of the records are too large for one commit. */
@@ -140,9 +140,10 @@ export class RecordAppender {
     if (lacksKeyColumn(metadata)) throw droppedColumnError(name, "kafka_key", "find the latest row of each key");
     await this.#keys.follow(metadata);
     for (;;) {
-      const from = this.#deletions.readable(behind);
+      const from = this.#order.readable(behind);
       const all = await reader.read(from, { decoder, rows: this.#rowsMax });
-      const read = this.#deletions.cut(all, ends);
+      const read = this.#order.cut(all, ends);
+      if (read === undefined) continue;
       const table = { warehouse: versions.warehouse, metadata, index: this.#keys };
       const records = await withUnchangedValues(table, read.records, { isLimited: all.records.length > from.size });
       if (records !== undefined) {
