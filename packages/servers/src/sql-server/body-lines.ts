@@ -1,23 +1,23 @@
 /** Splits a body into lines while it is received. */
 import { RequestRefused } from "./request-refused.ts";
 
+const lineFeed = 0x0a;
+
 /** Throws a 413 if a line is too long. */
-export async function* readBodyLines(
-  body: AsyncIterable<Buffer>,
-  lengthMax: number,
-): AsyncGenerator<string, undefined> {
-  const decoder = new TextDecoder();
-  let begun = "";
+export async function* readBodyLines(body: AsyncIterable<Buffer>, bytesMax: number): AsyncGenerator<Buffer, undefined> {
+  // A long line arrives in many chunks, which are joined only once.
+  const begun: Buffer[] = [];
+  let begunBytes = 0;
   for await (const bytes of body) {
-    const text = decoder.decode(bytes, { stream: true });
-    // A long line arrives in many chunks, which are joined only once.
-    const [rest = "", ...lines] = text.split("\n").reverse();
-    for (const line of lines.reverse()) {
-      yield begun + line;
-      begun = "";
+    let start = 0;
+    for (let end = bytes.indexOf(lineFeed); end >= 0; end = bytes.indexOf(lineFeed, start)) {
+      yield Buffer.concat([...begun.splice(0), bytes.subarray(start, end)]);
+      begunBytes = 0;
+      start = end + 1;
     }
-    begun += rest;
-    if (begun.length > lengthMax) throw new RequestRefused(413, `A line can have at most ${lengthMax} characters.`);
+    begun.push(bytes.subarray(start));
+    begunBytes += bytes.length - start;
+    if (begunBytes > bytesMax) throw new RequestRefused(413, `A line can have at most ${bytesMax} bytes.`);
   }
-  if (begun !== "") yield begun;
+  if (begunBytes > 0) yield Buffer.concat(begun);
 }

@@ -1,6 +1,7 @@
 /** Parses request bodies: JSON objects with statements and session settings. */
 import { messageOf } from "@samsa/env";
 import type { Session } from "@samsa/sql";
+import { isPlainObject, parseExactJson } from "@samsa/values";
 import { RequestRefused } from "./request-refused.ts";
 
 export type JsonBody = Readonly<Record<string, unknown>>;
@@ -12,7 +13,18 @@ export function parseJsonObject(text: string, what: string): JsonBody {
 
 /** Returns the values of a row by column name. Numbers keep all their digits. */
 export function parseInsertRow(text: string): JsonBody {
-  return checkedObject("The row", text, () => JSON.parse(text, exactly));
+  return checkedObject("The row", text, () => parseExactJson(text));
+}
+
+const utf8 = new TextDecoder("utf-8", { fatal: true });
+
+/** Throws a 400 if the line is not UTF-8. A byte-order mark is removed. */
+export function decodeLine(line: Uint8Array | undefined, what: string): string {
+  try {
+    return utf8.decode(line);
+  } catch {
+    throw new RequestRefused(400, `${what} is not valid UTF-8.`);
+  }
 }
 
 function checkedObject(what: string, text: string, parse: () => unknown): JsonBody {
@@ -23,22 +35,8 @@ function checkedObject(what: string, text: string, parse: () => unknown): JsonBo
     const reason = messageOf(error);
     throw new RequestRefused(400, text.trim() === "" ? `${what} is empty.` : `${what} is not valid JSON: ${reason}`);
   }
-  if (isObject(value)) return value;
+  if (isPlainObject(value)) return value;
   throw new RequestRefused(400, `${what} must be a JSON object such as {"name": "value"}.`);
-}
-
-/**
- * JavaScript represents numbers of this length exactly. Longer ones are returned as strings, which all numeric columns
- * accept.
- */
-const safeLength = 15;
-
-function exactly(_: string, value: unknown, { source }: { readonly source?: string } = {}): unknown {
-  return typeof value === "number" && source !== undefined && source.length > safeLength ? source : value;
-}
-
-function isObject(value: unknown): value is JsonBody {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 /** Throws a 400 if the field is missing. */
@@ -50,7 +48,7 @@ export function requireStringField(body: JsonBody, name: string): string {
 
 function objectField(body: JsonBody, name: string): JsonBody {
   const value = body[name] ?? {};
-  if (isObject(value)) return value;
+  if (isPlainObject(value)) return value;
   throw new RequestRefused(400, `"${name}" must be a JSON object such as {"name": "value"}.`);
 }
 

@@ -36,6 +36,6 @@ export function createQueryForwarder({ authorization, forwardedFor, tls }: Query
       timeoutMs: responseTimeoutMs,
       pool: "process",
     });
-    yield* readBodyLines(response.body, defaultSqlServerLimits.bodyBytesMax);
+    for await (const line of readBodyLines(response.body, defaultSqlServerLimits.bodyBytesMax)) yield line.toString();
   };
 }

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { connect } from "node:net";
 import { test } from "node:test";
+import { exactNumber } from "@samsa/values";
 import { startTestSqlServer } from "./testing/test-sql-server.ts";
 
 const createOrders = "CREATE STREAM orders (id BIGINT, city VARCHAR) WITH (KAFKA_TOPIC='orders', VALUE_FORMAT='JSON');";
@@ -157,7 +158,7 @@ test("inserted rows are stored and acknowledged in order, and an invalid row get
   assert.deepEqual(
     server.engine.streams.get("ORDERS")?.rows.map(({ columns }) => columns),
     [
-      ["9007199254740993", "Oslo"],
+      [exactNumber("9007199254740993"), "Oslo"],
       [4, null],
     ],
   );
@@ -194,4 +195,18 @@ test("concurrent queries are limited per server and per connection", async () =>
     await server.text("/query-stream", { sql: `${sql.slice(0, -1)} LIMIT 0;` }).then((text) => text.split("\n").length),
     2,
   );
+});
+
+test("an inserted row keeps the digits of its numbers, and is refused if it is not UTF-8", async () => {
+  await using started = await startWithOrders();
+  const { server } = started;
+  const city = "[1.10,1e400,9007199254740993]";
+  const body = Buffer.from(`{"target":"orders"}\n{"city":"K\xf6ln"}\n{"id":1,"city":${city}}`, "latin1");
+  const response = await fetch(`${server.address}/inserts-stream`, {
+    method: "POST",
+    body,
+    headers: { "content-type": "application/json" },
+  });
+  assert.match(await response.text(), /The row is not valid UTF-8.*\n\{"status":"ok","seq":1\}/);
+  assert.equal(JSON.stringify(server.engine.streams.get("ORDERS")?.rows[0]?.columns), `[1,${city}]`);
 });

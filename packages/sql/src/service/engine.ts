@@ -73,7 +73,7 @@ export interface PrintResult {
 
 export interface Inserter {
   /**
-   * `row` has the values by column name, as returned by `JSON.parse`. Numbers of more than 15 digits may be texts, to
+   * `row` has the values by column name, as returned by `JSON.parse`. Numbers may be texts or exact numbers, to
    * keep all digits. Resolves when the row is stored.
    */
   insert(row: Readonly<Record<string, unknown>>): Promise<void>;

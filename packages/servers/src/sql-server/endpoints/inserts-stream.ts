@@ -9,7 +9,7 @@ import { readBodyLines } from "../body-lines.ts";
 import type { SqlServerContext } from "../context.ts";
 import { type KsqlErrorBody, ksqlErrorBodyOf } from "../failure.ts";
 import { delimitedMediaType, jsonMediaType, negotiateMediaType } from "../media-types.ts";
-import { parseInsertRow, parseJsonObject, requireStringField } from "../request-body.ts";
+import { decodeLine, parseInsertRow, parseJsonObject, requireStringField } from "../request-body.ts";
 import { RequestRefused } from "../request-refused.ts";
 import type { StreamingResponse } from "../streaming-response.ts";
 
@@ -22,7 +22,7 @@ export function serveInsertsStream(server: FastifyInstance, { callerOf, response
       const mediaType = negotiateMediaType(request, [delimitedMediaType, jsonMediaType]);
       // The request must survive an error, which is still sent as a response.
       const lines = readBodyLines(request.raw.iterator({ destroyOnReturn: false }), limits.bodyBytesMax);
-      const { value: first = "" } = await lines.next();
+      const first = decodeLine((await lines.next()).value, "The first line");
       const target = requireStringField(parseJsonObject(first, "The first line"), "target");
       const inserter = await inserterInto(target, callerOf(request).engine);
       const response = responses.open(request, reply);
@@ -31,7 +31,7 @@ export function serveInsertsStream(server: FastifyInstance, { callerOf, response
       try {
         for await (const line of lines) {
           if (response.signal.aborted) break;
-          if (line.trim() !== "") acknowledgements.add(insertLine(line));
+          if (line.toString().trim() !== "") acknowledgements.add(insertLine(line));
           if (acknowledgements.count % limits.insertsInFlightMax === 0) await acknowledgements.sent;
         }
       } catch (error) {
@@ -42,8 +42,8 @@ export function serveInsertsStream(server: FastifyInstance, { callerOf, response
       // Discards the rest of the body after a line that is too long.
       request.raw.resume();
 
-      async function insertLine(line: string): Promise<void> {
-        await inserter.insert(parseInsertRow(line));
+      async function insertLine(line: Buffer): Promise<void> {
+        await inserter.insert(parseInsertRow(decodeLine(line, "The row")));
       }
     });
   });
