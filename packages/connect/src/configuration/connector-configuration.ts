@@ -234,7 +234,7 @@ function wrongTopics({ topics, "topics.regex": regex }: FrameworkSettings): Sett
   if (topics.length > 0 && regex !== "")
     return [{ setting: "topics.regex", message: "Only one of topics and topics.regex may be set." }];
   if (topics.length === 0 && regex === "")
-    return [{ setting: "topics", message: "A value is required: the topics to read, or topics.regex" }];
+    return [{ setting: "topics", message: "A value is required for either topics or topics.regex." }];
   return topics.flatMap((topic) => wrongNames("topics", topic));
 }
 

@@ -21,7 +21,7 @@ interface Described<Definitions extends SettingDefinitions> {
   readonly doc?: string;
   /**
    * Finds errors that need a look at the other system, such as missing privileges. Returns all of them, each with its
-   * cure. Called when the configuration is valid otherwise.
+   * fix. Called when the configuration is valid otherwise.
    */
   check?(context: ConnectorContext<Definitions>): readonly SettingError[] | Promise<readonly SettingError[]>;
   /** Cleans up in the other system when the connector is deleted, but not when it is stopped. */

@@ -16,7 +16,7 @@ import type { Schema } from "../connector/index.ts";
 export function scaleOf({ parameters }: Schema): number {
   const scale = Number(parameters?.scale ?? 0);
   if (Number.isSafeInteger(scale) && Math.abs(scale) <= decimalDigitsMax) return scale;
-  throw new Error(`A decimal has the scale ${parameters?.scale}.`);
+  throw new Error(`The decimal schema has the invalid scale ${parameters?.scale}.`);
 }
 
 function decimalOf(value: unknown) {

@@ -38,8 +38,9 @@ export const isConnectSchema = (json: unknown): boolean => isPlainObject(json) &
 /** Throws if the schema is invalid. Its defaults are decoded, and a record cannot set `logical`. */
 export function schemaOfJson(json: unknown, depth = 0): Schema {
   const { logical: _, fields, items, keys, values, default: given, ...rest } = isPlainObject(json) ? json : {};
-  if (!types.has(rest.type)) throw new Error(`The schema has the type ${printUnquoted(rest.type).slice(0, 100)}.`);
-  if (depth > depthMax) throw new Error(`The schema has more than ${depthMax} levels.`);
+  if (!types.has(rest.type))
+    throw new Error(`The schema has the unknown type ${printUnquoted(rest.type).slice(0, 100)}.`);
+  if (depth > depthMax) throw new Error(`The schema is nested more than ${depthMax} levels deep.`);
   if (rest.type === "struct" && !Array.isArray(fields)) throw new Error("The schema has a struct without fields.");
   const member = (each: unknown): Schema => schemaOfJson(each, depth + 1);
   const field = (each: unknown): SchemaField => {

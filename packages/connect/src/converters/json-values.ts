@@ -58,7 +58,7 @@ function withoutSchema(value: unknown, depth = 0): unknown {
   if (typeof value === "bigint") return exactNumber(String(value));
   if (typeof value === "number") return jsonNumber(value);
   if (typeof value !== "object" || value === null || isExactNumber(value)) return value;
-  if (depth > depthMax) throw new Error(`The value has more than ${depthMax} levels.`);
+  if (depth > depthMax) throw new Error(`The value is nested more than ${depthMax} levels deep.`);
   if (ArrayBuffer.isView(value)) return bufferOf(value).toString("base64");
   const inner = (member: unknown): unknown => withoutSchema(member, depth + 1);
   if (Array.isArray(value)) return value.map(inner);

@@ -121,7 +121,7 @@ function numberConverter({ type, size, write, read }: NumberFormat & { readonly 
     },
     fromBytes(_, bytes) {
       if (bytes !== null && bytes.length !== size)
-        throw new Error(`The record has ${bytes.length} bytes, and ${type} has ${size}.`);
+        throw new Error(`The record has ${bytes.length} bytes, but ${type} needs exactly ${size}.`);
       return { schema: { type, optional: true }, value: bytes === null ? null : read(bytes) };
     },
   };

@@ -24,7 +24,7 @@ export function storageTopic(kafka: Kafka, logger: Logger, settings: TopicSettin
     if (cleanupPolicy === "compact") return;
     throw new ConnectError(
       500,
-      `The topic ${name} has cleanup.policy=${cleanupPolicy}, so connectors would be forgotten after a while. It must be "compact" alone.`,
+      `The topic ${name} has cleanup.policy=${cleanupPolicy}, so retention would delete the state of connectors. It must be "compact" alone.`,
     );
   };
   return new ReplayedTopic({

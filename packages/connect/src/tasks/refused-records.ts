@@ -43,7 +43,9 @@ async function refusalOf(
   producer: Producer<Bytes, Bytes>,
   records: readonly RoutedRecord[],
 ): Promise<KafkaError | undefined> {
-  const triedOnly = new Error("The transaction was only a trial.");
+  const triedOnly = new Error(
+    "The transaction is aborted, because it only tests whether the broker accepts the records.",
+  );
   try {
     await producer.transaction(async (transaction) => {
       await sendRecords(transaction, records);

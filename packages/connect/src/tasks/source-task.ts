@@ -357,7 +357,7 @@ class SourceTask {
       const sizeMax = framework["producer.override.max.request.size"];
       if (size > sizeMax)
         throw new Error(
-          `It has ${size} bytes. Raise producer.override.max.request.size=${sizeMax}, and the topic's max.message.bytes if that is lower.`,
+          `The record has ${size} bytes. Raise producer.override.max.request.size=${sizeMax}, and the topic's max.message.bytes if that is lower.`,
         );
       const isFirstPartition = record.isOrdered === true && (changed.key.value ?? null) === null;
       const { partition = isFirstPartition ? 0 : undefined, timestampMs } = changed;
@@ -383,7 +383,7 @@ function tooLarge({ topic, record }: RoutedRecord): Error {
   const size = recordBytes(record);
   const enough = 2 ** Math.ceil(Math.log2(size + 1024));
   return new Error(
-    `It has ${size} bytes, more than the topic allows. Raise the limit: samsa configs alter topic ${topic} max.message.bytes=${enough}`,
+    `The record has ${size} bytes, more than the topic allows. Raise the limit: samsa configs alter topic ${topic} max.message.bytes=${enough}`,
   );
 }
 

@@ -18,7 +18,7 @@ const typesByName: ReadonlyMap<string, SchemaType> = new Map([
 function typeNamed(name: string): SchemaType {
   const type = typesByName.get(name.trim().toLowerCase());
   if (type !== undefined) return type;
-  throw new Error(`${name} in spec is not a type; there are ${[...typesByName.keys()].join(", ")}.`);
+  throw new Error(`${name} in the setting spec is not a type. Expected one of ${[...typesByName.keys()].join(", ")}.`);
 }
 
 /** Returns the function that casts a value with its schema. */

@@ -164,7 +164,9 @@ export const outbox = transformPlugin({
       if (op === "d" || op === "t") return undefined;
       if (op === "u") {
         if (config["table.op.invalid.behavior"].toLowerCase() === "fatal")
-          throw new Error("A row of the outbox was updated.");
+          throw new Error(
+            "A row of the outbox table was updated, but only inserts are expected (table.op.invalid.behavior=fatal).",
+          );
         return undefined;
       }
       const row = fieldAt(record.value, ["after"]) ?? { value: null };

@@ -120,7 +120,8 @@ const insertField = transformPlugin({
       const values = fieldsOf(data, "InsertField", config["replace.null.with.default"]);
       const added = fields.map(({ name, schema, read }): Field => {
         const value = read(record);
-        if (value === null && !schema.optional) throw new Error(`The record has nothing for its field ${name}.`);
+        if (value === null && !schema.optional)
+          throw new Error(`InsertField has no value for the required field ${name} in this record.`);
         return { name, schema, value };
       });
       return { ...record, [side]: withFields({ ...data, value: values }, added, schemas) };
@@ -173,7 +174,7 @@ const valueToKey = transformPlugin({
         type: "struct",
         fields: fields.map((field): SchemaField => {
           const found = schemaOfField(schema, field);
-          if (found === undefined) throw new Error(`The value has no field ${field} for the key.`);
+          if (found === undefined) throw new Error(`The record's value has no field ${field} to use in the key.`);
           return { ...found, field };
         }),
         optional: false,
@@ -225,7 +226,7 @@ const flatten = transformPlugin({
       logical: (type: Type): Type => ({ kind: "struct", fields: flatTypes(type, "") }),
     };
     const flat = (data: Data, prefix: string, add: (name: string, value: unknown) => void, depth: number): void => {
-      if (depth > flattenedDepthMax) throw new Error(`The value has more than ${flattenedDepthMax} levels.`);
+      if (depth > flattenedDepthMax) throw new Error(`The value is nested more than ${flattenedDepthMax} levels deep.`);
       for (const [name, value] of Object.entries(fieldsOf(data, "Flatten"))) {
         const { schema, logical } = fieldOf(data, name);
         const inner = prefix + name + delimiter;

@@ -79,7 +79,8 @@ const headerFrom = transformPlugin({
     ...replaceNullSetting,
   },
   create({ fields, headers, operation, "replace.null.with.default": replacesNull }, side) {
-    if (fields.length !== headers.length) throw new Error("There must be as many headers as fields.");
+    if (fields.length !== headers.length)
+      throw new Error("The settings headers and fields must have the same number of entries.");
     const schemas = new SchemaChangeCache();
     const isMoved = operation.toLowerCase() === "move";
     const unlessMoved = (name: string) => (fields.includes(name) ? undefined : name);

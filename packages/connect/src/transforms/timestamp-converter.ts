@@ -63,7 +63,8 @@ function timeMsOfText(text: string, type: Type | undefined, { pattern, beginsLik
   const isTime = type !== undefined && (type.kind === "date" || "digits" in type);
   const declaredMs = isTime ? (type.kind === "time" ? parseIsoTime : parseTimestamp)(text, 3) : undefined;
   if (typeof declaredMs === "number" && !beginsLikeIso) return declaredMs;
-  if (pattern.length === 0) throw new Error("TimestampConverter needs format for texts.");
+  if (pattern.length === 0)
+    throw new Error("TimestampConverter needs the setting format to convert from or to a string.");
   try {
     return parseTime(text, pattern, nowMs());
   } catch (error) {
@@ -103,7 +104,8 @@ export const timestampConverter: TransformPlugin = transformPlugin({
     const { field, format } = config;
     const target = config["target.type"].toLowerCase();
     const [targetSchema, write] = targets[target] ?? [timestampSchema, Number];
-    if (target === "string" && format === "") throw new Error("TimestampConverter needs format for texts.");
+    if (target === "string" && format === "")
+      throw new Error("TimestampConverter needs the setting format to convert from or to a string.");
     const unit = unitNanoseconds[config["unix.precision"].toLowerCase()] ?? nanosecondsPerMs;
     const beginsLikeIso = /^(?:[yu]+-MM(?:-dd|$)|HH:mm)/.test(format);
     const forms = { pattern: datePatternOf(format), beginsLikeIso, unit, nowMs };

@@ -45,7 +45,7 @@ export function checkName(name: string): void {
   if (!isValid)
     throw new ConnectError(
       400,
-      `A connector's name has 1 to ${nameLengthMax} characters, without slashes and control characters.`,
+      `A connector's name must have 1 to ${nameLengthMax} characters, without slashes and control characters.`,
     );
 }
 

@@ -211,7 +211,9 @@ export class ConnectorRunner {
         ...storage.statuses.topics(this.#name).map((topic) => topicRecord(this.#name, topic, undefined)),
       ]);
     } catch (error) {
-      this.#logger.warn(`The states of the deleted connector remain: ${messageWithCauses(error)}`);
+      this.#logger.warn(
+        `The status records of the deleted connector could not be removed: ${messageWithCauses(error)}`,
+      );
     }
     if (configuration?.connector.remove === undefined) return;
     const timer = this.#clock.setTimer(removalMsMax, () => late.abort());

@@ -157,7 +157,10 @@ export class Worker {
       const isNew = this.storage.configurations.get(name) === undefined;
       if (how.mustBeNew === true && !isNew) throw new ConnectError(409, `Connector ${name} already exists`);
       if (isNew && this.names.length >= connectorsMax)
-        throw new ConnectError(409, `There are ${connectorsMax} connectors, which is the limit.`);
+        throw new ConnectError(
+          409,
+          `No connector can be added, because the limit of ${connectorsMax} connectors is reached.`,
+        );
       const state = isNew && how.initialState !== undefined ? [targetStateRecord(name, how.initialState)] : [];
       await write([...state, connectorRecord(name, complete)]);
       return isNew;

@@ -109,7 +109,8 @@ export class Catalog {
       return { status: 204 };
     }
     const snapshots = query.get("snapshots") ?? "all";
-    if (snapshots !== "all" && snapshots !== "refs") throw new LakeError("refused", "snapshots must be all or refs.");
+    if (snapshots !== "all" && snapshots !== "refs")
+      throw new LakeError("refused", "The query parameter snapshots must be all or refs.");
     const latestMs = this.#nowMs() - datedBackMs;
     const stored = await this.#tables.loadForReader(table);
     const version = readsCurrentSnapshot.test(client) ? stored : datedBack(stored, latestMs);
@@ -153,7 +154,7 @@ function checkUpdates(metadata: TableMetadata, updates: readonly MetadataUpdate[
     for (const { fields } of changed.schemas.slice(metadata.schemas.length)) nestedFieldCount(fields);
   } catch (error) {
     if (error instanceof LakeError) throw error;
-    throw new LakeError("refused", "One of the table updates is incomplete.", { cause: error });
+    throw new LakeError("refused", "One of the table updates in the request lacks a required field.", { cause: error });
   }
   const hasSchema = changed.schemas.some((schema) => schema["schema-id"] === changed["current-schema-id"]);
   if (!hasSchema) throw new LakeError("refused", "The table would have no current schema.");

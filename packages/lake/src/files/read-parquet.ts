@@ -131,7 +131,8 @@ class CellReaders {
     const firstLeaf = this.#leaves.length;
     const [first, second] = repeated.children.map((child, at) => this.#reader([...inner, child], children[at]?.type));
     const leaf = this.#leaves[firstLeaf];
-    if (first === undefined || leaf === undefined) throw new Error("the Parquet file has a list with two levels");
+    if (first === undefined || leaf === undefined)
+      throw new Error("the Parquet file has a list in the legacy two-level encoding, which is not supported");
     const repetition = getMaxRepetitionLevel(inner);
     return () => {
       const entries: Cell[] = [];

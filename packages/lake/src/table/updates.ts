@@ -50,7 +50,10 @@ const withoutEffect: ReadonlySet<string> = new Set([
 export function checkRequirements(metadata: TableMetadata, requirements: readonly CommitRequirement[]): void {
   for (const requirement of requirements) {
     if (!isMet(metadata, requirement))
-      throw new LakeError("conflict", `The table has changed: ${requirement.type} does not hold any more.`);
+      throw new LakeError(
+        "conflict",
+        `The table has changed: the requirement ${requirement.type} does not hold any more.`,
+      );
   }
 }
 

@@ -94,7 +94,8 @@ export class Warehouse {
   /** Java writes `file:/data` for `file:///data`. */
   #keyOf(url: string): string {
     const plain = url.replace(/^file:\/+/, "file:///");
-    if (!plain.startsWith(`${this.url}/`)) throw new ObjectStoreError("refused", `${url} is not in ${this.url}`);
+    if (!plain.startsWith(`${this.url}/`))
+      throw new ObjectStoreError("refused", `${url} is outside the warehouse location ${this.url}`);
     return this.#prefix + plain.slice(this.url.length + 1);
   }
 }

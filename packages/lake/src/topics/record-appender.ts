@@ -121,7 +121,10 @@ export class RecordAppender {
     };
     const access = { warehouse: versions.warehouse, random, versions };
     const committed = await appendRows(access, version, change, clock.nowMs());
-    if (missed > 0) logger.warn(`Records were deleted before they were in the table ${name}`, { offsets: missed });
+    if (missed > 0)
+      logger.warn(`Records were deleted from the topic before they were written to the table ${name}`, {
+        offsets: missed,
+      });
     if (truncated > 0) logger.warn(`The topic of the table ${name} has lost records`, { offsets: truncated });
     return committed;
   }

@@ -119,7 +119,7 @@ function warningsOf(metadata: TableMetadata): readonly string[] {
   const warnings: string[] = [];
   if (missed > 0)
     warnings.push(
-      `The table has missed up to ${missed} records: they were deleted from the topic before they were rows. Only their producer can send them again.${keepsOnlyLatestRows(metadata) ? " If some were tombstones, the table keeps deleted keys until samsa tables rebuild fills it again from the topic." : ""}`,
+      `The table has missed up to ${missed} records: they were deleted from the topic before they were written to the table. Only their producer can send them again.${keepsOnlyLatestRows(metadata) ? " If some were tombstones, the table keeps deleted keys until samsa tables rebuild fills it again from the topic." : ""}`,
     );
   if (truncated > 0)
     warnings.push(

@@ -198,7 +198,7 @@ export class Tables {
     if (kept !== undefined) return kept;
     throw new LakeError(
       "missing",
-      `There is no table ${name}. samsa topics alter ${name} --table makes the topic one.`,
+      `There is no table ${name}. To store the topic as a table: samsa topics alter ${name} --table`,
     );
   }
 

@@ -33,7 +33,7 @@ function referredVersion(state: RegistryState, context: string, reference: Schem
       : state.version(stored, version);
   if (found !== undefined) return found;
   const which = version === latest ? "" : ` version ${version}`;
-  throw new RegistryError(42201, `The schema refers to "${name}", which is ${subject}${which} and does not exist.`);
+  throw new RegistryError(42201, `The schema refers to "${name}", but the subject ${subject}${which} does not exist.`);
 }
 
 /** Returns the texts of all schemas that are needed, also indirectly, by the names of their references. */

@@ -144,7 +144,7 @@ for (const schemaType of ["AVRO", "JSON", "PROTOBUF"] as const)
       const row: Type = { kind: "struct", fields: [{ name, type }] };
       const write = () => schemaText(schemaType, row, { dialect: "ksqldb" });
       if (missing[schemaType].test(name)) {
-        assert.throws(write, /has no/, name);
+        assert.throws(write, /has no|cannot represent/, name);
         continue;
       }
       const source = { ...sourceOf(schemaType, ""), schema: write() };

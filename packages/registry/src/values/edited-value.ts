@@ -16,7 +16,9 @@ const hint = "Edit it as hex, or write a new record.";
 /** Throws if the JSON of the value would be encoded as another value. `bytes` begin after the schema's id. */
 export function requireLosslessJson(source: SchemaSource, bytes: Buffer): void {
   if (source.schemaType === "AVRO" && !isLosslessAvro(source, bytes))
-    throw new Error(`JSON would change the original value, such as bytes in a union with a string. ${hint}`);
+    throw new Error(
+      `editing as JSON would change the original value, for example bytes in a union with a string. ${hint}`,
+    );
   if (source.schemaType === "PROTOBUF" && hasUnknownFields(source, bytes))
     throw new Error(`the original value has fields that its schema lacks, which would be lost. ${hint}`);
 }

@@ -52,7 +52,8 @@ function compile(source: SchemaSource, options: Options): Validate {
     before: "$ref",
     errors: false,
     validate() {
-      if (--stepsLeft < 0) throw new Error(`the schema needs more than ${stepsPerCharacter} steps for each character`);
+      if (--stepsLeft < 0)
+        throw new Error(`validation exceeds the limit of ${stepsPerCharacter} steps for each character of the value`);
       return true;
     },
   });

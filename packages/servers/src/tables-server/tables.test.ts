@@ -137,11 +137,11 @@ test("other query engines can modify an Iceberg table, but cannot change which r
     assert.match((await request("POST", orders, { updates })).body.error.message, /no current schema/);
     assert.match(
       (await request("POST", orders, { updates: [{ action: "add-snapshot" }] })).body.error.message,
-      /is incomplete/,
+      /lacks a required field/,
     );
     const schema = { type: "struct", fields: [{ id: 9, name: "tags", type: { type: "list" } }] };
     const incomplete = [{ action: "add-schema", schema, "last-column-id": 9 }];
-    assert.match((await request("POST", orders, { updates: incomplete })).body.error.message, /is incomplete/);
+    assert.match((await request("POST", orders, { updates: incomplete })).body.error.message, /lacks a required field/);
     assert.match((await request("DELETE", orders)).body.error.message, /Create a table from a topic/);
   }));
 

@@ -70,5 +70,6 @@ export function dropSource(
 }
 
 function checkKind(source: Source, kind: Source["kind"], { name }: Pick<DropSource, "name">): void {
-  if (source.kind !== kind) throw new StatementError(name, `${source.name} is a ${source.kind.toLowerCase()}.`);
+  if (source.kind !== kind)
+    throw new StatementError(name, `${source.name} is a ${source.kind.toLowerCase()}, not a ${kind.toLowerCase()}.`);
 }

@@ -59,7 +59,7 @@ export function defineSource(
     ...timestampOf(properties),
   };
   if (!hasKey && window !== undefined)
-    throw new StatementError(name, `${name.name} has windows in its keys, but no key column.`);
+    throw new StatementError(name, `${name.name} has a WINDOW_TYPE, but no key column.`);
   if (envelope !== undefined && valueFormat !== "JSON" && !isRegistryFormat(valueFormat))
     throw new StatementError(name, `ENVELOPE needs the format JSON, AVRO, JSON_SR or PROTOBUF, not ${valueFormat}.`);
   checkFormats(source, name);

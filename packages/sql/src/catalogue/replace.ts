@@ -8,7 +8,10 @@ import { isSameType } from "../values/sql-type.ts";
 
 export function checkReplacedSource(old: Source, next: Source, node: Node): void {
   if (old.kind !== next.kind)
-    throw new StatementError(node, `${old.name} is a ${old.kind.toLowerCase()}, which cannot be changed.`);
+    throw new StatementError(
+      node,
+      `${old.name} is a ${old.kind.toLowerCase()}, and cannot be replaced by a ${next.kind.toLowerCase()}.`,
+    );
   if (old.topic !== next.topic)
     throw new StatementError(node, `The topic of ${old.name} cannot be changed from ${old.topic}.`);
   if (old.envelope !== next.envelope) throw new StatementError(node, `The ENVELOPE of ${old.name} cannot be changed.`);

@@ -80,7 +80,7 @@ function castWithoutLoss(from: SqlType, to: SqlType): Conversion | undefined {
   return (value) => {
     const result = convert(value) as bigint;
     if (rescale(result, to.scale, from.scale) === value) return result;
-    throw new Error(`This has more than ${to.scale} decimal places.`);
+    throw new Error(`The value has more than ${to.scale} decimal places.`);
   };
 }
 

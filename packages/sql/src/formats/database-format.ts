@@ -95,12 +95,13 @@ export function databaseValueReader(
   return (bytes, row, from, origin) => {
     const { plain, type, isJson, replacedText } = documentOf(bytes, origin);
     if (!isEnvelope(plain) || !isOperation(plain.op))
-      throw new Error("The value is not a change in Debezium's envelope.");
+      throw new Error("The value is not a change event in Debezium's envelope.");
     notes.operation = plain.op;
     const data = (plain.op === "d" ? plain.before : plain.after) ?? null;
     if (data !== null && hasDocumentStrings(plain)) throw new Error(documentStringsMessage);
     if (data !== null) read({ plain: data, type: type && rowTypeOfEnvelope(type), isJson, replacedText }, row, from);
-    else if (plain.op !== "d" && plain.op !== "t") throw new Error(`The change '${plain.op}' has no row in after.`);
+    else if (plain.op !== "d" && plain.op !== "t")
+      throw new Error(`The change event with op '${plain.op}' has no row in its field after.`);
     if (operationAt >= 0) row[from + operationAt] = plain.op;
   };
 }

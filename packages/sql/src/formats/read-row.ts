@@ -16,7 +16,8 @@ export function readRow(source: Buffer): Row {
     const found = nextByte();
     if (found !== version) throw new Error(`the row has version ${found}, but only version ${version} is supported`);
     const row = readValues(readCount(), 0);
-    if (at !== source.length) throw new Error(`the row ends at byte ${at} of ${source.length}`);
+    if (at !== source.length)
+      throw new Error(`the row has unexpected bytes after its end, at byte ${at} of ${source.length}`);
     return row;
   } finally {
     // Releases the memory of the row.

@@ -129,7 +129,7 @@ test("array functions return the expected values", () => {
     "GENERATE_SERIES(0, 9, 4)": "ARRAY<INTEGER>: [0, 4, 8]",
     "GENERATE_SERIES(9007199254740991, 9007199254740993)":
       "ARRAY<BIGINT>: [9007199254740991, 9007199254740992, 9007199254740993]",
-    "GENERATE_SERIES(0, 9, 0)": "ARRAY<INTEGER>: GENERATE_SERIES failed: The step must not be 0.",
+    "GENERATE_SERIES(0, 9, 0)": "ARRAY<INTEGER>: GENERATE_SERIES failed: The step of a series must not be 0.",
     "GENERATE_SERIES(1, 1000001)":
       "ARRAY<INTEGER>: GENERATE_SERIES failed: This sequence would have 1000001 items, but the limit is 1000000.",
   });

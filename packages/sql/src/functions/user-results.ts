@@ -35,7 +35,9 @@ function checkedValue(value: unknown, type: SqlType): SqlValue {
   if (value === null || value === undefined) return null;
   const checked = valueOfType(value, type);
   if (checked !== undefined) return checked;
-  throw new Error(`The result has the ${typeof value} ${String(value)}, which is not a value of ${typeText(type)}.`);
+  throw new Error(
+    `The function returned the ${typeof value} ${String(value)}, which is not a value of ${typeText(type)}.`,
+  );
 }
 
 function valueOfType(value: unknown, type: SqlType): SqlValue | undefined {

@@ -34,5 +34,5 @@ function flowOf(step: Step, context: GraphContext): RowFlow {
 
 function streamOf(flow: RowFlow): StreamFlow {
   if (flow.kind === "stream") return flow;
-  throw new Error("the planner refuses this step for tables");
+  throw new Error("the query plan applies a step for streams to a table");
 }

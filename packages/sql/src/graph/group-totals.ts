@@ -6,7 +6,7 @@ import { takeMisfits } from "../values/misfits.ts";
 import type { Row } from "../values/sql-value.ts";
 import { logMisfits, type ProcessingLog } from "./graph-context.ts";
 
-export const nullInGroupKey = "the row has NULL there";
+export const nullInGroupKey = "a GROUP BY value is NULL";
 
 /** The state of a group is a row with the state of each call. */
 export interface GroupAggregator {

@@ -15,7 +15,7 @@ type Joiner = (left: Row | null, right: Row | null) => Row;
 export function joinRows(step: Join, left: RowFlow, right: RowFlow, context: GraphContext): RowFlow {
   const joiner = joinerOf(step, context.log);
   if (left.kind === "table" && right.kind === "table") return joinTables(step, [left, right], joiner, context);
-  if (left.kind === "table") throw new Error("the planner refuses a table on the left of a stream");
+  if (left.kind === "table") throw new Error("the query plan joins a table with a stream, which is not supported");
   const key = sharedKey(step, left, right, context);
   const { step: read, isTable } = step.right;
   const repartitioned = isTable && read.type === "read" && hasIrreproducibleKeys(read.source) ? read.source : undefined;
@@ -64,7 +64,7 @@ function sharedKey(
 }
 
 function keyedAs(key: KeyLayout, { on, isKey }: JoinSide, flow: RowFlow, log: ProcessingLog): StreamFlow {
-  if (flow.kind === "table") throw new Error("a table keeps its key");
+  if (flow.kind === "table") throw new Error("the query plan repartitions a table for a join, which is not supported");
   return isKey && isSameFormat(flow.key.format, key.format) ? flow : rekeyFunction([on], key, flow, log);
 }
 
@@ -82,7 +82,7 @@ function joinStreams(
   joiner: Joiner,
   { nameOf }: GraphContext,
 ): StreamFlow["stream"] {
-  if (within === undefined) throw new Error("the planner refuses a join of streams without WITHIN");
+  if (within === undefined) throw new Error("the query plan joins two streams without WITHIN");
   const { beforeMs, afterMs, ...grace } = within;
   const options = { value: rowBytes, store: nameOf("join"), ...grace };
   const withinMs = { beforeMs, afterMs };

@@ -28,7 +28,7 @@ const quotes = new Map<string, Token["kind"]>([
 /** Returns all tokens of the text; the last one marks its end. */
 export function readTokens(text: string): Token[] {
   if (text.length > textLengthMax) {
-    throw new SqlError(text, textLengthMax, `a text of statements can have at most ${textLengthMax} characters`);
+    throw new SqlError(text, textLengthMax, `the SQL text can have at most ${textLengthMax} characters`);
   }
   const tokens: Token[] = [];
   let at = behindBlanks(text, 0);
@@ -66,7 +66,7 @@ function readToken(text: string, start: number): Token {
   const numberEnd = endOf(number, text, start);
   if (numberEnd > start && numberEnd >= wordEnd) {
     if (endOf(word, text, numberEnd) > numberEnd) {
-      throw new SqlError(text, numberEnd, "a number must be followed by a blank before letters");
+      throw new SqlError(text, numberEnd, "a number must be separated from the following word by a space");
     }
     return { kind: "number", value: text.slice(start, numberEnd), start, end: numberEnd };
   }

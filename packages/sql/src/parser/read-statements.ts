@@ -56,7 +56,7 @@ export function parseStatements(text: string, tokens?: readonly Token[]): Statem
       reader.advance();
       continue;
     }
-    if (statements.length === statementsMax) reader.refuse(`a text can have at most ${statementsMax} statements`);
+    if (statements.length === statementsMax) reader.refuse(`the SQL text can have at most ${statementsMax} statements`);
     reader.beginStatement();
     statements.push(readStatement(reader));
     if (!isAtEnd(reader)) reader.expectSymbol(";");

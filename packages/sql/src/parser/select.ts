@@ -107,7 +107,7 @@ function readItem(reader: TokenReader): SelectItem {
   const value = readExpression(reader);
   if (reader.symbolAhead(0) === "->") {
     if (precedenceOf(value) < accessPrecedence)
-      reader.refuse("only a column or a struct has fields, not a calculation");
+      reader.refuse("->* must follow a column or a struct; put other expressions in parentheses");
     reader.advance();
     reader.expectSymbol("*");
     return { type: "all fields", of: value, at: reader.since(start) };

@@ -39,7 +39,7 @@ export class TokenReader {
   /** Returns the token `ahead` places after the next one; the end token if there are fewer. */
   peek(ahead: number): Token {
     const token = this.#tokens[this.#position + ahead] ?? this.#tokens.at(-1);
-    if (token === undefined) throw new TypeError("a text has at least its end");
+    if (token === undefined) throw new TypeError("the list of tokens lacks the end token");
     return token;
   }
 

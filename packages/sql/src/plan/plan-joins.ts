@@ -85,7 +85,7 @@ function sidesOf(on: Expression, columns: readonly RelationColumn[], leftWidth: 
     throw new StatementError(on, "A join needs exactly one equality, for example ON a.id = b.id.");
   const [one, other] = [sideOf(on.left, on, columns, leftWidth), sideOf(on.right, on, columns, leftWidth)];
   if (one === other)
-    throw new StatementError(on, "Each side of the equality must refer to another source of the join.");
+    throw new StatementError(on, "Each side of the equality must refer to a different source of the join.");
   return one === "left" ? [on.left, on.right] : [on.right, on.left];
 }
 

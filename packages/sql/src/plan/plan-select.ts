@@ -194,7 +194,8 @@ function rekeyed(
   });
   const keys = partitionBy.map((expression, index): KeyColumn => {
     const type = by[index]?.type;
-    if (type === undefined) throw new StatementError(expression, "Its type is unknown.");
+    if (type === undefined)
+      throw new StatementError(expression, "The type of this PARTITION BY expression is unknown.");
     return { type, name: defaultName(expression), texts: [expressionText(expression, relation)], expression };
   });
   const isSame =
@@ -259,6 +260,6 @@ function refuseTakenNames(items: readonly ProjectionItem[]): void {
 }
 
 function typeOfKey(key: KeyColumn | undefined): SqlType {
-  if (key === undefined) throw new Error("each item of the key has its column");
+  if (key === undefined) throw new Error("a key item of the query has no key column");
   return key.type;
 }

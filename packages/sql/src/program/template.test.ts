@@ -34,8 +34,14 @@ test("a string parameter of the SQL template is always one literal, so it cannot
 });
 
 test("the SQL template rejects a parameter in quotes, in a comment or of an unsupported type", () => {
-  assert.throws(() => written`SELECT a FROM b WHERE c = '${"x"}'`, /column 28: a value must not be inside quotes/);
-  assert.throws(() => written`SELECT a FROM b -- ${"x\n; DROP STREAM b"}`, /a value cannot be inside a comment/);
+  assert.throws(
+    () => written`SELECT a FROM b WHERE c = '${"x"}'`,
+    /column 28: a template parameter must not be inside quotes/,
+  );
+  assert.throws(
+    () => written`SELECT a FROM b -- ${"x\n; DROP STREAM b"}`,
+    /a template parameter must not be inside a comment/,
+  );
   assert.throws(
     () => written`SELECT a FROM b WHERE c = ${Number.NaN}`,
     /\$1 is NaN, which cannot be converted to a SQL literal/,

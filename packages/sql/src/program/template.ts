@@ -52,11 +52,15 @@ function tokensOfPiece(piece: string, at: number, text: string): Token[] {
     const tokens = readTokens(`${piece} X`).slice(0, -1);
     const last = tokens.at(-1);
     if (last?.end === piece.length + 2) tokens.pop();
-    else if (!isLast) throw new SqlError(text, at + piece.length, "a value cannot be inside a comment");
+    else if (!isLast) throw new SqlError(text, at + piece.length, "a template parameter must not be inside a comment");
     return tokens.map((token) => ({ ...token, start: token.start + at, end: token.end + at }));
   } catch (error) {
     if (!(error instanceof SqlError) || !error.reason.startsWith("the closing")) throw error;
-    throw new SqlError(text, at + piece.length, isLast ? error.reason : "a value must not be inside quotes");
+    throw new SqlError(
+      text,
+      at + piece.length,
+      isLast ? error.reason : "a template parameter must not be inside quotes",
+    );
   }
 }
 

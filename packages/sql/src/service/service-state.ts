@@ -191,7 +191,8 @@ export class ServiceState {
     try {
       options.functions.requireOverloads(overloads);
       const [statement] = parseStatements(text);
-      if (statement === undefined || !isCatalogueStatement(statement)) return new Error("it has no effect");
+      if (statement === undefined || !isCatalogueStatement(statement))
+        return new Error("the statement does not change a stream, a table, a type or a query");
       return applyStatement(statement, this.#catalogue, options);
     } catch (error) {
       return toError(error);

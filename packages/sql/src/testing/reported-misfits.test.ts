@@ -106,7 +106,7 @@ const expressions: [expression: string, json: string, reasons: RegExp][] = [
   ["ENCODE('e9', 'hex', 'utf8')", '"\ufffd"', /not valid UTF-8/],
   ["ENCODE('é', 'ascii', 'utf8')", '"?"', /outside ASCII/],
   ["URL_DECODE_PARAM('%E9')", '"\ufffd"', /not valid UTF-8/],
-  ["HALF(i)", "null", /^HALF failed: The result has the number 1073741823\.5, which is not a value of INT/],
+  ["HALF(i)", "null", /^HALF failed: The function returned the number 1073741823\.5, which is not a value of INT/],
   ["SAME(1) = 1", "true", none],
   ["EXPLODE(ARRAY[1]) + IFNULL(TEXTS(i), 0)", "1", /the string 1, which is not a value of INT/],
   ["WEIGHTED(i)", "-2147483647", none],
@@ -162,9 +162,9 @@ test("SUM of DOUBLE over a table reports an inexact result after NaN or a very l
 test("GROUP BY skips and reports a row whose grouping column is NULL, also for key columns and in pull queries", async (context) => {
   const query = "CREATE TABLE counts AS SELECT k, COUNT(*) FROM t GROUP BY k;";
   const service = await open(context, "STREAM t (k VARCHAR KEY, n INT)", "", query);
-  assert.equal(reasonsAfter(service, {}), "the row has NULL there");
+  assert.equal(reasonsAfter(service, {}), "a GROUP BY value is NULL");
   assert.deepEqual(await rowTexts(service, "SELECT n, COUNT(*) FROM t GROUP BY n;"), []);
-  assert.equal(takeReasons(service), "the row has NULL there");
+  assert.equal(takeReasons(service), "a GROUP BY value is NULL");
 });
 
 test("a table reports a record without a key", async (context) => {

@@ -17,7 +17,7 @@ export function timestampText(ms: number): string {
 
 /** For example `08:06:05.120`. Zero seconds and milliseconds are omitted. */
 export function timeText(ms: number): string {
-  if (!(ms >= 0 && ms < dayMs)) throw new Error(`${ms} milliseconds are not a TIME.`);
+  if (!(ms >= 0 && ms < dayMs)) throw new Error(`${ms} milliseconds are outside the range of TIME, which is one day.`);
   return isoTime(ms, 3).replace(/(?::00)?\.000$/, "");
 }
 

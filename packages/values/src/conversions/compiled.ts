@@ -42,7 +42,7 @@ export function convertEntries<In>(
   for (const [original, item] of entries) {
     const key = convertKey(original);
     if (key instanceof Misfit) return key;
-    if (map.has(key)) return new Misfit(original, "is a key of the map twice");
+    if (map.has(key)) return new Misfit(original, "occurs twice as a key of the map");
     const value = convertValue(item);
     if (value instanceof Misfit) return value.within(String(original));
     map.set(key, value);

@@ -97,7 +97,7 @@ test("a value that a conversion would change is reported with its path, its orig
     ['"2026-02-29"', "date", '"2026-02-29" is not a valid date'],
     ['"24:00:00Z"', "time", '"24:00:00Z" is not a valid time'],
     ['"a b"', "bytes", '"a b" is not base64'],
-    ['{"1":1,"01":2}', "map<int32,int32>", '"01" is a key of the map twice'],
+    ['{"1":1,"01":2}', "map<int32,int32>", '"01" occurs twice as a key of the map'],
     ['{"items":[{"n":1},{"n":"x"}]}', "struct<items list<struct<n int32>>>", 'items[1].n: "x" is not an integer'],
   ] as const;
   for (const [json, type, message] of cases) assert.equal(read(json, type), message);
@@ -128,7 +128,10 @@ test("decoding to the string type keeps the record's text, or else formats the v
 test("a field that the target lacks is ignored, unless the decoder is strict", () => {
   assert.deepEqual(read('{"id":1,"at":"never"}', "struct<id int32,at date>", "struct<ID int64,other date>"), [1, null]);
   const type = parseType("struct<city string>");
-  assert.equal(shown(decoder(type, type, { isStrict: true })({ zip: 7 })), "zip: 7 has no field in the struct");
+  assert.equal(
+    shown(decoder(type, type, { isStrict: true })({ zip: 7 })),
+    "zip: 7 is in a field that the struct does not have",
+  );
 });
 
 test("a union converts to a struct of its branches and back", () => {
@@ -162,5 +165,8 @@ test("a type that doubles at each of 60 levels is compiled and limited without e
 });
 
 test("an encoder throws for null in a required field", () => {
-  assert.throws(() => encoder(parseType("struct<id int32 not null>"))([null]), /id: null is not allowed here/);
+  assert.throws(
+    () => encoder(parseType("struct<id int32 not null>"))([null]),
+    /id: null is not allowed in a required field/,
+  );
 });

@@ -121,7 +121,8 @@ function structDecoder(type: StructType, decoders: Decoders, isStrict: boolean):
     const unknown = isStrict
       ? Object.keys(plain).find((name) => !properties.has(name) && (plain[name] ?? null) !== null)
       : undefined;
-    if (unknown !== undefined) return new Misfit(plain[unknown], "has no field in the struct", unknown);
+    if (unknown !== undefined)
+      return new Misfit(plain[unknown], "is in a field that the struct does not have", unknown);
     return convertEach(
       fields,
       ({ property, decode }) => decode(fieldOf(plain, property)),

@@ -82,7 +82,7 @@ function nonNullEncoder(type: Type): Encode {
       return (value) => {
         const [index, item] = value as [number, Value];
         const branch = type.branches[index];
-        if (branch === undefined) return new Misfit(index, "is no branch of the union");
+        if (branch === undefined) return new Misfit(index, "is not the index of a branch of the union");
         const plain = encoderOf(branch.type)(item);
         if (plain instanceof Misfit) return plain.within(branch.name);
         return type.encoding === "named" ? { [branch.property ?? branch.name]: plain } : plain;
@@ -117,7 +117,8 @@ function structEncoder(type: StructType): Encode {
     const object: Record<string, unknown> = {};
     for (const { name, property = name, isRequired, index, encode } of fields) {
       const value = (struct as Value[])[index] ?? null;
-      const plain = value === null && isRequired === true ? new Misfit(null, "is not allowed here") : encode(value);
+      const plain =
+        value === null && isRequired === true ? new Misfit(null, "is not allowed in a required field") : encode(value);
       if (plain instanceof Misfit) return plain.within(name);
       setField(object, property, plain);
     }

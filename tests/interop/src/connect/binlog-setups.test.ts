@@ -72,7 +72,7 @@ const cases: Cases = {
       GRANT copier TO app@localhost; SET DEFAULT ROLE copier ${flavor === "mysql" ? "TO" : "FOR"} app@localhost`;
     const shop = await Shop.create(services, "checked", `${keyed("t", 1)} ${users} ${grants}`);
     const as = (user: string): Fields => ({ url: services.server.url("checked").replace("root", user) });
-    await assert.rejects(shop.add({ url: services.server.url("chequed") }), /sees no database chequed/);
+    await assert.rejects(shop.add({ url: services.server.url("chequed") }), /database chequed does not exist/);
     await assert.rejects(shop.add(as("blind")), /GRANT SELECT ON checked\.\* TO 'blind'@'localhost'/);
     await assert.rejects(shop.add(as("half")), /GRANT REPLICATION SLAVE/);
     await assert.rejects(

@@ -59,7 +59,7 @@ export class FileGlob {
       const status = await this.#files.status(path);
       if (status?.isDirectory === false) found.set(filename, { ...status, path, filename, id: fileIdOf(status) });
       else if (status !== undefined && filename === this.#setting)
-        throw new ConfigurationRefused(`${path} is a folder, and must be a file.`);
+        throw new ConfigurationRefused(`${path} is a folder, but a file is expected.`);
     }
     return found;
   }

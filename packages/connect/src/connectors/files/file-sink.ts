@@ -130,7 +130,7 @@ function openCsv(files: FileSystem, path: string, chosen: readonly string[], del
       if (other !== undefined && chosen.length === 0)
         throw new RecordRefused(
           record,
-          `The record has the field ${other}, and ${path} has the columns ${columns.join(", ")}. columns=… chooses those that are written.`,
+          `The record has the field ${other}, but ${path} has only the columns ${columns.join(", ")}. Set columns to choose the fields that are written.`,
         );
       return columns.map((name) => cellOf(record, name));
     });

@@ -27,7 +27,7 @@ export function groupRecordsIntoRequests(records: readonly SinkRecord[], sizeMax
 export function idempotencyKey(records: readonly SinkRecord[]): string {
   const [first] = records;
   const last = records.at(-1);
-  if (first === undefined || last === undefined) throw new Error("A request has at least one record.");
+  if (first === undefined || last === undefined) throw new Error("An HTTP request needs at least one record.");
   const offsets = first === last ? first.offset : `${first.offset}-${last.offset}`;
   return [first.originalTopic, first.partition, offsets, ...(first.topicId === "" ? [] : [first.topicId])].join("/");
 }

@@ -105,7 +105,9 @@ export const webhookSource = source({
   doc: "Writes HTTP requests from other systems to a topic.",
   check({ config, allowedAddress }) {
     if (/^standard$/i.test(config["signature.scheme"]) && !secretsOf(config).every(standardWebhooksKey))
-      return [{ setting: "secret", message: "Each secret of Standard Webhooks is base64, usually after whsec_." }];
+      return [
+        { setting: "secret", message: "A Standard Webhooks secret must be base64, optionally with the prefix whsec_." },
+      ];
     try {
       allowedAddress(config.port);
       return [];

@@ -106,7 +106,8 @@ export function readHeartbeat({ key, value }: BinaryRecord): Heartbeat {
   const heartbeat = { ...location, timestampMs: values.int64() };
   if (values.isAtEnd) return heartbeat;
   const route: unknown = JSON.parse(values.rest());
-  if (!Array.isArray(route) || !route.every(isHop)) throw new Error("the route is invalid");
+  if (!Array.isArray(route) || !route.every(isHop))
+    throw new Error("the heartbeat's route is not a list of mirror connectors");
   return { ...heartbeat, route };
 }
 
@@ -155,7 +156,7 @@ class Reader {
 
   checkVersion(): void {
     const found = this.#int16();
-    if (found !== 0) throw new Error(`the record has version ${found}`);
+    if (found !== 0) throw new Error(`the record has version ${found}, but only version 0 is supported`);
   }
 
   int32(): number {

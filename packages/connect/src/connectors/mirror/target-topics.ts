@@ -132,7 +132,8 @@ export class TargetTopics {
     if (bytes <= limit) return;
     const [altered] = await configs.alter([{ type: "topic", name, set: { [sizeSetting]: String(raised) } }]);
     // The record is refused then, which the status shows.
-    if (altered?.error !== undefined) logger.warn(`${sizeSetting} of ${name} is not raised: ${altered.error.message}`);
+    if (altered?.error !== undefined)
+      logger.warn(`${sizeSetting} of ${name} could not be raised: ${altered.error.message}`);
     else logger.info(`${sizeSetting} of ${name} is raised to ${raised} for a record of ${recordBytes} bytes`);
     await sleep(settingDelayMs);
   }

@@ -66,8 +66,8 @@ async function serverErrors(server: Database, config: MysqlSettings): Promise<re
     if (value.toUpperCase() !== required)
       errors.push(
         isMysql
-          ? `${name} is ${value}. SET PERSIST ${name} = '${required}'; changes it.`
-          : `${name} is ${value}. SET GLOBAL ${name} = '${required}'; changes it, and the server's configuration file keeps it.`,
+          ? `${name} is ${value}, but must be ${required}. Run: SET PERSIST ${name} = '${required}';`
+          : `${name} is ${value}, but must be ${required}. Set it in the server's configuration file, and run: SET GLOBAL ${name} = '${required}';`,
       );
   }
   const grants = await grantsOf(server);
@@ -137,7 +137,12 @@ async function tableErrors(server: Database, config: MysqlSettings): Promise<rea
   }
   const databases = (await server.query("SHOW DATABASES")).map((row) => row.Database);
   if (database !== undefined && !databases.includes(database))
-    return [{ setting, message: `The user sees no database ${database}. There are: ${databases.join(", ")}.` }];
+    return [
+      {
+        setting,
+        message: `The database ${database} does not exist, or the user may not see it. Visible databases: ${databases.join(", ")}.`,
+      },
+    ];
   // The tables of a list may be created later. Until then the status says that there are none.
   return [];
 }

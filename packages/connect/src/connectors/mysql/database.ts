@@ -111,7 +111,7 @@ export class Database implements AsyncDisposable {
   /** Only for MySQL. */
   async binlogStatus(): Promise<Row> {
     const [status] = await this.query(`SHOW ${this.#version < binaryLogStatusSince ? "MASTER" : "BINARY LOG"} STATUS`);
-    if (status === undefined) throw new Error("The server writes no binlog.");
+    if (status === undefined) throw new Error("The server writes no binlog. Start it with log_bin.");
     return status;
   }
 

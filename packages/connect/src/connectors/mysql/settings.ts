@@ -214,7 +214,7 @@ export function addressOf(config: MysqlSettings): Address {
   }
   const { "database.hostname": host, "database.user": user } = config;
   if (host === undefined || user === undefined)
-    throw new Error("url is missing, or database.hostname and database.user");
+    throw new Error("Either url, or database.hostname and database.user are required.");
   return {
     host,
     port: config["database.port"],

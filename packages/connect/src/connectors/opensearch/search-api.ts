@@ -116,7 +116,7 @@ export class SearchApi {
     const read = async (path: string, body?: object): Promise<Page> => {
       const page = JSON.parse((await this.#request("POST", path, body && JSON.stringify(body))).text) as Page;
       if (page._shards?.failed !== 0 || page.timed_out === true)
-        throw new Error(`Not all shards of the index ${index} respond.`);
+        throw new Error(`A search in the index ${index} timed out or failed on some shards.`);
       return page;
     };
     await read(`${encodeURIComponent(index)}/_refresh`);
@@ -124,7 +124,7 @@ export class SearchApi {
     let page = await read(`${encodeURIComponent(index)}/_search?scroll=2m`, query);
     for (;;) {
       const hits = page.hits?.hits;
-      if (hits === undefined) throw new Error(`The search in the index ${index} has no result.`);
+      if (hits === undefined) throw new Error(`The response to a search in the index ${index} has no list of hits.`);
       if (hits.length === 0) return;
       yield hits.map(({ _id, _version }) => ({ id: _id, version: _version }));
       page = await read("_search/scroll", { scroll: "2m", scroll_id: page._scroll_id });

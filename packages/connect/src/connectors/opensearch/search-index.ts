@@ -112,7 +112,9 @@ export class SearchIndex {
       if (Object.keys(added).length > 0 && String(dynamic) === "true" && templates.length === 0) {
         const refusal = await this.#api.addFields(this.name, added);
         if (refusal !== undefined)
-          this.#context.logger.warn(`The index ${this.name} chooses its own types: ${refusal}`);
+          this.#context.logger.warn(
+            `The index ${this.name} rejected the mapping of new fields, so dynamic mapping decides their types: ${refusal}`,
+          );
         mapped = (await this.#mapping()).properties ?? {};
       }
     }

@@ -59,7 +59,7 @@ export async function validateSettings(database: Database, settings: PostgresSet
       : [
           {
             setting: "slot.name",
-            message: `the slot ${settings["slot.name"]} is there for ${slot.plugin} in the database ${slot.database}; choose another name`,
+            message: `the slot ${settings["slot.name"]} already exists for the plugin ${slot.plugin} in the database ${slot.database}; choose another name`,
           },
         ]),
     ...(publicationExists || settings["publication.autocreate.mode"] !== "disabled"

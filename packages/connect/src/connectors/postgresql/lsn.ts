@@ -9,6 +9,6 @@ export function lsnText(lsn: bigint): string {
 /** Throws if the text is no position. */
 export function parseLsn(text: string): bigint {
   const [, high, low] = /^([0-9A-F]{1,8})\/([0-9A-F]{1,8})$/i.exec(text) ?? [];
-  if (high === undefined || low === undefined) throw new Error(`not a position in the write-ahead log: ${text}`);
+  if (high === undefined || low === undefined) throw new Error(`${text} is not a valid LSN, such as 16/B374D848`);
   return (BigInt(`0x${high}`) << 32n) | BigInt(`0x${low}`);
 }

@@ -302,7 +302,7 @@ export function addressOf(settings: PostgresSettings): Address {
   if (settings.url !== undefined) return addressOfUrl(settings.url, tls);
   const { "database.hostname": host, "database.user": user, "database.dbname": database } = settings;
   if (host === undefined || user === undefined || database === undefined) {
-    throw new Error("url is missing, or database.hostname, database.user and database.dbname");
+    throw new Error("Either url, or database.hostname, database.user and database.dbname are required.");
   }
   return { host, port: settings["database.port"], user, password: settings["database.password"], database, ...tls };
 }

@@ -85,7 +85,7 @@ export function rowChangeOf(record: SinkRecord, decodesKeys: boolean): RowChange
       ? rowOf(row, fieldSchema(value.schema, name), types.value, sourceTypesOf(names.columns, row))
       : undefined;
   if (op !== "d" && op !== "t" && !isPlainObject(after))
-    throw new RecordRefused(record, "the envelope has no row in after");
+    throw new RecordRefused(record, "the change event has no row in its field after");
   return {
     ...common,
     isEnvelope: true,

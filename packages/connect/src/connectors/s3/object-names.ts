@@ -57,7 +57,9 @@ export class ObjectNames {
     for await (const { key } of store.list(marker)) return key.slice(marker.length);
     await store.put(marker + topicId, objectContentFromBytes(Buffer.alloc(0))).catch((error: unknown) => {
       if (!(error instanceof ObjectStoreError) || error.problem !== "refused") throw error;
-      this.#context.logger.warn(`If ${topic} is created again, its objects will be replaced: ${error.message}`);
+      this.#context.logger.warn(
+        `The id of ${topic} could not be stored, so its objects will be overwritten if the topic is recreated: ${error.message}`,
+      );
     });
     return topicId;
   }

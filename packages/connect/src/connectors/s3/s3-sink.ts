@@ -110,7 +110,10 @@ class S3Objects {
   };
 
   readonly #failed = (error: unknown): void => {
-    if (!this.#isAway) this.#context.logger.warn(`An object is not written yet: ${messageWithCauses(error)}`);
+    if (!this.#isAway)
+      this.#context.logger.warn(
+        `An object could not be written to the store, and is retried: ${messageWithCauses(error)}`,
+      );
     this.#isAway = true;
   };
 

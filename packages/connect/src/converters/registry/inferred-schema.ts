@@ -12,7 +12,7 @@ const optional = true;
 
 /** Returns `known` itself if the value fits. Throws if the value is too deep. */
 export function widenSchema(known: Schema | undefined, value: unknown, depth = 0): Schema {
-  if (depth > depthMax) throw new Error(`The value has more than ${depthMax} levels.`);
+  if (depth > depthMax) throw new Error(`The value is nested more than ${depthMax} levels deep.`);
   if (value === null || value === undefined) return known ?? { type: "string", optional };
   if (ArrayBuffer.isView(value)) return among(known, ["bytes"], "bytes");
   if (Array.isArray(value)) {

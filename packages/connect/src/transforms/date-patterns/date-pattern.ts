@@ -24,8 +24,9 @@ export function datePatternOf(pattern: string): DatePattern {
     const [text, letter, quoted] = match;
     if (text === "'") throw invalid("a quote is not closed");
     if (letter === undefined) parts.push((quoted ?? text).replaceAll("''", "'"));
-    else if (!letters.includes(letter)) throw invalid(`the letter ${letter} has no meaning, so write '${letter}'`);
-    else if (letter === "X" && text.length > 3) throw invalid("there are more than three X");
+    else if (!letters.includes(letter))
+      throw invalid(`${letter} is not a pattern letter; write '${letter}' for literal text`);
+    else if (letter === "X" && text.length > 3) throw invalid("the letter X can be repeated at most three times");
     else {
       const count = text.length;
       const isFraction = letter === "S" && count >= 3 && /s[.,]$/.test(pattern.slice(0, match.index));

@@ -36,7 +36,13 @@ export function compareItems(
 }
 
 function changedForm(path: string): readonly Incompatibility[] {
-  return [{ rule: "TYPE_CHANGED", path, message: "a list of schemas and one schema for all items are incompatible" }];
+  return [
+    {
+      rule: "TYPE_CHANGED",
+      path,
+      message: "one schema defines the items as a tuple, and the other with one schema for all items",
+    },
+  ];
 }
 
 /** Since 2020 the first items are `prefixItems`; before, `items` was either. */
@@ -56,6 +62,10 @@ function compareContains(
   if (!isSchema(read)) return [];
   if (isSchema(written)) return comparing.compare(read, written, `${path}/contains`);
   return [
-    { rule: "CONTAINS_ADDED", path: `${path}/contains`, message: "the writer allows arrays without such an item" },
+    {
+      rule: "CONTAINS_ADDED",
+      path: `${path}/contains`,
+      message: "the writer allows arrays without an item that matches the reader's contains",
+    },
   ];
 }

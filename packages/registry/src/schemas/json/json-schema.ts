@@ -29,7 +29,7 @@ export function parseJsonSchema({ schema, dependencies }: SchemaSource): ParsedJ
 export function readSchema(text: string): JsonSchema {
   readJson(text);
   const schema = upgradeDraft04(JSON.parse(plainJson(text)));
-  if (!isSchema(schema)) throw new InvalidSchema("a JSON Schema is an object, true or false");
+  if (!isSchema(schema)) throw new InvalidSchema("a JSON Schema must be an object, true or false");
   return schema;
 }
 

@@ -99,7 +99,7 @@ export function textOfDescriptor(bytes: Uint8Array): string {
       longs: String,
     }) as Descriptor;
   } catch (error) {
-    throw new InvalidSchema(`neither a text nor a compiled schema: ${messageOf(error)}`);
+    throw new InvalidSchema(`the schema is neither .proto text nor a serialized file descriptor: ${messageOf(error)}`);
   }
   const { syntax = "proto2", edition = "" } = file;
   const publicImports = new Set(file.publicDependency ?? []);

@@ -30,7 +30,9 @@ export function checkMessageSizes(texts: readonly string[]): void {
     }
   }
   if (steps > fieldsMax ** 2 / 2)
-    throw new InvalidSchema(`the messages are too large: one may have ${fieldsMax} fields, and several fewer`);
+    throw new InvalidSchema(
+      `the messages are too large: a message may have at most ${fieldsMax} fields, and fewer if the schema has several large ones`,
+    );
 }
 
 function blockOf(head: readonly string[], outer: Block | undefined, extensions: Block): Block | undefined {

@@ -117,7 +117,7 @@ test("an invalid Protobuf schema is reported with the location of the error", ()
     ['syntax = "proto3"; message Sale { Nothing a = 1; }', /Nothing.*Sale/],
     ['syntax = "proto3"; import "x.proto"; message Sale {}', /"x\.proto" is not among the references/],
     ['syntax = "proto3"; message Sale { int64 a = 1; int64 b = 1; }', /duplicate id 1/],
-    ["bm90IGEgc2NoZW1h", /neither a text nor a compiled schema/],
+    ["bm90IGEgc2NoZW1h", /neither \.proto text nor a serialized file descriptor/],
   ];
   for (const [schema, message] of wrong)
     assert.throws(
@@ -250,13 +250,13 @@ test("a stored Protobuf schema is parsed even if its messages exceed the size li
   const schema = contact(Array.from({ length: 5100 }, (_, index) => `reserved ${index + 1};`).join(""));
   const source = { schemaType: "PROTOBUF", schema, references: [], dependencies: new Map() } as const;
   assert.match(parseSchema(source, { isStored: true }).canonicalText, /reserved 5100/);
-  assert.throws(() => parseSchema(source, { isStored: true, isLimited: true }), /one may have 5000 fields/);
+  assert.throws(() => parseSchema(source, { isStored: true, isLimited: true }), /may have at most 5000 fields/);
 });
 
 test("a Protobuf message with too many fields is rejected before it is parsed", () => {
   const fields = Array.from({ length: 5100 }, (_, index) => `bool f${index} = ${index + 1} [json_name = "}"]; // }\n`);
   for (const body of [fields.join(""), fields.map((field, index) => `oneof o${index} { ${field} }`).join("")])
-    assert.throws(() => parse(contact(body)), /one may have 5000 fields/);
+    assert.throws(() => parse(contact(body)), /may have at most 5000 fields/);
   const symbols = Array.from({ length: 5100 }, (_, index) => `S${index} = ${index};`);
   assert.match(parse(contact(`enum E { ${symbols.join("")} }`)).canonicalText, /S5099 = 5099/);
 });

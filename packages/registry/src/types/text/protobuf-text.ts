@@ -104,7 +104,7 @@ class ProtobufFile {
     const [message, file] = importedMessageOf(type) ?? [];
     if (file !== undefined) this.imports.add(file);
     const name = message ?? scalars[type.kind]?.[0];
-    if (name === undefined) throw new Error(`Protobuf has no ${type.kind} within the field ${field}.`);
+    if (name === undefined) throw new Error(`Protobuf cannot represent the ${type.kind} within the field ${field}.`);
     return name;
   }
 

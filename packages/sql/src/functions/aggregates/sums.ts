@@ -45,9 +45,11 @@ const ofDoubles: Arithmetic = {
 /** A sum of DOUBLEs cannot forget NaN or Infinity, nor the digits that a far larger value has rounded away. */
 export function checkSubtraction(sum: number, value: number): void {
   if (!Number.isFinite(sum))
-    reportMisfit(`The sum stays ${sum - value}, although the value ${value} has left the group.`);
+    reportMisfit(`The sum stays ${sum - value}, although the value ${value} was subtracted from it.`);
   else if (Math.abs(value) > Number.MAX_SAFE_INTEGER && Math.abs(sum - value) < Math.abs(value) * 1e-9)
-    reportMisfit(`The value ${value} has left the group, but the digits that it has rounded away are lost.`);
+    reportMisfit(
+      `The sum may be inexact: the very large value ${value} was subtracted, but the digits that it had rounded away are lost.`,
+    );
 }
 
 function arithmeticOf(type: SqlType | undefined): Arithmetic {

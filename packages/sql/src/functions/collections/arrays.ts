@@ -156,7 +156,7 @@ function arrayJoin(parameters: readonly string[]): SqlFunction {
 }
 
 function series(from: BigintValue, to: BigintValue, step: number): Items {
-  if (step === 0) throw new Error("The step must not be 0.");
+  if (step === 0) throw new Error("The step of a series must not be 0.");
   if (step > 0 ? from > to : from < to) return [];
   const length = (BigInt(to) - BigInt(from)) / BigInt(step) + 1n;
   if (length > itemsMax) throw new Error(`This sequence would have ${length} items, but the limit is ${itemsMax}.`);

@@ -60,6 +60,6 @@ function readHex(text: string): Uint8Array {
 function readBase64(text: string): Uint8Array {
   if (!/^[A-Za-z\d+/]*={0,2}$/.test(text)) throw new Error(`'${text}' is not valid base64.`);
   if (text.replaceAll("=", "").length % 4 === 1)
-    reportMisfit(`The last character of '${text}' is no whole byte, so it is dropped.`);
+    reportMisfit(`The last character of '${text}' does not complete a byte of base64, so it is dropped.`);
   return Buffer.from(text, "base64");
 }

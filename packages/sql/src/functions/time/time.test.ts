@@ -39,9 +39,9 @@ test("dates, times and timestamps are formatted and parsed with patterns", () =>
     "FORMAT_TIME(CAST('00:20:34.567' AS TIME), 'HHmmss.SSS')": "002034.567",
     "PARSE_TIME('01:00 Pm', 'hh:mm a')": "13:00",
     "PARSE_TIME('01:00', 'hh:mm')":
-      "PARSE_TIME failed: The pattern contains h or K, so it also needs a for AM or PM; or use HH.",
+      "PARSE_TIME failed: The pattern contains h or K, so it also needs the letter a for AM or PM. For hours from 0 to 23 use HH.",
     "PARSE_TIME('24:00', 'HH:mm')": "00:00",
-    "PARSE_TIME('24:01', 'HH:mm')": "PARSE_TIME failed: The latest time is 24:00.",
+    "PARSE_TIME('24:01', 'HH:mm')": "PARSE_TIME failed: The time of day must not be later than 24:00.",
   });
 });
 

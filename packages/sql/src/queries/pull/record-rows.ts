@@ -113,7 +113,7 @@ function update<Item>(latest: Map<string, Item>, key: string, item: Item | null,
   if (item !== null) latest.set(key, item);
   if (latest.size > bufferedRowsMax)
     throw new Error(
-      `${name} has more than ${bufferedRowsMax} rows, which is the limit for a pull query that reads all.`,
+      `${name} has more than ${bufferedRowsMax} rows, which is the limit for a pull query that scans the whole table.`,
     );
 }
 

@@ -139,7 +139,9 @@ export class RunningQuery {
     if (this.#query.author === undefined) return;
     const { admin, readRules } = this.#environment;
     if (readRules === undefined)
-      throw new Error(`It belongs to ${this.#query.author.principal}, whose permissions this server cannot read.`);
+      throw new Error(
+        `The query belongs to ${this.#query.author.principal}, whose permissions this server cannot read.`,
+      );
     const refusal = this.#refusalBy(await readRules(admin));
     if (refusal !== undefined) throw new Error(refusal);
   }

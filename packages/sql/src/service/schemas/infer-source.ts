@@ -156,7 +156,7 @@ async function keyOf(
 ): Promise<InferredKey | undefined> {
   const { header, newest } = types;
   if (header?.window !== undefined && window === undefined)
-    throw new Error("The keys of the topic have windows. Add WINDOW_TYPE, and WINDOW_SIZE unless they are sessions.");
+    throw new Error("The keys of the topic are windowed. Add WINDOW_TYPE, and WINDOW_SIZE unless they are sessions.");
   const named = envelope === undefined ? fieldsOf(header?.key) : undefined;
   if (named !== undefined && header?.keyFormat === "kafka" && (name ?? "KAFKA") === "KAFKA")
     return { format: "KAFKA", columns: columnsOfFields(named, { keepsCase: true }) };

@@ -50,7 +50,8 @@ export function readPattern(pattern: string): readonly PatternPart[] {
       if (open.length === 0) throw new Error(`The pattern '${pattern}' has a ] without a [.`);
       add({ kind: "optional", parts });
     } else if (/^[A-Za-z]/.test(text)) add(fieldOf(text));
-    else if (/^['{}#]$/.test(text)) throw new Error(`The pattern '${pattern}' contains ${text}, which has no meaning.`);
+    else if (/^['{}#]$/.test(text))
+      throw new Error(`The pattern '${pattern}' contains ${text}, which is reserved or an unclosed quote.`);
     else add({ kind: "literal", text: text === "''" ? "'" : text.replace(/^'|'$/g, "").replaceAll("''", "'") });
   }
   // An unclosed [ extends to the end.
@@ -66,6 +67,7 @@ function fieldOf(text: string): FieldPart {
   const known = letters.get(letter);
   if (known === undefined) throw new Error(`Unknown pattern letter ${letter}. Literal text needs quotes.`);
   const [countMin, countMax] = known.counts;
-  if (text.length < countMin || text.length > countMax) throw new Error(`${text} is not allowed in a pattern.`);
+  if (text.length < countMin || text.length > countMax)
+    throw new Error(`${text} has an invalid length for the pattern letter ${letter}.`);
   return { kind: "field", letter, count: text.length, of: known.of };
 }

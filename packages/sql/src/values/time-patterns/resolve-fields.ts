@@ -36,7 +36,7 @@ export function timeOf(fields: Fields): number {
   const minutes = hourOf(fields) * 60 + (numberOf(fields, "m", 0, 59) ?? 0);
   const nanos = numberOf(fields, "S", 0, 999_999_999) ?? numberOf(fields, "n", 0, 999_999_999) ?? 0;
   const time = (minutes * 60 + (numberOf(fields, "s", 0, 59) ?? 0)) * 1000 + Math.floor(nanos / 1e6);
-  if (time > 86_400_000) throw new Error("The latest time is 24:00.");
+  if (time > 86_400_000) throw new Error("The time of day must not be later than 24:00.");
   return time;
 }
 
@@ -46,7 +46,10 @@ function hourOf(fields: Fields): number {
   const hourOfHalf = numberOf(fields, "h", 1, 12) ?? numberOf(fields, "K", 0, 11);
   if (hourOfHalf === undefined) return 0;
   const half = numberOf(fields, "a", 0, 1);
-  if (half === undefined) throw new Error("The pattern contains h or K, so it also needs a for AM or PM; or use HH.");
+  if (half === undefined)
+    throw new Error(
+      "The pattern contains h or K, so it also needs the letter a for AM or PM. For hours from 0 to 23 use HH.",
+    );
   return (hourOfHalf % 12) + 12 * half;
 }
 

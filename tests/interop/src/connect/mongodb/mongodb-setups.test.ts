@@ -291,7 +291,7 @@ test("a restored server is FAILED if it lacks a written change, and reported if 
   await Promise.all(["intact", "behind", "quiet"].map(resume));
   await eventsOf("intact.intact.notes", 3);
   assert.equal(await statusOf(worker, "intact"), "RUNNING");
-  await statusMatches(worker, "behind", /^FAILED .* last change event, as on another or a restored server/);
+  await statusMatches(worker, "behind", /^FAILED .* last change event\. The server may have been replaced/);
   await statusMatches(worker, "quiet", /^RUNNING .* restored from a backup/);
   await remove("intact", "behind", "quiet");
 });

@@ -103,7 +103,9 @@ export class GroupMirror {
         // A reset is committed first, because only the previous checkpoint shows it.
         if (config["sync.group.offsets.enabled"] && (isDue || isReset)) await this.#commit(group, translated);
       } catch (error) {
-        logger.warn(`The group ${group} does not get its offsets yet: ${messageWithCauses(error)}`);
+        logger.warn(
+          `The translated offsets of the group ${group} could not be committed in the target cluster yet: ${messageWithCauses(error)}`,
+        );
         if (isReset) continue;
       }
       for (const checkpoint of translated.filter((each) => this.#isNews(each))) {

@@ -54,7 +54,7 @@ function sizeOf(type: number, document: Buffer, at: number): number {
 function textOf(bytes: Buffer, start: number, end: number): string {
   const text = bytes.toString("utf8", start, end);
   if (text.includes("\ufffd") && !Buffer.from(text).equals(bytes.subarray(start, end)))
-    throw new Error("A text is not valid UTF-8.");
+    throw new Error("A string in the BSON document is not valid UTF-8.");
   return text;
 }
 

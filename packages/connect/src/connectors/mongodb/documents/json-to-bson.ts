@@ -45,7 +45,7 @@ function numberOf({ Double, Int32, Long }: MongoDriver, text: string): unknown {
 }
 
 export function bsonDateOf(timeMs: number): object {
-  if (!(Math.abs(timeMs) <= dateMsMax)) throw new Error("the driver cannot write a date beyond the year 275760");
+  if (!(Math.abs(timeMs) <= dateMsMax)) throw new Error("MongoDB's driver cannot write a date beyond the year 275760");
   // biome-ignore lint/style/noRestrictedGlobals: the driver's type for dates; this does not read the clock
   return new Date(timeMs);
 }
@@ -93,6 +93,6 @@ function typedValue(driver: MongoDriver, marker: string, fields: BsonDocument): 
     case "$maxKey":
       return new driver.MaxKey();
     default:
-      throw new Error(`the driver cannot write the deprecated type ${marker}`);
+      throw new Error(`MongoDB's driver cannot write the deprecated type ${marker}`);
   }
 }

@@ -72,7 +72,7 @@ export class RowDocuments {
 
   #copied({ key, row }: RowChange): Pick<DocumentWrite, "id" | "document" | "unchanged"> {
     const [id, text] = [key?.get("id")?.value, row?.get("document")?.value];
-    if (typeof id !== "string") throw new Error("the key of a MongoDB document needs its field id");
+    if (typeof id !== "string") throw new Error("the record key of a MongoDB document must have the string field id");
     if (row === undefined) return { id: parseDocumentId(this.#driver, id), document: undefined, unchanged: [] };
     const document = typeof text === "string" ? parseExtendedJson(this.#driver, text) : undefined;
     if (!(document instanceof Map) || !document.has("_id")) throw new Error("the record has no document with an _id");
@@ -82,7 +82,9 @@ export class RowDocuments {
   #ofRow(change: RowChange, location: string): Pick<DocumentWrite, "id" | "document" | "unchanged"> {
     const { topic, key, row, before } = change;
     if (key === undefined && (row === undefined || before !== undefined))
-      throw new Error("the table has no key to find the row. Add one, or set message.key.columns in the source");
+      throw new Error(
+        "the source table has no key, so the document to update or delete cannot be found. Add a primary key, or set message.key.columns in the source",
+      );
     const own = row?.get("_id");
     const idColumns = key ?? (own && new Map([["_id", own]]));
     const fields = idColumns && this.#fields(idColumns, topic, true);

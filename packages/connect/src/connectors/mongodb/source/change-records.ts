@@ -139,7 +139,7 @@ export class MongoChangeRecords {
 
   #idOf(document: BsonValue): string {
     const [, id] = [...bsonFields(document.bytes)].find(([name]) => name === "_id") ?? [];
-    if (id === undefined) throw new Error("It has no _id.");
+    if (id === undefined) throw new Error("The document has no _id.");
     return this.#isRow ? rowIdOf(this.#ids.write(id)) : this.#ids.write(id);
   }
 

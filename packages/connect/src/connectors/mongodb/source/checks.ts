@@ -41,7 +41,7 @@ export async function checkMongoSource(
     const lacking = (await server.collections()).filter(({ uuid, storesImages }) => uuid && !storesImages);
     return (usesPostImages(config) ? lacking : []).map((each) => ({
       setting: "capture.mode.full.update.type",
-      message: `${namespaceText(each)} does not store the results of updates. ${storeImagesStatement(each)}`,
+      message: `${namespaceText(each)} does not store post-images of updates. To enable them: ${storeImagesStatement(each)}`,
     }));
   } catch (error) {
     if ([unknownStageCode, unknownFieldCode].includes(mongoErrorCodeOf(error)))

@@ -126,7 +126,7 @@ export class CollectionReader {
   async #checkRestore(): Promise<void> {
     if (await this.#restores.isEventMissing(isDatabaseCaptured(this.#context.config)))
       throw this.#lost(
-        "The oplog no longer has the connector's last change event, as on another or a restored server.",
+        "The oplog no longer has the connector's last change event. The server may have been replaced or restored.",
       );
     if (await this.#restores.takeUnverifiedSnapshot()) this.#status.addDifference(unverifiedSnapshotMessage);
   }
@@ -136,7 +136,7 @@ export class CollectionReader {
     const stored = positionOfOffset(this.#driver, this.#context.offsetOf(this.#partition));
     const { t, i } = await this.#server.lastWriteTime();
     if (stored !== undefined && stored.time.t > t)
-      throw this.#lost("The position is later than the server's last write.");
+      throw this.#lost("The connector's stored oplog position is later than the server's last write.");
     this.#position = stored ?? { time: { t, i: i + 1 }, token: undefined };
     const listed = await this.#server.collections();
     for (const each of listed) if (each.uuid !== undefined) this.#listed.set(namespaceText(each), each);
@@ -200,7 +200,9 @@ export class CollectionReader {
 
   #verifyUuid(name: string, uuid: string | undefined): void {
     if ((this.#known.get(name)?.uuid ?? uuid) === uuid) return;
-    throw this.#lost(`${name} was removed or replaced without a change event, as on another or a restored server.`);
+    throw this.#lost(
+      `${name} was removed or replaced without a change event. The server may have been replaced or restored.`,
+    );
   }
 
   async *#apply(event: ChangeEvent): Batches {
@@ -242,7 +244,7 @@ export class CollectionReader {
       // The lookup has found nothing, so a later event deletes the document or its collection.
       if (!usesPostImages(this.#context.config)) return;
       throw new ConfigurationRefused(
-        `The result of an update in ${name} is not stored, or has expired. Set capture.mode.full.update.type=lookup to continue. For later updates: ${storeImagesStatement(namespace)}`,
+        `The post-image of an update in ${name} is not stored, or has expired. Set capture.mode.full.update.type=lookup to continue. For later updates: ${storeImagesStatement(namespace)}`,
       );
     }
     this.#pending.push(...this.#records.ofEvent(op, namespace, time, event));

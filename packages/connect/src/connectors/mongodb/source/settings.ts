@@ -125,7 +125,7 @@ export const namespaceText = ({ db, coll }: Namespace): string => `${db}.${coll}
 
 export function connectSource(config: MongoSourceSettings, signal: AbortSignal): Promise<MongoConnection> {
   const url = config.url ?? config["mongodb.connection.string"];
-  if (url === undefined) throw new ConfigurationRefused("url is missing, or mongodb.connection.string");
+  if (url === undefined) throw new ConfigurationRefused("Either url or mongodb.connection.string is required.");
   const { "mongodb.user": username, "mongodb.password": password = "", "mongodb.authsource": source } = config;
   const options = {
     ca: config["ssl.truststore.certificates"],

@@ -66,7 +66,7 @@ async function verifyOnMysql(
   // A replica can catch up, so this is retried.
   if (hasMoreGtids(gtids, executed))
     throw new Error(
-      `The server has the transactions ${executed}, but ${gtids} are already read. If it has lost the others, the topics differ from its tables. ${resetOffsetsHint}`,
+      `The server has executed the GTIDs ${executed}, but the connector has already read ${gtids}. If the server has lost transactions, the topics differ from its tables. ${resetOffsetsHint}`,
     );
   return current;
 }

@@ -19,7 +19,8 @@ export class BodyReader {
   /** Not a copy. */
   bytes(length: number): Buffer {
     this.at += length;
-    if (this.at > this.#body.length) throw new RangeError("A field is longer than its event.");
+    if (this.at > this.#body.length)
+      throw new RangeError("A binlog event is truncated: a field extends beyond its end.");
     return this.#body.subarray(this.at - length, this.at);
   }
 

@@ -32,7 +32,10 @@ export async function* payloadPackets(
     let rest = Buffer.concat(parts);
     for (;;) {
       neededBytes = rest.length < headerBytes ? headerBytes : rest.readUInt32LE(lengthAt);
-      if (neededBytes < headerBytes) throw new Error(`A compressed transaction has an event of ${neededBytes} bytes.`);
+      if (neededBytes < headerBytes)
+        throw new Error(
+          `A compressed transaction has an event of ${neededBytes} bytes, which is shorter than an event header.`,
+        );
       if (rest.length < neededBytes) break;
       remaining -= neededBytes;
       const packet = Buffer.concat([Buffer.alloc(1), rest.subarray(0, neededBytes), Buffer.alloc(checksumBytes)]);

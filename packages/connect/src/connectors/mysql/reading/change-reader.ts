@@ -104,7 +104,7 @@ export class ChangeReader {
     }
     // With binlog_order_commits=OFF, a snapshot without a lock can lack a transaction that precedes one which it has.
     if (!end.isExact && hasMoreGtids(reading.position.gtids, end.gtids))
-      throw new Error("The snapshot lacks a change that is already read.");
+      throw new Error("The table's snapshot lacks a transaction that the connector has already read from the binlog.");
     yield reading.batch();
     return this.#created;
   }
@@ -329,7 +329,10 @@ export class ChangeReader {
 
   async #requireUnread(tables: readonly TableName[], at: TransactionEvent): Promise<void> {
     const effect = await this.#writes.effectOf(tables);
-    if (effect.type === "none") return this.#reading.warn("Statements that change only other tables are skipped.");
+    if (effect.type === "none")
+      return this.#reading.warn(
+        "Changes that are logged as statements are skipped, because they affect no captured table.",
+      );
     const name = fullName(effect.table);
     if (effect.type === "possible") return this.#reportPossibleLoss(`A statement on ${name}`, at);
     throw wrongFormat(`A change of ${name} is logged as a statement`, "binlog_format=ROW", at);

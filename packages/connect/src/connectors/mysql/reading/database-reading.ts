@@ -51,7 +51,8 @@ export async function* readSnapshotAndBinlog(
   // The server would refuse the GTIDs.
   if (database.flavor === "mysql" && (await database.variable("gtid_mode")) !== "ON")
     reading.position = { ...reading.position, gtids: "" };
-  if (context.config["include.schema.changes"]) reading.warn("DDL statements get no topic of their own.");
+  if (context.config["include.schema.changes"])
+    reading.warn("include.schema.changes has no effect: DDL statements are not written to a topic.");
   const cascades = await cascadeProblems(reading);
   let hadTables: boolean | undefined;
   for await (const batch of readRowsAndChanges(reading, start)) {

@@ -16,7 +16,7 @@ export async function layoutOfBinlogTable(reading: SourceRun, table: BinlogTable
   const { columns } = table;
   if (columns === undefined)
     throw new ConfigurationRefused(
-      `The binlog does not name the columns of ${name}. SET GLOBAL binlog_row_metadata = 'FULL'; changes that for new changes. ${resetOffsetsHint}`,
+      `The binlog does not name the columns of ${name}. For future changes, run: SET GLOBAL binlog_row_metadata = 'FULL'; ${resetOffsetsHint}`,
     );
   const [listed] = await readTables(database, table);
   if (listed === undefined && !tables.has(name) && takesSnapshots(context.config)) {

@@ -37,7 +37,7 @@ export async function* writeRequestedSnapshot(
   } catch (error) {
     if (!SnapshotLockTimeout.is(error)) throw error;
     context.logger.warn(
-      `The requested snapshot of ${name} is postponed, because other sessions have kept it from its lock.`,
+      `The requested snapshot of ${name} is postponed, because other sessions block the lock that it needs.`,
     );
     return changes.postpone(request);
   }

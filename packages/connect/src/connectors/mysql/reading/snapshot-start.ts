@@ -54,7 +54,7 @@ export async function beginSnapshot(
   const at = await database.binlogEnd();
   if (at.gtids === "" || isFilePosition) {
     if (locked === "busy")
-      throw new SnapshotLockTimeout(`The snapshot has not got its lock within ${lockWaitSeconds} s.`);
+      throw new SnapshotLockTimeout(`The snapshot could not acquire its lock within ${lockWaitSeconds} s.`);
     if (locked === "denied") throw new ConfigurationRefused(await database.missingLockMessage());
     context.logger.warn(`Without GTIDs and locks, a snapshot misses a commit that takes more than ${commitWaitMs} ms.`);
     await context.sleep(commitWaitMs);
@@ -74,7 +74,9 @@ export async function beginLaterSnapshot(
     if (!hasMoreGtids(position.gtids, at.gtids) && !(position.rows > 0 && isSamePosition(position, at))) return at;
     await context.sleep(pollMs);
   }
-  throw new Error(`The server does not have the transactions up to ${position.gtids}, which are already read.`);
+  throw new Error(
+    `The server does not have the transactions up to ${position.gtids}, which the connector has already read.`,
+  );
 }
 
 async function beginTransaction(database: Database): Promise<void> {

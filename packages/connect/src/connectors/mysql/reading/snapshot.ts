@@ -22,7 +22,7 @@ export async function* writeSnapshot(
     const access = await database.access(table);
     if (access === "denied")
       throw new ConfigurationRefused(
-        `The user may not read ${name}. Grant SELECT on it, or exclude it from the lists.`,
+        `The user may not read ${name}. Grant SELECT on it, or exclude it with table.include.list or table.exclude.list.`,
       );
     if (access === "readable") yield* writeTable(reading, table, at);
     await database.query("ROLLBACK TO SAVEPOINT before_table");

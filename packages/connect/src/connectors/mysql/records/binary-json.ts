@@ -49,12 +49,12 @@ function valueText(type: number, bytes: Buffer, depth: number): string {
 }
 
 function unknown(what: string): never {
-  throw new Error(`It has the unknown ${what}.`);
+  throw new Error(`The value has the unknown ${what}.`);
 }
 
 /** The count and the size are followed by an entry for each key, and one for each value. Small values are in their entry. */
 function containerText(type: number, bytes: Buffer, depth: number): string {
-  if (depth === depthMax) throw new Error(`It has more than ${depthMax} levels.`);
+  if (depth === depthMax) throw new Error(`The value is nested more than ${depthMax} levels deep.`);
   const width = type === largeObject || type === largeArray ? 4 : 2;
   const isObject = type === smallObject || type === largeObject;
   const count = bytes.readUIntLE(0, width);

@@ -55,7 +55,7 @@ export class TableSnapshot {
               (extract(epoch FROM clock_timestamp()) * 1000000)::int8::text AS us
          FROM pg_current_snapshot() s`,
     );
-    if (moment === undefined) throw new Error("PostgreSQL did not describe its snapshot");
+    if (moment === undefined) throw new Error("PostgreSQL returned no row for pg_current_snapshot()");
     const { visible, lsn, us } = moment;
     return new TableSnapshot(transaction, { visible, untilLsn: parseLsn(lsn), us: BigInt(us) });
   }

@@ -38,7 +38,7 @@ class ArrayReader {
   }
 
   read(depth = 1): unknown[] {
-    if (depth > dimensionsMax) throw new Error("an array of more than 6 dimensions");
+    if (depth > dimensionsMax) throw new Error("PostgreSQL sent an array with more than 6 dimensions");
     const values: unknown[] = [];
     this.#at++;
     while (this.#at < this.#text.length && this.#text[this.#at] !== "}") {

@@ -154,7 +154,7 @@ function dateParts(text: string): DateParts {
   const year = text.endsWith(" BC") ? 1 - Number(years) : Number(years);
   // MariaDB's mode ALLOW_INVALID_DATES stores days such as 30 February, which continue into the next month.
   const firstDay = epochDayOf(year, Number(month), 1);
-  if (firstDay === undefined) throw new Error(`not a date: ${text}`);
+  if (firstDay === undefined) throw new Error(`PostgreSQL sent a date that cannot be parsed: ${text}`);
   return { year, month, day, epochDay: firstDay + Number(day) - 1 };
 }
 
@@ -170,7 +170,7 @@ function readInterval(text: string): Interval {
   const parts = new RegExp(
     `^P(?:${number}Y)?(?:${number}M)?(?:${number}D)?(?:T(?:${number}H)?(?:${number}M)?(?:${number}S)?)?$`,
   ).exec(text);
-  if (parts === null) throw new Error(`not an interval: ${text}`);
+  if (parts === null) throw new Error(`PostgreSQL sent an interval that cannot be parsed: ${text}`);
   return Object.fromEntries(intervalParts.map((name, index) => [name, parts[index + 1] ?? "0"])) as Interval;
 }
 
