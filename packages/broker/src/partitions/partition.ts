@@ -96,7 +96,7 @@ export interface PartitionContext extends LeaderContext {
   readonly traffic: TrafficCounters;
   /** Runs `callback` at the end of the turn. */
   defer(callback: () => void): void;
-  /** Sends the change to the controller, and its response to `Partition.inSyncSetAnswered`. */
+  /** Sends the change to the controller, and its response to `Partition.onInSyncSetResponse`. */
   alterInSyncSet(partition: Partition, change: IsrChange): void;
   /**
    * Called when the partition gets another leader or epoch, when it gets its first other replica or loses its last one,
