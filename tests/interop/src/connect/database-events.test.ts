@@ -377,6 +377,27 @@ cases.set("a requested snapshot survives a restart, and removes rows that only t
   assert.deepEqual(await shop.operations("items", "r4"), ["r1", "r2", "c3", "t", "r3", "c4", "r3", "r4"]);
 });
 
+cases.set("changes during a requested snapshot are written, also if it is interrupted", async (create) => {
+  const shop = await create(`${items}; CREATE TABLE marks (id int PRIMARY KEY);
+    INSERT INTO items SELECT g, 'v' FROM generate_series(3, 30000) g`);
+  await shop.configure({ "snapshot.mode": "no_data" });
+  await eventually(async () => assert.deepEqual(await shop.slots(), ["active"]));
+  await shop.sql.unsafe("UPDATE items SET v = 'c' WHERE id = 1");
+  await shop.addSink("items");
+  await shop.operations("items", "u1");
+  await shop.request("POST", "/snapshots", { table: "public.items" });
+  await shop.operations("items", "t");
+  await shop.sql.unsafe(
+    "INSERT INTO items VALUES (0); DELETE FROM items WHERE id % 29999 = 0; INSERT INTO marks VALUES (1)",
+  );
+  await shop.operations("marks", "c1");
+  await shop.stop();
+  await shop.request("PUT", "/resume");
+  const changes = (await shop.operations("items", "r30000")).filter((each) => /^[cd]/.test(each));
+  assert.deepEqual(changes.toSorted(), ["c0", "d0", "d29999"]);
+  await shop.untilCopied("items");
+});
+
 cases.set("a requested snapshot of a compacted topic reports that it has no truncate record", async (create) => {
   const shop = await create(items);
   await shop.configure({ "topic.creation.default.cleanup.policy": "compact" });

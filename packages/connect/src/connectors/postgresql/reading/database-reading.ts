@@ -231,7 +231,9 @@ export class PostgresSourceRun {
       shapes,
       rowsMax: config["snapshot.fetch.size"],
       needsTruncate: async (shape) =>
-        loading.needsTruncate(shape) && (loading.hasRows(shape) || (await hasEarlierRows(this.#context, shape.topic))),
+        loading.beginsWithTruncate(shape) ||
+        (shape.keySchema === undefined &&
+          (loading.hasRows(shape) || (await hasEarlierRows(this.#context, shape.topic)))),
     });
     for await (const each of entries) yield { type: "rows", entries: each };
     return true;
@@ -243,7 +245,8 @@ const surveyNow: readonly Item[] = [{ type: "survey" }, { type: "barrier" }];
 /** Changes may have outdated a row since it was read, so this is decided when it is written. */
 function recordsOf(entry: SnapshotEntry, { loading, records }: ReaderComponents): readonly SourceRecord[] {
   if (entry.type === "end") return loading.finish(entry.table);
-  if (entry.type === "truncate") return [records.ofTruncate(entry.shape, entry.origin)];
+  if (entry.type === "truncate")
+    return loading.takeTruncate(entry.shape) ? [records.ofTruncate(entry.shape, entry.origin)] : [];
   const { shape, tuple, origin } = entry;
   return loading.isOutdated(shape, tuple) ? [] : [records.ofSnapshot(shape, tuple, origin)];
 }

@@ -9,10 +9,12 @@ const keyless = { schema: "public", table: "items", identity: [0], keySchema: un
 const keyed: TableMapping = { ...keyless, keySchema: { type: "struct" } };
 const change: Change = { type: "delete", relationId: 1, before: ["7"] };
 const records = [{ value: { value: "deletion" } }];
+const truncate = { value: { value: "truncate" } };
 
 /** The snapshot contains the transactions before 100. */
-function restarted(): TablesInSnapshot {
+function restarted({ isRequested = false } = {}): TablesInSnapshot {
   const loading = new TablesInSnapshot(["public.items"]);
+  if (isRequested) loading.requireTruncate(keyed);
   loading.claim([keyed]);
   assert(loading.begin("100:100:"));
   return loading;
@@ -20,27 +22,47 @@ function restarted(): TablesInSnapshot {
 
 test("a restarted snapshot emits all deletes of a keyed table and skips rows that have changed since", () => {
   const loading = restarted();
-  assert.deepEqual(loading.admit({ shape: keyed, change, transactionId: 99 }, records), records);
+  assert.deepEqual(
+    loading.admit({ shape: keyed, change, transactionId: 99 }, records, () => truncate),
+    records,
+  );
   assert.equal(loading.isOutdated(keyed, ["7"]), false);
-  assert.deepEqual(loading.admit({ shape: keyed, change, transactionId: 100 }, records), records);
+  assert.deepEqual(
+    loading.admit({ shape: keyed, change, transactionId: 100 }, records, () => truncate),
+    records,
+  );
   assert.deepEqual([loading.isOutdated(keyed, ["7"]), loading.isOutdated(keyed, ["8"])], [true, false]);
 });
 
 test("changes of a keyless table are emitted after its snapshot rows, unless the snapshot contains them", () => {
   const loading = restarted();
   for (const transactionId of [99, 100])
-    assert.deepEqual(loading.admit({ shape: keyless, change, transactionId }, records), []);
+    assert.deepEqual(
+      loading.admit({ shape: keyless, change, transactionId }, records, () => truncate),
+      [],
+    );
   assert.deepEqual(loading.finish("public.items"), records);
   assert.deepEqual(loading.unfinished, []);
 });
 
-test("after a primary key is redefined, a table's later changes come after its truncate record and its new snapshot", () => {
-  const loading = new TablesInSnapshot(["public.items"]);
-  loading.markRekeyed(keyed);
-  loading.claim([keyed]);
-  assert(loading.begin("100:100:"));
-  assert.deepEqual([loading.needsTruncate(keyed), restarted().needsTruncate(keyed)], [true, false]);
-  assert.deepEqual(loading.admit({ shape: keyed, change, transactionId: 100 }, records), []);
-  assert.equal(loading.isOutdated(keyed, ["7"]), false);
-  assert.deepEqual(loading.finish("public.items"), records);
+test("a snapshot's truncate record is written once, before the first later change or row of a keyed table", () => {
+  const admit = (loading: TablesInSnapshot, transactionId: number) =>
+    loading.admit({ shape: keyed, change, transactionId }, records, () => truncate);
+  const changed = restarted({ isRequested: true });
+  assert.deepEqual(
+    [99, 100, 101].map((id) => admit(changed, id)),
+    [records, [truncate, ...records], records],
+  );
+  assert.deepEqual([changed.takeTruncate(keyed), changed.isOutdated(keyed, ["7"])], [false, true]);
+  const read = restarted({ isRequested: true });
+  assert.deepEqual([read.takeTruncate(keyed), admit(read, 100)], [true, records]);
+});
+
+test("changes of a keyless table are written before its requested snapshot, which contains them", () => {
+  const loading = restarted({ isRequested: true });
+  assert.deepEqual(
+    loading.admit({ shape: keyless, change, transactionId: 99 }, records, () => truncate),
+    records,
+  );
+  assert.equal(loading.takeTruncate(keyless), true);
 });

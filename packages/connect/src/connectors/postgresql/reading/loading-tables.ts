@@ -2,11 +2,12 @@
  * The tables whose rows are being read, and what happens to their changes meanwhile.
  *
  * 1. Changes that the snapshot contains are left out. If the topic may have rows of the table already, and these have a
- *    key, the changes are written, because the snapshot does not show deletions.
+ *    key, the changes are written, because the snapshot does not show deletions. So are those before a requested snapshot.
  * 2. The snapshot's rows are written when the stream has passed the snapshot's position, so no older change follows them.
- * 3. Later changes of rows with a key are written at once, and the snapshot skips these rows.
+ * 3. Later changes of rows with a key are written at once, and the snapshot skips these rows. If it has a truncate record,
+ *    that precedes the first of these changes and rows.
  * 4. Later changes of rows without a key are held until the table's rows are written. A truncate record precedes each
- *    snapshot after the first, so a restart may forget them. The same holds for a table whose key was redefined.
+ *    snapshot after the first, so a restart may forget them.
  */
 import type { SourceRecord } from "../../../connector/index.ts";
 import { valueBytes } from "../../../connector/value-bytes.ts";
@@ -30,7 +31,8 @@ export interface TableHistory {
 
 /** A table in the snapshot that is being prepared or read. */
 interface Attempt {
-  readonly isRekeyed: boolean;
+  readonly beginsWithTruncate: boolean;
+  hasTruncateRecord: boolean;
   readonly changedKeys: Set<string>;
   readonly held: SourceRecord[];
   readonly heldTransactions: Set<number>;
@@ -42,7 +44,7 @@ interface Attempt {
 
 interface Loading {
   history: TableHistory;
-  isRekeyed?: true;
+  beginsWithTruncate?: true;
   attempt: Attempt | undefined;
   /** Transactions that were left out, and that the table's next snapshot must contain. */
   readonly earlier: Set<number>;
@@ -86,14 +88,22 @@ export class TablesInSnapshot {
   }
 
   /** The table's key was redefined, or a user has requested it: its next snapshots begin with a truncate record. */
-  markRekeyed(table: TableName): void {
+  requireTruncate(table: TableName): void {
     const loading = this.#tables.get(tableText(table));
-    if (loading !== undefined) loading.isRekeyed = true;
+    if (loading !== undefined) loading.beginsWithTruncate = true;
   }
 
-  /** Whether the rows of the current snapshot cannot replace earlier ones by their keys. */
-  needsTruncate(shape: TableMapping): boolean {
-    return shape.keySchema === undefined || this.#tables.get(tableText(shape))?.attempt?.isRekeyed === true;
+  /** Whether `requireTruncate` applies to the current snapshot. */
+  beginsWithTruncate(table: TableName): boolean {
+    return this.#tables.get(tableText(table))?.attempt?.beginsWithTruncate === true;
+  }
+
+  /** Returns true only once for a table's snapshot. The caller then writes the truncate record. */
+  takeTruncate(table: TableName): boolean {
+    const attempt = this.#tables.get(tableText(table))?.attempt;
+    if (attempt === undefined || attempt.hasTruncateRecord) return false;
+    attempt.hasTruncateRecord = true;
+    return true;
   }
 
   /** The table is gone, or cannot be read. */
@@ -108,7 +118,8 @@ export class TablesInSnapshot {
       const loading = this.#tables.get(tableText(table));
       if (loading === undefined) continue;
       loading.attempt = {
-        isRekeyed: loading.isRekeyed === true,
+        beginsWithTruncate: loading.beginsWithTruncate === true,
+        hasTruncateRecord: false,
         changedKeys: new Set(),
         held: [],
         heldTransactions: new Set(),
@@ -164,13 +175,17 @@ export class TablesInSnapshot {
     this.#wake();
   }
 
-  /** Returns those of a change's records that are written now. */
-  admit({ shape, change, transactionId }: TableChange, records: readonly SourceRecord[]): readonly SourceRecord[] {
+  /** Returns what is written now for a change with these records. `truncateRecord` creates that of the snapshot. */
+  admit(
+    { shape, change, transactionId }: TableChange,
+    records: readonly SourceRecord[],
+    truncateRecord: () => SourceRecord,
+  ): readonly SourceRecord[] {
     const loading = this.#tables.size === 0 ? undefined : this.#tables.get(tableText(shape));
     if (loading === undefined) return records;
     const { attempt, history } = loading;
     const hasKey = shape.keySchema !== undefined;
-    const contained = hasKey && history.isStreamed ? records : [];
+    const contained = (hasKey || loading.beginsWithTruncate) && history.isStreamed ? records : [];
     if (attempt === undefined || this.#snapshot === undefined) {
       // A transaction is invisible only for a moment after its commit, so the newest ones are enough.
       if (loading.earlier.size >= earlierMax) loading.earlier.delete(loading.earlier.values().next().value ?? 0);
@@ -178,15 +193,16 @@ export class TablesInSnapshot {
       return contained;
     }
     if (this.#snapshot.contains(transactionId)) return contained;
-    if (this.needsTruncate(shape)) {
+    if (!hasKey) {
       attempt.held.push(...records);
       attempt.heldTransactions.add(transactionId);
       for (const { value } of records) attempt.bytes += valueBytes(value.value);
       return [];
     }
     // An operation that is skipped must not hide the row.
-    if (records.length > 0) noteChange(attempt, shape, change);
-    return records;
+    if (records.length === 0) return records;
+    noteChange(attempt, shape, change);
+    return attempt.beginsWithTruncate && this.takeTruncate(shape) ? [truncateRecord(), ...records] : records;
   }
 
   /** Whether a newer state of the snapshot's row is written already. */

@@ -95,7 +95,8 @@ export class PendingChanges {
       if (isKeyHolder && !isFound) return [];
       const made =
         change.type === "truncate" ? [records.ofTruncate(shape, origin)] : records.ofChange(shape, change, origin);
-      return loading.admit({ shape, change, transactionId: origin.transactionId }, made);
+      const truncateRecord = (): SourceRecord => records.ofTruncate(shape, { ...origin, snapshot: "true" });
+      return loading.admit({ shape, change, transactionId: origin.transactionId }, made, truncateRecord);
     });
   }
 

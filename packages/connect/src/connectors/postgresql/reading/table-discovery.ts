@@ -161,7 +161,7 @@ export class TableDiscovery {
           hasRows: earlier !== undefined && earlier.entry !== null,
         });
       }
-      if (isRekeyed) loading.markRekeyed(table);
+      if (isRekeyed) loading.requireTruncate(table);
     }
     // The changes of a table without a key are held until its rows are written, so it is read first.
     const hasKey = (table: TableName): number => Math.sign(marks.get(tableText(table))?.key.length ?? 0);
