@@ -232,12 +232,12 @@ test("the webhook source verifies signatures and releases its port when it is re
     format: "text",
   };
   const sign = (body: string) => createHmac("sha256", "s3cret").update(body);
-  const post = async (body: string, signature: string): Promise<number> => {
-    const headers = { "x-signature": signature, "x-other": signature };
+  const post = async (body: string, signature: string, type = "text/plain"): Promise<number> => {
+    const headers = { "x-signature": signature, "x-other": signature, "content-type": type };
     try {
       return (await fetch(`http://127.0.0.1:${port}`, { method: "POST", body, headers })).status;
     } catch {
-      return post(body, signature);
+      return post(body, signature, type);
     }
   };
   for (const header of ["X-Signature", "X-Other"]) {
@@ -250,9 +250,12 @@ test("the webhook source verifies signatures and releases its port when it is re
   const stripe = { "signature.header": "X-Other", "signature.scheme": "stripe", "secret.alternatives": "old, s3cret" };
   await opened.worker.configure("signed", { ...config, ...stripe, secret: "new", format: "form" });
   const seconds = Math.round(opened.kafka.cluster.world.clock.nowMs() / 1000);
-  const postAt = (time: number) => post("a=1+2", `t=${time},v1=${sign(`${time}.a=1+2`).digest("hex")}`);
+  const postAt = (time: number, type?: string) =>
+    post("a=1+2", `t=${time},v1=${sign(`${time}.a=1+2`).digest("hex")}`, type);
   await until(opened.kafka, async () => (await postAt(seconds)) === 200);
   assert.equal(await postAt(seconds - 400), 401);
+  for (const type of ["multipart/form-data; boundary=x", "application/json"])
+    assert.equal(await postAt(seconds, type), 400);
   const records = await opened.read("signed", 4);
   assert.deepEqual(
     records.map(({ value }) => value),

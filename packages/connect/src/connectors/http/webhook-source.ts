@@ -172,7 +172,10 @@ function recordOf(request: WebhookRequest, { format, key, headers: names }: Reco
   try {
     const content = utf8.decode(body);
     if (format === "text") return { ...common, value: { schema: text, value: content } };
-    const value = format === "form" ? parseFormBody(content) : parseLosslessJson(content);
+    const value =
+      format === "form"
+        ? parseFormBody(content, request.headers["content-type"]?.toString())
+        : parseLosslessJson(content);
     return withKey({ ...common, value: { value } }, key);
   } catch (error) {
     const refused = `The body is not ${formatNames[format] ?? "UTF-8"}: ${messageWithCauses(error)}`;
