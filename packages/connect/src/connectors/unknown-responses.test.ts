@@ -69,6 +69,12 @@ seeded("a statement that may change rows is never harmless, and an unlisted even
     ["ALTER TABLE t ADD c int DEFAULT 5", "changeValues"],
     ["ALTER TABLE t MODIFY c int", "changeValues"],
     ["ALTER TABLE t ALTER c SET DEFAULT 5, ADD d int DEFAULT NULL", "harmless"],
+    ["ALTER TABLE t DROP COLUMN c, ADD COLUMN `C` int", "changeValues"],
+    ["ALTER TABLE t DROP c, ADD d int, DROP INDEX i, ADD INDEX i (d)", "harmless"],
+    ["ALTER TABLE t CONVERT TO CHARACTER SET latin1", "changeValues"],
+    ["ALTER TABLE t CONVERT TO CHARSET utf8mb4", "harmless"],
+    ["CREATE OR REPLACE SCHEMA shop", "dropDatabase"],
+    ["CREATE OR REPLACE VIEW v AS SELECT 1", "harmless"],
     ["SELECT f()", "unknown"],
     ["MERGE INTO t", "unknown"],
   ] as const);
@@ -108,7 +114,7 @@ seeded("only committed rows are read, with any memory limit and restarts between
   let reader = new CommittedTransactions(open, start, pick([3, 1000]));
   const read: number[] = [];
   while (reader.position.pos < log.length + 4) {
-    for await (const { event, isUndone } of (await reader.next()) ?? [])
+    for await (const { event, isUndone } of (await reader.next())?.events ?? [])
       if (event.type === "rows" && !isUndone) read.push(event.end);
     // Without the list, prepared transactions are searched, as after a snapshot.
     const position = { ...start, ...reader.position, ...pick([{}, { prepared: [] }]) };

@@ -34,6 +34,7 @@ const commonColumns: Columns = [
   ["varchar(300) CHARACTER SET latin1", "x'e980819d'", "''"],
   ["char(5) CHARACTER SET utf8mb4", "'😀 '", "' '"],
   ["text CHARACTER SET utf16", "'é😀'"],
+  ["char(3) CHARACTER SET ucs2", "x'00e9d83dde00'", "'a'", "''"],
   ["tinytext CHARACTER SET sjis", "'日本'"],
   ["varchar(5) CHARACTER SET ascii", "'a~'"],
   ["binary(4)", "x'0100'", "''"],
@@ -52,6 +53,8 @@ const commonColumns: Columns = [
   ["int INVISIBLE", "9"],
   ["json", `'{"b": [1.0, null], "10": "é", "__proto__": {}, "2": 1e100}'`, "'null'"],
 ];
+
+const mariadbColumns: Columns = [["year(2)", "1970", "2155", "'0000'"]];
 
 const mysqlColumns: Columns = [
   ...(mysqlVersion?.startsWith("9") ? ([["vector(3)", "STRING_TO_VECTOR('[0.1, -2, 3e30]')"]] as const) : []),
@@ -205,7 +208,7 @@ const cases: Cases = {
   },
 
   async "extreme values of all types are the same from the snapshot and from the binlog"(services) {
-    const columns = [...commonColumns, ...(flavor === "mysql" ? mysqlColumns : [])];
+    const columns = [...commonColumns, ...(flavor === "mysql" ? mysqlColumns : mariadbColumns)];
     const definitions = columns.map(([type], at) => `c${at} ${type}`).join();
     const names = columns.map((_, at) => `c${at}`).join();
     const insert = (first: number): string =>
@@ -220,6 +223,20 @@ const cases: Cases = {
     assert.deepEqual(rows.slice(3), [...rows.slice(0, 3), ...rows.slice(0, 3)]);
     const empty = columns.filter(([type], at) => type !== "point" && (rows[0]?.[`c${at}`] ?? null) === null);
     assert.deepEqual(empty, []);
+  },
+
+  async "a partly written transaction that a failover has lost is reported, and the next one loses no rows"(services) {
+    const shop = await Shop.create(services, "failed", keyed("t", 1));
+    await shop.add();
+    const changes = await shop.follow("t");
+    await eventuallyEquals(changes, ["r(id)1"]);
+    await shop.stop();
+    const lost = flavor === "mysql" ? "00000000-0000-0000-0000-000000000009:1" : "0-9-99";
+    const offset = { ...(await shop.position()), samsa_prepared: "[]", samsa_rows: 1, samsa_gtid: lost };
+    await shop.sql.query("INSERT INTO t VALUES (2), (3)");
+    await shop.resumeAt(offset);
+    await shop.untilStatus(new RegExp(`^RUNNING A part of the transaction ${lost} is written`));
+    await eventuallyEquals(changes, ["r(id)1", "c(id)2", "c(id)3"]);
   },
 
   async "an XA transaction is written at its commit, also after a restart"(services) {
@@ -349,6 +366,14 @@ const cases: Cases = {
 };
 
 const mariadbCases: Cases = {
+  async "the status names the tables that CREATE OR REPLACE DATABASE has dropped"(services) {
+    const shop = await Shop.create(services, "replaced", keyed("t", 1));
+    await shop.add();
+    await eventuallyEquals(await shop.follow("t"), ["r(id)1"]);
+    await shop.sql.query("CREATE OR REPLACE DATABASE replaced");
+    await shop.untilStatus(/^RUNNING .*replaced\.t was dropped/s);
+  },
+
   async "a system-versioned table keeps its key after an offset of the first release"(services) {
     const versioned = (table: string): string => `CREATE TABLE ${table} (id int PRIMARY KEY) WITH SYSTEM VERSIONING`;
     const shop = await Shop.create(services, "dated", versioned("t"));

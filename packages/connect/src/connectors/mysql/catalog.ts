@@ -66,7 +66,7 @@ const loggedTypes: ReadonlyMap<string, string> = new Map([
 
 export async function readColumns(server: Database, { database, table }: TableName): Promise<readonly Column[]> {
   const found = await server.query(
-    `SELECT COLUMN_NAME, DATA_TYPE, COLUMN_TYPE, IS_NULLABLE, COLUMN_KEY FROM information_schema.COLUMNS
+    `SELECT COLUMN_NAME, DATA_TYPE, COLUMN_TYPE, IS_NULLABLE, COLUMN_KEY, CHARACTER_SET_NAME FROM information_schema.COLUMNS
       WHERE ${ofTable} ORDER BY ORDINAL_POSITION`,
     [database, table],
   );
@@ -82,15 +82,24 @@ export async function readColumns(server: Database, { database, table }: TableNa
     [...indexes.values()].find(
       (index) => index.length === primary.length && index.every((part) => primary.includes(part.COLUMN_NAME)),
     );
-  return found.map(({ COLUMN_NAME: name, DATA_TYPE: base, COLUMN_TYPE: type, IS_NULLABLE: isNullable }) => ({
-    name: String(name),
-    type: {
-      text: (server.flavor === "mariadb" && loggedTypes.get(String(base))) || String(type),
-      labels: labelsIn(String(type)),
-    },
-    isNullable: isNullable === "YES",
-    keyPosition: Number(key?.find((part) => part.COLUMN_NAME === name)?.SEQ_IN_INDEX ?? 0) - 1,
-  }));
+  return found.map(
+    ({
+      COLUMN_NAME: name,
+      DATA_TYPE: base,
+      COLUMN_TYPE: type,
+      IS_NULLABLE: isNullable,
+      CHARACTER_SET_NAME: characterSet,
+    }) => ({
+      name: String(name),
+      type: {
+        text: (server.flavor === "mariadb" && loggedTypes.get(String(base))) || String(type),
+        labels: labelsIn(String(type)),
+      },
+      isNullable: isNullable === "YES",
+      isUcs2: characterSet === "ucs2",
+      keyPosition: Number(key?.find((part) => part.COLUMN_NAME === name)?.SEQ_IN_INDEX ?? 0) - 1,
+    }),
+  );
 }
 
 function labelsIn(type: string): readonly string[] {

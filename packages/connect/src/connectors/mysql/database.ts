@@ -139,12 +139,18 @@ export class Database implements AsyncDisposable {
   /** All rows of a table, with values in the types that `columnCodec` reads. */
   async *rows(name: TableName, columns: readonly Column[]): AsyncGenerator<Row, void, undefined> {
     const binary = new Set(columns.filter(({ type }) => binaryType.test(type.text)).map((column) => column.name));
+    const ucs2 = new Set(columns.filter(({ isUcs2 }) => isUcs2).map((column) => column.name));
     // An asterisk would omit invisible columns.
     const list = columns.map((column) => `${selected(column)} AS ${quoted(column.name)}`).join(", ");
     const stream = this.#connection
       .query({
         sql: `SELECT ${list} FROM ${qualified(name)}`,
-        typeCast: (field) => (binary.has(field.name) ? field.buffer() : field.string("utf8")),
+        typeCast: (field) =>
+          binary.has(field.name)
+            ? field.buffer()
+            : ucs2.has(field.name)
+              ? ucs2Text(field.buffer())
+              : field.string("utf8"),
       })
       .stream({ highWaterMark: waitingRowsMax });
     // The stream of a query does not notice that its connection has ended.
@@ -162,7 +168,13 @@ export class Database implements AsyncDisposable {
   }
 }
 
-function selected({ name, type: { text } }: Column): string {
+const ucs2Text = (bytes: Buffer | null): string | null => bytes && Buffer.from(bytes).swap16().toString("utf16le");
+
+function selected({ name, type: { text }, isUcs2 }: Column): string {
+  // The server would convert a surrogate pair to invalid UTF-8.
+  if (isUcs2) return `CAST(${quoted(name)} AS BINARY)`;
+  // The text of MariaDB's YEAR(2) lacks the century.
+  if (text === "year(2)") return `YEAR(${quoted(name)})`;
   // The text of a FLOAT has only six digits.
   if (/^(?:float|double)/.test(text)) return `CAST(${quoted(name)} AS DOUBLE)`;
   if (text.startsWith("binary")) return `CAST(${quoted(name)} AS ${text})`;

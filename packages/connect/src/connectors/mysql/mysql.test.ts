@@ -65,7 +65,14 @@ test("the MySQL source decodes a zero date in a NOT NULL column as 1970-01-01", 
 test("a MySQL source offset round-trips the row count of a transaction, prepared XA transactions and unfinished snapshots", () => {
   const at = { file: "binlog.000002", pos: 4711, gtids: "0-1-5" };
   const prepared = [{ ...at, xid: "78,,1", gtid: "0-1-4" }];
-  const position = { ...initialPosition(at), rows: 3, prepared, unfinished: ["shop.a", "shop.b"], begun: ["shop.a"] };
+  const position = {
+    ...initialPosition(at),
+    rows: 3,
+    gtidOfRows: "0-1-6",
+    prepared,
+    unfinished: ["shop.a", "shop.b"],
+    begun: ["shop.a"],
+  };
   assert.deepEqual(positionOf(offsetOf(position, 1000)), { position, isForeign: false, isInSnapshot: true });
   const takenOver = { ...initialPosition(at), isTakenOver: true };
   assert.deepEqual(positionOf({ ...at, samsa_rows: 3 })?.position, { ...takenOver, rows: 3 });

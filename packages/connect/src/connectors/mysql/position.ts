@@ -34,6 +34,8 @@ export interface Position extends BinlogPosition {
   readonly identity?: BinlogIdentity;
   /** Rows of the next transaction, also those that are rolled back or of tables that are not read. */
   readonly rows: number;
+  /** The transaction of `rows`. After a failover, another one can be the next. Debezium and earlier versions store none. */
+  readonly gtidOfRows?: string | undefined;
   /** In Debezium's offsets: events of the next transaction, after which `rows` begins to count. */
   readonly events?: number | undefined;
   /** `rows` as Debezium counts them. It is only written, because a replica can divide a transaction into other events. */
@@ -72,6 +74,7 @@ export function positionOf(offset: SourceOffset | undefined): StoredPosition | u
       ? { rows: Number(row ?? 0), events: event }
       : // Older versions of Debezium count no events in a compressed transaction.
         { rows: Number(rows ?? row ?? 0) }),
+    ...(typeof offset.samsa_gtid === "string" ? { gtidOfRows: offset.samsa_gtid } : {}),
     ...(typeof offset.samsa_binlog === "string" ? { identity: JSON.parse(offset.samsa_binlog) as BinlogIdentity } : {}),
     prepared: listIn(offset.samsa_prepared),
     isTakenOver: isForeign ? !isInSnapshot : offset.samsa_taken_over === true,
@@ -95,6 +98,7 @@ export function offsetOf(position: Position, timestampMs: number): SourceOffset 
     ...{ transaction_id: null, ts_sec: Math.floor(timestampMs / 1000), file, pos },
     ...(gtids === "" ? {} : { gtids: gtids === emptyGtidSet ? "" : gtids }),
     ...(rows === 0 && events === undefined ? {} : within),
+    ...(position.gtidOfRows ? { samsa_gtid: position.gtidOfRows } : {}),
     samsa_prepared: JSON.stringify(prepared),
     ...(identity === undefined ? {} : { samsa_binlog: JSON.stringify(identity) }),
     ...(isTakenOver ? { samsa_taken_over: true } : {}),

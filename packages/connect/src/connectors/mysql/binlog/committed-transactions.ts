@@ -25,6 +25,12 @@ export interface TransactionEvent extends GroupEvent {
   readonly isUndone: boolean;
 }
 
+export interface CommittedTransaction {
+  /** Empty for an anonymous transaction of MySQL. That of an XA transaction is the GTID of its commit. */
+  readonly gtid: string;
+  readonly events: AsyncIterable<TransactionEvent>;
+}
+
 /** Limits the size of an offset. */
 const preparedMax = 1000;
 const firstEventPos = 4;
@@ -54,10 +60,10 @@ export class CommittedTransactions {
     return this.#groups.hasWaiting;
   }
 
-  /** Returns the events of the next transaction, or undefined after an event between transactions. */
-  async next(): Promise<AsyncIterable<TransactionEvent> | undefined> {
+  /** Returns the next transaction, or undefined after an event between transactions. */
+  async next(): Promise<CommittedTransaction | undefined> {
     const group = await this.#groups.next();
-    return group && this.#committed(group);
+    return group && { gtid: group.gtid, events: this.#committed(group) };
   }
 
   /** Closes the connection until the next read. */

@@ -32,6 +32,8 @@ const harmlessObjects = words(
 const modifiers = words("LOW_PRIORITY HIGH_PRIORITY DELAYED QUICK IGNORE INTO FROM");
 const partitionVerbs = words("DROP TRUNCATE EXCHANGE CONVERT");
 const alterVerbs = words("ADD ALTER DROP");
+/** What ALTER TABLE adds and drops besides columns. */
+const tableParts = words("INDEX KEY PRIMARY FOREIGN CONSTRAINT CHECK PARTITION");
 const harmless: Statement = { type: "harmless" };
 const unknown: Statement = { type: "unknown" };
 
@@ -75,9 +77,7 @@ function statementOf(tokens: Tokens): Statement {
       return alteration(tokens);
     case "DROP":
       if (tokens.skipTable()) return { type: "dropOrRename", tables: tokens.tablesUntil(";"), targets: [] };
-      if (!tokens.skip("DATABASE") && !tokens.skip("SCHEMA")) return otherObject(tokens);
-      tokens.skip("IF", "EXISTS");
-      return { type: "dropDatabase", database: tokens.text() };
+      return removal(tokens);
     default:
       return harmlessVerbs.has(verb) ? harmless : writing(verb, tokens);
   }
@@ -85,9 +85,16 @@ function statementOf(tokens: Tokens): Statement {
 
 const otherObject = (tokens: Tokens): Statement => (harmlessObjects.has(tokens.word()) ? harmless : unknown);
 
+/** DROP or CREATE OR REPLACE of something other than a table. */
+function removal(tokens: Tokens): Statement {
+  if (!tokens.skip("DATABASE") && !tokens.skip("SCHEMA")) return otherObject(tokens);
+  tokens.skip("IF", "EXISTS");
+  return { type: "dropDatabase", database: tokens.text() };
+}
+
 function creation(tokens: Tokens): Statement {
   const isReplacement = tokens.skip("OR", "REPLACE");
-  if (!tokens.skip("TABLE")) return otherObject(tokens);
+  if (!tokens.skip("TABLE")) return isReplacement ? removal(tokens) : otherObject(tokens);
   const isEmpty = !tokens.skip("IF", "NOT", "EXISTS");
   const table = tokens.table();
   // With binlog_format=ROW, the server logs the definition without the query, and then the rows.
@@ -118,12 +125,15 @@ function alteration(tokens: Tokens): Statement {
   let isRenamed = false;
   let changesValues = false;
   let verb = "";
+  const columns = { ADD: new Set<string | undefined>(), DROP: new Set<string | undefined>() };
   while (!tokens.hasEnded) {
     const word = tokens.word();
     if (alterVerbs.has(word)) verb = word;
     changesValues ||= word === "MODIFY" || word === "CHANGE" || word === "PRIMARY";
     changesValues ||= word === "RENAME" && tokens.isNext("COLUMN");
     changesValues ||= verb === "ADD" && fillsColumn(word, tokens);
+    changesValues ||= word === "CONVERT" && losesCharacters(tokens);
+    if (word === "ADD" || word === "DROP") columns[word].add(tokens.nextColumn());
     if (partitionVerbs.has(word) && tokens.skip("PARTITION")) movesRows = true;
     else if (word === "IMPORT" || word === "DISCARD") movesRows ||= tokens.skip("TABLESPACE");
     else if (word === "TABLE") {
@@ -137,6 +147,8 @@ function alteration(tokens: Tokens): Statement {
   }
   if (movesRows) return { type: "moveRows", tables };
   if (isRenamed) return { type: "dropOrRename", tables, targets: tables.slice(1) };
+  // A column that is dropped and added again loses its values.
+  changesValues ||= [...columns.DROP].some((name) => name !== undefined && columns.ADD.has(name));
   return changesValues ? { type: "changeValues", tables } : harmless;
 }
 
@@ -144,6 +156,12 @@ function alteration(tokens: Tokens): Statement {
 function fillsColumn(word: string, tokens: Tokens): boolean {
   if (word === "DEFAULT") return !tokens.isNext("NULL");
   return word === "NOT" ? tokens.isNext("NULL") : word === "AS" || word === "AUTO_INCREMENT" || word === "SERIAL";
+}
+
+/** Without strict mode, CONVERT TO replaces the characters that the new set lacks. */
+function losesCharacters(tokens: Tokens): boolean {
+  const isConversion = tokens.skip("TO", "CHARACTER", "SET") || tokens.skip("TO", "CHARSET");
+  return isConversion && tokens.text().toLowerCase() !== "utf8mb4";
 }
 
 function writing(verb: string, tokens: Tokens): Statement {
@@ -242,6 +260,14 @@ class Tokens {
       return { database: this.#database, table: first };
     this.#take();
     return { database: first, table: this.text() };
+  }
+
+  /** The column that ADD or DROP names, in upper case. Undefined for other parts of a table. */
+  nextColumn(): string | undefined {
+    this.skip("COLUMN");
+    if (!this.skip("IF", "EXISTS")) this.skip("IF", "NOT", "EXISTS");
+    const next = this.#peek(0);
+    return next?.isName && !tableParts.has(next.word) ? next.text.toUpperCase() : undefined;
   }
 
   tablesUntil(end: string): TableName[] {

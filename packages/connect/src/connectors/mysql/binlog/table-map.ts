@@ -105,7 +105,6 @@ function columnsOf(event: TableMapEvent, types: Buffer, nullable: Buffer): Colum
 
 function correctionOf(type: string, decode: TextDecoding | undefined): Correction | undefined {
   if (decode !== undefined) return (value) => decode(String(value));
-  if (type === "year") return (value) => (value === 1900 ? 0 : value);
   // Without strict mode, an invalid label is stored as the empty text.
   if (type.startsWith("enum")) return (value) => value ?? "";
   // The server writes no comma after an empty label that comes first.

@@ -5,7 +5,11 @@
  * its rows are written; a change that cannot be written stops the connector before the position moves past it.
  */
 import { ConfigurationRefused, type SnapshotRequest } from "../../../connector/index.ts";
-import type { CommittedTransactions, TransactionEvent } from "../binlog/committed-transactions.ts";
+import type {
+  CommittedTransaction,
+  CommittedTransactions,
+  TransactionEvent,
+} from "../binlog/committed-transactions.ts";
 import { unknownEvent } from "../binlog/event-groups.ts";
 import type { Statement, TableName } from "../binlog/statements.ts";
 import type { BinlogTable } from "../binlog/table-map.ts";
@@ -26,6 +30,7 @@ const requestPollMs = 500;
 const postponeMs = 10_000;
 /** So many transactions are read between two batches of a snapshot. */
 const waitingStepsMax = 2000;
+const betweenTransactions = { rows: 0, gtidOfRows: undefined, events: undefined, forDebezium: undefined };
 
 export interface SourceServerInfo {
   readonly id: number;
@@ -112,9 +117,12 @@ export class ChangeReader {
   async *#step(): SourceBatches {
     const reading = this.#reading;
     const { clock } = reading.context;
-    const events = await this.#transactions.next();
-    if (events !== undefined) yield* this.#transaction(events);
-    const within = events === undefined ? {} : { rows: 0, events: undefined, forDebezium: undefined };
+    const transaction = await this.#transactions.next();
+    if (transaction !== undefined) {
+      this.#checkResumed(transaction.gtid);
+      yield* this.#transaction(transaction);
+    }
+    const within = transaction === undefined ? {} : betweenTransactions;
     reading.position = { ...reading.position, ...this.#transactions.position, ...within };
     const { fill } = reading.records;
     // Also after events between transactions, which may have been waiting at the end of the last one.
@@ -126,7 +134,18 @@ export class ChangeReader {
     yield reading.batch();
   }
 
-  async *#transaction(events: AsyncIterable<TransactionEvent>): SourceBatches {
+  /** The rows that are already written may only be skipped in their own transaction. */
+  #checkResumed(gtid: string): void {
+    const reading = this.#reading;
+    const { gtidOfRows = gtid } = reading.position;
+    if (gtidOfRows === gtid) return;
+    reading.position = { ...reading.position, ...betweenTransactions };
+    reading.status.addDifference(
+      `A part of the transaction ${gtidOfRows} is written, but the server continues with another one. If a failover has lost it, copies have changes that the tables lack. Otherwise that part is written again. ${resetOffsetsHint}`,
+    );
+  }
+
+  async *#transaction({ gtid, events }: CommittedTransaction): SourceBatches {
     const reading = this.#reading;
     const { events: firstEvent = 0 } = reading.position;
     let toSkip = reading.position.rows;
@@ -152,7 +171,8 @@ export class ChangeReader {
           reading.records.add(shape, before, after, this.#originOf(each, row));
           if (reading.records.fill < 1 && row < changes.length - 1) continue;
           const forDebezium = each.writer && !each.isPrepared ? { event: each.number, row: row + 1 } : undefined;
-          reading.position = { ...reading.position, rows: rows + row + 1, events: undefined, forDebezium };
+          const within = { rows: rows + row + 1, gtidOfRows: gtid, events: undefined, forDebezium };
+          reading.position = { ...reading.position, ...within };
           if (reading.records.fill >= 1) yield reading.batch();
         }
       }

@@ -70,7 +70,7 @@ export function columnCodec(
     case "double":
       return { schema: { type: "double" }, sqlType: "double precision", read: Number };
     case "year":
-      return { schema: { type: "int32", name: "io.debezium.time.Year", version: 1 }, sqlType: "integer", read: Number };
+      return yearCodec;
     case "date":
       return ofDate(dateCodec(modes), "date", isNullable);
     case "datetime":
@@ -121,6 +121,13 @@ const longCodec: ColumnCodec = {
   schema: { type: "int64" },
   sqlType: "bigint",
   read: (value) => integerOf(BigInt(String(value))),
+};
+
+const yearCodec: ColumnCodec = {
+  schema: { type: "int32", name: "io.debezium.time.Year", version: 1 },
+  sqlType: "integer",
+  // The server counts from 1900, so that stands for the year 0000.
+  read: (value) => (Number(value) === 1900 ? 0 : Number(value)),
 };
 
 const jsonCodec: ColumnCodec = {

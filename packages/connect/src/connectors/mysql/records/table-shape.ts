@@ -18,6 +18,8 @@ export interface Column {
   readonly name: string;
   readonly type: ColumnType;
   readonly isNullable: boolean;
+  /** Only known for columns of the catalog. */
+  readonly isUcs2?: boolean;
   /** The place in the primary key, from 0 on; -1 if it is not part of it. */
   readonly keyPosition: number;
 }
