@@ -15,8 +15,8 @@ export interface SinkCheckOptions extends ConnectorCheckOptions {
 interface WriteState {
   /** The next write fails after the sink has stored it, as if the worker had crashed before the commit. */
   failsNext: boolean;
-  /** The records of writes that have resolved. */
-  written: number;
+  /** The offset of the last record whose write has resolved. Converters and transforms can change all else. */
+  writtenOffset?: number | undefined;
 }
 
 /**
@@ -27,19 +27,23 @@ export async function checkSink<Definitions extends SettingDefinitions>(
   connector: SinkConnector<Definitions>,
   options: SinkCheckOptions,
 ): Promise<void> {
-  const state: WriteState = { failsNext: false, written: 0 };
+  const state: WriteState = { failsNext: false };
   await using checked = await CheckedConnector.open(observed(connector as SinkConnector, state), options);
   const texts = new CheckTexts();
+  let producedOffset: number | undefined;
   const produce = async (added: readonly string[]): Promise<void> => {
     await using producer = checked.kafka.producer({ requestBytesMax: 2 ** 30 });
     for (const [at, text] of added.entries()) {
       const id = texts.count - added.length + at;
-      await producer.send(options.topic, { key: JSON.stringify({ id }), value: JSON.stringify({ id, text }) });
+      const record = { key: JSON.stringify({ id }), value: JSON.stringify({ id, text }) };
+      producedOffset = (await producer.send(options.topic, record)).offset;
     }
   };
   const missing = async () => recordsAre(texts.compare(await options.read()).missing, "missing or changed");
   const verify = async (): Promise<void> => {
-    await checked.eventually(() => (state.written < texts.count ? "It does not write all records." : undefined));
+    await checked.eventually(() =>
+      state.writtenOffset !== producedOffset ? "It does not write all records." : undefined,
+    );
     // The worker commits the offsets when `write` has resolved.
     if (connector.commitsOffsets === true) await checked.eventually(missing);
     else checked.fail(await missing());
@@ -75,13 +79,13 @@ function observed(connector: SinkConnector, state: WriteState): SinkConnector {
     async open(context) {
       const opened: OpenSink = (await connector.open?.(context)) ?? { write: (all) => connector.write?.(all, context) };
       const observedWrite = async (records: readonly SinkRecord[]): Promise<void> => {
+        const lastOffset = records.at(-1)?.offset;
         await opened.write(records);
         if (state.failsNext) {
           state.failsNext = false;
           throw new Error("The check interrupts the task before its commit.");
         }
-        const id = (records.at(-1)?.key.value as { readonly id?: number } | undefined)?.id ?? -1;
-        state.written = Math.max(state.written, id + 1);
+        state.writtenOffset = lastOffset ?? state.writtenOffset;
       };
       return {
         write: observedWrite,

@@ -28,7 +28,7 @@ function checkList(fault: string, timeoutMs?: number): Promise<void> {
   return checkSource(list, { ...common(`source-${fault}`), add, ...(timeoutMs && { timeoutMs }) });
 }
 
-function checkMap(fault: string): Promise<void> {
+function checkMap(fault: string, config = {}): Promise<void> {
   const stored = new Map<string, string>();
   const nameOf = ({ topicId, offset }: SinkRecord): string =>
     fault === "appends" ? String(stored.size) : `${fault === "offsets" ? "" : topicId} ${offset}`;
@@ -39,11 +39,13 @@ function checkMap(fault: string): Promise<void> {
         stored.set(nameOf(record), JSON.stringify(record.value.value).slice(0, fault === "cuts" ? 1000 : undefined));
     },
   });
-  return checkSink(map, { ...common(`sink-${fault}`), read: () => [...stored.values()], isExactlyOnce: true });
+  return checkSink(map, { ...common(`sink-${fault}`), config, read: () => [...stored.values()], isExactlyOnce: true });
 }
 
 describe("the test kit", { concurrency: true }, () => {
   test("accepts a correct source and a correct sink", () => Promise.all([checkList("none"), checkMap("none")]).then());
+
+  test("accepts a correct sink whose keys are text", () => checkMap("text", { "key.converter": "text" }));
 
   test("rejects a source that ignores its offset", () =>
     assert.rejects(checkList("forgets"), /check of restarts. These records are written twice/));
