@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { Kafka } from "@samsa/client";
 import { Redis } from "ioredis";
-import { Decimal128, type Document, Long, ObjectId, Timestamp, UUID } from "mongodb";
+import { Decimal128, type Document, Double, Long, ObjectId, Timestamp, UUID } from "mongodb";
 import { type Daemon, startDaemon } from "../../processes.ts";
 import { TableFixture } from "../../tables/table-fixture.ts";
 import { freePorts } from "../../targets.ts";
@@ -122,6 +122,32 @@ test("Debezium's class writes its keys and its envelope, with stored images", as
   assert.deepEqual(update?.updateDescription, description);
   assert.deepEqual([deletion?.op, deletion?.before, tombstone], ["d", update?.after, null]);
   await remove("dbz");
+});
+
+test("a replacement that changes the type of _id deletes the old key", async () => {
+  const retyped = collection("retyped", "items");
+  await retyped.insertOne({ _id: 1 });
+  await copy("retyped", ["items"]);
+  await copyEquals("retyped", "retyped-copy", "items");
+  await mongo.client
+    .db("retyped")
+    .command({ update: "items", updates: [{ q: { _id: 1 }, u: { _id: new Double(1) } }] });
+  await retyped.deleteOne({ _id: 1 });
+  await retyped.insertOne({ _id: 2 });
+  const events = await eventsOf("retyped.retyped.items", 5);
+  const operations = events.map((event) => event && `${event.op} ${JSON.parse(event.key).id}`);
+  assert.deepEqual(operations, ["r 1", "d 1", null, "c 1.0", "d 1.0"]);
+  await copyEquals("retyped", "retyped-copy", "items");
+  await remove("retyped", "retyped-copy");
+});
+
+test("a deletion in the sink keeps a document whose key has the same values in other columns", async () => {
+  await using producer = kafka.producer();
+  await producer.send("pairs", { key: '{"from":1,"to":2}', value: "{}" });
+  await producer.send("pairs", { key: '{"to":1,"from":2}', value: null });
+  await add("pairs", "mongodb-sink", { url: mongo.url("pairs"), topics: "pairs" });
+  await eventuallyEquals(() => collection("pairs", "pairs").find().toArray(), [{ _id: { from: 1, to: 2 } }]);
+  await remove("pairs");
 });
 
 test("an event above 16 MiB arrives whole, and a record above its topic's limit is FAILED", async () => {

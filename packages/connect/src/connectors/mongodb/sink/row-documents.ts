@@ -45,6 +45,10 @@ interface Column {
 const dayMs = 86_400_000;
 const dateMsMax = 8.64e15;
 
+/** Only an `_id` of several columns has their names. */
+const keyText = (key: Row): string =>
+  printJson(Array.from(key, ([name, { value }]) => (key.size > 1 ? [name, value] : value)));
+
 export class RowDocuments {
   readonly #driver: MongoDriver;
   readonly #options: RowDocumentOptions;
@@ -59,7 +63,7 @@ export class RowDocuments {
     try {
       const { key, record } = change;
       const location = `${record.topicId || record.originalTopic}/${record.partition}/${record.offset}`;
-      const idText = key === undefined ? location : printJson(Array.from(key.values(), ({ value }) => value));
+      const idText = key === undefined ? location : keyText(key);
       return {
         change,
         idText,

@@ -108,10 +108,21 @@ export class MongoChangeRecords {
     return this.#record({ op: "r", namespace, time, isSnapshot: true, key: document, after: document });
   }
 
+  /** An update can give `_id` an equal value of another type, such as 1.0 for 1. That is a change of the key. */
   ofEvent(op: string, namespace: Namespace, time: OplogTime, event: ChangeEvent): SourceRecord[] {
     const [key, after] = [event.get("documentKey"), event.get("fullDocument")];
-    const record = this.#record({ op, namespace, time, isSnapshot: false, key, after, event });
-    const hasTombstone = op === "d" && this.#options.config["tombstones.on.delete"] && record.key !== undefined;
+    const change = { op, namespace, time, isSnapshot: false, key, after, event };
+    if (op !== "u" || haveSameId(key, after)) return this.#withTombstone(change);
+    const without = (...names: string[]): ChangeEvent => new Map([...event].filter(([name]) => !names.includes(name)));
+    return [
+      ...this.#withTombstone({ ...change, op: "d", after: undefined, event: without("updateDescription") }),
+      this.#record({ ...change, op: "c", key: after, event: without("updateDescription", "fullDocumentBeforeChange") }),
+    ];
+  }
+
+  #withTombstone(change: Change): SourceRecord[] {
+    const record = this.#record(change);
+    const hasTombstone = change.op === "d" && this.#options.config["tombstones.on.delete"] && record.key !== undefined;
     return hasTombstone ? [record, { topic: record.topic, key: record.key, value: { value: null } }] : [record];
   }
 
@@ -138,7 +149,7 @@ export class MongoChangeRecords {
   }
 
   #idOf(document: BsonValue): string {
-    const [, id] = [...bsonFields(document.bytes)].find(([name]) => name === "_id") ?? [];
+    const id = idIn(document);
     if (id === undefined) throw new Error("The document has no _id.");
     return this.#isRow ? rowIdOf(this.#ids.write(id)) : this.#ids.write(id);
   }
@@ -192,6 +203,16 @@ export class MongoChangeRecords {
       truncatedArrays: truncated?.map(({ field, newSize }) => ({ field, size: newSize })) ?? null,
     };
   }
+}
+
+function idIn(document: BsonValue): BsonValue | undefined {
+  for (const [name, value] of bsonFields(document.bytes)) if (name === "_id") return value;
+  return undefined;
+}
+
+function haveSameId(...documents: readonly (BsonValue | undefined)[]): boolean {
+  const [a, b] = documents.map((each) => each && idIn(each));
+  return a === undefined || b === undefined || (a.type === b.type && a.bytes.equals(b.bytes));
 }
 
 const timeFields = (timeMs: number): object => ({
