@@ -12,7 +12,7 @@ after(() => rmSync(project, { recursive: true }));
 const sink = '{ type: "sink", config: {}, write() {} }';
 for (const [path, content] of Object.entries({
   "node_modules/@shop/samsa-connector-bills/package.json": '{"version":"2.1.0","exports":{"import":"./main.mjs"}}',
-  "node_modules/@shop/samsa-connector-bills/main.mjs": `export default ${sink}; export const helper = 1;
+  "node_modules/@shop/samsa-connector-bills/main.mjs": `export const bills = ${sink}; export default bills; export const helper = 1;
     export const run = { type: "transform", config: {}, apply: (record) => record.headers[0].value(record) };`,
   "node_modules/common/package.json": "{}",
   "node_modules/common/index.js": `module.exports = { default: ${sink}, archive: ${sink} };`,

@@ -54,10 +54,13 @@ export async function loadCustomPlugins(sources: readonly string[], files: reado
   }
   const connectors: ConnectorPlugin[] = [];
   const transforms: TransformPlugin[] = [];
-  for (const { name, definition, origin, version } of found) {
+  for (const plugin of found) {
+    const { name, definition, origin, version } = plugin;
     const first = found.find((each) => each.name === name);
     if (first?.origin !== origin || first.definition !== definition)
       throw new StartError(`Two connectors are called ${name}; ${origin} is the second one.`);
+    // A package can export it as the default and by the same name.
+    if (first !== plugin) continue;
     if (definition.type === "transform") transforms.push(customTransformPlugin(name, definition));
     else {
       const { type } = definition;
