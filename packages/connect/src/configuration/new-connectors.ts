@@ -49,6 +49,6 @@ export function readsOwnDeadLetterTopic(framework: FrameworkSettings): SettingEr
   const { topics, "topics.regex": regex, "errors.deadletterqueue.topic.name": letters } = framework;
   if (framework["errors.tolerance"].toLowerCase() !== "all") return [];
   if (letters === "" || !(regex === "" ? topics.includes(letters) : compilePattern(regex).matches(letters))) return [];
-  const message = `It includes ${letters}, the topic of the connector's own dead letters, which would be read in a loop.`;
+  const message = `The value includes ${letters}, the connector's own dead letter queue topic, which would be read in a loop.`;
   return [{ setting: regex === "" ? "topics" : "topics.regex", message }];
 }

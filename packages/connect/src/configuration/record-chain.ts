@@ -81,7 +81,7 @@ export function transformChain(
     const message =
       written === undefined
         ? `A value is required. Valid values are ${names.join(", ")}.`
-        : `${written.slice(0, 200)} is not known here.${didYouMean(written, names) || ` There are ${names.join(", ")}.`}`;
+        : `${written.slice(0, 200)} is not a known type.${didYouMean(written, names) || ` Valid values are ${names.join(", ")}.`}`;
     errors.push({ setting, message });
   };
   const conditions = new Map<string, Predicate>();

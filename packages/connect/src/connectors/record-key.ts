@@ -9,6 +9,7 @@ export function withKey(record: SourceRecord, key: string): SourceRecord {
   if (key === "") return record;
   const { value } = record.value;
   const found = isPlainObject(value) ? fieldOf(value, key) : Array.isArray(value) ? value[Number(key)] : undefined;
-  if (found === undefined) return { ...record, refused: `The record has no ${key}, which is to be its key.` };
+  if (found === undefined)
+    return { ...record, refused: `The record has no field ${key}, which is configured as its key.` };
   return { ...record, key: { schema: typeof found === "string" ? text : undefined, value: found } };
 }

@@ -8,5 +8,5 @@ export const trustedCertificates = {
   check: (value: string) =>
     value.includes("-----BEGIN CERTIFICATE-----")
       ? undefined
-      : "The value is not PEM. It is the content of the certificate's file, not its name.",
+      : "The value is not PEM. Use the content of the certificate file, not its name.",
 } as const;

@@ -112,7 +112,7 @@ export class WorkerGroup {
       if (group.members.length === 0 || group.assignor === protocolName || group.assignor === "") return;
       const hosts = group.members.map(({ host }) => host.replace(/^\//, "")).join(", ");
       if (clock.monotonicMs() > endMs) throw new ConnectError(409, foreignWorkers(groupId, ` at ${hosts}`));
-      this.#logger.info(`The worker waits for those of Kafka Connect in the group ${groupId} to end, at ${hosts}`);
+      this.#logger.info(`The worker waits for the Kafka Connect workers in the group ${groupId} to stop, at ${hosts}`);
       await this.#sleep(againMs);
     }
   }

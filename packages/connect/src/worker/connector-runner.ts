@@ -170,13 +170,13 @@ export class ConnectorRunner {
   ): Promise<readonly StringMap[]> {
     const { errors, ignored, framework, plugin, connector } = configuration;
     if (errors.length > 0) throw new ConfigurationRefused(errors.map(settingErrorText).join("\n"));
-    if (ignored.length > 0) this.#logger.info(`Settings that change nothing here: ${ignored.join(", ")}`);
+    if (ignored.length > 0) this.#logger.info(`These settings have no effect and are ignored: ${ignored.join(", ")}`);
     const tasksMax = framework["tasks.max"];
     const stored = (own: StringMap): StringMap => storedTaskConfig(config, own, plugin.name);
     if (connector.type === "sink") return Array.from({ length: tasksMax }, () => stored({}));
     if (connector.tasks === undefined) return [stored({})];
     const context = connectorContext({ ...this.#setup, ...this.#own(configuration, signal) });
-    const late = "The connector was changed before it had divided its work.";
+    const late = "The connector was changed before its task configurations were created.";
     const divided = await unlessAborted(signal, connector.tasks(context, tasksMax), late);
     if (divided.length > tasksMax)
       throw new ConfigurationRefused(`The connector requests ${divided.length} tasks, but tasks.max is ${tasksMax}.`);

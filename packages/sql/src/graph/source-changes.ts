@@ -141,7 +141,7 @@ export class SourceChanges {
       row[index] = before?.[index] ?? null;
       if (row[index] === null)
         this.#report(
-          `${this.#columns[index]?.name} is NULL: the change lacks its large value, and no earlier row has it.`,
+          `${this.#columns[index]?.name} is NULL: the change event omits this unchanged large value, and no earlier row has it.`,
         );
     }
     this.#reportMisfits();

@@ -95,7 +95,7 @@ test("a CDC value that does not fit its column is NULL and reported, and the res
     [
       '`PRICE` is DECIMAL(10, 2), but the JSON has "NaN". The column is NULL.',
       '`PLACED` is TIMESTAMP, but the JSON has "infinity". The column is NULL.',
-      "NOTE is NULL: the change lacks its large value, and no earlier row has it.",
+      "NOTE is NULL: the change event omits this unchanged large value, and no earlier row has it.",
       "The value is not a change event in Debezium's envelope.",
     ],
   );

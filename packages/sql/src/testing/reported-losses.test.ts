@@ -28,9 +28,9 @@ test("INSERT reports the digits and fields that it loses, and refuses invalid Ba
   const cases: [column: string, value: string, reasons: RegExp][] = [
     ["price", "'1.005'", /PRICE is DECIMAL\(4, 2\), so '1\.005' is rounded/],
     ["price", "'1.010'", /^$/],
-    ["at", "'2026-01-01T10:00:00.123456Z'", /AT has milliseconds/],
+    ["at", "'2026-01-01T10:00:00.123456Z'", /AT stores only milliseconds/],
     ["at", "'2026-01-01T10:00:00.123000'", /^$/],
-    ["clock", "'10:00:00.0001'", /CLOCK has milliseconds/],
+    ["clock", "'10:00:00.0001'", /CLOCK stores only milliseconds/],
     ["items", "ARRAY[STRUCT(a := 1, b := 2)]", /ITEMS\[\] has no field B/],
     ["items", "ARRAY[STRUCT(a := 1)]", /^$/],
     ["raw", "'AQI'", /^$/],
@@ -55,7 +55,10 @@ test("inserted objects report the fractions, digits and fields that they lose", 
   await inserter.insert({ n: 1, at: "2026-01-01T10:00:00.123Z", items: [{ a: 1 }] });
   assert.equal(takeReasons(service), "");
   await inserter.insert({ n: 1.5, at: "2026-01-01T10:00:00.123456Z", items: [{ b: 1 }] });
-  assert.match(takeReasons(service), /1\.5 has lost its fraction.*\nAT has milliseconds.*\nITEMS\[\] has no field b/);
+  assert.match(
+    takeReasons(service),
+    /1\.5 has lost its fraction.*\nAT stores only milliseconds.*\nITEMS\[\] has no field b/,
+  );
   await assert.rejects(inserter.insert({ raw: "a" }), /RAW is BYTES/);
 });
 

@@ -83,7 +83,7 @@ const jsonKeys: [type: string, kept: unknown, changed: unknown, reason: RegExp][
   ["STRUCT<geo STRUCT<x INT>>", { geo: { x: 1 } }, { geo: { x: 1, y: 2 } }, /also has y/],
   ["ARRAY<STRUCT<x INT>>", [{ x: 1 }], [{ x: 1, y: 2 }], /also has y/],
   ["INT", 1, 1.5, /1\.5 has lost its fraction/],
-  ["TIMESTAMP", "2026-01-01T10:00:00.123000Z", "2026-01-01T10:00:00.123456Z", /123456Z' is cut/],
+  ["TIMESTAMP", "2026-01-01T10:00:00.123000Z", "2026-01-01T10:00:00.123456Z", /123456Z' is truncated/],
 ];
 
 for (const [type, kept, changed, reason] of jsonKeys)
@@ -95,7 +95,7 @@ for (const [type, kept, changed, reason] of jsonKeys)
 
 test("a table reports DELIMITED keys that differ only beyond milliseconds", async (context) => {
   const service = await open(context, "TABLE t (k TIMESTAMP PRIMARY KEY, n INT)", "FORMAT = 'DELIMITED'");
-  assert.match(reasonsAfter(service, Buffer.from("2026-01-01T10:00:00.123456Z"), json(1)), /is cut/);
+  assert.match(reasonsAfter(service, Buffer.from("2026-01-01T10:00:00.123456Z"), json(1)), /is truncated/);
 });
 
 const change = (after: object): Buffer => json({ before: null, after, op: "c", source: {} });
@@ -120,7 +120,10 @@ test("a table reports Avro keys that differ only beyond milliseconds", async (co
   const service = await open(context, "TABLE t (k TIMESTAMP PRIMARY KEY, n INT)", formats);
   const serialize = await serializerOf(service, "t-key", "AVRO", { type: "long", logicalType: "timestamp-micros" });
   assert.equal(reasonsAfter(service, serialize(1000), json({})), "");
-  assert.match(reasonsAfter(service, serialize(1001), json({})), /^`K` has milliseconds, so '.*\.001001Z?' is cut/);
+  assert.match(
+    reasonsAfter(service, serialize(1001), json({})),
+    /^`K` stores only milliseconds, so '.*\.001001Z?' is truncated/,
+  );
 });
 
 test("a table reports fields and digits of its PROTOBUF_NOSR keys that the PRIMARY KEY lacks", async (context) => {
@@ -130,7 +133,7 @@ test("a table reports fields and digits of its PROTOBUF_NOSR keys that the PRIMA
   assert.equal(write("0a0308ac0212020801"), "");
   assert.match(write("0a020801120208011801"), /also has a field with the number 3/);
   assert.match(write("0a040801100112020801"), /also has a field with the number 2/);
-  assert.match(write("0a020801120408011001"), /^AT has milliseconds/);
+  assert.match(write("0a020801120408011001"), /^AT stores only milliseconds/);
 });
 
 test("a PROTOBUF_NOSR query reports a field of another type than its column, and a number beyond INT", async (context) => {

@@ -28,7 +28,7 @@ export const droppedFieldMessage = (path: string, name: string): string =>
 
 export function* lossyTextWarnings(text: string, to: SqlType, path: string): Generator<string> {
   if ((to.kind === "TIME" || to.kind === "TIMESTAMP") && /[.,]\d{3}0*[1-9]/.test(text))
-    yield `${path} has milliseconds, so '${text}' is cut.`;
+    yield `${path} stores only milliseconds, so '${text}' is truncated.`;
   if (to.kind !== "DECIMAL") return;
   const { digits = 0n, scale = 0 } = parseDecimal(text.trim()) ?? {};
   if (scale > to.scale && rescale(rescale(digits, scale, to.scale), to.scale, scale) !== digits)

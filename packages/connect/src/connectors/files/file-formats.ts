@@ -17,5 +17,5 @@ export function parseDelimiter(setting: string): string | undefined {
 
 export function delimiterError(setting: string): string | undefined {
   const isValid = setting === "auto" || setting === "tab" || setting === String.raw`\t` || setting.length === 1;
-  return isValid ? undefined : `${setting} is not one character, nor auto or tab.`;
+  return isValid ? undefined : `${setting} is not a valid delimiter: expected one character, auto or tab.`;
 }

@@ -53,7 +53,7 @@ const definitions = {
     importance: "low",
     doc: "The statuses from 400 to 499 after which a request is retried. All others reject the record.",
     check: (codes: readonly string[]) =>
-      codes.every((code) => /^4\d\d$/.test(code)) ? undefined : "Only statuses from 400 to 499 can be chosen.",
+      codes.every((code) => /^4\d\d$/.test(code)) ? undefined : "Only HTTP status codes from 400 to 499 are allowed.",
   },
 } as const;
 

@@ -113,7 +113,7 @@ type Refusal = readonly [status: number, reason: string | undefined];
 const tooMany: Refusal = [503, "Too many requests wait to be stored. Try again later."];
 
 function tooLarge(bytesMax: number): Refusal {
-  return [413, `The body has more than ${bytesMax} bytes, which body.bytes.max allows.`];
+  return [413, `The body has more than ${bytesMax} bytes, the limit of body.bytes.max.`];
 }
 
 function refuse(request: IncomingMessage, response: ServerResponse, refusal: Refusal): void {

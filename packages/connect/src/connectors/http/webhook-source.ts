@@ -34,7 +34,7 @@ const definitions = {
     importance: "medium",
     doc: "The path of the requests.",
     check: (path: string) =>
-      /^\/[^\s?#]*$/.test(path) ? undefined : "A path begins with / and has no spaces, ? and #.",
+      /^\/[^\s?#]*$/.test(path) ? undefined : "The path must begin with / and must not contain spaces, ? or #.",
   },
   topic: { type: "string", importance: "high", doc: "The topic to write to." },
   secret: {
@@ -184,5 +184,5 @@ function recordOf(request: WebhookRequest, { format, key, headers: names }: Reco
 }
 
 function wrongHeaderName(name: string): string | undefined {
-  return /^[\w!#$%&'*+.^`|~-]+$/.test(name) ? undefined : "That is not the name of an HTTP header.";
+  return /^[\w!#$%&'*+.^`|~-]+$/.test(name) ? undefined : "The value is not a valid HTTP header name.";
 }

@@ -35,7 +35,7 @@ export function mongoUrlError(url: string): string | undefined {
     return "The value must have the form mongodb://user:password@host:port/database";
   for (const [name, value] of options) {
     if (/(?:file|path)$/i.test(name))
-      return "Connectors cannot name files of the worker. Write the CA into ssl.truststore.certificates, as PEM.";
+      return "The URL cannot name files of the worker. Write the CA into ssl.truststore.certificates, as PEM.";
     if (name.toLowerCase() === "authmechanism" && !passwordMechanisms.test(value))
       return "Only logins with a password are supported: SCRAM-SHA-256, SCRAM-SHA-1 and PLAIN.";
   }

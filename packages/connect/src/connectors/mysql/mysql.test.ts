@@ -54,7 +54,7 @@ test("the MySQL source decodes negative TIME values, and decodes the date 0000-0
 test("the MySQL source reports an invalid date, such as 1987-05-00 or 1987-02-29", () => {
   const codec = columnCodec({ text: "date", labels: [] }, debezium, true);
   assert.match(String(codec?.differenceOf?.(null, "1987-05-00")), /written as null/);
-  assert.match(String(codec?.differenceOf?.(null, "1987-02-29")), /no valid dates/);
+  assert.match(String(codec?.differenceOf?.(null, "1987-02-29")), /not valid dates/);
   for (const value of [null, "1987-05-31"]) assert.equal(codec?.differenceOf?.(null, value), undefined);
 });
 

@@ -49,7 +49,7 @@ const definitions = {
 const dataErrors = /^(?:22|23)/;
 const foreignKeyViolation = "23503";
 const foreignKeyHint =
-  "Topics have no order among each other: set session.replication.role=replica, or drop the foreign key";
+  "Records of different topics are not ordered: set session.replication.role=replica, or drop the foreign key";
 
 async function connect(context: ConnectorContext<typeof definitions>): Promise<Sql> {
   const { config, name } = context;

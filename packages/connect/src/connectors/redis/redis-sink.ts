@@ -187,7 +187,7 @@ class RedisWriter {
       return "key.format has no prefix that ends with a separator, such as a colon";
     const [described] = await kafka.admin().topics.describe([own]);
     if (described?.error !== undefined) throw described.error;
-    if (described?.partitions.length !== 1) return "the topic's partitions have no order among each other";
+    if (described?.partitions.length !== 1) return "records of different partitions of the topic are not ordered";
     // The first release did not store the topics of its keys.
     const isAlike = (topic: string): boolean =>
       topic !== own && formatTableName(config["key.format"], { ...change, topic, source: undefined }) === keys;

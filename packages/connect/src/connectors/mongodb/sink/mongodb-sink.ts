@@ -159,7 +159,8 @@ class MongoWriter {
     const { config, kafka } = this.#context;
     const own = change.record.originalTopic;
     if (hasMergedTables(change, config["collection.format"])) return mergedTablesReason;
-    if ((await partitionsOf(kafka, own)).length !== 1) return "the topic's partitions have no order among each other";
+    if ((await partitionsOf(kafka, own)).length !== 1)
+      return "records of different partitions of the topic are not ordered";
     const other = (await this.#claim(collection, own)).find((topic) => topic !== own);
     return other && `the topic ${other} writes to it, too`;
   }

@@ -271,7 +271,9 @@ export class CollectionReader {
     await this.#removed(namespace, time, "was replaced by a renamed collection");
     if (this.#takesSnapshots) return yield* this.#snapshot(namespace, uuid);
     this.#setKnown(name, { uuid });
-    this.#status.addDifference(`A collection was renamed to ${name}. Its documents are not written without snapshots.`);
+    this.#status.addDifference(
+      `A collection was renamed to ${name}. Its existing documents are not written, because snapshots are disabled.`,
+    );
   }
 
   /** Removes the collection's earlier documents from the copies, or reports that they remain. */

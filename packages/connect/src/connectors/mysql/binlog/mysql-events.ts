@@ -111,7 +111,7 @@ export class MysqlEventDecoder {
     const { table, types, hasColumnNames } = readTableMapHead(body);
     const unknownType = types.find((type) => !decodedTypes.has(type));
     const problem = !hasColumnNames
-      ? "do not name their columns. SET PERSIST binlog_row_metadata = 'FULL'; changes that for new changes"
+      ? "do not name their columns. For future changes, set binlog_row_metadata to FULL with SET PERSIST"
       : unknownType === undefined
         ? undefined
         : `have a column of the unknown type ${unknownType}`;

@@ -340,7 +340,7 @@ export class ChangeReader {
     const reading = this.#reading;
     if (this.#skipsTruncations)
       return reading.status.addDifference(
-        `${fullName(table)} was truncated or replaced, and sinks keep its rows. With skipped.operations=none they delete them.`,
+        `${fullName(table)} was truncated or replaced, and sinks keep its rows. With skipped.operations=none, a truncate record deletes the rows in sinks.`,
       );
     const columns = await readColumns(reading.database, table);
     const settings = { ...reading.shapeSettings, keyColumnsOf: () => [] };

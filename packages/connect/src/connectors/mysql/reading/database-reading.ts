@@ -66,7 +66,7 @@ export async function* readSnapshotAndBinlog(
 }
 
 const noTables =
-  "No table matches the lists yet on which the user has SELECT. The entries of table.include.list are DATABASE.TABLE.";
+  "No table matches the include and exclude lists yet, or the user has no SELECT on it. The entries of table.include.list are DATABASE.TABLE.";
 
 async function* readRowsAndChanges(reading: SourceRun, start: StoredPosition | SnapshotStart): SourceBatches {
   const { database, context } = reading;

@@ -72,10 +72,10 @@ export function reportDoubledRows(
   if (shape.keySchema !== undefined) return;
   if (!table.isTransactional)
     status.addDifference(
-      `${name} has neither transactions nor a key, so rows that have changed during its snapshot are doubled. Add a primary key and reset the offsets.`,
+      `${name} has neither transactions nor a key, so rows that have changed during its snapshot are duplicated. Add a primary key and reset the offsets.`,
     );
   else if (!start.isExact)
     status.addDifference(
-      `${name} has no key, and its snapshot had no lock, so rows that have changed while it began are doubled. Grant RELOAD, allow locks in snapshot.locking.mode, and request another snapshot.`,
+      `${name} has no key, and its snapshot had no lock, so rows that have changed while it began are duplicated. Grant RELOAD, allow locks in snapshot.locking.mode, and request another snapshot.`,
     );
 }

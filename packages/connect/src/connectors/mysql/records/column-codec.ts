@@ -177,7 +177,7 @@ function ofDate(codec: Codec, sqlType: string, isNullable: boolean): ColumnCodec
       isZero(value)
         ? difference
         : isPastMonth(String(value))
-          ? "are no valid dates, such as 30 February, and may be read as a day of the next month"
+          ? "are not valid dates, such as 30 February, and may be read as a day of the next month"
           : undefined,
   };
 }

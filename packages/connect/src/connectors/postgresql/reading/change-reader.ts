@@ -142,7 +142,9 @@ export class ChangeReader {
     if (shape === undefined || isWritten) return;
     const name = tableText(shape);
     if (!writesTruncates)
-      addDifference(`${name} was truncated, and sinks keep its rows. With skipped.operations=none they delete them.`);
+      addDifference(
+        `${name} was truncated, and sinks keep its rows. With skipped.operations=none, a truncate record deletes the rows in sinks.`,
+      );
     else if (shape.tableId !== relationId)
       addDifference(`A partition of ${name} was truncated, and sinks keep its rows.`);
     else pending.add(shape, { type: "truncate" }, this.#origin(transaction, lsn));

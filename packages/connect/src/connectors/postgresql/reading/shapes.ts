@@ -115,7 +115,7 @@ export class TableMappings {
       const column = `${tableText(shape)}.${name}`;
       if (codec !== undefined || !settings.isIncluded(column)) continue;
       addDifference(
-        `The column ${column} is left out, because Connect lacks its type. Set include.unknown.datatypes=true, or list it in column.exclude.list.`,
+        `The column ${column} is left out, because its type has no equivalent in Connect. Set include.unknown.datatypes=true, or list it in column.exclude.list.`,
       );
     }
     return shape;
