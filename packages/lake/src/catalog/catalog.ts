@@ -16,7 +16,7 @@ import {
 } from "../table/replaced-columns.ts";
 import { withRollbackRecorded } from "../table/rollbacks.ts";
 import { featureProblem } from "../table/supported-features.ts";
-import { currentSnapshot, isSameId, type TableMetadata } from "../table/table-metadata.ts";
+import { currentSnapshot, isSameId, type TableMetadata, topicOf } from "../table/table-metadata.ts";
 import type { TableVersion } from "../table/table-versions.ts";
 import { applyUpdates, type CommitRequirement, checkRequirements, type MetadataUpdate } from "../table/updates.ts";
 import type { Warehouse } from "../table/warehouse.ts";
@@ -96,16 +96,11 @@ export class Catalog {
       const names = await this.#tables.visible(permissions);
       return json({ identifiers: names.map((each) => ({ namespace: [namespace], name: each })) });
     }
-    if (method === "POST") {
-      await permissions.require("WRITE", this.#tables.topicOf(table));
-      // The response has the table's metadata, with bounds of values.
-      await permissions.require("READ", this.#tables.topicOf(table));
-      return this.#commit(table, body, permissions);
-    }
+    if (method === "POST") return this.#commit(table, body, permissions);
     if (!isRead) throw readOnly();
-    await permissions.require("READ", this.#tables.topicOf(table));
+    const checkOwner = await this.#authorize(table, permissions, ["READ"]);
     if (method === "HEAD") {
-      await this.#tables.load(table);
+      await checkOwner(await this.#tables.load(table));
       return { status: 204 };
     }
     const snapshots = query.get("snapshots") ?? "all";
@@ -113,21 +108,46 @@ export class Catalog {
       throw new LakeError("refused", "The query parameter snapshots must be all or refs.");
     const latestMs = this.#nowMs() - datedBackMs;
     const stored = await this.#tables.loadForReader(table);
+    await checkOwner(stored);
     const version = readsCurrentSnapshot.test(client) ? stored : datedBack(stored, latestMs);
     return loaded(snapshots === "all" ? version : withReferencedSnapshots(version));
   }
 
+  /**
+   * Requires the permissions for the table's topic. Several topics can name one table, so the returned function must be
+   * called with the version that is loaded: only that says to which of them the table belongs.
+   */
+  async #authorize(
+    table: string,
+    permissions: CatalogPermissions,
+    rights: readonly ("READ" | "WRITE")[],
+  ): Promise<(version: TableVersion) => Promise<void>> {
+    const require = async (topic: string | undefined) => {
+      for (const right of rights) await permissions.require(right, topic);
+    };
+    const assumed = this.#tables.topicOf(table);
+    await require(assumed);
+    return async ({ metadata }) => {
+      const owner = topicOf(metadata)?.topic;
+      if (owner !== assumed) await require(owner);
+    };
+  }
+
   /** A change by another engine, such as Spark when it merges files. */
   async #commit(table: string, body: string, permissions: CatalogPermissions): Promise<CatalogResponse> {
+    // The response has the table's metadata, with bounds of values.
+    const checkOwner = await this.#authorize(table, permissions, ["WRITE", "READ"]);
     const { requirements = [], updates = [] } = parsed(body);
     for (const update of updates) refuseReservedProperties(update);
     const { versions } = this.#tables.writerOf(table);
     const version = await this.#tables.load(table);
+    await checkOwner(version);
     checkRequirements(version.metadata, requirements);
     const nowMs = this.#nowMs();
     const changed = checkUpdates(version.metadata, updates, nowMs);
     const besidesMerge = await withoutMergeSnapshot(versions.warehouse, version.metadata, changed);
-    if (mayRemoveRows(version.metadata, besidesMerge)) await permissions.require("DELETE", this.#tables.topicOf(table));
+    if (mayRemoveRows(version.metadata, besidesMerge))
+      await permissions.require("DELETE", topicOf(version.metadata)?.topic);
     if (currentSnapshot(changed) === undefined && changed.snapshots.length > 0)
       throw new LakeError("refused", "The table would have no current snapshot.");
     const dangling = danglingReferences(changed).find((name) => !danglingReferences(version.metadata).includes(name));

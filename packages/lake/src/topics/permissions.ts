@@ -4,6 +4,13 @@
 export interface CatalogPermissions {
   /** Returns those that the user may read. */
   readable(topics: readonly string[]): Promise<ReadonlySet<string>>;
-  /** Rejects if the user has no permission, also if the topic is undefined because there is no such table. */
-  require(right: "READ" | "WRITE" | "DELETE", topic: string | undefined): Promise<void>;
+  /**
+   * Rejects if the user has no permission, also if the topic is undefined because there is no such table. With
+   * `mayBeDeleted`, DESCRIBE is enough for a topic that does not exist.
+   */
+  require(
+    right: "READ" | "WRITE" | "DELETE",
+    topic: string | undefined,
+    options?: { readonly mayBeDeleted: boolean },
+  ): Promise<void>;
 }

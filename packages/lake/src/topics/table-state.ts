@@ -10,6 +10,7 @@ import {
   keepsOnlyLatestRows,
   type TableMetadata,
   type TableTopic,
+  topicOf,
   typeMappingVersionOf,
   unfitProperty,
 } from "../table/table-metadata.ts";
@@ -94,21 +95,22 @@ export async function tableStateOf({
   const count = (key: string) => Number(summary[key] ?? 0);
   const unlisted = version === undefined ? [] : differentColumns(version.metadata, listedColumns);
   const listedWarning = `These columns do not have the types of --columns: ${unlisted.join(", ")}. samsa topics alter ${topic} --table${version && keepsOnlyLatestRows(version.metadata) ? " --latest" : ""}${name === topic ? "" : ` --table-name ${name}`} --replace-table fills the table again from the topic, with these types.`;
+  // Whoever may read this topic sees its state, so that has no columns or keys of another topic's table.
+  const isOwn = version !== undefined && topicOf(version.metadata)?.topic === topic;
   return {
     ...{ name, topic, topicId, lag, listedColumns },
     hasOutdatedColumns: version !== undefined && (typeMappingVersionOf(version.metadata) === 1 || unlisted.length > 0),
     location: writer.versions.location,
     uuid: version?.metadata["table-uuid"] ?? null,
     isLatest: version !== undefined && keepsOnlyLatestRows(version.metadata),
-    columns: version === undefined ? [] : columnsOf(version.metadata),
+    columns: isOwn ? columnsOf(version.metadata) : [],
     // Deleted rows are in their files until these are merged.
     rows: count("total-records") - count("total-position-deletes"),
     files: count("total-data-files"),
     bytes: count("total-files-size"),
     unfitRows: Number(version?.metadata.properties[unfitProperty] ?? 0),
     missedRecords: version === undefined ? 0 : lostOffsetsOf(version.metadata).missed,
-    warnings:
-      version === undefined ? [] : [...warningsOf(version.metadata), ...(unlisted.length > 0 ? [listedWarning] : [])],
+    warnings: isOwn ? [...warningsOf(version.metadata), ...(unlisted.length > 0 ? [listedWarning] : [])] : [],
     problem: problem?.message ?? null,
     isRefused: problem?.isRefused === true,
   };

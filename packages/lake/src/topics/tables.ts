@@ -6,7 +6,7 @@ import type { Kafka } from "@samsa/client";
 import { DiskFullForecast, type Logger, type Timer, type World } from "@samsa/env";
 import { LakeError } from "../lake-error.ts";
 import { keysInMemoryMax } from "../latest/key-index.ts";
-import type { TableTopic } from "../table/table-metadata.ts";
+import { type TableTopic, topicOf } from "../table/table-metadata.ts";
 import type { TableVersion, TableVersions } from "../table/table-versions.ts";
 import type { ValueReader } from "../values/value-reader.ts";
 import type { CatalogPermissions } from "./permissions.ts";
@@ -37,6 +37,13 @@ export interface TablesOptions {
   readonly logDirectories?: readonly string[];
   /** Called with the offsets below which the table has all records of the topic, by partition. */
   readonly committed: (topic: TableTopic, offsets: ReadonlyMap<number, number>) => void;
+}
+
+interface RebuildOptions {
+  /** Whether a table of an earlier release gets the column types of a new one. */
+  readonly upgrade?: boolean;
+  /** The user needs DELETE on the topic whose table is taken over. */
+  readonly permissions?: CatalogPermissions;
 }
 
 interface Kept {
@@ -169,9 +176,8 @@ export class Tables {
   /**
    * Empties the table of the topic, which then gets all records that the topic still has. If it belongs to a topic that
    * is no table any more, this one takes it over. Rejects with `LakeError` if it belongs to another one.
-   * With `upgrade`, a table of an earlier release gets the column types of a new one.
    */
-  async rebuild(topic: string, { upgrade = false } = {}): Promise<TableState> {
+  async rebuild(topic: string, { upgrade = false, permissions }: RebuildOptions = {}): Promise<TableState> {
     const kept = this.#kept.get(topic);
     if (kept === undefined) throw new LakeError("missing", `The topic ${topic} is not stored as a table.`);
     const owner = await kept.writer.owner();
@@ -183,6 +189,8 @@ export class Tables {
         "refused",
         `The table ${kept.table.name} belongs to the topic ${owner?.topic}, which still exists.`,
       );
+    if (owner !== undefined && owner.topic !== topic)
+      await permissions?.require("DELETE", owner.topic, { mayBeDeleted: true });
     await kept.writer.replace({ upgrade });
     kept.problem = undefined;
     void this.#catchUp(kept);
@@ -204,7 +212,12 @@ export class Tables {
 
   #named(name: string): Kept | undefined {
     const all = [...this.#kept.values()].filter(({ table }) => table.name === name);
-    return all.find(({ problem }) => problem?.isRefused !== true) ?? all[0];
+    const owners = all.map(({ writer }) => writer.versions.last && topicOf(writer.versions.last.metadata)?.topicId);
+    return (
+      all.find(({ table }) => owners.includes(table.topicId)) ??
+      all.find(({ problem }) => problem?.isRefused !== true) ??
+      all[0]
+    );
   }
 
   /** Returns the tables that the user may read. */

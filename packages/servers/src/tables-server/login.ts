@@ -63,9 +63,10 @@ function permissionsOf(user: string, kafka: Kafka): CatalogPermissions {
       const results = topics.length === 0 ? [] : await acls.authorizedOperations(topics);
       return new Set(results.filter(({ operations }) => operations?.has("READ")).map(({ name }) => name));
     },
-    async require(permission, topic) {
+    async require(permission, topic, options) {
       const [found] = topic === undefined ? [] : await acls.authorizedOperations([topic]);
       if (found?.operations?.has(permission) === true) return;
+      if (options?.mayBeDeleted === true && found?.error?.code === "UNKNOWN_TOPIC_OR_PARTITION") return;
       const which = topic === undefined ? "the topic of this table" : `the topic ${topic}`;
       throw new HttpError(403, `User:${user} has no permission to ${permission} ${which}.`);
     },

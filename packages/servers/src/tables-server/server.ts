@@ -74,9 +74,10 @@ export function createTablesServer(options: TablesServerOptions): FastifyInstanc
   route("POST", "/samsa/topics/:topic/rebuild", async (request) => {
     const { topic } = request.params as { readonly topic: string };
     // Rows that the topic no longer has are lost, and the response has the table's state.
-    for (const permission of ["DELETE", "READ"] as const) await permissionsOf(request).require(permission, topic);
+    const permissions = permissionsOf(request);
+    for (const permission of ["DELETE", "READ"] as const) await permissions.require(permission, topic);
     const upgrade = (request.query as { readonly upgrade?: string }).upgrade === "true";
-    return { status: 200, body: JSON.stringify(await tables.rebuild(topic, { upgrade })) };
+    return { status: 200, body: JSON.stringify(await tables.rebuild(topic, { upgrade, permissions })) };
   });
   return server;
 }

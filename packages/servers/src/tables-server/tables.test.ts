@@ -90,6 +90,15 @@ async function withTables(body: (location: Location) => Promise<void>, options: 
   }
 }
 
+const withAuthorizer: StartNodeOptions = {
+  users: { admin: "secret", mia: "secret" },
+  logger: silentLogger,
+  properties: {
+    "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+    "super.users": "User:admin;User:ANONYMOUS",
+  },
+};
+
 const orders = "/v1/namespaces/kafka/tables/orders";
 
 test("an engine that loads a table gets every acknowledged record, also those of transactions", () =>
@@ -242,46 +251,36 @@ test("the catalog rejects cross-origin requests", () =>
   }));
 
 test("users see the tables whose topics they may read, with a password or a token", () =>
-  withTables(
-    async ({ kafka, add, ask: request }) => {
-      await kafka.admin().topics.create([{ name: "salaries", partitions: 1 }]);
-      const acl = {
-        resourceType: "TOPIC",
-        resourceName: "orders",
-        operation: "READ",
-        permissionType: "ALLOW",
-      } as const;
-      await kafka.admin().acls.create([{ ...acl, principal: "User:mia" }]);
-      for (const topic of ["orders", "salaries"]) await add(topic);
-      const basic = (name: string, password: string) => ({
-        authorization: `Basic ${Buffer.from(`${name}:${password}`).toString("base64")}`,
-      });
-      assert.equal((await request("GET", orders)).status, 401);
-      assert.equal((await request("GET", orders, undefined, basic("mia", "wrong"))).status, 401);
-      const form = (password: string) => `grant_type=client_credentials&client_id=mia&client_secret=${password}`;
-      assert.equal((await request("POST", "/v1/oauth/tokens", form("wrong"))).status, 401);
-      const { access_token: token } = (await request("POST", "/v1/oauth/tokens", form("secret"))).body;
-      for (const headers of [basic("mia", "secret"), { authorization: `Bearer ${token}` }]) {
-        const listed = (await request("GET", "/v1/namespaces/kafka/tables", undefined, headers)).body.identifiers;
-        assert.deepEqual(
-          listed.map(({ name }: { readonly name: string }) => name),
-          ["orders"],
-        );
-        assert.equal((await request("GET", orders, undefined, headers)).status, 200);
-        assert.equal((await request("GET", "/v1/namespaces/kafka/tables/salaries", undefined, headers)).status, 403);
-        assert.equal((await request("POST", orders, {}, headers)).status, 403);
-        assert.equal((await request("GET", "/samsa/tables", undefined, headers)).body.length, 1);
-      }
-    },
-    {
-      users: { admin: "admin", mia: "secret" },
-      logger: silentLogger,
-      properties: {
-        "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-        "super.users": "User:admin;User:ANONYMOUS",
-      },
-    },
-  ));
+  withTables(async ({ kafka, add, ask: request }) => {
+    await kafka.admin().topics.create([{ name: "salaries", partitions: 1 }]);
+    const acl = {
+      resourceType: "TOPIC",
+      resourceName: "orders",
+      operation: "READ",
+      permissionType: "ALLOW",
+    } as const;
+    await kafka.admin().acls.create([{ ...acl, principal: "User:mia" }]);
+    for (const topic of ["orders", "salaries"]) await add(topic);
+    const basic = (name: string, password: string) => ({
+      authorization: `Basic ${Buffer.from(`${name}:${password}`).toString("base64")}`,
+    });
+    assert.equal((await request("GET", orders)).status, 401);
+    assert.equal((await request("GET", orders, undefined, basic("mia", "wrong"))).status, 401);
+    const form = (password: string) => `grant_type=client_credentials&client_id=mia&client_secret=${password}`;
+    assert.equal((await request("POST", "/v1/oauth/tokens", form("wrong"))).status, 401);
+    const { access_token: token } = (await request("POST", "/v1/oauth/tokens", form("secret"))).body;
+    for (const headers of [basic("mia", "secret"), { authorization: `Bearer ${token}` }]) {
+      const listed = (await request("GET", "/v1/namespaces/kafka/tables", undefined, headers)).body.identifiers;
+      assert.deepEqual(
+        listed.map(({ name }: { readonly name: string }) => name),
+        ["orders"],
+      );
+      assert.equal((await request("GET", orders, undefined, headers)).status, 200);
+      assert.equal((await request("GET", "/v1/namespaces/kafka/tables/salaries", undefined, headers)).status, 403);
+      assert.equal((await request("POST", orders, {}, headers)).status, 403);
+      assert.equal((await request("GET", "/samsa/tables", undefined, headers)).body.length, 1);
+    }
+  }, withAuthorizer));
 
 test("the catalog's routes and parameters have the statuses and error types of the specification", () =>
   withTables(async ({ kafka, tables, add, ask: send }) => {
@@ -394,3 +393,37 @@ test("a node writes a table whose first partition is led by a node without table
     await tables.close();
     assert.equal((await rows("orders")).length, 1);
   }));
+
+test("a user whose topic names the table of another topic can neither read nor replace that table", () =>
+  withTables(async ({ kafka, tables, add, ask: request, rows }) => {
+    const admin = kafka.admin();
+    await admin.topics.create([{ name: "notes", partitions: 1 }]);
+    await admin.acls.create([
+      { resourceType: "TOPIC", resourceName: "notes", operation: "ALL", principal: "User:mia" },
+    ]);
+    await kafka.producer().send("orders", { value: '{"salary":1}' });
+    await add("orders");
+    await tables.loadForReader("orders");
+    const setTopics = async (...names: readonly string[]) => {
+      const described = await admin.topics.describe(names);
+      tables.setTopics([]);
+      tables.setTopics(
+        described.map(({ name, id = "" }) => ({ topic: name, topicId: id, name: "orders", isLed: false })),
+      );
+    };
+    const as = (name: string) => ({ authorization: `Basic ${Buffer.from(`${name}:secret`).toString("base64")}` });
+    await setTopics("notes", "orders");
+    assert.equal((await request("GET", orders, undefined, as("mia"))).status, 403);
+    await setTopics("notes", "orders");
+    await tables.state("notes");
+    assert.equal(tables.topicOf("orders"), "orders");
+    assert.deepEqual((await request("GET", "/samsa/topics/notes", undefined, as("mia"))).body.columns, []);
+    const rebuild = async (name: string) =>
+      (await request("POST", "/samsa/topics/notes/rebuild", undefined, as(name))).status;
+    await setTopics("notes");
+    assert.equal(await rebuild("mia"), 403);
+    await admin.topics.delete(["orders"]);
+    assert.equal(await rebuild("mia"), 403);
+    assert.equal((await rows("orders")).length, 1);
+    assert.equal(await rebuild("admin"), 200);
+  }, withAuthorizer));
