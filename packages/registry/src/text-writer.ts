@@ -3,8 +3,14 @@ import { createRealWorld, silentLogger } from "@samsa/env";
 import { RegistryApi } from "./client/registry-api.ts";
 import { RegistryError } from "./client/registry-error.ts";
 import { type RegistryOptions, registrySettings } from "./client/registry-options.ts";
-import { SchemaStore, type StoredSchema } from "./client/schema-store.ts";
-import { type EditValidator, editedMessageName, editValidator, requireLosslessJson } from "./values/edited-value.ts";
+import { type SchemaKey, SchemaStore, type StoredSchema } from "./client/schema-store.ts";
+import {
+  editedMessageName,
+  requireLosslessJson,
+  requireSameStructs,
+  requireSameTexts,
+  storedJson,
+} from "./values/edited-value.ts";
 import { schemaWriterOf } from "./values/schema-writer.ts";
 import { Slab } from "./values/slab.ts";
 import { textParser } from "./values/text-parser.ts";
@@ -14,42 +20,60 @@ import { readSchemaPrefix } from "./values/wire-format.ts";
 export type TextWriter = (text: string) => Buffer;
 
 const subjectNotFound = 40401;
+const atOnce = { forMs: 0 };
+
+/** Resolves with undefined if the registry has no such subject. */
+export async function textWriter(options: RegistryOptions, subject: string): Promise<TextWriter | undefined> {
+  const latest = await latestSchema(createStore(options), subject);
+  if (latest === undefined) return undefined;
+  const { encoder, prefix } = schemaWriterOf(latest, { message: undefined });
+  const parse = textParser(latest.source);
+  const slab = new Slab();
+  return (text) => encoder.encode(parse(text), prefix, slab);
+}
 
 /**
- * Resolves with undefined if the registry has no such subject. `original` is the stored value whose JSON was edited:
- * its Protobuf message is kept, and the function rejects if JSON would change the value.
+ * Encodes `text`, which is the JSON of the stored value `original` or an edit of it. Without an edit the value keeps
+ * its bytes, unless the subject has only other schemas. Otherwise it keeps its Protobuf message.
+ *
+ * Rejects if JSON would change more than the edit. Resolves with undefined if the subject is needed and missing.
  */
-export async function textWriter(
+export async function encodeEditedValue(
   options: RegistryOptions,
   subject: string,
-  original?: Buffer,
-): Promise<TextWriter | undefined> {
+  text: string,
+  original: Buffer,
+): Promise<Buffer | undefined> {
+  const store = createStore(options);
+  const { key, rest } = readSchemaPrefix(original, undefined);
+  const [latest] = await Promise.all([latestSchema(store, subject), store.load(key, atOnce)]);
+  const { source } = store.get(key);
+  const isEdited = text !== storedJson(source, rest);
+  if (!isEdited && (latest === undefined || (await isVersionOf(options, subject, key)))) return original;
+  if (latest === undefined) return undefined;
+  requireLosslessJson(source, rest);
+  const message = editedMessageName(source, rest, latest.source);
+  const { encoder, prefix } = schemaWriterOf(latest, { message });
+  const edit = { text, value: textParser(latest.source, message)(text), source: latest.source };
+  requireSameTexts(source, rest, edit);
+  requireSameStructs(source, rest, edit);
+  return encoder.encode(edit.value, prefix, new Slab());
+}
+
+function createStore(options: RegistryOptions): SchemaStore {
   const world = createRealWorld({ logger: silentLogger });
-  const api = new RegistryApi(world, silentLogger, registrySettings(options, silentLogger));
-  const store = new SchemaStore(api, world.clock);
-  let stored: StoredSchema;
-  try {
-    stored = await store.version(subject, "latest", { forMs: 0 });
-  } catch (error) {
+  return new SchemaStore(new RegistryApi(world, silentLogger, registrySettings(options, silentLogger)), world.clock);
+}
+
+function latestSchema(store: SchemaStore, subject: string): Promise<StoredSchema | undefined> {
+  return store.version(subject, "latest", atOnce).catch((error: unknown) => {
     if (RegistryError.is(error) && error.code === subjectNotFound) return undefined;
     throw error;
-  }
-  let message: string | undefined;
-  let validate: EditValidator | undefined;
-  if (original !== undefined) {
-    const { key, rest } = readSchemaPrefix(original, undefined);
-    await store.load(key, { forMs: 0 });
-    const { source } = store.get(key);
-    requireLosslessJson(source, rest);
-    message = editedMessageName(source, rest, stored.source);
-    validate = editValidator(source, rest, stored.source);
-  }
-  const { encoder, prefix } = schemaWriterOf(stored, { message });
-  const parse = textParser(stored.source, message);
-  const slab = new Slab();
-  return (text) => {
-    const value = parse(text);
-    validate?.(text, value);
-    return encoder.encode(value, prefix, slab);
-  };
+  });
+}
+
+async function isVersionOf(options: RegistryOptions, subject: string, key: SchemaKey): Promise<boolean> {
+  const store = createStore(options);
+  await store.loadVersions(subject, atOnce);
+  return store.has(key);
 }

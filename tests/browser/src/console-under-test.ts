@@ -29,6 +29,11 @@ export interface ConsoleOptions {
   readonly login?: KafkaOptions["sasl"];
 }
 
+interface PageOptions extends BrowserContextOptions {
+  /** Whether the server may refuse a request for its permissions or its input. */
+  readonly expectsRefusals?: boolean;
+}
+
 export interface ConsoleUnderTest {
   readonly kind: BrokerKind;
   /** The address for clients and Kafka's tools. */
@@ -40,7 +45,7 @@ export interface ConsoleUnderTest {
   readonly address: string;
   readonly browser: Browser;
   /** Opens a path, such as `/topics`. */
-  openPage(path: string, options?: BrowserContextOptions): Promise<Page>;
+  openPage(path: string, options?: PageOptions): Promise<Page>;
 }
 
 /** Everything is closed after the tests of the file. */
@@ -92,7 +97,7 @@ export async function openConsole({
     browser,
     // The page reports missing permissions itself.
     openPage: (path, contextOptions) =>
-      openCheckedPage(browser, address + path, complaints, { ...contextOptions, expectsRefusals: login !== undefined }),
+      openCheckedPage(browser, address + path, complaints, { expectsRefusals: login !== undefined, ...contextOptions }),
   };
 }
 
@@ -101,12 +106,12 @@ export async function openCheckedPage(
   browser: Browser,
   url: string,
   complaints: string[],
-  { expectsRefusals = false, ...options }: BrowserContextOptions & { readonly expectsRefusals?: boolean } = {},
+  { expectsRefusals = false, ...options }: PageOptions = {},
 ): Promise<Page> {
   const page = await browser.newPage(options);
   page.on("pageerror", (error) => complaints.push(`${url}: ${error}`));
   page.on("console", (message) => {
-    const isRefusal = expectsRefusals && message.text().includes("status of 403");
+    const isRefusal = expectsRefusals && /status of (403|422)/.test(message.text());
     if (message.type() === "error" && !isRefusal)
       complaints.push(`${url}: ${message.text()} (${message.location().url})`);
   });

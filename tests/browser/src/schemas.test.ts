@@ -121,3 +121,32 @@ test("a resent key or value that was not edited keeps its bytes after its subjec
   assert.equal(await page.getByRole("textbox", { name: "Key", exact: true }).inputValue(), original);
   await page.close();
 });
+
+test("a value that JSON would change is edited as hex in the same dialog, and headers keep their line breaks", async () => {
+  const union = [{ name: "data", type: ["string", "bytes"] }];
+  const value = await new Registry({ url }).avro("blobs-value", { type: "record", name: "Blob", fields: union });
+  const headers = [{ key: "two\nlines", value: "Error\r\n at a" }];
+  await kafka.producer({ value }).send("blobs", { value: { data: Buffer.from("some bytes of a blob") }, headers });
+  const page = await openPage("/topics/blobs", { expectsRefusals: true });
+  await page.getByText('{"data":').click();
+  await page.getByRole("button", { name: "Edit and resend" }).click();
+  const field = page.getByRole("textbox", { name: "Value", exact: true });
+  await field.fill('{"data":"YQ=="}');
+  await page.keyboard.press("Control+Enter");
+  await page.getByText(/Edit it as hex/).waitFor();
+  await page.getByRole("combobox", { name: "Value is" }).selectOption("Hex");
+  await field.fill((await field.inputValue()).replace(/62$/, "63"));
+  for (const name of ["Header's name", "Header's value"]) {
+    await page.getByRole("textbox", { name }).press("Control+End");
+    await page.keyboard.type("!");
+  }
+  await checkAccessibility(page);
+  await page.keyboard.press("Control+Enter");
+  await page.getByText("It has offset 1").waitFor();
+  await page.close();
+  for await (const record of kafka.consumer({ partitions: [{ topic: "blobs", partition: 0, offset: 1 }], value })) {
+    assert.deepEqual({ ...(record.value as object) }, { data: Buffer.from("some bytes of a bloc") });
+    assert.equal(String(record.headers["two\nlines!"]), "Error\r\n at a!");
+    break;
+  }
+});

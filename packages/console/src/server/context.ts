@@ -48,7 +48,7 @@ export interface SchemaReader {
   read(bytes: Buffer, origin?: RecordOrigin): SchemaDecodedValue | undefined;
   /**
    * Encodes JSON with the newest schema of the subject. Rejects with KafkaError if it does not match. `original` is the
-   * stored value whose JSON was edited.
+   * stored value that the JSON comes from. Without an edit it keeps its bytes, unless the subject has only other schemas.
    */
   write(subject: string, json: string, original?: Buffer): Promise<Buffer>;
 }

@@ -51,6 +51,10 @@ export class SchemaStore {
     this.#clock = clock;
   }
 
+  has(key: SchemaKey): boolean {
+    return this.#schemas.has(key);
+  }
+
   /** Returns the loaded schema. Throws the reason if it is not loaded. */
   get(key: SchemaKey): StoredSchema {
     const schema = this.#schemas.get(key);

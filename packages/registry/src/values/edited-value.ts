@@ -1,11 +1,12 @@
 /** Keeps what the JSON of a stored value does not show, when that JSON is edited and encoded again. */
-import { bufferOf, isUtf8, printJson } from "@samsa/values";
+import { bufferOf, isPlainObject, isUtf8, parseJson, printJson } from "@samsa/values";
 import protobuf from "protobufjs";
 import { messageAt, messageNamed, parseProtobuf } from "../schemas/protobuf/index.ts";
 import type { SchemaSource } from "../schemas/schema.ts";
 import { avroDecoder, avroEncoder } from "./avro/avro-codec.ts";
 import { isBytes } from "./codec.ts";
-import { protobufDecoders } from "./protobuf/protobuf-codec.ts";
+import { exactJsonDecoder } from "./json-codec.ts";
+import { protobufDecoders, protobufEncoder } from "./protobuf/protobuf-codec.ts";
 import { lastReplacedText } from "./replaced-text.ts";
 import { Slab } from "./slab.ts";
 import { textParser } from "./text-parser.ts";
@@ -13,67 +14,95 @@ import { decodeIndexes } from "./wire-format.ts";
 
 const hint = "Edit it as hex, or write a new record.";
 
-/** Throws if the JSON of the value would be encoded as another value. `bytes` begin after the schema's id. */
+/** The JSON that users see. Here and below, `bytes` begin after the schema's id. */
+export function storedJson(source: SchemaSource, bytes: Buffer): string {
+  return printJson(decodedValue(source, bytes));
+}
+
+/** Throws if the unedited JSON of the value would be encoded as another value. */
 export function requireLosslessJson(source: SchemaSource, bytes: Buffer): void {
-  if (source.schemaType === "AVRO" && !isLosslessAvro(source, bytes))
-    throw new Error(
-      `editing as JSON would change the original value, for example bytes in a union with a string. ${hint}`,
-    );
-  if (source.schemaType === "PROTOBUF" && hasUnknownFields(source, bytes))
+  if (source.schemaType === "JSON") {
+    if (countStrings(bytes.toString()) === countStrings(storedJson(source, bytes))) return;
+    throw new Error(`the original value has a member twice, and only the last one is shown. ${hint}`);
+  }
+  const type = source.schemaType === "PROTOBUF" ? messageTypeOf(source, bytes) : undefined;
+  if (type !== undefined && hasUnknownFields(type, bytes.subarray(decodeIndexes(bytes).length)))
     throw new Error(`the original value has fields that its schema lacks, which would be lost. ${hint}`);
+  const message = type?.fullName.slice(1);
+  const encoder = type === undefined ? avroEncoder(source) : protobufEncoder(source, message);
+  const encode = (value: unknown) => encoder.encode(value, Buffer.alloc(0), new Slab());
+  const value = decodedValue(source, bytes);
+  // The stored bytes cannot be compared: other encoders have another order of fields and map entries.
+  if (encode(value).equals(encode(textParser(source, message)(printJson(value))))) return;
+  const example = type === undefined ? "bytes in a union with a string" : "a google.protobuf.Value without a kind";
+  throw new Error(`editing as JSON would change the original value, for example ${example}. ${hint}`);
 }
 
-function isLosslessAvro(source: SchemaSource, bytes: Buffer): boolean {
-  const decoder = avroDecoder(source, undefined);
-  const value = decoder.decode(bytes, 0);
-  const encoded = avroEncoder(source).encode(textParser(source)(printJson(value)), Buffer.alloc(0), new Slab());
-  // Equal values can have different bytes, such as maps in another order.
-  return comparableText(decoder.decode(encoded, 0)) === comparableText(value);
+function countStrings(json: string): number {
+  return json.match(/"(?:[^"\\]|\\.)*"/g)?.length ?? 0;
 }
 
-/** Unlike `printJson`, it prints neither bytes nor NaN like a string. */
-function comparableText(value: unknown): string {
-  return JSON.stringify(value, (_, each: unknown) => (typeof each === "bigint" ? String(each) : each));
+function messageTypeOf(source: SchemaSource, bytes: Buffer): protobuf.Type {
+  return messageAt(parseProtobuf(source), decodeIndexes(bytes).indexes);
 }
 
-function hasUnknownFields(source: SchemaSource, bytes: Buffer): boolean {
-  const { indexes, length } = decodeIndexes(bytes);
-  const type = messageAt(parseProtobuf(source), indexes);
+function hasUnknownFields(type: protobuf.Type, data: Buffer): boolean {
   const encodedLength = (discardUnknown: boolean): number => {
-    const reader = protobuf.Reader.create(bytes.subarray(length));
+    const reader = protobuf.Reader.create(data);
     reader.discardUnknown = discardUnknown;
     return type.encode(type.decode(reader)).finish().length;
   };
   return encodedLength(false) > encodedLength(true);
 }
 
-/** `value` is the parsed `text`. */
-export type EditValidator = (text: string, value: unknown) => void;
+interface Edit {
+  readonly text: string;
+  /** The parsed text. */
+  readonly value: unknown;
+  /** The schema that will encode it. */
+  readonly source: SchemaSource;
+}
 
-/** The function throws if the edit leaves a string or bytes as they are shown, but `target` would store other data. */
-export function editValidator(source: SchemaSource, bytes: Buffer, target: SchemaSource): EditValidator {
+/** Throws if the edit leaves a string or bytes as they are shown, but other data would be stored. */
+export function requireSameTexts(source: SchemaSource, bytes: Buffer, edit: Edit): void {
   const isJson = source.schemaType === "JSON";
   const original = isJson ? undefined : decodedValue(source, bytes);
   const hasInvalidUtf8 = isJson ? !isUtf8(bytes) : lastReplacedText() !== undefined;
+  if (hasInvalidUtf8 && edit.text.includes("\ufffd"))
+    throw new Error(
+      "the original value has invalid UTF-8, shown as \ufffd. Replace that character, or edit it as hex.",
+    );
   // Avro and Protobuf let a field change between bytes and string. In JSON Schema, bytes are always base64.
+  if (edit.source.schemaType === "JSON") return;
   const wasBase64 = new Map<string, boolean>();
-  if (target.schemaType !== "JSON")
-    forEachText(original, "", (path, text, isBase64) => wasBase64.set(`${path} ${text}`, isBase64));
-  return (edited, value) => {
-    if (hasInvalidUtf8 && edited.includes("\ufffd"))
-      throw new Error(
-        "the original value has invalid UTF-8, shown as \ufffd. Replace that character, or edit it as hex.",
-      );
-    forEachText(value, "", (path, text, isBase64) => {
-      if (text === "" || wasBase64.get(`${path} ${text}`) !== !isBase64) return;
-      const name = path === "" ? "the value" : `the field ${path.slice(1)}`;
-      const change = isBase64 ? "was a string and is bytes" : "was bytes and is a string";
-      throw new Error(`${name} ${change} in the latest schema. Bytes are written in base64, so convert its text.`);
-    });
-  };
+  forEachText(original, "", (path, text, isBase64) => wasBase64.set(`${path} ${text}`, isBase64));
+  forEachText(edit.value, "", (path, text, isBase64) => {
+    if (text === "" || wasBase64.get(`${path} ${text}`) !== !isBase64) return;
+    const name = path === "" ? "the value" : `the field ${path.slice(1)}`;
+    const change = isBase64 ? "was a string and is bytes" : "was bytes and is a string";
+    throw new Error(`${name} ${change} in the latest schema. Bytes are written in base64, so convert its text.`);
+  });
+}
+
+/** A Struct has two forms in JSON. One entry in the plain form makes the parser read all others as plain JSON, too. */
+export function requireSameStructs(source: SchemaSource, bytes: Buffer, edit: Edit): void {
+  if (source.schemaType !== "PROTOBUF" || edit.source.schemaType !== "PROTOBUF") return;
+  const [typed, parsed] = [new Set(fieldPathsOf(parseJson(edit.text))), new Set(fieldPathsOf(edit.value))];
+  const moved = fieldPathsOf(decodedValue(source, bytes)).find((path) => typed.has(path) && !parsed.has(path));
+  if (moved !== undefined)
+    throw new Error(
+      `the field ${moved.slice(1)} would move. Write all entries of a Struct in one form, such as {"stringValue":"a"}.`,
+    );
+}
+
+function fieldPathsOf(value: unknown, path = ""): string[] {
+  if (Array.isArray(value)) return value.flatMap((item) => fieldPathsOf(item, path));
+  if (!isPlainObject(value)) return [];
+  return Object.entries(value).flatMap(([name, item]) => [`${path}.${name}`, ...fieldPathsOf(item, `${path}.${name}`)]);
 }
 
 function decodedValue(source: SchemaSource, bytes: Buffer): unknown {
+  if (source.schemaType === "JSON") return exactJsonDecoder.decode(bytes, 0);
   if (source.schemaType === "AVRO") return avroDecoder(source, undefined).decode(bytes, 0);
   const { indexes, length } = decodeIndexes(bytes);
   return protobufDecoders(source, undefined)(indexes).decode(bytes, length);

@@ -71,12 +71,59 @@ test("a value edited in the console is encoded with its subject's latest schema 
       const fields = [{ name: "a", type: ["string", "bytes"] }];
       const id = registry.add("unions-value", JSON.stringify({ type: "record", name: "R", fields }));
       assert.equal(await writeEdited("unions-value", '{"a":"b"}', id, "000261"), "000262");
-      await assert.rejects(writeEdited("unions-value", '{"a":"YQ=="}', id, "020261"), /would change/);
+      await assert.rejects(writeEdited("unions-value", '{"a": "YQ=="}', id, "020261"), /would change/);
     },
   );
 
+  await context.test(
+    "an edited value is refused if JSON would give a kind to a google.protobuf.Value without one",
+    async () => {
+      const fields = "string id = 1; google.protobuf.Value v = 2; google.protobuf.Struct s = 3; double d = 4;";
+      const id = addProtobuf("kinds-value", `import "google/protobuf/struct.proto"; message M { ${fields} }`);
+      await assert.rejects(writeEdited("kinds-value", '{"id":"b","v":{}}', id, "001200"), /would change/);
+      await assert.rejects(writeEdited("kinds-value", '{"id":"b"}', id, "001a070a050a01611200"), /would change/);
+      const kept = "12022001210000000000000080";
+      const json = '{"id":"b","v":{"boolValue":true},"d":-0}';
+      assert.equal(await writeEdited("kinds-value", json, id, `00${kept}`), `000a0162${kept}`);
+    },
+  );
+
+  await context.test(
+    "an edited value is refused if a plain entry in a Struct would move the unedited entries",
+    async () => {
+      const messages = 'import "google/protobuf/struct.proto"; message S { google.protobuf.Struct s = 1; }';
+      const id = addProtobuf("structs-value", messages);
+      const write = (struct: string) =>
+        writeEdited("structs-value", `{"s":${struct}}`, id, "000a0a0a080a016112031a0178");
+      await assert.rejects(write('{"fields":{"a":{"stringValue":"x"},"b":"y"}}'), /field s.fields.a would move/);
+      assert.equal(
+        await write('{"fields":{"a":{"stringValue":"x"},"b":{"stringValue":"y"}}}'),
+        await write('{"a":"x","b":"y"}'),
+      );
+    },
+  );
+
+  await context.test("an edited value with a JSON Schema is refused if it has a member twice", async () => {
+    const id = registry.add("twice-value", "{}", { schemaType: "JSON" });
+    const hex = Buffer.from('{"a":1,"a":2}').toString("hex");
+    await assert.rejects(writeEdited("twice-value", '{"a":2,"b":3}', id, hex), /a member twice/);
+  });
+
   const addAvro = (subject: string, type: unknown) =>
     registry.add(subject, JSON.stringify({ type: "record", name: "R", fields: [{ name: "a", type }] }));
+
+  await context.test("an unedited value keeps its bytes, unless the subject has only other schemas", async () => {
+    const id = addAvro("ids-key", "int");
+    addAvro("ids-key", "long");
+    const other = addAvro("doubles-key", "double");
+    const original = Buffer.of(0, 0, 0, 0, id, 2);
+    registry.intercept = ({ path }) =>
+      path.includes("missing-key") ? [404, { error_code: 40401, message: "Subject not found" }] : undefined;
+    for (const subject of ["ids-key", "missing-key"])
+      assert.deepEqual(await schemas.write(subject, '{"a":1}', original), original);
+    assert.equal((await schemas.write("doubles-key", '{"a":1}', original))[4], other);
+    await assert.rejects(schemas.write("missing-key", '{"a":2}', original), /no schema missing-key/);
+  });
 
   await context.test(
     "an edited value with invalid UTF-8 is refused until the replacement character is removed",
@@ -89,9 +136,9 @@ test("a value edited in the console is encoded with its subject's latest schema 
         ["json-value", registry.add("json-value", "{}", { schemaType: "JSON" }), jsonHex("e9"), jsonHex("efbfbd")],
       ] as const;
       for (const [subject, id, invalid, valid] of cases) {
-        await assert.rejects(writeEdited(subject, '{"a":"\ufffd"}', id, invalid), /invalid UTF-8/);
+        await assert.rejects(writeEdited(subject, '{"a": "\ufffd"}', id, invalid), /invalid UTF-8/);
         assert.match(await writeEdited(subject, '{"a":"é"}', id, invalid), /c3a9/);
-        assert.equal(await writeEdited(subject, '{"a":"\ufffd"}', id, valid), valid);
+        assert.equal(await writeEdited(subject, '{"a": "\ufffd"}', id, valid), valid);
       }
     },
   );
@@ -108,7 +155,7 @@ test("a value edited in the console is encoded with its subject's latest schema 
       assert.equal(await writeEdited("binary-value", '{"a":["YQ=="]}', bytes, "02026100"), "02026100");
       const message = addProtobuf("blobs-value", "message Blob { bytes a = 1; }");
       addProtobuf("blobs-value", "message Blob { string a = 1; }");
-      await assert.rejects(writeEdited("blobs-value", '{"a":"YQ=="}', message, "000a0161"), /field a .*base64/);
+      await assert.rejects(writeEdited("blobs-value", '{"a": "YQ=="}', message, "000a0161"), /field a .*base64/);
     },
   );
 });

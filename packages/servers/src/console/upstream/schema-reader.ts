@@ -5,7 +5,7 @@ import type { SchemaReader, SharedConsoleContext, SignedInUser } from "@samsa/co
 import { createRealWorld, messageOf, silentLogger, type TlsOptions } from "@samsa/env";
 import { Registry } from "@samsa/registry";
 import { RegistryApi, RegistryError, type RegistryOptions, registrySettings } from "@samsa/registry/api";
-import { textWriter } from "@samsa/registry/text-writer";
+import { encodeEditedValue, textWriter } from "@samsa/registry/text-writer";
 import { hasSchema, readSchemaPrefix } from "@samsa/registry/value-text";
 import { printJson } from "@samsa/values";
 import { isLoopback } from "../../http-security/open-listener.ts";
@@ -69,8 +69,11 @@ function schemaReader(options: RegistryOptions): SchemaReader {
   return {
     async write(subject, json, original) {
       try {
-        const write = await textWriter(options, subject, original);
-        if (write !== undefined) return write(json);
+        const bytes =
+          original === undefined
+            ? (await textWriter(options, subject))?.(json)
+            : await encodeEditedValue(options, subject, json, original);
+        if (bytes !== undefined) return bytes;
       } catch (error) {
         const reason = messageOf(error);
         throw new KafkaError("BAD_VALUE", `${subject}: ${reason}`, { cause: error });

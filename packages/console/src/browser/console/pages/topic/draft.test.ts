@@ -2,15 +2,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import {
-  applyTextAreaEdit,
   buildProduceCommand,
   bytesToDraftPart,
   changeDraftPartKind,
-  draftFromSchemaValue,
+  draftPartToInput,
+  editableJsonOf,
   emptyRecordDraft,
   encodeDraftPart,
   type RecordDraft,
-  restoreOriginalBytes,
 } from "./draft.ts";
 
 const text = (value: string) => ({ kind: "text", text: value }) as const;
@@ -57,24 +56,29 @@ test("the produce form loads a value with a schema as JSON, unless it is truncat
     size: 6,
     bySchema: { text, schema: "orders-value version 1" },
   });
-  assert.deepEqual(draftFromSchemaValue(shown('{"id":7}'), []), { kind: "schema", text: '{"id":7}' });
-  assert.equal(draftFromSchemaValue(shown('{"id":7'), []), undefined);
-  assert.equal(draftFromSchemaValue(shown('{"id":7}'), [{ name: "__value_schema_id", value: null }]), undefined);
-  assert.equal(draftFromSchemaValue({ base64: "YQ==", size: 1 }, []), undefined);
-});
-
-test("an edit in a text area keeps the carriage returns of the text", () => {
-  assert.equal(applyTextAreaEdit("MSH|1\rPID|2\r", "MSH|1\nPID|3\n"), "MSH|1\rPID|3\r");
-  assert.equal(applyTextAreaEdit("😀\r\nb\nc\rd", "😀\nB\nc\nd"), "😀\r\nB\nc\rd");
-  assert.equal(applyTextAreaEdit("a\r\nb", "a\n\nb"), "a\r\n\r\nb");
-  assert.equal(applyTextAreaEdit("a\r\nb\r\n", "ab\n"), "ab\r\n");
-  assert.equal(applyTextAreaEdit("a\r\nb", ""), "");
+  assert.deepEqual(editableJsonOf(shown('{"id":7}'), []), '{"id":7}');
+  assert.equal(editableJsonOf(shown('{"id":7'), []), undefined);
+  assert.equal(editableJsonOf(shown('{"id":7}'), [{ name: "__value_schema_id", value: null }]), undefined);
+  assert.equal(editableJsonOf({ base64: "YQ==", size: 1 }, []), undefined);
 });
 
 test("a key with a schema keeps its bytes after its type was changed and changed back", () => {
-  const original = { kind: "hex", text: "00000000010a" } as const;
-  const loaded: RecordDraft = { ...emptyRecordDraft, key: { kind: "schema", text: "5", original } };
-  const key = changeDraftPartKind(changeDraftPartKind(loaded.key, "text"), "schema");
-  assert.equal(restoreOriginalBytes({ ...loaded, key }, loaded).key, original);
-  assert.equal(restoreOriginalBytes({ ...loaded, key: { ...key, text: "6" } }, loaded).key.text, "6");
+  const bytes = Buffer.from("00000000010a", "hex");
+  const stored = bytes.toString("base64");
+  for (const kind of ["text", "hex", "null"] as const) {
+    const key = changeDraftPartKind(changeDraftPartKind(bytesToDraftPart(bytes, "5"), kind), "schema");
+    assert.equal(draftPartToInput(key, true), stored);
+    assert.deepEqual(draftPartToInput(key, false), { json: "5", original: stored });
+    assert.deepEqual(draftPartToInput({ ...key, text: "6" }, true), { json: "6", original: stored });
+  }
+});
+
+test("hex shows the stored bytes of a part, also after an edit and if they look like a text", () => {
+  const avro = Buffer.from("\0\0\0\0\x01\x28a text in this field");
+  for (const part of [bytesToDraftPart(Buffer.from("cafe")), { ...bytesToDraftPart(avro, '"a"'), text: '"b"' }])
+    assert.equal(
+      encodeDraftPart(changeDraftPartKind(part, "hex")),
+      Buffer.from(part.original?.bytes ?? []).toString("base64"),
+    );
+  assert.equal(changeDraftPartKind(bytesToDraftPart(Buffer.of(0, 255, 3)), "text").text, "");
 });

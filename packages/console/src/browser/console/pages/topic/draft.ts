@@ -1,6 +1,7 @@
 /** A record that is being edited on the page, and the command that produces the same record. */
 import type { BytesPreview } from "../../../../server/records/record-value.ts";
 import type { HeaderDto } from "../../../../server/records/to-record-dto.ts";
+import type { ApiInput } from "../../api.ts";
 import { findJsonError, type JsonSyntaxError } from "./json-error.ts";
 import { decodeUtf8, guessDisplayFormat } from "./value-kinds.ts";
 
@@ -8,8 +9,8 @@ export interface RecordDraftPart {
   /** Null is a missing value, unlike an empty text. With a schema, the text is JSON. */
   readonly kind: "text" | "hex" | "null" | "schema";
   readonly text: string;
-  /** The stored form of a part that was decoded by its schema, until it is edited. */
-  readonly original?: RecordDraftPart;
+  /** The part of an existing record as it was loaded. It remains after an edit. */
+  readonly original?: { readonly kind: "text" | "hex" | "schema"; readonly text: string; readonly bytes: Uint8Array };
 }
 
 export interface RecordDraft {
@@ -27,59 +28,52 @@ export const emptyRecordDraft: RecordDraft = {
   headers: [],
 };
 
-/** Converts a part of an existing record. `bytes` must be complete. */
-export function bytesToDraftPart(bytes: Uint8Array | null): RecordDraftPart {
+/** Converts a part of an existing record. `bytes` must be complete. `json` is what its schema makes of them. */
+export function bytesToDraftPart(bytes: Uint8Array | null, json?: string): RecordDraftPart {
   if (bytes === null) return { kind: "null", text: "" };
+  const shown = json === undefined ? textOrHex(bytes) : ({ kind: "schema", text: json } as const);
+  return { ...shown, original: { ...shown, bytes } };
+}
+
+function textOrHex(bytes: Uint8Array): { readonly kind: "text" | "hex"; readonly text: string } {
   const kind = guessDisplayFormat(bytes);
   const text = kind === "text" || kind === "json" ? decodeUtf8(bytes) : undefined;
-  if (text !== undefined) return { kind: "text", text };
-  return { kind: "hex", text: Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("") };
+  return text === undefined ? { kind: "hex", text: hexOf(bytes) } : { kind: "text", text };
+}
+
+function hexOf(bytes: Uint8Array): string {
+  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
 }
 
 /** Returns undefined if the record names the schema in a header, or if the text is cut. */
-export function draftFromSchemaValue(
-  bytes: BytesPreview | null,
-  headers: readonly HeaderDto[],
-): RecordDraftPart | undefined {
+export function editableJsonOf(bytes: BytesPreview | null, headers: readonly HeaderDto[]): string | undefined {
   const text = bytes?.bySchema?.text;
   if (text === undefined || headers.some(({ name }) => /^__(key|value)_schema_id$/.test(name))) return undefined;
-  return findJsonError(text) === undefined ? { kind: "schema", text } : undefined;
+  return findJsonError(text) === undefined ? text : undefined;
+}
+
+/** For an existing record, hex shows the stored bytes, and hex digits never become a text. */
+export function changeDraftPartKind(part: RecordDraftPart, kind: RecordDraftPart["kind"]): RecordDraftPart {
+  const { original } = part;
+  if (original === undefined || kind === "null") return { ...part, kind };
+  if (kind === "hex") return { kind, text: hexOf(original.bytes), original };
+  if (part.kind === "text" || part.kind === "schema") return { ...part, kind };
+  return { kind, text: original.kind === "hex" ? "" : original.text, original };
 }
 
 /**
- * The topic's latest schema can encode the same JSON as other bytes, and so as another key. A 64-bit integer can also
- * look like a value with a schema. A part counts as unedited if an edit was undone.
+ * The part as the server takes it; undefined if it is not valid hex. In its own topic, a part that was not edited needs
+ * no schema: it keeps its bytes. In another topic the server decides that.
  */
-export function restoreOriginalBytes(draft: RecordDraft, loaded: RecordDraft): RecordDraft {
-  const restored = (part: RecordDraftPart, { kind, text, original }: RecordDraftPart): RecordDraftPart =>
-    part.kind === kind && part.text === text ? (original ?? part) : part;
-  return { ...draft, key: restored(draft.key, loaded.key), value: restored(draft.value, loaded.value) };
-}
-
-/** The text as a text area has it: each CR and CRLF is a line feed. */
-export function normalizeLineEnds(text: string): string {
-  return text.replaceAll(/\r\n?/g, "\n");
-}
-
-/** Applies an edit in a text area to the text. Other line breaks stay as they are, and new ones are like the first. */
-export function applyTextAreaEdit(text: string, edited: string): string {
-  if (!text.includes("\r")) return edited;
-  const shown = normalizeLineEnds(text);
-  const sameMax = Math.min(shown.length, edited.length);
-  let [head, tail] = [0, 0];
-  while (head < sameMax && shown[head] === edited[head]) head++;
-  while (head + tail < sameMax && shown.at(-1 - tail) === edited.at(-1 - tail)) tail++;
-  const characters = text.match(/\r\n|./gs) ?? [];
-  const inserted = edited.slice(head, edited.length - tail).replaceAll("\n", /\r\n?|\n/.exec(text)?.[0] ?? "\n");
-  return characters.slice(0, head).join("") + inserted + characters.slice(characters.length - tail).join("");
-}
-
-/** Hex shows the stored bytes of a decoded part that was not edited. */
-export function changeDraftPartKind(
-  { text, original }: RecordDraftPart,
-  kind: RecordDraftPart["kind"],
-): RecordDraftPart {
-  return original?.kind === kind ? original : { kind, text };
+export function draftPartToInput(
+  part: RecordDraftPart,
+  isOwnTopic: boolean,
+): ApiInput<"produceRecord">["value"] | undefined {
+  const { kind, text, original } = part;
+  if (kind !== "schema") return encodeDraftPart(part);
+  if (original?.kind !== "schema") return { json: text };
+  const stored = base64Of(original.bytes);
+  return isOwnTopic && text === original.text ? stored : { json: text, original: stored };
 }
 
 /** Returns the mistake in a text that looks like JSON: it begins with an object or a list. */

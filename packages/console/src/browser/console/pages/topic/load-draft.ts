@@ -1,7 +1,7 @@
 /** Loads an existing record as a draft, with all its bytes. */
 import type { BytesPreview } from "../../../../server/records/record-value.ts";
 import type { RecordDto } from "../../../../server/records/to-record-dto.ts";
-import { bytesToDraftPart, draftFromSchemaValue, type RecordDraft, type RecordDraftPart } from "./draft.ts";
+import { bytesToDraftPart, editableJsonOf, type RecordDraft, type RecordDraftPart } from "./draft.ts";
 import { recordDownloadUrl } from "./record-address.ts";
 import { decodeBase64 } from "./value-kinds.ts";
 
@@ -12,28 +12,24 @@ export async function loadRecordDraft(topic: string, record: RecordDto): Promise
   if (record.headerCount > record.headers.length) throw new Error("The record has too many headers to be edited here.");
   if (record.headers.some(({ name }) => name.length > headerNameMax))
     throw new Error("The record has a header whose name is too long to be edited here.");
-  const decoded = (bytes: BytesPreview | null, original: RecordDraftPart): RecordDraftPart => {
-    const part = draftFromSchemaValue(bytes, record.headers);
-    return part === undefined ? original : { ...part, original };
-  };
   const address = recordDownloadUrl(topic, record);
   const [key, value, ...headers] = await Promise.all([
-    load(`${address}/key`, record.key),
-    load(`${address}/value`, record.value),
+    load(`${address}/key`, record.key, editableJsonOf(record.key, record.headers)),
+    load(`${address}/value`, record.value, editableJsonOf(record.value, record.headers)),
     ...record.headers.map((header, at) => load(`${address}/header/${at}`, header.value)),
   ]);
   return {
     partition: record.partition,
-    key: decoded(record.key, key),
-    value: decoded(record.value, value),
+    key,
+    value,
     headers: record.headers.map(({ name }, at) => ({ name, value: headers[at] ?? bytesToDraftPart(null) })),
   };
 }
 
-async function load(address: string, bytes: BytesPreview | null): Promise<RecordDraftPart> {
+async function load(address: string, bytes: BytesPreview | null, json?: string): Promise<RecordDraftPart> {
   const known = bytes && decodeBase64(bytes.base64);
-  if (known === null || known.length === bytes?.size) return bytesToDraftPart(known);
+  if (known === null || known.length === bytes?.size) return bytesToDraftPart(known, json);
   const response = await fetch(address);
   if (!response.ok) throw new Error("The record no longer exists.");
-  return bytesToDraftPart(new Uint8Array(await response.arrayBuffer()));
+  return bytesToDraftPart(new Uint8Array(await response.arrayBuffer()), json);
 }

@@ -4,19 +4,18 @@ import { Link } from "wouter";
 import { callApi } from "../../api.ts";
 import { ClusterCommandSnippet, useConsoleInfo } from "../../parts/cluster-command.tsx";
 import { Dialog } from "../../parts/dialog.tsx";
+import { ExactTextArea } from "../../parts/exact-text-area.tsx";
 import { ErrorNotice } from "../../parts/notices.tsx";
 import { formatRecordLocation, type RecordLocation } from "./address.ts";
 import {
-  applyTextAreaEdit,
   buildProduceCommand,
   changeDraftPartKind,
+  draftPartToInput,
   emptyRecordDraft,
   encodeDraftPart,
   findDraftJsonError,
-  normalizeLineEnds,
   type RecordDraft,
   type RecordDraftPart,
-  restoreOriginalBytes,
 } from "./draft.ts";
 import { TopicNameInput } from "./topic-field.tsx";
 
@@ -59,7 +58,7 @@ export function ProduceDialog({ topic, partitions, draft: given = emptyRecordDra
     }
     setSending(true);
     try {
-      const input = inputOf(to, to === topic ? restoreOriginalBytes(draft, given) : draft, given);
+      const input = inputOf(to, draft, to === topic);
       setWritten({ ...(await callApi("produceRecord", input)), topic: to });
     } catch (refused) {
       setError(Error.isError(refused) ? refused : new Error(String(refused)));
@@ -75,7 +74,7 @@ export function ProduceDialog({ topic, partitions, draft: given = emptyRecordDra
           if (key === "Enter" && (ctrlKey || metaKey)) currentTarget.requestSubmit();
         }}
       >
-        <PartField name="Key" part={draft.key} rows={1} change={(key) => change({ key })} />
+        <PartField name="Key" part={draft.key} change={(key) => change({ key })} />
         <PartField name="Value" part={draft.value} rows={8} field={valueField} change={(value) => change({ value })} />
         {validationError !== undefined && (
           <p className={isWarned ? "json-mistake warned" : "json-mistake"} role={isWarned ? "alert" : undefined}>
@@ -141,32 +140,29 @@ export function ProduceDialog({ topic, partitions, draft: given = emptyRecordDra
   );
 }
 
-function inputOf(topic: string, { partition, key, value, headers }: RecordDraft, loaded: RecordDraft) {
-  const partOf = (name: "key" | "value", part: RecordDraftPart) => {
-    const { original } = loaded[name];
-    if (part.kind !== "schema") return encoded(name, part);
-    return { json: part.text, original: original === undefined ? null : encoded(name, original) };
-  };
+function inputOf(topic: string, { partition, key, value, headers }: RecordDraft, isOwnTopic: boolean) {
   return {
     topic,
     ...(partition !== undefined && { partition }),
-    key: partOf("key", key),
-    value: partOf("value", value),
-    headers: headers.map((header) => ({ name: header.name, value: encoded(`header ${header.name}`, header.value) })),
+    key: requireValidHex("key", draftPartToInput(key, isOwnTopic)),
+    value: requireValidHex("value", draftPartToInput(value, isOwnTopic)),
+    headers: headers.map(({ name, value }) => ({
+      name,
+      value: requireValidHex(`header ${name}`, encodeDraftPart(value)),
+    })),
   };
 }
 
-function encoded(name: string, part: RecordDraftPart): string | null {
-  const bytes = encodeDraftPart(part);
-  if (bytes === undefined)
+function requireValidHex<Encoded>(name: string, encoded: Encoded | undefined): Encoded {
+  if (encoded === undefined)
     throw new Error(`The ${name} is not valid hex: it needs two digits from 0 to f for each byte.`);
-  return bytes;
+  return encoded;
 }
 
 interface PartFieldProps {
   readonly name: string;
   readonly part: RecordDraftPart;
-  readonly rows: number;
+  readonly rows?: number;
   readonly field?: Ref<HTMLTextAreaElement>;
   readonly change: (part: RecordDraftPart) => void;
 }
@@ -192,17 +188,13 @@ function PartField({ name, part, rows, field, change }: PartFieldProps) {
           <option value="null">Null</option>
         </select>
       </div>
-      <textarea
+      <ExactTextArea
         ref={field}
-        className="field"
         aria-label={name}
-        rows={rows}
-        spellCheck={false}
+        {...(rows !== undefined && { rows })}
         placeholder={isNull ? "null" : "empty"}
-        value={isNull ? "" : normalizeLineEnds(part.text)}
-        onChange={({ currentTarget: { value: text } }) =>
-          change(isNull ? { kind: "text", text } : { kind: part.kind, text: applyTextAreaEdit(part.text, text) })
-        }
+        value={isNull ? "" : part.text}
+        change={(text) => change({ ...part, kind: isNull ? "text" : part.kind, text })}
       />
     </div>
   );
@@ -213,34 +205,28 @@ interface HeadersProps {
   readonly change: (headers: RecordDraft["headers"]) => void;
 }
 
-const headerRowsMax = 4;
-
 function Headers({ headers, change }: HeadersProps) {
   return (
     <div className="produce-part">
       {headers.map(({ name, value }, at) => (
         // biome-ignore lint/suspicious/noArrayIndexKey: headers have no other identity, and a name may come twice
         <div key={at} className="produce-line">
-          <input
-            className="field"
+          <ExactTextArea
             aria-label="Header's name"
             placeholder="Header"
             value={name}
-            onChange={({ currentTarget }) => change(headers.with(at, { name: currentTarget.value, value }))}
+            change={(text) => change(headers.with(at, { name: text, value }))}
+            // A line break that is typed into a name is a mistake.
+            onKeyDown={(event) => event.key === "Enter" && event.preventDefault()}
           />
           {value.kind === "hex" && <span className="quiet small">Hex</span>}
-          {/* An input would remove line breaks, such as those of a stack trace. */}
-          <textarea
-            className="field"
+          <ExactTextArea
             aria-label="Header's value"
-            rows={value.text.split(/\r\n?|\n/, headerRowsMax).length}
-            spellCheck={false}
             placeholder={value.kind === "null" ? "null" : "Value"}
-            value={normalizeLineEnds(value.text)}
-            onChange={({ currentTarget }) => {
-              const text = applyTextAreaEdit(value.text, currentTarget.value);
-              change(headers.with(at, { name, value: { kind: value.kind === "hex" ? "hex" : "text", text } }));
-            }}
+            value={value.text}
+            change={(text) =>
+              change(headers.with(at, { name, value: { kind: value.kind === "hex" ? "hex" : "text", text } }))
+            }
           />
           <button
             type="button"
