@@ -100,6 +100,10 @@ test("a connector's settings are edited with the same form, and its password is 
     topics: "orders",
     url: `redis://:${secret}@127.0.0.1:9`,
     "key.format": "a",
+    transforms: "mark",
+    "transforms.mark.type": "org.apache.kafka.connect.transforms.InsertField$Value",
+    "transforms.mark.static.field": "note",
+    "transforms.mark.static.value": " two\r\nlines = 2 ",
   };
   await add("cache", config);
   // The worker adds defaults to a new connector.

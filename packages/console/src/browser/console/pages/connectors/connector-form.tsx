@@ -37,8 +37,21 @@ interface FieldsProps {
   readonly edited: ConnectorConfig | undefined;
 }
 
-function Fields({ plugin, settings, edited }: FieldsProps) {
-  const [start] = useState(() => connectorToFormValues(edited, settings));
+/** A field that is cleared gets its default. */
+function withValue(values: Readonly<Record<string, string>>, name: string, value: string): typeof values {
+  const { [name]: _, ...others } = values;
+  return value === "" ? others : { ...values, [name]: value };
+}
+
+function undescribedSetting(name: string): ConnectorSetting {
+  const empty = { group: "", documentation: "", value: "", values: [], mistakes: [] };
+  return { name, type: "STRING", isRequired: false, isImportant: false, ...empty };
+}
+
+function Fields({ plugin, settings: described, edited }: FieldsProps) {
+  const [start] = useState(() => connectorToFormValues(edited, described));
+  const undescribed = Object.keys(start.values).filter((key) => !described.some((setting) => setting.name === key));
+  const settings = [...described, ...undescribed.map(undescribedSetting)];
   const [name, setName] = useState(start.name);
   const [values, setValues] = useState(start.values);
   const [others, setOthers] = useState(start.others);
@@ -82,10 +95,11 @@ function Fields({ plugin, settings, edited }: FieldsProps) {
         <SettingField
           key={setting.name}
           setting={setting}
-          value={values[setting.name] ?? ""}
+          value={values[setting.name]}
+          isMultiline={/[\r\n]/.test(start.values[setting.name] ?? "")}
           isKept={edited?.kept.includes(setting.name) === true}
           mistakes={mistakes.get(setting.name) ?? []}
-          change={(value) => setValues((before) => ({ ...before, [setting.name]: value }))}
+          change={(value) => setValues((before) => withValue(before, setting.name, value))}
         />
       ))}
     </div>

@@ -5,9 +5,9 @@ import { buildConnectorRequest, connectorToFormValues } from "./connector-input.
 import type { ConnectorSetting } from "./setting-field.tsx";
 
 const known = [{ name: "url", type: "PASSWORD" }] as unknown as readonly ConnectorSetting[];
-const form = { name: " shop ", plugin: "redis", values: { topics: "orders", "key.prefix": "" }, others: "" };
+const form = { name: " shop ", plugin: "redis", values: { topics: "orders" }, others: "" };
 
-test("the connector form sends only filled settings, and its command omits passwords", () => {
+test("the connector form sends its fields and lines, and its command omits passwords", () => {
   const values = { ...form.values, url: "redis://:secret@db" };
   const { input, command, problem } = buildConnectorRequest({ ...form, values, others: "transforms = a\n\n" }, known);
   const settings = { topics: "orders", transforms: "a" };
@@ -35,4 +35,19 @@ test("connector settings survive a round trip through the form, and passwords ar
   assert.equal(command.at(-1), "url=PASSWORD");
   const typed = { ...start, plugin: "redis", values: { url: "redis://db" }, kept: edited.kept };
   assert.deepEqual(buildConnectorRequest(typed, fields).input.kept, []);
+});
+
+test("the connector form keeps unedited settings that are empty, or have outer spaces or line breaks", () => {
+  const texts = ["", " ", " a ", "SELECT * FROM t\nWHERE paid = true", "a\r\nb", "\t"];
+  const fields = texts.map((_, index) => ({
+    name: `known${index}`,
+    type: "STRING",
+  })) as unknown as readonly ConnectorSetting[];
+  const settings = Object.fromEntries([
+    ...texts.flatMap((text, index) => [`known${index}`, `other${index}`].map((name) => [name, text])),
+    ["a=b", "c"],
+  ]);
+  const edited = { connector: "shop", plugin: "jdbc", settings, kept: [] };
+  const form = { ...connectorToFormValues(edited, fields), plugin: "jdbc", kept: [] };
+  assert.deepEqual(buildConnectorRequest(form, fields).input.settings, settings);
 });

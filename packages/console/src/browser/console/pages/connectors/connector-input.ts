@@ -5,12 +5,15 @@ import type { ConnectorSetting } from "./setting-field.tsx";
 interface Form {
   readonly name: string;
   readonly plugin: string;
+  /** A field that uses its default has no entry. */
   readonly values: Readonly<Record<string, string>>;
   /** Settings without a field, as lines of `key=value`. */
   readonly others: string;
   /** The stored passwords, by their settings. Undefined for a new connector. */
   readonly kept?: readonly string[] | undefined;
 }
+
+type Entry = readonly [key: string, value: string];
 
 export type ConnectorConfig = ApiResult<"readConnector">;
 
@@ -21,19 +24,30 @@ interface ConnectorRequest {
   readonly problem: string | undefined;
 }
 
-/** The form with the settings of a connector; an empty one if there is none. */
+/** The form with the settings of a connector; an empty one if there is none. A setting that a line would change gets a field. */
 export function connectorToFormValues(
   edited: ConnectorConfig | undefined,
   known: readonly ConnectorSetting[],
 ): Omit<Form, "plugin" | "kept"> {
   const { connector: name = "", settings = {} } = edited ?? {};
   const fields = new Set(known.map((setting) => setting.name));
+  const fitsLine = ([key, value]: Entry): boolean => {
+    const line = `${key}=${value}`;
+    return (
+      !fields.has(key) && key !== "" && !/[\r\n]/.test(line) && settingOfLine(line).join("\n") === `${key}\n${value}`
+    );
+  };
   const given = Object.entries(settings);
   return {
     name,
-    values: Object.fromEntries(given.filter(([key]) => fields.has(key))),
-    others: given.flatMap(([key, value]) => (fields.has(key) ? [] : `${key}=${value}`)).join("\n"),
+    values: Object.fromEntries(given.filter((entry) => !fitsLine(entry))),
+    others: given.flatMap((entry) => (fitsLine(entry) ? entry.join("=") : [])).join("\n"),
   };
+}
+
+function settingOfLine(line: string): Entry {
+  const equals = line.indexOf("=");
+  return [line.slice(0, Math.max(0, equals)).trim(), line.slice(equals + 1).trim()];
 }
 
 export function buildConnectorRequest(
@@ -42,11 +56,8 @@ export function buildConnectorRequest(
 ): ConnectorRequest {
   const isPassword = new Set(known.filter(({ type }) => type === "PASSWORD").map((setting) => setting.name));
   const lines = others.split("\n").filter((line) => line.trim() !== "");
-  const written = lines.map((line): readonly [string, string] => {
-    const equals = line.indexOf("=");
-    return [line.slice(0, Math.max(0, equals)).trim(), line.slice(equals + 1).trim()];
-  });
-  const given = [...Object.entries(values).filter(([, value]) => value.trim() !== ""), ...written];
+  const written = lines.map(settingOfLine);
+  const given = [...Object.entries(values), ...written];
   const remaining = kept?.filter((key) => !given.some(([other]) => other === key));
   const wrong = lines.find((_, index) => written[index]?.[0] === "");
   return {

@@ -1,6 +1,7 @@
 /** The field for a setting of a connector, with its description and its mistakes. */
-import { useId } from "react";
+import { useId, useState } from "react";
 import type { ApiResult } from "../../api.ts";
+import { ExactTextArea } from "../../parts/exact-text-area.tsx";
 
 export type ConnectorSetting = ApiResult<"checkConnector">["settings"][number];
 
@@ -10,20 +11,25 @@ const passwordHint =
 
 interface SettingFieldProps {
   readonly setting: ConnectorSetting;
-  /** Empty for the default. */
-  readonly value: string;
+  /** Undefined for the default. It is only empty if it is stored so. */
+  readonly value: string | undefined;
+  readonly isMultiline: boolean;
   /** The worker has a password, which the page does not know. */
   readonly isKept: boolean;
   readonly mistakes: readonly string[];
   readonly change: (value: string) => void;
 }
 
-export function SettingField({ setting, value, isKept, mistakes, change }: SettingFieldProps) {
+export function SettingField({ setting, value, isMultiline, isKept, mistakes, change }: SettingFieldProps) {
   const id = useId();
   const { name, documentation, isRequired, type } = setting;
-  const values = type === "BOOLEAN" ? ["true", "false"] : setting.values;
+  const valid = type === "BOOLEAN" ? ["true", "false"] : setting.values;
+  // A list cannot show another stored value, such as a reference.
+  const [hasList] = useState(valid.length > 0 && (value === undefined || valid.includes(value)));
+  const shared = { id, value: value ?? "", "aria-describedby": `${id}-about`, "aria-invalid": mistakes.length > 0 };
   const field = {
-    ...{ id, className: "field", value, "aria-describedby": `${id}-about`, "aria-invalid": mistakes.length > 0 },
+    ...shared,
+    className: "field",
     onChange: ({ target }: { readonly target: { readonly value: string } }) => change(target.value),
   };
   return (
@@ -32,10 +38,12 @@ export function SettingField({ setting, value, isKept, mistakes, change }: Setti
         <code>{name}</code>
         {isRequired && <span className="quiet"> required</span>}
       </label>
-      {values.length > 0 ? (
+      {isMultiline ? (
+        <ExactTextArea {...shared} change={change} />
+      ) : hasList ? (
         <select {...field}>
           <option value="">{setting.value === "" ? "" : `default: ${setting.value}`}</option>
-          {values.map((each) => (
+          {valid.map((each) => (
             <option key={each}>{each}</option>
           ))}
         </select>
@@ -43,7 +51,7 @@ export function SettingField({ setting, value, isKept, mistakes, change }: Setti
         <input
           {...field}
           type={type === "PASSWORD" ? "password" : "text"}
-          placeholder={isKept ? "unchanged" : setting.value}
+          placeholder={isKept ? "unchanged" : value === "" ? "set to an empty text" : setting.value}
           autoComplete={type === "PASSWORD" ? "new-password" : "off"}
           spellCheck={false}
         />
