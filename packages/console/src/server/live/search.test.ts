@@ -9,7 +9,9 @@ import { type RecordSearchState, search } from "./search.ts";
 let running: ConsoleNode;
 
 before(async () => {
-  running = await startConsoleNode({ topics: { words: 2, codecs: 1, many: 1, aborted: 1, large: 1, schemas: 1 } });
+  running = await startConsoleNode({
+    topics: { words: 2, codecs: 1, many: 1, aborted: 1, large: 1, schemas: 1, numbers: 1 },
+  });
 });
 
 after(() => running?.[Symbol.asyncDispose]());
@@ -123,4 +125,22 @@ test("records with a schema are searched in their decoded form", async () => {
   assert.deepEqual(await find({ filter: 'city = "Ålesund"' }), ["0:3"]);
   assert.deepEqual(await find({ text: "lost" }), ["0:4"]);
   assert.deepEqual(await find({ text: "absent" }), []);
+});
+
+test("a search continues with a warning if the registry fails and only 64-bit keys may have a schema", async () => {
+  const producer = running.context.kafka.producer();
+  const key = Buffer.alloc(8);
+  key.writeBigInt64BE(1_790_000_000_000n);
+  await producer.send("numbers", { key, value: "paid" });
+  const schemas = {
+    write: () => assert.fail(),
+    prepare: (bytes: Buffer) => (bytes[0] === 0 ? Promise.reject(new Error("Unauthorized")) : undefined),
+    read: () => undefined,
+  };
+  const find = () =>
+    collectFeedStates(search, { ...running.context, schemas }, { topic: "numbers", from: start(1), text: "paid" });
+  const states = await find();
+  assert.deepEqual([found(states), states.at(-1)?.lacksSchemas], [["0:0"], true]);
+  await producer.send("numbers", { key, value: Buffer.of(0, 0, 0, 0, 9, 1) });
+  await assert.rejects(find(), /cannot be searched: Unauthorized/);
 });

@@ -31,6 +31,8 @@ export interface RecordSearchState {
   readonly isDone: boolean;
   /** Whether the search has ended because it found 500 records. There may be more. */
   readonly isFull: boolean;
+  /** Whether keys or values of 8 bytes were searched without their schemas, because the registry has failed. */
+  readonly lacksSchemas: boolean;
   /** The positions up to which a following search continues, as its `until`. */
   readonly next: readonly PartitionPosition[];
 }
@@ -45,7 +47,8 @@ export const search = defineLiveFeed({
     isolation: isolationSchema,
   }),
   async run(context, input, push: (state: RecordSearchState) => void, signal) {
-    const query = compileSearchQuery(input, context);
+    const numberFallback = { isUsed: false };
+    const query = { ...compileSearchQuery(input, context), numberFallback };
     const turns = new TimeSlicer(context.clock);
     const reader = new TopicReader(context, { ...input, signal });
     const keep = (partition: number, record: RawRecord) => toRecordDto(partition, record, context.schemas);
@@ -60,7 +63,16 @@ export const search = defineLiveFeed({
       isDone = isFull || matches.isOver;
       const { left, positions } = matches;
       const time = (isFull ? found.at(-1)?.timestamp : matches.time) ?? null;
-      push({ searched: total - left, total, time, found, isDone, isFull, next: positions });
+      push({
+        searched: total - left,
+        total,
+        time,
+        found,
+        isDone,
+        isFull,
+        next: positions,
+        lacksSchemas: numberFallback.isUsed,
+      });
     }
   },
   join: (older, newer) => ({ ...newer, found: [...older.found, ...newer.found] }),

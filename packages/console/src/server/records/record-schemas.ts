@@ -12,6 +12,12 @@ const searchTimeoutMs = 15_000;
 
 const lateUntilMs = new WeakMap<SchemaReader, number>();
 
+interface PrepareOptions {
+  readonly isSearch?: boolean;
+  /** Selects the keys and values; all by default. */
+  readonly isSelected?: (bytes: Buffer) => boolean;
+}
+
 /**
  * Resolves when the schemas of the records are known, and soon in any case. A search waits longer, and rejects if
  * the registry is late or refuses the request, because it would miss matches without them.
@@ -19,10 +25,13 @@ const lateUntilMs = new WeakMap<SchemaReader, number>();
 export async function prefetchRecordSchemas(
   { schemas, clock }: Pick<ConsoleContext, "schemas" | "clock">,
   records: readonly RawRecord[],
-  { isSearch = false }: { readonly isSearch?: boolean } = {},
+  { isSearch = false, isSelected = () => true }: PrepareOptions = {},
 ): Promise<void> {
   if (schemas === undefined) return;
-  const types = { key: schemas, value: schemas };
+  const type: Pick<SchemaReader, "prepare"> = {
+    prepare: (bytes, origin) => (isSelected(bytes) ? schemas.prepare(bytes, origin) : undefined),
+  };
+  const types = { key: type, value: type };
   const waiting = records.flatMap((record) => prepareDeserialization(types, record) ?? []);
   if (waiting.length === 0) return;
   const settled = Promise.allSettled(waiting);
@@ -45,6 +54,28 @@ export async function prefetchRecordSchemas(
       "REQUEST_TIMED_OUT",
       "The schema registry does not respond, so messages with a schema cannot be searched.",
     );
+}
+
+/** Lets a search continue without the schemas of keys and values that may be 64-bit integers. */
+export interface NumberFallback {
+  /** Whether some were searched as bytes because the registry has failed. The user must be told. */
+  isUsed: boolean;
+}
+
+const mayBeNumber = (bytes: Buffer): boolean => bytes.length === 8;
+
+/** Most 64-bit integers begin like a schema id, and only the registry knows whether they are one. */
+export async function prefetchSearchSchemas(
+  context: Pick<ConsoleContext, "schemas" | "clock">,
+  records: readonly RawRecord[],
+  fallback: NumberFallback | undefined,
+): Promise<void> {
+  if (fallback === undefined) return prefetchRecordSchemas(context, records, { isSearch: true });
+  await prefetchRecordSchemas(context, records, { isSearch: true, isSelected: (bytes) => !mayBeNumber(bytes) });
+  if (fallback.isUsed) return;
+  await prefetchRecordSchemas(context, records, { isSearch: true, isSelected: mayBeNumber }).catch(() => {
+    fallback.isUsed = true;
+  });
 }
 
 /** Returns undefined if the part names no known schema. */

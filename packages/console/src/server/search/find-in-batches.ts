@@ -18,7 +18,7 @@ import {
   timestampType,
   visitRecords,
 } from "@samsa/protocol/records";
-import { decodeRecordToJson, prefetchRecordSchemas } from "../records/record-schemas.ts";
+import { decodeRecordToJson, prefetchRecordSchemas, prefetchSearchSchemas } from "../records/record-schemas.ts";
 import type { TimeSlicer } from "../records/time-slicer.ts";
 import type { FetchResult } from "../records/topic-reader.ts";
 import { decompressBatchRecords } from "./inflate-batch.ts";
@@ -100,10 +100,11 @@ async function findInBatch(
 }
 
 async function takeMatches(candidates: readonly Candidate[], query: SearchQuery, found: Take): Promise<void> {
-  const { context, texts, matches } = query;
+  const { context, texts, matches, numberFallback } = query;
   const isDecoded = texts.length > 0 || matches !== undefined;
   const named = candidates.filter(({ namesSchema }) => namesSchema).map(({ record }) => record);
-  if (context !== undefined && named.length > 0) await prefetchRecordSchemas(context, named, { isSearch: isDecoded });
+  if (context !== undefined && named.length > 0)
+    await (isDecoded ? prefetchSearchSchemas(context, named, numberFallback) : prefetchRecordSchemas(context, named));
   for (const { record, namesSchema } of candidates) {
     const readable = namesSchema && isDecoded ? decodeRecordToJson(record, context?.schemas) : record;
     if (!namesSchema || texts.every((text) => isInRecord(record, text) || isInRecord(readable, text)))

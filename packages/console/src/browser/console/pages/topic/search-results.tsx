@@ -27,7 +27,7 @@ interface SearchResultsProps {
 const nothing = (): void => {};
 
 export function SearchResults({ topic, search, at, bounds, find, ...list }: SearchResultsProps) {
-  const { found, progress, error } = useSearch({ topic, search, at, bounds });
+  const { found, progress, error, lacksSchemas } = useSearch({ topic, search, at, bounds });
   const [target] = useState({ row: 0 });
   const rows = useMemo<RecordRows>(
     () => ({
@@ -72,6 +72,12 @@ export function SearchResults({ topic, search, at, bounds, find, ...list }: Sear
         )}
       </div>
       {error !== undefined && <ErrorNotice error={error} />}
+      {lacksSchemas && (
+        <p className="notice warning">
+          The schema registry is unavailable, so keys and values of 8 bytes were searched as bytes. If they have a
+          schema, matches may be missing.
+        </p>
+      )}
       <RecordList
         {...list}
         rows={rows}

@@ -42,6 +42,7 @@ export function useSearch({ topic, search, at, bounds }: SearchOptions) {
   const [next, setNext] = useState<readonly PartitionPosition[]>();
   const [error, setError] = useState<Error>();
   const [isRunning, setRunning] = useState(true);
+  const [lacksSchemas, setLacksSchemas] = useState(false);
   const end = useRef<() => void>(undefined);
   // biome-ignore lint/correctness/useExhaustiveDependencies: nothing else changes during a search but the ends of the log
   useEffect(() => {
@@ -64,6 +65,7 @@ export function useSearch({ topic, search, at, bounds }: SearchOptions) {
           const searched = part.searchedBefore + progress.searched;
           setState({ searched, total: part.searchedBefore + progress.total, time: progress.time });
           setNext(progress.next);
+          if (progress.lacksSchemas) setLacksSchemas(true);
           if (progress.isDone) setRunning(false);
         },
         fail,
@@ -81,7 +83,7 @@ export function useSearch({ topic, search, at, bounds }: SearchOptions) {
   }, []);
   const isLeft = !isRunning && state.searched < state.total;
   const goOn = isLeft ? () => setPart({ until: next, searchedBefore: state.searched }) : undefined;
-  return { found, error, progress: { ...state, isRunning, goOn, stop } satisfies SearchProgress };
+  return { found, error, lacksSchemas, progress: { ...state, isRunning, goOn, stop } satisfies SearchProgress };
 }
 
 /** The positions at which a search starts, and a file or a copy with it. A link to a record is no limit. */
