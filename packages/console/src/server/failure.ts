@@ -37,6 +37,12 @@ export function toErrorDto(error: unknown): ErrorDto {
   return { code: KafkaError.is(error) ? error.code : "UNEXPECTED", message: errorMessageOf(error) };
 }
 
+/** A user who may write no topic at all is refused a producer id, with the error for the cluster. */
+export function asProduceError(error: unknown): unknown {
+  if (!KafkaError.is(error) || error.code !== "CLUSTER_AUTHORIZATION_FAILED") return error;
+  return new KafkaError("TOPIC_AUTHORIZATION_FAILED", error.message, { cause: error });
+}
+
 /** The HTTP status for an operation that has failed with this error. */
 export function httpStatusForError(error: unknown): number {
   if (!KafkaError.is(error)) return 500;

@@ -1,6 +1,7 @@
 /** The schema registry of a console, Samsa's or Confluent's, and the input of operations for a new schema. */
 import { KafkaError } from "@samsa/client";
 import { type Static, Type } from "typebox";
+import type { RequiredPermissions } from "./failure.ts";
 
 export const newSchemaInputSchema = Type.Object({
   subject: Type.String({ minLength: 1 }),
@@ -40,4 +41,10 @@ export interface SchemaRegistry {
 export function requireRegistry({ registry }: { readonly registry?: SchemaRegistry | undefined }): SchemaRegistry {
   if (registry === undefined) throw new KafkaError("BAD_VALUE", "This console has no schema registry.");
   return registry;
+}
+
+/** `orders-key` and `orders-value` have the permissions of the topic `orders`, and other subjects those of `_schemas`. */
+export function subjectPermissionsOf(operation: "Describe" | "Write", subject: string): RequiredPermissions {
+  const topic = /^(?::\.[^:]*:)?([\w.-]{1,249})-(?:key|value)$/.exec(subject)?.[1];
+  return { topic: [operation, topic ?? "_schemas"] };
 }

@@ -1,6 +1,6 @@
 /** The topics that each group reads, with its lag, and those that streams applications write. */
 import { type Admin, KafkaError, type TopicPartition } from "@samsa/client";
-import { errorMessageOf } from "../failure.ts";
+import { errorMessageOf, httpStatusForError } from "../failure.ts";
 import { describeAnyGroup } from "../groups/describe-any-group.ts";
 import { fetchShareGroupPositions } from "../groups/group-positions.ts";
 
@@ -54,7 +54,8 @@ export async function readGroups(admin: Admin, notify: (reason: string) => void)
   );
   const omitted = groups.length - chosen.length + Math.max(0, single.length - singleGroupsMax);
   if (omitted > 0) notify(`The cluster has too many groups: ${omitted} are left out.`);
-  const failed = committed.find(({ error }) => error !== undefined)?.error;
+  // DESCRIBE on the cluster lists all groups. Those that the user may not describe are not missing for them.
+  const failed = committed.find(({ error }) => error !== undefined && httpStatusForError(error) !== 403)?.error;
   if (failed !== undefined) notify(errorMessageOf(failed));
   return chosen.map((group) => ({ ...group, topics: progressByTopic(positions.get(group.groupId) ?? []) }));
 }

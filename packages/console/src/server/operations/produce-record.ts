@@ -2,6 +2,7 @@
 import { KafkaError } from "@samsa/client";
 import { type Static, Type } from "typebox";
 import type { ConsoleContext } from "../context.ts";
+import { asProduceError } from "../failure.ts";
 import { defineApiOperation } from "../operation.ts";
 import { fetchPartitionIds } from "../records/partitions-of.ts";
 
@@ -46,6 +47,8 @@ export const produceRecord = defineApiOperation({
     try {
       const sent = await producer.send(topic, record);
       return { partition: sent.partition, offset: sent.offset };
+    } catch (error) {
+      throw asProduceError(error);
     } finally {
       await producer.close();
     }

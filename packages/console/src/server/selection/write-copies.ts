@@ -1,6 +1,6 @@
 /** Writes copies of records to a topic, in order. */
 import { KafkaError, type Producer } from "@samsa/client";
-import { errorMessageOf } from "../failure.ts";
+import { asProduceError, errorMessageOf } from "../failure.ts";
 import type { RecordWithPartition } from "../records/read-page.ts";
 
 export interface RecordCopyOptions {
@@ -35,10 +35,11 @@ export async function produceRecordCopies(
     if (result.status === "fulfilled") continue;
     const { partition, record } = records[at] as RecordWithPartition;
     const where = `The record with offset ${record.offset} in partition ${partition} was refused`;
-    const code = KafkaError.is(result.reason) ? result.reason.code : "UNKNOWN_SERVER_ERROR";
+    const error = asProduceError(result.reason);
+    const code = KafkaError.is(error) ? error.code : "UNKNOWN_SERVER_ERROR";
     throw new KafkaError(
       code,
-      `${where}: ${errorMessageOf(result.reason).replace(/\.$/, "")}. ${before + written} records were written.`,
+      `${where}: ${errorMessageOf(error).replace(/\.$/, "")}. ${before + written} records were written.`,
     );
   }
   return written;

@@ -1,6 +1,7 @@
 /** Signing in at the page of a node with authentication: who is admitted, and what each user can see. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { Kafka } from "@samsa/client";
 import { silentLogger } from "@samsa/env";
 import { startNode } from "samsa";
 
@@ -40,6 +41,7 @@ test("signed-in users see and do only what their ACLs allow", async (context) =>
     users,
     topics: { orders: 1, secrets: 1 },
     consolePort: 0,
+    registry: true,
     logger: silentLogger,
     properties: {
       "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
@@ -88,6 +90,27 @@ test("signed-in users see and do only what their ACLs allow", async (context) =>
     }[];
     assert.equal(refusal?.message, "You are not authorized to do this with the topic.");
     assert.equal(refusal?.cure.join(" "), "acls add --allow User:anna --operation Delete --topic orders");
+  });
+
+  await using kafka = new Kafka(node.clientOptions);
+  const describe = { principal: "User:anna", operation: "DESCRIBE" } as const;
+  await kafka.admin().acls.create([
+    { ...describe, resourceType: "TOPIC", resourceName: "orders" },
+    { ...describe, resourceType: "CLUSTER", resourceName: "kafka-cluster" },
+  ]);
+
+  await context.test("a refused record or subject names the missing permission on its topic", async () => {
+    const hintOf = async (path: string, input: object) => (await anna.ask(path, input)).error.cure?.slice(5).join(" ");
+    const record = { topic: "orders", key: null, value: "", headers: [] };
+    assert.equal(await hintOf("produceRecord", record), "Write --topic orders");
+    assert.equal(await hintOf("setCompatibility", { subject: "orders-key", level: "NONE" }), "Write --topic orders");
+    assert.equal(await hintOf("describeSubject", { subject: "shop.Order" }), "Describe --topic _schemas");
+  });
+
+  await context.test("the data flow has no warning for groups that the user may list but not describe", async () => {
+    await kafka.admin().groups.alterOffsets("billing", [{ topic: "orders", partition: 0, offset: 0 }]);
+    const { missing } = (await anna.ask("readDataFlow")).result;
+    assert.deepEqual(missing, []);
   });
 
   await context.test("a session ends when its user signs out, and is not shared with other users", async () => {

@@ -87,6 +87,7 @@ const columns: readonly TableColumn<Table>[] = [
 ];
 
 function TableList({ tables }: { readonly tables: readonly Table[] }) {
+  const hasLogin = useConsoleInfo().data?.userName != null;
   const view = useListView(byState, ["rows", "lag", "bytes"]);
   const { by, isDown } = view.sort;
   const rows = useMemo(() => {
@@ -98,7 +99,7 @@ function TableList({ tables }: { readonly tables: readonly Table[] }) {
   }, [tables, view.find, by, isDown]);
   if (tables.length === 0)
     return (
-      <EmptyState title="There is no table yet">
+      <EmptyState title={hasLogin ? "There is no table that you may read" : "There is no table yet"}>
         <p>Make a topic a table on its page, or by a command:</p>
         <code>samsa topics alter orders --table</code>
       </EmptyState>
