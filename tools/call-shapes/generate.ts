@@ -45,7 +45,7 @@ export const perRecordClasses: ReadonlySet<string> = new Set([
   "ReceivedRecord",
   "ConsumedRecord",
   "ShareRecord",
-  "Watchers",
+  "StoreWatchers",
   "KeyValueStore",
   "WindowStore",
   "VersionedStore",

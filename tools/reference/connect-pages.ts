@@ -1,18 +1,18 @@
 /** The reference of Connect: the settings of all connectors, converters, transforms and predicates. */
 import {
   clientOverrideSettings,
-  commonSettings,
-  sinkSettings,
-  sourceSettings,
+  commonConnectorSettings,
+  commonSinkSettings,
+  commonSourceSettings,
 } from "../../packages/connect/src/configuration/common-settings.ts";
 import { newConnectorDefaults } from "../../packages/connect/src/configuration/new-connectors.ts";
 import type { ConnectorPlugin } from "../../packages/connect/src/configuration/plugins.ts";
-import { definitionOf, isRequired } from "../../packages/connect/src/configuration/read-settings.ts";
-import { samsaDefaults } from "../../packages/connect/src/configuration/samsa-defaults.ts";
+import { isSettingRequired, toSettingDefinition } from "../../packages/connect/src/configuration/read-settings.ts";
+import { samsaConnectorDefaults } from "../../packages/connect/src/configuration/samsa-defaults.ts";
 import type { SettingDefinitions, SettingRules } from "../../packages/connect/src/connector/settings.ts";
 import { builtInConnectors } from "../../packages/connect/src/connectors/built-in.ts";
-import { headerConverters } from "../../packages/connect/src/converters/index.ts";
-import { predicates, transforms } from "../../packages/connect/src/transforms/index.ts";
+import { builtInHeaderConverters } from "../../packages/connect/src/converters/index.ts";
+import { builtInPredicates, builtInTransforms } from "../../packages/connect/src/transforms/index.ts";
 import { code, codeList, description, page, table } from "./markdown.ts";
 
 interface Plugin {
@@ -28,7 +28,7 @@ interface Plugin {
 
 function settingTable({ config, defaults = {}, names }: Plugin): string {
   const rows = Object.entries(config).map(([name, defined]) => {
-    const definition = definitionOf(defined);
+    const definition = toSettingDefinition(defined);
     const { type, values, min, max, doc } = definition;
     const range = `${min === undefined ? "" : ` from ${min}`}${max === undefined ? "" : ` up to ${max}`}`;
     const declared = definition.default === undefined ? "" : code(definition.default);
@@ -38,7 +38,7 @@ function settingTable({ config, defaults = {}, names }: Plugin): string {
     return [
       code(name),
       values === undefined ? type + range : codeList(values),
-      isRequired(definition) && own === undefined ? "required" : shown,
+      isSettingRequired(definition) && own === undefined ? "required" : shown,
       description(name, doc),
     ];
   });
@@ -84,7 +84,7 @@ async function loaded(plugin: ConnectorPlugin): Promise<Plugin> {
   return {
     ...connector,
     names: [plugin.name, ...plugin.replaces],
-    defaults: { ...samsaDefaults(plugin, connector.config, "NAME"), ...newConnectorDefaults(plugin.name) },
+    defaults: { ...samsaConnectorDefaults(plugin, connector.config, "NAME"), ...newConnectorDefaults(plugin.name) },
     note: `It is a ${plugin.type}.`,
   };
 }
@@ -97,11 +97,11 @@ export async function connectorsPage(): Promise<string> {
     "Some defaults differ if `connector.class` is the Java class that the connector replaces. In a default, `samsa_name` stands for `samsa_` and the connector's name.",
     overview(connectors),
     "## Common settings",
-    common(commonSettings),
+    common(commonConnectorSettings),
     "### Sources",
-    common(sourceSettings),
+    common(commonSourceSettings),
     "### Sinks",
-    common(sinkSettings),
+    common(commonSinkSettings),
     "### Client overrides",
     "All other overrides are refused.",
     common(clientOverrideSettings),
@@ -112,15 +112,18 @@ export async function connectorsPage(): Promise<string> {
 export function convertersPage(): string {
   return page("Converters", [
     "A converter is [the format](../connect.md#records) of a connector's keys, values or headers. `key.converter`, `value.converter` and `header.converter` select one. Its settings have that prefix: `value.converter=json value.converter.schemas.enable=false`.",
-    overview(headerConverters),
-    ...headerConverters.flatMap(section),
+    overview(builtInHeaderConverters),
+    ...builtInHeaderConverters.flatMap(section),
   ]);
 }
 
 export function transformsPage(): string {
   const plugins: Plugin[] = [
-    ...transforms.map((each) => ({ ...each, note: each.hasSides ? "It has the variants `$Key` and `$Value`." : "" })),
-    ...predicates.map((each) => ({ ...each, note: "It is a predicate." })),
+    ...builtInTransforms.map((each) => ({
+      ...each,
+      note: each.hasSides ? "It has the variants `$Key` and `$Value`." : "",
+    })),
+    ...builtInPredicates.map((each) => ({ ...each, note: "It is a predicate." })),
   ];
   return page("Transforms and predicates", [
     "`transforms=ALIAS transforms.ALIAS.type=NAME` adds a transform to a connector, and its settings have the prefix `transforms.ALIAS.`. Predicates have the prefix `predicates.ALIAS.`; a transform names one in its setting `predicate`, and `negate=true` inverts it. [Connect](../connect.md#transforms) has an example and the differences from Kafka.",

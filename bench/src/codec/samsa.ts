@@ -10,7 +10,7 @@ import {
 import { fetchResponse } from "@samsa/protocol/messages/fetch-response";
 import { metadataResponse } from "@samsa/protocol/messages/metadata-response";
 import { produceRequest } from "@samsa/protocol/messages/produce-request";
-import { buildRecordBatch, endOfBatch, forEachRecord } from "@samsa/protocol/records";
+import { buildRecordBatch, findBatchEndPosition, forEachRecord } from "@samsa/protocol/records";
 import * as samples from "./samples.ts";
 import type { DecodedValueSink } from "./sink.ts";
 import { type CodecUnderTest, clientId, correlationId, versions } from "./subject.ts";
@@ -64,7 +64,7 @@ const fetched = {
 
 function readRecordsInto(batch: Buffer | null, sink: DecodedValueSink): void {
   assert(batch !== null);
-  for (let at = 0; at < batch.length; at = endOfBatch(batch, at)) {
+  for (let at = 0; at < batch.length; at = findBatchEndPosition(batch, at)) {
     forEachRecord(batch, at, { decompressedBytesMax }, (record) => {
       const { bytes } = record;
       sink.int64(record.offset);

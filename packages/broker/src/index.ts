@@ -6,7 +6,7 @@ export type {
   Endpoint,
   FetchConfig,
   ListenerConfig,
-  LogsConfig,
+  LogStoreConfig,
   MetadataLogConfig,
   NetworkConfig,
   NodeConfig,
@@ -19,4 +19,4 @@ export type {
 export { NodeStartError } from "./configuration/node-start-error.ts";
 export type { ProcessMetrics } from "./metrics/families/node-families.ts";
 export { createNode, type Node, type NodeListener } from "./node/node.ts";
-export type { TopicTable } from "./topics/table-topic-registry.ts";
+export type { RegisteredTableTopic } from "./topics/table-topic-registry.ts";

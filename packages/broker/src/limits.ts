@@ -6,12 +6,12 @@ export const connectionRequestsQueuedMax = 64;
 /** The bytes of such requests. */
 export const connectionRequestBytesQueuedMax = 4 * 1024 * 1024;
 /** The number of Produce requests of one connection whose appends may overlap. */
-export const connectionProducesOverlapMax = 64;
+export const concurrentProducesMax = 64;
 /**
  * The bytes of such requests: the next one is started only below this. What a slow disk delays beyond it stays in the
  * socket.
  */
-export const connectionProduceBytesOverlapMax = 4 * 1024 * 1024;
+export const concurrentProduceBytesMax = 4 * 1024 * 1024;
 /** While a connection has more unsent response bytes than this, its next request is not started. */
 export const connectionResponseBytesUnsentMax = 1024 * 1024;
 /**
@@ -26,33 +26,33 @@ export const requestBytesHeldMax = 256 * 1024 * 1024;
  */
 export const partialRequestBytesMax = 256 * 1024 * 1024;
 /** The maximum size of a request other than Produce: clients send nothing nearly as large. */
-export const otherRequestBytesMax = 16 * 1024 * 1024;
+export const nonProduceRequestBytesMax = 16 * 1024 * 1024;
 /**
  * The number of array elements and tagged fields of one request, over all levels. Each costs an object, and handling
  * processes them in one turn of the event loop.
  */
 export const requestElementsMax = 100_000;
 /** The number of fetches that may wait for records, over all connections; any further one returns at once. */
-export const parkedFetchesMax = 100_000;
+export const delayedFetchesMax = 100_000;
 /**
  * The number of partitions over all waiting fetches. The state of each takes memory, which no bound on requests counts
  * any more.
  */
-export const parkedPartitionsMax = 2_000_000;
+export const delayedFetchPartitionsMax = 2_000_000;
 /** The maximum time that a fetch waits, whatever it requests. */
 export const fetchWaitMsMax = 600_000;
 /**
  * A fetch returns when one partition has this many bytes, however high its `min.bytes`. One read of the log returns at
  * most twice as much.
  */
-export const partitionMinBytesMax = 2 * 1024 * 1024;
+export const fetchMinBytesPerPartitionMax = 2 * 1024 * 1024;
 /**
  * Records read for fetches and not yet received by their clients, over all connections. Above it a fetch gets one
  * batch, and clients that read nothing are disconnected.
  */
 export const fetchBytesUnsentMax = 256 * 1024 * 1024;
 /** How long a client may read nothing while that bound is exceeded. */
-export const stalledReaderMs = 5000;
+export const stalledConsumerTimeoutMs = 5000;
 /** A fetch session that was unused for this time may be evicted by any new one (KIP-227). */
 export const fetchSessionEvictionMs = 120_000;
 /** A fetch of more partitions gets no session. */
@@ -61,13 +61,13 @@ export const fetchSessionPartitionsMax = 20_000;
  * The number of partitions over all fetch sessions. Above it a new session is created only when others end; until then
  * clients send full fetches.
  */
-export const allSessionsPartitionsMax = 2_000_000;
+export const cachedFetchPartitionsMax = 2_000_000;
 /** The number of topics whose automatic creation is in progress. */
-export const autoCreationsInFlightMax = 1000;
+export const topicAutoCreationsMax = 1000;
 /** The number of internal topics of applications whose creation errors are kept. */
-export const applicationTopicErrorsMax = 1000;
+export const streamsTopicCreationErrorsMax = 1000;
 /** The next block of producer ids is requested when this share of the current one is used. */
-export const producerIdPrefetchShare = 0.9;
+export const producerIdPrefetchRatio = 0.9;
 /** The number of InitProducerId requests that may wait for a block. */
 export const producerIdWaitersMax = 10_000;
 /** The number of partitions in one request with transaction markers to their leader. */
@@ -77,7 +77,7 @@ export const transactionsPerRequestMax = 1000;
 /** The number of share partitions whose state is read or written in one request to another broker. */
 export const sharePartitionsPerRequestMax = 1000;
 /** How long a stopping node waits for requests in progress and their responses. */
-export const drainMsMax = 5000;
+export const shutdownDrainTimeoutMs = 5000;
 /** How long a client may take from connecting until it is authenticated. */
 export const authenticationTimeoutMs = 30_000;
 /** The memory that is allocated for a frame of an unauthenticated client when its length is known. */
@@ -85,18 +85,18 @@ export const unauthenticatedFrameInitialBytes = 1024;
 /** The memory of frames beyond that, over all unauthenticated clients; the oldest is closed first. */
 export const unauthenticatedBytesMax = 16 * 1024 * 1024;
 /** The minimum time between reads of the token keys that are caused by unknown key ids. */
-export const unknownKeyReadsMsMin = 10_000;
+export const jwksReloadIntervalMsMin = 10_000;
 /** The minimum time between two re-authentications of a client. */
-export const reauthenticationMsMin = 1000;
+export const reauthenticationIntervalMsMin = 1000;
 /** The number of clients whose pushed metrics are kept (KIP-714). */
-export const metricClientsMax = 16_384;
+export const telemetryClientsMax = 16_384;
 /**
  * The number of samples that one client may push: Java clients have about 50, and some more for each topic and broker.
  */
-export const clientSamplesMax = 10_000;
+export const telemetrySamplesPerClientMax = 10_000;
 /** The number of samples of all clients together. */
-export const pushedSamplesMax = 200_000;
+export const telemetrySamplesTotalMax = 200_000;
 /** The memory that unused frame and read buffers may hold. */
-export const pooledBytesMax = 64 * 1024 * 1024;
+export const bufferPoolIdleBytesMax = 64 * 1024 * 1024;
 
-assert(connectionProducesOverlapMax <= connectionRequestsQueuedMax);
+assert(concurrentProducesMax <= connectionRequestsQueuedMax);

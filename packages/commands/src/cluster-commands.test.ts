@@ -13,7 +13,7 @@ import { joinGroupRequest } from "@samsa/protocol/messages/join-group-request";
 import { joinGroupResponse } from "@samsa/protocol/messages/join-group-response";
 import { streamsGroupHeartbeatRequest } from "@samsa/protocol/messages/streams-group-heartbeat-request";
 import { streamsGroupHeartbeatResponse } from "@samsa/protocol/messages/streams-group-heartbeat-response";
-import { connectForFrames } from "@samsa/transport";
+import { connectFrameClient } from "@samsa/transport";
 import { type RunningNode, startNode } from "samsa";
 import { type CallCommandOptions, callCommand } from "./testing/call-command.ts";
 
@@ -274,7 +274,7 @@ test("groups remove-member removes a member by its id", async () => {
 async function joinStreamsGroup(groupId: string, memberId: string, topic: string): Promise<void> {
   const sizes = { pool: createBufferPool({ bytesMax: 0 }), frameBytesMax: 1_000_000, inFlightMax: 1 };
   const world = createRealWorld({ logger: silentLogger });
-  const client = await connectForFrames(world, { host: "127.0.0.1", port: node.port, clientId: "totals", ...sizes });
+  const client = await connectFrameClient(world, { host: "127.0.0.1", port: node.port, clientId: "totals", ...sizes });
   const api = { request: streamsGroupHeartbeatRequest, response: streamsGroupHeartbeatResponse };
   const subtopologies = [{ subtopologyId: "0", sourceTopics: [topic] }];
   const { message, frame } = await client.call(api, 0, {
@@ -439,7 +439,7 @@ test("deleting an unknown setting with configs fails", async () => {
 });
 
 test("groups describe handles a group without partitions, such as a Kafka Connect group", async () => {
-  const client = await connectForFrames(createRealWorld({ logger: silentLogger }), {
+  const client = await connectFrameClient(createRealWorld({ logger: silentLogger }), {
     host: "127.0.0.1",
     port: node.port,
     pool: createBufferPool({ bytesMax: 1_048_576 }),

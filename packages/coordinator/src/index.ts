@@ -3,14 +3,14 @@
  * state.
  */
 
-export { heartbeat } from "./classic-protocol/heartbeat.ts";
+export { classicGroupHeartbeat } from "./classic-protocol/heartbeat.ts";
 export { joinGroup } from "./classic-protocol/join-group.ts";
 export { leaveGroup } from "./classic-protocol/leave-group.ts";
 export { syncGroup } from "./classic-protocol/sync-group.ts";
 export { consumerGroupDescribe } from "./consumer-groups/consumer-group-describe.ts";
 export { consumerGroupHeartbeat } from "./consumer-groups/consumer-group-heartbeat.ts";
 export { type DescribedGroup, describeGroup } from "./group-coordinator/describe-group.ts";
-export { GroupState } from "./group-coordinator/group-state.ts";
+export { GroupCoordinatorState } from "./group-coordinator/group-state.ts";
 export { listGroups } from "./group-coordinator/list-groups.ts";
 export { ShareGroupRequests } from "./group-coordinator/share-group-requests.ts";
 export type { Group } from "./groups/group.ts";
@@ -19,24 +19,24 @@ export type { ConsumerGroupSettings, GroupSettings, StreamsGroupSettings } from 
 export { offsetCommit } from "./offsets/offset-commit.ts";
 export { offsetDelete } from "./offsets/offset-delete.ts";
 export { type FetchedOffsets, offsetFetch } from "./offsets/offset-fetch.ts";
-export { type TopicResponse, topicErrorResponses } from "./offsets/topics-to-commit.ts";
+export { type OffsetCommitTopicResponse, topicErrorResponses } from "./offsets/topics-to-commit.ts";
 export { txnOffsetCommit } from "./offsets/txn-offset-commit.ts";
-export type { AppendProgress, CoordinatorLog } from "./runtime/coordinator-log.ts";
+export type { AppendProgressListener, CoordinatorLog } from "./runtime/coordinator-log.ts";
 export type { CoordinatorOperation, CoordinatorResult, RequestContext } from "./runtime/coordinator-operation.ts";
 export { CoordinatorRuntime } from "./runtime/coordinator-runtime.ts";
-export type { CoordinatorServices, CoordinatorState, Producer } from "./runtime/coordinator-state.ts";
-export { partitionFor } from "./runtime/partition-for.ts";
+export type { CoordinatorServices, CoordinatorState, ProducerIdAndEpoch } from "./runtime/coordinator-state.ts";
+export { coordinatorPartitionFor } from "./runtime/partition-for.ts";
 export { shareGroupDescribe } from "./share-groups/share-group-describe.ts";
 export { deleteShareState } from "./share-state/delete-state.ts";
 export { initializeShareState, type ShareStateInitialization } from "./share-state/initialize-state.ts";
-export { readShareState, type ShareStateRead } from "./share-state/read-state.ts";
+export { readShareState, type ShareStateReadRequest } from "./share-state/read-state.ts";
 export { readShareStateSummary } from "./share-state/read-summary.ts";
-export { ShareState, shareCoordinatorKey } from "./share-state/share-state.ts";
+export { ShareCoordinatorState, shareCoordinatorKey } from "./share-state/share-state.ts";
 export {
   fromShareStateBatches,
   type ShareStateRecord,
   shareStateRecordSerde,
-  toOffset,
+  toSafeOffset,
   toShareStateBatches,
 } from "./share-state/share-state-record.ts";
 export type {
@@ -47,22 +47,27 @@ export type {
   ShareStateUpdate,
   StoredShareState,
 } from "./share-state/share-state-store.ts";
-export { type ShareStateWrite, writeShareState } from "./share-state/write-state.ts";
-export { statusCode as streamsStatus } from "./streams-groups/statuses.ts";
+export { type ShareStateWriteRequest, writeShareState } from "./share-state/write-state.ts";
+export { streamsStatusCode as streamsStatus } from "./streams-groups/statuses.ts";
 export { streamsGroupDescribe } from "./streams-groups/streams-group-describe.ts";
 export { type StreamsHeartbeatResponse, streamsGroupHeartbeat } from "./streams-groups/streams-group-heartbeat.ts";
-export { addPartitions, type TransactionPartitions } from "./transactions/add-partitions.ts";
+export { addPartitionsToTransaction, type TransactionPartitions } from "./transactions/add-partitions.ts";
+export { fencedErrorForVersion } from "./transactions/client-errors.ts";
 export { describeTransaction } from "./transactions/describe-transaction.ts";
 export { endTransaction } from "./transactions/end-transaction.ts";
 export { initTransactionalProducerId } from "./transactions/init-producer-id.ts";
-export { listTransactions, transactionFilter, unknownStateFilters } from "./transactions/list-transactions.ts";
-export { eachPartition, type PartitionSet, partitionSet, type TopicPartition } from "./transactions/partition-set.ts";
-export { fencedErrorFor } from "./transactions/refusal.ts";
+export { compileTransactionFilter, listTransactions, unknownStateFilters } from "./transactions/list-transactions.ts";
+export {
+  iteratePartitions,
+  type PartitionSet,
+  type TopicPartition,
+  toPartitionSet,
+} from "./transactions/partition-set.ts";
 export { type TransactionRecord, transactionRecordSerde } from "./transactions/transaction-record.ts";
 export type {
   TransactionMarker,
   TransactionServices,
   TransactionSettings,
 } from "./transactions/transaction-services.ts";
-export { TransactionState } from "./transactions/transaction-state.ts";
-export { type Verification, verifyPartitions } from "./transactions/verify-partitions.ts";
+export { TransactionCoordinatorState } from "./transactions/transaction-state.ts";
+export { type PartitionVerificationResult, verifyPartitionsInTransaction } from "./transactions/verify-partitions.ts";

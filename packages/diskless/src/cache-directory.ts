@@ -8,17 +8,17 @@ import { FileTree } from "./file-tree.ts";
 import { DisklessError } from "./stored-format.ts";
 
 /** Apache Kafka's lock file. It must never be opened, because closing it would release the lock. */
-export const lockName = ".lock";
+export const lockFileName = ".lock";
 /**
  * Exists until a download is complete. It has the old cache: if the store turns out to be damaged, that may be the last
  * copy.
  */
 const previousName = ".samsa_previous_cache";
 /** These are not journaled. */
-const localNames: ReadonlySet<string> = new Set([lockName, disklessCacheMarkerFile, previousName, "lost+found"]);
+const localNames: ReadonlySet<string> = new Set([lockFileName, disklessCacheMarkerFile, previousName, "lost+found"]);
 
 /** `data`: it has files and is not marked. */
-export type DirectoryState = "empty" | "cache" | "data";
+export type CacheDirectoryState = "empty" | "cache" | "data";
 
 export class CacheDirectory {
   readonly path: string;
@@ -34,9 +34,11 @@ export class CacheDirectory {
   /** Creates the directory if it does not exist. Rejects with `DisklessError` if it is in use. */
   static async lock(files: FileSystem, path: string): Promise<CacheDirectory> {
     await files.makeDirectory(path);
-    const lock = await files.lock(`${path}/${lockName}`);
+    const lock = await files.lock(`${path}/${lockFileName}`);
     if (lock !== undefined) return new CacheDirectory(files, path, lock);
-    throw new DisklessError(`${path}/${lockName} is locked: another Kafka or Samsa process is using this directory`);
+    throw new DisklessError(
+      `${path}/${lockFileName} is locked: another Kafka or Samsa process is using this directory`,
+    );
   }
 
   unlock(): Promise<void> {
@@ -55,7 +57,7 @@ export class CacheDirectory {
     return (await this.#files.list(this.path)).filter((name) => !localNames.has(name));
   }
 
-  async state(): Promise<DirectoryState> {
+  async state(): Promise<CacheDirectoryState> {
     if ((await this.#files.status(this.#markPath)) !== undefined) return "cache";
     return (await this.#contents()).length === 0 ? "empty" : "data";
   }

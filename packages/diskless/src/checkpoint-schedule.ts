@@ -5,17 +5,17 @@
  * that replaces it.
  */
 import { messageOf, readableSize, type World } from "@samsa/env";
-import { deleteReplacedObjects, packBytesMax, writeCheckpoint } from "./checkpoint.ts";
+import { checkpointPackBytesMax, deleteObjectsBeforeCheckpoint, writeCheckpoint } from "./checkpoint.ts";
 import type { JournalPosition } from "./download.ts";
 import type { JournalStore } from "./journal-store.ts";
 import type { JournalWriter } from "./journal-writer.ts";
-import { deleteOldProbes } from "./store-probe.ts";
-import { type CheckpointHeader, packName } from "./stored-format.ts";
+import { deleteOldProbeObjects } from "./store-probe.ts";
+import { type CheckpointHeader, packObjectName } from "./stored-format.ts";
 
 const journalBytesMax = 256_000_000;
 const retryDelayMs = 10_000;
 
-export interface CheckpointScheduleOptions {
+export interface CheckpointSchedulerOptions {
   readonly store: JournalStore;
   readonly writer: JournalWriter;
   readonly directory: string;
@@ -24,13 +24,13 @@ export interface CheckpointScheduleOptions {
   readonly checkpointObjects: number;
 }
 
-export class CheckpointSchedule {
+export class CheckpointScheduler {
   /** The journal objects after the checkpoint. */
   objects: number;
   journalBytes: number;
   packBytes = 0;
   readonly #world: World;
-  readonly #options: CheckpointScheduleOptions;
+  readonly #options: CheckpointSchedulerOptions;
   #checkpoint: CheckpointHeader | undefined;
   /** What the running checkpoint will replace. */
   #replaced = { number: 0, objects: 0, bytes: 0 };
@@ -38,7 +38,7 @@ export class CheckpointSchedule {
   #isBusy = false;
   #notBeforeMs = Number.NEGATIVE_INFINITY;
 
-  constructor(world: World, options: CheckpointScheduleOptions) {
+  constructor(world: World, options: CheckpointSchedulerOptions) {
     const { position } = options;
     this.#world = world;
     this.#options = options;
@@ -72,7 +72,7 @@ export class CheckpointSchedule {
   #startIfDue(): void {
     const { position, checkpointObjects, writer } = this.#options;
     if (this.#isBusy || writer.hasEnded || this.#world.clock.monotonicMs() < this.#notBeforeMs) return;
-    const hasShrunk = this.packBytes > 2 * position.tree.sizeInBytes + packBytesMax;
+    const hasShrunk = this.packBytes > 2 * position.tree.sizeInBytes + checkpointPackBytesMax;
     if (this.objects < checkpointObjects && this.journalBytes < journalBytesMax && !hasShrunk) return;
     void this.#runAlone(async () => {
       try {
@@ -105,7 +105,7 @@ export class CheckpointSchedule {
     let uploaded = 0;
     const checkpoint = await writeCheckpoint({
       ...{ files: this.#world.files, directory, tree: position.tree, number, previous: this.#checkpoint },
-      nextName: () => packName(fence, ++this.#sequence),
+      nextName: () => packObjectName(fence, ++this.#sequence),
       async put(key, content) {
         await writer.put(key, content);
         uploaded += content.length;
@@ -123,8 +123,8 @@ export class CheckpointSchedule {
   async #deleteReplaced(): Promise<void> {
     const { store, fence, position } = this.#options;
     try {
-      await deleteReplacedObjects(store, this.#checkpoint, { fence, previousFence: position.last.fence });
-      await deleteOldProbes(this.#world, store);
+      await deleteObjectsBeforeCheckpoint(store, this.#checkpoint, { fence, previousFence: position.last.fence });
+      await deleteOldProbeObjects(this.#world, store);
     } catch (error) {
       this.#world.logger.warn(`Obsolete journal objects in ${store.locationOf()} could not be deleted`, {
         problem: messageOf(error),

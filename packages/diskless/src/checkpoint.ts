@@ -7,19 +7,19 @@
  * Invariant: at least half of each pack of a checkpoint is in use, so packs take at most twice the directory's size.
  */
 import type { FileSystem } from "@samsa/env";
-import { checkCachedSize, type FileTree, type TreeFile } from "./file-tree.ts";
+import { checkCachedFileSize, type FileTree, type JournaledFile } from "./file-tree.ts";
 import type { JournalStore } from "./journal-store.ts";
 import {
   type CheckpointHeader,
-  type Extent,
-  encodeObject,
-  journalKey,
+  encodeStoreObject,
+  type FileExtent,
+  journalObjectKey,
   packFolder,
-  packName,
-  parsePackName,
+  packObjectName,
+  parsePackObjectName,
 } from "./stored-format.ts";
 
-export const packBytesMax: number = 16 * 1024 * 1024;
+export const checkpointPackBytesMax: number = 16 * 1024 * 1024;
 /** The last extents of a growing file are copied again up to this size, which keeps their number small. */
 const mergedExtentBytesMax = 1024 * 1024;
 
@@ -44,7 +44,7 @@ export async function writeCheckpoint(options: CheckpointOptions): Promise<Check
   const packs = new PackWriter(options);
   const files = [];
   for (const { file, path, size } of planned) {
-    const extents: Extent[] = [];
+    const extents: FileExtent[] = [];
     for (const kept of [...file.extents, undefined]) {
       extents.push(...(await packs.copy(file, endOf(extents.at(-1)), kept?.[0] ?? size)));
       if (kept !== undefined) extents.push(kept);
@@ -55,15 +55,15 @@ export async function writeCheckpoint(options: CheckpointOptions): Promise<Check
   const name = nextName();
   const sizes = { ...keptPacks, ...packs.sizes };
   const checkpoint: CheckpointHeader = { kind: "checkpoint", name, number, directories, files, packs: sizes };
-  await put(packFolder + name, encodeObject(checkpoint));
+  await put(packFolder + name, encodeStoreObject(checkpoint));
   for (const { id, extents } of files) Object.assign(tree.files.get(id) ?? {}, { extents });
   return checkpoint;
 }
 
-const endOf = (extent: Extent | undefined): number => (extent === undefined ? 0 : extent[0] + extent[1]);
+const endOf = (extent: FileExtent | undefined): number => (extent === undefined ? 0 : extent[0] + extent[1]);
 
 /** Leaves each file the extents that need not be copied. Returns the sizes of their packs. */
-function keepExtents(files: readonly TreeFile[], packSizes: CheckpointHeader["packs"]): Record<string, number> {
+function keepExtents(files: readonly JournaledFile[], packSizes: CheckpointHeader["packs"]): Record<string, number> {
   const usedBytes = new Map<string, number>();
   for (const file of files) {
     file.extents = unchangedExtents(file);
@@ -76,10 +76,12 @@ function keepExtents(files: readonly TreeFile[], packSizes: CheckpointHeader["pa
   return keptSizes;
 }
 
-function unchangedExtents({ extents, changedFrom, size }: TreeFile): Extent[] {
+function unchangedExtents({ extents, changedFrom, size }: JournaledFile): FileExtent[] {
   const unchanged = extents
     .filter(([position]) => position < changedFrom)
-    .map(([position, length, ...inPack]): Extent => [position, Math.min(length, changedFrom - position), ...inPack]);
+    .map(
+      ([position, length, ...inPack]): FileExtent => [position, Math.min(length, changedFrom - position), ...inPack],
+    );
   for (let last = unchanged.at(-1); last !== undefined; last = unchanged.at(-1)) {
     if (last[1] > Math.min(size - endOf(last), mergedExtentBytesMax)) break;
     unchanged.pop();
@@ -100,27 +102,27 @@ class PackWriter {
   }
 
   /** Stops early if the file has been removed. */
-  async copy(file: TreeFile, from: number, to: number): Promise<Extent[]> {
-    const extents: Extent[] = [];
+  async copy(file: JournaledFile, from: number, to: number): Promise<FileExtent[]> {
+    const extents: FileExtent[] = [];
     for (let position = from; position < to && this.#options.tree.files.has(file.id); ) {
-      const length = Math.min(to - position, packBytesMax - this.#bytes);
+      const length = Math.min(to - position, checkpointPackBytesMax - this.#bytes);
       this.#parts.push(await this.#read(file, position, length));
       this.#name ??= this.#options.nextName();
       extents.push([position, length, this.#name, this.#bytes]);
       this.#bytes += length;
       position += length;
-      if (this.#bytes === packBytesMax) await this.flush();
+      if (this.#bytes === checkpointPackBytesMax) await this.flush();
     }
     return extents;
   }
 
   /** Has zeros where the file has been truncated meanwhile. */
-  async #read(recorded: TreeFile, position: number, length: number): Promise<Buffer> {
+  async #read(recorded: JournaledFile, position: number, length: number): Promise<Buffer> {
     const { files, directory } = this.#options;
     const bytes = Buffer.alloc(length);
     const file = files.openNow(`${directory}/${recorded.path}`, "read");
     await new Promise<void>((resolve, reject) => {
-      checkCachedSize(file, recorded);
+      checkCachedFileSize(file, recorded);
       file.read(bytes, position, (error) => (error === undefined ? resolve() : reject(error)));
     }).finally(() => file.closeNow());
     return bytes;
@@ -129,7 +131,7 @@ class PackWriter {
   async flush(): Promise<void> {
     const name = this.#name;
     if (name === undefined) return;
-    const content = encodeObject({ kind: "pack", name }, this.#parts);
+    const content = encodeStoreObject({ kind: "pack", name }, this.#parts);
     this.sizes[name] = this.#bytes;
     this.#name = undefined;
     this.#parts = [];
@@ -143,23 +145,23 @@ class PackWriter {
  * name it. Fences stay, or a frozen node could write in their place. So do the packs of successors, because this node
  * may have been fenced. Rejects with `ObjectStoreError`.
  */
-export async function deleteReplacedObjects(
+export async function deleteObjectsBeforeCheckpoint(
   store: JournalStore,
   checkpoint: CheckpointHeader | undefined,
   { fence, previousFence }: { readonly fence: number; readonly previousFence: number },
 ): Promise<void> {
   const contained = (await store.listJournal()).filter((entry) => entry.number <= (checkpoint?.number ?? 0));
-  await store.delete(contained.filter(({ isFence }) => !isFence).map(({ number }) => journalKey(number)));
+  await store.delete(contained.filter(({ isFence }) => !isFence).map(({ number }) => journalObjectKey(number)));
   const names: string[] = [];
   let previousSequence = 0;
   for (const name of (await store.list(packFolder)).keys()) {
-    const writer = parsePackName(name);
+    const writer = parsePackObjectName(name);
     if (writer === undefined || writer.fence > fence) continue;
     if (writer.fence === previousFence) previousSequence = Math.max(previousSequence, writer.sequence);
     names.push(name);
   }
   // In a folder, a write that the predecessor did not finish leaves a file that is not listed.
-  if (previousFence > 0) names.push(packName(previousFence, previousSequence + 1));
+  if (previousFence > 0) names.push(packObjectName(previousFence, previousSequence + 1));
   const unused = names.filter((name) => name !== checkpoint?.name && checkpoint?.packs[name] === undefined);
   await store.delete(unused.map((name) => packFolder + name));
 }

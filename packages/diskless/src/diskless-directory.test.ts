@@ -3,10 +3,16 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { crc32 } from "node:zlib";
 import { disklessCacheMarkerFile, type File, FileSystemError, objectContentFromBytes, sleep } from "@samsa/env";
-import { packBytesMax } from "./checkpoint.ts";
+import { checkpointPackBytesMax } from "./checkpoint.ts";
 import type { DisklessDirectory } from "./diskless-directory.ts";
-import { fenceObject } from "./stored-format.ts";
-import { appendText, contentOfDirectory, TestBucket, testPath, whenStored } from "./test-directory.ts";
+import { fenceObjectBytes } from "./stored-format.ts";
+import {
+  appendTextToFile,
+  readDirectoryContents,
+  TestBucket,
+  testDirectoryPath,
+  waitUntilJournalStored,
+} from "./test-directory.ts";
 
 const seeds = Number(process.env.SAMSA_SEEDS ?? 3);
 
@@ -20,7 +26,7 @@ function simulated(title: string, body: (cluster: TestBucket) => Promise<void>):
 /** Makes one change of any kind. Files stay open while they are renamed and removed. */
 async function changeAtRandom({ world }: DisklessDirectory, open: File[]): Promise<void> {
   const { files, random } = world;
-  const folder = () => `${testPath}/d${random.integer(3)}`;
+  const folder = () => `${testDirectoryPath}/d${random.integer(3)}`;
   const path = () => `${folder()}/f${random.integer(4)}`;
   const file = open[random.integer(Math.max(1, open.length))];
   const bytes = random.bytes(1 + random.integer(3000));
@@ -55,7 +61,7 @@ test("a directory restored from the journal at a random moment equals the diskle
       for (const host of ["a", "b", "c"]) {
         const directory = await cluster.open(host);
         const { files, random, clock } = directory.world;
-        assert.deepEqual(contentOfDirectory(files), expected, `seed ${seed}`);
+        assert.deepEqual(readDirectoryContents(files), expected, `seed ${seed}`);
         const open: File[] = [];
         for (let step = 0; step < 300; step++) {
           await changeAtRandom(directory, open);
@@ -63,9 +69,9 @@ test("a directory restored from the journal at a random moment equals the diskle
           if (random.integer(3) === 0) directory.world.journal.whenStored(() => {});
           await sleep(clock, random.integer(4));
           if (random.integer(40) > 0 && step < 299) continue;
-          await files.makeDirectory(`${testPath}/d0`);
-          await whenStored(directory);
-          expected = contentOfDirectory(files);
+          await files.makeDirectory(`${testDirectoryPath}/d0`);
+          await waitUntilJournalStored(directory);
+          expected = readDirectoryContents(files);
           assert.deepEqual(await cluster.restore(), expected, `seed ${seed}, step ${step}`);
         }
         cluster.simulation.kill(host);
@@ -79,19 +85,19 @@ test("a directory restored from the journal at a random moment equals the diskle
 simulated("the journal records the written part of a file write that fails halfway", async (cluster) => {
   const directory = await cluster.open("a");
   cluster.simulation.files("a").capacityBytes = 64 * 1024;
-  assert.throws(() => appendText(directory, "log", "x".repeat(100_000)), { code: "ENOSPC" });
-  await whenStored(directory);
-  assert.deepEqual(await cluster.restore(), contentOfDirectory(directory.world.files));
+  assert.throws(() => appendTextToFile(directory, "log", "x".repeat(100_000)), { code: "ENOSPC" });
+  await waitUntilJournalStored(directory);
+  assert.deepEqual(await cluster.restore(), readDirectoryContents(directory.world.files));
 });
 
 simulated("an idle diskless node uploads nothing, even if files are rewritten unchanged", async (cluster) => {
   const { world } = await cluster.open("a");
-  await world.files.replace(`${testPath}/checkpoint`, "1");
+  await world.files.replace(`${testDirectoryPath}/checkpoint`, "1");
   await sleep(world.clock, 11_000);
   assert.equal((await cluster.restore()).get("checkpoint"), "1", "a change that nobody waits for is stored later");
   const before = world.journal.status();
   for (let round = 0; round < 12; round++) {
-    await world.files.replace(`${testPath}/checkpoint`, "1");
+    await world.files.replace(`${testDirectoryPath}/checkpoint`, "1");
     await sleep(world.clock, 5000);
   }
   assert.equal(world.journal.status().writeRequests, before.writeRequests);
@@ -102,9 +108,9 @@ simulated(
   async (cluster) => {
     const directory = await cluster.open("a", { intervalMs: 250, checkpointObjects: 1000 });
     const startedMs = cluster.simulation.nowMs;
-    await appendText(directory, "log", "a");
+    await appendTextToFile(directory, "log", "a");
     assert(cluster.simulation.nowMs - startedMs < 10);
-    await Promise.all(["b", "c", "d"].map((text) => appendText(directory, "log", text)));
+    await Promise.all(["b", "c", "d"].map((text) => appendTextToFile(directory, "log", text)));
     assert(cluster.simulation.nowMs - startedMs >= 250);
     assert.equal(cluster.keys("journal/").length, 3, "the fence and two objects");
   },
@@ -114,28 +120,28 @@ simulated("checkpoint packs stay within twice the directory's size as large file
   const directory = await cluster.open("a", { checkpointObjects: 2 });
   const { files, clock, journal } = directory.world;
   for (let round = 0; round < 30; round++) {
-    await appendText(directory, `small-${round}`, "s".repeat(100));
-    await appendText(directory, `large-${round}`, "l".repeat(20_000));
-    if (round > 1) await files.remove(`${testPath}/large-${round - 2}`);
+    await appendTextToFile(directory, `small-${round}`, "s".repeat(100));
+    await appendTextToFile(directory, `large-${round}`, "l".repeat(20_000));
+    if (round > 1) await files.remove(`${testDirectoryPath}/large-${round - 2}`);
     await sleep(clock, 200);
   }
   const packBytes = cluster.keys("packs/").map((key) => cluster.bucket.objects.get(key)?.length ?? 0);
   assert(packBytes.reduce((sum, each) => sum + each) <= 2 * journal.status().directoryBytes + 20_000, `${packBytes}`);
   assert(cluster.keys("journal/").length < 6);
-  await whenStored(directory);
-  assert.deepEqual(await cluster.restore(), contentOfDirectory(files));
+  await waitUntilJournalStored(directory);
+  assert.deepEqual(await cluster.restore(), readDirectoryContents(files));
 });
 
 simulated("an idle diskless node detects a takeover, and can no longer change remote segments", async (cluster) => {
   const old = await cluster.open("a");
-  await appendText(old, "log", "a");
+  await appendTextToFile(old, "log", "a");
   await old.store.put("shop/lease", objectContentFromBytes(Buffer.from("a")));
   cluster.bucket.faultOf = ({ key }) => (key.endsWith(".log") ? "late" : undefined);
   const copy = old.store.put("shop/orders/0.log", objectContentFromBytes(Buffer.from("segment")));
   await cluster.open("b");
   assert.match((await old.world.journal.ended).message, /Another node has taken over/);
   assert(old.isFenced);
-  await assert.rejects(appendText(old, "log", "b"), /taken over/);
+  await assert.rejects(appendTextToFile(old, "log", "b"), /taken over/);
   await assert.rejects(old.store.delete(["shop/lease"]), /taken over/);
   await assert.rejects(copy, /taken over/);
   assert.deepEqual(
@@ -146,23 +152,23 @@ simulated("an idle diskless node detects a takeover, and can no longer change re
 
 simulated("neither a restore nor a failed start of another node fences the diskless node", async (cluster) => {
   const directory = await cluster.open("a");
-  await appendText(directory, "log", "a");
+  await appendTextToFile(directory, "log", "a");
   await cluster.restore();
   await assert.rejects(cluster.open("b", { beforeFence: () => Promise.reject(new Error("port in use")) }), /port/);
   cluster.simulation.files("c").capacityBytes = 0;
   await assert.rejects(cluster.open("c"));
-  await appendText(directory, "log", "b");
+  await appendTextToFile(directory, "log", "b");
 });
 
 simulated("a diskless start never checks incomplete files if checkpoints interrupt downloads", async (cluster) => {
   const busy = await cluster.open("a");
   const { files, clock, random } = busy.world;
   const rewrite = async (): Promise<void> => {
-    await files.replace(`${testPath}/log`, random.bytes(1000));
-    await whenStored(busy);
+    await files.replace(`${testDirectoryPath}/log`, random.bytes(1000));
+    await waitUntilJournalStored(busy);
     await sleep(clock, 1000);
   };
-  await appendText(busy, "meta.properties", "version=1");
+  await appendTextToFile(busy, "meta.properties", "version=1");
   while (cluster.keys("packs/").length === 0) await rewrite();
   let checked: Map<string, string> | undefined;
   cluster.wrap = (store) => ({
@@ -173,19 +179,19 @@ simulated("a diskless start never checks incomplete files if checkpoints interru
     },
   });
   const beforeFence = async (): Promise<void> => {
-    checked = contentOfDirectory(cluster.simulation.world("b").files);
+    checked = readDirectoryContents(cluster.simulation.world("b").files);
   };
   const successor = await cluster.open("b", { beforeFence });
   assert.deepEqual(checked, new Map());
-  assert.equal(contentOfDirectory(successor.world.files).get("meta.properties"), "version=1");
+  assert.equal(readDirectoryContents(successor.world.files).get("meta.properties"), "version=1");
 });
 
 simulated("a diskless node refuses appends during an object store outage, and resumes after it", async (cluster) => {
   const directory = await cluster.open("a");
   const { journal, clock, files } = directory.world;
   cluster.bucket.faultOf = () => "unavailable";
-  const stored = appendText(directory, "log", "a");
-  const file = files.openNow(`${testPath}/cleaned`, "write");
+  const stored = appendTextToFile(directory, "log", "a");
+  const file = files.openNow(`${testDirectoryPath}/cleaned`, "write");
   const megabyte = Buffer.alloc(1024 * 1024);
   const written = (async () => {
     for (let count = 0; count < 34; count++) await new Promise((resolve) => file.write([megabyte], 0, resolve));
@@ -203,17 +209,17 @@ simulated("a diskless node refuses appends during an object store outage, and re
 simulated("a store that is away does not block a stop", async (cluster) => {
   const directory = await cluster.open("a");
   cluster.bucket.faultOf = () => "unavailable";
-  await Promise.all([assert.rejects(appendText(directory, "log", "a"), /is unavailable/), directory.close()]);
+  await Promise.all([assert.rejects(appendTextToFile(directory, "log", "a"), /is unavailable/), directory.close()]);
   assert(!directory.isFenced);
 });
 
 simulated("a start waits for an unavailable store, and stops at one that refuses it", async (cluster) => {
-  await appendText(await cluster.open("a"), "log", "a");
+  await appendTextToFile(await cluster.open("a"), "log", "a");
   const untilMs = cluster.simulation.nowMs + 60_000;
   let requests = 0;
   cluster.bucket.faultOf = ({ kind }) =>
     cluster.simulation.nowMs < untilMs || (kind === "get" && requests++ % 2 === 0) ? "unavailable" : undefined;
-  assert.equal(contentOfDirectory((await cluster.open("b")).world.files).get("log"), "a");
+  assert.equal(readDirectoryContents((await cluster.open("b")).world.files).get("log"), "a");
   cluster.bucket.faultOf = ({ kind }) => (kind === "list" ? "refused" : undefined);
   await assert.rejects(cluster.open("c"), /cannot be used: .*refused/);
 });
@@ -231,7 +237,7 @@ simulated("a store that ignores the condition of a write is refused", async (clu
 async function fill(cluster: TestBucket): Promise<void> {
   const directory = await cluster.open("a", { checkpointObjects: 6 });
   for (let count = 0; count < 8; count++) {
-    await appendText(directory, "log", `${count}`);
+    await appendTextToFile(directory, "log", `${count}`);
     await sleep(directory.world.clock, 100);
   }
   await directory.close();
@@ -246,7 +252,7 @@ simulated("a missing or damaged object stops the start, is named, and the old ca
     const bytes = objects.get(key)!;
     const flipped = (at: number) => Buffer.from(bytes.map((byte, index) => (index === at ? byte ^ 1 : byte)));
     const damaged = [flipped(7), flipped(bytes.length - 1), bytes.subarray(0, -1), Buffer.alloc(0)];
-    for (const content of [...damaged, undefined, fenceObject]) {
+    for (const content of [...damaged, undefined, fenceObjectBytes]) {
       if (content === undefined) objects.delete(key);
       else objects.set(key, content);
       await assert.rejects(cluster.open("a"), new RegExp(`${key} (is missing|is damaged|has the content)`));
@@ -255,9 +261,9 @@ simulated("a missing or damaged object stops the start, is named, and the old ca
   }
   assert.equal(cluster.keys("journal/").length, 4, "no fence was written");
   const disk = cluster.simulation.files("a");
-  assert.equal(disk.content(`${testPath}/.samsa_previous_cache/log`)?.toString(), "01234567");
-  assert.equal(contentOfDirectory((await cluster.open("a")).world.files).get("log"), "01234567");
-  assert(!disk.list(testPath).includes(".samsa_previous_cache"));
+  assert.equal(disk.content(`${testDirectoryPath}/.samsa_previous_cache/log`)?.toString(), "01234567");
+  assert.equal(readDirectoryContents((await cluster.open("a")).world.files).get("log"), "01234567");
+  assert(!disk.list(testDirectoryPath).includes(".samsa_previous_cache"));
 });
 
 simulated("a journal of a later format version is refused by name", async (cluster) => {
@@ -280,11 +286,11 @@ simulated("a store that has lost its journal does not become an empty cluster", 
 simulated("a directory is uploaded to an empty store, and refused beside a journal", async (cluster) => {
   for (const host of ["a", "b"]) {
     const { files } = cluster.simulation.world(host);
-    await files.makeDirectory(`${testPath}/orders-0/empty`);
-    await files.replace(`${testPath}/orders-0/log`, `records of ${host}`);
-    await files.replace(`${testPath}/nothing`, "");
+    await files.makeDirectory(`${testDirectoryPath}/orders-0/empty`);
+    await files.replace(`${testDirectoryPath}/orders-0/log`, `records of ${host}`);
+    await files.replace(`${testDirectoryPath}/nothing`, "");
   }
-  const own = (host: string) => contentOfDirectory(cluster.simulation.world(host).files);
+  const own = (host: string) => readDirectoryContents(cluster.simulation.world(host).files);
   const [ofA, ofB] = [own("a"), own("b")];
   cluster.bucket.faultOf = ({ key }) => (key.endsWith("journal/0000000000000002") ? "unavailable" : undefined);
   void cluster.open("a");
@@ -297,7 +303,7 @@ simulated("a directory is uploaded to an empty store, and refused beside a journ
   assert.deepEqual(await cluster.restore(), ofA);
   await assert.rejects(cluster.open("b"), /is not a cache, and .* already has a journal. Nothing was deleted/);
   assert.deepEqual(own("b"), ofB);
-  await appendText(directory, "orders-0/log", "!");
+  await appendTextToFile(directory, "orders-0/log", "!");
 });
 
 simulated("a store that lacks the newest objects of a cache is refused, and the cache is kept", async (cluster) => {
@@ -308,13 +314,13 @@ simulated("a store that lacks the newest objects of a cache is refused, and the 
   cluster.bucket.objects.delete(newest);
   await assert.rejects(cluster.open("a"), new RegExp(`${newest} is missing`));
   await assert.rejects(cluster.restore("a"), new RegExp(`${newest} is missing`));
-  assert.equal(contentOfDirectory(files).get("log"), "01234567");
+  assert.equal(readDirectoryContents(files).get("log"), "01234567");
 
   cluster.bucket.objects.set(newest, bytes);
   await (await cluster.open("b")).close();
   // Only fences are left, as after a first start that has failed.
   for (const key of cluster.keys(""))
-    if (!cluster.bucket.objects.get(key)?.equals(fenceObject)) cluster.bucket.objects.delete(key);
+    if (!cluster.bucket.objects.get(key)?.equals(fenceObjectBytes)) cluster.bucket.objects.delete(key);
   for (const host of ["a", "b"]) await assert.rejects(cluster.open(host), new RegExp(`${newest} is missing`));
 });
 
@@ -326,7 +332,7 @@ simulated("a cache whose download has failed is not uploaded", async (cluster) =
   for (const host of ["a", "b"]) await assert.rejects(cluster.open(host), /is missing/);
   cluster.bucket.objects.clear();
   for (const host of ["a", "b"]) {
-    await cluster.simulation.world(host).files.remove(`${testPath}/${disklessCacheMarkerFile}`);
+    await cluster.simulation.world(host).files.remove(`${testDirectoryPath}/${disklessCacheMarkerFile}`);
     await assert.rejects(cluster.open(host), /has an unfinished download/);
   }
   assert.deepEqual(cluster.keys(""), []);
@@ -336,10 +342,10 @@ for (const damage of ["removed", "emptied"]) {
   simulated(`a file that another program has ${damage} does not reach the store as zeros`, async (cluster) => {
     const directory = await cluster.open("a");
     const { files, clock } = cluster.simulation.world("a");
-    await appendText(directory, "log", "acknowledged");
-    if (damage === "removed") await files.remove(`${testPath}/log`);
-    const file = directory.world.files.openNow(`${testPath}/log`, "write");
-    if (damage === "emptied") files.openNow(`${testPath}/log`, "write").truncateNow(0);
+    await appendTextToFile(directory, "log", "acknowledged");
+    if (damage === "removed") await files.remove(`${testDirectoryPath}/log`);
+    const file = directory.world.files.openNow(`${testDirectoryPath}/log`, "write");
+    if (damage === "emptied") files.openNow(`${testDirectoryPath}/log`, "write").truncateNow(0);
     assert.throws(() => file.writeNow([Buffer.from("more")], "acknowledged".length), /another program/);
     assert.throws(() => file.truncateNow(3), /another program/);
     // A transaction index that seems empty would be copied to tiered storage, and show aborted records.
@@ -350,7 +356,7 @@ for (const damage of ["removed", "emptied"]) {
     assert.throws(() => file.readCached(target, 0), /another program/);
     assert.match(String(await new Promise((resolve) => file.read(target, 0, resolve))), /another program/);
     for (let count = 0; count < 8; count++) {
-      await appendText(directory, "other", "a");
+      await appendTextToFile(directory, "other", "a");
       await sleep(clock, 100);
     }
     assert.equal((await cluster.restore()).get("log"), "acknowledged");
@@ -360,16 +366,16 @@ for (const damage of ["removed", "emptied"]) {
 simulated("a checkpoint that fails leaves no packs in the store", async (cluster) => {
   const directory = await cluster.open("a");
   const { files, clock } = cluster.simulation.world("a");
-  await appendText(directory, "large", Buffer.alloc(packBytesMax));
-  await appendText(directory, "log", "acknowledged");
-  await files.remove(`${testPath}/log`);
+  await appendTextToFile(directory, "large", Buffer.alloc(checkpointPackBytesMax));
+  await appendTextToFile(directory, "log", "acknowledged");
+  await files.remove(`${testDirectoryPath}/log`);
   let uploads = 0;
   cluster.bucket.faultOf = ({ kind, key }) => {
     if (kind === "put" && key.includes("/packs/")) uploads++;
     return undefined;
   };
   for (let count = 0; count < 3; count++) {
-    await appendText(directory, "other", "a");
+    await appendTextToFile(directory, "other", "a");
     await sleep(clock, 11_000);
   }
   assert.equal(uploads, 2);
@@ -379,9 +385,9 @@ simulated("a checkpoint that fails leaves no packs in the store", async (cluster
 
 simulated("objects of two writers that share numbers after a deletion are not combined", async (cluster) => {
   const old = await cluster.open("a", { checkpointObjects: 100 });
-  for (const text of ["a", "b", "c"]) await appendText(old, "log", text);
+  for (const text of ["a", "b", "c"]) await appendTextToFile(old, "log", text);
   for (const key of cluster.keys("journal/").slice(-2)) cluster.bucket.objects.delete(key);
-  await appendText(await cluster.open("b", { checkpointObjects: 100 }), "log", "x");
-  await appendText(old, "log", "d");
+  await appendTextToFile(await cluster.open("b", { checkpointObjects: 100 }), "log", "x");
+  await appendTextToFile(old, "log", "d");
   await assert.rejects(cluster.restore(), /journal\/0+4 was replaced/);
 });

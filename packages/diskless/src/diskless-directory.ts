@@ -8,19 +8,19 @@ import {
   type World,
 } from "@samsa/env";
 import { CacheDirectory } from "./cache-directory.ts";
-import { CheckpointSchedule } from "./checkpoint-schedule.ts";
-import { fencedStore } from "./fenced-store.ts";
-import { JournalStore, type StoreAddress } from "./journal-store.ts";
+import { CheckpointScheduler } from "./checkpoint-schedule.ts";
+import { createFencedObjectStore } from "./fenced-store.ts";
+import { JournalStore, type StoreAndPrefix } from "./journal-store.ts";
 import { JournalWriter } from "./journal-writer.ts";
-import { journaledFiles } from "./journaled-files.ts";
-import { countedStore, type RequestCounts } from "./request-counts.ts";
+import { createJournaledFileSystem } from "./journaled-files.ts";
+import { createRequestCountingStore, type StoreRequestCounts } from "./request-counts.ts";
 import { checkConditionalWrites } from "./store-probe.ts";
 import { DisklessError } from "./stored-format.ts";
-import { type Takeover, type TakeoverOptions, takeOver } from "./takeover.ts";
+import { type JournalTakeoverOptions, type JournalTakeoverResult, takeOverJournal } from "./takeover.ts";
 
 const progressIntervalMs = 2000;
 
-export interface DisklessOptions extends StoreAddress, Pick<TakeoverOptions, "beforeFence"> {
+export interface DisklessOptions extends StoreAndPrefix, Pick<JournalTakeoverOptions, "beforeFence"> {
   /** An absolute path. */
   readonly directory: string;
   /** `samsa.diskless.interval.ms` */
@@ -47,14 +47,14 @@ export interface DisklessDirectory {
  * with `DisklessError`, `FileSystemError`, or the error of `beforeFence`.
  */
 export async function openDisklessDirectory(world: World, options: DisklessOptions): Promise<DisklessDirectory> {
-  const counts: RequestCounts = { writes: 0, reads: 0 };
-  const objects = countedStore(options.store, counts);
+  const counts: StoreRequestCounts = { writes: 0, reads: 0 };
+  const objects = createRequestCountingStore(options.store, counts);
   const store = new JournalStore(world, { store: objects, prefix: options.prefix });
   const directory = await CacheDirectory.lock(world.files, options.directory);
   let opened: OpenDirectory | undefined;
   try {
     await checkConditionalWrites(world, store);
-    const takeover = await takeOver(world, { store, directory, beforeFence: options.beforeFence });
+    const takeover = await takeOverJournal(world, { store, directory, beforeFence: options.beforeFence });
     opened = new OpenDirectory(world, options, { ...takeover, store, objects, counts, directory });
     await opened.begin();
     return opened;
@@ -64,10 +64,10 @@ export async function openDisklessDirectory(world: World, options: DisklessOptio
   }
 }
 
-interface DirectoryParts extends Takeover {
+interface DirectoryParts extends JournalTakeoverResult {
   readonly store: JournalStore;
   readonly objects: ObjectStore;
-  readonly counts: RequestCounts;
+  readonly counts: StoreRequestCounts;
   readonly directory: CacheDirectory;
 }
 
@@ -77,7 +77,7 @@ class OpenDirectory implements DisklessDirectory, DirectoryJournal {
   readonly ended: Promise<Error>;
   readonly #parts: DirectoryParts;
   readonly #writer: JournalWriter;
-  readonly #checkpoints: CheckpointSchedule;
+  readonly #checkpoints: CheckpointScheduler;
   #countedSinceMs = 0;
 
   constructor(world: World, { directory, intervalMs, checkpointObjects }: DisklessOptions, parts: DirectoryParts) {
@@ -89,10 +89,17 @@ class OpenDirectory implements DisklessDirectory, DirectoryJournal {
     const writer = new JournalWriter(world, { store, position, fence, intervalMs, stored });
     this.#parts = parts;
     this.#writer = writer;
-    this.#checkpoints = new CheckpointSchedule(world, { store, writer, directory, position, fence, checkpointObjects });
-    const files = journaledFiles({ ...world, directory, tree: position.tree, recorder: writer });
+    this.#checkpoints = new CheckpointScheduler(world, {
+      store,
+      writer,
+      directory,
+      position,
+      fence,
+      checkpointObjects,
+    });
+    const files = createJournaledFileSystem({ ...world, directory, tree: position.tree, recorder: writer });
     this.world = { ...world, files, journal: this };
-    this.store = fencedStore(parts.objects, writer);
+    this.store = createFencedObjectStore(parts.objects, writer);
     this.ended = writer.ended;
   }
 

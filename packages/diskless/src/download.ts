@@ -7,14 +7,14 @@
 import { hasParentSegment, readableSize, type World } from "@samsa/env";
 import type { CacheDirectory } from "./cache-directory.ts";
 import { FileTree } from "./file-tree.ts";
-import type { JournalEntry, JournalStore } from "./journal-store.ts";
+import type { JournalStore, ListedJournalObject } from "./journal-store.ts";
 import {
-  type ChangesHeader,
   type CheckpointHeader,
   DisklessError,
-  type Extent,
   type FileChange,
-  journalKey,
+  type FileChangesHeader,
+  type FileExtent,
+  journalObjectKey,
 } from "./stored-format.ts";
 
 const packsInFlightMax = 4;
@@ -28,21 +28,21 @@ export interface JournalPosition {
   readonly tree: FileTree;
   readonly checkpoint: CheckpointHeader | undefined;
   /** The newest object with changes. */
-  readonly last: Pick<ChangesHeader, "number" | "fence">;
+  readonly last: Pick<FileChangesHeader, "number" | "fence">;
   /** The objects with changes after the checkpoint. */
   readonly objects: number;
   readonly bytes: number;
 }
 
-export function emptyPosition(tree: FileTree): JournalPosition {
+export function emptyJournalPosition(tree: FileTree): JournalPosition {
   return { tree, checkpoint: undefined, last: { number: 0, fence: 0 }, objects: 0, bytes: 0 };
 }
 
 /** Resolves to the header of the newest object with changes; undefined if there is none. Rejects with `DisklessError`. */
-export async function newestChanges(
+export async function readNewestChangesHeader(
   store: JournalStore,
-  entries: readonly JournalEntry[],
-): Promise<ChangesHeader | undefined> {
+  entries: readonly ListedJournalObject[],
+): Promise<FileChangesHeader | undefined> {
   for (let number = entries.at(-1)?.number ?? 0; number > 0; number--) {
     const { header } = await store.readJournalObject(number);
     if (header.kind === "changes") return header;
@@ -50,7 +50,7 @@ export async function newestChanges(
   return undefined;
 }
 
-export class Download implements JournalPosition {
+export class JournalDownload implements JournalPosition {
   readonly tree: FileTree = new FileTree();
   checkpoint: CheckpointHeader | undefined;
   last: JournalPosition["last"] = { number: 0, fence: 0 };
@@ -72,9 +72,9 @@ export class Download implements JournalPosition {
   static async upTo(
     world: World,
     store: JournalStore,
-    { directory, newest }: { readonly directory: CacheDirectory; readonly newest: ChangesHeader },
-  ): Promise<Download> {
-    const download = new Download(world, store, directory.path);
+    { directory, newest }: { readonly directory: CacheDirectory; readonly newest: FileChangesHeader },
+  ): Promise<JournalDownload> {
+    const download = new JournalDownload(world, store, directory.path);
     const checkpoint = newest.checkpoint === null ? undefined : (await store.readCheckpoint(newest.checkpoint)).header;
     await directory.mark(store.locationOf(), newest.number);
     await directory.clear();
@@ -87,7 +87,7 @@ export class Download implements JournalPosition {
 
   async #unpack(checkpoint: CheckpointHeader): Promise<void> {
     for (const path of checkpoint.directories) await this.#apply(["mkdir", path]);
-    const byPack = new Map(Object.keys(checkpoint.packs).map((name) => [name, [] as [string, Extent][]]));
+    const byPack = new Map(Object.keys(checkpoint.packs).map((name) => [name, [] as [string, FileExtent][]]));
     for (const { path, id, size, extents } of checkpoint.files) {
       await this.#apply(["create", path, id]);
       if (size > 0) await this.#apply(["truncate", id, size]);
@@ -116,17 +116,17 @@ export class Download implements JournalPosition {
   }
 
   /** Applies the objects that are not applied yet. Rejects with `DisklessError` or `FileSystemError`. */
-  async replayUpTo(newest: ChangesHeader): Promise<void> {
+  async replayUpTo(newest: FileChangesHeader): Promise<void> {
     const store = this.#store;
     const first = this.last.number + 1;
     const numbers = Array.from({ length: newest.number - first + 1 }, (_, index) => first + index);
     const objects = readAhead(numbers, journalObjectsInFlightMax, (number) => store.readJournalObject(number));
     for await (const { header, body, sizeInBytes } of objects) {
       if (header.kind === "fence") continue;
-      if (header.previous !== this.last.number) throw store.incomplete(journalKey(header.previous), "is missing");
+      if (header.previous !== this.last.number) throw store.incomplete(journalObjectKey(header.previous), "is missing");
       // The fence of a checkpoint's last object is not known.
       if (header.fence <= this.last.number && this.last.fence !== 0 && this.last.fence !== header.fence)
-        throw store.incomplete(journalKey(header.previous), "was replaced by the object of another node");
+        throw store.incomplete(journalObjectKey(header.previous), "was replaced by the object of another node");
       let from = 0;
       for (const change of header.changes) {
         const length = change[0] === "write" ? change[3] : 0;
@@ -138,7 +138,7 @@ export class Download implements JournalPosition {
       this.bytes += sizeInBytes;
       this.#logProgress(`${header.number - first + 1} of ${numbers.length} journal objects`);
     }
-    if (this.last.number !== newest.number) throw store.incomplete(journalKey(newest.number), "is missing");
+    if (this.last.number !== newest.number) throw store.incomplete(journalObjectKey(newest.number), "is missing");
   }
 
   async #apply(change: FileChange, bytes: Buffer = Buffer.alloc(0)): Promise<void> {

@@ -9,7 +9,7 @@ import type { JournalWriter } from "./journal-writer.ts";
 
 const segmentObjectPattern = /\.(?:log|indexes|rsm-manifest)$/;
 
-export function fencedStore(store: ObjectStore, writer: JournalWriter): ObjectStore {
+export function createFencedObjectStore(store: ObjectStore, writer: JournalWriter): ObjectStore {
   const checkFence = async (): Promise<void> => {
     const ended = (error: unknown): never => {
       throw new ObjectStoreError("unavailable", messageOf(error));

@@ -5,8 +5,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type ObjectStore, ObjectStoreError, sleep, type World } from "@samsa/env";
-import { DisklessError, decodeObject, fenceObject } from "./stored-format.ts";
-import { appendText, TestBucket, testPath } from "./test-directory.ts";
+import { DisklessError, decodeStoreObject, fenceObjectBytes } from "./stored-format.ts";
+import { appendTextToFile, TestBucket, testDirectoryPath } from "./test-directory.ts";
 
 const seeds = Number(process.env.SAMSA_SEEDS ?? 40);
 const faults = ["refused", "unavailable", "cut short", "unanswered", "late"] as const;
@@ -19,7 +19,7 @@ function unevenStore({ clock, random }: World, store: ObjectStore): ObjectStore 
   return {
     ...store,
     async putNew(key, content) {
-      if (content === fenceObject && random.integer(2) === 0) await sleep(clock, random.integer(150));
+      if (content === fenceObjectBytes && random.integer(2) === 0) await sleep(clock, random.integer(150));
       return store.putNew(key, content);
     },
     async delete(keys) {
@@ -50,10 +50,10 @@ async function runSeed(seed: number, flaw: Flaw = (store) => store): Promise<num
     const { files } = directory.world;
     for (let count = 0; count < 12; count++) {
       const before = [...acknowledged];
-      await appendText(directory, "log", `${host}-${count}\n`);
+      await appendTextToFile(directory, "log", `${host}-${count}\n`);
       acknowledged.push(`${host}-${count}`);
       // A node that acknowledges has everything that was acknowledged before.
-      check(files.readWholeNow(`${testPath}/log`).toString(), before);
+      check(files.readWholeNow(`${testDirectoryPath}/log`).toString(), before);
     }
   }
 
@@ -101,7 +101,7 @@ const flaws: Readonly<Record<string, Flaw>> = {
       ...store,
       async putNew(key, content) {
         const isWritten = await store.putNew(key, content);
-        if (isWritten && content === fenceObject) fence = key;
+        if (isWritten && content === fenceObjectBytes) fence = key;
         return isWritten;
       },
       async *list(prefix) {
@@ -113,16 +113,17 @@ const flaws: Readonly<Record<string, Flaw>> = {
   },
   "comparing the content of an existing journal object": (store) => ({
     ...store,
-    putNew: async (key, content) => (await store.putNew(key, content)) || (isJournal(key) && content !== fenceObject),
+    putNew: async (key, content) =>
+      (await store.putNew(key, content)) || (isJournal(key) && content !== fenceObjectBytes),
   }),
   "keeping journal objects until their checkpoint is referenced": (store, bucket) => ({
     ...store,
     async putNew(key, content) {
       const isWritten = await store.putNew(key, content);
-      const header = decodeObject(content, key)?.header;
+      const header = decodeStoreObject(content, key)?.header;
       if (header?.kind !== "checkpoint") return isWritten;
       for (const [each, bytes] of bucket)
-        if (isJournal(each) && Number(each.slice(-16)) <= header.number && !bytes.equals(fenceObject))
+        if (isJournal(each) && Number(each.slice(-16)) <= header.number && !bytes.equals(fenceObjectBytes))
           bucket.delete(each);
       return isWritten;
     },

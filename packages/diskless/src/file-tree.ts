@@ -1,7 +1,7 @@
 /** The names and sizes of the directory's files after a sequence of changes, and which of their bytes are in packs. */
 import assert from "node:assert";
 import { type File, FileSystemError } from "@samsa/env";
-import type { Extent, FileChange } from "./stored-format.ts";
+import type { FileChange, FileExtent } from "./stored-format.ts";
 
 class TreeEntry {
   parent: TreeDirectory | undefined;
@@ -13,14 +13,14 @@ class TreeEntry {
 }
 
 class TreeDirectory extends TreeEntry {
-  readonly children = new Map<string, TreeDirectory | TreeFile>();
+  readonly children = new Map<string, TreeDirectory | JournaledFile>();
 }
 
-export class TreeFile extends TreeEntry {
+export class JournaledFile extends TreeEntry {
   readonly id: number;
   size = 0;
   /** Valid only below `changedFrom`. */
-  extents: readonly Extent[] = [];
+  extents: readonly FileExtent[] = [];
   /** The lowest position that has changed since the last checkpoint began. */
   changedFrom: number = Number.POSITIVE_INFINITY;
 
@@ -34,14 +34,14 @@ export class TreeFile extends TreeEntry {
  * Throws `FileSystemError` unless the file has the size that the journal has recorded. Users may clear a cache, and the
  * gaps of such a file must not replace the stored bytes.
  */
-export function checkCachedSize(file: File, recorded: TreeFile | undefined): void {
+export function checkCachedFileSize(file: File, recorded: JournaledFile | undefined): void {
   if (recorded === undefined || file.sizeNow() === recorded.size) return;
   throw new FileSystemError({ code: "EIO", operation: "another program has changed the size of", path: file.path });
 }
 
 export class FileTree {
   /** By id. A file that has no name any more is not here, even if it is still open. */
-  readonly files: Map<number, TreeFile> = new Map();
+  readonly files: Map<number, JournaledFile> = new Map();
   sizeInBytes = 0;
   nextFileId = 1;
   readonly #root = new TreeDirectory();
@@ -50,9 +50,9 @@ export class FileTree {
     return this.#find(path) !== undefined;
   }
 
-  fileAt(path: string): TreeFile | undefined {
+  fileAt(path: string): JournaledFile | undefined {
     const entry = this.#find(path);
-    return entry instanceof TreeFile ? entry : undefined;
+    return entry instanceof JournaledFile ? entry : undefined;
   }
 
   /** The paths of all directories, parents first. */
@@ -61,9 +61,9 @@ export class FileTree {
   }
 
   /** The file at `path`, or all files below it. */
-  filesAt(path: string): TreeFile[] {
+  filesAt(path: string): JournaledFile[] {
     const entry = this.#find(path);
-    return entry === undefined ? [] : [entry, ...entriesOf(entry)].filter((each) => each instanceof TreeFile);
+    return entry === undefined ? [] : [entry, ...entriesOf(entry)].filter((each) => each instanceof JournaledFile);
   }
 
   apply(change: FileChange): void {
@@ -91,8 +91,8 @@ export class FileTree {
     }
   }
 
-  #find(path: string): TreeDirectory | TreeFile | undefined {
-    let entry: TreeDirectory | TreeFile | undefined = this.#root;
+  #find(path: string): TreeDirectory | JournaledFile | undefined {
+    let entry: TreeDirectory | JournaledFile | undefined = this.#root;
     for (const name of path.split("/")) entry = entry instanceof TreeDirectory ? entry.children.get(name) : undefined;
     return entry;
   }
@@ -108,7 +108,7 @@ export class FileTree {
   }
 
   #create(path: string, id: number): void {
-    const file = new TreeFile(id);
+    const file = new JournaledFile(id);
     this.#link(file, path);
     this.files.set(id, file);
     this.nextFileId = Math.max(this.nextFileId, id + 1);
@@ -130,7 +130,7 @@ export class FileTree {
     this.#link(entry, to);
   }
 
-  #link(entry: TreeDirectory | TreeFile, path: string): void {
+  #link(entry: TreeDirectory | JournaledFile, path: string): void {
     this.#remove(path);
     const names = path.split("/");
     attach(entry, this.#makeDirectory(names.slice(0, -1)), names.at(-1) ?? "");
@@ -146,15 +146,15 @@ export class FileTree {
   }
 }
 
-function attach<Entry extends TreeDirectory | TreeFile>(entry: Entry, parent: TreeDirectory, name: string): Entry {
+function attach<Entry extends TreeDirectory | JournaledFile>(entry: Entry, parent: TreeDirectory, name: string): Entry {
   entry.parent = parent;
   entry.name = name;
   parent.children.set(name, entry);
   return entry;
 }
 
-function* entriesOf(entry: TreeDirectory | TreeFile): Generator<TreeDirectory | TreeFile> {
-  if (entry instanceof TreeFile) return;
+function* entriesOf(entry: TreeDirectory | JournaledFile): Generator<TreeDirectory | JournaledFile> {
+  if (entry instanceof JournaledFile) return;
   for (const child of entry.children.values()) {
     yield child;
     yield* entriesOf(child);

@@ -1,2 +1,2 @@
 export { type DisklessDirectory, openDisklessDirectory } from "./diskless-directory.ts";
-export { restoreDirectory } from "./restore-directory.ts";
+export { restoreDirectoryFromJournal } from "./restore-directory.ts";

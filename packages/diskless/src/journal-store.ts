@@ -2,28 +2,28 @@
 import { backoffMs, type ObjectStore, ObjectStoreError, sleep, type World } from "@samsa/env";
 import {
   type CheckpointHeader,
-  type DecodedObject,
+  type DecodedStoreObject,
   DisklessError,
-  decodeObject,
-  fenceObject,
-  type JournalHeader,
+  decodeStoreObject,
+  fenceObjectBytes,
+  type JournalObjectHeader,
   journalFolder,
-  journalKey,
-  type PackHeader,
+  journalObjectKey,
+  type PackObjectHeader,
   packFolder,
 } from "./stored-format.ts";
 
-export const storeBackoff = { min: 100, max: 2000 } as const;
+export const storeRetryBackoffMs = { min: 100, max: 2000 } as const;
 /** A response can be truncated on its way, so an object with a wrong checksum is read again. */
 const readsMax = 3;
 const warningIntervalMs = 10_000;
 
-export interface JournalEntry {
+export interface ListedJournalObject {
   readonly number: number;
   readonly isFence: boolean;
 }
 
-export interface StoreAddress {
+export interface StoreAndPrefix {
   readonly store: ObjectStore;
   /** Empty, or with a slash at its end. */
   readonly prefix: string;
@@ -35,7 +35,7 @@ export class JournalStore {
   readonly #folder: string;
   #warnedMs = Number.NEGATIVE_INFINITY;
 
-  constructor(world: World, { store, prefix }: StoreAddress) {
+  constructor(world: World, { store, prefix }: StoreAndPrefix) {
     this.#world = world;
     this.#store = store;
     this.#folder = `${prefix}diskless/`;
@@ -73,10 +73,10 @@ export class JournalStore {
   }
 
   /** In the order of their numbers. */
-  async listJournal(): Promise<JournalEntry[]> {
+  async listJournal(): Promise<ListedJournalObject[]> {
     return [...(await this.list(journalFolder))]
       .filter(([name]) => /^\d{16}$/.test(name))
-      .map(([name, size]) => ({ number: Number(name), isFence: size === fenceObject.length }))
+      .map(([name, size]) => ({ number: Number(name), isFence: size === fenceObjectBytes.length }))
       .sort((one, other) => one.number - other.number);
   }
 
@@ -91,7 +91,7 @@ export class JournalStore {
           throw new DisklessError(`${this.locationOf()} cannot be used: ${error.message}`, { cause: error });
         this.warnUnavailable(error.message);
       }
-      await sleep(this.#world.clock, backoffMs(storeBackoff, retries));
+      await sleep(this.#world.clock, backoffMs(storeRetryBackoffMs, retries));
     }
   }
 
@@ -103,26 +103,26 @@ export class JournalStore {
   }
 
   /** The following three wait for the store. They reject with `DisklessError` if the object is missing or damaged. */
-  readJournalObject(number: number): Promise<DecodedObject<JournalHeader>> {
-    return this.#read(journalKey(number), (header) => header.kind === "fence" || header.number === number);
+  readJournalObject(number: number): Promise<DecodedStoreObject<JournalObjectHeader>> {
+    return this.#read(journalObjectKey(number), (header) => header.kind === "fence" || header.number === number);
   }
 
-  readCheckpoint(name: string): Promise<DecodedObject<CheckpointHeader>> {
+  readCheckpoint(name: string): Promise<DecodedStoreObject<CheckpointHeader>> {
     return this.#read(packFolder + name, (header) => header.kind === "checkpoint" && header.name === name);
   }
 
-  readPack(name: string): Promise<DecodedObject<PackHeader>> {
+  readPack(name: string): Promise<DecodedStoreObject<PackObjectHeader>> {
     return this.#read(packFolder + name, (header) => header.kind === "pack" && header.name === name);
   }
 
-  async #read<Header extends JournalHeader | CheckpointHeader | PackHeader>(
+  async #read<Header extends JournalObjectHeader | CheckpointHeader | PackObjectHeader>(
     key: string,
     belongsHere: (header: Header) => boolean,
-  ): Promise<DecodedObject<Header>> {
+  ): Promise<DecodedStoreObject<Header>> {
     for (let reads = 1; reads <= readsMax; reads++) {
       const bytes = await this.untilAvailable(() => this.get(key));
       if (bytes === undefined) throw this.incomplete(key, "is missing");
-      const object = decodeObject(bytes, this.locationOf(key)) as DecodedObject<Header> | undefined;
+      const object = decodeStoreObject(bytes, this.locationOf(key)) as DecodedStoreObject<Header> | undefined;
       if (object === undefined) continue;
       if (belongsHere(object.header)) return object;
       throw this.incomplete(key, "has the content of another object");

@@ -7,15 +7,15 @@
 import { backoffMs, messageOf, sleep, type Timer, type World } from "@samsa/env";
 import type { JournalPosition } from "./download.ts";
 import type { FileTree } from "./file-tree.ts";
-import { type JournalStore, storeBackoff } from "./journal-store.ts";
-import type { ChangeRecorder } from "./journaled-files.ts";
+import { type JournalStore, storeRetryBackoffMs } from "./journal-store.ts";
+import type { FileChangeRecorder } from "./journaled-files.ts";
 import {
   DisklessError,
-  decodeObject,
-  encodeObject,
+  decodeStoreObject,
+  encodeStoreObject,
   type FileChange,
-  fenceObject,
-  journalKey,
+  fenceObjectBytes,
+  journalObjectKey,
 } from "./stored-format.ts";
 
 /** An object of this size is sent without waiting for the interval. A single write may exceed it. */
@@ -63,7 +63,7 @@ export interface JournalWriterOptions {
   readonly stored: (number: number, sizeInBytes: number) => void;
 }
 
-export class JournalWriter implements ChangeRecorder {
+export class JournalWriter implements FileChangeRecorder {
   readonly ended: Promise<Error>;
   /** The changes that are not stored yet. */
   backlogBytes = 0;
@@ -187,8 +187,8 @@ export class JournalWriter implements ChangeRecorder {
     batch.isSealed = true;
     this.#checkpoint = batch.checkpoint ?? this.#checkpoint;
     const header = { number, previous: this.#previous, fence, checkpoint: this.#checkpoint, changes };
-    const content = encodeObject({ kind: "changes", ...header }, body);
-    const isOwn = await this.#retry(content.length, () => this.#putOrCompare(journalKey(number), content), true);
+    const content = encodeStoreObject({ kind: "changes", ...header }, body);
+    const isOwn = await this.#retry(content.length, () => this.#putOrCompare(journalObjectKey(number), content), true);
     if (isOwn === false) this.#fenced();
     if (this.hasEnded) return;
     if (this.#stall !== undefined) this.#world.logger.info("The store accepts the journal again");
@@ -211,7 +211,7 @@ export class JournalWriter implements ChangeRecorder {
     const found = await store.get(key);
     if (found?.equals(content)) return true;
     // A truncated response must not pass for another writer's object.
-    if (found !== undefined && decodeObject(found, store.locationOf(key)) !== undefined) return false;
+    if (found !== undefined && decodeStoreObject(found, store.locationOf(key)) !== undefined) return false;
     throw new Error(`the journal object ${key} exists, but could not be read`);
   }
 
@@ -246,7 +246,7 @@ export class JournalWriter implements ChangeRecorder {
       });
       if (problem === undefined) continue;
       this.#failed(problem, isJournal ? clock.monotonicMs() - startedMs : 0);
-      await sleep(clock, backoffMs(storeBackoff, retries));
+      await sleep(clock, backoffMs(storeRetryBackoffMs, retries));
     }
     return success?.value;
   }
@@ -271,9 +271,9 @@ export class JournalWriter implements ChangeRecorder {
 
   /** Ends the journal if the next number has a fence. Rejects with `ObjectStoreError`. */
   async checkFence(): Promise<void> {
-    const range = { from: 0, to: fenceObject.length + 1 };
-    const found = await this.#options.store.get(journalKey(this.storedNumber + 1), range);
-    if (found?.equals(fenceObject)) this.#fenced();
+    const range = { from: 0, to: fenceObjectBytes.length + 1 };
+    const found = await this.#options.store.get(journalObjectKey(this.storedNumber + 1), range);
+    if (found?.equals(fenceObjectBytes)) this.#fenced();
   }
 
   #fenced(): void {

@@ -7,30 +7,30 @@
  */
 import assert from "node:assert";
 import { type Clock, type File, type FileRange, type FileSystem, FileSystemError, sleep } from "@samsa/env";
-import { lockName } from "./cache-directory.ts";
-import { checkCachedSize, type FileTree } from "./file-tree.ts";
+import { lockFileName } from "./cache-directory.ts";
+import { checkCachedFileSize, type FileTree } from "./file-tree.ts";
 import type { FileChange } from "./stored-format.ts";
 
-export interface ChangeRecorder {
+export interface FileChangeRecorder {
   /** Applies the change to the tree, and keeps `bytes`. */
   record(change: FileChange, bytes?: Buffer): void;
   /** Calls `done` when the backlog has room for more, and never synchronously. */
   whenBacklogHasRoom(done: () => void): void;
 }
 
-export interface JournaledFilesOptions {
+export interface JournaledFileSystemOptions {
   readonly files: FileSystem;
   readonly clock: Clock;
   /** Absolute, like all paths below it. */
   readonly directory: string;
   readonly tree: FileTree;
-  readonly recorder: ChangeRecorder;
+  readonly recorder: FileChangeRecorder;
 }
 
 type Done = (error: FileSystemError | undefined) => void;
 type Mode = Parameters<FileSystem["open"]>[1];
 
-export function journaledFiles(options: JournaledFilesOptions): FileSystem {
+export function createJournaledFileSystem(options: JournaledFileSystemOptions): FileSystem {
   const { files, directory } = options;
   const changes = new DirectoryChanges(options);
   const isInside = (path: string): boolean => path.startsWith(`${directory}/`);
@@ -52,7 +52,7 @@ export function journaledFiles(options: JournaledFilesOptions): FileSystem {
     // The page cache proves nothing: the next start discards the directory.
     cacheIdentity: async (path) => (isInside(path) ? undefined : files.cacheIdentity(path)),
     // This process has held the directory's lock since before the download.
-    lock: async (path) => (path === `${directory}/${lockName}` ? { release: async () => {} } : files.lock(path)),
+    lock: async (path) => (path === `${directory}/${lockFileName}` ? { release: async () => {} } : files.lock(path)),
     status: (path) => files.status(path),
     statusNow: (path) => files.statusNow(path),
     list: (path) => files.list(path),
@@ -65,9 +65,9 @@ export function journaledFiles(options: JournaledFilesOptions): FileSystem {
 }
 
 class DirectoryChanges {
-  readonly #options: JournaledFilesOptions;
+  readonly #options: JournaledFileSystemOptions;
 
-  constructor(options: JournaledFilesOptions) {
+  constructor(options: JournaledFileSystemOptions) {
     this.#options = options;
   }
 
@@ -145,9 +145,9 @@ class JournaledFile implements File {
   readonly path: string;
   readonly #file: File;
   readonly #id: number;
-  readonly #options: JournaledFilesOptions;
+  readonly #options: JournaledFileSystemOptions;
 
-  constructor(file: File, id: number, options: JournaledFilesOptions) {
+  constructor(file: File, id: number, options: JournaledFileSystemOptions) {
     this.path = file.path;
     this.#file = file;
     this.#id = id;
@@ -156,7 +156,7 @@ class JournaledFile implements File {
 
   /** Reads need this, too: compaction and tiered storage replace stored bytes by what they have read. */
   #checkSize(): void {
-    checkCachedSize(this.#file, this.#options.tree.files.get(this.#id));
+    checkCachedFileSize(this.#file, this.#options.tree.files.get(this.#id));
   }
 
   writeNow(parts: readonly Buffer[], position: number): void {

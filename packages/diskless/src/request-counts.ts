@@ -1,15 +1,15 @@
 /** Counts the requests to a store, because they are most of its cost. */
 import type { ObjectStore } from "@samsa/env";
 
-export interface RequestCounts {
+export interface StoreRequestCounts {
   /** PUT and LIST, which S3 bills alike. */
   writes: number;
   reads: number;
 }
 
 /** Deletions are free, and are not counted. */
-export function countedStore(store: ObjectStore, counts: RequestCounts): ObjectStore {
-  const counted = <T>(kind: keyof RequestCounts, result: T): T => {
+export function createRequestCountingStore(store: ObjectStore, counts: StoreRequestCounts): ObjectStore {
+  const counted = <T>(kind: keyof StoreRequestCounts, result: T): T => {
     counts[kind]++;
     return result;
   };

@@ -1,9 +1,9 @@
 /** Turns a journal into an ordinary directory. It writes nothing to the store, so a running node is not fenced. */
 import type { World } from "@samsa/env";
 import { CacheDirectory } from "./cache-directory.ts";
-import { JournalStore, type StoreAddress } from "./journal-store.ts";
+import { JournalStore, type StoreAndPrefix } from "./journal-store.ts";
 import { DisklessError } from "./stored-format.ts";
-import { downloadUnlessReplaced } from "./takeover.ts";
+import { downloadJournalWithoutFence } from "./takeover.ts";
 
 const downloadsMax = 5;
 
@@ -18,9 +18,9 @@ export interface RestoredDirectory {
  * `directory` must be absolute, and empty or a cache. It stays marked as a cache until it is complete. Waits while the
  * store is unavailable. Rejects with `DisklessError` or `FileSystemError`.
  */
-export async function restoreDirectory(
+export async function restoreDirectoryFromJournal(
   world: World,
-  options: StoreAddress & { readonly directory: string },
+  options: StoreAndPrefix & { readonly directory: string },
 ): Promise<RestoredDirectory> {
   const store = new JournalStore(world, options);
   const directory = await CacheDirectory.lock(world.files, options.directory);
@@ -28,7 +28,7 @@ export async function restoreDirectory(
     if ((await directory.state()) === "data")
       throw new DisklessError(`${directory.path} is not empty. Nothing was deleted. Choose an empty directory.`);
     for (let downloads = 0; downloads < downloadsMax; downloads++) {
-      const download = await downloadUnlessReplaced(world, { store, directory });
+      const download = await downloadJournalWithoutFence(world, { store, directory });
       if (download === "new")
         throw new DisklessError(
           `${store.locationOf()} has no journal of a diskless node. Check the location of the store.`,

@@ -34,7 +34,7 @@ async function race(store: JournalStore, key: string): Promise<number> {
 }
 
 /** Rejects with `ObjectStoreError`. */
-export async function deleteOldProbes({ clock }: World, store: JournalStore): Promise<void> {
+export async function deleteOldProbeObjects({ clock }: World, store: JournalStore): Promise<void> {
   const names = [...(await store.list(probeFolder)).keys()];
   const old = names.filter((name) => Number.parseInt(name, 10) < clock.nowMs() - probeAgeMsMax);
   await store.delete(old.map((name) => probeFolder + name));

@@ -27,7 +27,7 @@ export type FileChange =
   | readonly [kind: "remove", path: string];
 
 /** The body has the bytes of the writes, in order. */
-export interface ChangesHeader {
+export interface FileChangesHeader {
   readonly kind: "changes";
   readonly number: number;
   /** The number of the previous object with changes; 0 for the first. Only fences are in between. */
@@ -39,17 +39,17 @@ export interface ChangesHeader {
   readonly changes: readonly FileChange[];
 }
 
-export type JournalHeader = ChangesHeader | { readonly kind: "fence" };
+export type JournalObjectHeader = FileChangesHeader | { readonly kind: "fence" };
 
 /** A range of a file that is in a pack. */
-export type Extent = readonly [position: number, length: number, pack: string, positionInPack: number];
+export type FileExtent = readonly [position: number, length: number, pack: string, positionInPack: number];
 
 export interface CheckpointFile {
   readonly path: string;
   readonly id: number;
   readonly size: number;
   /** In the order of their positions. A file that was removed during the checkpoint may lack some. */
-  readonly extents: readonly Extent[];
+  readonly extents: readonly FileExtent[];
 }
 
 /** The directory after the journal object `number`. Packs may also contain later writes, which a replay repeats. */
@@ -63,20 +63,20 @@ export interface CheckpointHeader {
   readonly packs: Readonly<Record<string, number>>;
 }
 
-export interface PackHeader {
+export interface PackObjectHeader {
   readonly kind: "pack";
   readonly name: string;
 }
 
-type Header = JournalHeader | CheckpointHeader | PackHeader;
+type Header = JournalObjectHeader | CheckpointHeader | PackObjectHeader;
 
-export interface DecodedObject<Kind extends Header> {
+export interface DecodedStoreObject<Kind extends Header> {
   readonly header: Kind;
   readonly body: Buffer;
   readonly sizeInBytes: number;
 }
 
-export function encodeObject(header: Header, body: readonly Buffer[] = []): Buffer {
+export function encodeStoreObject(header: Header, body: readonly Buffer[] = []): Buffer {
   const text = Buffer.from(JSON.stringify(header));
   const bytes = Buffer.concat([Buffer.alloc(envelopeBytes), text, ...body]);
   bytes.writeUInt16BE(formatVersion, 4);
@@ -86,7 +86,7 @@ export function encodeObject(header: Header, body: readonly Buffer[] = []): Buff
 }
 
 /** Returns undefined if the checksum is wrong. Throws `DisklessError` for another version. `location` is for messages. */
-export function decodeObject(bytes: Buffer, location: string): DecodedObject<Header> | undefined {
+export function decodeStoreObject(bytes: Buffer, location: string): DecodedStoreObject<Header> | undefined {
   if (bytes.length < envelopeBytes || bytes.readUInt32BE(0) !== crc32(bytes.subarray(4))) return undefined;
   const version = bytes.readUInt16BE(4);
   if (version !== formatVersion)
@@ -99,7 +99,7 @@ export function decodeObject(bytes: Buffer, location: string): DecodedObject<Hea
 }
 
 /** Not empty, because an object that has lost its content must not pass for a fence. */
-export const fenceObject: Buffer = encodeObject({ kind: "fence" });
+export const fenceObjectBytes: Buffer = encodeStoreObject({ kind: "fence" });
 
 const padded = (number: number): string => String(number).padStart(16, "0");
 
@@ -108,13 +108,13 @@ export const journalFolder = "journal/";
 export const packFolder = "packs/";
 export const probeFolder = "probes/";
 
-export const journalKey = (number: number): string => journalFolder + padded(number);
+export const journalObjectKey = (number: number): string => journalFolder + padded(number);
 
 /** The name of a pack or a checkpoint. No two writers have the same fence, so a name is never reused. */
-export const packName = (fence: number, sequence: number): string => `${padded(fence)}-${padded(sequence)}`;
+export const packObjectName = (fence: number, sequence: number): string => `${padded(fence)}-${padded(sequence)}`;
 
-/** Returns undefined for a name that `packName` has not made. */
-export function parsePackName(name: string): { readonly fence: number; readonly sequence: number } | undefined {
+/** Returns undefined for a name that `packObjectName` has not made. */
+export function parsePackObjectName(name: string): { readonly fence: number; readonly sequence: number } | undefined {
   const match = /^(\d{16})-(\d{16})$/.exec(name);
   return match === null ? undefined : { fence: Number(match[1]), sequence: Number(match[2]) };
 }

@@ -5,15 +5,21 @@
  */
 import { disklessCacheMarkerFile, type World } from "@samsa/env";
 import type { CacheDirectory } from "./cache-directory.ts";
-import { Download, emptyPosition, type JournalPosition, newestChanges } from "./download.ts";
+import { emptyJournalPosition, JournalDownload, type JournalPosition, readNewestChangesHeader } from "./download.ts";
 import { FileTree } from "./file-tree.ts";
-import type { JournalEntry, JournalStore } from "./journal-store.ts";
-import { type ChangesHeader, DisklessError, fenceObject, journalKey, packFolder } from "./stored-format.ts";
+import type { JournalStore, ListedJournalObject } from "./journal-store.ts";
+import {
+  DisklessError,
+  type FileChangesHeader,
+  fenceObjectBytes,
+  journalObjectKey,
+  packFolder,
+} from "./stored-format.ts";
 
 /** A busy predecessor can replace its checkpoint faster than it is downloaded. Then the fence has to come first. */
 const downloadsBeforeFenceMax = 2;
 
-export interface TakeoverOptions {
+export interface JournalTakeoverOptions {
   readonly store: JournalStore;
   readonly directory: CacheDirectory;
   /**
@@ -23,7 +29,7 @@ export interface TakeoverOptions {
   readonly beforeFence: () => Promise<void>;
 }
 
-export interface Takeover {
+export interface JournalTakeoverResult {
   readonly fence: number;
   readonly position: JournalPosition;
   /** The directory has files, and the store has none of them yet. */
@@ -31,12 +37,12 @@ export interface Takeover {
 }
 
 /** Waits for the store. Rejects with `DisklessError`, `FileSystemError`, or the error of `beforeFence`. */
-export async function takeOver(world: World, options: TakeoverOptions): Promise<Takeover> {
+export async function takeOverJournal(world: World, options: JournalTakeoverOptions): Promise<JournalTakeoverResult> {
   const { store, directory, beforeFence } = options;
   for (;;) {
-    let early: Download | undefined;
+    let early: JournalDownload | undefined;
     for (let downloads = 0; downloads < downloadsBeforeFenceMax && early === undefined; downloads++) {
-      const result = await downloadUnlessReplaced(world, options);
+      const result = await downloadJournalWithoutFence(world, options);
       if (result === "new") break;
       if (result !== "replaced") early = result;
     }
@@ -44,18 +50,18 @@ export async function takeOver(world: World, options: TakeoverOptions): Promise<
     const entries = await writeFence(store);
     const fence = entries.at(-1)?.number ?? 0;
     try {
-      const newest = await newestChanges(store, entries);
+      const newest = await readNewestChangesHeader(store, entries);
       await checkDirectory(options, entries, newest);
       if (newest !== undefined) {
         const position = await completeDownload(world, options, { early, newest });
         return { fence, position, needsUpload: false };
       }
       if ((await directory.state()) === "data")
-        return { fence, position: emptyPosition(await directory.scan()), needsUpload: true };
+        return { fence, position: emptyJournalPosition(await directory.scan()), needsUpload: true };
       await directory.mark(store.locationOf(), 0);
       await directory.clear();
       await directory.deletePrevious();
-      return { fence, position: emptyPosition(new FileTree()), needsUpload: false };
+      return { fence, position: emptyJournalPosition(new FileTree()), needsUpload: false };
     } catch (error) {
       // A successor may have deleted the objects.
       if (!(error instanceof DisklessError) || (await listJournal(store)).at(-1)?.number === fence) throw error;
@@ -63,13 +69,14 @@ export async function takeOver(world: World, options: TakeoverOptions): Promise<
   }
 }
 
-const listJournal = (store: JournalStore): Promise<JournalEntry[]> => store.untilAvailable(() => store.listJournal());
+const listJournal = (store: JournalStore): Promise<ListedJournalObject[]> =>
+  store.untilAvailable(() => store.listJournal());
 
 /** Resolves to the journal, whose last object is the new fence. */
-async function writeFence(store: JournalStore): Promise<JournalEntry[]> {
+async function writeFence(store: JournalStore): Promise<ListedJournalObject[]> {
   for (let entries = await listJournal(store); ; ) {
     let fence = (entries.at(-1)?.number ?? 0) + 1;
-    while (!(await store.untilAvailable(() => store.putNew(journalKey(fence), fenceObject)))) fence++;
+    while (!(await store.untilAvailable(() => store.putNew(journalObjectKey(fence), fenceObjectBytes)))) fence++;
     // This process may have been frozen, and have taken a number whose object was deleted meanwhile.
     entries = await listJournal(store);
     if (entries.at(-1)?.number === fence) return entries;
@@ -78,24 +85,24 @@ async function writeFence(store: JournalStore): Promise<JournalEntry[]> {
 
 /**
  * Downloads the journal's state without a fence. Resolves to "new" if the journal has no changes, and to "replaced" if
- * its writer has deleted objects meanwhile. Rejects like `takeOver`.
+ * its writer has deleted objects meanwhile. Rejects like `takeOverJournal`.
  */
-export async function downloadUnlessReplaced(
+export async function downloadJournalWithoutFence(
   world: World,
-  options: Pick<TakeoverOptions, "store" | "directory">,
-): Promise<Download | "new" | "replaced"> {
+  options: Pick<JournalTakeoverOptions, "store" | "directory">,
+): Promise<JournalDownload | "new" | "replaced"> {
   const { store, directory } = options;
   const entries = await listJournal(store);
-  let newest: ChangesHeader | undefined;
+  let newest: FileChangesHeader | undefined;
   try {
-    newest = await newestChanges(store, entries);
+    newest = await readNewestChangesHeader(store, entries);
     await checkDirectory(options, entries, newest);
     if (newest === undefined) return "new";
     world.logger.info(`Downloading ${store.locationOf()} to ${directory.path}`);
-    return await Download.upTo(world, store, { directory, newest });
+    return await JournalDownload.upTo(world, store, { directory, newest });
   } catch (error) {
     if (!(error instanceof DisklessError)) throw error;
-    const now = await newestChanges(store, await listJournal(store));
+    const now = await readNewestChangesHeader(store, await listJournal(store));
     if (now?.checkpoint === newest?.checkpoint) throw error;
     return "replaced";
   }
@@ -103,28 +110,28 @@ export async function downloadUnlessReplaced(
 
 async function completeDownload(
   world: World,
-  { store, directory }: TakeoverOptions,
-  { early, newest }: { readonly early: Download | undefined; readonly newest: ChangesHeader },
-): Promise<Download> {
+  { store, directory }: JournalTakeoverOptions,
+  { early, newest }: { readonly early: JournalDownload | undefined; readonly newest: FileChangesHeader },
+): Promise<JournalDownload> {
   // The extents of an older checkpoint must not be reused, because its packs may be deleted.
   if (early === undefined || (early.checkpoint?.name ?? null) !== newest.checkpoint)
-    return Download.upTo(world, store, { directory, newest });
+    return JournalDownload.upTo(world, store, { directory, newest });
   await early.replayUpTo(newest);
   return early;
 }
 
 /** Refuses the combinations in which either the directory or the store might have data that the other lacks. */
 async function checkDirectory(
-  { store, directory }: Pick<TakeoverOptions, "store" | "directory">,
-  entries: readonly JournalEntry[],
-  newest: ChangesHeader | undefined,
+  { store, directory }: Pick<JournalTakeoverOptions, "store" | "directory">,
+  entries: readonly ListedJournalObject[],
+  newest: FileChangesHeader | undefined,
 ): Promise<void> {
   const state = await directory.state();
   const location = store.locationOf();
   const known = await directory.storedNumber();
   if (entries.length > 0 && known > (newest?.number ?? 0))
     throw new DisklessError(
-      `${store.locationOf(journalKey(known))} is missing: the cache ${directory.path} shows that it was stored. Without it, acknowledged records would be lost. Check the location of the store, or restore its newest objects. To continue without them, delete the directory.`,
+      `${store.locationOf(journalObjectKey(known))} is missing: the cache ${directory.path} shows that it was stored. Without it, acknowledged records would be lost. Check the location of the store, or restore its newest objects. To continue without them, delete the directory.`,
     );
   if (newest !== undefined) {
     if (state !== "data") return;

@@ -2,9 +2,9 @@
 import type { FileSystem, ObjectStore } from "@samsa/env";
 import { createSimulation, SimulatedBucket, type Simulation } from "@samsa/env/simulated";
 import { type DisklessDirectory, type DisklessOptions, openDisklessDirectory } from "./diskless-directory.ts";
-import { restoreDirectory } from "./restore-directory.ts";
+import { restoreDirectoryFromJournal } from "./restore-directory.ts";
 
-export const testPath = "/data";
+export const testDirectoryPath = "/data";
 
 export class TestBucket {
   readonly simulation: Simulation;
@@ -24,7 +24,7 @@ export class TestBucket {
   open(host: string, options: Partial<DisklessOptions> = {}): Promise<DisklessDirectory> {
     const world = this.simulation.world(host);
     return openDisklessDirectory(world, {
-      ...{ store: this.wrap(this.bucket.from(world.clock)), prefix: "shop/", directory: testPath },
+      ...{ store: this.wrap(this.bucket.from(world.clock)), prefix: "shop/", directory: testDirectoryPath },
       ...{ intervalMs: 10, checkpointObjects: 4, beforeFence: async () => {}, ...options },
     });
   }
@@ -32,8 +32,12 @@ export class TestBucket {
   /** Resolves to the content of a restored directory. */
   async restore(host = `restore-${++this.#restores}`): Promise<Map<string, string>> {
     const world = this.simulation.world(host);
-    await restoreDirectory(world, { store: this.bucket.from(world.clock), prefix: "shop/", directory: testPath });
-    return contentOfDirectory(world.files);
+    await restoreDirectoryFromJournal(world, {
+      store: this.bucket.from(world.clock),
+      prefix: "shop/",
+      directory: testDirectoryPath,
+    });
+    return readDirectoryContents(world.files);
   }
 
   keys(folder: string): string[] {
@@ -42,25 +46,25 @@ export class TestBucket {
 }
 
 /** The bytes of each file as Latin-1 by its path, without the hidden files. A directory is "/". */
-export function contentOfDirectory(files: FileSystem): Map<string, string> {
+export function readDirectoryContents(files: FileSystem): Map<string, string> {
   const content = new Map<string, string>();
-  const paths = files.listNow(testPath).filter((name) => !name.startsWith("."));
+  const paths = files.listNow(testDirectoryPath).filter((name) => !name.startsWith("."));
   for (const path of paths) {
-    const isDirectory = files.statusNow(`${testPath}/${path}`)?.isDirectory === true;
-    if (isDirectory) paths.push(...files.listNow(`${testPath}/${path}`).map((name) => `${path}/${name}`));
-    content.set(path, isDirectory ? "/" : files.readWholeNow(`${testPath}/${path}`).toString("latin1"));
+    const isDirectory = files.statusNow(`${testDirectoryPath}/${path}`)?.isDirectory === true;
+    if (isDirectory) paths.push(...files.listNow(`${testDirectoryPath}/${path}`).map((name) => `${path}/${name}`));
+    content.set(path, isDirectory ? "/" : files.readWholeNow(`${testDirectoryPath}/${path}`).toString("latin1"));
   }
   return content;
 }
 
-export function whenStored({ world }: DisklessDirectory): Promise<void> {
+export function waitUntilJournalStored({ world }: DisklessDirectory): Promise<void> {
   return new Promise((resolve, reject) => world.journal.whenStored((error) => (error ? reject(error) : resolve())));
 }
 
 /** Resolves when the text is stored. */
-export function appendText(directory: DisklessDirectory, name: string, text: string | Buffer): Promise<void> {
-  const file = directory.world.files.openNow(`${testPath}/${name}`, "write");
+export function appendTextToFile(directory: DisklessDirectory, name: string, text: string | Buffer): Promise<void> {
+  const file = directory.world.files.openNow(`${testDirectoryPath}/${name}`, "write");
   file.writeNow([Buffer.from(text)], file.sizeNow());
   file.closeNow();
-  return whenStored(directory);
+  return waitUntilJournalStored(directory);
 }

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { KafkaError } from "@samsa/client";
 import { checkHealth } from "./check-health.ts";
 import { checkNodeStop } from "./checks/node-stop.ts";
-import type { ClusterState, PartitionState, Quorum } from "./state/cluster-state.ts";
+import type { ClusterState, PartitionState, QuorumDescription } from "./state/cluster-state.ts";
 
 const nowMs = 1_000_000;
 
@@ -12,7 +12,10 @@ function replica(id: number, lagMs = 0, directoryId = `directory-${id}`) {
   return { id, directoryId, logEndOffset: 9, lastFetchTimestamp: nowMs - lagMs, lastCaughtUpTimestamp: nowMs - lagMs };
 }
 
-function quorumOf(voters: Quorum["voters"], observers: Quorum["observers"] = []): Quorum {
+function quorumOf(
+  voters: QuorumDescription["voters"],
+  observers: QuorumDescription["observers"] = [],
+): QuorumDescription {
   return { leaderId: 1, leaderEpoch: 1, highWatermark: 9, voters, observers, nodes: [] };
 }
 

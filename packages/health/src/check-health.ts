@@ -1,30 +1,30 @@
 /** The list of all checks. */
 import { KafkaError } from "@samsa/client";
-import { checkBackup } from "./checks/backup.ts";
-import { checkBrokers } from "./checks/brokers.ts";
+import { checkLastBackup } from "./checks/backup.ts";
+import { checkBrokerHealthReports } from "./checks/brokers.ts";
 import { checkDisks } from "./checks/disks.ts";
-import { type Finding, finding, type Severity } from "./checks/finding.ts";
-import { checkNodes } from "./checks/nodes.ts";
+import { createFinding, type FindingSeverity, type HealthFinding } from "./checks/finding.ts";
+import { checkNodesAndQuorum } from "./checks/nodes.ts";
 import { checkPartitions } from "./checks/partitions.ts";
 import { checkReassignments } from "./checks/reassignments.ts";
-import { checkSettings } from "./checks/settings.ts";
-import { checkServerWorkloads, checkTransactions } from "./checks/workloads.ts";
+import { checkBrokerSettingsMatch } from "./checks/settings.ts";
+import { checkHangingTransactions, checkServerWorkloads } from "./checks/workloads.ts";
 import type { ClusterState, FailedRequest, ServerWorkloads } from "./state/cluster-state.ts";
 
-const checks: readonly ((state: ClusterState) => Finding[])[] = [
-  checkNodes,
+const checks: readonly ((state: ClusterState) => HealthFinding[])[] = [
+  checkNodesAndQuorum,
   checkDisks,
   checkPartitions,
-  checkBrokers,
-  checkSettings,
+  checkBrokerHealthReports,
+  checkBrokerSettingsMatch,
   checkReassignments,
-  checkTransactions,
-  checkBackup,
+  checkHangingTransactions,
+  checkLastBackup,
 ];
-const severities: readonly Severity[] = ["critical", "warning", "notice"];
+const severities: readonly FindingSeverity[] = ["critical", "warning", "notice"];
 
 /** Returns the findings, the most severe first; none for a healthy cluster. */
-export function checkHealth(state: ClusterState, workloads: ServerWorkloads = {}): Finding[] {
+export function checkHealth(state: ClusterState, workloads: ServerWorkloads = {}): HealthFinding[] {
   const findings = [
     ...checks.flatMap((check) => check(state)),
     ...checkServerWorkloads(workloads),
@@ -34,19 +34,19 @@ export function checkHealth(state: ClusterState, workloads: ServerWorkloads = {}
 }
 
 /** `error`: why `readClusterState` has rejected. */
-export function unreachableClusterFinding(error: KafkaError): Finding {
-  return finding("cluster-unreachable", "critical", {
+export function unreachableClusterFinding(error: KafkaError): HealthFinding {
+  return createFinding("cluster-unreachable", "critical", {
     cause: `No broker is available: ${error.message}`,
     advice:
       "Check the addresses and the login, and start the nodes that are down. A starting broker waits for a majority of the controllers.",
   });
 }
 
-function failedChecks({ quorum, failedRequests }: ClusterState, workloads: ServerWorkloads): Finding[] {
+function failedChecks({ quorum, failedRequests }: ClusterState, workloads: ServerWorkloads): HealthFinding[] {
   const ofQuorum: FailedRequest[] =
     KafkaError.is(quorum) && !quorum.retriable ? [{ subject: "the quorum", reason: quorum.message }] : [];
   return [...ofQuorum, ...failedRequests, ...(workloads.failedRequests ?? [])].map(({ subject, reason, isByDesign }) =>
-    finding("check-failed", isByDesign === true ? "notice" : "warning", {
+    createFinding("check-failed", isByDesign === true ? "notice" : "warning", {
       cause: `Could not check ${subject}: ${reason}`,
       advice:
         isByDesign === true

@@ -1,6 +1,12 @@
 /** Health checks of a cluster: findings with their cause and a command, and whether nodes may stop. */
 export { checkHealth, unreachableClusterFinding } from "./check-health.ts";
-export { type Finding, type FindingCode, findingCodes, needsAction, type Severity } from "./checks/finding.ts";
-export { checkNodeStop, type NodeStopCheck, type NodeStopObstacle } from "./checks/node-stop.ts";
+export {
+  type FindingCode,
+  type FindingSeverity,
+  findingCodes,
+  type HealthFinding,
+  isActionableFinding,
+} from "./checks/finding.ts";
+export { checkNodeStop, type NodeStopCheckResult, type NodeStopObstacle } from "./checks/node-stop.ts";
 export type { ClusterState, ReplicationState, ServerWorkloads } from "./state/cluster-state.ts";
 export { readClusterState, readReplicationState } from "./state/read-cluster-state.ts";

@@ -1,15 +1,15 @@
 /** Topics as tables in Apache Iceberg's files. */
 
-export { Catalog, type CatalogRequest, type CatalogResponse } from "./catalog/catalog.ts";
+export { type CatalogRequest, type CatalogResponse, IcebergRestCatalog } from "./catalog/catalog.ts";
 export { CatalogClient } from "./external-catalog/catalog-client.ts";
 export type { CatalogLogin } from "./external-catalog/catalog-tokens.ts";
-export { CatalogVersions, type StoreConfig } from "./external-catalog/catalog-versions.ts";
+export { CatalogMetadataStore, type ObjectStoreConfig } from "./external-catalog/catalog-versions.ts";
 export { LakeError } from "./lake-error.ts";
-export { MetadataFileVersions } from "./table/stored-versions.ts";
+export { FileMetadataStore } from "./table/file-metadata-store.ts";
 export type { TableTopic } from "./table/table-metadata.ts";
-export type { TableVersions } from "./table/table-versions.ts";
+export type { TableMetadataStore } from "./table/table-versions.ts";
 export { Warehouse } from "./table/warehouse.ts";
 export type { CatalogPermissions } from "./topics/permissions.ts";
-export { Tables, type TopicTable } from "./topics/tables.ts";
-export { registryValues } from "./values/registry-values.ts";
-export { jsonValues, type ValueReader } from "./values/value-reader.ts";
+export { TableService, type TopicTable } from "./topics/tables.ts";
+export { createRegistryValueReader } from "./values/registry-values.ts";
+export { jsonOnlyValueReader, type ValueReader } from "./values/value-reader.ts";

@@ -9,11 +9,11 @@
  *
  * Invariant: after a failure the partition is where it was; if that is impossible, its old directory fails.
  */
-import { parentOf } from "./files/file-names.ts";
+import { parentDirectoryOf } from "./files/file-names.ts";
 import { asFileSystemError, isDiskFull } from "./files/storage-error.ts";
-import type { PartitionState } from "./partition-state.ts";
+import type { PartitionLogState } from "./partition-state.ts";
 
-export interface NewDirectories {
+export interface SwappedDirectoryPaths {
   /** The new path of the old files, which are removed later. */
   readonly removed: string;
   /** The partition's path in the new log directory. */
@@ -30,9 +30,9 @@ export class DirectorySwapError extends Error {
  * directory fails.
  */
 export async function swapDirectories(
-  live: PartitionState,
-  future: PartitionState,
-  directories: NewDirectories,
+  live: PartitionLogState,
+  future: PartitionLogState,
+  directories: SwappedDirectoryPaths,
 ): Promise<void> {
   const { directory } = live;
   await renamePartition(live, directories.removed);
@@ -50,11 +50,11 @@ export async function swapDirectories(
   }
 }
 
-async function renamePartition(state: PartitionState, to: string): Promise<void> {
+async function renamePartition(state: PartitionLogState, to: string): Promise<void> {
   const { context, directory } = state;
   await context.fileCache.renameDirectory(directory, to, () => {
     state.directory = to;
     for (const segment of state.segments.all) segment.moved(to);
   });
-  await context.world.files.syncDirectory(parentOf(to));
+  await context.world.files.syncDirectory(parentDirectoryOf(to));
 }

@@ -1,10 +1,10 @@
 /** The log of a partition, in Kafka's file format, and the log directories of a node. */
 
-export { defaultScrubConfig, type ScrubConfig, type ScrubRound } from "./checking/log-scrub.ts";
+export { defaultScrubConfig, type ScrubConfig, type ScrubRoundStatistics } from "./checking/log-scrub.ts";
 export type { DamagedBatch } from "./checking/scrub-partition.ts";
 export type { CleanerConfig } from "./compaction/log-cleaner.ts";
 export { parseEpochEntries } from "./files/checkpoint-file.ts";
-export { bootstrapCheckpointName, hasFutureDirectoryName, metadataLogDirectoryName } from "./files/file-names.ts";
+export { bootstrapCheckpointFileName, hasFutureDirectoryName, metadataLogDirectoryName } from "./files/file-names.ts";
 export {
   LogDirectoryError,
   lockDirectory,
@@ -20,8 +20,8 @@ export { TimeSlice } from "./long-work/time-slice.ts";
 export { openPartitionLog, type PartitionLogOptions } from "./open-partition-log.ts";
 export { type PartitionLog, remoteStorageRetentionHolder } from "./partition-log.ts";
 export type * from "./partition-log-api.ts";
-export { emptyRead, refusedAppend } from "./partition-log-api.ts";
-export { openTransactionsOf, withOnlyOpenTransactions } from "./producers/open-transactions.ts";
+export { emptyReadResult, refusedAppendResult } from "./partition-log-api.ts";
+export { openTransactionsInSnapshot, snapshotOfOpenTransactions } from "./producers/open-transactions.ts";
 export type { ClosedSegment } from "./segments/closed-segment.ts";
 export type { LogDirectory } from "./store/log-directory.ts";
 export {

@@ -2,12 +2,12 @@
  * For tools that inspect a log's files: reads batches and producer snapshots, and checks whole directories. Nothing
  * here changes a file.
  */
-export { lastOffsetOf } from "./batches/batch-header.ts";
-export { type ScanResult, scanFile, stopScan } from "./batches/batch-scanner.ts";
-export { type Finding, Verification } from "./checking/verification.ts";
-export { verifyPath } from "./checking/verify-directory.ts";
+export { batchLastOffset } from "./batches/batch-header.ts";
+export { type BatchScanResult, scanBatchesInFile, stopScanSignal } from "./batches/batch-scanner.ts";
+export { type VerificationFinding, VerificationReport } from "./checking/verification.ts";
+export { verifyLogFilesAtPath } from "./checking/verify-directory.ts";
 export {
-  bootstrapCheckpointName,
+  bootstrapCheckpointFileName,
   logSuffix,
   offsetIndexSuffix,
   snapshotSuffix,

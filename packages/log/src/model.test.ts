@@ -6,7 +6,7 @@ import assert from "node:assert";
 import { test } from "node:test";
 import { readRecords, recordBatch } from "@samsa/protocol/records";
 import fc from "fast-check";
-import { batchOf, smallConfig, TestLog } from "./test-log.ts";
+import { buildTestBatch, smallTestLogConfig, TestLog } from "./test-log.ts";
 
 interface ModelBatch {
   readonly baseOffset: number;
@@ -126,7 +126,7 @@ class Model {
       const compression = ([0, 1, 2, 3, 4] as const)[codec];
       // Timestamps increase with the offsets, so that lookups have a single result.
       const result = this.#t.start(
-        batchOf({ values, timestamp: 1000 + baseOffset, ...(compression && { compression }) }),
+        buildTestBatch({ values, timestamp: 1000 + baseOffset, ...(compression && { compression }) }),
       );
       return { baseOffset, result };
     });
@@ -235,7 +235,7 @@ for (const { name, ...options } of [
         fc.integer({ min: 1, max: 2 ** 31 }),
         fc.array(command, { maxLength: 25, size: "max" }),
         async (seed, commands) => {
-          const t = await TestLog.open({ seed, ...options, config: smallConfig });
+          const t = await TestLog.open({ seed, ...options, config: smallTestLogConfig });
           const model = new Model(t);
           for (const next of commands) await model.run(next);
           await model.finish();

@@ -2,14 +2,14 @@
 import type { BufferPool, FileSystemError, World } from "@samsa/env";
 import { AppendCoalescer } from "./appending/append-coalescer.ts";
 import { DiskLatencyGuard } from "./files/disk-latency-guard.ts";
-import { DiskReserve } from "./files/disk-reserve.ts";
-import { FileCache } from "./files/file-cache.ts";
-import { parentOf } from "./files/file-names.ts";
+import { DiskSpaceReserve } from "./files/disk-reserve.ts";
+import { OpenFileCache } from "./files/file-cache.ts";
+import { parentDirectoryOf } from "./files/file-names.ts";
 import type { LogConfig } from "./log-config.ts";
 import { CoalescedTask } from "./long-work/coalesced-task.ts";
 import { DecompressionBudget } from "./long-work/decompression-budget.ts";
 import { PartitionLog } from "./partition-log.ts";
-import { PartitionState } from "./partition-state.ts";
+import { PartitionLogState } from "./partition-state.ts";
 import { TailCache } from "./reading/tail-cache.ts";
 import { loadPartition } from "./recovery/load-partition.ts";
 import { IndexCache } from "./segments/index-cache.ts";
@@ -45,12 +45,12 @@ export async function openPartitionLog(world: World, options: PartitionLogOption
   const context: StorageContext = {
     world,
     pool,
-    fileCache: new FileCache(world.files, { openFilesMax }),
+    fileCache: new OpenFileCache(world.files, { openFilesMax }),
     indexCache: new IndexCache({ bytesMax: indexCacheBytesMax }),
     tailCache: new TailCache(pool, { bytesMax: options.tailCacheBytesMax ?? tailCacheBytesMaxDefault }),
     pace: new DiskLatencyGuard(world.clock),
-    reserve: new DiskReserve(),
-    names: new CoalescedTask(() => world.files.syncDirectory(parentOf(directory))),
+    reserve: new DiskSpaceReserve(),
+    names: new CoalescedTask(() => world.files.syncDirectory(parentDirectoryOf(directory))),
     inflationBudget: new DecompressionBudget(world.clock),
     writeTurns: new AppendCoalescer(world.clock),
     producerIdExpirationMs: Number.POSITIVE_INFINITY,
@@ -76,5 +76,5 @@ export async function openPartitionLog(world: World, options: PartitionLogOption
     isClean: false,
     isGapless: !config.cleanupCompact,
   });
-  return new PartitionLog(new PartitionState(context, loaded));
+  return new PartitionLog(new PartitionLogState(context, loaded));
 }

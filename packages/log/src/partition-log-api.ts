@@ -42,7 +42,7 @@ export interface AppendResult {
 }
 
 /** Returns the result of an append that was refused. */
-export function refusedAppend(error: number, logStartOffset = -1): AppendResult {
+export function refusedAppendResult(error: number, logStartOffset = -1): AppendResult {
   return {
     error,
     errorMessage: null,
@@ -104,7 +104,7 @@ export interface ReadResult {
 const nothing = (): void => {};
 
 /** Returns the result of a read that found nothing, or that failed. */
-export function emptyRead(error: number, cutShort?: ReadResult["cutShort"]): ReadResult {
+export function emptyReadResult(error: number, cutShort?: ReadResult["cutShort"]): ReadResult {
   return { error, parts: [], sizeInBytes: 0, cutShort, abortedTransactions: [], release: nothing };
 }
 

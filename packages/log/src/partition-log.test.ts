@@ -7,12 +7,12 @@ import fc from "fast-check";
 import { decodeProducerSnapshot } from "./producers/producer-snapshot.ts";
 import { IndexCache } from "./segments/index-cache.ts";
 import { TransactionIndex } from "./segments/transaction-index.ts";
-import { batchOf, smallConfig, TestLog } from "./test-log.ts";
+import { buildTestBatch, smallTestLogConfig, TestLog } from "./test-log.ts";
 
 test("appended records are read back with their offsets, from memory and from disk", async () => {
   const t = await TestLog.open();
-  const first = await t.append(batchOf({ values: ["a", "b"] }));
-  const second = await t.append(batchOf({ values: ["c"] }));
+  const first = await t.append(buildTestBatch({ values: ["a", "b"] }));
+  const second = await t.append(buildTestBatch({ values: ["c"] }));
   assert.deepStrictEqual([first.error, first.baseOffset, first.lastOffset], [0, 0, 1]);
   assert.deepStrictEqual([second.error, second.baseOffset, second.lastOffset], [0, 2, 2]);
   assert.deepStrictEqual(await t.values(), ["0:a", "1:b", "2:c"]);
@@ -25,7 +25,7 @@ test("appends of one event loop iteration complete in order, never synchronously
   const t = await TestLog.open();
   const order: number[] = [];
   const results = [0, 1, 2].map(async (index) => {
-    const result = await t.start(batchOf({ values: [String(index)] }));
+    const result = await t.start(buildTestBatch({ values: [String(index)] }));
     order.push(result.baseOffset);
   });
   assert.strictEqual(t.log.logEndOffset, 0);
@@ -35,7 +35,8 @@ test("appends of one event loop iteration complete in order, never synchronously
 
 test("segments are described oldest first, also after a restart and during deletions", async () => {
   const t = await TestLog.open({ isSlow: true });
-  for (let index = 0; index < 10; index++) await t.append(batchOf({ values: ["x".repeat(1500)], timestamp: index }));
+  for (let index = 0; index < 10; index++)
+    await t.append(buildTestBatch({ values: ["x".repeat(1500)], timestamp: index }));
   const expected = [0, 2, 4, 6, 8].map((baseOffset) => ({ baseOffset, maxTimestamp: baseOffset + 1 }));
   const described = async () =>
     (await t.settle(t.log.describeSegments())).map(({ baseOffset, maxTimestamp }) => ({ baseOffset, maxTimestamp }));
@@ -50,7 +51,7 @@ test("segments are described oldest first, also after a restart and during delet
 
 test("a full segment is rolled, with a producer snapshot at the new base offset", async () => {
   const t = await TestLog.open();
-  for (let index = 0; index < 10; index++) await t.append(batchOf({ values: ["x".repeat(1000)] }));
+  for (let index = 0; index < 10; index++) await t.append(buildTestBatch({ values: ["x".repeat(1000)] }));
   const files = await t.files();
   assert.deepStrictEqual(
     files.filter((name) => name.endsWith(".log")),
@@ -64,7 +65,7 @@ test("rolling a segment truncates no file to zero, which would make closing it w
   const t = await TestLog.open();
   const probe = t.world.files.openNow("/data/t-0/probe", "create");
   const cuts = context.mock.method(Object.getPrototypeOf(probe), "truncateNow").mock;
-  for (let index = 0; index < 10; index++) await t.append(batchOf({ values: ["x".repeat(1000)] }));
+  for (let index = 0; index < 10; index++) await t.append(buildTestBatch({ values: ["x".repeat(1000)] }));
   assert((await t.files()).includes("00000000000000000009.snapshot"));
   assert.deepStrictEqual(cuts.calls, []);
   probe.truncateNow(0);
@@ -75,21 +76,23 @@ test("a producer snapshot completely replaces a longer file with the same name",
   const t = await TestLog.open();
   const path = "/data/t-0/00000000000000000003.snapshot";
   t.world.files.openNow(path, "create").writeNow([Buffer.alloc(10_000, "?")], 0);
-  for (let index = 0; index < 4; index++) await t.append(batchOf({ values: ["x".repeat(1000)] }));
+  for (let index = 0; index < 4; index++) await t.append(buildTestBatch({ values: ["x".repeat(1000)] }));
   assert.strictEqual(decodeProducerSnapshot(t.world.files.readWholeNow(path))?.length, 0);
 });
 
 test("a segment is rolled when its first record is older than segment.ms", async () => {
-  const t = await TestLog.open({ config: { ...smallConfig, segmentMs: 500, messageTimestampAfterMaxMs: Infinity } });
-  for (const timestamp of [1000, 1400, 1600, 1700]) await t.append(batchOf({ values: ["v"], timestamp }));
+  const t = await TestLog.open({
+    config: { ...smallTestLogConfig, segmentMs: 500, messageTimestampAfterMaxMs: Infinity },
+  });
+  for (const timestamp of [1000, 1400, 1600, 1700]) await t.append(buildTestBatch({ values: ["v"], timestamp }));
   const logs = (await t.files()).filter((name) => name.endsWith(".log"));
   assert.deepStrictEqual(logs, ["00000000000000000000.log", "00000000000000000002.log"]);
 });
 
 test("a segment is rolled when an index is full", async () => {
-  const t = await TestLog.open({ config: { ...smallConfig, segmentBytes: 1 << 20, segmentIndexBytes: 36 } });
+  const t = await TestLog.open({ config: { ...smallTestLogConfig, segmentBytes: 1 << 20, segmentIndexBytes: 36 } });
   for (let index = 0; index < 20; index++) {
-    await t.append(batchOf({ values: ["x".repeat(300)], timestamp: 1000 + index }));
+    await t.append(buildTestBatch({ values: ["x".repeat(300)], timestamp: 1000 + index }));
   }
   assert((await t.files()).filter((name) => name.endsWith(".log")).length > 3);
   assert.strictEqual((await t.values()).length, 20);
@@ -108,11 +111,11 @@ test("no index exceeds its maximum size, and no segment is rolled long before it
   await fc.assert(
     fc.asyncProperty(options, async ({ segmentIndexBytes, indexIntervalBytes, turns }) => {
       const t = await TestLog.open({
-        config: { ...smallConfig, segmentBytes: 1 << 20, segmentIndexBytes, indexIntervalBytes },
+        config: { ...smallTestLogConfig, segmentBytes: 1 << 20, segmentIndexBytes, indexIntervalBytes },
       });
       let timestamp = 1000;
       for (const sizes of turns) {
-        const batches = sizes.map((size) => batchOf({ values: ["x".repeat(size)], timestamp: timestamp++ }));
+        const batches = sizes.map((size) => buildTestBatch({ values: ["x".repeat(size)], timestamp: timestamp++ }));
         await t.settle(Promise.all(batches.map((batch) => t.start(batch))));
       }
       const names = (await t.files()).filter((name) => name.endsWith(".log"));
@@ -135,7 +138,7 @@ test("a read limited by bytesMax ends at a batch boundary, and exceeds it for th
   const t = await TestLog.open();
   const sizes: number[] = [];
   for (const value of ["a", "b", "c"]) {
-    const batch = batchOf({ values: [value.repeat(100)] });
+    const batch = buildTestBatch({ values: [value.repeat(100)] });
     sizes.push(batch.length);
     await t.append(batch);
   }
@@ -155,7 +158,7 @@ test("a read limited by bytesMax ends at a batch boundary, and exceeds it for th
 
 /** Returns how many of the log's equal batches a read with this limit returns, and why there are no more. */
 async function cutShort(t: TestLog, offset: number, room: number, rest: { upTo?: number; minOneBatch?: boolean } = {}) {
-  const size = batchOf({ values: ["x".repeat(1000)] }).length;
+  const size = buildTestBatch({ values: ["x".repeat(1000)] }).length;
   const result = await t.read({ offset, bytesMax: room * size, ...rest });
   result.release();
   return [result.sizeInBytes / size, result.cutShort];
@@ -166,7 +169,7 @@ test("a log read reports whether its byte limit or the end of a segment ended it
   // Three batches per segment; the last ones are cached for readers at the end of the log.
   for (let index = 0; index < 6; index++) {
     if (index === 3) await t.read({ offset: 3 });
-    await t.append(batchOf({ values: ["x".repeat(1000)] }));
+    await t.append(buildTestBatch({ values: ["x".repeat(1000)] }));
   }
   for (const where of ["memory", "disk"]) {
     if (where === "disk") await t.restart({ tailCacheBytesMax: 0 });
@@ -184,8 +187,8 @@ test("a log read reports whether its byte limit or the end of a segment ended it
 
 test("a log read returns no records at or above the requested end offset", async () => {
   const t = await TestLog.open();
-  await t.append(batchOf({ values: ["a"] }));
-  await t.append(batchOf({ values: ["b", "c"] }));
+  await t.append(buildTestBatch({ values: ["a"] }));
+  await t.append(buildTestBatch({ values: ["b", "c"] }));
   for (const tail of [8 * 1024 * 1024, 0]) {
     await t.restart({ tailCacheBytesMax: tail });
     const below = await t.read({ offset: 0, upTo: 2 });
@@ -199,7 +202,7 @@ test("a log read returns no records at or above the requested end offset", async
 
 test("a read outside the log is out of range, and a read at the log end offset is empty", async () => {
   const t = await TestLog.open();
-  await t.append(batchOf({ values: ["a"] }));
+  await t.append(buildTestBatch({ values: ["a"] }));
   assert.strictEqual((await t.read({ offset: 2 })).error, errorCode.OFFSET_OUT_OF_RANGE);
   assert.strictEqual((await t.read({ offset: -1 })).error, errorCode.OFFSET_OUT_OF_RANGE);
   assert.deepStrictEqual([(await t.read({ offset: 1 })).error, (await t.read({ offset: 1 })).sizeInBytes], [0, 0]);
@@ -207,16 +210,16 @@ test("a read outside the log is out of range, and a read at the log end offset i
 
 test("a reader's buffers stay valid after their eviction from the tail cache", async () => {
   const t = await TestLog.open({ tailCacheBytesMax: 1000 });
-  await t.append(batchOf({ values: ["kept".repeat(50)] }));
+  await t.append(buildTestBatch({ values: ["kept".repeat(50)] }));
   const held = await t.read({ offset: 0 });
-  for (let index = 0; index < 5; index++) await t.append(batchOf({ values: ["x".repeat(500)] }));
+  for (let index = 0; index < 5; index++) await t.append(buildTestBatch({ values: ["x".repeat(500)] }));
   assert(held.parts[0]?.includes("keptkept"));
   held.release();
 });
 
 test("a batch that is a small part of its request frame is copied out of the frame", async () => {
   const t = await TestLog.open();
-  await t.settle(t.start(batchOf({ values: ["a"] }), { frameBytes: 100_000 }));
+  await t.settle(t.start(buildTestBatch({ values: ["a"] }), { frameBytes: 100_000 }));
   assert(t.pool.bytesHeld < 200_000);
   const [value] = await t.values();
   assert.strictEqual(value, "0:a");
@@ -225,13 +228,13 @@ test("a batch that is a small part of its request frame is copied out of the fra
 
 test("a failed write fails all queued appends, and the partition's later appends and reads", async () => {
   const t = await TestLog.open();
-  await t.append(batchOf({ values: ["a"] }));
+  await t.append(buildTestBatch({ values: ["a"] }));
   t.simulation.files("disk").failNext("write");
-  const results = [t.start(batchOf({ values: ["b"] })), t.start(batchOf({ values: ["c"] }))];
+  const results = [t.start(buildTestBatch({ values: ["b"] })), t.start(buildTestBatch({ values: ["c"] }))];
   for (const result of await t.settle(Promise.all(results))) {
     assert.strictEqual(result.error, errorCode.KAFKA_STORAGE_ERROR);
   }
-  assert.strictEqual((await t.append(batchOf({ values: ["d"] }))).error, errorCode.KAFKA_STORAGE_ERROR);
+  assert.strictEqual((await t.append(buildTestBatch({ values: ["d"] }))).error, errorCode.KAFKA_STORAGE_ERROR);
   assert.strictEqual((await t.read({ offset: 0 })).error, errorCode.KAFKA_STORAGE_ERROR);
   await t.restart();
   const [acknowledged] = await t.values();
@@ -240,12 +243,12 @@ test("a failed write fails all queued appends, and the partition's later appends
 
 test("a full disk rejects appends until there is space, and leaves no partial batch", async () => {
   const t = await TestLog.open();
-  await t.append(batchOf({ values: ["a"] }));
+  await t.append(buildTestBatch({ values: ["a"] }));
   const full = t.simulation.files("disk").fail({ operations: ["write"], code: "ENOSPC" });
-  assert.strictEqual((await t.append(batchOf({ values: ["b"] }))).error, errorCode.KAFKA_STORAGE_ERROR);
+  assert.strictEqual((await t.append(buildTestBatch({ values: ["b"] }))).error, errorCode.KAFKA_STORAGE_ERROR);
   assert.deepStrictEqual(await t.values(), ["0:a"]);
   full.remove();
-  assert.strictEqual((await t.append(batchOf({ values: ["c"] }))).baseOffset, 1);
+  assert.strictEqual((await t.append(buildTestBatch({ values: ["c"] }))).baseOffset, 1);
   await t.restart();
   assert.deepStrictEqual(await t.values(), ["0:a", "1:c"]);
 });
@@ -253,7 +256,7 @@ test("a full disk rejects appends until there is space, and leaves no partial ba
 test("a duplicate of any of a producer's last five batches returns its original offset", async () => {
   const t = await TestLog.open();
   const send = (baseSequence: number) =>
-    t.append(batchOf({ values: ["v"], producerId: 7, producerEpoch: 0, baseSequence }));
+    t.append(buildTestBatch({ values: ["v"], producerId: 7, producerEpoch: 0, baseSequence }));
   for (let sequence = 0; sequence < 6; sequence++) assert.strictEqual((await send(sequence)).baseOffset, sequence);
   assert.strictEqual((await send(5)).baseOffset, 5);
   assert.strictEqual((await send(1)).baseOffset, 1);
@@ -268,7 +271,7 @@ test("a duplicate of any of a producer's last five batches returns its original 
 test("a producer's pipelined batches are validated against its queued batches", async () => {
   const t = await TestLog.open();
   const send = (baseSequence: number) =>
-    t.start(batchOf({ values: ["v"], producerId: 7, producerEpoch: 0, baseSequence }));
+    t.start(buildTestBatch({ values: ["v"], producerId: 7, producerEpoch: 0, baseSequence }));
   const results = await t.settle(Promise.all([send(0), send(1), send(1), send(3), send(2)]));
   assert.deepStrictEqual(
     results.map((result) => [result.error, result.baseOffset]),
@@ -285,7 +288,7 @@ test("a producer's pipelined batches are validated against its queued batches", 
 test("after a failed write, the producer can retry the batches that were queued", async () => {
   const t = await TestLog.open();
   const send = (baseSequence: number) =>
-    t.start(batchOf({ values: ["v"], producerId: 7, producerEpoch: 0, baseSequence }));
+    t.start(buildTestBatch({ values: ["v"], producerId: 7, producerEpoch: 0, baseSequence }));
   await t.settle(send(0));
   t.simulation.files("disk").fail({ operations: ["write"], code: "ENOSPC", under: "/data/t-0/0", times: 1 });
   for (const { error } of await t.settle(Promise.all([send(1), send(2), send(2)]))) {
@@ -300,7 +303,7 @@ test("after a failed write, the producer can retry the batches that were queued"
 test("an older producer epoch is fenced, and a newer one starts at sequence 0", async () => {
   const t = await TestLog.open();
   const send = (producerEpoch: number, baseSequence: number) =>
-    t.append(batchOf({ values: ["v"], producerId: 7, producerEpoch, baseSequence }));
+    t.append(buildTestBatch({ values: ["v"], producerId: 7, producerEpoch, baseSequence }));
   await send(1, 0);
   assert.strictEqual((await send(0, 1)).error, errorCode.INVALID_PRODUCER_EPOCH);
   assert.strictEqual((await send(2, 1)).error, errorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
@@ -310,7 +313,7 @@ test("an older producer epoch is fenced, and a newer one starts at sequence 0", 
 test("producer sequences wrap to 0 after 2^31-1", async () => {
   const t = await TestLog.open();
   const send = (baseSequence: number) =>
-    t.append(batchOf({ values: ["v", "w"], producerId: 7, producerEpoch: 0, baseSequence }));
+    t.append(buildTestBatch({ values: ["v", "w"], producerId: 7, producerEpoch: 0, baseSequence }));
   assert.strictEqual((await send(2 ** 31 - 3)).error, 0);
   assert.strictEqual((await send(2 ** 31 - 1)).error, 0);
   assert.strictEqual((await send(1)).error, 0);
@@ -320,8 +323,8 @@ test("producer sequences wrap to 0 after 2^31-1", async () => {
 test("replicated batches keep their offsets and leader epochs, which must increase", async () => {
   const t = await TestLog.open();
   const batches = Buffer.concat([
-    batchOf({ values: ["a", "b"], baseOffset: 10, partitionLeaderEpoch: 3 }),
-    batchOf({ values: ["c"], baseOffset: 15, partitionLeaderEpoch: 4 }),
+    buildTestBatch({ values: ["a", "b"], baseOffset: 10, partitionLeaderEpoch: 3 }),
+    buildTestBatch({ values: ["c"], baseOffset: 15, partitionLeaderEpoch: 4 }),
   ]);
   const result = await t.appendAtOffsets(batches);
   assert.deepStrictEqual([result.error, result.baseOffset, result.lastOffset], [0, 10, 15]);
@@ -329,7 +332,7 @@ test("replicated batches keep their offsets and leader epochs, which must increa
   assert.strictEqual(t.log.latestEpoch, 4);
   assert.deepStrictEqual(t.log.endOffsetForEpoch(3), { epoch: 3, endOffset: 15 });
   assert.strictEqual((await t.appendAtOffsets(batches)).error, errorCode.INVALID_RECORD);
-  const torn = batchOf({ values: ["d"], baseOffset: 16 });
+  const torn = buildTestBatch({ values: ["d"], baseOffset: 16 });
   torn.writeUInt8(torn.readUInt8(torn.length - 1) ^ 1, torn.length - 1);
   assert.strictEqual((await t.appendAtOffsets(torn)).error, errorCode.CORRUPT_MESSAGE);
   assert.deepStrictEqual(await t.values(), ["10:a", "11:b", "15:c"]);
@@ -337,8 +340,8 @@ test("replicated batches keep their offsets and leader epochs, which must increa
 
 test("a read in an offset gap returns the next batch", async () => {
   const t = await TestLog.open({ tailCacheBytesMax: 0 });
-  await t.appendAtOffsets(batchOf({ values: ["a"], baseOffset: 0 }));
-  await t.appendAtOffsets(batchOf({ values: ["b"], baseOffset: 100 }));
+  await t.appendAtOffsets(buildTestBatch({ values: ["a"], baseOffset: 0 }));
+  await t.appendAtOffsets(buildTestBatch({ values: ["b"], baseOffset: 100 }));
   assert.deepStrictEqual(await t.values(50), ["100:b"]);
 });
 
@@ -346,13 +349,13 @@ test("truncation removes whole batches with their index entries, leader epochs a
   const t = await TestLog.open();
   for (let index = 0; index < 12; index++) {
     const producer = { producerId: 7, producerEpoch: 0, baseSequence: index };
-    await t.append(batchOf({ values: ["x".repeat(800)], ...producer }), { leaderEpoch: index < 6 ? 1 : 2 });
+    await t.append(buildTestBatch({ values: ["x".repeat(800)], ...producer }), { leaderEpoch: index < 6 ? 1 : 2 });
   }
   await t.settle(t.log.truncateTo(5));
   assert.strictEqual(t.log.logEndOffset, 5);
   assert.strictEqual(t.log.latestEpoch, 1);
   assert.strictEqual((await t.values()).length, 5);
-  const next = await t.append(batchOf({ values: ["y"], producerId: 7, producerEpoch: 0, baseSequence: 5 }), {
+  const next = await t.append(buildTestBatch({ values: ["y"], producerId: 7, producerEpoch: 0, baseSequence: 5 }), {
     leaderEpoch: 1,
   });
   assert.strictEqual(next.baseOffset, 5);
@@ -366,7 +369,7 @@ test("truncation removes whole batches with their index entries, leader epochs a
 
 test("a read during a truncation does not affect the results of later reads", async () => {
   const t = await TestLog.open({ tailCacheBytesMax: 0 });
-  for (let index = 0; index < 6; index++) await t.append(batchOf({ values: ["old"] }));
+  for (let index = 0; index < 6; index++) await t.append(buildTestBatch({ values: ["old"] }));
   let isCut = false;
   const cut = t.log.truncateTo(2).then(() => {
     isCut = true;
@@ -379,24 +382,24 @@ test("a read during a truncation does not affect the results of later reads", as
   };
   readOn();
   await t.settle(cut);
-  for (let index = 0; index < 4; index++) await t.append(batchOf({ values: ["new".repeat(10 * index)] }));
+  for (let index = 0; index < 4; index++) await t.append(buildTestBatch({ values: ["new".repeat(10 * index)] }));
   const { error, parts } = await t.read({ offset: 4 });
   assert.deepStrictEqual([error, parts[0]?.includes("newnew")], [0, true]);
 });
 
 test("a log can be fully truncated and restarted at any offset", async () => {
   const t = await TestLog.open();
-  for (let index = 0; index < 8; index++) await t.append(batchOf({ values: ["x".repeat(800)] }));
+  for (let index = 0; index < 8; index++) await t.append(buildTestBatch({ values: ["x".repeat(800)] }));
   await t.settle(t.log.truncateFullyAndStartAt(1000));
   assert.deepStrictEqual([t.log.logStartOffset, t.log.logEndOffset, t.log.highWatermark], [1000, 1000, 1000]);
-  assert.strictEqual((await t.append(batchOf({ values: ["a"] }))).baseOffset, 1000);
+  assert.strictEqual((await t.append(buildTestBatch({ values: ["a"] }))).baseOffset, 1000);
   await t.restart();
   assert.deepStrictEqual(await t.values(), ["1000:a"]);
 });
 
 test("readers are notified after a new log start offset, a truncation or a failure has taken effect", async () => {
   const t = await TestLog.open();
-  for (let index = 0; index < 8; index++) await t.append(batchOf({ values: ["x".repeat(800)] }));
+  for (let index = 0; index < 8; index++) await t.append(buildTestBatch({ values: ["x".repeat(800)] }));
   t.log.updateHighWatermark(8);
   const reported: [start: number, end: number, code: string | undefined][] = [];
   t.log.onOtherChange = () => reported.push([t.log.logStartOffset, t.log.logEndOffset, t.log.failure?.code]);
@@ -404,7 +407,7 @@ test("readers are notified after a new log start offset, a truncation or a failu
   await t.settle(t.log.truncateTo(5));
   await t.settle(t.log.truncateFullyAndStartAt(9));
   t.simulation.files("disk").fail({ operations: ["write"], code: "EIO" });
-  await t.append(batchOf({ values: ["a"] }));
+  await t.append(buildTestBatch({ values: ["a"] }));
   assert.deepStrictEqual(reported, [
     [2, 8, undefined],
     [2, 5, undefined],
@@ -415,7 +418,7 @@ test("readers are notified after a new log start offset, a truncation or a failu
 
 test("segments below a raised log start offset are removed, and their files are deleted after the delay", async () => {
   const t = await TestLog.open();
-  for (let index = 0; index < 12; index++) await t.append(batchOf({ values: ["x".repeat(800)] }));
+  for (let index = 0; index < 12; index++) await t.append(buildTestBatch({ values: ["x".repeat(800)] }));
   t.log.updateHighWatermark(12);
   await t.settle(t.log.incrementLogStartOffset(6));
   assert.strictEqual(t.log.logStartOffset, 6);
@@ -431,7 +434,7 @@ test("segments below a raised log start offset are removed, and their files are 
 
 test("the log start offset cannot be raised above the high watermark", async () => {
   const t = await TestLog.open();
-  await t.append(batchOf({ values: ["a", "b", "c"] }));
+  await t.append(buildTestBatch({ values: ["a", "b", "c"] }));
   t.log.updateHighWatermark(2);
   await t.settle(t.log.incrementLogStartOffset(3));
   assert.strictEqual(t.log.logStartOffset, 2);
@@ -442,7 +445,7 @@ test("offsets are found by timestamp and by maximum timestamp, in compressed bat
   for (let index = 0; index < 12; index++) {
     const values = ["x".repeat(600), "y".repeat(200)];
     await t.append(
-      batchOf({
+      buildTestBatch({
         values,
         timestamp: 1000 + index * 10,
         compression: index % 2 === 0 ? compression.GZIP : compression.NONE,
@@ -468,8 +471,8 @@ test("offsets are found by timestamp and by maximum timestamp, in compressed bat
 });
 
 test("with LogAppendTime a batch gets the broker's timestamp and a matching CRC", async () => {
-  const t = await TestLog.open({ config: { ...smallConfig, messageTimestampType: "LogAppendTime" } });
-  const result = await t.append(batchOf({ values: ["a"], timestamp: 5 }));
+  const t = await TestLog.open({ config: { ...smallTestLogConfig, messageTimestampType: "LogAppendTime" } });
+  const result = await t.append(buildTestBatch({ values: ["a"], timestamp: 5 }));
   assert.strictEqual(result.logAppendTimeMs, t.world.clock.nowMs());
   const read = await t.read({ offset: 0 });
   const [part = Buffer.alloc(0)] = read.parts;
@@ -481,9 +484,11 @@ test("with LogAppendTime a batch gets the broker's timestamp and a matching CRC"
 
 test("the high watermark stays within the log, and the last stable offset waits for open transactions", async () => {
   const t = await TestLog.open();
-  await t.append(batchOf({ values: ["a"] }));
-  await t.append(batchOf({ values: ["t"], producerId: 9, producerEpoch: 0, baseSequence: 0, isTransactional: true }));
-  await t.append(batchOf({ values: ["b"] }));
+  await t.append(buildTestBatch({ values: ["a"] }));
+  await t.append(
+    buildTestBatch({ values: ["t"], producerId: 9, producerEpoch: 0, baseSequence: 0, isTransactional: true }),
+  );
+  await t.append(buildTestBatch({ values: ["b"] }));
   assert.strictEqual(t.log.updateHighWatermark(100), 3);
   assert.strictEqual(t.log.lastStableOffset, 1);
   await t.append(abortMarker(9, 0), { origin: "coordinator" });
@@ -501,7 +506,9 @@ test("the high watermark stays within the log, and the last stable offset waits 
 
 test("a transaction index that was searched counts toward the index cache's memory limit", async (context) => {
   const t = await TestLog.open();
-  await t.append(batchOf({ values: ["t"], producerId: 9, producerEpoch: 0, baseSequence: 0, isTransactional: true }));
+  await t.append(
+    buildTestBatch({ values: ["t"], producerId: 9, producerEpoch: 0, baseSequence: 0, isTransactional: true }),
+  );
   await t.append(abortMarker(9, 0), { origin: "coordinator" });
   t.log.updateHighWatermark(2);
   await t.restart();
@@ -516,7 +523,7 @@ test("a transaction index that was searched counts toward the index cache's memo
 test("with transaction version 2, a marker with the open transaction's epoch gets INVALID_PRODUCER_EPOCH", async () => {
   const t = await TestLog.open();
   const send = (producerEpoch: number) =>
-    t.append(batchOf({ values: ["t"], producerId: 9, producerEpoch, baseSequence: 0, isTransactional: true }));
+    t.append(buildTestBatch({ values: ["t"], producerId: 9, producerEpoch, baseSequence: 0, isTransactional: true }));
   const end = async (producerEpoch: number, transactionVersion: number) =>
     (await t.append(abortMarker(9, producerEpoch), { origin: "coordinator", transactionVersion })).error;
   const late = errorCode.INVALID_PRODUCER_EPOCH;
@@ -527,8 +534,10 @@ test("with transaction version 2, a marker with the open transaction's epoch get
 });
 
 test("transaction markers are not compressed with the topic's codec", async () => {
-  const t = await TestLog.open({ config: { ...smallConfig, compressionType: "gzip" } });
-  await t.append(batchOf({ values: ["t"], producerId: 9, producerEpoch: 0, baseSequence: 0, isTransactional: true }));
+  const t = await TestLog.open({ config: { ...smallTestLogConfig, compressionType: "gzip" } });
+  await t.append(
+    buildTestBatch({ values: ["t"], producerId: 9, producerEpoch: 0, baseSequence: 0, isTransactional: true }),
+  );
   await t.append(abortMarker(9, 0), { origin: "coordinator" });
   const codecs: number[] = [];
   for (const offset of [0, 1]) {
@@ -548,20 +557,20 @@ function abortMarker(producerId: number, producerEpoch: number): Buffer {
 
 for (const isSlow of [false, true]) {
   test(`the append that reaches flush.messages completes after the flush${isSlow ? ", on a slow disk" : ""}`, async () => {
-    const t = await TestLog.open({ config: { ...smallConfig, flushMessages: 3 }, isSlow });
-    const results = [["a"], ["b"], ["c"], ["d"]].map((values) => t.start(batchOf({ values })));
+    const t = await TestLog.open({ config: { ...smallTestLogConfig, flushMessages: 3 }, isSlow });
+    const results = [["a"], ["b"], ["c"], ["d"]].map((values) => t.start(buildTestBatch({ values })));
     await t.settle(Promise.all(results.slice(0, 3)));
     assert(t.log.recoveryPoint >= 3);
     await t.settle(Promise.all(results));
-    await t.append(batchOf({ values: ["e"] }));
+    await t.append(buildTestBatch({ values: ["e"] }));
     await t.crash();
     assert.deepStrictEqual((await t.values()).slice(0, 4), ["0:a", "1:b", "2:c", "3:d"]);
   });
 }
 
 test("a failed flush for flush.messages fails the appends that wait for it", async () => {
-  const t = await TestLog.open({ config: { ...smallConfig, flushMessages: 1 } });
+  const t = await TestLog.open({ config: { ...smallTestLogConfig, flushMessages: 1 } });
   t.simulation.files("disk").failNext("sync");
-  assert.strictEqual((await t.append(batchOf({ values: ["a"] }))).error, errorCode.KAFKA_STORAGE_ERROR);
-  assert.strictEqual((await t.append(batchOf({ values: ["b"] }))).error, errorCode.KAFKA_STORAGE_ERROR);
+  assert.strictEqual((await t.append(buildTestBatch({ values: ["a"] }))).error, errorCode.KAFKA_STORAGE_ERROR);
+  assert.strictEqual((await t.append(buildTestBatch({ values: ["b"] }))).error, errorCode.KAFKA_STORAGE_ERROR);
 });

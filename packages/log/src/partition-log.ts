@@ -9,14 +9,14 @@ import assert from "node:assert";
 import { FileSystemError } from "@samsa/env";
 import { errorCode, type Int64, zeroUuid } from "@samsa/protocol";
 import { AppendQueue } from "./appending/append-queue.ts";
-import { PartitionAppends } from "./appending/partition-appends.ts";
+import { PartitionLogAppender } from "./appending/partition-appends.ts";
 import { type ScrubContext, scrubPartition } from "./checking/scrub-partition.ts";
 import type { CleanableRange } from "./compaction/cleanable-range.ts";
 import type { CompactionContext } from "./compaction/compaction.ts";
 import { PartitionCompaction } from "./compaction/partition-compaction.ts";
-import { DirectorySwapError, type NewDirectories, swapDirectories } from "./directory-swap.ts";
+import { DirectorySwapError, type SwappedDirectoryPaths, swapDirectories } from "./directory-swap.ts";
 import type { EpochEntry } from "./files/checkpoint-file.ts";
-import { writeTopicId } from "./files/partition-metadata.ts";
+import { writePartitionMetadataFile } from "./files/partition-metadata.ts";
 import { asFileSystemError, closedFileError, isDiskFull } from "./files/storage-error.ts";
 import type { LogConfig } from "./log-config.ts";
 import type {
@@ -33,44 +33,48 @@ import type {
   SpecialTimestamp,
   StateAfterRemoteLog,
 } from "./partition-log-api.ts";
-import type { PartitionState } from "./partition-state.ts";
-import { collectAbortedBetween } from "./reading/aborted-transactions.ts";
+import type { PartitionLogState } from "./partition-state.ts";
+import { abortedTransactionsInRange } from "./reading/aborted-transactions.ts";
 import { offsetForTimestamp } from "./reading/offset-for-timestamp.ts";
-import { PartitionReads } from "./reading/partition-reads.ts";
-import { findInBatch, type TimestampedOffset } from "./reading/timestamp-search.ts";
-import { LogStart } from "./retention/log-start.ts";
-import { SegmentRemoval } from "./retention/segment-removal.ts";
-import { startAfterRemoteLog, truncateFullyAndStartAt, truncateTo } from "./retention/truncation.ts";
+import { PartitionLogReader } from "./reading/partition-reads.ts";
+import { findTimestampInBatch, type TimestampedOffset } from "./reading/timestamp-search.ts";
+import { LogStartOffsetUpdater } from "./retention/log-start.ts";
+import { SegmentRemover } from "./retention/segment-removal.ts";
+import { restartLogAfterRemoteSegments, truncateFullyAndStartAt, truncateTo } from "./retention/truncation.ts";
 import { type ClosedSegment, openClosedSegment } from "./segments/closed-segment.ts";
 import { describeSegments } from "./segments/describe-segments.ts";
-import { Flusher, syncCachedFile } from "./segments/flusher.ts";
+import { LogFlusher, syncCachedFile } from "./segments/flusher.ts";
 import type { Segment } from "./segments/segment.ts";
-import { SegmentChanges } from "./segments/segment-changes.ts";
+import { SegmentChangeQueue } from "./segments/segment-changes.ts";
 import type { StorageContext } from "./storage-context.ts";
 
 /** The holder of `PartitionLog.holdRetention` that copies tiered logs. */
 export const remoteStorageRetentionHolder = "remote storage";
 
 export class PartitionLog {
-  readonly #state: PartitionState;
-  readonly #appends: PartitionAppends;
+  readonly #state: PartitionLogState;
+  readonly #appends: PartitionLogAppender;
   readonly #queue: AppendQueue;
-  readonly #reads: PartitionReads;
-  readonly #flusher: Flusher;
-  readonly #removal: SegmentRemoval;
-  readonly #changes: SegmentChanges;
-  readonly #start: LogStart;
+  readonly #reads: PartitionLogReader;
+  readonly #flusher: LogFlusher;
+  readonly #removal: SegmentRemover;
+  readonly #changes: SegmentChangeQueue;
+  readonly #start: LogStartOffsetUpdater;
   readonly #compaction: PartitionCompaction;
 
-  constructor(state: PartitionState) {
+  constructor(state: PartitionLogState) {
     this.#state = state;
-    this.#flusher = new Flusher(state);
+    this.#flusher = new LogFlusher(state);
     this.#queue = new AppendQueue(state, this.#flusher);
-    this.#appends = new PartitionAppends(state, this.#queue);
-    this.#reads = new PartitionReads(state);
-    this.#removal = new SegmentRemoval(state);
-    this.#changes = new SegmentChanges(state, this.#appends, this.#queue);
-    this.#start = new LogStart(state, { queue: this.#queue, changes: this.#changes, removal: this.#removal });
+    this.#appends = new PartitionLogAppender(state, this.#queue);
+    this.#reads = new PartitionLogReader(state);
+    this.#removal = new SegmentRemover(state);
+    this.#changes = new SegmentChangeQueue(state, this.#appends, this.#queue);
+    this.#start = new LogStartOffsetUpdater(state, {
+      queue: this.#queue,
+      changes: this.#changes,
+      removal: this.#removal,
+    });
     this.#compaction = new PartitionCompaction(state, this.#changes, this.#removal);
   }
 
@@ -99,7 +103,7 @@ export class PartitionLog {
   async assignTopicId(topicId: string): Promise<void> {
     const state = this.#state;
     assert(state.topicId === zeroUuid, "the log already has a topic id");
-    await writeTopicId(state.context, state.directory, topicId);
+    await writePartitionMetadataFile(state.context, state.directory, topicId);
     state.topicId = topicId;
   }
 
@@ -260,7 +264,7 @@ export class PartitionLog {
    * `FileSystemError`.
    */
   abortedTransactions(from: number, to: number): AbortedTransaction[] {
-    return collectAbortedBetween(this.#state, from, to).map(({ producerId, firstOffset }) => ({
+    return abortedTransactionsInRange(this.#state, from, to).map(({ producerId, firstOffset }) => ({
       producerId,
       firstOffset,
     }));
@@ -349,7 +353,7 @@ export class PartitionLog {
    * Finds the first record with at least this timestamp in a batch from remote storage. Rejects with `ProtocolError`.
    */
   findInRemoteBatch(batch: Buffer, timestamp: Int64): Promise<TimestampedOffset | undefined> {
-    return findInBatch(this.#state, batch, timestamp);
+    return findTimestampInBatch(this.#state, batch, timestamp);
   }
 
   /** Makes everything written so far durable. Never calls back synchronously. */
@@ -381,7 +385,7 @@ export class PartitionLog {
    * Rejects with `FileSystemError`.
    */
   startBehindRemote(beginning: StateAfterRemoteLog): Promise<void> {
-    return this.#truncate(() => startAfterRemoteLog(this.#state, this.#removal, beginning));
+    return this.#truncate(() => restartLogAfterRemoteSegments(this.#state, this.#removal, beginning));
   }
 
   /** A truncation may also move the log start offset, in either direction. */
@@ -596,7 +600,7 @@ export class PartitionLog {
 
 /** The parameters of `PartitionLog.moveTo`. */
 export interface DirectorySwap {
-  readonly directories: NewDirectories;
+  readonly directories: SwappedDirectoryPaths;
   /** The context of the new directory. */
   readonly context: StorageContext;
   readonly copyRest: () => Promise<void>;

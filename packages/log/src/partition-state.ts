@@ -11,16 +11,21 @@ import assert from "node:assert";
 import type { FileSystemError } from "@samsa/env";
 import { relativeOffsetMax } from "./batches/batch-check.ts";
 import { formatEpochEntries } from "./files/checkpoint-file.ts";
-import { leaderEpochCheckpointName, offsetFileName, parentOf, snapshotSuffix } from "./files/file-names.ts";
-import { replaceWithLatencyGuard } from "./files/quick-files.ts";
+import {
+  leaderEpochCheckpointFileName,
+  offsetFileName,
+  parentDirectoryOf,
+  snapshotSuffix,
+} from "./files/file-names.ts";
+import { replaceWithLatencyGuard } from "./files/latency-guarded-files.ts";
 import { asFileSystemError, isClosedFileError, isDiskFull } from "./files/storage-error.ts";
 import type { LeaderEpochCache } from "./leader-epoch-cache.ts";
 import type { LogConfig } from "./log-config.ts";
 import { encodeProducerSnapshot } from "./producers/producer-snapshot.ts";
 import type { ProducerState } from "./producers/producer-state.ts";
-import type { PartitionTail } from "./reading/tail-cache.ts";
+import type { PartitionTailCache } from "./reading/tail-cache.ts";
 import { Segment } from "./segments/segment.ts";
-import type { Segments } from "./segments/segments.ts";
+import type { LogSegments } from "./segments/segments.ts";
 import type { StorageContext } from "./storage-context.ts";
 
 export interface LoadedPartition {
@@ -29,7 +34,7 @@ export interface LoadedPartition {
   readonly partition: number;
   readonly topicId: string;
   readonly config: LogConfig;
-  readonly segments: Segments;
+  readonly segments: LogSegments;
   readonly producers: ProducerState;
   /** The end offsets of the producer snapshots on disk. */
   readonly snapshots: Set<number>;
@@ -62,16 +67,16 @@ const noFollowers = (): number => Number.POSITIVE_INFINITY;
  * The fields that an append needs come first, so that they are in two CPU cache lines instead of five: with many
  * partitions, none of them is cached when it is needed (docs/design/partitions.md#what-an-append-touches).
  */
-export class PartitionState {
+export class PartitionLogState {
   context: StorageContext;
   config: LogConfig;
   failure: FileSystemError | undefined;
   /** The log is closed or removed, or about to be; no new operation may start. */
   isClosed = false;
   readonly epochs: LeaderEpochCache;
-  segments: Segments;
+  segments: LogSegments;
   readonly producers: ProducerState;
-  readonly tail: PartitionTail;
+  readonly tail: PartitionTailCache;
   logStartOffset: number;
   logEndOffset: number;
   highWatermark: number;
@@ -182,7 +187,7 @@ export class PartitionState {
    */
   fail(error: FileSystemError): void {
     if (isClosedFileError(error)) return;
-    const isOurs = error.path.startsWith(`${parentOf(this.directory)}/`);
+    const isOurs = error.path.startsWith(`${parentDirectoryOf(this.directory)}/`);
     for (const [path, context] of isOurs ? [] : this.#left) {
       if (!error.path.startsWith(`${path}/`)) continue;
       // The old files are removed after a while, possibly during a read.
@@ -223,10 +228,10 @@ export class PartitionState {
   }
 
   /** Continues the log in the files of `future`, which contain the same batches. */
-  moveTo(future: PartitionState, context: StorageContext): void {
+  moveTo(future: PartitionLogState, context: StorageContext): void {
     assert.strictEqual(future.logEndOffset, this.logEndOffset, "the future log must be complete");
-    this.#left.set(parentOf(this.directory), this.context);
-    this.#left.delete(parentOf(future.directory));
+    this.#left.set(parentDirectoryOf(this.directory), this.context);
+    this.#left.delete(parentDirectoryOf(future.directory));
     this.context = context;
     this.directory = future.directory;
     this.segments = future.segments;
@@ -256,7 +261,7 @@ export class PartitionState {
 
   /** Throws `FileSystemError`. */
   writeSnapshotNow(content: Buffer, endOffset: number): void {
-    writeSnapshotNow(this.context, this.directory, { content, endOffset });
+    writeProducerSnapshotSync(this.context, this.directory, { content, endOffset });
     this.snapshots.add(endOffset);
     this.unsyncedSnapshots.add(endOffset);
     this.directoryChanged = true;
@@ -302,7 +307,7 @@ export class PartitionState {
     this.#newEpochOffset = -1;
     this.#epochsProblem = undefined;
     try {
-      const path = `${this.directory}/${leaderEpochCheckpointName}`;
+      const path = `${this.directory}/${leaderEpochCheckpointFileName}`;
       const content = formatEpochEntries(this.epochs.entries);
       await replaceWithLatencyGuard(this.context, path, content, { nameLater: true });
       this.directoryChanged = true;
@@ -364,7 +369,7 @@ export function rollJitterMs(context: StorageContext, config: LogConfig): number
  * Never truncates the file to zero bytes: ext4 would then write it to disk when it is closed, which blocks the event
  * loop behind all other writeback (up to 600 ms next to 50 MB/s). Throws `FileSystemError`.
  */
-export function writeSnapshotNow(
+export function writeProducerSnapshotSync(
   context: StorageContext,
   directory: string,
   { content, endOffset }: { readonly content: Buffer; readonly endOffset: number },

@@ -6,8 +6,8 @@ import type { BufferPool, FileSystemError, World } from "@samsa/env";
 import type { AppendCoalescer } from "./appending/append-coalescer.ts";
 import type { QueuedAppend } from "./appending/append-queue.ts";
 import type { DiskLatencyGuard } from "./files/disk-latency-guard.ts";
-import type { DiskReserve } from "./files/disk-reserve.ts";
-import type { FileCache } from "./files/file-cache.ts";
+import type { DiskSpaceReserve } from "./files/disk-reserve.ts";
+import type { OpenFileCache } from "./files/file-cache.ts";
 import type { CoalescedTask } from "./long-work/coalesced-task.ts";
 import type { DecompressionBudget } from "./long-work/decompression-budget.ts";
 import type { TailCache } from "./reading/tail-cache.ts";
@@ -16,11 +16,11 @@ import type { IndexCache } from "./segments/index-cache.ts";
 export interface StorageContext {
   readonly world: World;
   readonly pool: BufferPool;
-  readonly fileCache: FileCache;
+  readonly fileCache: OpenFileCache;
   readonly indexCache: IndexCache;
   readonly tailCache: TailCache;
   readonly pace: DiskLatencyGuard;
-  readonly reserve: DiskReserve;
+  readonly reserve: DiskSpaceReserve;
   /** Syncs the log directory, which makes the names of its partitions durable. */
   readonly names: CoalescedTask;
   readonly inflationBudget: DecompressionBudget;

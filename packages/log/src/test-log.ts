@@ -19,20 +19,20 @@ import type {
 const eventsMax = 200_000;
 
 /** Small enough that a few batches cause rolling, indexing and reads from disk. */
-export const smallConfig: LogConfig = {
+export const smallTestLogConfig: LogConfig = {
   ...defaultLogConfig,
   segmentBytes: 4096,
   indexIntervalBytes: 256,
   fileDeleteDelayMs: 1000,
 };
 
-export interface LogLine {
+export interface LoggedMessage {
   readonly level: string;
   readonly message: string;
   readonly fields: Record<string, unknown>;
 }
 
-export function collectingLogger(lines: LogLine[]): Logger {
+export function createCollectingLogger(lines: LoggedMessage[]): Logger {
   const at =
     (level: string) =>
     (message: string, fields: Record<string, unknown> = {}) => {
@@ -42,13 +42,13 @@ export function collectingLogger(lines: LogLine[]): Logger {
   return logger;
 }
 
-export interface Batch extends Omit<BatchToWrite, "records"> {
+export interface TestBatchOptions extends Omit<BatchToWrite, "records"> {
   readonly values: readonly string[];
   readonly timestamp?: number;
   readonly keys?: readonly (string | null)[];
 }
 
-export function batchOf({ values, timestamp = 1000, keys, ...rest }: Batch): Buffer {
+export function buildTestBatch({ values, timestamp = 1000, keys, ...rest }: TestBatchOptions): Buffer {
   const records = values.map((value, index) => {
     const key = keys?.[index];
     return {
@@ -80,7 +80,7 @@ function slowWorld(world: World): World {
 }
 
 /** The clock stands still, and deferred callbacks wait for `runTurns`. */
-export function frozenClock(): { clock: Clock; runTurns: () => Promise<void> } {
+export function createFrozenClock(): { clock: Clock; runTurns: () => Promise<void> } {
   const deferred: (() => void)[] = [];
   const clock = {
     defer: (callback: () => void) => deferred.push(callback),
@@ -108,7 +108,7 @@ interface AppendOptions {
 export class TestLog {
   readonly simulation: Simulation;
   pool: BufferPool = newPool();
-  readonly lines: LogLine[] = [];
+  readonly lines: LoggedMessage[] = [];
   readonly #options: Partial<PartitionLogOptions>;
   readonly #isSlow: boolean;
   world: World;
@@ -116,7 +116,7 @@ export class TestLog {
 
   private constructor(options: TestLogOptions) {
     const { seed = 1, isSlow = false, ...rest } = options;
-    this.simulation = createSimulation({ seed, logger: () => collectingLogger(this.lines) });
+    this.simulation = createSimulation({ seed, logger: () => createCollectingLogger(this.lines) });
     this.#isSlow = isSlow;
     this.world = this.#paced(this.simulation.world("disk"));
     this.#options = rest;
@@ -145,7 +145,7 @@ export class TestLog {
 
   async reopen(options: Partial<PartitionLogOptions> = {}): Promise<void> {
     const { pool, world } = this;
-    const fixed = { directory: "/data/t-0", topic: "t", partition: 0, config: smallConfig, pool };
+    const fixed = { directory: "/data/t-0", topic: "t", partition: 0, config: smallTestLogConfig, pool };
     this.#log = await this.settle(openPartitionLog(world, { ...fixed, ...this.#options, ...options }));
   }
 

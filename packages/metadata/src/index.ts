@@ -12,38 +12,38 @@ export { Controller, type ControllerOptions } from "./controller/controller.ts";
 export {
   type ControllerApi,
   type ControllerApiName,
+  type ControllerRequestSender,
   type ControllerRequests,
   controllerApis,
-  controllerRequests,
-  type SendRequest,
+  createControllerRequests,
 } from "./controller/controller-apis.ts";
 export {
   lowestMetadataVersion,
   supportedFeatures,
   UnsupportedFeatureLevelError,
 } from "./features/feature-levels.ts";
-export { MetadataLoader, type MetadataPublisher, type UpdateSource } from "./loading/metadata-loader.ts";
+export { type ImageUpdateSource, MetadataLoader, type MetadataPublisher } from "./loading/metadata-loader.ts";
 export { SnapshotGenerator, type SnapshotGeneratorOptions } from "./loading/snapshot-generator.ts";
-export type { ControlOperation, ForwardedClient, RequestContext } from "./operation/control-operation.ts";
+export type { ControllerOperation, ForwardedClient, RequestContext } from "./operation/control-operation.ts";
 export type { ControllerConfig } from "./operation/controller-config.ts";
-export { nodeConfiguration } from "./operation/effective-configuration.ts";
-export { invalidTopicName } from "./operation/topic-name.ts";
+export { effectiveNodeConfig } from "./operation/effective-configuration.ts";
+export { invalidTopicNameReason } from "./operation/topic-name.ts";
 export { describeClientQuotas } from "./quotas/describe-client-quotas.ts";
 export type { MetadataRecord } from "./records/metadata-record.ts";
 export { metadataRecordSerde } from "./records/metadata-record-serde.ts";
 export { isOnlineDirectory } from "./replicas/broker-availability.ts";
 export { tokenOwnerAndRequester, tokenPrincipalFields } from "./tokens/create-delegation-token.ts";
 export { describeDelegationTokens } from "./tokens/describe-delegation-tokens.ts";
-export { tokenHmac, tokenSecretKey } from "./tokens/token-hmac.ts";
-export { principalParts, principalText } from "./tokens/token-principals.ts";
+export { delegationTokenHmac, delegationTokenSecretKey } from "./tokens/token-hmac.ts";
+export { formatPrincipal, parsePrincipal } from "./tokens/token-principals.ts";
 export { isTokenExpired } from "./tokens/token-times.ts";
 export { recoveredTopicSettings, type TopicIdentity } from "./topics/recovered-topic.ts";
 export { describeUserScramCredentials } from "./users/describe-user-scram-credentials.ts";
 export {
+  deriveScramKeys,
+  deriveScramStoredKey,
   type ScramHash,
   scramHashes,
   scramHmac,
-  scramIterations,
-  scramKeys,
-  storedKeyOf,
+  scramIterationRange,
 } from "./users/scram.ts";

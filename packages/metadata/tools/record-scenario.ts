@@ -13,7 +13,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { connect, type Socket } from "node:net";
 import { decodeResponseHeader, encodeRequestFrame, Reader } from "@samsa/protocol";
 import { readRecords, recordBatch } from "@samsa/protocol/records";
-import { type Scenario, scenarioCodecs, withBuffersAsText } from "../src/controller/scenario.ts";
+import { type ControllerScenario, scenarioCodecs, withBuffersAsText } from "../src/controller/scenario.ts";
 import { metadataRecordSerde } from "../src/records/metadata-record-serde.ts";
 
 const scenarioFile = new URL("../src/controller/testdata/controller-scenario.json", import.meta.url);
@@ -46,7 +46,7 @@ function receive(socket: Socket): Promise<Buffer> {
 }
 
 const socket = connect({ host: "127.0.0.1", port: Number(port) });
-const scenario: Scenario = JSON.parse(readFileSync(scenarioFile, "utf8"));
+const scenario: ControllerScenario = JSON.parse(readFileSync(scenarioFile, "utf8"));
 let seen = metadataRecords().at(-1)?.offset ?? -1;
 for (const [index, step] of scenario.steps.entries()) {
   const codecs = scenarioCodecs[step.api];

@@ -1,7 +1,7 @@
 /**
  * Generates the tables for decoding the records of the coordinators' logs: the key and value codecs by record type.
  */
-import { kebab, lowerFirst, type MessageSchema } from "./schema.ts";
+import { lowercaseFirstLetter, type MessageSchema, toKebabCase } from "./schema.ts";
 
 /** The name of each table and the facts file it is generated from. */
 const logs: readonly (readonly [table: string, source: string])[] = [
@@ -10,12 +10,14 @@ const logs: readonly (readonly [table: string, source: string])[] = [
   ["shareRecords", "share-coordinator-records.jsonl"],
 ];
 
-export function coordinatorRecordsFile(messages: readonly MessageSchema[]): string {
+export function generateCoordinatorRecordsFile(messages: readonly MessageSchema[]): string {
   const records = messages.filter(({ type }) => type === "coordinator-key" || type === "coordinator-value");
   return [
     "// Generated from facts/*-coordinator-records.jsonl by packages/protocol/generator; do not edit.",
     'import type { MessageCodec } from "../codec.ts";',
-    ...records.map(({ name }) => `import { ${lowerFirst(name)} } from "../messages/${kebab(name)}.ts";`),
+    ...records.map(
+      ({ name }) => `import { ${lowercaseFirstLetter(name)} } from "../messages/${toKebabCase(name)}.ts";`,
+    ),
     "",
     "export interface CoordinatorRecordCodecs {",
     "  readonly key: MessageCodec<object>;",
@@ -36,7 +38,7 @@ function tableOf(table: string, source: string, records: readonly MessageSchema[
     .map((key) => {
       const value = ofLog.find(({ type, apiKey }) => type === "coordinator-value" && apiKey === key.apiKey);
       if (value === undefined) throw new Error(`the coordinator record key ${key.name} has no value schema`);
-      return `  [${key.apiKey}, { key: ${lowerFirst(key.name)}, value: ${lowerFirst(value.name)} }],`;
+      return `  [${key.apiKey}, { key: ${lowercaseFirstLetter(key.name)}, value: ${lowercaseFirstLetter(value.name)} }],`;
     });
   return ["", `export const ${table}: CoordinatorRecords = new Map([`, ...rows, "]);"];
 }

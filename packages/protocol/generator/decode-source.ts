@@ -2,27 +2,27 @@
  * Generates the decoder of a message: a function per struct that reads its fields in order, with branches only on the
  * version, and creates the object with a single literal at the end.
  */
-import { elementBytesMin } from "./minimum-size.ts";
+import { arrayElementBytesMin } from "./minimum-size.ts";
 import {
   defaultsToNull,
   type FieldSchema,
   type FieldType,
-  isFlexible,
-  isNullable,
-  isPresent,
-  isTagged,
+  isFieldInVersion,
+  isFlexibleVersion,
+  isNullableInAnyVersion,
+  isNullableInVersion,
+  isTaggedInVersion,
   type MessageSchema,
-  mayBeNull,
   needsInlinedLoops,
   type StructSchema,
 } from "./schema.ts";
-import { defaultValue, fieldType, localVariableName } from "./values.ts";
+import { defaultValueSource, fieldTypeSource, localVariableName } from "./values.ts";
 import { conditionByVersion, expressionByVersion, statementsByVersion, type VersionRange } from "./versions.ts";
 
 const quoted = (text: string): string => JSON.stringify(text);
 const indent = (lines: readonly string[]): string[] => lines.map((line) => `  ${line}`);
 
-export class DecodeSource {
+export class DecoderSourceGenerator {
   readonly #message: MessageSchema;
   readonly #struct: StructSchema;
   /** The versions that contain this struct; there are no branches for others. */
@@ -55,11 +55,11 @@ export class DecodeSource {
   }
 
   #readWhen(field: FieldSchema): (version: number) => boolean {
-    return (version) => isPresent(field, version) && !isTagged(field, version);
+    return (version) => isFieldInVersion(field, version) && !isTaggedInVersion(field, version);
   }
 
   #everTagged(field: FieldSchema): boolean {
-    return conditionByVersion(this.#versions, (version) => isTagged(field, version)) !== "false";
+    return conditionByVersion(this.#versions, (version) => isTaggedInVersion(field, version)) !== "false";
   }
 
   /** Declares the field's local variable with the decoded value, or its default. */
@@ -67,18 +67,19 @@ export class DecodeSource {
     const isRead = this.#readWhen(field);
     if (field.type.kind === "array") return this.#array(field, field.type.element);
     const value = expressionByVersion(this.#versions, (version) =>
-      isRead(version) ? this.#single(field, version) : defaultValue(field),
+      isRead(version) ? this.#single(field, version) : defaultValueSource(field),
     );
     return [this.#declare(field, value)];
   }
 
   #declare(field: FieldSchema, value: string): string {
-    return `${this.#everTagged(field) ? `let ${localVariableName(field)}: ${fieldType(field)}` : `const ${localVariableName(field)}`} = ${value};`;
+    return `${this.#everTagged(field) ? `let ${localVariableName(field)}: ${fieldTypeSource(field)}` : `const ${localVariableName(field)}`} = ${value};`;
   }
 
   #array(field: FieldSchema, element: FieldType): string[] {
     const isRead = this.#readWhen(field);
-    if (conditionByVersion(this.#versions, isRead) === "false") return [this.#declare(field, defaultValue(field))];
+    if (conditionByVersion(this.#versions, isRead) === "false")
+      return [this.#declare(field, defaultValueSource(field))];
     const count = `${field.name}Length`;
     const absent = defaultsToNull(field) ? "-1" : "0";
     const length = expressionByVersion(this.#versions, (version) =>
@@ -88,7 +89,9 @@ export class DecodeSource {
       this.#elements(field, element, version, count),
     );
     const isChain = elements.includes(" ? ");
-    const value = mayBeNull(field) ? `${count} < 0 ? null : ${isChain ? `(${elements})` : elements}` : elements;
+    const value = isNullableInAnyVersion(field)
+      ? `${count} < 0 ? null : ${isChain ? `(${elements})` : elements}`
+      : elements;
     return [`const ${count} = ${length};`, this.#declare(field, value)];
   }
 
@@ -101,8 +104,8 @@ export class DecodeSource {
   }
 
   #arrayLength(field: FieldSchema, version: number): string {
-    const form = `${isFlexible(field, version) ? "compact" : ""}${isNullable(field, version) ? "Nullable" : ""}ArrayLength`;
-    const bytes = elementBytesMin(this.#message, field, version);
+    const form = `${isFlexibleVersion(field, version) ? "compact" : ""}${isNullableInVersion(field, version) ? "Nullable" : ""}ArrayLength`;
+    const bytes = arrayElementBytesMin(this.#message, field, version);
     return `reader.${form.charAt(0).toLowerCase()}${form.slice(1)}(${bytes}, ${quoted(field.name)})`;
   }
 
@@ -114,7 +117,7 @@ export class DecodeSource {
         : `readElements(reader, version, ${count}, read${name}, ${quoted(field.name)})`;
     }
     if (element.kind === "string") {
-      const form = isFlexible(field, version) ? "compactStringElements" : "stringElements";
+      const form = isFlexibleVersion(field, version) ? "compactStringElements" : "stringElements";
       return `reader.${form}(${count}, ${quoted(field.name)})`;
     }
     return `reader.${element.kind}Elements(${count})`;
@@ -129,16 +132,16 @@ export class DecodeSource {
       return `reader.${type.kind}(${name})`;
     }
     const kind = type.kind === "string" ? "String" : "Bytes";
-    const compact = isFlexible(field, version) ? "compact" : "";
-    const method = `${compact}${isNullable(field, version) ? "Nullable" : ""}${kind}`;
+    const compact = isFlexibleVersion(field, version) ? "compact" : "";
+    const method = `${compact}${isNullableInVersion(field, version) ? "Nullable" : ""}${kind}`;
     return `reader.${method.charAt(0).toLowerCase()}${method.slice(1)}(${name})`;
   }
 
   #structField(field: FieldSchema, struct: StructSchema, version: number): string {
     const name = quoted(field.name);
     const read = `readField(reader, version, read${struct.name}, ${name})`;
-    if (!isNullable(field, version)) return read;
-    const isNull = isTagged(field, version) ? `reader.uvarint(${name}) === 0` : `reader.int8(${name}) < 0`;
+    if (!isNullableInVersion(field, version)) return read;
+    const isNull = isTaggedInVersion(field, version) ? `reader.uvarint(${name}) === 0` : `reader.int8(${name}) < 0`;
     return `(${isNull} ? null : ${read})`;
   }
 
@@ -167,8 +170,8 @@ export class DecodeSource {
   #taggedField(field: FieldSchema): string[] {
     const { flexibleFrom, versions } = this.#message;
     const flexible = { lowest: Math.max(flexibleFrom, versions.lowest), highest: versions.highest };
-    const valid = conditionByVersion(flexible, (version) => isTagged(field, version));
-    const validVersions = this.#versionsWhere((version) => isTagged(field, version));
+    const valid = conditionByVersion(flexible, (version) => isTaggedInVersion(field, version));
+    const validVersions = this.#versionsWhere((version) => isTaggedInVersion(field, version));
     const assignments = statementsByVersion(validVersions, (version) => this.#taggedAssignment(field, version));
     return [
       `case ${field.tag}: {`,
@@ -185,7 +188,7 @@ export class DecodeSource {
     const elements = this.#elements(field, field.type.element, version, "length");
     return [
       `const length = ${this.#arrayLength(field, version)};`,
-      `${localVariableName(field)} = ${isNullable(field, version) ? `length < 0 ? null : ${elements}` : elements};`,
+      `${localVariableName(field)} = ${isNullableInVersion(field, version) ? `length < 0 ? null : ${elements}` : elements};`,
     ];
   }
 
@@ -211,7 +214,7 @@ export class DecodeSource {
   /** Returns a function that creates a struct with all defaults. */
   defaults(): string[] {
     const { name, typeName } = this.#struct;
-    const properties = this.#struct.fields.map((field) => `${field.name}: ${defaultValue(field)},`);
+    const properties = this.#struct.fields.map((field) => `${field.name}: ${defaultValueSource(field)},`);
     return [`function default${name}(): ${typeName} {`, "  return {", ...indent(indent(properties)), "  };", "}"];
   }
 }

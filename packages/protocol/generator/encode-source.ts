@@ -2,26 +2,26 @@
  * Generates the encoder of a message: a function per struct that writes its fields (or their defaults) in order, then
  * the tagged fields that differ from their defaults, by tag.
  */
-import { fixedSize } from "./minimum-size.ts";
+import { fixedSizeOfType } from "./minimum-size.ts";
 import {
   type FieldSchema,
-  isFlexible,
-  isNullable,
-  isPresent,
-  isTagged,
+  isFieldInVersion,
+  isFlexibleVersion,
+  isNullableInAnyVersion,
+  isNullableInVersion,
+  isTaggedInVersion,
   type MessageSchema,
-  mayBeNull,
   needsInlinedLoops,
   type StructSchema,
 } from "./schema.ts";
-import { differsFromDefault, fieldReadStatement, localVariableName } from "./values.ts";
+import { differsFromDefaultSource, fieldReadStatement, localVariableName } from "./values.ts";
 import { conditionByVersion, statementsByVersion, type VersionRange } from "./versions.ts";
 
 const quoted = (text: string): string => JSON.stringify(text);
 const indent = (lines: readonly string[]): string[] => lines.map((line) => `  ${line}`);
 const lowerFirst = (text: string): string => text.charAt(0).toLowerCase() + text.slice(1);
 
-export class EncodeSource {
+export class EncoderSourceGenerator {
   readonly #message: MessageSchema;
   readonly #struct: StructSchema;
   /** The versions that contain this struct; there are no branches for others. */
@@ -47,28 +47,28 @@ export class EncodeSource {
 
   #field(field: FieldSchema): string[] {
     const statements = statementsByVersion(this.#versions, (version) => {
-      if (isTagged(field, version)) return [];
-      return isPresent(field, version) ? this.#write(field, version) : this.#refuse(field);
+      if (isTaggedInVersion(field, version)) return [];
+      return isFieldInVersion(field, version) ? this.#write(field, version) : this.#refuse(field);
     });
     if (statements.length === 0 && !this.#everTagged(field)) return [];
     return [fieldReadStatement(field), ...statements];
   }
 
   #everTagged(field: FieldSchema): boolean {
-    return conditionByVersion(this.#versions, (version) => isTagged(field, version)) !== "false";
+    return conditionByVersion(this.#versions, (version) => isTaggedInVersion(field, version)) !== "false";
   }
 
   #refuse(field: FieldSchema): string[] {
     if (field.ignorable) return [];
-    return [`if (${differsFromDefault(field)}) throw notInVersion(${quoted(field.name)}, version);`];
+    return [`if (${differsFromDefaultSource(field)}) throw notInVersion(${quoted(field.name)}, version);`];
   }
 
   /** Returns the statements that write a field's value in `version`, whether it is tagged or not. */
   #write(field: FieldSchema, version: number): string[] {
     const value = localVariableName(field);
-    const nullable = isNullable(field, version);
+    const nullable = isNullableInVersion(field, version);
     const refuseNull = `if (${value} === null) throw nullRefused(${quoted(field.name)}, version);`;
-    const guard = mayBeNull(field) && !nullable ? [refuseNull] : [];
+    const guard = isNullableInAnyVersion(field) && !nullable ? [refuseNull] : [];
     switch (field.type.kind) {
       case "array":
         return [...guard, ...this.#array(field, version)];
@@ -88,14 +88,14 @@ export class EncodeSource {
 
   #method(field: FieldSchema, version: number): string {
     const kind = field.type.kind === "string" ? "String" : "Bytes";
-    const compact = isFlexible(field, version) ? "Compact" : "";
-    return lowerFirst(`${compact}${isNullable(field, version) ? "Nullable" : ""}${kind}`);
+    const compact = isFlexibleVersion(field, version) ? "Compact" : "";
+    return lowerFirst(`${compact}${isNullableInVersion(field, version) ? "Nullable" : ""}${kind}`);
   }
 
   #array(field: FieldSchema, version: number): string[] {
-    const length = isFlexible(field, version) ? "compactArrayLength" : "arrayLength";
+    const length = isFlexibleVersion(field, version) ? "compactArrayLength" : "arrayLength";
     const elements = [`writer.${length}(${localVariableName(field)}.length);`, this.#elements(field, version)];
-    if (!isNullable(field, version)) return elements;
+    if (!isNullableInVersion(field, version)) return elements;
     return [`if (${localVariableName(field)} === null) writer.${length}(-1);`, "else {", ...indent(elements), "}"];
   }
 
@@ -109,14 +109,16 @@ export class EncodeSource {
         ? `write${name}Elements(writer, version, ${value});`
         : `writeElements(writer, version, ${localVariableName(field)}, write${name}, ${quoted(field.name)});`;
     }
-    const compact = element.kind === "string" && isFlexible(field, version);
+    const compact = element.kind === "string" && isFlexibleVersion(field, version);
     return `writer.${compact ? "compactStringElements" : `${element.kind}Elements`}(${value});`;
   }
 
   #structField(field: FieldSchema, struct: StructSchema, version: number): string[] {
     const write = `writeField(writer, version, ${localVariableName(field)}, write${struct.name}, ${quoted(field.name)});`;
-    if (!isNullable(field, version)) return [write];
-    const [isNull, isThere] = isTagged(field, version) ? ["uvarint(0)", "uvarint(1)"] : ["int8(-1)", "int8(1)"];
+    if (!isNullableInVersion(field, version)) return [write];
+    const [isNull, isThere] = isTaggedInVersion(field, version)
+      ? ["uvarint(0)", "uvarint(1)"]
+      : ["int8(-1)", "int8(1)"];
     return [
       `if (${localVariableName(field)} === null) writer.${isNull};`,
       "else {",
@@ -146,8 +148,8 @@ export class EncodeSource {
     const count = tagged.map((field) => `(${has(field)} ? 1 : 0)`).join(" + ");
     return [
       ...tagged.map((field) => {
-        const condition = conditionByVersion(flexible, (version) => isTagged(field, version));
-        return `const ${has(field)} = ${condition === "true" ? "" : `${condition} && `}${differsFromDefault(field)};`;
+        const condition = conditionByVersion(flexible, (version) => isTaggedInVersion(field, version));
+        return `const ${has(field)} = ${condition === "true" ? "" : `${condition} && `}${differsFromDefaultSource(field)};`;
       }),
       `writer.uvarint(${count});`,
       ...tagged.flatMap((field) => [`if (${has(field)}) {`, ...indent(this.#taggedField(field)), "}"]),
@@ -157,11 +159,11 @@ export class EncodeSource {
   #taggedField(field: FieldSchema): string[] {
     const valid: number[] = [];
     for (let version = this.#versions.lowest; version <= this.#versions.highest; version++) {
-      if (isTagged(field, version)) valid.push(version);
+      if (isTaggedInVersion(field, version)) valid.push(version);
     }
     const range = { lowest: Math.min(...valid), highest: Math.max(...valid) };
     const statements = statementsByVersion(range, (version) => this.#write(field, version));
-    const size = fixedSize(field.type.kind);
+    const size = fixedSizeOfType(field.type.kind);
     if (size !== undefined) return [`writer.uvarint(${field.tag});`, `writer.uvarint(${size});`, ...statements];
     return [`const begin = writer.beginTaggedField(${field.tag});`, ...statements, "writer.endTaggedField(begin);"];
   }
@@ -194,7 +196,7 @@ export class EncodeSource {
     return [
       `function isDefault${name}(message: Encodable<${typeName}>): boolean {`,
       ...indent(this.#struct.fields.map(fieldReadStatement)),
-      `  return !(${this.#struct.fields.map(differsFromDefault).join(" || ")});`,
+      `  return !(${this.#struct.fields.map(differsFromDefaultSource).join(" || ")});`,
       "}",
     ];
   }

@@ -1,20 +1,23 @@
 /** The generator: its output equals the committed files, and it rejects schemas that it does not support. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { differences, existingGeneratedFiles, generate } from "./generate.ts";
-import { conditionByVersion, expressionByVersion, parseVersions, statementsByVersion } from "./versions.ts";
+import { compareGeneratedFiles, existingGeneratedFiles, generateProtocolFiles } from "./generate.ts";
+import { conditionByVersion, expressionByVersion, parseVersionRange, statementsByVersion } from "./versions.ts";
 
 test("the generated protocol files are up to date with the schemas", () => {
-  assert.deepEqual(differences(generate(), existingGeneratedFiles()), { stale: [], orphaned: [] });
+  assert.deepEqual(compareGeneratedFiles(generateProtocolFiles(), existingGeneratedFiles()), {
+    stale: [],
+    orphaned: [],
+  });
 });
 
 test("a generated file that is edited, missing or obsolete is detected", () => {
-  const expected = generate();
+  const expected = generateProtocolFiles();
   const present = new Map(expected);
   present.set("src/messages/fetch-request.ts", "// edited\n");
   present.delete("src/generated/errors.ts");
   present.set("src/messages/no-such-request.ts", "");
-  assert.deepEqual(differences(expected, present), {
+  assert.deepEqual(compareGeneratedFiles(expected, present), {
     stale: ["src/messages/fetch-request.ts", "src/generated/errors.ts"],
     orphaned: ["src/messages/no-such-request.ts"],
   });
@@ -22,12 +25,12 @@ test("a generated file that is edited, missing or obsolete is detected", () => {
 
 test("version ranges of message schemas are parsed", () => {
   const none = { lowest: 0, highest: -1 };
-  assert.deepEqual(parseVersions("3", none), { lowest: 3, highest: 3 });
-  assert.deepEqual(parseVersions("2-7", none), { lowest: 2, highest: 7 });
-  assert.deepEqual(parseVersions("4+", none), { lowest: 4, highest: Number.POSITIVE_INFINITY });
-  assert.equal(parseVersions("none", { lowest: 1, highest: 1 }).highest, -1);
-  assert.equal(parseVersions(undefined, none), none);
-  assert.throws(() => parseVersions("3-", none), /invalid version range/);
+  assert.deepEqual(parseVersionRange("3", none), { lowest: 3, highest: 3 });
+  assert.deepEqual(parseVersionRange("2-7", none), { lowest: 2, highest: 7 });
+  assert.deepEqual(parseVersionRange("4+", none), { lowest: 4, highest: Number.POSITIVE_INFINITY });
+  assert.equal(parseVersionRange("none", { lowest: 1, highest: 1 }).highest, -1);
+  assert.equal(parseVersionRange(undefined, none), none);
+  assert.throws(() => parseVersionRange("3-", none), /invalid version range/);
 });
 
 test("generated code compares the version only where the versions differ", () => {

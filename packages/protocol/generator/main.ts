@@ -4,10 +4,10 @@
  */
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { differences, existingGeneratedFiles, generate, packageFolder } from "./generate.ts";
+import { compareGeneratedFiles, existingGeneratedFiles, generateProtocolFiles, packageFolder } from "./generate.ts";
 
-const expected = generate();
-const { stale, orphaned } = differences(expected, existingGeneratedFiles());
+const expected = generateProtocolFiles();
+const { stale, orphaned } = compareGeneratedFiles(expected, existingGeneratedFiles());
 
 if (process.argv.includes("--check")) {
   for (const path of [...stale, ...orphaned]) console.error(`stale: packages/protocol/${path}`);

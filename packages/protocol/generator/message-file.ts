@@ -1,20 +1,20 @@
 /** Generates the file of a message: its interfaces, its codec, and the functions that read and write each struct. */
-import { DecodeSource } from "./decode-source.ts";
-import { EncodeSource } from "./encode-source.ts";
+import { DecoderSourceGenerator } from "./decode-source.ts";
+import { EncoderSourceGenerator } from "./encode-source.ts";
 import {
   type FieldSchema,
-  lowerFirst,
+  lowercaseFirstLetter,
   type MessageSchema,
   needsInlinedLoops,
   type StructSchema,
   versionsOfStructs,
 } from "./schema.ts";
-import { fieldType } from "./values.ts";
+import { fieldTypeSource } from "./values.ts";
 import { conditionByVersion, type VersionRange } from "./versions.ts";
 
 const lineWidth = 120;
 
-export function messageFile(message: MessageSchema): string {
+export function generateMessageFile(message: MessageSchema): string {
   const body = [
     ...[...message.structs].reverse().flatMap((struct) => [...interfaceSource(message, struct), ""]),
     ...codecSource(message),
@@ -32,7 +32,7 @@ function interfaceSource(message: MessageSchema, struct: StructSchema): string[]
   if (struct.fields.length === 0) return [`export type ${struct.typeName} = Record<string, never>;`];
   const property = (field: FieldSchema): string[] => [
     ...versionsComment(field.versions, message.versions),
-    `  ${field.name}: ${fieldType(field)};`,
+    `  ${field.name}: ${fieldTypeSource(field)};`,
   ];
   return [`export interface ${struct.typeName} {`, ...struct.fields.flatMap(property), "}"];
 }
@@ -48,7 +48,7 @@ function versionsComment(field: VersionRange, message: VersionRange): string[] {
 function codecSource(message: MessageSchema): string[] {
   const { name, versions, flexibleFrom } = message;
   const head = [
-    `export const ${lowerFirst(name)}: MessageCodec<${name}> = messageCodec({`,
+    `export const ${lowercaseFirstLetter(name)}: MessageCodec<${name}> = messageCodec({`,
     `  name: "${name}",`,
     `  apiKey: ${message.apiKey},`,
     `  type: "${message.type}",`,
@@ -64,8 +64,8 @@ function codecSource(message: MessageSchema): string[] {
 function functionsSource(message: MessageSchema): string[] {
   const available = new Map<string, string[]>();
   for (const [struct, versions] of versionsOfStructs(message)) {
-    const decode = new DecodeSource(message, struct, versions);
-    const encode = new EncodeSource(message, struct, versions);
+    const decode = new DecoderSourceGenerator(message, struct, versions);
+    const encode = new EncoderSourceGenerator(message, struct, versions);
     for (const source of [
       decode.struct(),
       ...(needsInlinedLoops(message) ? [decode.elements(), encode.elements()] : []),

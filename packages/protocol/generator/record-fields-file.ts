@@ -43,7 +43,7 @@ const header = [
   "export const recordFields: { readonly [name: string]: readonly RecordField[] } = {",
 ];
 
-export function recordFieldsFile(messages: readonly MessageSchema[]): string {
+export function generateRecordFieldsFile(messages: readonly MessageSchema[]): string {
   const records = messages.filter(
     ({ name, source, type }) =>
       (type === "metadata" && source === "metadata-records.jsonl") ||

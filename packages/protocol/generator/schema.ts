@@ -7,7 +7,7 @@
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { contains, noVersions, parseVersions, type VersionRange } from "./versions.ts";
+import { containsVersion, emptyVersionRange, parseVersionRange, type VersionRange } from "./versions.ts";
 
 export const factsFolder = join(import.meta.dirname, "..", "facts");
 
@@ -119,7 +119,7 @@ const primitives: ReadonlySet<string> = new Set<PrimitiveKind>([
 const isPrimitive = (kind: string): kind is PrimitiveKind => primitives.has(kind);
 
 /** Parses a facts file with one JSON object per line. */
-export function readFacts<T>(file: string): T[] {
+export function readFactsFile<T>(file: string): T[] {
   const text = readFileSync(join(factsFolder, `${file}.jsonl`), "utf8");
   return text
     .split("\n")
@@ -128,16 +128,16 @@ export function readFacts<T>(file: string): T[] {
 }
 
 /** All messages of the facts. */
-export function readSchemas(): MessageSchema[] {
+export function readMessageSchemas(): MessageSchema[] {
   return schemaFiles.flatMap((file) =>
-    readFacts<RawMessage>(file).map((raw) => new SchemaParser(raw, `${file}.jsonl`).message()),
+    readFactsFile<RawMessage>(file).map((raw) => new SchemaParser(raw, `${file}.jsonl`).message()),
   );
 }
 
-export const lowerFirst = (name: string): string => name.charAt(0).toLowerCase() + name.slice(1);
+export const lowercaseFirstLetter = (name: string): string => name.charAt(0).toLowerCase() + name.slice(1);
 
 /** "KRaftVersionRecord" → "k-raft-version-record". */
-export const kebab = (name: string): string =>
+export const toKebabCase = (name: string): string =>
   name
     .replace(/([a-z0-9])([A-Z])/g, "$1-$2")
     .replace(/([A-Z])([A-Z][a-z])/g, "$1-$2")
@@ -149,7 +149,7 @@ export const kebab = (name: string): string =>
 export function versionsOfStructs(message: MessageSchema): Map<StructSchema, VersionRange> {
   const versions = new Map<StructSchema, VersionRange>([[message.root, message.versions]]);
   for (const holder of [...message.structs].reverse()) {
-    const outer = versions.get(holder) ?? noVersions;
+    const outer = versions.get(holder) ?? emptyVersionRange;
     for (const { type, versions: own } of holder.fields) {
       const struct = type.kind === "array" ? type.element : type;
       if (struct.kind !== "struct") continue;
@@ -181,7 +181,7 @@ class SchemaParser {
   message(): MessageSchema {
     const raw = this.#raw;
     const root = { name: raw.name, typeName: raw.name, fields: raw.fields.map((field) => this.#field(field)) };
-    const { lowest, highest } = parseVersions(raw.validVersions, noVersions);
+    const { lowest, highest } = parseVersionRange(raw.validVersions, emptyVersionRange);
     if (highest === Number.POSITIVE_INFINITY) throw new Error(`${raw.name} has no highest version`);
     return {
       name: raw.name,
@@ -196,12 +196,12 @@ class SchemaParser {
   }
 
   #field(raw: RawField): FieldSchema {
-    const taggedVersions = parseVersions(raw.taggedVersions, noVersions);
+    const taggedVersions = parseVersionRange(raw.taggedVersions, emptyVersionRange);
     return {
-      name: lowerFirst(raw.name),
+      name: lowercaseFirstLetter(raw.name),
       type: this.#type(raw),
-      versions: parseVersions(raw.versions, taggedVersions),
-      nullableVersions: parseVersions(raw.nullableVersions, noVersions),
+      versions: parseVersionRange(raw.versions, taggedVersions),
+      nullableVersions: parseVersionRange(raw.nullableVersions, emptyVersionRange),
       taggedVersions,
       tag: raw.tag ?? -1,
       // As in Kafka's generator: only the string "null" makes null the default; a JSON null means that there is none.
@@ -234,22 +234,24 @@ class SchemaParser {
 
 function flexibleFrom(versions: string | undefined, absent: number): number {
   if (versions === undefined) return absent;
-  const range = parseVersions(versions, noVersions);
-  return range === noVersions ? Number.POSITIVE_INFINITY : range.lowest;
+  const range = parseVersionRange(versions, emptyVersionRange);
+  return range === emptyVersionRange ? Number.POSITIVE_INFINITY : range.lowest;
 }
 
-export const isFlexible = (of: { readonly flexibleFrom: number }, version: number): boolean =>
+export const isFlexibleVersion = (of: { readonly flexibleFrom: number }, version: number): boolean =>
   version >= of.flexibleFrom;
-export const isPresent = (field: FieldSchema, version: number): boolean => contains(field.versions, version);
-export const isTagged = (field: FieldSchema, version: number): boolean =>
-  isPresent(field, version) && contains(field.taggedVersions, version);
-export const isNullable = (field: FieldSchema, version: number): boolean => contains(field.nullableVersions, version);
+export const isFieldInVersion = (field: FieldSchema, version: number): boolean =>
+  containsVersion(field.versions, version);
+export const isTaggedInVersion = (field: FieldSchema, version: number): boolean =>
+  isFieldInVersion(field, version) && containsVersion(field.taggedVersions, version);
+export const isNullableInVersion = (field: FieldSchema, version: number): boolean =>
+  containsVersion(field.nullableVersions, version);
 /** Returns whether null is valid in any version, so that the field's type includes it. */
-export const mayBeNull = (field: FieldSchema): boolean =>
+export const isNullableInAnyVersion = (field: FieldSchema): boolean =>
   field.nullableVersions.highest >= field.nullableVersions.lowest;
 /** Returns whether the default is null (as in Kafka, it always is for records). */
 export const defaultsToNull = (field: FieldSchema): boolean =>
-  mayBeNull(field) && (field.default === "null" || field.type.kind === "records");
+  isNullableInAnyVersion(field) && (field.default === "null" || field.type.kind === "records");
 
 const messagesWithOwnLoops: ReadonlySet<string> = new Set([
   "ProduceRequest",

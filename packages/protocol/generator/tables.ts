@@ -1,5 +1,5 @@
 /** Generates the tables of error codes, API keys and configuration keys. */
-import { type MessageSchema, readFacts } from "./schema.ts";
+import { type MessageSchema, readFactsFile } from "./schema.ts";
 
 interface ErrorFacts {
   readonly code: number;
@@ -24,8 +24,8 @@ function literal(value: object): string {
   return `{ ${entries.join(", ")} }`;
 }
 
-export function errorsFile(): string {
-  const facts = readFacts<ErrorFacts>("errors");
+export function generateErrorsFile(): string {
+  const facts = readFactsFile<ErrorFacts>("errors");
   return [
     header("errors.jsonl"),
     "",
@@ -61,8 +61,8 @@ export function errorsFile(): string {
   ].join("\n");
 }
 
-export function apiKeysFile(messages: readonly MessageSchema[]): string {
-  const facts = [...readFacts<ApiFacts>("apis"), ...readFacts<ApiFacts>("own-apis")];
+export function generateApiKeysFile(messages: readonly MessageSchema[]): string {
+  const facts = [...readFactsFile<ApiFacts>("apis"), ...readFactsFile<ApiFacts>("own-apis")];
   const flexibleFrom = (key: number): string => {
     const request = messages.find((message) => message.type === "request" && message.apiKey === key);
     if (request === undefined) throw new Error(`no request schema has the API key ${key}`);
@@ -104,8 +104,8 @@ export function apiKeysFile(messages: readonly MessageSchema[]): string {
   ].join("\n");
 }
 
-export function configKeysFile(): string {
-  const facts = readFacts<ConfigFacts>("configs");
+export function generateConfigKeysFile(): string {
+  const facts = readFactsFile<ConfigFacts>("configs");
   const scopes = [...new Set(facts.map(({ scope }) => scope))];
   return [
     header("configs.jsonl"),

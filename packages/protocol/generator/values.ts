@@ -4,7 +4,7 @@
  * Invariant: the same default is used for decoding (if the version lacks the field), for encoding (if the caller omits
  * it), and to decide whether a tagged field is written.
  */
-import { defaultsToNull, type FieldSchema, type FieldType, mayBeNull } from "./schema.ts";
+import { defaultsToNull, type FieldSchema, type FieldType, isNullableInAnyVersion } from "./schema.ts";
 
 const primitiveTypes = {
   bool: "boolean",
@@ -26,12 +26,12 @@ function bareType(type: FieldType): string {
   return type.kind === "struct" ? type.struct.typeName : primitiveTypes[type.kind];
 }
 
-export function fieldType(field: FieldSchema): string {
-  return bareType(field.type) + (mayBeNull(field) ? " | null" : "");
+export function fieldTypeSource(field: FieldSchema): string {
+  return bareType(field.type) + (isNullableInAnyVersion(field) ? " | null" : "");
 }
 
 /** Returns the default for decoding; structs are created anew each time. */
-export function defaultValue(field: FieldSchema): string {
+export function defaultValueSource(field: FieldSchema): string {
   if (defaultsToNull(field)) return "null";
   if (field.type.kind === "array") return "[]";
   if (field.type.kind === "struct") return `default${field.type.struct.name}()`;
@@ -40,7 +40,7 @@ export function defaultValue(field: FieldSchema): string {
 
 /** Returns the default for encoding. */
 function encodableDefault(field: FieldSchema): string {
-  return field.type.kind === "struct" && !defaultsToNull(field) ? "{}" : defaultValue(field);
+  return field.type.kind === "struct" && !defaultsToNull(field) ? "{}" : defaultValueSource(field);
 }
 
 function primitiveDefault(kind: string, text: string | undefined): string {
@@ -72,12 +72,12 @@ export const localVariableName = (field: FieldSchema): string =>
   taken.has(field.name) ? `${field.name}Field` : field.name;
 
 /** Returns an expression that is true if the local variable of `field` differs from its default. */
-export function differsFromDefault(field: FieldSchema): string {
+export function differsFromDefaultSource(field: FieldSchema): string {
   const value = localVariableName(field);
   if (defaultsToNull(field)) return `${value} !== null`;
   const differs = bareDifference(field, value);
   const compared = field.type.kind === "array" || field.type.kind === "bytes" || field.type.kind === "struct";
-  return mayBeNull(field) && compared ? `(${value} === null || ${differs})` : differs;
+  return isNullableInAnyVersion(field) && compared ? `(${value} === null || ${differs})` : differs;
 }
 
 function bareDifference(field: FieldSchema, value: string): string {
@@ -89,11 +89,11 @@ function bareDifference(field: FieldSchema, value: string): string {
     case "struct":
       return `!isDefault${field.type.struct.name}(${value})`;
     case "bool":
-      return defaultValue(field) === "true" ? `!${value}` : value;
+      return defaultValueSource(field) === "true" ? `!${value}` : value;
     case "int64": // Loosely: a caller's 0n is the default 0 as well.
-      return `${value} != ${defaultValue(field)}`;
+      return `${value} != ${defaultValueSource(field)}`;
     default:
-      return `${value} !== ${defaultValue(field)}`;
+      return `${value} !== ${defaultValueSource(field)}`;
   }
 }
 
@@ -102,7 +102,7 @@ export function fieldReadStatement(field: FieldSchema): string {
   const property = `message.${field.name}`;
   const missing = encodableDefault(field);
   const value =
-    mayBeNull(field) && missing !== "null"
+    isNullableInAnyVersion(field) && missing !== "null"
       ? `${property} === undefined ? ${missing} : ${property}`
       : `${property} ?? ${missing}`;
   return `const ${localVariableName(field)} = ${value};`;

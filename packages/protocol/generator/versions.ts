@@ -10,11 +10,11 @@ export interface VersionRange {
   readonly highest: number;
 }
 
-export const noVersions: VersionRange = { lowest: 0, highest: -1 };
+export const emptyVersionRange: VersionRange = { lowest: 0, highest: -1 };
 
-export function parseVersions(text: string | undefined, absent: VersionRange): VersionRange {
+export function parseVersionRange(text: string | undefined, absent: VersionRange): VersionRange {
   if (text === undefined) return absent;
-  if (text === "none") return noVersions;
+  if (text === "none") return emptyVersionRange;
   const match = /^(\d+)(\+|-(\d+))?$/.exec(text);
   if (match === null) throw new Error(`invalid version range "${text}"`);
   const lowest = Number(match[1]);
@@ -22,7 +22,7 @@ export function parseVersions(text: string | undefined, absent: VersionRange): V
   return { lowest, highest: match[2] === "+" ? Number.POSITIVE_INFINITY : Number(match[3]) };
 }
 
-export const contains = (range: VersionRange, version: number): boolean =>
+export const containsVersion = (range: VersionRange, version: number): boolean =>
   version >= range.lowest && version <= range.highest;
 
 interface Run {

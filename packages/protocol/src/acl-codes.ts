@@ -18,7 +18,7 @@ export const aclPatternType = { MATCH: 2, LITERAL: 3, PREFIXED: 4 } as const;
 export const aclPermissionType = { DENY: 2, ALLOW: 3 } as const;
 
 /** The code for `ALL`: every operation. */
-export const allOperations = 2;
+export const aclAllOperationsCode = 2;
 
 export const aclOperation = {
   READ: 3,
@@ -40,7 +40,7 @@ export type AclResourceType = keyof typeof aclResourceType;
 export type AclOperation = keyof typeof aclOperation;
 
 /** The operations that each resource type supports. */
-export const supportedOperations: Readonly<Record<AclResourceType, readonly AclOperation[]>> = {
+export const aclOperationsByResourceType: Readonly<Record<AclResourceType, readonly AclOperation[]>> = {
   TOPIC: ["READ", "WRITE", "CREATE", "DELETE", "ALTER", "DESCRIBE", "DESCRIBE_CONFIGS", "ALTER_CONFIGS"],
   GROUP: ["READ", "DELETE", "DESCRIBE", "DESCRIBE_CONFIGS", "ALTER_CONFIGS"],
   CLUSTER: ["CREATE", "ALTER", "DESCRIBE", "CLUSTER_ACTION", "DESCRIBE_CONFIGS", "ALTER_CONFIGS", "IDEMPOTENT_WRITE"],
@@ -50,8 +50,8 @@ export const supportedOperations: Readonly<Record<AclResourceType, readonly AclO
 };
 
 /** Matches every name of its type, and every host. */
-export const wildcard = "*";
+export const aclWildcard = "*";
 export const wildcardPrincipal = "User:*";
 
 /** The name of the only cluster resource in ACLs. */
-export const clusterName = "kafka-cluster";
+export const aclClusterResourceName = "kafka-cluster";

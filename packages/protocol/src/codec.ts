@@ -7,7 +7,7 @@
 import type { Encodable } from "./encodable.ts";
 import { inField, ProtocolError, unsupportedVersion } from "./protocol-error.ts";
 import { Reader } from "./reader.ts";
-import type { ReadStruct, WriteStruct } from "./structs.ts";
+import type { StructReader, StructWriter } from "./structs.ts";
 import { Writer } from "./writer.ts";
 
 export interface MessageCodec<T> {
@@ -32,8 +32,8 @@ export interface MessageCodec<T> {
  * versions were removed.
  */
 type MessageParts<T> = Omit<MessageCodec<T>, "decode" | "encode"> & {
-  readonly read?: ReadStruct<T>;
-  readonly write?: WriteStruct<Encodable<T>>;
+  readonly read?: StructReader<T>;
+  readonly write?: StructWriter<Encodable<T>>;
 };
 
 /**

@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { type CorpusFrame, FrameMutator, loadCorpus, SeededNumbers } from "../tools/frame-corpus.ts";
+import { type CorpusFrame, FrameMutator, loadFrameCorpus, SeededRandomIntegers } from "../tools/frame-corpus.ts";
 import { decodeRequestHeader, decodeResponseHeader } from "./headers.ts";
 import { ProtocolError } from "./protocol-error.ts";
 import { Reader } from "./reader.ts";
@@ -101,8 +101,8 @@ function fuzzOne(frame: CorpusFrame, bytes: Buffer, twice: boolean, counts: Coun
 }
 
 test(`decoding ${frames} mutated frames throws only ProtocolError and never reads outside the frame`, async () => {
-  const corpus = await loadCorpus();
-  const numbers = new SeededNumbers(seed);
+  const corpus = await loadFrameCorpus();
+  const numbers = new SeededRandomIntegers(seed);
   const mutator = new FrameMutator(numbers, corpus);
   const counts: Counts = { headerKept: 0, decoded: 0, refused: 0, refusedInHeader: 0, decodedTwice: 0 };
   const stackTraceLimit = Error.stackTraceLimit;

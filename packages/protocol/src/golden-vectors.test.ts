@@ -1,13 +1,13 @@
 /** Every message in every version, compared with the bytes that Kafka's own classes produce. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { loadCodecs } from "../tools/all-codecs.ts";
-import { readVectors } from "../tools/golden-vectors.ts";
-import { copyRecordsFields, defaultOf } from "../tools/schema-values.ts";
+import { loadAllMessageCodecs } from "../tools/all-codecs.ts";
+import { readGoldenVectors } from "../tools/golden-vectors.ts";
+import { copyRecordsFields, defaultStructValue } from "../tools/schema-values.ts";
 import { decodeMessage, encodeMessage } from "./codec.ts";
 
-const codecs = await loadCodecs();
-const vectors = readVectors();
+const codecs = await loadAllMessageCodecs();
+const vectors = readGoldenVectors();
 
 test("the 1,496 golden vectors cover every Kafka message except SubscriptionInfoData", () => {
   assert.equal(vectors.length, 1496);
@@ -46,7 +46,7 @@ test("a message with only default values decodes to the defaults of its schema",
   for (const { schema, codec } of codecs.values()) {
     for (let version = schema.versions.lowest; version <= schema.versions.highest; version++) {
       const decoded = decodeMessage(codec, version, encodeMessage(codec, version, {}), { refuseTrailing: true });
-      assert.deepEqual(decoded, defaultOf(schema.root), `${schema.name} version ${version}`);
+      assert.deepEqual(decoded, defaultStructValue(schema.root), `${schema.name} version ${version}`);
     }
   }
 });

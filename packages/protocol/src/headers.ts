@@ -111,7 +111,7 @@ function beginResponse(codec: HeaderFacts, version: number, correlationId: numbe
 }
 
 /** Like `encodeResponseFrame`, for a body that is already encoded (`encodeMessage`). */
-export function encodedResponseFrame(
+export function frameEncodedResponse(
   codec: HeaderFacts,
   version: number,
   correlationId: number,

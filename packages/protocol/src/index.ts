@@ -11,9 +11,9 @@ export { type ErrorCode, type ErrorName, errorByCode, errorCode, errors } from "
 export {
   decodeRequestHeader,
   decodeResponseHeader,
-  encodedResponseFrame,
   encodeRequestFrame,
   encodeResponseFrame,
+  frameEncodedResponse,
   type RequestHeader,
 } from "./headers.ts";
 export { type Int64, int64FromHalves } from "./int64.ts";

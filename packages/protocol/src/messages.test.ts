@@ -2,15 +2,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import { type FieldSchema, isPresent, isTagged, type MessageSchema } from "../generator/schema.ts";
-import { loadCodecs, type SchemaAndCodec } from "../tools/all-codecs.ts";
+import { type FieldSchema, isFieldInVersion, isTaggedInVersion, type MessageSchema } from "../generator/schema.ts";
+import { loadAllMessageCodecs, type SchemaAndCodec } from "../tools/all-codecs.ts";
 import { arbitraryMessage } from "../tools/arbitrary-messages.ts";
 import { encodeBySchema } from "../tools/schema-encoder.ts";
-import { defaultOfField } from "../tools/schema-values.ts";
+import { defaultFieldValue } from "../tools/schema-values.ts";
 import { decodeMessage, encodeMessage } from "./codec.ts";
 import { ProtocolError } from "./protocol-error.ts";
 
-const codecs = [...(await loadCodecs()).values()];
+const codecs = [...(await loadAllMessageCodecs()).values()];
 const strict = { refuseTrailing: true };
 
 function eachVersion(visit: (codec: SchemaAndCodec, version: number) => void): void {
@@ -77,7 +77,7 @@ test("a field that the version lacks is dropped if it is ignorable, and otherwis
   const counts = { dropped: 0, refused: 0 };
   eachVersion(({ schema, codec }, version) => {
     for (const field of schema.root.fields) {
-      if (isPresent(field, version)) continue;
+      if (isFieldInVersion(field, version)) continue;
       const message = { [field.name]: somethingElse(field) };
       if (field.ignorable) {
         counts.dropped++;
@@ -86,7 +86,7 @@ test("a field that the version lacks is dropped if it is ignorable, and otherwis
         counts.refused++;
         const path = `${schema.name}.${field.name}`;
         assert.throws(() => encodeMessage(codec, version, message), { name: "ProtocolError", path });
-        assert.doesNotThrow(() => encodeMessage(codec, version, { [field.name]: defaultOfField(field) }));
+        assert.doesNotThrow(() => encodeMessage(codec, version, { [field.name]: defaultFieldValue(field) }));
       }
     }
   });
@@ -98,7 +98,7 @@ function somethingElse(field: FieldSchema): unknown {
   const { type } = field;
   switch (type.kind) {
     case "bool":
-      return defaultOfField(field) !== true;
+      return defaultFieldValue(field) !== true;
     case "array":
       return [type.element.kind === "struct" ? {} : somethingElseOf(type.element.kind)];
     case "struct":
@@ -195,7 +195,7 @@ function find(name: string): SchemaAndCodec {
 
 test("tagged fields of random messages are written in tag order", () => {
   const { schema, codec } = find("PartitionChangeRecord");
-  const tags = schema.root.fields.filter((field) => isTagged(field, 2)).map((field) => [field.name, []]);
+  const tags = schema.root.fields.filter((field) => isTaggedInVersion(field, 2)).map((field) => [field.name, []]);
   const bytes = encodeMessage(codec, 2, { ...Object.fromEntries(tags), leader: 7, leaderRecoveryState: 1 });
   const fields = bytes.subarray(4 + 16 + 1);
   const seen: number[] = [];

@@ -8,7 +8,7 @@
 import assert from "node:assert";
 import { type Int64, int64FromHalves } from "./int64.ts";
 import { ProtocolError } from "./protocol-error.ts";
-import { cachedAsciiString, cachedStringLengthMax } from "./recent-texts.ts";
+import { cachedAsciiString, cachedStringLengthMax } from "./string-cache.ts";
 import { uuidBytes, uuidFromBytes } from "./uuid.ts";
 
 /** The maximum length of a string in bytes; Kafka's, for flexible versions as well. */

@@ -1,7 +1,7 @@
 /** The output equals that of Apache Kafka's own JSON converters. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { jsonText, recordJson } from "./record-json.ts";
+import { formatRecordAsJson, quoteJsonString } from "./record-json.ts";
 import { zeroUuid } from "./uuid.ts";
 
 const change = {
@@ -18,27 +18,30 @@ const change = {
   lastKnownElr: null,
 };
 
-test("recordJson omits a tagged field at its default, and otherwise prints it in schema order", () => {
-  assert.equal(recordJson("PartitionChangeRecord", 2, change), '{"partitionId":3,"topicId":"AAAAAAAAAAAAAAAAAAAAAA"}');
+test("formatRecordAsJson omits a tagged field at its default, and otherwise prints it in schema order", () => {
   assert.equal(
-    recordJson("PartitionChangeRecord", 2, { ...change, isr: [1, 2], leader: 1 }),
+    formatRecordAsJson("PartitionChangeRecord", 2, change),
+    '{"partitionId":3,"topicId":"AAAAAAAAAAAAAAAAAAAAAA"}',
+  );
+  assert.equal(
+    formatRecordAsJson("PartitionChangeRecord", 2, { ...change, isr: [1, 2], leader: 1 }),
     '{"partitionId":3,"topicId":"AAAAAAAAAAAAAAAAAAAAAA","isr":[1,2],"leader":1}',
   );
 });
 
-test("recordJson omits a field that the version lacks", () => {
+test("formatRecordAsJson omits a field that the version lacks", () => {
   const voters = [{ voterId: 1, voterDirectoryId: zeroUuid }];
   const message = { version: 0, leaderId: 1, voters, grantingVoters: [] };
   assert.equal(
-    recordJson("LeaderChangeMessage", 0, message),
+    formatRecordAsJson("LeaderChangeMessage", 0, message),
     '{"version":0,"leaderId":1,"voters":[{"voterId":1}],"grantingVoters":[]}',
   );
-  assert.match(recordJson("LeaderChangeMessage", 1, message), /"voterDirectoryId":"A{22}"/);
+  assert.match(formatRecordAsJson("LeaderChangeMessage", 1, message), /"voterDirectoryId":"A{22}"/);
 });
 
-test("recordJson prints doubles as Java does, bytes as base64 and null as null", () => {
+test("formatRecordAsJson prints doubles as Java does, bytes as base64 and null as null", () => {
   const quota = (value: number) =>
-    recordJson("ClientQuotaRecord", 0, {
+    formatRecordAsJson("ClientQuotaRecord", 0, {
       entity: [{ entityType: "user", entityName: null }],
       key: "k",
       value,
@@ -63,9 +66,9 @@ test("recordJson prints doubles as Java does, bytes as base64 and null as null",
     serverKey: Buffer.alloc(1),
     iterations: 4096,
   };
-  assert.match(recordJson("UserScramCredentialRecord", 0, credential), /"salt":"\+\/8=","storedKey":""/);
+  assert.match(formatRecordAsJson("UserScramCredentialRecord", 0, credential), /"salt":"\+\/8=","storedKey":""/);
 });
 
-test("recordJson writes Unicode escapes with upper-case hex digits", () => {
-  assert.equal(jsonText('a"\n\u001f\u0000ö'), '"a\\"\\n\\u001F\\u0000ö"');
+test("formatRecordAsJson writes Unicode escapes with upper-case hex digits", () => {
+  assert.equal(quoteJsonString('a"\n\u001f\u0000ö'), '"a\\"\\n\\u001F\\u0000ö"');
 });

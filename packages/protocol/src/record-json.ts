@@ -5,12 +5,12 @@
 import { type RecordField, recordFields, type TaggedDefault } from "./generated/record-fields.ts";
 
 /** `name` is the message's name (PartitionRecord); `message` is the decoded record. */
-export function recordJson(name: string, version: number, message: object): string {
+export function formatRecordAsJson(name: string, version: number, message: object): string {
   return structJson(recordFields[name] ?? [], version, message);
 }
 
 /** Returns a JSON string like Kafka's library: with upper-case hexadecimal digits in escapes. */
-export function jsonText(text: string): string {
+export function quoteJsonString(text: string): string {
   return JSON.stringify(text).replace(/\\u[0-9a-f]{4}/g, (digits) => `\\u${digits.slice(2).toUpperCase()}`);
 }
 
@@ -20,7 +20,7 @@ function structJson(fields: readonly RecordField[], version: number, struct: obj
   for (const field of fields) {
     if (version < (field.lowest ?? 0) || version > (field.highest ?? version)) continue;
     const value = values.get(field.name);
-    if (!isLeftOut(field, value)) parts.push(`${jsonText(field.name)}:${valueJson(field, version, value)}`);
+    if (!isLeftOut(field, value)) parts.push(`${quoteJsonString(field.name)}:${valueJson(field, version, value)}`);
   }
   return `{${parts.join(",")}}`;
 }
@@ -40,9 +40,9 @@ function isDefault(taggedDefault: TaggedDefault, value: unknown): boolean {
 function valueJson(field: RecordField, version: number, value: unknown): string {
   if (value === null || value === undefined) return "null";
   if (Array.isArray(value)) return `[${value.map((each) => valueJson(field, version, each)).join(",")}]`;
-  if (Buffer.isBuffer(value)) return jsonText(value.toString("base64"));
+  if (Buffer.isBuffer(value)) return quoteJsonString(value.toString("base64"));
   if (typeof value === "object") return structJson(field.fields ?? [], version, value);
-  if (typeof value === "string") return jsonText(value);
+  if (typeof value === "string") return quoteJsonString(value);
   return field.isDouble === true && typeof value === "number" ? javaDouble(value) : String(value);
 }
 

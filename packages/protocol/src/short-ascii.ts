@@ -10,7 +10,7 @@ const make = String.fromCharCode;
 export const shortAsciiCharactersMax = 12;
 
 /** Returns the `length` (at most 12) bytes at `at` as a string; undefined if any of them is not ASCII. */
-export function shortAscii(b: Buffer, at: number, length: number): string | undefined {
+export function decodeShortAscii(b: Buffer, at: number, length: number): string | undefined {
   if (length < 7) return length < 4 ? upTo3(b, at, length) : upTo6(b, at, length);
   return length < 10 ? upTo9(b, at, length) : upTo12(b, at, length);
 }

@@ -9,11 +9,11 @@ import type { Reader } from "./reader.ts";
 import type { Writer } from "./writer.ts";
 
 /** Reads a struct in the given version. */
-export type ReadStruct<Struct> = (reader: Reader, version: number) => Struct;
+export type StructReader<Struct> = (reader: Reader, version: number) => Struct;
 /** Writes a struct in the given version. */
-export type WriteStruct<Struct> = (writer: Writer, version: number, message: Struct) => void;
+export type StructWriter<Struct> = (writer: Writer, version: number, message: Struct) => void;
 
-export function readField<Struct>(reader: Reader, version: number, read: ReadStruct<Struct>, field: string): Struct {
+export function readField<Struct>(reader: Reader, version: number, read: StructReader<Struct>, field: string): Struct {
   try {
     return read(reader, version);
   } catch (error) {
@@ -25,7 +25,7 @@ export function readElements<Struct>(
   reader: Reader,
   version: number,
   length: number,
-  read: ReadStruct<Struct>,
+  read: StructReader<Struct>,
   field: string,
 ): Struct[] {
   const elements: Struct[] = [];
@@ -41,7 +41,7 @@ export function writeField<Struct>(
   writer: Writer,
   version: number,
   value: Struct,
-  write: WriteStruct<Struct>,
+  write: StructWriter<Struct>,
   field: string,
 ): void {
   try {
@@ -55,7 +55,7 @@ export function writeElements<Struct>(
   writer: Writer,
   version: number,
   elements: readonly Struct[],
-  write: WriteStruct<Struct>,
+  write: StructWriter<Struct>,
   field: string,
 ): void {
   let index = 0;

@@ -21,7 +21,7 @@ const triple = (b: Buffer, at: number): number =>
 
 /**
  * The size of the cache of recent ids, each with six words and its text: a node's topic ids occur in every request (see
- * recent-texts.ts). A power of two.
+ * string-cache.ts). A power of two.
  */
 const recentIdsMax = 1024;
 const recentWords = new Int32Array(recentIdsMax * 6);

@@ -3,13 +3,13 @@ import fc from "fast-check";
 import {
   type FieldSchema,
   type FieldType,
-  isNullable,
-  isPresent,
+  isFieldInVersion,
+  isNullableInVersion,
   type MessageSchema,
   type StructSchema,
 } from "../generator/schema.ts";
 import { uuidFromBytes } from "../src/uuid.ts";
-import { defaultOfField, int64 } from "./schema-values.ts";
+import { defaultFieldValue, normalizeInt64 } from "./schema-values.ts";
 
 /** Large enough that a Writer sometimes makes it a separate part. */
 const bytesMax = 5000;
@@ -27,12 +27,12 @@ function struct(schema: StructSchema, version: number): fc.Arbitrary<Record<stri
 }
 
 function field(schema: FieldSchema, version: number): fc.Arbitrary<unknown> {
-  const missing = fc.constant(null).map(() => defaultOfField(schema));
-  if (!isPresent(schema, version)) return missing;
+  const missing = fc.constant(null).map(() => defaultFieldValue(schema));
+  if (!isFieldInVersion(schema, version)) return missing;
   const values: fc.Arbitrary<unknown>[] = [value(schema.type, version), missing];
-  if (isNullable(schema, version)) values.push(fc.constant(null));
+  if (isNullableInVersion(schema, version)) values.push(fc.constant(null));
   // A default that cannot be encoded in this version (null before the field was nullable) is not a valid value.
-  return fc.oneof(...values).filter((each) => each !== null || isNullable(schema, version));
+  return fc.oneof(...values).filter((each) => each !== null || isNullableInVersion(schema, version));
 }
 
 function value(type: FieldType, version: number): fc.Arbitrary<unknown> {
@@ -58,7 +58,7 @@ const primitives = {
   uint16: fc.integer({ min: 0, max: 65535 }),
   int32: fc.integer(),
   uint32: fc.integer({ min: 0, max: 2 ** 32 - 1 }),
-  int64: fc.oneof(fc.maxSafeInteger(), fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n }).map(int64)),
+  int64: fc.oneof(fc.maxSafeInteger(), fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n }).map(normalizeInt64)),
   float64: fc.double(),
   uuid: fc.uint8Array({ minLength: 16, maxLength: 16 }).map((bytes) => uuidFromBytes(Buffer.from(bytes), 0)),
   string: fc.oneof(

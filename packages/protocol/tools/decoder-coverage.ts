@@ -5,12 +5,12 @@
  */
 import { type Profiler, Session } from "node:inspector/promises";
 import fc from "fast-check";
-import { isFlexible } from "../generator/schema.ts";
+import { isFlexibleVersion } from "../generator/schema.ts";
 import { ProtocolError } from "../src/protocol-error.ts";
 import { Reader } from "../src/reader.ts";
-import { type AnyMessage, loadCodecs, type SchemaAndCodec } from "./all-codecs.ts";
+import { type AnyMessage, loadAllMessageCodecs, type SchemaAndCodec } from "./all-codecs.ts";
 import { arbitraryMessage } from "./arbitrary-messages.ts";
-import { FrameMutator, loadCorpus, SeededNumbers } from "./frame-corpus.ts";
+import { FrameMutator, loadFrameCorpus, SeededRandomIntegers } from "./frame-corpus.ts";
 import { encodeBySchema } from "./schema-encoder.ts";
 
 const requiredPercent = 95;
@@ -39,7 +39,7 @@ function decodeVersion(each: SchemaAndCodec, version: number): void {
     const bytes = encodeBySchema(schema, version, message);
     decode(each, version, bytes);
     for (let cut = 0; cut < Math.min(cutBytesMax, bytes.length); cut++) decode(each, version, bytes.subarray(0, cut));
-    if (isFlexible(schema, version)) decodeWithTags(each, version, message);
+    if (isFlexibleVersion(schema, version)) decodeWithTags(each, version, message);
   }
 }
 
@@ -54,16 +54,16 @@ function decodeWithTags(each: SchemaAndCodec, version: number, message: AnyMessa
 }
 
 async function exercise(): Promise<void> {
-  const codecs = await loadCodecs();
+  const codecs = await loadAllMessageCodecs();
   for (const each of codecs.values()) {
     decode(each, each.schema.versions.highest + 1, Buffer.alloc(0));
     for (let { lowest: version } = each.schema.versions; version <= each.schema.versions.highest; version++) {
       decodeVersion(each, version);
     }
   }
-  const corpus = await loadCorpus();
+  const corpus = await loadFrameCorpus();
   for (const frame of corpus) decode(frame, frame.version, frame.bytes.subarray(frame.bodyStart));
-  const numbers = new SeededNumbers(seed);
+  const numbers = new SeededRandomIntegers(seed);
   const mutator = new FrameMutator(numbers, corpus);
   for (let index = 0; index < mutatedFrames; index++) {
     const frame = corpus[index % corpus.length];

@@ -1,7 +1,7 @@
 /** The input for fuzzing: the golden vectors as whole frames, and mutations of them. Deterministic for a given seed. */
 import type { MessageCodec } from "../src/codec.ts";
-import { type AnyMessage, loadCodecs } from "./all-codecs.ts";
-import { readVectors } from "./golden-vectors.ts";
+import { type AnyMessage, loadAllMessageCodecs } from "./all-codecs.ts";
+import { readGoldenVectors } from "./golden-vectors.ts";
 
 export interface CorpusFrame {
   readonly codec: MessageCodec<AnyMessage>;
@@ -12,9 +12,9 @@ export interface CorpusFrame {
 }
 
 /** Returns all golden vectors; requests and responses include their header. */
-export async function loadCorpus(): Promise<CorpusFrame[]> {
-  const codecs = await loadCodecs();
-  return readVectors().map(({ schema, version, bytes }) => {
+export async function loadFrameCorpus(): Promise<CorpusFrame[]> {
+  const codecs = await loadAllMessageCodecs();
+  return readGoldenVectors().map(({ schema, version, bytes }) => {
     const codec = codecs.get(schema.name)?.codec;
     if (codec === undefined) throw new Error(`no codec was generated for the message ${schema.name}`);
     const header = headerOf(codec, version);
@@ -35,7 +35,7 @@ function headerOf(codec: MessageCodec<AnyMessage>, version: number): Buffer {
 }
 
 /** Returns integers in [0, bound), the same for the same seed (xorshift32). */
-export class SeededNumbers {
+export class SeededRandomIntegers {
   #state: number;
 
   constructor(seed: number) {
@@ -80,12 +80,12 @@ const frameBytesMax = 4096;
 
 /** Mutates frames in its own buffer: a result is valid until the next call. */
 export class FrameMutator {
-  readonly #numbers: SeededNumbers;
+  readonly #numbers: SeededRandomIntegers;
   readonly #corpus: readonly CorpusFrame[];
   readonly #scratch = Buffer.alloc(frameBytesMax);
   #length = 0;
 
-  constructor(numbers: SeededNumbers, corpus: readonly CorpusFrame[]) {
+  constructor(numbers: SeededRandomIntegers, corpus: readonly CorpusFrame[]) {
     this.#numbers = numbers;
     this.#corpus = corpus;
   }

@@ -1,8 +1,8 @@
 /** Parses the golden vectors of the facts without losing digits of 64-bit integers. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { factsFolder, type MessageSchema, readSchemas } from "../generator/schema.ts";
-import { fromJson, type SparseAndFullValue } from "./schema-values.ts";
+import { factsFolder, type MessageSchema, readMessageSchemas } from "../generator/schema.ts";
+import { goldenValueFromJson, type SparseAndFullValue } from "./schema-values.ts";
 
 export interface GoldenVector {
   readonly schema: MessageSchema;
@@ -18,8 +18,8 @@ interface VectorLine {
   readonly hex: string;
 }
 
-export function readVectors(): GoldenVector[] {
-  const schemas = new Map(readSchemas().map((schema) => [schema.name, schema]));
+export function readGoldenVectors(): GoldenVector[] {
+  const schemas = new Map(readMessageSchemas().map((schema) => [schema.name, schema]));
   const folder = join(factsFolder, "vectors");
   const texts = readdirSync(folder).map((file) => readFileSync(join(folder, file), "utf8"));
   const lines = texts.flatMap((text) => text.split("\n").filter((line) => line !== ""));
@@ -30,7 +30,7 @@ export function readVectors(): GoldenVector[] {
     return {
       schema,
       version: Number(vector.version),
-      value: fromJson(schema.root, vector.value),
+      value: goldenValueFromJson(schema.root, vector.value),
       bytes: Buffer.from(vector.hex, "hex"),
     };
   });

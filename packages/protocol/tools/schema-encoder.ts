@@ -7,15 +7,15 @@ import { isDeepStrictEqual } from "node:util";
 import {
   type FieldSchema,
   type FieldType,
-  isFlexible,
-  isNullable,
-  isPresent,
-  isTagged,
+  isFieldInVersion,
+  isFlexibleVersion,
+  isNullableInVersion,
+  isTaggedInVersion,
   type MessageSchema,
   type StructSchema,
 } from "../generator/schema.ts";
 import { uuidToBytes } from "../src/uuid.ts";
-import { defaultOfField } from "./schema-values.ts";
+import { defaultFieldValue } from "./schema-values.ts";
 
 export interface SchemaEncoderOptions {
   /** The unknown tagged fields of each struct by tag; the tags must be higher than all known ones. */
@@ -45,13 +45,13 @@ class SchemaEncoder {
   struct(struct: StructSchema, value: object): Buffer {
     const values = new Map<string, unknown>(Object.entries(value));
     const contentOf = (field: FieldSchema): unknown =>
-      values.has(field.name) ? values.get(field.name) : defaultOfField(field);
-    const present = struct.fields.filter((field) => isPresent(field, this.#version));
-    const plain = present.filter((field) => !isTagged(field, this.#version));
+      values.has(field.name) ? values.get(field.name) : defaultFieldValue(field);
+    const present = struct.fields.filter((field) => isFieldInVersion(field, this.#version));
+    const plain = present.filter((field) => !isTaggedInVersion(field, this.#version));
     const parts = plain.map((field) => this.#field(field, contentOf(field)));
-    if (isFlexible(this.#message, this.#version)) {
-      const tagged = present.filter((field) => isTagged(field, this.#version));
-      const set = tagged.filter((field) => !isDeepStrictEqual(contentOf(field), defaultOfField(field)));
+    if (isFlexibleVersion(this.#message, this.#version)) {
+      const tagged = present.filter((field) => isTaggedInVersion(field, this.#version));
+      const set = tagged.filter((field) => !isDeepStrictEqual(contentOf(field), defaultFieldValue(field)));
       const fields: [number, Buffer][] = set.map((field) => [field.tag, this.#field(field, contentOf(field))]);
       parts.push(taggedFields([...fields, ...(this.#options.unknownTaggedFields ?? [])]));
     }
@@ -59,13 +59,13 @@ class SchemaEncoder {
   }
 
   #field(field: FieldSchema, value: unknown): Buffer {
-    const compact = isFlexible(field, this.#version);
-    if (field.type.kind === "struct" && isNullable(field, this.#version)) {
-      const tagged = isTagged(field, this.#version);
+    const compact = isFlexibleVersion(field, this.#version);
+    if (field.type.kind === "struct" && isNullableInVersion(field, this.#version)) {
+      const tagged = isTaggedInVersion(field, this.#version);
       if (value === null) return tagged ? uvarint(0) : integer(-1n, 1);
       return Buffer.concat([tagged ? uvarint(1) : integer(1n, 1), this.#value(field.type, value, compact)]);
     }
-    if (value === null && !isNullable(field, this.#version)) throw new Error(`${field.name} is null`);
+    if (value === null && !isNullableInVersion(field, this.#version)) throw new Error(`${field.name} is null`);
     return this.#value(field.type, value, compact);
   }
 

@@ -1,18 +1,18 @@
 /** Default values of schemas, computed independently of the generator. */
-import { type FieldSchema, type FieldType, mayBeNull, type StructSchema } from "../generator/schema.ts";
+import { type FieldSchema, type FieldType, isNullableInAnyVersion, type StructSchema } from "../generator/schema.ts";
 import { zeroUuid } from "../src/uuid.ts";
 
 /** Returns the struct with all defaults. */
-export function defaultOf(struct: StructSchema): Record<string, unknown> {
-  return Object.fromEntries(struct.fields.map((field) => [field.name, defaultOfField(field)]));
+export function defaultStructValue(struct: StructSchema): Record<string, unknown> {
+  return Object.fromEntries(struct.fields.map((field) => [field.name, defaultFieldValue(field)]));
 }
 
-export function defaultOfField(field: FieldSchema): unknown {
-  if (mayBeNull(field) && (field.default === "null" || field.type.kind === "records")) return null;
+export function defaultFieldValue(field: FieldSchema): unknown {
+  if (isNullableInAnyVersion(field) && (field.default === "null" || field.type.kind === "records")) return null;
   const { type } = field;
   switch (type.kind) {
     case "struct":
-      return defaultOf(type.struct);
+      return defaultStructValue(type.struct);
     case "array":
       return [];
     case "bool":
@@ -25,13 +25,13 @@ export function defaultOfField(field: FieldSchema): unknown {
     case "records":
       return Buffer.alloc(0);
     case "int64":
-      return int64(BigInt(field.default ?? "0")); // BigInt() knows no sign before "0x", but no default has both.
+      return normalizeInt64(BigInt(field.default ?? "0")); // BigInt() knows no sign before "0x", but no default has both.
     default:
       return Number(field.default ?? "0");
   }
 }
 
-export function int64(value: bigint): number | bigint {
+export function normalizeInt64(value: bigint): number | bigint {
   return BigInt.asIntN(54, value) === value && Number.isSafeInteger(Number(value)) ? Number(value) : value;
 }
 
@@ -43,13 +43,13 @@ export interface SparseAndFullValue {
 }
 
 /** Converts a golden vector's value (bytes in base64, integers as bigint) to the form that the codecs use. */
-export function fromJson(struct: StructSchema, json: object): SparseAndFullValue {
+export function goldenValueFromJson(struct: StructSchema, json: object): SparseAndFullValue {
   const entries = new Map<string, unknown>(Object.entries(json));
   const given: Record<string, unknown> = {};
   const complete: Record<string, unknown> = {};
   for (const field of struct.fields) {
     if (!entries.has(field.name)) {
-      complete[field.name] = defaultOfField(field);
+      complete[field.name] = defaultFieldValue(field);
       continue;
     }
     const value = fieldFromJson(field.type, entries.get(field.name));
@@ -72,7 +72,7 @@ function fieldFromJson(type: FieldType, json: unknown): Forms {
   switch (type.kind) {
     case "struct":
       if (typeof json !== "object") throw new Error("a struct must be an object");
-      return fromJson(type.struct, json);
+      return goldenValueFromJson(type.struct, json);
     case "array": {
       if (!Array.isArray(json)) throw new Error("an array field must be an array");
       const elements = json.map((element) => fieldFromJson(type.element, element));
@@ -82,7 +82,7 @@ function fieldFromJson(type: FieldType, json: unknown): Forms {
     case "records":
       return same(Buffer.from(String(json), "base64"));
     case "int64":
-      return same(int64(BigInt(String(json))));
+      return same(normalizeInt64(BigInt(String(json))));
     default:
       return same(typeof json === "bigint" ? Number(json) : json);
   }

@@ -17,7 +17,7 @@ interface QueuedBatch {
   readonly endOffset: number;
 }
 
-export interface AppendOutcome {
+export interface AppendListener {
   /** Called when batches have been written; they may not be durable yet. */
   written(): void;
   durable(endOffset: number): void;
@@ -27,13 +27,13 @@ export interface AppendOutcome {
 export class AppendPipeline {
   readonly #log: ReplicatedLog;
   readonly #defer: (callback: () => void) => void;
-  readonly #outcome: AppendOutcome;
+  readonly #outcome: AppendListener;
   #queue: QueuedBatch[] = [];
   #queuedBytes = 0;
   #state: "idle" | "scheduled" | "writing" | "failed" = "idle";
   #waiting: (() => void)[] = [];
 
-  constructor(log: ReplicatedLog, defer: (callback: () => void) => void, outcome: AppendOutcome) {
+  constructor(log: ReplicatedLog, defer: (callback: () => void) => void, outcome: AppendListener) {
     this.#log = log;
     this.#defer = defer;
     this.#outcome = outcome;

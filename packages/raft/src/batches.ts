@@ -5,7 +5,13 @@
  * Invariant: no record is decoded from a batch whose CRC does not match.
  */
 import { ProtocolError } from "@samsa/protocol";
-import { buildRecordBatch, endOfBatch, forEachRecord, type RecordToWrite, recordBatch } from "@samsa/protocol/records";
+import {
+  buildRecordBatch,
+  findBatchEndPosition,
+  forEachRecord,
+  type RecordToWrite,
+  recordBatch,
+} from "@samsa/protocol/records";
 import { type ControlRecord, decodeControlRecord, encodeControlRecord } from "./control-records.ts";
 import type { RecordSerde } from "./serde.ts";
 
@@ -59,7 +65,7 @@ export interface DecodedBatch<T> {
  */
 export function* batchPositions(bytes: Buffer): Generator<number> {
   for (let at = 0; at < bytes.length; ) {
-    const end = endOfBatch(bytes, at);
+    const end = findBatchEndPosition(bytes, at);
     if (!recordBatch.isCrcValid(bytes, at))
       throw new ProtocolError("crc", `does not match the content of the batch at position ${at}`);
     yield at;
@@ -86,7 +92,7 @@ export function decodeControlRecords(bytes: Buffer, at: number): ControlRecord[]
   return records;
 }
 
-export function batchOffsets(bytes: Buffer, at: number): { baseOffset: number; endOffset: number } {
+export function readBatchOffsetRange(bytes: Buffer, at: number): { baseOffset: number; endOffset: number } {
   return { baseOffset: recordBatch.baseOffset(bytes, at), endOffset: recordBatch.lastOffset(bytes, at) + 1 };
 }
 

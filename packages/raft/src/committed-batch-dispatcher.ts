@@ -16,7 +16,7 @@ import type { RecordSerde } from "./serde.ts";
 import { snapshotFileName } from "./snapshot-name.ts";
 
 /** Bytes of the log per read. */
-export const logReadBytes = 1024 * 1024;
+export const logReadChunkBytes = 1024 * 1024;
 
 export type LeaderWithEpochStart = LeaderAndEpoch & { readonly epochStartOffset: number };
 
@@ -97,7 +97,7 @@ export class CommittedBatchDispatcher<T> {
   }
 
   #readLog(nextOffset: number): void {
-    this.#source.log.read(nextOffset, logReadBytes, (error, batches) => {
+    this.#source.log.read(nextOffset, logReadChunkBytes, (error, batches) => {
       if (this.#closed) return;
       // The log may have deleted these records meanwhile; then a snapshot covers them.
       if (nextOffset < this.#source.log.startOffset) return this.#continue();

@@ -3,8 +3,8 @@
  * without being decoded.
  */
 import type { Logger } from "@samsa/env";
-import { batchOffsets, batchPositions, decodeControlRecords } from "./batches.ts";
-import { logReadBytes } from "./committed-batch-dispatcher.ts";
+import { batchPositions, decodeControlRecords, readBatchOffsetRange } from "./batches.ts";
+import { logReadChunkBytes } from "./committed-batch-dispatcher.ts";
 import type { ControlRecord } from "./control-records.ts";
 import { withErrorLocation } from "./metadata-file-error.ts";
 import type { SnapshotId } from "./raft-client.ts";
@@ -14,7 +14,7 @@ import type { ReplicatedLog } from "./replicated-log.ts";
  * Resets the log to the snapshot's end if the snapshot is ahead of it: appending to the old log would leave a gap.
  * Rejects with `FileSystemError`.
  */
-export async function catchUpWithSnapshot(log: ReplicatedLog, latest: SnapshotId, logger: Logger): Promise<void> {
+export async function resetLogToNewerSnapshot(log: ReplicatedLog, latest: SnapshotId, logger: Logger): Promise<void> {
   const isAhead = latest.epoch > log.lastEpoch || (latest.epoch === log.lastEpoch && latest.offset > log.endOffset);
   if (!isAhead) return;
   if (log.endOffset > log.startOffset) {
@@ -32,7 +32,7 @@ export async function catchUpWithSnapshot(log: ReplicatedLog, latest: SnapshotId
  * Yields each control record with its offset, up to the current end of the log. Rethrows read errors; throws
  * `MetadataFileError` on a corrupt batch in `directory`.
  */
-export async function* controlRecordsOfLog(
+export async function* readControlRecordsFromLog(
   log: ReplicatedLog,
   startOffset: number,
   directory: string,
@@ -41,7 +41,7 @@ export async function* controlRecordsOfLog(
     const batches = await read(log, nextOffset);
     const found = withErrorLocation(`${directory}: the batch at offset ${nextOffset}`, () =>
       [...batchPositions(batches)].map((at) => ({
-        ...batchOffsets(batches, at),
+        ...readBatchOffsetRange(batches, at),
         records: decodeControlRecords(batches, at),
       })),
     );
@@ -56,7 +56,7 @@ export async function* controlRecordsOfLog(
 
 function read(log: ReplicatedLog, offset: number): Promise<Buffer> {
   return new Promise((resolve, reject) => {
-    log.read(offset, logReadBytes, (error, batches) => {
+    log.read(offset, logReadChunkBytes, (error, batches) => {
       if (error !== undefined) reject(error);
       else if (batches.length === 0) reject(new Error(`the metadata log has no batch at offset ${offset}`));
       else resolve(batches);

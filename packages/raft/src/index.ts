@@ -26,5 +26,5 @@ export {
 } from "./raft-client.ts";
 export { createRaftClient, type RaftOptions } from "./raft-driver.ts";
 export type { ReplicatedLog } from "./replicated-log.ts";
-export type { MetadataRetention } from "./retention.ts";
+export type { MetadataRetentionConfig } from "./retention.ts";
 export type { RecordSerde } from "./serde.ts";

@@ -27,7 +27,7 @@ import type { VoteRequest } from "@samsa/protocol/messages/vote-request";
 import type { VoteResponse } from "@samsa/protocol/messages/vote-response";
 
 /** Epochs are signed 32-bit integers in batches, in `quorum-state` and in snapshot file names. */
-export const epochMax = 0x7fffffff;
+export const leaderEpochMax = 0x7fffffff;
 
 /** A position in the log: everything below `offset`, where the last record is of `epoch`. It identifies a snapshot. */
 export interface SnapshotId {

@@ -16,17 +16,17 @@ import {
   type CommittedBatchSource,
   type LeaderWithEpochStart,
 } from "./committed-batch-dispatcher.ts";
-import { catchUpWithSnapshot, controlRecordsOfLog } from "./control-loading.ts";
-import { controlStateAt, lastKraftVersion, lastVoters } from "./core/control-history.ts";
+import { readControlRecordsFromLog, resetLogToNewerSnapshot } from "./control-loading.ts";
+import { controlStateAt, latestKraftVersion, latestVoterSet } from "./core/control-history.ts";
 import { describeQuorum } from "./core/describe.ts";
 import { readElectionState, writeElectionState } from "./core/election-state.ts";
-import type { Effect, ElectionTimings, Input, RaftState } from "./core/state.ts";
-import { initialRaftState, nextDeadlineMs, step } from "./core/step.ts";
-import { endpointAt, localVoter, staticVoter } from "./core/voter-set.ts";
+import type { ElectionTimings, RaftEffect, RaftInput, RaftState } from "./core/state.ts";
+import { applyRaftInput, initialRaftState, nextDeadlineMs } from "./core/step.ts";
+import { endpointForListener, localVoter, staticVoter } from "./core/voter-set.ts";
 import { withErrorLocation } from "./metadata-file-error.ts";
 import { QuorumMember } from "./quorum/quorum-member.ts";
-import { noNetwork, type QuorumNetwork } from "./quorum/quorum-network.ts";
-import { knownLeader, type Replica } from "./quorum/replica.ts";
+import { noPeersNetwork, type QuorumNetwork } from "./quorum/quorum-network.ts";
+import { knownLeader, type ReplicaContext } from "./quorum/replica.ts";
 import { SerialQueue } from "./quorum/serial-queue.ts";
 import {
   AppendQueueFullError,
@@ -45,7 +45,7 @@ import {
   type SnapshotId,
 } from "./raft-client.ts";
 import type { ReplicatedLog } from "./replicated-log.ts";
-import { cleanMetadataLog, type MetadataRetention } from "./retention.ts";
+import { cleanMetadataLog, type MetadataRetentionConfig } from "./retention.ts";
 import type { RecordSerde } from "./serde.ts";
 import { type DecodedSnapshot, decodeSnapshot, encodeSnapshot } from "./snapshot-format.ts";
 import { SnapshotStore } from "./snapshot-store.ts";
@@ -75,7 +75,7 @@ export interface QuorumOptions {
 
 const alone: QuorumOptions = {
   clusterId: "",
-  network: noNetwork,
+  network: noPeersNetwork,
   bootstrapServers: [],
   timings: { electionTimeoutMs: 1000, electionBackoffMaxMs: 1000, fetchTimeoutMs: 2000, retryBackoffMs: 20 },
 };
@@ -95,7 +95,7 @@ export interface RaftOptions<T> {
   /** The listener for connections to controllers: the first of `controller.listener.names`. */
   readonly listenerName: string;
   /** `metadata.max.retention.bytes` and `.ms` (negative: unlimited). */
-  readonly retention: MetadataRetention;
+  readonly retention: MetadataRetentionConfig;
   /** `internal.metadata.delete.delay.millis`: how long a `.deleted` snapshot is kept. */
   readonly fileDeleteDelayMs: number;
   /** Undefined for a replica without peers. */
@@ -108,7 +108,7 @@ export function createRaftClient<T>(world: World, options: RaftOptions<T>): Raft
   return new RaftDriver(world, options);
 }
 
-class RaftDriver<T> implements RaftClient<T>, Replica {
+class RaftDriver<T> implements RaftClient<T>, ReplicaContext {
   readonly nodeId: number;
   readonly world: World;
   readonly #options: RaftOptions<T>;
@@ -197,7 +197,7 @@ class RaftDriver<T> implements RaftClient<T>, Replica {
 
   get voterEndpoints(): Endpoint[] {
     const { history, listenerName } = this.#state;
-    return lastVoters(history).flatMap(({ endpoints }) => endpointAt(endpoints, listenerName) ?? []);
+    return latestVoterSet(history).flatMap(({ endpoints }) => endpointForListener(endpoints, listenerName) ?? []);
   }
 
   get highWatermark(): number | undefined {
@@ -209,7 +209,7 @@ class RaftDriver<T> implements RaftClient<T>, Replica {
   }
 
   get kraftVersion(): number {
-    return lastKraftVersion(this.#state.history);
+    return latestKraftVersion(this.#state.history);
   }
 
   register(listener: RaftListener<T>): void {
@@ -262,7 +262,7 @@ class RaftDriver<T> implements RaftClient<T>, Replica {
   }
 
   /** Must be called within a turn. */
-  async apply(input: Input): Promise<readonly Effect[]> {
+  async apply(input: RaftInput): Promise<readonly RaftEffect[]> {
     const effects = this.#step(input);
     await this.#executeAll(effects);
     this.#armDeadline();
@@ -273,7 +273,7 @@ class RaftDriver<T> implements RaftClient<T>, Replica {
   append(epoch: number, records: readonly T[]): number {
     const values = records.map((record) => this.#options.serde.encode(record));
     const input = { type: "append", epoch, recordCount: records.length } as const;
-    const { state, effects } = step(this.#state, input, this.#moment());
+    const { state, effects } = applyRaftInput(this.#state, input, this.#moment());
     const [effect] = effects;
     if (effect?.type === "refuseAppend") throw new NotLeaderError(effect.reason);
     assert(effect?.type === "appendBatch");
@@ -379,12 +379,12 @@ class RaftDriver<T> implements RaftClient<T>, Replica {
       const decoded = this.#decodeSnapshot(snapshots, latest);
       this.#startSnapshot = decoded;
       const { controlRecords } = await decoded;
-      await catchUpWithSnapshot(log, latest, this.world.logger);
+      await resetLogToNewerSnapshot(log, latest, this.world.logger);
       for (const record of controlRecords) {
         this.#step({ type: "controlRecordLoaded", offset: latest.offset - 1, record });
       }
     }
-    for await (const { offset, record } of controlRecordsOfLog(log, latest?.offset ?? 0, directory)) {
+    for await (const { offset, record } of readControlRecordsFromLog(log, latest?.offset ?? 0, directory)) {
       this.#step({ type: "controlRecordLoaded", offset, record });
     }
   }
@@ -415,7 +415,7 @@ class RaftDriver<T> implements RaftClient<T>, Replica {
   }
 
   /** Applies an input that comes from the own log, synchronously if no other is in progress. */
-  #take(input: Input): void {
+  #take(input: RaftInput): void {
     this.#queue.take(() => {
       const { highWatermark, role } = this.#state;
       const executed = this.#executeAll(this.#step(input));
@@ -425,22 +425,22 @@ class RaftDriver<T> implements RaftClient<T>, Replica {
     });
   }
 
-  #step(input: Input): readonly Effect[] {
-    const { state, effects } = step(this.#state, input, this.#moment());
+  #step(input: RaftInput): readonly RaftEffect[] {
+    const { state, effects } = applyRaftInput(this.#state, input, this.#moment());
     this.#state = state;
     return effects;
   }
 
   /** Executes the effects in order. Returns undefined if all of them were synchronous. */
-  #executeAll(effects: readonly Effect[], from = 0): Promise<void> | undefined {
+  #executeAll(effects: readonly RaftEffect[], from = 0): Promise<void> | undefined {
     for (let at = from; at < effects.length; at++) {
-      const executed = this.#execute(effects[at] as Effect);
+      const executed = this.#execute(effects[at] as RaftEffect);
       if (executed !== undefined) return executed.then(() => this.#executeAll(effects, at + 1));
     }
     return undefined;
   }
 
-  #execute(effect: Effect): Promise<void> | undefined {
+  #execute(effect: RaftEffect): Promise<void> | undefined {
     switch (effect.type) {
       case "refuseStart":
         throw new QuorumRefusedError(effect.reason);
@@ -467,7 +467,7 @@ class RaftDriver<T> implements RaftClient<T>, Replica {
     }
   }
 
-  #publishTransition({ from, to, epoch }: Effect & { type: "transition" }): void {
+  #publishTransition({ from, to, epoch }: RaftEffect & { type: "transition" }): void {
     this.world.logger.debug(`Raft role ${to} in epoch ${epoch}`, { from });
     transitions.publish({ nodeId: this.nodeId, from, to, epoch });
   }

@@ -8,7 +8,7 @@ import type { SnapshotId } from "./raft-client.ts";
 import type { ReplicatedLog } from "./replicated-log.ts";
 import type { SnapshotStore } from "./snapshot-store.ts";
 
-export interface MetadataRetention {
+export interface MetadataRetentionConfig {
   /** Negative: unlimited. */
   readonly retentionBytes: number;
   /** Negative: unlimited. */
@@ -18,7 +18,7 @@ export interface MetadataRetention {
 export async function cleanMetadataLog(
   log: ReplicatedLog,
   snapshots: SnapshotStore,
-  retention: MetadataRetention,
+  retention: MetadataRetentionConfig,
   nowMs: number,
 ): Promise<void> {
   const { retentionBytes, retentionMs } = retention;

@@ -1,7 +1,7 @@
 /**
  * Snapshot file names: `<offset, 20 digits>-<epoch, 10 digits>.checkpoint`, followed by `.part` or `.deleted`.
  */
-import { epochMax, type SnapshotId } from "./raft-client.ts";
+import { leaderEpochMax, type SnapshotId } from "./raft-client.ts";
 
 export interface SnapshotFileName {
   readonly id: SnapshotId;
@@ -21,7 +21,7 @@ export function parseSnapshotFileName(name: string): SnapshotFileName | undefine
   const match = /^(\d{20})-(\d{10})(-[^.]*)?\.checkpoint(\.part|\.deleted)?$/.exec(name);
   if (match === null) return undefined;
   const id = { offset: Number(match[1]), epoch: Number(match[2]) };
-  if (!Number.isSafeInteger(id.offset) || id.epoch > epochMax) return undefined;
+  if (!Number.isSafeInteger(id.offset) || id.epoch > leaderEpochMax) return undefined;
   if (match[4] === undefined) return match[3] === undefined ? { id, state: "whole" } : undefined;
   return { id, state: match[4] === ".part" ? "part" : "deleted" };
 }

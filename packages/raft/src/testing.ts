@@ -13,7 +13,7 @@ import {
   type World,
 } from "@samsa/env";
 import { recordBatch } from "@samsa/protocol/records";
-import { batchOffsets, batchPositions } from "./batches.ts";
+import { batchPositions, readBatchOffsetRange } from "./batches.ts";
 import type { ReplicatedLog } from "./replicated-log.ts";
 import type { RecordSerde } from "./serde.ts";
 
@@ -221,7 +221,7 @@ export class MemoryLog implements ReplicatedLog {
 
   read(offset: number, bytesMax: number, done: (error: Error | undefined, batches: Buffer) => void): void {
     assert(offset >= this.startOffset && offset <= this.endOffset, `read at ${offset}`);
-    const found = this.#batches.filter((batch) => batchOffsets(batch, 0).endOffset > offset);
+    const found = this.#batches.filter((batch) => readBatchOffsetRange(batch, 0).endOffset > offset);
     let size = 0;
     const taken = found.filter((batch, index) => {
       size += batch.length;
@@ -245,14 +245,14 @@ export class MemoryLog implements ReplicatedLog {
     const next = this.#batches.find((batch) => epochOf(batch) > epoch);
     if (next === undefined && epoch > this.lastEpoch) return undefined;
     const last = this.#batches.findLast((batch) => epochOf(batch) <= epoch);
-    const endOffset = next === undefined ? this.endOffset : batchOffsets(next, 0).baseOffset;
+    const endOffset = next === undefined ? this.endOffset : readBatchOffsetRange(next, 0).baseOffset;
     return { epoch: last === undefined ? epoch : epochOf(last), endOffset };
   }
 
   async truncateTo(offset: number): Promise<void> {
-    this.#batches = this.#batches.filter((batch) => batchOffsets(batch, 0).endOffset <= offset);
+    this.#batches = this.#batches.filter((batch) => readBatchOffsetRange(batch, 0).endOffset <= offset);
     const last = this.#batches.at(-1);
-    this.endOffset = last === undefined ? this.startOffset : batchOffsets(last, 0).endOffset;
+    this.endOffset = last === undefined ? this.startOffset : readBatchOffsetRange(last, 0).endOffset;
     this.lastEpoch = last === undefined ? 0 : recordBatch.partitionLeaderEpoch(last, 0);
     this.#syncedOffset = Math.min(this.#syncedOffset, this.endOffset);
   }
@@ -265,12 +265,12 @@ export class MemoryLog implements ReplicatedLog {
 
   async deleteBefore(offset: number): Promise<void> {
     this.startOffset = offset;
-    this.#batches = this.#batches.filter((batch) => batchOffsets(batch, 0).endOffset > offset);
+    this.#batches = this.#batches.filter((batch) => readBatchOffsetRange(batch, 0).endOffset > offset);
   }
 
   /** Returns the log after a crash; `keptUnsynced` unsynced batches happen to survive. */
   afterCrash(memory: Later, keptUnsynced: number): MemoryLog {
-    const synced = this.#batches.filter((batch) => batchOffsets(batch, 0).endOffset <= this.#syncedOffset);
+    const synced = this.#batches.filter((batch) => readBatchOffsetRange(batch, 0).endOffset <= this.#syncedOffset);
     const survivors = this.#batches.slice(0, synced.length + keptUnsynced);
     const log = new MemoryLog(memory, Buffer.concat(survivors));
     log.startOffset = this.startOffset;
@@ -282,7 +282,7 @@ export class MemoryLog implements ReplicatedLog {
     const positions = [...batchPositions(content)];
     for (const [index, at] of positions.entries()) {
       const batch = content.subarray(at, positions[index + 1]);
-      const { baseOffset, endOffset } = batchOffsets(batch, 0);
+      const { baseOffset, endOffset } = readBatchOffsetRange(batch, 0);
       if (this.#batches.length === 0 && this.endOffset === 0) this.startOffset = this.endOffset = baseOffset;
       assert(baseOffset === this.endOffset, "batches must have consecutive offsets");
       this.#batches.push(batch);

@@ -10,13 +10,13 @@ import type { ValueType } from "@samsa/client";
 import { loggerFromOptions } from "@samsa/client/internals";
 import { type Clock, createRealWorld, type Logger } from "@samsa/env";
 import { RegistryApi } from "./client/registry-api.ts";
-import { type RegistryOptions, registrySettings } from "./client/registry-options.ts";
+import { type RegistryOptions, resolveRegistryOptions } from "./client/registry-options.ts";
 import { SchemaStore, type StoredSchema } from "./client/schema-store.ts";
-import { plainText } from "./schemas/json-text.ts";
+import { toPortableSchemaText } from "./schemas/json-text.ts";
 import type { SchemaReference, SchemaType } from "./schemas/schema.ts";
-import { splitSubject } from "./state/subject-name.ts";
-import { registryValue } from "./values/registry-value.ts";
-import { schemaWriterOf } from "./values/schema-writer.ts";
+import { parseQualifiedSubject } from "./state/subject-name.ts";
+import { createRegistryValueType } from "./values/registry-value.ts";
+import { createSchemaWriter } from "./values/schema-writer.ts";
 
 export interface SchemaOptions {
   /** The schemas of other subjects that this one uses. */
@@ -51,7 +51,7 @@ export class Registry {
   /** Does not connect yet. Throws KafkaError if an option is invalid. */
   constructor(options: RegistryOptions) {
     const logger = loggerFromOptions(options);
-    const settings = registrySettings(options, logger);
+    const settings = resolveRegistryOptions(options, logger);
     const world = options.world ?? createRealWorld({ logger });
     this.#api = new RegistryApi(world, logger, settings);
     this.#clock = world.clock;
@@ -81,14 +81,14 @@ export class Registry {
    * in a value of a JSON Schema is a `JSON.rawJSON` object if a double would change it.
    */
   value<T = unknown>({ exactNumbers = false }: { readonly exactNumbers?: boolean } = {}): ValueType<T> {
-    return registryValue(
+    return createRegistryValueType(
       { schemas: this.#storeOf(""), reader: undefined, logger: this.#logger, exactNumbers },
       undefined,
     );
   }
 
   #storeOf(subject: string): SchemaStore {
-    const { context } = splitSubject(subject);
+    const { context } = parseQualifiedSubject(subject);
     const store = this.#stores.get(context) ?? new SchemaStore(this.#api, this.#clock, context);
     this.#stores.set(context, store);
     return store;
@@ -108,7 +108,7 @@ export class Registry {
         : await this.#registered(
             subject,
             schemaType,
-            typeof given === "string" ? plainText(schemaType, given) : JSON.stringify(given),
+            typeof given === "string" ? toPortableSchemaText(schemaType, given) : JSON.stringify(given),
             options,
           );
     const { source } = stored;
@@ -119,8 +119,8 @@ export class Registry {
     await schemas.loadVersions(subject, retry);
     const reader = { source, messageName: options.message };
     const guid = options.inHeader === true ? await this.#guidOf(stored, schemas) : undefined;
-    const writer = schemaWriterOf(stored, { guid, message: options.message });
-    return registryValue({ schemas, reader, logger: this.#logger }, writer);
+    const writer = createSchemaWriter(stored, { guid, message: options.message });
+    return createRegistryValueType({ schemas, reader, logger: this.#logger }, writer);
   }
 
   /** Not every registry returns it when a schema is registered. */

@@ -2,12 +2,15 @@
 import type { ValueType } from "@samsa/client";
 import { createRealWorld, type Logger } from "@samsa/env";
 import { RegistryApi } from "./client/registry-api.ts";
-import { type RegistryOptions, registrySettings } from "./client/registry-options.ts";
+import { type RegistryOptions, resolveRegistryOptions } from "./client/registry-options.ts";
 import { SchemaStore } from "./client/schema-store.ts";
-import { registryValue } from "./values/registry-value.ts";
+import { createRegistryValueType } from "./values/registry-value.ts";
 
 export function textReader(options: RegistryOptions, logger: Logger): ValueType<unknown> {
   const world = createRealWorld({ logger });
-  const schemas = new SchemaStore(new RegistryApi(world, logger, registrySettings(options, logger)), world.clock);
-  return registryValue({ schemas, reader: undefined, logger, exactNumbers: true, namesBranches: true }, undefined);
+  const schemas = new SchemaStore(new RegistryApi(world, logger, resolveRegistryOptions(options, logger)), world.clock);
+  return createRegistryValueType(
+    { schemas, reader: undefined, logger, exactNumbers: true, namesBranches: true },
+    undefined,
+  );
 }

@@ -2,8 +2,8 @@
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { RegistryApi } from "./client/registry-api.ts";
 import { RegistryError } from "./client/registry-error.ts";
-import { type RegistryOptions, registrySettings } from "./client/registry-options.ts";
-import { type SchemaKey, SchemaStore, type StoredSchema } from "./client/schema-store.ts";
+import { type RegistryOptions, resolveRegistryOptions } from "./client/registry-options.ts";
+import { type SchemaIdOrGuid, SchemaStore, type StoredSchema } from "./client/schema-store.ts";
 import {
   editedMessageName,
   requireLosslessJson,
@@ -11,24 +11,24 @@ import {
   requireSameTexts,
   storedJson,
 } from "./values/edited-value.ts";
-import { schemaWriterOf } from "./values/schema-writer.ts";
-import { Slab } from "./values/slab.ts";
-import { textParser } from "./values/text-parser.ts";
+import { createSchemaWriter } from "./values/schema-writer.ts";
+import { SlabAllocator } from "./values/slab.ts";
+import { createJsonTextParser } from "./values/text-parser.ts";
 import { readSchemaPrefix } from "./values/wire-format.ts";
 
 /** Throws if the text is not JSON or does not match the schema. */
-export type TextWriter = (text: string) => Buffer;
+export type JsonTextSerializer = (text: string) => Buffer;
 
 const subjectNotFound = 40401;
 const atOnce = { forMs: 0 };
 
 /** Resolves with undefined if the registry has no such subject. */
-export async function textWriter(options: RegistryOptions, subject: string): Promise<TextWriter | undefined> {
+export async function createJsonTextSerializer(options: RegistryOptions, subject: string): Promise<JsonTextSerializer | undefined> {
   const latest = await latestSchema(createStore(options), subject);
   if (latest === undefined) return undefined;
-  const { encoder, prefix } = schemaWriterOf(latest, { message: undefined });
-  const parse = textParser(latest.source);
-  const slab = new Slab();
+  const { encoder, prefix } = createSchemaWriter(latest, { message: undefined });
+  const parse = createJsonTextParser(latest.source);
+  const slab = new SlabAllocator();
   return (text) => encoder.encode(parse(text), prefix, slab);
 }
 
@@ -53,16 +53,19 @@ export async function encodeEditedValue(
   if (latest === undefined) return undefined;
   requireLosslessJson(source, rest);
   const message = editedMessageName(source, rest, latest.source);
-  const { encoder, prefix } = schemaWriterOf(latest, { message });
-  const edit = { text, value: textParser(latest.source, message)(text), source: latest.source };
+  const { encoder, prefix } = createSchemaWriter(latest, { message });
+  const edit = { text, value: createJsonTextParser(latest.source, message)(text), source: latest.source };
   requireSameTexts(source, rest, edit);
   requireSameStructs(source, rest, edit);
-  return encoder.encode(edit.value, prefix, new Slab());
+  return encoder.encode(edit.value, prefix, new SlabAllocator());
 }
 
 function createStore(options: RegistryOptions): SchemaStore {
   const world = createRealWorld({ logger: silentLogger });
-  return new SchemaStore(new RegistryApi(world, silentLogger, registrySettings(options, silentLogger)), world.clock);
+  return new SchemaStore(
+    new RegistryApi(world, silentLogger, resolveRegistryOptions(options, silentLogger)),
+    world.clock,
+  );
 }
 
 function latestSchema(store: SchemaStore, subject: string): Promise<StoredSchema | undefined> {
@@ -72,7 +75,7 @@ function latestSchema(store: SchemaStore, subject: string): Promise<StoredSchema
   });
 }
 
-async function isVersionOf(options: RegistryOptions, subject: string, key: SchemaKey): Promise<boolean> {
+async function isVersionOf(options: RegistryOptions, subject: string, key: SchemaIdOrGuid): Promise<boolean> {
   const store = createStore(options);
   await store.loadVersions(subject, atOnce);
   return store.has(key);

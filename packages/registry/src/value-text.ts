@@ -1,10 +1,10 @@
 /** Formats values of any schema as JSON, with bytes in base64. */
 import { isExactNumber, parseLosslessJson } from "@samsa/values";
 
-export { hasSchema, readSchemaPrefix } from "./values/wire-format.ts";
+export { hasSchemaId, readSchemaPrefix } from "./values/wire-format.ts";
 
 /** Converts NaN, and numbers that a double would round, to strings, for programs whose JSON parsers would lose them. */
-export function plainValue(value: unknown): unknown {
+export function toJsonSafeValue(value: unknown): unknown {
   if (typeof value === "bigint" || (typeof value === "number" && !Number.isFinite(value))) return String(value);
   if (typeof value !== "object" || value === null) return value;
   if (isExactNumber(value)) {
@@ -12,6 +12,6 @@ export function plainValue(value: unknown): unknown {
     return typeof number === "number" ? number : value.rawJSON;
   }
   if (Buffer.isBuffer(value)) return value.toString("base64");
-  if (Array.isArray(value)) return value.map(plainValue);
-  return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, plainValue(each)]));
+  if (Array.isArray(value)) return value.map(toJsonSafeValue);
+  return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, toJsonSafeValue(each)]));
 }

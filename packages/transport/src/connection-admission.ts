@@ -65,7 +65,7 @@ export class ConnectionCounts {
 
 const v4MappedPrefix = "::ffff:";
 
-export class ConnectionAdmission {
+export class ConnectionLimiter {
   readonly #counts: ConnectionCounts;
   readonly #listener: CountedListener;
   #limits: ConnectionLimits;

@@ -5,7 +5,7 @@ import { createBufferPool, sleep } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
 import { ConnectionCounts } from "./connection-admission.ts";
 import type { ConnectionRateLimit } from "./connection-rate-limit.ts";
-import { listenForFrames } from "./frame-listener.ts";
+import { openFrameListener } from "./frame-listener.ts";
 
 const eventsMax = 10_000;
 
@@ -31,7 +31,7 @@ function closings(pace: ConnectionRateLimit, openMs: number): Promise<{ accepted
       isBetweenBrokers: false,
       pace,
     };
-    const listener = await listenForFrames(server, options, () => {
+    const listener = await openFrameListener(server, options, () => {
       outcome.accepted++;
       return { busy: false, growing: () => undefined, frame: (frame) => frame.release(), drained() {}, closed() {} };
     });

@@ -14,7 +14,7 @@ export interface ConnectionRateLimit {
 }
 
 /** Blocks new connections of one listener for a while after too many have arrived. */
-export class ConnectionThrottle {
+export class ConnectionRateThrottle {
   readonly #clock: Clock;
   readonly #pace: ConnectionRateLimit | undefined;
   readonly #opened: () => void;

@@ -41,20 +41,20 @@ export interface ReceivedResponse<R> {
 }
 
 /** Encodes a request's frame, including its length. */
-export type EncodeRequest = (correlationId: number) => readonly Buffer[];
+export type RequestEncoder = (correlationId: number) => readonly Buffer[];
 
 export interface FrameClient {
   /** The number of requests that wait for a response. */
   readonly inFlight: number;
   /**
-   * Sends a message and resolves with its response. Rejects with `unencodableRequestCode` if it cannot be encoded, and with
+   * Sends a message and resolves with its response. Rejects with `unencodableRequestErrorCode` if it cannot be encoded, and with
    * ProtocolError if the response cannot be decoded.
    */
   call<Q, R>(api: ApiCodecs<Q, R>, version: number, message: Encodable<Q>): Promise<ReceivedResponse<R>>;
   /** Resolves with the response frame, including its header but not its length. */
-  request(encode: EncodeRequest): Promise<SharedBuffer>;
+  request(encode: RequestEncoder): Promise<SharedBuffer>;
   /** Sends a request without a response (Produce with acks 0). Resolves when the kernel has accepted its bytes. */
-  send(encode: EncodeRequest): Promise<void>;
+  send(encode: RequestEncoder): Promise<void>;
   /** Sends bytes unchanged, whether they are valid frames or not. */
   sendRaw(parts: readonly Buffer[]): void;
   /** Closes the connection after everything is sent. */
@@ -64,7 +64,7 @@ export interface FrameClient {
 }
 
 /** Resolves when connected. Rejects with the platform's error. */
-export function connectForFrames(world: World, options: FrameClientOptions): Promise<FrameClient> {
+export function connectFrameClient(world: World, options: FrameClientOptions): Promise<FrameClient> {
   return new Promise((resolve, reject) => {
     const owner = new ClientConnection(world, options, resolve, reject);
     const connection = world.network.connect(options, owner);
@@ -73,14 +73,14 @@ export function connectForFrames(world: World, options: FrameClientOptions): Pro
 }
 
 /** The code of errors that make retries pointless: the server does not speak Kafka's protocol. */
-export const invalidResponseCode = "ERR_NOT_AN_ANSWER";
+export const invalidResponseErrorCode = "ERR_NOT_AN_ANSWER";
 /**
  * The code for a request that cannot be encoded in its version. Nothing was sent, and the connection remains usable.
  */
-export const unencodableRequestCode = "ERR_NOT_WRITABLE";
+export const unencodableRequestErrorCode = "ERR_NOT_WRITABLE";
 
 function invalidResponse(message: string): Error {
-  return Object.assign(new Error(message), { code: invalidResponseCode });
+  return Object.assign(new Error(message), { code: invalidResponseErrorCode });
 }
 
 interface Waiting {
@@ -215,7 +215,7 @@ class ClientConnection implements ConnectionOwner, FrameReceiver {
       try {
         return encodeRequestFrame(request, version, id, clientId, message);
       } catch (cause) {
-        throw Object.assign(new Error(messageOf(cause), { cause }), { code: unencodableRequestCode });
+        throw Object.assign(new Error(messageOf(cause), { cause }), { code: unencodableRequestErrorCode });
       }
     });
     try {
@@ -228,7 +228,7 @@ class ClientConnection implements ConnectionOwner, FrameReceiver {
     }
   }
 
-  #request(writer: FrameWriter, encode: EncodeRequest): Promise<SharedBuffer> {
+  #request(writer: FrameWriter, encode: RequestEncoder): Promise<SharedBuffer> {
     assert(this.#waiting.length < this.#options.inFlightMax, "too many requests in flight");
     if (this.#ended) return Promise.reject(new Error("the connection is closed"));
     return new Promise((resolve, reject) => {

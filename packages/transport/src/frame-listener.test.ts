@@ -14,14 +14,14 @@ import {
 } from "@samsa/env";
 import { createSimulation, type Simulation } from "@samsa/env/simulated";
 import { ConnectionCounts } from "./connection-admission.ts";
-import { connectForFrames, type FrameClient } from "./frame-client.ts";
+import { connectFrameClient, type FrameClient } from "./frame-client.ts";
 import {
   type FrameConnection,
   type FrameListener,
   type FrameListenerOptions,
-  listenForFrames,
+  openFrameListener,
 } from "./frame-listener.ts";
-import { waitingConnectionsMax } from "./waiting-connections.ts";
+import { connectionBacklogMax } from "./waiting-connections.ts";
 
 interface Lines extends Logger {
   readonly lines: string[];
@@ -66,7 +66,7 @@ function frameOf(body: Buffer): Buffer[] {
 
 /** Returns each frame unchanged. */
 function echo(world: World, changes: Partial<FrameListenerOptions> = {}): Promise<FrameListener> {
-  return listenForFrames(world, { ...options, ...changes }, (connection: FrameConnection) => ({
+  return openFrameListener(world, { ...options, ...changes }, (connection: FrameConnection) => ({
     busy: false,
     growing: () => undefined,
     frame(frame: SharedBuffer) {
@@ -78,7 +78,7 @@ function echo(world: World, changes: Partial<FrameListenerOptions> = {}): Promis
 }
 
 function connect(world: World, port: number) {
-  return connectForFrames(world, {
+  return connectFrameClient(world, {
     host: "127.0.0.1",
     port,
     pool,
@@ -213,8 +213,8 @@ test("a connection is closed if the wait queue is full, and waiting ones are clo
     counts: new ConnectionCounts(),
     limits: { ...options.limits, connectionsMax: 0 },
   });
-  const waiting = await Promise.all(Array.from({ length: waitingConnectionsMax }, () => connect(world, listener.port)));
-  await until(() => logger.lines.length === waitingConnectionsMax);
+  const waiting = await Promise.all(Array.from({ length: connectionBacklogMax }, () => connect(world, listener.port)));
+  await until(() => logger.lines.length === connectionBacklogMax);
   const refused = await connect(world, listener.port);
   await refused.over;
   assert.match(logger.lines.at(-1) ?? "", /^Closed connection from .*max\.connections/);
@@ -294,7 +294,7 @@ test("an idle connection is closed after connections.max.idle.ms", async () => {
 test("a connection that closes in the middle of a frame does not write into a reused buffer", async () => {
   const world = createRealWorld({ logger: collectLines() });
   const connected = Promise.withResolvers<FrameConnection>();
-  const listener = await listenForFrames(world, options, (connection) => {
+  const listener = await openFrameListener(world, options, (connection) => {
     connected.resolve(connection);
     return { busy: false, growing: () => undefined, frame: (frame) => frame.release(), drained() {}, closed() {} };
   });
@@ -344,7 +344,7 @@ async function slowReading(simulation: Simulation) {
     drained() {},
     closed() {},
   };
-  const listener = await listenForFrames(server, { ...options, host: "server", idleMsMax }, (connection) => {
+  const listener = await openFrameListener(server, { ...options, host: "server", idleMsMax }, (connection) => {
     connection.send([Buffer.alloc(responseBytes)]);
     return handler;
   });

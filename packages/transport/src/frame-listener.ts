@@ -17,8 +17,12 @@ import type {
   TlsListenerOptions,
   World,
 } from "@samsa/env";
-import { ConnectionAdmission, type ConnectionCounts, type ConnectionLimits } from "./connection-admission.ts";
-import { type ConnectionRateLimit, ConnectionThrottle, ThrottledConnectionCloser } from "./connection-rate-limit.ts";
+import { type ConnectionCounts, ConnectionLimiter, type ConnectionLimits } from "./connection-admission.ts";
+import {
+  type ConnectionRateLimit,
+  ConnectionRateThrottle,
+  ThrottledConnectionCloser,
+} from "./connection-rate-limit.ts";
 import {
   createSharedReadBuffer,
   type FrameLimits,
@@ -27,8 +31,8 @@ import {
   type SharedReadBuffer,
 } from "./frame-reader.ts";
 import { FrameWriter } from "./frame-writer.ts";
-import { IdleConnections } from "./idle-connections.ts";
-import { WaitingConnections } from "./waiting-connections.ts";
+import { IdleConnectionCloser } from "./idle-connections.ts";
+import { ConnectionBacklog } from "./waiting-connections.ts";
 
 export interface FrameListenerOptions {
   readonly host: string;
@@ -120,18 +124,18 @@ export interface FrameListener {
   destroyConnections(): void;
 }
 
-export async function listenForFrames(
+export async function openFrameListener(
   world: World,
   options: FrameListenerOptions,
   accept: (connection: FrameConnection) => FrameHandler,
 ): Promise<FrameListener> {
   const connections = new Set<ServerConnection>();
-  const waiting = new WaitingConnections();
+  const waiting = new ConnectionBacklog();
   const kept = new ThrottledConnectionCloser(world.clock);
   const admitWaiting = () => {
     while (fullness() === undefined && waiting.letIn(ownerOf));
   };
-  const throttle = new ConnectionThrottle(world.clock, options.pace, admitWaiting);
+  const throttle = new ConnectionRateThrottle(world.clock, options.pace, admitWaiting);
   const fullness = () =>
     throttle.isShut ? "the rate of new connections exceeds max.connection.creation.rate" : shared.admission.fullness;
   const ownerOf = (connection: Connection): ConnectionOwner => {
@@ -147,12 +151,12 @@ export async function listenForFrames(
     logger: world.logger,
     options,
     scratch: createSharedReadBuffer(),
-    admission: new ConnectionAdmission(options.counts, options.limits, {
+    admission: new ConnectionLimiter(options.counts, options.limits, {
       isBetweenBrokers: options.isBetweenBrokers,
       closeIdlest: () => closeIdlest(world, connections),
       admitWaiting,
     }),
-    idle: new IdleConnections(world.clock, options.idleMsMax),
+    idle: new IdleConnectionCloser(world.clock, options.idleMsMax),
     connections,
   };
   const listener = await world.network.listen(options, (connection) => {
@@ -195,8 +199,8 @@ interface Shared {
   readonly logger: Logger;
   readonly options: FrameListenerOptions;
   readonly scratch: SharedReadBuffer;
-  readonly admission: ConnectionAdmission;
-  readonly idle: IdleConnections;
+  readonly admission: ConnectionLimiter;
+  readonly idle: IdleConnectionCloser;
   readonly connections: Set<ServerConnection>;
 }
 

@@ -15,7 +15,7 @@
  */
 import type { BufferPool, SharedBuffer } from "@samsa/env";
 import { copyBytes } from "@samsa/protocol";
-import { describeRefusedLength } from "./refused-length.ts";
+import { describeInvalidFrameLength } from "./refused-length.ts";
 
 const scratchBytes = 64 * 1024;
 const shortScratchBytes = 512;
@@ -149,7 +149,7 @@ export class FrameReader {
     const bytesMax = limits?.bytesMax ?? this.#options.frameBytesMax;
     if (frameBytes < 0 || frameBytes > bytesMax) {
       this.ignore();
-      this.#receiver.refused(describeRefusedLength(frameBytes, bytesMax, limits?.setting));
+      this.#receiver.refused(describeInvalidFrameLength(frameBytes, bytesMax, limits?.setting));
       return end;
     }
     const count = Math.min(frameBytes, end - at);

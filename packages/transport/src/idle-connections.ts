@@ -5,7 +5,7 @@
  */
 import type { Clock, Timer } from "@samsa/env";
 
-export interface IdleCandidate {
+export interface ExpirableConnection {
   /** Returns since when the connection has been idle; `nowMs` if it is active. */
   idleSinceMs(nowMs: number): number;
   expire(): void;
@@ -13,10 +13,10 @@ export interface IdleCandidate {
 
 const sweepsPerIdleTime = 4;
 
-export class IdleConnections {
+export class IdleConnectionCloser {
   readonly #clock: Clock;
   readonly #idleMsMax: number;
-  readonly #candidates = new Set<IdleCandidate>();
+  readonly #candidates = new Set<ExpirableConnection>();
   #timer: Timer | undefined;
 
   constructor(clock: Clock, idleMsMax: number) {
@@ -24,12 +24,12 @@ export class IdleConnections {
     this.#idleMsMax = idleMsMax;
   }
 
-  add(candidate: IdleCandidate): void {
+  add(candidate: ExpirableConnection): void {
     this.#candidates.add(candidate);
     if (this.#timer === undefined) this.#setTimer(this.#idleMsMax);
   }
 
-  remove(candidate: IdleCandidate): void {
+  remove(candidate: ExpirableConnection): void {
     this.#candidates.delete(candidate);
   }
 

@@ -3,18 +3,18 @@ export { ConnectionCounts, type ConnectionLimits } from "./connection-admission.
 export type { ConnectionRateLimit } from "./connection-rate-limit.ts";
 export {
   type ApiCodecs,
-  connectForFrames,
-  type EncodeRequest,
+  connectFrameClient,
   type FrameClient,
   type FrameClientOptions,
-  invalidResponseCode,
+  invalidResponseErrorCode,
   type ReceivedResponse,
-  unencodableRequestCode,
+  type RequestEncoder,
+  unencodableRequestErrorCode,
 } from "./frame-client.ts";
 export {
   type FrameConnection,
   type FrameHandler,
   type FrameListener,
   type FrameListenerOptions,
-  listenForFrames,
+  openFrameListener,
 } from "./frame-listener.ts";

@@ -6,7 +6,7 @@ const tlsAlert = 0x15;
 const tlsMajorVersion = 0x03;
 
 /** `value` is the four bytes read as a length; `setting` is the name of the limit's setting. */
-export function describeRefusedLength(
+export function describeInvalidFrameLength(
   value: number,
   frameBytesMax: number,
   setting = "socket.request.max.bytes",

@@ -8,14 +8,14 @@ import assert from "node:assert";
 import type { Connection, ConnectionOwner } from "@samsa/env";
 
 /** The default size of Kafka's backlog (`socket.listen.backlog.size`). */
-export const waitingConnectionsMax = 50;
+export const connectionBacklogMax = 50;
 
-export class WaitingConnections {
+export class ConnectionBacklog {
   readonly #waiting = new Set<WaitingConnection>();
 
   /** Returns undefined if too many connections are already waiting. */
   add(connection: Connection): ConnectionOwner | undefined {
-    if (this.#waiting.size >= waitingConnectionsMax) return undefined;
+    if (this.#waiting.size >= connectionBacklogMax) return undefined;
     const waiting = new WaitingConnection(connection, () => this.#waiting.delete(waiting));
     this.#waiting.add(waiting);
     return waiting;

@@ -1,13 +1,12 @@
 /** One model of values: a value arrives equal, or the difference is reported. */
-export type { Convert, Decode } from "./conversions/compiled.ts";
-export { convert, findTypeMismatch } from "./conversions/convert.ts";
-export { type DecoderOptions, decoder } from "./conversions/decoder.ts";
-export { encoder, textPrinter, withReadableEncodings } from "./conversions/encode.ts";
+export type { ValueConverter, ValueDecoder } from "./conversions/compiled.ts";
+export { createConverter, findTypeMismatch } from "./conversions/convert.ts";
+export { createDecoder, type DecoderOptions } from "./conversions/decoder.ts";
+export { createEncoder, createValuePrinter, withReadableEncodings } from "./conversions/encode.ts";
 export * from "./json/exact-number.ts";
-export { type JsonKind, JsonScanner, type NumberMode } from "./json/json-scanner.ts";
+export { type JsonKind, type JsonNumberMode, JsonScanner } from "./json/json-scanner.ts";
 export * from "./json/parse-json.ts";
-export { printJson, printUnquoted } from "./json/print-json.ts";
-export * from "./misfit.ts";
+export { printJson, printUnquotedJson } from "./json/print-json.ts";
 export * from "./records/envelope.ts";
 export * from "./records/row-reader.ts";
 export * from "./records/types-header.ts";
@@ -23,3 +22,4 @@ export * from "./types/connect-names.ts";
 export * from "./types/limit-type-size.ts";
 export * from "./types/matching-fields.ts";
 export * from "./types/type-text.ts";
+export * from "./unconvertible-value.ts";

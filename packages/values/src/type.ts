@@ -57,11 +57,11 @@ export interface DateType {
 }
 
 /** Digits of a second: milliseconds, microseconds or nanoseconds. */
-export type TimeDigits = 3 | 6 | 9;
+export type FractionalSecondDigits = 3 | 6 | 9;
 
 export interface TimeType {
   readonly kind: "time" | "timestamp" | "timestamptz";
-  readonly digits: TimeDigits;
+  readonly digits: FractionalSecondDigits;
   readonly encoding?: TimeEncoding | undefined;
 }
 
@@ -110,5 +110,5 @@ export type Value =
   | readonly Value[]
   | ReadonlyMap<Value, Value>;
 
-export const isNested = (type: Type): type is NestedType =>
+export const isNestedType = (type: Type): type is NestedType =>
   type.kind === "list" || type.kind === "map" || type.kind === "struct" || type.kind === "union";

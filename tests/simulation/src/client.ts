@@ -6,7 +6,7 @@
  */
 import type { BufferPool, SharedBuffer, World } from "@samsa/env";
 import { decodeResponseHeader, type Encodable, encodeRequestFrame, type MessageCodec, Reader } from "@samsa/protocol";
-import { connectForFrames, type FrameClient } from "@samsa/transport";
+import { connectFrameClient, type FrameClient } from "@samsa/transport";
 import type { ClientGate } from "./gate.ts";
 import type { PendingPromises } from "./pending.ts";
 
@@ -90,7 +90,7 @@ export class Client {
       await gate.pass();
       if (this.#connection !== undefined) return this.#connection;
       try {
-        const connecting = connectForFrames(world, { ...address, pool, frameBytesMax, inFlightMax: 1 });
+        const connecting = connectFrameClient(world, { ...address, pool, frameBytesMax, inFlightMax: 1 });
         const connection = await pending.watch(`connection of ${this.name}`, connecting, this.name);
         this.#connection = connection;
         this.connectionNumber++;

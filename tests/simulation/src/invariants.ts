@@ -10,7 +10,7 @@ import assert from "node:assert";
 import type { BufferPool } from "@samsa/env";
 import type { FaultKind } from "@samsa/env/simulated";
 import { faultKinds } from "@samsa/env/simulated";
-import { imageRecords, type MetadataImage } from "@samsa/metadata/image";
+import { imageToRecords, type MetadataImage } from "@samsa/metadata/image";
 import type { PendingPromises } from "./pending.ts";
 import type { SentBatch, SentRecord } from "./sent-records.ts";
 
@@ -148,7 +148,7 @@ function placesKnown(image: MetadataImage): ReadonlySet<string> {
 /** Returns the records of an image that a restart must not change, as text. */
 function lasting(image: MetadataImage, undecided: ReadonlySet<string>, places: ReadonlySet<string>): string[] {
   const lines: string[] = [];
-  for (const { type, version, message } of imageRecords(image)) {
+  for (const { type, version, message } of imageToRecords(image)) {
     if (type === "TopicRecord") {
       if (!undecided.has(message.name)) lines.push(`topic ${message.name} ${message.topicId}`);
     } else if (type === "PartitionRecord") {

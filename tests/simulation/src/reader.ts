@@ -6,7 +6,7 @@
 import { type Encodable, errorCode } from "@samsa/protocol";
 import type { FetchRequest } from "@samsa/protocol/messages/fetch-request";
 import type { FetchResponse, FetchResponsePartitionData } from "@samsa/protocol/messages/fetch-response";
-import { endOfBatch, readRecords } from "@samsa/protocol/records";
+import { findBatchEndPosition, readRecords } from "@samsa/protocol/records";
 import { type Client, NoResponseError } from "./client.ts";
 import { offsetsWithoutGaps } from "./invariants.ts";
 import type { PartitionLedger } from "./ledger.ts";
@@ -19,7 +19,7 @@ const retryPauseMs = 50;
 /** Returns the records of a partition's response from `position` on; the last batch may be incomplete. */
 export function takeRecords(ledger: PartitionLedger, records: Buffer, position: number): SentRecord[] {
   const taken: SentRecord[] = [];
-  for (let at = 0; at < records.length; at = endOfBatch(records, at)) {
+  for (let at = 0; at < records.length; at = findBatchEndPosition(records, at)) {
     for (const record of readRecords(records, at, { decompressedBytesMax })) {
       if (record.offset < position) continue;
       offsetsWithoutGaps(ledger.name, position + taken.length, record.offset);

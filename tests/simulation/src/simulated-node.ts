@@ -7,7 +7,12 @@
  * as the last one had.
  */
 import { createNode, type Node, type NodeConfig } from "@samsa/broker";
-import { clientPort, controllerPort, formatSimulatedNode, simulatedNodeConfig } from "@samsa/broker/simulated";
+import {
+  formatSimulatedNode,
+  simulatedClientPort,
+  simulatedControllerPort,
+  simulatedNodeConfig,
+} from "@samsa/broker/simulated";
 import { type BufferPool, createBufferPool } from "@samsa/env";
 import type { Simulation } from "@samsa/env/simulated";
 import type { MetadataImage } from "@samsa/metadata/image";
@@ -69,7 +74,7 @@ export class SimulatedNode {
   }
 
   get address(): { host: string; port: number } {
-    return { host: this.host, port: clientPort };
+    return { host: this.host, port: simulatedClientPort };
   }
 
   get hasStopped(): boolean {
@@ -91,7 +96,7 @@ export class SimulatedNode {
       host,
       directories,
       settings,
-      bootstrapServers: [{ host, port: controllerPort }],
+      bootstrapServers: [{ host, port: simulatedControllerPort }],
     });
   }
 

@@ -4,11 +4,11 @@ import { test } from "node:test";
 import { type Logger, silentLogger } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
 import type { Acl } from "@samsa/metadata/image";
-import { emptyImage, MetadataDelta } from "@samsa/metadata/image";
+import { emptyMetadataImage, MetadataDelta } from "@samsa/metadata/image";
 import { aclOperation, aclPatternType, aclPermissionType, aclResourceType } from "@samsa/protocol/acl-codes";
 import { AuditLog } from "./audit-log.ts";
-import type { AuthorizationPurpose, Resource } from "./authorizer.ts";
-import { clientLinesMax, logWindowMs } from "./rate-limited-log.ts";
+import type { AuthorizationPurpose, AuthorizedResource } from "./authorizer.ts";
+import { logLinesPerClientMax, logRateLimitWindowMs } from "./rate-limited-log.ts";
 import { StandardAuthorizer } from "./standard-authorizer.ts";
 
 const shopReads: Acl = {
@@ -39,14 +39,14 @@ function audited({ writesDebug = true } = {}) {
   const logger = { ...silentLogger, child: (name: string) => (name === "kafka.authorizer.logger" ? audit : logger) };
   const settings = { superUsers: new Set(["User:root"]), allowsWithoutAcl: false };
   const authorizer = new StandardAuthorizer(settings, new AuditLog({ clock: simulation.world("node").clock, logger }));
-  const delta = new MetadataDelta(emptyImage);
+  const delta = new MetadataDelta(emptyMetadataImage);
   for (const [index, acl] of [shopReads, nobodyFromThere].entries())
     delta.replay({ type: "AccessControlEntryRecord", version: 0, message: { id: `${index}`.repeat(22), ...acl } });
-  authorizer.metadataChanged(delta.apply(emptyImage.provenance));
+  authorizer.metadataChanged(delta.apply(emptyMetadataImage.provenance));
   const check = (
     name: string,
     operation: "READ" | "WRITE" | "DESCRIBE",
-    resource: Resource,
+    resource: AuthorizedResource,
     purpose?: AuthorizationPurpose,
   ) =>
     authorizer.allows(
@@ -55,11 +55,11 @@ function audited({ writesDebug = true } = {}) {
       resource,
       purpose,
     );
-  const passRound = () => simulation.run({ eventsMax: 10, forMs: logWindowMs });
+  const passRound = () => simulation.run({ eventsMax: 10, forMs: logRateLimitWindowMs });
   return { lines, check: check, authorizer, passRound };
 }
 
-const orders: Resource = { type: "TOPIC", name: "orders" };
+const orders: AuthorizedResource = { type: "TOPIC", name: "orders" };
 
 test("audit log lines have Apache Kafka's format and name the deciding rule", () => {
   const { lines, check } = audited();
@@ -88,7 +88,7 @@ test("the audit log omits authorized-operations checks and denials that do not f
 
 test("the authorizer builds no audit log message for an allowed operation unless that log level is enabled", () => {
   const { lines, check } = audited({ writesDebug: false });
-  const unread: Resource = {
+  const unread: AuthorizedResource = {
     type: "TOPIC",
     get name() {
       reads++;
@@ -116,12 +116,12 @@ test("the audit log has a repeated denial once, and the number of repeats at the
 test("the audit log limits the lines of a client that is denied many resources, and still logs other clients", async () => {
   const { lines, check, passRound } = audited();
   for (let index = 0; index < 1000; index++) check("shop", "WRITE", { type: "TOPIC", name: `t${index}` });
-  assert.equal(lines.length, clientLinesMax);
+  assert.equal(lines.length, logLinesPerClientMax);
   check("other", "WRITE", orders);
   assert.match(lines.at(-1) ?? "", /User:other is Denied/);
   await passRound();
-  const unwritten = 1000 - clientLinesMax;
-  assert.deepEqual(lines.slice(clientLinesMax + 1), [
+  const unwritten = 1000 - logLinesPerClientMax;
+  assert.deepEqual(lines.slice(logLinesPerClientMax + 1), [
     `INFO Principal = User:shop caused more lines, which are suppressed {"unwritten":${unwritten}}`,
   ]);
 });

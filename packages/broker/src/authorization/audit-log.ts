@@ -8,28 +8,28 @@ import { auditLoggerName } from "@samsa/metadata/configuration";
 import type { Acl } from "@samsa/metadata/image";
 import {
   type AclOperation,
+  aclAllOperationsCode,
   aclOperation,
   aclPatternType,
   aclPermissionType,
   aclResourceType,
-  allOperations,
 } from "@samsa/protocol/acl-codes";
-import type { AuthorizationPurpose, Requester, Resource } from "./authorizer.ts";
+import type { AclRequester, AuthorizationPurpose, AuthorizedResource } from "./authorizer.ts";
 import { RateLimitedLog } from "./rate-limited-log.ts";
 
 /** Limits names that clients choose: a group's may have 32 KiB. */
 const shownCharactersMax = 500;
 
-export interface Decision {
+export interface AuthorizationDecision {
   readonly isAllowed: boolean;
   /** The ACL that decides, or the name of another rule. */
   readonly rule: Acl | string;
 }
 
-export interface AuditEntry extends Decision {
-  readonly requester: Requester;
+export interface AuditEntry extends AuthorizationDecision {
+  readonly requester: AclRequester;
   readonly operation: AclOperation;
-  readonly resource: Resource;
+  readonly resource: AuthorizedResource;
 }
 
 export class AuditLog {
@@ -70,8 +70,8 @@ function auditLine({ requester, operation, resource, isAllowed, rule }: AuditEnt
   return [
     `Principal = ${shown(`${principal.type}:${principal.name}`)} is ${isAllowed ? "Allowed" : "Denied"}`,
     `operation = ${operation} from host = ${shown(remoteAddress)}`,
-    `on resource = ${inCamelCase(resource.type)}:${pattern}`,
-    `for request = ${inCamelCase(requestName)} with resourceRefCount = 1`,
+    `on resource = ${snakeToPascalCase(resource.type)}:${pattern}`,
+    `for request = ${snakeToPascalCase(requestName)} with resourceRefCount = 1`,
     `based on rule ${typeof rule === "string" ? rule : `MatchingAcl(acl=${shownAcl(rule)})`}`,
   ].join(" ");
 }
@@ -83,7 +83,7 @@ function shownAcl(acl: Acl): string {
     patternType: wordOf(aclPatternType, acl.patternType),
     principal: shown(acl.principal),
     host: shown(acl.host),
-    operation: acl.operation === allOperations ? "ALL" : wordOf(aclOperation, acl.operation),
+    operation: acl.operation === aclAllOperationsCode ? "ALL" : wordOf(aclOperation, acl.operation),
     permissionType: wordOf(aclPermissionType, acl.permissionType),
   };
   const pairs = Object.entries(fields).map(([name, value]) => `${name}=${value}`);
@@ -96,7 +96,7 @@ function wordOf(codes: Readonly<Record<string, number>>, code: number): string {
 }
 
 /** Converts TRANSACTIONAL_ID to TransactionalId, as Kafka's log names resources and requests. */
-export function inCamelCase(name: string): string {
+export function snakeToPascalCase(name: string): string {
   return name
     .split("_")
     .map((word) => `${word.slice(0, 1)}${word.slice(1).toLowerCase()}`)

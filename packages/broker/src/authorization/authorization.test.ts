@@ -23,8 +23,8 @@ import { produceRequest } from "@samsa/protocol/messages/produce-request";
 import { produceResponse } from "@samsa/protocol/messages/produce-response";
 import { buildRecordBatch } from "@samsa/protocol/records";
 import type { ListenerRole } from "../handlers/client-connection.ts";
-import { handlersByRole } from "../handlers/handler-tables.ts";
-import { batchOf, type TestNode, withNode } from "../node/test-node.ts";
+import { handlersByListenerRole } from "../handlers/handler-tables.ts";
+import { buildTestBatch, type TestNode, withTestNode } from "../node/test-node.ts";
 import type { Authorizer } from "./authorizer.ts";
 
 interface Row {
@@ -282,7 +282,7 @@ function produced(name: string) {
   return {
     transactionalId: null,
     acks: 1,
-    topicData: [{ name, partitionData: [{ index: 0, records: batchOf("a") }] }],
+    topicData: [{ name, partitionData: [{ index: 0, records: buildTestBatch("a") }] }],
   };
 }
 
@@ -346,7 +346,7 @@ function errorsIn(value: unknown): string[] {
 async function withAuthorizer(body: (node: TestNode, rule: { allows: Authorizer["allows"] }) => Promise<void>) {
   const rule: { allows: Authorizer["allows"] } = { allows: () => true };
   const authorizer: Authorizer = { allows: (...question) => rule.allows(...question) };
-  await withNode((node) => body(node, rule), { authorizer });
+  await withTestNode((node) => body(node, rule), { authorizer });
 }
 
 /** These are not authorized, since the client is not authenticated yet. */
@@ -354,7 +354,9 @@ const beforeLogin: ReadonlySet<string> = new Set(["API_VERSIONS", "SASL_HANDSHAK
 
 test("the authorization tests include a request for every supported API", () => {
   for (const role of ["broker", "controller"] as const) {
-    const served = [...handlersByRole[role].values()].map(({ name }) => name).filter((name) => !beforeLogin.has(name));
+    const served = [...handlersByListenerRole[role].values()]
+      .map(({ name }) => name)
+      .filter((name) => !beforeLogin.has(name));
     const tried = new Set<string>(requests.map(({ api }) => api));
     assert.deepEqual(
       served.filter((name) => !tried.has(name)),

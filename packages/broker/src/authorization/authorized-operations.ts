@@ -1,7 +1,7 @@
 /** The operations of a resource that a client may use (KIP-430), as a bit field. */
-import { aclOperation, supportedOperations } from "@samsa/protocol/acl-codes";
+import { aclOperation, aclOperationsByResourceType } from "@samsa/protocol/acl-codes";
 import type { ClientConnection } from "../handlers/client-connection.ts";
-import { clusterResource, type Resource } from "./authorizer.ts";
+import { type AuthorizedResource, clusterResource } from "./authorizer.ts";
 
 /** The value if the client did not request them. */
 export const authorizedOperationsOmitted = -2147483648;
@@ -19,9 +19,9 @@ export function authorizedClusterOperations(connection: ClientConnection): numbe
   return connection.allows("DESCRIBE", clusterResource) ? allowed(connection, clusterResource) : 0;
 }
 
-function allowed(connection: ClientConnection, resource: Resource): number {
+function allowed(connection: ClientConnection, resource: AuthorizedResource): number {
   let bits = 0;
-  for (const operation of supportedOperations[resource.type]) {
+  for (const operation of aclOperationsByResourceType[resource.type]) {
     if (connection.allows(operation, resource, "description")) bits |= 1 << aclOperation[operation];
   }
   return bits;

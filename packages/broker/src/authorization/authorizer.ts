@@ -1,15 +1,15 @@
 /** Whether a client is authorized for an operation, and with which error it is refused. */
 import type { Acl, MetadataImage } from "@samsa/metadata/image";
 import { errorCode } from "@samsa/protocol";
-import { type AclOperation, type AclResourceType, clusterName } from "@samsa/protocol/acl-codes";
+import { type AclOperation, type AclResourceType, aclClusterResourceName } from "@samsa/protocol/acl-codes";
 
-export interface Resource {
+export interface AuthorizedResource {
   readonly type: AclResourceType;
   /** Null for any resource of the type. */
   readonly name: string | null;
 }
 
-export const clusterResource: Resource = { type: "CLUSTER", name: clusterName };
+export const clusterResource: AuthorizedResource = { type: "CLUSTER", name: aclClusterResourceName };
 
 export interface Principal {
   readonly type: string;
@@ -18,12 +18,12 @@ export interface Principal {
   readonly isTokenAuthenticated?: boolean;
 }
 
-export const anonymous: Principal = { type: "User", name: "ANONYMOUS" };
+export const anonymousPrincipal: Principal = { type: "User", name: "ANONYMOUS" };
 
 /** The parts of a client that ACLs name: its principal and its host. */
-export interface Requester {
+export interface AclRequester {
   readonly principal: Principal;
-  /** In the format of `hostAddress`. */
+  /** In the format of `normalizeHostAddress`. */
   readonly remoteAddress: string;
   /** The API of the current request, for the audit log. */
   readonly requestName?: string | undefined;
@@ -38,7 +38,12 @@ export type AuthorizationPurpose = "use" | "choice" | "description";
 
 export interface Authorizer {
   /** `purpose` defaults to `use`. */
-  allows(requester: Requester, operation: AclOperation, resource: Resource, purpose?: AuthorizationPurpose): boolean;
+  allows(
+    requester: AclRequester,
+    operation: AclOperation,
+    resource: AuthorizedResource,
+    purpose?: AuthorizationPurpose,
+  ): boolean;
   /** The ACLs that apply; undefined if the authorizer has none. */
   readonly acls?: Iterable<Acl>;
   /** Called for every image, first when the whole metadata log was read. */
@@ -48,12 +53,12 @@ export interface Authorizer {
 }
 
 /** The authorizer if `authorizer.class.name` is not set. */
-export const allowEverything: Authorizer = { allows: () => true };
+export const allowAllAuthorizer: Authorizer = { allows: () => true };
 
 /** A permission that a client needs for a request as a whole. */
 export interface RequiredPermission {
   readonly operation: AclOperation;
-  readonly resource: Resource;
+  readonly resource: AuthorizedResource;
   /** An alternative that is sufficient as well. */
   readonly or?: RequiredPermission;
 }
@@ -64,7 +69,7 @@ export interface AuthorizationError {
 }
 
 /** The error for each resource type that the client is not authorized for. */
-export const authorizationErrors: Readonly<Record<Resource["type"], AuthorizationError>> = {
+export const authorizationErrors: Readonly<Record<AuthorizedResource["type"], AuthorizationError>> = {
   TOPIC: { errorCode: errorCode.TOPIC_AUTHORIZATION_FAILED, errorMessage: "Topic authorization failed." },
   GROUP: { errorCode: errorCode.GROUP_AUTHORIZATION_FAILED, errorMessage: "Group authorization failed." },
   CLUSTER: { errorCode: errorCode.CLUSTER_AUTHORIZATION_FAILED, errorMessage: "Cluster authorization failed." },

@@ -3,14 +3,17 @@
  * everything else belongs to the cluster.
  */
 import { configResourceType } from "@samsa/protocol";
-import { clusterResource, type Resource } from "./authorizer.ts";
+import { type AuthorizedResource, clusterResource } from "./authorizer.ts";
 
 export interface ConfigurationResource {
   readonly resourceType: number;
   readonly resourceName: string;
 }
 
-export function authorizedResource({ resourceType: type, resourceName: name }: ConfigurationResource): Resource {
+export function aclResourceOfConfig({
+  resourceType: type,
+  resourceName: name,
+}: ConfigurationResource): AuthorizedResource {
   if (type === configResourceType.topic) return { type: "TOPIC", name };
   return type === configResourceType.group ? { type: "GROUP", name } : clusterResource;
 }

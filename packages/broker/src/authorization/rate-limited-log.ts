@@ -5,9 +5,9 @@
  */
 import type { Clock, Timer } from "@samsa/env";
 
-export const logWindowMs = 60_000;
+export const logRateLimitWindowMs = 60_000;
 /** The number of different lines that one client may cause in a round. */
-export const clientLinesMax = 20;
+export const logLinesPerClientMax = 20;
 /** The number of clients with a limit of their own in a round; the rest share one. */
 const clientsMax = 200;
 
@@ -32,11 +32,11 @@ export class RateLimitedLog {
   }
 
   add(client: string, line: string): void {
-    this.#round ??= this.#clock.setTimer(logWindowMs, () => this.close(), { background: true });
+    this.#round ??= this.#clock.setTimer(logRateLimitWindowMs, () => this.close(), { background: true });
     const lines = this.#linesOf(client);
     const repeated = lines.repeated.get(line);
     if (repeated !== undefined) lines.repeated.set(line, repeated + 1);
-    else if (lines.repeated.size === clientLinesMax) lines.unwritten++;
+    else if (lines.repeated.size === logLinesPerClientMax) lines.unwritten++;
     else {
       lines.repeated.set(line, 0);
       this.#write(line);

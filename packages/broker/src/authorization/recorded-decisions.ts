@@ -3,9 +3,9 @@
  * `permissions`, and some are kept in `testdata` with its decisions.
  */
 
-import { authorizerSettings } from "@samsa/metadata/configuration";
+import { readAuthorizerSettings } from "@samsa/metadata/configuration";
 import type { Acl } from "@samsa/metadata/image";
-import { emptyImage, MetadataDelta } from "@samsa/metadata/image";
+import { emptyMetadataImage, MetadataDelta } from "@samsa/metadata/image";
 import { randomUuid } from "@samsa/protocol";
 import type { AclOperation, AclResourceType } from "@samsa/protocol/acl-codes";
 import { StandardAuthorizer } from "./standard-authorizer.ts";
@@ -20,7 +20,7 @@ export type AuthorizationQuery = readonly [
   resourceName: string | null,
 ];
 
-export interface RecordedPermissions {
+export interface RecordedAclDecisions {
   readonly settings: Readonly<Record<string, string>>;
   readonly acls: readonly Acl[];
   readonly questions: readonly AuthorizationQuery[];
@@ -29,16 +29,16 @@ export interface RecordedPermissions {
 }
 
 /** The decisions of our authorizer. */
-export function authorizerDecisions({ settings, acls, questions }: RecordedPermissions): string {
+export function formatAuthorizerDecisions({ settings, acls, questions }: RecordedAclDecisions): string {
   const properties = { "authorizer.class.name": "StandardAuthorizer", ...settings };
-  const authorizer = new StandardAuthorizer(authorizerSettings(new Map(Object.entries(properties))) ?? never());
-  const delta = new MetadataDelta(emptyImage);
+  const authorizer = new StandardAuthorizer(readAuthorizerSettings(new Map(Object.entries(properties))) ?? never());
+  const delta = new MetadataDelta(emptyMetadataImage);
   for (const [index, acl] of acls.entries()) {
     const id = Buffer.alloc(16);
     id.writeUInt32BE(index + 1);
     delta.replay({ type: "AccessControlEntryRecord", version: 0, message: { id: randomUuid(id), ...acl } });
   }
-  authorizer.metadataChanged(delta.apply(emptyImage.provenance));
+  authorizer.metadataChanged(delta.apply(emptyMetadataImage.provenance));
   return questions
     .map(([principalType, principalName, remoteAddress, operation, type, name]) => {
       const requester = { principal: { type: principalType, name: principalName }, remoteAddress };

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import type { Acl } from "@samsa/metadata/image";
-import { emptyImage } from "@samsa/metadata/image";
+import { emptyMetadataImage } from "@samsa/metadata/image";
 import {
   type AclOperation,
   aclOperation,
@@ -11,17 +11,17 @@ import {
   aclPermissionType,
   aclResourceType,
 } from "@samsa/protocol/acl-codes";
-import { authorizerDecisions, type RecordedPermissions } from "./recorded-decisions.ts";
+import { formatAuthorizerDecisions, type RecordedAclDecisions } from "./recorded-decisions.ts";
 import { StandardAuthorizer } from "./standard-authorizer.ts";
 
 const recorded = readFileSync(new URL("./testdata/decisions.jsonl", import.meta.url), "utf8")
   .trimEnd()
   .split("\n")
-  .map((line) => JSON.parse(line) as RecordedPermissions);
+  .map((line) => JSON.parse(line) as RecordedAclDecisions);
 
 test("the authorizer reproduces the recorded decisions of Apache Kafka", () => {
   for (const permissions of recorded)
-    assert.equal(authorizerDecisions(permissions), permissions.answers, JSON.stringify(permissions.acls));
+    assert.equal(formatAuthorizerDecisions(permissions), permissions.answers, JSON.stringify(permissions.acls));
 });
 
 const implying: ReadonlySet<number> = new Set([
@@ -46,7 +46,7 @@ for (const [bug, taken] of Object.entries(bugs)) {
     const isShown = recorded.some(({ settings, acls, questions, answers: decisions = "" }) =>
       questions.some((question, at) => {
         const changed = acls.flatMap((acl) => taken(acl, question[3]) ?? []);
-        return authorizerDecisions({ settings, acls: changed, questions: [question] }) !== decisions[at];
+        return formatAuthorizerDecisions({ settings, acls: changed, questions: [question] }) !== decisions[at];
       }),
     );
     assert(isShown);
@@ -62,7 +62,7 @@ test("only super users are authorized until the ACLs are loaded", () => {
       name,
     });
   assert.deepEqual([mayRead("root"), mayRead("shop")], [true, false]);
-  authorizer.metadataChanged(emptyImage);
+  authorizer.metadataChanged(emptyMetadataImage);
   assert.deepEqual([mayRead("root"), mayRead("shop")], [true, true]);
 });
 
@@ -77,6 +77,6 @@ test("a literal `*` ACL matches every name, and a prefixed `*` only names that b
     permissionType: aclPermissionType.ALLOW,
   });
   const questions = ["*", "*a", "a", "!a"].map((name) => ["User", "shop", "10.0.0.1", "READ", "GROUP", name] as const);
-  assert.equal(authorizerDecisions({ settings: {}, acls: [acl(aclPatternType.LITERAL)], questions }), "1111");
-  assert.equal(authorizerDecisions({ settings: {}, acls: [acl(aclPatternType.PREFIXED)], questions }), "1100");
+  assert.equal(formatAuthorizerDecisions({ settings: {}, acls: [acl(aclPatternType.LITERAL)], questions }), "1111");
+  assert.equal(formatAuthorizerDecisions({ settings: {}, acls: [acl(aclPatternType.PREFIXED)], questions }), "1100");
 });

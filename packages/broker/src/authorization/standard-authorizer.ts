@@ -8,18 +8,18 @@ import type { AuthorizerSettings } from "@samsa/metadata/configuration";
 import type { MetadataImage } from "@samsa/metadata/image";
 import { type Acl, AclIndex } from "@samsa/metadata/image";
 import type { AclOperation } from "@samsa/protocol/acl-codes";
-import type { AuditLog, Decision } from "./audit-log.ts";
-import type { AuthorizationPurpose, Authorizer, Requester, Resource } from "./authorizer.ts";
+import type { AuditLog, AuthorizationDecision } from "./audit-log.ts";
+import type { AclRequester, AuthorizationPurpose, AuthorizedResource, Authorizer } from "./authorizer.ts";
 
 /** Kafka checks a topic of this name to find out whether any topic is allowed. */
 const nameOfAny = "hardcode";
 
 /** The rules that decide if no ACL does, named as in Kafka where it has them. */
-const superUser: Decision = { isAllowed: true, rule: "SuperUser" };
-const notReady: Decision = { isAllowed: false, rule: "AuthorizerNotReady" };
-const defaultAllow: Decision = { isAllowed: true, rule: "DefaultAllow" };
-const defaultDeny: Decision = { isAllowed: false, rule: "DefaultDeny" };
-const allowedOnAny: Decision = { isAllowed: true, rule: "AuthorizeByResourceType" };
+const superUser: AuthorizationDecision = { isAllowed: true, rule: "SuperUser" };
+const notReady: AuthorizationDecision = { isAllowed: false, rule: "AuthorizerNotReady" };
+const defaultAllow: AuthorizationDecision = { isAllowed: true, rule: "DefaultAllow" };
+const defaultDeny: AuthorizationDecision = { isAllowed: false, rule: "DefaultDeny" };
+const allowedOnAny: AuthorizationDecision = { isAllowed: true, rule: "AuthorizeByResourceType" };
 
 export class StandardAuthorizer implements Authorizer {
   readonly #settings: AuthorizerSettings;
@@ -40,9 +40,9 @@ export class StandardAuthorizer implements Authorizer {
   }
 
   allows(
-    requester: Requester,
+    requester: AclRequester,
     operation: AclOperation,
-    resource: Resource,
+    resource: AuthorizedResource,
     purpose: AuthorizationPurpose = "use",
   ): boolean {
     const decision = this.#decide(requester, operation, resource);
@@ -55,7 +55,11 @@ export class StandardAuthorizer implements Authorizer {
     this.#audit?.close();
   }
 
-  #decide({ principal, remoteAddress }: Requester, operation: AclOperation, { type, name }: Resource): Decision {
+  #decide(
+    { principal, remoteAddress }: AclRequester,
+    operation: AclOperation,
+    { type, name }: AuthorizedResource,
+  ): AuthorizationDecision {
     const user = `${principal.type}:${principal.name}`;
     if (this.#settings.superUsers.has(user)) return superUser;
     if (this.#index === undefined) return notReady;
@@ -66,7 +70,7 @@ export class StandardAuthorizer implements Authorizer {
       : decision;
   }
 
-  #decideByAcls(index: AclIndex, question: AclRequest, name: string): Decision {
+  #decideByAcls(index: AclIndex, question: AclRequest, name: string): AuthorizationDecision {
     const { isAllowed = this.#settings.allowsWithoutAcl, acl } = decideByAcls(index, question, name);
     if (acl !== undefined) return { isAllowed, rule: acl };
     return isAllowed ? defaultAllow : defaultDeny;

@@ -11,26 +11,26 @@ import {
   type BalancerBatch,
   type BalancerSettings,
   balancerBatchKey,
-  balancerSettings,
   brokersPausingBalancer,
   isMoveInProgress,
   type MeasuredLoad,
-  measureLoad,
+  measureClusterLoad,
   type PartitionMove,
-  type PartitionState,
   parseBalancerBatch,
   planBalance,
+  readBalancerSettings,
+  type UnmeasuredPartition,
 } from "@samsa/metadata/balancing";
-import { isTiered, unfinishedRestoreKey } from "@samsa/metadata/configuration";
+import { isRemoteStorageEnabled, unfinishedRestoreKey } from "@samsa/metadata/configuration";
 import { type MetadataImage, noLeader } from "@samsa/metadata/image";
 import { configResourceType } from "@samsa/protocol";
 import type { NodeConfig } from "../configuration/node-config.ts";
 import type { ConnectionSecurity } from "../other-nodes/connection-options.ts";
 import { InterBrokerClient } from "../other-nodes/inter-broker-client.ts";
 import { isTableTopic } from "../topics/table-topic-registry.ts";
-import { BatchRequests, type Reassignment } from "./batch-requests.ts";
-import { differingRetentionKey, hasBalancer, reportOf } from "./broker-reports.ts";
-import { PartitionHistory } from "./partition-history.ts";
+import { BalancerControllerClient, type Reassignment } from "./balancer-controller-client.ts";
+import { brokerSupportsBalancer, findDifferingRetentionKey, requestBrokerReport } from "./broker-reports.ts";
+import { PartitionSizeHistory } from "./partition-history.ts";
 
 const batchMovesMax = 10;
 /** The pause between rounds while there are moves. */
@@ -53,8 +53,8 @@ export class Balancer {
   readonly #config: NodeConfig;
   readonly #image: () => MetadataImage;
   readonly #brokers: InterBrokerClient;
-  readonly #requests: BatchRequests;
-  readonly #history = new PartitionHistory();
+  readonly #requests: BalancerControllerClient;
+  readonly #history = new PartitionSizeHistory();
   /** By broker; every node keeps these times, so that a successor does not start from zero. */
   readonly #offlineSinceMs = new Map<number, number>();
   readonly #avoidedUntilMs = new Map<number, number>();
@@ -75,7 +75,7 @@ export class Balancer {
     this.#config = config;
     this.#image = image;
     this.#brokers = new InterBrokerClient(world, config, { subject: "balancer", image, security });
-    this.#requests = new BatchRequests(controller, image);
+    this.#requests = new BalancerControllerClient(controller, image);
   }
 
   /** Called for each image that has become visible. */
@@ -105,7 +105,7 @@ export class Balancer {
   }
 
   get #settings(): BalancerSettings {
-    return balancerSettings(this.#clusterWide);
+    return readBalancerSettings(this.#clusterWide);
   }
 
   /** Keeps a timer that is set, unless its delay is longer. */
@@ -136,10 +136,10 @@ export class Balancer {
       return false;
     }
     const registered = [...this.#image().cluster.brokers.values()];
-    const reports = await Promise.all(registered.map((broker) => reportOf(this.#brokers, broker)));
+    const reports = await Promise.all(registered.map((broker) => requestBrokerReport(this.#brokers, broker)));
     const reassignments = await this.#requests.reassignments();
     if (this.#isClosed) return false;
-    const measured = measureLoad(reports, this.#partitionStates(reassignments));
+    const measured = measureClusterLoad(reports, this.#partitionStates(reassignments));
     const settleMs = settleIntervals * this.#settings.intervalMs;
     const partitions = this.#history.add(measured.partitions, this.#world.clock.monotonicMs(), settleMs);
     const load = { ...measured, partitions };
@@ -153,11 +153,11 @@ export class Balancer {
     const online = this.#image().cluster.aliveBrokers();
     if (!online.some(({ id, inControlledShutdown }) => id === this.#nodeId && !inControlledShutdown)) return false;
     for (const broker of online)
-      if (broker.id < this.#nodeId && (await hasBalancer(this.#brokers, broker))) return false;
+      if (broker.id < this.#nodeId && (await brokerSupportsBalancer(this.#brokers, broker))) return false;
     return true;
   }
 
-  #partitionStates(reassignments: ReadonlyMap<string, Reassignment>): PartitionState[] {
+  #partitionStates(reassignments: ReadonlyMap<string, Reassignment>): UnmeasuredPartition[] {
     const { topics, configurations } = this.#image();
     const { excludedTopics } = this.#settings;
     return [...topics.byName.values()].flatMap(({ name: topic, partitions }) => {
@@ -169,7 +169,7 @@ export class Balancer {
           reassignments.has(`${topic}-${partition}`) || addingReplicas.length + removingReplicas.length > 0;
         return {
           ...{ topic, partition, replicas, inSyncReplicas: isr, hasLeader: leader !== noLeader },
-          isTiered: isTiered(overrides),
+          isTiered: isRemoteStorageEnabled(overrides),
           isTable,
           mobility: isExcluded || isMoving ? ("fixed" as const) : ("movable" as const),
         };
@@ -193,7 +193,7 @@ export class Balancer {
     const { moves, blocked } = planBalance({ ...load, brokers }, options);
     // A broker with a shorter retention would delete the records that are moved to it.
     const online = brokers.filter(({ isOnline }) => isOnline).map(({ id }) => id);
-    const differing = moves.length === 0 ? undefined : await differingRetentionKey(this.#brokers, online);
+    const differing = moves.length === 0 ? undefined : await findDifferingRetentionKey(this.#brokers, online);
     if (differing !== undefined) {
       this.#logProblem(`The balancer pauses, because the brokers have different defaults for ${differing}`);
       return false;

@@ -1,12 +1,12 @@
 /** Requests from the brokers what the metadata does not tell the balancer: sizes, free space and abilities. */
 import { KafkaError } from "@samsa/client/connections";
 import {
-  type BrokerReport,
+  type BrokerLoadReport,
   balancerBatchKey,
   balancerEnableKey,
-  type DirectoryReport,
+  type DirectoryLoadReport,
   isBalancerKey,
-  machineOf,
+  machineNameOfEndpoints,
 } from "@samsa/metadata/balancing";
 import type { BrokerRegistration } from "@samsa/metadata/image";
 import { configResourceType, errorCode } from "@samsa/protocol";
@@ -31,22 +31,31 @@ const retentionKeys = [
 ];
 /** What brokers have reported about themselves. It changes only with a restart, which replaces the registration. */
 const withBalancer = new WeakSet<BrokerRegistration>();
-const abilities = new WeakMap<BrokerRegistration, Pick<BrokerReport, "hasRemoteStorage" | "writesTables">>();
+const abilities = new WeakMap<BrokerRegistration, Pick<BrokerLoadReport, "hasRemoteStorage" | "writesTables">>();
 
 /**
  * Apache Kafka and older releases of Samsa hide the values of the balancer's settings. Rejects with `KafkaError` if
  * there is no valid response.
  */
-export async function hasBalancer(brokers: InterBrokerClient, broker: BrokerRegistration): Promise<boolean> {
+export async function brokerSupportsBalancer(brokers: InterBrokerClient, broker: BrokerRegistration): Promise<boolean> {
   if (withBalancer.has(broker)) return true;
   const configs = await describeConfigs(brokers, broker.id, [balancerEnableKey, balancerBatchKey]);
   if (configs.some(({ name, value }) => isBalancerKey(name) && value !== null)) withBalancer.add(broker);
   return withBalancer.has(broker);
 }
 
-export async function reportOf(brokers: InterBrokerClient, broker: BrokerRegistration): Promise<BrokerReport> {
+export async function requestBrokerReport(
+  brokers: InterBrokerClient,
+  broker: BrokerRegistration,
+): Promise<BrokerLoadReport> {
   const { id, rack } = broker;
-  const offline = { id, rack, machine: machineOf(broker.endPoints), hasRemoteStorage: false, directories: undefined };
+  const offline = {
+    id,
+    rack,
+    machine: machineNameOfEndpoints(broker.endPoints),
+    hasRemoteStorage: false,
+    directories: undefined,
+  };
   if (broker.fenced || broker.inControlledShutdown) return offline;
   try {
     const known = abilities.get(broker) ?? (await abilitiesOf(brokers, id));
@@ -69,7 +78,7 @@ async function abilitiesOf(brokers: InterBrokerClient, id: number) {
 }
 
 /** Returns a setting that decides which records or offsets are deleted, and whose default differs between the brokers. */
-export async function differingRetentionKey(
+export async function findDifferingRetentionKey(
   brokers: InterBrokerClient,
   ids: readonly number[],
 ): Promise<string | undefined> {
@@ -87,7 +96,7 @@ async function describeConfigs(brokers: InterBrokerClient, id: number, configura
   return result.configs;
 }
 
-async function describeLogDirs(brokers: InterBrokerClient, id: number): Promise<DirectoryReport[]> {
+async function describeLogDirs(brokers: InterBrokerClient, id: number): Promise<DirectoryLoadReport[]> {
   const response = await brokers.call(id, "requests", logDirsApi, { topics: null });
   if (response.errorCode !== errorCode.NONE) throw new Error(`broker ${id} refused DescribeLogDirs`);
   return response.results

@@ -11,7 +11,7 @@ interface History extends Pick<PartitionLoad, "bytes" | "peakBytes" | "bytesPerS
   readonly sampledMs: number;
 }
 
-export class PartitionHistory {
+export class PartitionSizeHistory {
   #histories = new Map<string, History>();
   #measuredMs = 0;
 

@@ -4,7 +4,7 @@ import type { Endpoint } from "@samsa/raft";
 import type { AdvertisedListener, NodeConfig } from "./node-config.ts";
 import { isControllerListener } from "./node-config-check.ts";
 
-export function controllerConfig(
+export function buildControllerConfig(
   config: NodeConfig,
   cluster: { clusterId: string; bootstrapRecords: readonly MetadataRecord[]; isDiskless: boolean },
 ): ControllerConfig {
@@ -25,7 +25,7 @@ export function controllerConfig(
 }
 
 /** `controller.quorum.voters`, with the name of the listener for each; this node's own address is the bound one. */
-export function staticVoters(
+export function staticQuorumVoters(
   config: NodeConfig,
   advertised: readonly AdvertisedListener[],
 ): { id: number; endpoint: Endpoint }[] {
@@ -42,7 +42,7 @@ export function staticVoters(
  * advertised listeners: every node has its addresses, and a name such as a pod's may be known to the node alone.
  */
 export function controllerEndpoints(config: NodeConfig, advertised: readonly AdvertisedListener[]): Endpoint[] {
-  const listed = staticVoters(config, advertised).find(({ id }) => id === config.nodeId)?.endpoint;
+  const listed = staticQuorumVoters(config, advertised).find(({ id }) => id === config.nodeId)?.endpoint;
   return advertised
     .filter(({ name }) => isControllerListener(config, name))
     .map((listener) => (listener.name === listed?.name ? listed : listener));

@@ -13,7 +13,7 @@ import { incrementalAlterConfigsRequest } from "@samsa/protocol/messages/increme
 import { incrementalAlterConfigsResponse } from "@samsa/protocol/messages/incremental-alter-configs-response";
 import { produceRequest } from "@samsa/protocol/messages/produce-request";
 import { produceResponse } from "@samsa/protocol/messages/produce-response";
-import { batchOf, type TestClient, type TestNode, testNodeConfig, withNode } from "../node/test-node.ts";
+import { buildTestBatch, type TestClient, type TestNode, testNodeConfig, withTestNode } from "../node/test-node.ts";
 
 function withTwoDirectories(body: (test: TestNode) => Promise<void>, settings: Record<string, string> = {}) {
   const properties = new Map([
@@ -21,7 +21,7 @@ function withTwoDirectories(body: (test: TestNode) => Promise<void>, settings: R
     ["log.dirs", "/data,/more"] as const,
     ...Object.entries(settings),
   ]);
-  return withNode(body, { config: { logDirectories: ["/data", "/more"], properties } });
+  return withTestNode(body, { config: { logDirectories: ["/data", "/more"], properties } });
 }
 
 /** By path: whether the directory is cordoned, and its logs. */
@@ -49,7 +49,7 @@ async function cordon(client: TestClient, value: string | null) {
 }
 
 async function produce(client: TestClient, name: string) {
-  const topicData = [{ name, partitionData: [{ index: 0, records: batchOf("a") }] }];
+  const topicData = [{ name, partitionData: [{ index: 0, records: buildTestBatch("a") }] }];
   const response = await client.call(produceRequest, produceResponse, 9, { acks: -1, timeoutMs: 1000, topicData });
   return response.responses[0]?.partitionResponses[0]?.errorCode;
 }

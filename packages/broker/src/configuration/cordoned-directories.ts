@@ -6,7 +6,7 @@
  * broker without any other directory.
  */
 import type { LogStore } from "@samsa/log";
-import { type BrokerConfig, cordonedLogDirectories, logDirectories } from "@samsa/metadata/configuration";
+import { type BrokerConfig, configuredLogDirectories, cordonedLogDirectories } from "@samsa/metadata/configuration";
 import type { MetadataImage } from "@samsa/metadata/image";
 import type { EffectiveConfiguration } from "./effective-configuration.ts";
 
@@ -44,7 +44,7 @@ export class CordonedDirectories {
 
   /** Matched by index: the store has the directories in the order of the configuration, whose paths may be relative. */
   #mark(broker: BrokerConfig): void {
-    const paths = logDirectories(broker);
+    const paths = configuredLogDirectories(broker);
     const cordoned = cordonedLogDirectories(broker);
     for (const [index, directory] of this.#store.directories.entries()) {
       directory.isCordoned = cordoned.includes(paths[index] ?? directory.path);

@@ -3,7 +3,7 @@
  * do.
  */
 import type { World } from "@samsa/env";
-import { type BrokerConfig, connectionsPerIpOverrides, listenerLimit } from "@samsa/metadata/configuration";
+import { type BrokerConfig, connectionsPerIpOverrides, listenerConnectionLimit } from "@samsa/metadata/configuration";
 import type { MetadataImage } from "@samsa/metadata/image";
 import type { EffectiveConfiguration } from "./effective-configuration.ts";
 import type { ConnectionLimitsConfig, ListenerConfig } from "./node-config.ts";
@@ -14,7 +14,7 @@ interface LimitedListener {
   setLimits(limits: ConnectionLimitsConfig, listenerConnectionsMax: number): void;
 }
 
-export class DynamicLimits {
+export class DynamicConnectionLimits {
   readonly #network: ConnectionLimitsConfig;
   readonly #configuration: EffectiveConfiguration;
   readonly #world: Pick<World, "network" | "logger">;
@@ -65,7 +65,7 @@ export class DynamicLimits {
   #applyTo(broker: BrokerConfig, listeners: readonly LimitedListener[]): void {
     const limits = this.#limitsOf(broker);
     for (const listener of listeners) {
-      const own = listenerLimit(broker, listener.config.name, "max.connections");
+      const own = listenerConnectionLimit(broker, listener.config.name, "max.connections");
       listener.setLimits(limits, own ?? Number.POSITIVE_INFINITY);
     }
   }

@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { type Logger, silentLogger, sleep } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
 import type { BrokerConfig } from "@samsa/metadata/configuration";
-import { emptyImage, MetadataDelta, type MetadataImage } from "@samsa/metadata/image";
+import { emptyMetadataImage, MetadataDelta, type MetadataImage } from "@samsa/metadata/image";
 import { configResourceType, errorCode } from "@samsa/protocol";
 import { describeProducersRequest } from "@samsa/protocol/messages/describe-producers-request";
 import { describeProducersResponse } from "@samsa/protocol/messages/describe-producers-response";
@@ -18,8 +18,15 @@ import { metadataResponse } from "@samsa/protocol/messages/metadata-response";
 import { produceRequest } from "@samsa/protocol/messages/produce-request";
 import { produceResponse } from "@samsa/protocol/messages/produce-response";
 import { buildRecordBatch } from "@samsa/protocol/records";
-import { batchOf, nodeHost, type TestClient, type TestNode, testNodeConfig, withNode } from "../node/test-node.ts";
-import { DynamicLimits } from "./dynamic-limits.ts";
+import {
+  buildTestBatch,
+  type TestClient,
+  type TestNode,
+  testNodeConfig,
+  testNodeHost,
+  withTestNode,
+} from "../node/test-node.ts";
+import { DynamicConnectionLimits } from "./dynamic-limits.ts";
 import { EffectiveConfiguration } from "./effective-configuration.ts";
 import type { ConnectionLimitsConfig } from "./node-config.ts";
 
@@ -30,7 +37,7 @@ const thisBroker = String(testNodeConfig.nodeId);
 class Recorded {
   readonly errors: string[] = [];
   readonly configuration: EffectiveConfiguration;
-  image: MetadataImage = emptyImage;
+  image: MetadataImage = emptyMetadataImage;
 
   constructor(properties: ReadonlyMap<string, string> = testNodeConfig.properties) {
     const logger: Logger = { ...silentLogger, error: (message) => void this.errors.push(message) };
@@ -123,7 +130,7 @@ test("max.connections.per.ip.overrides accepts host names, and an unknown host f
   const setLimits = ({ connectionsPerIpOverrides }: ConnectionLimitsConfig) => {
     reported = Object.fromEntries(connectionsPerIpOverrides);
   };
-  const limits = new DynamicLimits(overridesOf("there"));
+  const limits = new DynamicConnectionLimits(overridesOf("there"));
   await simulation.settle(limits.findHosts(), { eventsMax: 10 });
   limits.update(t.image, [{ config: { name: "PLAINTEXT" }, setLimits }]);
   assert.deepStrictEqual(reported, { "10.0.0.2": 5 });
@@ -131,10 +138,13 @@ test("max.connections.per.ip.overrides accepts host names, and an unknown host f
   limits.update(t.image, [{ config: { name: "PLAINTEXT" }, setLimits }]);
   await simulation.run({ eventsMax: 10 });
   assert.deepStrictEqual(reported, { "10.0.0.1": 6, "127.0.0.1": 7 });
-  await assert.rejects(simulation.settle(new DynamicLimits(overridesOf("nowhere")).findHosts(), { eventsMax: 10 }), {
-    name: "NodeStartError",
-    message: "max.connections.per.ip.overrides: unknown host nowhere",
-  });
+  await assert.rejects(
+    simulation.settle(new DynamicConnectionLimits(overridesOf("nowhere")).findHosts(), { eventsMax: 10 }),
+    {
+      name: "NodeStartError",
+      message: "max.connections.per.ip.overrides: unknown host nowhere",
+    },
+  );
 });
 
 test("broker-wide and per-listener connection limits both apply, and an invalid change alters neither", () => {
@@ -146,7 +156,11 @@ test("broker-wide and per-listener connection limits both apply, and an invalid 
       void bounds.set(name, [connectionsMax, own]),
   }));
   const world = createSimulation({ seed: 1 }).world("here");
-  const limits = new DynamicLimits({ network: testNodeConfig.network, configuration: t.configuration, world });
+  const limits = new DynamicConnectionLimits({
+    network: testNodeConfig.network,
+    configuration: t.configuration,
+    world,
+  });
   t.record(allBrokers, "max.connections", "10");
   t.record(allBrokers, "listener.name.plaintext.max.connections", "5");
   t.record(thisBroker, "listener.name.controller.max.connections", "50");
@@ -176,11 +190,11 @@ async function produce(client: TestClient, records: Buffer) {
 }
 
 function passes({ simulation }: TestNode, durationMs: number): Promise<void> {
-  return sleep(simulation.world(nodeHost).clock, durationMs);
+  return sleep(simulation.world(testNodeHost).clock, durationMs);
 }
 
 test("an invalid broker configuration set through the controller listener breaks neither the node nor its restart", () =>
-  withNode(async (node) => {
+  withTestNode(async (node) => {
     const key = "max.connections.per.ip.overrides";
     const errors = () => node.lines.filter((line) => line.includes("could not be applied") && line.includes(key));
     const controller = await node.connect("controller");
@@ -190,28 +204,28 @@ test("an invalid broker configuration set through the controller listener breaks
     await node.restart();
     assert.strictEqual(errors().length, 2);
     const client = await node.connect();
-    await produce(client, batchOf("a"));
+    await produce(client, buildTestBatch("a"));
     assert.strictEqual(await alter(client, allBrokers, key, "127.0.0.1:5"), errorCode.NONE);
     assert.strictEqual(errors().length, 2);
   }));
 
 test("a valid dynamic broker config that conflicts with other settings is not applied to the logs", () =>
-  withNode(async (node) => {
+  withTestNode(async (node) => {
     await node.createTopic("t");
     assert.strictEqual(await alter(await node.connect("controller"), thisBroker, "log.roll.ms", "0"), errorCode.NONE);
     const client = await node.connect();
     // Each with a higher timestamp than the previous one.
-    for (const values of [["a"], ["a", "b"], ["a", "b", "c"]]) await produce(client, batchOf(...values));
-    const files = await node.simulation.world(nodeHost).files.list("/data/t-0");
+    for (const values of [["a"], ["a", "b"], ["a", "b", "c"]]) await produce(client, buildTestBatch(...values));
+    const files = await node.simulation.world(testNodeHost).files.list("/data/t-0");
     assert.strictEqual(files.filter((name) => name.endsWith(".log")).length, 1);
   }));
 
 test("producer.id.expiration.ms can be changed dynamically", () =>
-  withNode(
+  withTestNode(
     async (node) => {
       await node.createTopic("t");
       const client = await node.connect();
-      const timestamp = node.simulation.world(nodeHost).clock.nowMs();
+      const timestamp = node.simulation.world(testNodeHost).clock.nowMs();
       const records = [{ timestamp, key: null, value: Buffer.from("a") }];
       await produce(client, buildRecordBatch({ producerId: 7, producerEpoch: 0, baseSequence: 0, records }));
       const remembered = async () => {
@@ -231,7 +245,7 @@ test("producer.id.expiration.ms can be changed dynamically", () =>
 const listenerBound = "listener.name.plaintext.max.connections";
 
 test("max.connections can be set for one listener, statically and dynamically", () =>
-  withNode(
+  withTestNode(
     async ({ connect }) => {
       const served: string[] = [];
       const send = async (client: TestClient, name: string) => {

@@ -16,7 +16,7 @@ import {
   brokerConfigError,
   type DynamicConfigScope,
   dynamicKeyErrors,
-  unsupportedFeaturesOf,
+  findUnsupportedFeatures,
 } from "@samsa/metadata/configuration";
 import type { MetadataImage } from "@samsa/metadata/image";
 import { configResourceType } from "@samsa/protocol";
@@ -82,11 +82,11 @@ export class EffectiveConfiguration {
   #unbuiltReason(name: string, text: string): string | undefined {
     const perBroker = new Map([[name, text]]);
     const config = new BrokerConfig({ fixed: this.#layers.fixed, clusterWide: noKeys, perBroker });
-    return unsupportedFeaturesOf(config).find(({ key }) => key === name)?.reason;
+    return findUnsupportedFeatures(config).find(({ key }) => key === name)?.reason;
   }
 }
 
 /** Validates keys in combination, and whether they require a feature that is not built. */
 function wholeError(config: BrokerConfig): string | undefined {
-  return brokerConfigError(config) ?? unsupportedFeaturesOf(config)[0]?.reason;
+  return brokerConfigError(config) ?? findUnsupportedFeatures(config)[0]?.reason;
 }

@@ -10,7 +10,7 @@ import type { SaslOptions, ServerDescription } from "@samsa/client/connections";
 import type { ObjectStore, World } from "@samsa/env";
 import type { ScrubConfig } from "@samsa/log";
 import type { SecurityProtocol } from "@samsa/metadata/configuration";
-import type { Decryption } from "@samsa/tiered";
+import type { SegmentDecryptorFactory } from "@samsa/tiered";
 import type { JwksLoader } from "../logins/tokens/token-keys.ts";
 
 export interface ListenerConfig {
@@ -80,7 +80,7 @@ export interface NodeConfig {
   /** `metadata.log.dir`, else the first of `log.dirs`. */
   readonly metadataLogDirectory: string;
   readonly metadataLog: MetadataLogConfig;
-  readonly logs: LogsConfig;
+  readonly logs: LogStoreConfig;
   readonly network: NetworkConfig;
   readonly fetch: FetchConfig;
   readonly topics: TopicsConfig;
@@ -108,7 +108,7 @@ export interface RemoteStorageConfig {
   /** The prefix of all object keys; empty or ending with "/", as it is configured. */
   readonly prefix: string;
   /** For segments that Apache Kafka has encrypted. */
-  readonly decryption?: Decryption | undefined;
+  readonly decryption?: SegmentDecryptorFactory | undefined;
   /** `__remote_log_metadata`, if it has to be created. Undefined values follow the number of brokers. */
   readonly topic: {
     readonly partitions: number;
@@ -148,7 +148,7 @@ export interface MetadataLogConfig {
 }
 
 /** `log.*` keys that apply to the node and not to a topic. */
-export interface LogsConfig {
+export interface LogStoreConfig {
   /** The maximum number of open log files; the default suits a process with a low limit. */
   readonly openFilesMax?: number;
   /** `log.flush.scheduler.interval.ms`; Infinity for 2^63-1. */

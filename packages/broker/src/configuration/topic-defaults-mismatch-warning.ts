@@ -3,7 +3,7 @@
  * that a topic keeps would depend on its leader.
  */
 import type { Timer, World } from "@samsa/env";
-import { configSource, topicDefaultsOf, topicSynonyms } from "@samsa/metadata/configuration";
+import { configSource, topicConfigDefaultsOf, topicConfigSynonyms } from "@samsa/metadata/configuration";
 import type { MetadataImage } from "@samsa/metadata/image";
 import { configResourceType, errorCode } from "@samsa/protocol";
 import { describeConfigsRequest } from "@samsa/protocol/messages/describe-configs-request";
@@ -14,7 +14,7 @@ import type { EffectiveConfiguration } from "./effective-configuration.ts";
 import type { NodeConfig } from "./node-config.ts";
 
 const api = { request: describeConfigsRequest, response: describeConfigsResponse };
-const brokerKeys = [...topicSynonyms.values()].flat().map(({ name }) => name);
+const brokerKeys = [...topicConfigSynonyms.values()].flat().map(({ name }) => name);
 /** By then the other broker serves requests, and has the same dynamic settings. */
 const delayMs = 5000;
 
@@ -84,7 +84,7 @@ export class TopicDefaultsMismatchWarning {
 
   async #compare(id: number): Promise<void> {
     const other = await requestTopicDefaults(this.#brokers, id);
-    const differences = [...topicDefaultsOf(this.#configuration.current)]
+    const differences = [...topicConfigDefaultsOf(this.#configuration.current)]
       .filter(([key, value]) => other.get(key) !== value)
       .map(
         ([key, value]) =>
@@ -108,5 +108,5 @@ export async function requestTopicDefaults(
   const settings = result.configs.flatMap(({ name, value, configSource: source }) =>
     value === null || source === configSource.default ? [] : [[name, value] as const],
   );
-  return topicDefaultsOf(new Map(settings));
+  return topicConfigDefaultsOf(new Map(settings));
 }

@@ -3,7 +3,7 @@
  * broker's configuration in effect; the other settings are broker keys.
  */
 import type { CleanerConfig, LogConfig } from "@samsa/log";
-import { type BrokerConfig, topicConfig } from "@samsa/metadata/configuration";
+import { type BrokerConfig, buildTopicLogConfig } from "@samsa/metadata/configuration";
 import type { ConfigurationsImage, MetadataImage } from "@samsa/metadata/image";
 import { configResourceType } from "@samsa/protocol";
 import type { EffectiveConfiguration } from "./effective-configuration.ts";
@@ -23,7 +23,7 @@ export class TopicLogConfigs {
     const key = overrides.size === 0 ? undefined : topic;
     let config = effective.topics.get(key);
     if (config === undefined) {
-      config = topicConfig(overrides, effective.broker);
+      config = buildTopicLogConfig(overrides, effective.broker);
       effective.topics.set(key, config);
     }
     return config;

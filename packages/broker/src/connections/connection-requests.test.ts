@@ -9,15 +9,15 @@ import { type Clock, createBufferPool, type SharedBuffer, silentLogger } from "@
 import { createSimulation } from "@samsa/env/simulated";
 import { apiKey } from "@samsa/protocol";
 import { produceResponse } from "@samsa/protocol/messages/produce-response";
-import type { Handler, RequestSlot } from "../handlers/handler.ts";
+import type { RequestHandler, RequestSlot } from "../handlers/handler.ts";
 import type { NodeServices } from "../handlers/node-services.ts";
 import { connectionResponseBytesUnsentMax } from "../limits.ts";
 import { RequestCounters } from "../metrics/request-counters.ts";
-import { ConnectionRequests } from "./connection-requests.ts";
+import { ConnectionRequestLoop } from "./connection-requests.ts";
 import type { RequestEvent } from "./diagnostics-channels.ts";
 import type { ListenerContext } from "./listener-context.ts";
-import { PartialRequests } from "./partial-requests.ts";
-import { RequestBudget } from "./request-budget.ts";
+import { PartialRequestLimiter } from "./partial-requests.ts";
+import { RequestMemoryBudget } from "./request-budget.ts";
 
 const pool = createBufferPool({ bytesMax: 0 });
 /** The size of the smallest frame with a header. */
@@ -37,7 +37,7 @@ function requestOf(key: number, length: number): SharedBuffer {
 function connect(changes: Partial<ListenerContext> = {}) {
   const events: string[] = [];
   const slots: RequestSlot[] = [];
-  const handlerOf = (key: number): Handler => ({
+  const handlerOf = (key: number): RequestHandler => ({
     apiKey: key,
     name: String(key),
     response: produceResponse,
@@ -55,8 +55,8 @@ function connect(changes: Partial<ListenerContext> = {}) {
     counters: new RequestCounters(),
     loginCounts: { successful: 0, failed: 0 },
     services: { current: {} as NodeServices },
-    budget: new RequestBudget({ requestsMax: 100, bytesMax: 10_000 }),
-    partialRequests: new PartialRequests({ bytesMax: 10_000 }),
+    budget: new RequestMemoryBudget({ requestsMax: 100, bytesMax: 10_000 }),
+    partialRequests: new PartialRequestLimiter({ bytesMax: 10_000 }),
     open: true,
     ...changes,
   };
@@ -78,7 +78,7 @@ function connect(changes: Partial<ListenerContext> = {}) {
     },
     destroy() {},
   };
-  const requests: ConnectionRequests = new ConnectionRequests(context, frames, () => {});
+  const requests: ConnectionRequestLoop = new ConnectionRequestLoop(context, frames, () => {});
   return {
     requests,
     frames,
@@ -120,7 +120,7 @@ test("Produce responses are flushed together at the end of the event loop turn, 
 });
 
 test("requests queued behind a waiting fetch do not pause producers, by count or by bytes", () => {
-  const budget = new RequestBudget({ requestsMax: 3, bytesMax: 10_000 });
+  const budget = new RequestMemoryBudget({ requestsMax: 3, bytesMax: 10_000 });
   const [consumer, producer] = [connect({ budget }), connect({ budget })];
   parkFetch(consumer);
   consumer.receive(apiKey.FETCH, { count: 10, length: 2000 });
@@ -132,7 +132,7 @@ test("requests queued behind a waiting fetch do not pause producers, by count or
 });
 
 test("a connection counts once against queued.max.requests, until its oldest request starts to wait for records", () => {
-  const budget = new RequestBudget({ requestsMax: 2, bytesMax: 10_000 });
+  const budget = new RequestMemoryBudget({ requestsMax: 2, bytesMax: 10_000 });
   const [producer, first, second] = [connect({ budget }), connect({ budget }), connect({ budget })];
   producer.receive(apiKey.PRODUCE);
   for (const consumer of [first, second]) {
@@ -149,7 +149,7 @@ test("a connection counts once against queued.max.requests, until its oldest req
 });
 
 test("requests that arrive before the node is open count against queued.max.requests", () => {
-  const budget = new RequestBudget({ requestsMax: 2, bytesMax: 10_000 });
+  const budget = new RequestMemoryBudget({ requestsMax: 2, bytesMax: 10_000 });
   const connections = [connect({ budget, open: false }), connect({ budget, open: false })];
   for (const { receive } of connections) receive(apiKey.FETCH, { count: 3 });
   assert.deepStrictEqual([budget.full, budget.bytesHeld], [true, 6 * requestBytes]);
@@ -158,7 +158,7 @@ test("requests that arrive before the node is open count against queued.max.requ
 });
 
 test("a client that does not read its responses blocks no other client, and resumes when it reads them", () => {
-  const budget = new RequestBudget({ requestsMax: 3, bytesMax: 10_000 });
+  const budget = new RequestMemoryBudget({ requestsMax: 3, bytesMax: 10_000 });
   const [reader, producer] = [connect({ budget }), connect({ budget })];
   reader.frames.unsentBytes = connectionResponseBytesUnsentMax + 1;
   reader.receive(apiKey.FETCH, { count: 5 });
@@ -173,7 +173,7 @@ test("a client that does not read its responses blocks no other client, and resu
 });
 
 test("above the memory limit for blocked requests, the connections with the most bytes are closed and producers continue", () => {
-  const budget = new RequestBudget({ requestsMax: 100, bytesMax: 10_000 });
+  const budget = new RequestMemoryBudget({ requestsMax: 100, bytesMax: 10_000 });
   const { outstanding } = pool;
   const producer = connect({ budget });
   producer.receive(apiKey.PRODUCE);

@@ -11,20 +11,21 @@
  */
 import assert from "node:assert";
 import type { SharedBuffer } from "@samsa/env";
-import { hostAddress } from "@samsa/metadata/acls";
+import { normalizeHostAddress } from "@samsa/metadata/acls";
 import { apiKey, decodeRequestHeader, ProtocolError, type RequestHeader } from "@samsa/protocol";
 import type { AclOperation } from "@samsa/protocol/acl-codes";
 import type { FrameConnection, FrameHandler } from "@samsa/transport";
-import { type AuthorizationPurpose, anonymous, type Principal, type Resource } from "../authorization/authorizer.ts";
+import {
+  type AuthorizationPurpose,
+  type AuthorizedResource,
+  anonymousPrincipal,
+  type Principal,
+} from "../authorization/authorizer.ts";
 import type { ClientConnection, ListenerRole } from "../handlers/client-connection.ts";
-import type { Handler } from "../handlers/handler.ts";
+import type { RequestHandler } from "../handlers/handler.ts";
 import { rawSaslFrameHandler, rawSaslFrameHeader } from "../handlers/logins/raw-sasl-frame-handler.ts";
 import type { NodeServices } from "../handlers/node-services.ts";
-import {
-  connectionProduceBytesOverlapMax,
-  connectionProducesOverlapMax,
-  connectionResponseBytesUnsentMax,
-} from "../limits.ts";
+import { concurrentProduceBytesMax, concurrentProducesMax, connectionResponseBytesUnsentMax } from "../limits.ts";
 import { ConnectionLogin } from "../logins/connection-login.ts";
 import type { RequestCounters } from "../metrics/request-counters.ts";
 import { UnknownSubjectError } from "../tls/principals/certificate-principal.ts";
@@ -32,9 +33,9 @@ import { ConnectionThrottle } from "./connection-throttle.ts";
 import { InFlightRequest } from "./in-flight-request.ts";
 import type { ListenerContext } from "./listener-context.ts";
 import { unsupportedRequestReason } from "./refused-request.ts";
-import { removeFirst, WaitingRequests } from "./waiting-requests.ts";
+import { removeFirstElement, WaitingRequestQueue } from "./waiting-requests.ts";
 
-export class ConnectionRequests implements FrameHandler, ClientConnection {
+export class ConnectionRequestLoop implements FrameHandler, ClientConnection {
   readonly client: ClientConnection["client"] = { name: "unknown", version: "unknown" };
   readonly login: ConnectionLogin | undefined;
   readonly throttle: ConnectionThrottle;
@@ -42,7 +43,7 @@ export class ConnectionRequests implements FrameHandler, ClientConnection {
   readonly #frames: FrameConnection;
   readonly #frameAddress: string;
   readonly #endings: (() => void)[];
-  readonly #waiting: WaitingRequests;
+  readonly #waiting: WaitingRequestQueue;
   /** Requests in progress whose responses are not sent yet, oldest first. */
   #slots: InFlightRequest[] = [];
   /** The principal of the client's certificate, set when the first frame arrives. */
@@ -55,14 +56,14 @@ export class ConnectionRequests implements FrameHandler, ClientConnection {
   constructor(context: ListenerContext, frames: FrameConnection, forget: () => void) {
     this.#context = context;
     this.#frames = frames;
-    this.#frameAddress = hostAddress(frames.remoteAddress);
+    this.#frameAddress = normalizeHostAddress(frames.remoteAddress);
     this.#endings = [forget];
     const { logins, clock } = context;
     this.throttle = new ConnectionThrottle(clock, context.quotas, () => {
       this.beginRequests();
       this.#waiting.pauseOrResume();
     });
-    this.#waiting = new WaitingRequests(frames, context, {
+    this.#waiting = new WaitingRequestQueue(frames, context, {
       isOldestParked: () => this.#slots[0]?.parked === true,
       isThrottled: () => this.throttle.isOn,
     });
@@ -104,7 +105,7 @@ export class ConnectionRequests implements FrameHandler, ClientConnection {
   }
 
   get principal(): Principal {
-    return this.login?.principal ?? this.#certified ?? anonymous;
+    return this.login?.principal ?? this.#certified ?? anonymousPrincipal;
   }
 
   /** Only Produce requests are handled concurrently, so the last one's name is right for all of them. */
@@ -112,7 +113,7 @@ export class ConnectionRequests implements FrameHandler, ClientConnection {
     return this.#slots.at(-1)?.handler.name;
   }
 
-  allows(operation: AclOperation, resource: Resource, purpose?: AuthorizationPurpose): boolean {
+  allows(operation: AclOperation, resource: AuthorizedResource, purpose?: AuthorizationPurpose): boolean {
     return this.#services.authorizer.allows(this, operation, resource, purpose);
   }
 
@@ -185,7 +186,7 @@ export class ConnectionRequests implements FrameHandler, ClientConnection {
     while (!this.#over) {
       const oldest = this.#slots[0];
       if (oldest === undefined || !oldest.finished) break;
-      removeFirst(this.#slots);
+      removeFirstElement(this.#slots);
       oldest.send(this.#frames);
       mayWait &&= oldest.header.apiKey === apiKey.PRODUCE;
     }
@@ -209,7 +210,7 @@ export class ConnectionRequests implements FrameHandler, ClientConnection {
   }
 
   /** A handler threw because of a bug. */
-  fail(handler: Handler, slot: InFlightRequest, error: unknown): void {
+  fail(handler: RequestHandler, slot: InFlightRequest, error: unknown): void {
     slot.releaseRequest();
     this.#context.logger.error(`${handler.name} request failed`, {
       error,
@@ -237,13 +238,13 @@ export class ConnectionRequests implements FrameHandler, ClientConnection {
     if (this.throttle.isOn) return false;
     if (this.#waiting.isEmpty || this.#frames.unsentBytes > connectionResponseBytesUnsentMax) return false;
     if (this.#slots.length === 0) return true;
-    if (this.#slots.length >= connectionProducesOverlapMax || !this.#waiting.isNextProduce) return false;
+    if (this.#slots.length >= concurrentProducesMax || !this.#waiting.isNextProduce) return false;
     let bytes = 0;
     for (const slot of this.#slots) {
       if (!slot.finished && slot.header.apiKey !== apiKey.PRODUCE) return false;
       bytes += slot.requestBytes;
     }
-    return bytes < connectionProduceBytesOverlapMax;
+    return bytes < concurrentProduceBytesMax;
   }
 
   #begin(frame: SharedBuffer): void {
@@ -272,7 +273,7 @@ export class ConnectionRequests implements FrameHandler, ClientConnection {
     this.#beginSlot(handler, header, frame);
   }
 
-  #beginSlot(handler: Handler, header: RequestHeader, frame: SharedBuffer): void {
+  #beginSlot(handler: RequestHandler, header: RequestHeader, frame: SharedBuffer): void {
     const slot = new InFlightRequest(this, handler, header, frame);
     slot.begins(this.#waiting.takenArrivedMs);
     this.#slots.push(slot);
@@ -285,7 +286,7 @@ export class ConnectionRequests implements FrameHandler, ClientConnection {
     return services;
   }
 
-  #run(handler: Handler, slot: InFlightRequest): void {
+  #run(handler: RequestHandler, slot: InFlightRequest): void {
     try {
       const handled = handler.begin(slot, this.#services);
       slot.quota?.waits();

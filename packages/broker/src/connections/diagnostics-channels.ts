@@ -21,11 +21,11 @@ export interface RequestEvent {
   readonly durationMs: number;
 }
 
-export const requestChannel = diagnostics.channel("samsa:broker:request");
+export const requestDiagnosticsChannel = diagnostics.channel("samsa:broker:request");
 
 /** Once per round, a `DamagedBatch` for each batch on disk that the scrub finds to be corrupt. */
 const damageChannel = diagnostics.channel("samsa:log:damage");
 
-export function publishCorruptBatch(damage: DamagedBatch): void {
+export function publishCorruptBatchEvent(damage: DamagedBatch): void {
   if (damageChannel.hasSubscribers) damageChannel.publish(damage);
 }

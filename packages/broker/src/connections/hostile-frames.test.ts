@@ -6,8 +6,8 @@ import { test } from "node:test";
 import { apis } from "@samsa/protocol";
 import { produceRequest } from "@samsa/protocol/messages/produce-request";
 import { produceResponse } from "@samsa/protocol/messages/produce-response";
-import { handlersByRole } from "../handlers/handler-tables.ts";
-import { batchOf, withNode } from "../node/test-node.ts";
+import { handlersByListenerRole } from "../handlers/handler-tables.ts";
+import { buildTestBatch, withTestNode } from "../node/test-node.ts";
 
 interface Vector {
   readonly name: string;
@@ -34,7 +34,7 @@ interface Sample {
 
 /** Every golden request of the APIs a listener serves. */
 function samplesOf(role: "broker" | "controller"): Sample[] {
-  return [...handlersByRole[role].values()].flatMap(({ name, apiKey: key, lowestVersion, highestVersion }) =>
+  return [...handlersByListenerRole[role].values()].flatMap(({ name, apiKey: key, lowestVersion, highestVersion }) =>
     vectors
       .filter((vector) => vector.name === requestName(name))
       .filter(({ version }) => version >= lowestVersion && version <= highestVersion)
@@ -80,7 +80,7 @@ const unregisterBrokerKey = 64;
 
 for (const role of ["broker", "controller"] as const) {
   test(`recorded requests of another cluster, also corrupted ones, do not crash the ${role} listener`, () =>
-    withNode(async ({ connect, createTopic, lines }) => {
+    withTestNode(async ({ connect, createTopic, lines }) => {
       await createTopic("bystander");
       let handled = 0;
       const count = () => handled++;
@@ -107,7 +107,7 @@ for (const role of ["broker", "controller"] as const) {
       const failures = lines.filter((line) => / request failed/.test(line));
       assert.deepStrictEqual(failures, []);
       const client = await connect();
-      const topicData = [{ name: "bystander", partitionData: [{ index: 0, records: batchOf("still here") }] }];
+      const topicData = [{ name: "bystander", partitionData: [{ index: 0, records: buildTestBatch("still here") }] }];
       const response = await client.call(produceRequest, produceResponse, 9, { acks: 1, topicData });
       assert.strictEqual(response.responses[0]?.partitionResponses[0]?.errorCode, 0);
     }));

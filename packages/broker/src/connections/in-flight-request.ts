@@ -6,21 +6,21 @@
 import type { BufferOrFileRange, SharedBuffer } from "@samsa/env";
 import type { RequestHeader } from "@samsa/protocol";
 import type { FrameConnection } from "@samsa/transport";
-import type { Handler, RequestSlot, SentCallback } from "../handlers/handler.ts";
+import type { RequestHandler, RequestSlot, ResponseSentCallback } from "../handlers/handler.ts";
 import { type ApiCounters, RequestTimer } from "../metrics/request-counters.ts";
-import type { ConnectionRequests } from "./connection-requests.ts";
+import type { ConnectionRequestLoop } from "./connection-requests.ts";
 import type { QuotaTrackedRequest } from "./connection-throttle.ts";
-import { type RequestEvent, requestChannel } from "./diagnostics-channels.ts";
+import { type RequestEvent, requestDiagnosticsChannel } from "./diagnostics-channels.ts";
 
 export class InFlightRequest implements RequestSlot {
   readonly header: RequestHeader;
-  readonly connection: ConnectionRequests;
+  readonly connection: ConnectionRequestLoop;
   finished = false;
   /** Whether it waits for something other than the node's own work. */
   parked = false;
   abandoned = false;
   onAbandoned: (() => void) | undefined;
-  readonly handler: Handler;
+  readonly handler: RequestHandler;
   readonly requestBytes: number;
   quota: QuotaTrackedRequest | undefined;
   /** Undefined if the diagnostics channel had no subscribers. */
@@ -30,9 +30,9 @@ export class InFlightRequest implements RequestSlot {
   #timer: RequestTimer | undefined;
   #held: SharedBuffer | undefined;
   #response: readonly BufferOrFileRange[] | undefined;
-  #sent: SentCallback | undefined;
+  #sent: ResponseSentCallback | undefined;
 
-  constructor(connection: ConnectionRequests, handler: Handler, header: RequestHeader, frame: SharedBuffer) {
+  constructor(connection: ConnectionRequestLoop, handler: RequestHandler, header: RequestHeader, frame: SharedBuffer) {
     this.connection = connection;
     this.handler = handler;
     this.header = header;
@@ -42,7 +42,7 @@ export class InFlightRequest implements RequestSlot {
     // Unauthenticated clients share a name, and must not throttle each other's logins.
     if (!connection.login?.isUnauthenticated)
       this.quota = connection.throttle.begin(connection.principal.name, header, this.requestBytes);
-    this.#begunMs = requestChannel.hasSubscribers ? connection.nowMs() : undefined;
+    this.#begunMs = requestDiagnosticsChannel.hasSubscribers ? connection.nowMs() : undefined;
   }
 
   begins(arrivedMs: number): void {
@@ -70,7 +70,7 @@ export class InFlightRequest implements RequestSlot {
     return this.#held;
   }
 
-  finish(response: readonly BufferOrFileRange[] | undefined, sent: SentCallback | undefined): void {
+  finish(response: readonly BufferOrFileRange[] | undefined, sent: ResponseSentCallback | undefined): void {
     this.releaseRequest();
     this.onAbandoned = undefined;
     if (this.abandoned) {
@@ -90,12 +90,12 @@ export class InFlightRequest implements RequestSlot {
     const begunMs = this.#begunMs;
     const sent = this.#timer === undefined ? this.#sent : this.#timedSending(this.#timer);
     this.#counters.responded(header.apiVersion);
-    if (requestChannel.hasSubscribers && begunMs !== undefined) this.#publish(begunMs);
+    if (requestDiagnosticsChannel.hasSubscribers && begunMs !== undefined) this.#publish(begunMs);
     if (response !== undefined) frames.send(response, sent);
     else sent?.();
   }
 
-  #timedSending(timer: RequestTimer): SentCallback {
+  #timedSending(timer: RequestTimer): ResponseSentCallback {
     const { connection } = this;
     const sent = this.#sent;
     const counters = this.#counters;
@@ -149,6 +149,6 @@ export class InFlightRequest implements RequestSlot {
       responseBytes: this.#response?.reduce((sum, part) => sum + part.length, 0) ?? 0,
       durationMs: connection.nowMs() - begunMs,
     };
-    requestChannel.publish(event);
+    requestDiagnosticsChannel.publish(event);
   }
 }

@@ -2,19 +2,19 @@
 import type { Clock, Logger } from "@samsa/env";
 import type { Principal } from "../authorization/authorizer.ts";
 import type { ListenerRole } from "../handlers/client-connection.ts";
-import type { Handler } from "../handlers/handler.ts";
+import type { RequestHandler } from "../handlers/handler.ts";
 import type { NodeServices } from "../handlers/node-services.ts";
 import type { LoginCounts } from "../logins/connection-login.ts";
 import type { RequestCounters } from "../metrics/request-counters.ts";
 import type { ClientQuotas } from "../quotas/client-quotas.ts";
-import type { PartialRequests } from "./partial-requests.ts";
+import type { PartialRequestLimiter } from "./partial-requests.ts";
 import type { SharedRequestLimits } from "./waiting-requests.ts";
 
 export interface ListenerContext extends SharedRequestLimits {
   readonly name: string;
   readonly role: ListenerRole;
   /** The handlers by API key. */
-  readonly handlers: ReadonlyMap<number, Handler>;
+  readonly handlers: ReadonlyMap<number, RequestHandler>;
   readonly logger: Logger;
   readonly clock: Clock;
   /** Shared by all listeners of the node. */
@@ -23,7 +23,7 @@ export interface ListenerContext extends SharedRequestLimits {
   /** Returns the principal of a client's certificate. Undefined if certificates do not authenticate clients. */
   readonly identify?: ((certificate: Buffer | undefined) => Principal) | undefined;
   /** Undefined if clients need no authentication. */
-  readonly logins?: UnauthenticatedLimits | undefined;
+  readonly logins?: UnauthenticatedClientLimits | undefined;
   /** Undefined if no quotas apply to clients. */
   readonly quotas?: ClientQuotas | undefined;
   /** `current` is set before the listener opens. */
@@ -33,9 +33,9 @@ export interface ListenerContext extends SharedRequestLimits {
 }
 
 /** Bounds on clients that are not authenticated. */
-export interface UnauthenticatedLimits {
+export interface UnauthenticatedClientLimits {
   /** `sasl.server.max.receive.size` */
   readonly frameBytesMax: number;
   /** The memory of their frames, over all listeners. */
-  readonly partialFrames: PartialRequests;
+  readonly partialFrames: PartialRequestLimiter;
 }

@@ -8,8 +8,15 @@ import { fetchRequest } from "@samsa/protocol/messages/fetch-request";
 import { fetchResponse } from "@samsa/protocol/messages/fetch-response";
 import { produceRequest } from "@samsa/protocol/messages/produce-request";
 import { produceResponse } from "@samsa/protocol/messages/produce-response";
-import { fetchSessionPartitionsMax, otherRequestBytesMax, requestElementsMax } from "../limits.ts";
-import { batchOf, nodeHost, type TestClient, type TestNode, testNodeConfig, withNode } from "../node/test-node.ts";
+import { fetchSessionPartitionsMax, nonProduceRequestBytesMax, requestElementsMax } from "../limits.ts";
+import {
+  buildTestBatch,
+  type TestClient,
+  type TestNode,
+  testNodeConfig,
+  testNodeHost,
+  withTestNode,
+} from "../node/test-node.ts";
 
 const requestBytesMax = 32 * 1024 * 1024;
 const largeRequests = { network: { ...testNodeConfig.network, requestBytesMax } };
@@ -48,18 +55,18 @@ function int32(value: number): Buffer {
 }
 
 function sleep({ simulation }: TestNode, delayMs: number): Promise<void> {
-  return new Promise((resolve) => void simulation.world(nodeHost).clock.setTimer(delayMs, resolve));
+  return new Promise((resolve) => void simulation.world(testNodeHost).clock.setTimer(delayMs, resolve));
 }
 
 test("a request with too many elements, or too large for its API, closes its connection", () =>
-  withNode(
+  withTestNode(
     async ({ connect, lines }) => {
       const bystander = await connect();
       // Metadata of topics without a name: two bytes each.
       const topics = Buffer.concat([int32(requestElementsMax + 1), Buffer.alloc(2 * requestElementsMax + 2)]);
       for (const frame of [
         frameOf(apiKey.METADATA, 1, topics),
-        frameOf(apiKey.METADATA, 1, Buffer.alloc(otherRequestBytesMax)),
+        frameOf(apiKey.METADATA, 1, Buffer.alloc(nonProduceRequestBytesMax)),
       ]) {
         const client = await connect();
         client.frames.sendRaw([frame]);
@@ -73,12 +80,12 @@ test("a request with too many elements, or too large for its API, closes its con
   ));
 
 test("a Produce request may exceed the size limit of other requests, and arrives intact while its buffer grows", () =>
-  withNode(
+  withTestNode(
     async ({ connect, createTopic }) => {
       await createTopic("t", { configs: { "max.message.bytes": String(requestBytesMax) } });
       const client = await connect();
-      const value = "x".repeat(otherRequestBytesMax);
-      await produce(client, "t", 0, batchOf(value));
+      const value = "x".repeat(nonProduceRequestBytesMax);
+      await produce(client, "t", 0, buildTestBatch(value));
       const response = await client.call(fetchRequest, fetchResponse, 12, fetchOf("t", [0]));
       assert.ok(response.responses[0]?.partitions[0]?.records?.includes(value));
     },
@@ -86,7 +93,7 @@ test("a Produce request may exceed the size limit of other requests, and arrives
   ));
 
 test("a fetch that exceeds the partition limit of a session is served without a session", () =>
-  withNode(async ({ connect, createTopic }) => {
+  withTestNode(async ({ connect, createTopic }) => {
     await createTopic("t");
     const client = await connect();
     const fetch = async (count: number) => {
@@ -101,13 +108,13 @@ test("a fetch that exceeds the partition limit of a session is served without a 
 
 test("while the disk stalls, producers are paused and consumers are served", () => {
   const queuedRequestBytesMax = 8 << 20;
-  const batch = batchOf("x".repeat(poolBytes + 100_000));
-  return withNode(
+  const batch = buildTestBatch("x".repeat(poolBytes + 100_000));
+  return withTestNode(
     async (whole) => {
       const { simulation, connect, createTopic, node } = whole;
       await createTopic("t", { partitions: 8, configs: { "max.message.bytes": String(2 << 20) } });
       await createTopic("other");
-      const { conditions } = simulation.files(nodeHost);
+      const { conditions } = simulation.files(testNodeHost);
       conditions.slowProbability = 1;
       conditions.slowMs = { min: 100_000, max: 100_000 };
       const producers = await Promise.all(Array.from({ length: 8 }, () => connect()));
@@ -131,7 +138,7 @@ test("while the disk stalls, producers are paused and consumers are served", () 
 });
 
 test("producers are served however much a client pipelines behind its waiting fetch", () =>
-  withNode(async (whole) => {
+  withTestNode(async (whole) => {
     const { connect, createTopic, node, simulation } = whole;
     await createTopic("t", { partitions: 2 });
     const [consumer, producer] = [await connect(), await connect()];
@@ -143,7 +150,7 @@ test("producers are served however much a client pipelines behind its waiting fe
     consumer.frames.sendRaw(Array.from({ length: queuedRequestsMax }, () => small));
     while ((node.inspect()?.buffersOutstanding ?? 0) < queuedRequestsMax) await sleep(whole, 1);
     const begunMs = simulation.nowMs;
-    for (const value of ["one", "two", "three"]) await produce(producer, "t", 1, batchOf(value));
+    for (const value of ["one", "two", "three"]) await produce(producer, "t", 1, buildTestBatch(value));
     assert.ok(simulation.nowMs - begunMs < 10_000);
     assert.strictEqual(node.inspect()?.parkedFetches, 1);
   }));
@@ -152,15 +159,15 @@ test("producers are served however much a client pipelines behind its waiting fe
 async function slowToRead(whole: TestNode): Promise<void> {
   const { connect, createTopic, simulation } = whole;
   await createTopic("t", { partitions: 2, configs: { "max.message.bytes": String(2 << 20) } });
-  await produce(await connect(), "t", 0, batchOf("x".repeat(poolBytes + 100_000)));
+  await produce(await connect(), "t", 0, buildTestBatch("x".repeat(poolBytes + 100_000)));
   await whole.restart();
-  const { conditions } = simulation.files(nodeHost);
+  const { conditions } = simulation.files(testNodeHost);
   conditions.slowProbability = 1;
   conditions.slowMs = { min: 1000, max: 1000 };
 }
 
 test("a client that disconnects during a fetch's read leaks no waiting fetch and no buffer", () =>
-  withNode(
+  withTestNode(
     async (whole) => {
       await slowToRead(whole);
       const client = await whole.connect();
@@ -178,7 +185,7 @@ test("a client that disconnects during a fetch's read leaks no waiting fetch and
   ));
 
 test("a fetch wakes for records that arrive in one partition while it reads another", () =>
-  withNode(
+  withTestNode(
     async (whole) => {
       await slowToRead(whole);
       const [consumer, producer] = [await whole.connect(), await whole.connect()];
@@ -187,7 +194,7 @@ test("a fetch wakes for records that arrive in one partition while it reads anot
       const request = fetchOf("t", [1, 0], { maxWaitMs: 60_000, minBytes });
       const fetched = consumer.call(fetchRequest, fetchResponse, 12, request);
       await sleep(whole, 300);
-      await produce(producer, "t", 1, batchOf("y".repeat(150_000)));
+      await produce(producer, "t", 1, buildTestBatch("y".repeat(150_000)));
       const partitions = (await fetched).responses[0]?.partitions ?? [];
       const bytes = partitions.reduce((sum, { records }) => sum + (records?.length ?? 0), 0);
       assert.ok(bytes >= minBytes);

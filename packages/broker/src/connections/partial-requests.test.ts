@@ -1,10 +1,10 @@
 /** The memory of requests that have only partly arrived: which connections are closed when it exceeds the bound. */
 import assert from "node:assert";
 import { test } from "node:test";
-import { PartialRequests } from "./partial-requests.ts";
+import { PartialRequestLimiter } from "./partial-requests.ts";
 
 test("when memory for partly received requests runs out, the oldest are dropped until a growing request has room", () => {
-  const partial = new PartialRequests({ bytesMax: 100 });
+  const partial = new PartialRequestLimiter({ bytesMax: 100 });
   const refused: string[] = [];
   const owner = (name: string) => ({ refuse: () => void refused.push(name) });
   const [first, second, third] = [owner("first"), owner("second"), owner("third")];

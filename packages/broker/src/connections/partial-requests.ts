@@ -11,7 +11,7 @@ export interface PartialRequestOwner {
   refuse(reason: string): void;
 }
 
-export class PartialRequests {
+export class PartialRequestLimiter {
   readonly #bytesMax: number;
   /** Oldest first. */
   readonly #held = new Map<PartialRequestOwner, number>();

@@ -1,10 +1,10 @@
 /** Refuses requests that a listener does not serve, by their headers. */
 import { apiKey, type RequestHeader } from "@samsa/protocol";
-import type { Handler } from "../handlers/handler.ts";
+import type { RequestHandler } from "../handlers/handler.ts";
 
 /** Returns why the request is not served here. ApiVersions handles every version itself. */
 export function unsupportedRequestReason(
-  handler: Handler | undefined,
+  handler: RequestHandler | undefined,
   header: RequestHeader,
   listenerName: string,
 ): string | undefined {

@@ -3,15 +3,15 @@
  */
 import assert from "node:assert";
 import { test } from "node:test";
-import { RequestBudget } from "./request-budget.ts";
+import { RequestMemoryBudget } from "./request-budget.ts";
 
 class Connection {
   pausedTimes = 0;
   resumedTimes = 0;
   refusedTimes = 0;
-  readonly #budget: RequestBudget;
+  readonly #budget: RequestMemoryBudget;
 
-  constructor(budget: RequestBudget) {
+  constructor(budget: RequestMemoryBudget) {
     this.#budget = budget;
   }
 
@@ -26,7 +26,7 @@ class Connection {
 }
 
 test("producers are paused at queued.max.request.bytes, and resumed 25% below it", () => {
-  const budget = new RequestBudget({ requestsMax: 100, bytesMax: 1000 });
+  const budget = new RequestMemoryBudget({ requestsMax: 100, bytesMax: 1000 });
   const [producer, gone] = [new Connection(budget), new Connection(budget)];
   budget.joinProducers(producer);
   budget.joinProducers(gone);
@@ -46,7 +46,7 @@ test("producers are paused at queued.max.request.bytes, and resumed 25% below it
 });
 
 test("producers are paused at queued.max.requests, and resumed 25% below it", () => {
-  const budget = new RequestBudget({ requestsMax: 8, bytesMax: 1000 });
+  const budget = new RequestMemoryBudget({ requestsMax: 8, bytesMax: 1000 });
   const producer = new Connection(budget);
   budget.joinProducers(producer);
   for (let count = 0; count < 7; count++) budget.enterQueue();
@@ -64,7 +64,7 @@ test("producers are paused at queued.max.requests, and resumed 25% below it", ()
 });
 
 test("with queued.max.requests=1, one queued request pauses producers and its completion resumes them", () => {
-  const budget = new RequestBudget({ requestsMax: 1, bytesMax: 1000 });
+  const budget = new RequestMemoryBudget({ requestsMax: 1, bytesMax: 1000 });
   const connection = new Connection(budget);
   budget.enterQueue();
   assert.ok(budget.full);
@@ -74,7 +74,7 @@ test("with queued.max.requests=1, one queued request pauses producers and its co
 });
 
 test("above the memory limit for blocked requests, the connections with the most bytes are closed, except the current one", () => {
-  const budget = new RequestBudget({ requestsMax: 1, bytesMax: 10_000 });
+  const budget = new RequestMemoryBudget({ requestsMax: 1, bytesMax: 10_000 });
   const connections = [
     new Connection(budget),
     new Connection(budget),

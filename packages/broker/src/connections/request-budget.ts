@@ -18,7 +18,7 @@
  */
 import assert from "node:assert";
 
-export interface BudgetedConnection {
+export interface MemoryBudgetConnection {
   /** Called when a bound is reached, and when there is room again. */
   pauseOrResume(): void;
   /** Closes the connection, which then calls `forget`. */
@@ -30,7 +30,7 @@ const roomShare = 0.75;
 const requestOverheadBytes = 512;
 const tooMuchHeldUp = "too many requests behind its own waiting fetch or unread responses";
 
-export class RequestBudget {
+export class RequestMemoryBudget {
   readonly #requestsMax: number;
   readonly #bytesMax: number;
   #requests = 0;
@@ -38,10 +38,10 @@ export class RequestBudget {
   #bytes = 0;
   #bytesFull = false;
   /** Bytes held up, by connection. */
-  readonly #heldUp = new Map<BudgetedConnection, number>();
+  readonly #heldUp = new Map<MemoryBudgetConnection, number>();
   #heldUpBytes = 0;
-  readonly #producers = new Set<BudgetedConnection>();
-  readonly #paused = new Set<BudgetedConnection>();
+  readonly #producers = new Set<MemoryBudgetConnection>();
+  readonly #paused = new Set<MemoryBudgetConnection>();
 
   constructor(options: { requestsMax: number; bytesMax: number }) {
     this.#requestsMax = options.requestsMax;
@@ -94,7 +94,7 @@ export class RequestBudget {
    * Sets how many requests of the connection wait for its own client, and their bytes. May close other connections, but
    * never this one: it has bounds of its own, and the call may come from the middle of its work.
    */
-  setHeldUp(connection: BudgetedConnection, requests: number, bytes: number): void {
+  setHeldUp(connection: MemoryBudgetConnection, requests: number, bytes: number): void {
     const heldBytes = bytes + requests * requestOverheadBytes;
     this.#heldUpBytes += heldBytes - (this.#heldUp.get(connection) ?? 0);
     this.#heldUp.set(connection, heldBytes);
@@ -102,23 +102,23 @@ export class RequestBudget {
   }
 
   /** Nothing of the connection waits for its own client any more. Idempotent. */
-  clearHeldUp(connection: BudgetedConnection): void {
+  clearHeldUp(connection: MemoryBudgetConnection): void {
     this.#heldUpBytes -= this.#heldUp.get(connection) ?? 0;
     this.#heldUp.delete(connection);
   }
 
   /** The connection is paused as soon as a bound is reached. Idempotent. */
-  joinProducers(connection: BudgetedConnection): void {
+  joinProducers(connection: MemoryBudgetConnection): void {
     this.#producers.add(connection);
   }
 
   /** Calls `connection.pauseOrResume` once, when there is room again. */
-  waitForRoom(connection: BudgetedConnection): void {
+  waitForRoom(connection: MemoryBudgetConnection): void {
     this.#paused.add(connection);
   }
 
   /** The connection has closed. */
-  forget(connection: BudgetedConnection): void {
+  forget(connection: MemoryBudgetConnection): void {
     this.clearHeldUp(connection);
     this.#producers.delete(connection);
     this.#paused.delete(connection);
@@ -128,7 +128,7 @@ export class RequestBudget {
     for (const producer of this.#producers) producer.pauseOrResume();
   }
 
-  #closeLargestHeldUp(spared: BudgetedConnection): void {
+  #closeLargestHeldUp(spared: MemoryBudgetConnection): void {
     const others = [...this.#heldUp].filter(([connection]) => connection !== spared);
     for (const [connection] of others.sort(([, left], [, right]) => right - left)) {
       if (this.#heldUpBytes <= this.#bytesMax) return;

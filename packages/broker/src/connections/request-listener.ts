@@ -10,18 +10,18 @@ import {
   type ConnectionLimits,
   type ConnectionRateLimit,
   type FrameListener,
-  listenForFrames,
+  openFrameListener,
 } from "@samsa/transport";
 import type { ConnectionLimitsConfig, ListenerConfig, NetworkConfig } from "../configuration/node-config.ts";
 import type { LoginCounts } from "../logins/connection-login.ts";
 import type { RequestCounters } from "../metrics/request-counters.ts";
-import { ConnectionRequests } from "./connection-requests.ts";
+import { ConnectionRequestLoop } from "./connection-requests.ts";
 import type { ListenerContext } from "./listener-context.ts";
 
 export class RequestListener {
   readonly config: ListenerConfig;
   readonly #context: ListenerContext & { open: boolean };
-  readonly #connections = new Set<ConnectionRequests>();
+  readonly #connections = new Set<ConnectionRequestLoop>();
   #frames: FrameListener | undefined;
   #drained: (() => void) | undefined;
   /** Since the start of the node. */
@@ -46,7 +46,7 @@ export class RequestListener {
     },
   ): Promise<void> {
     const { pool, network, counts, isBetweenBrokers, pace, tls } = options;
-    this.#frames = await listenForFrames(
+    this.#frames = await openFrameListener(
       world,
       {
         host: this.config.host,
@@ -61,7 +61,7 @@ export class RequestListener {
         tls,
       },
       (connection) => {
-        const requests = new ConnectionRequests(this.#context, connection, () => this.#forget(requests));
+        const requests = new ConnectionRequestLoop(this.#context, connection, () => this.#forget(requests));
         this.#connections.add(requests);
         this.connectionsMade++;
         return requests;
@@ -136,7 +136,7 @@ export class RequestListener {
     this.destroy();
   }
 
-  #forget(connection: ConnectionRequests): void {
+  #forget(connection: ConnectionRequestLoop): void {
     this.#connections.delete(connection);
     if (this.#connections.size === 0) this.#drained?.();
   }

@@ -20,30 +20,30 @@ import {
   connectionRequestBytesQueuedMax,
   connectionRequestsQueuedMax,
   connectionResponseBytesUnsentMax,
-  otherRequestBytesMax,
+  nonProduceRequestBytesMax,
 } from "../limits.ts";
-import type { PartialRequestOwner, PartialRequests } from "./partial-requests.ts";
-import type { BudgetedConnection, RequestBudget } from "./request-budget.ts";
+import type { PartialRequestLimiter, PartialRequestOwner } from "./partial-requests.ts";
+import type { MemoryBudgetConnection, RequestMemoryBudget } from "./request-budget.ts";
 
 /** The limits that all connections of a node share. */
 export interface SharedRequestLimits {
-  readonly budget: RequestBudget;
-  readonly partialRequests: PartialRequests;
+  readonly budget: RequestMemoryBudget;
+  readonly partialRequests: PartialRequestLimiter;
 }
 
 /** The reasons why requests may wait for their own client. */
-export interface ClientState {
+export interface ClientWaitReasons {
   /** Whether its oldest request in progress waits for something other than the node's own work. */
   isOldestParked(): boolean;
   /** Whether it is over a quota. */
   isThrottled(): boolean;
 }
 
-export class WaitingRequests implements BudgetedConnection, PartialRequestOwner {
+export class WaitingRequestQueue implements MemoryBudgetConnection, PartialRequestOwner {
   readonly #connection: FrameConnection;
-  readonly #budget: RequestBudget;
-  readonly #partialRequests: PartialRequests;
-  readonly #client: ClientState;
+  readonly #budget: RequestMemoryBudget;
+  readonly #partialRequests: PartialRequestLimiter;
+  readonly #client: ClientWaitReasons;
   /** Oldest first. */
   #frames: SharedBuffer[] = [];
   /** The arrival time of each frame (`Clock.monotonicMs`). */
@@ -62,7 +62,7 @@ export class WaitingRequests implements BudgetedConnection, PartialRequestOwner 
   #isPaused = false;
   #isOver = false;
 
-  constructor(connection: FrameConnection, bounds: SharedRequestLimits, client: ClientState) {
+  constructor(connection: FrameConnection, bounds: SharedRequestLimits, client: ClientWaitReasons) {
     this.#connection = connection;
     this.#budget = bounds.budget;
     this.#partialRequests = bounds.partialRequests;
@@ -94,8 +94,8 @@ export class WaitingRequests implements BudgetedConnection, PartialRequestOwner 
    * A large request is arriving, and is about to hold `heldBytes`. Returns the reason if the connection must be closed.
    */
   grow(head: Buffer, frameBytes: number, heldBytes: number): string | undefined {
-    if (!isProduce(head) && frameBytes > otherRequestBytesMax) {
-      return `a request of ${frameBytes} bytes, above the limit of ${otherRequestBytesMax} for requests other than Produce`;
+    if (!isProduce(head) && frameBytes > nonProduceRequestBytesMax) {
+      return `a request of ${frameBytes} bytes, above the limit of ${nonProduceRequestBytesMax} for requests other than Produce`;
     }
     this.#growsPartial = true;
     const refusal = this.#partialRequests.grow(this, heldBytes);
@@ -106,8 +106,8 @@ export class WaitingRequests implements BudgetedConnection, PartialRequestOwner 
   /** Returns the oldest request, to be started. Its bytes stay in the budget until the caller releases them. */
   take(): SharedBuffer {
     if (this.#waitsFor === "client") this.#setWaitsFor(undefined);
-    const frame = removeFirst(this.#frames);
-    this.takenArrivedMs = removeFirst(this.#arrivalsMs) ?? 0;
+    const frame = removeFirstElement(this.#frames);
+    this.takenArrivedMs = removeFirstElement(this.#arrivalsMs) ?? 0;
     assert(frame !== undefined);
     this.#bytes -= frame.bytes.length;
     return frame;
@@ -213,7 +213,7 @@ export class WaitingRequests implements BudgetedConnection, PartialRequestOwner 
 }
 
 /** `shift` leaves compiled code, even for a list of one, which is the usual case. */
-export function removeFirst<T>(list: T[]): T | undefined {
+export function removeFirstElement<T>(list: T[]): T | undefined {
   return list.length === 1 ? list.pop() : list.shift();
 }
 

@@ -11,7 +11,7 @@ const api = { request: describeQuorumRequest, response: describeQuorumResponse }
 const request = { topics: [{ topicName: "__cluster_metadata", partitions: [{ partitionIndex: 0 }] }] };
 
 /** The offset after the last committed record; undefined if the node no longer leads. Rejects with KafkaError. */
-export async function committedOffset(connection: BrokerConnection): Promise<number | undefined> {
+export async function requestQuorumHighWatermark(connection: BrokerConnection): Promise<number | undefined> {
   const { topics } = await connection.call(api, () => request);
   const partition = topics[0]?.partitions[0];
   if (partition?.errorCode !== errorCode.NONE || typeof partition.highWatermark !== "number") return undefined;

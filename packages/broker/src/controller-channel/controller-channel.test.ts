@@ -3,20 +3,20 @@ import assert from "node:assert";
 import { test } from "node:test";
 import type { Simulation } from "@samsa/env/simulated";
 import type { ForwardedClient } from "@samsa/metadata";
-import { hostAddressOf } from "@samsa/metadata/acls";
+import { hostAddressFromBytes } from "@samsa/metadata/acls";
 import { type Encodable, encodeRequestFrame, errorCode } from "@samsa/protocol";
 import { brokerHeartbeatRequest } from "@samsa/protocol/messages/broker-heartbeat-request";
 import { createTopicsRequest } from "@samsa/protocol/messages/create-topics-request";
 import { type EnvelopeRequest, envelopeRequest } from "@samsa/protocol/messages/envelope-request";
 import { envelopeResponse } from "@samsa/protocol/messages/envelope-response";
-import type { Requester } from "../authorization/authorizer.ts";
+import type { AclRequester } from "../authorization/authorizer.ts";
 import type { Endpoint } from "../configuration/node-config.ts";
-import { nodeHost, withNode } from "../node/test-node.ts";
+import { testNodeHost, withTestNode } from "../node/test-node.ts";
 import { ControllerChannel, type ControllerChannelOptions } from "./controller-channel.ts";
-import { addressBytes, principalBytes, principalOf } from "./forwarded-client.ts";
+import { decodePrincipal, encodeClientAddress, encodePrincipal } from "./forwarded-client.ts";
 import { localQuorumAdministration } from "./quorum-administration.ts";
 
-const leader: Endpoint = { host: nodeHost, port: 9093 };
+const leader: Endpoint = { host: testNodeHost, port: 9093 };
 const alice: ForwardedClient = { principal: { type: "User", name: "alice" }, remoteAddress: "10.1.2.3" };
 
 /** The channel of a broker whose own controller is never active. */
@@ -39,14 +39,14 @@ function creationOf(name: string, timeoutMs = 0) {
 }
 
 test("a client's request is forwarded with its principal, and completes when this node has the metadata", async () => {
-  const requesters: Requester[] = [];
+  const requesters: AclRequester[] = [];
   const authorizer = {
-    allows(requester: Requester) {
+    allows(requester: AclRequester) {
       requesters.push(requester);
       return true;
     },
   };
-  await withNode(
+  await withTestNode(
     async ({ simulation, node }) => {
       const known: number[] = [];
       const channel = channelOf(simulation, { knows: async (endOffset) => void known.push(endOffset) });
@@ -55,7 +55,7 @@ test("a client's request is forwarded with its principal, and completes when thi
       const image = node.inspect()?.image;
       assert.strictEqual(image?.topics.topic("orders")?.id, topics[0]?.topicId);
       assert.deepStrictEqual(known, [(image?.provenance.lastContainedOffset ?? 0) + 1]);
-      const isAlice = ({ principal, remoteAddress }: Requester) =>
+      const isAlice = ({ principal, remoteAddress }: AclRequester) =>
         principal.name === "alice" && remoteAddress === alice.remoteAddress;
       assert(requesters.some(isAlice));
       await channel.close();
@@ -65,7 +65,7 @@ test("a client's request is forwarded with its principal, and completes when thi
 });
 
 test("a broker's own request to the controller is sent without an envelope", () =>
-  withNode(async ({ simulation }) => {
+  withTestNode(async ({ simulation }) => {
     const channel = channelOf(simulation, {});
     const heartbeat = { brokerId: 2, brokerEpoch: 1, currentMetadataOffset: 1, wantFence: false, wantShutDown: false };
     const response = await channel.controller.brokerHeartbeat(
@@ -77,7 +77,7 @@ test("a broker's own request to the controller is sent without an envelope", () 
   }));
 
 test("without an active controller, a request waits for one until its timeout", () =>
-  withNode(async ({ simulation }) => {
+  withTestNode(async ({ simulation }) => {
     const { clock } = simulation.world("other");
     let known: Endpoint | undefined;
     const channel = channelOf(simulation, { leaderEndpoint: () => known });
@@ -96,7 +96,7 @@ test("without an active controller, a request waits for one until its timeout", 
   }));
 
 test("a request to an unreachable controller is retried at the next leader as soon as that is known", () =>
-  withNode(async ({ simulation }) => {
+  withTestNode(async ({ simulation }) => {
     const { clock } = simulation.world("other");
     let known: Endpoint = { host: "gone", port: 9093 };
     simulation.world("gone");
@@ -117,7 +117,7 @@ test("a request to an unreachable controller is retried at the next leader as so
   }));
 
 test("after close, requests on the controller channel fail at once", () =>
-  withNode(async ({ simulation }) => {
+  withTestNode(async ({ simulation }) => {
     const channel = channelOf(simulation, { leaderEndpoint: () => undefined });
     const waiting = channel.controller.createTopics(creationOf("a"), { apiVersion: 7 });
     await channel.close();
@@ -125,13 +125,17 @@ test("after close, requests on the controller channel fail at once", () =>
   }));
 
 test("an undecodable envelope fails only its own request", () =>
-  withNode(async ({ connect }) => {
+  withTestNode(async ({ connect }) => {
     const client = await connect("controller");
     const requestData = Buffer.concat(encodeRequestFrame(createTopicsRequest, 7, 0, null, creationOf("a"))).subarray(4);
     const heartbeat = Buffer.concat(encodeRequestFrame(brokerHeartbeatRequest, 2, 0, null, {})).subarray(4);
     const unknownVersion = Buffer.from(requestData);
     unknownVersion.writeInt16BE(99, 2);
-    const good = { requestData, requestPrincipal: principalBytes(alice.principal), clientHostAddress: Buffer.alloc(4) };
+    const good = {
+      requestData,
+      requestPrincipal: encodePrincipal(alice.principal),
+      clientHostAddress: Buffer.alloc(4),
+    };
     const errorOf = async (changes: Encodable<EnvelopeRequest>) =>
       (await client.call(envelopeRequest, envelopeResponse, 0, { ...good, ...changes })).errorCode;
     assert.strictEqual(await errorOf({}), errorCode.NONE);
@@ -147,7 +151,7 @@ test("an undecodable envelope fails only its own request", () =>
   }));
 
 test("principals and addresses round-trip through an envelope", () => {
-  assert.deepStrictEqual(principalOf(principalBytes(alice.principal)), alice.principal);
+  assert.deepStrictEqual(decodePrincipal(encodePrincipal(alice.principal)), alice.principal);
   const shown: Readonly<Record<string, string>> = {
     "192.168.0.7": "192.168.0.7",
     "::1": "0:0:0:0:0:0:0:1",
@@ -155,5 +159,5 @@ test("principals and addresses round-trip through an envelope", () => {
     "no address": "0.0.0.0",
   };
   for (const [address, expected] of Object.entries(shown))
-    assert.strictEqual(hostAddressOf(addressBytes(address)), expected);
+    assert.strictEqual(hostAddressFromBytes(encodeClientAddress(address)), expected);
 });

@@ -16,22 +16,22 @@ import {
   type Controller,
   type ControllerApi,
   type ControllerApiName,
+  type ControllerRequestSender,
   type ControllerRequests,
-  controllerRequests,
+  createControllerRequests,
   type RequestContext,
-  type SendRequest,
 } from "@samsa/metadata";
 import { type Encodable, errorCode } from "@samsa/protocol";
 import { envelopeRequest } from "@samsa/protocol/messages/envelope-request";
 import { envelopeResponse } from "@samsa/protocol/messages/envelope-response";
 import type { Endpoint } from "../configuration/node-config.ts";
 import { type ConnectionSecurity, interNodeConnectionOptions } from "../other-nodes/connection-options.ts";
-import { committedOffset } from "./committed-offset.ts";
+import { requestQuorumHighWatermark } from "./committed-offset.ts";
 import { unwrapEnvelopeResponse, wrapInEnvelope } from "./envelope.ts";
-import { type ForwardedApi, forwardedApi } from "./forwarded-api.ts";
-import { LeaderConnections } from "./leader-connections.ts";
+import { defineForwardedApi, type ForwardedApi } from "./forwarded-api.ts";
+import { QuorumLeaderConnections } from "./leader-connections.ts";
 import { isNotControllerResponse } from "./not-controller.ts";
-import { type QuorumAdministration, quorumApis } from "./quorum-administration.ts";
+import { forwardedQuorumApis, type QuorumAdministration } from "./quorum-administration.ts";
 
 /** The delay between retries, unless there is a new leader before. */
 const retryMs = 100;
@@ -67,18 +67,19 @@ interface PendingRequest<Request, Response> {
 
 export class ControllerChannel {
   /** Requests to the active controller. */
-  readonly controller: ControllerRequests = controllerRequests(
+  readonly controller: ControllerRequests = createControllerRequests(
     <Request extends object, Response>(api: ControllerApi<Request, Response>, name: ControllerApiName) => {
       // The function with that name has the types of its table row.
-      const own = () => this.#options.controller.requests[name] as unknown as SendRequest<Request, Response>;
-      return this.#sender(forwardedApi(api, (request, context) => own()(request, context)));
+      const own = () =>
+        this.#options.controller.requests[name] as unknown as ControllerRequestSender<Request, Response>;
+      return this.#sender(defineForwardedApi(api, (request, context) => own()(request, context)));
     },
   );
   /** Requests about the quorum, which its leader handles. */
   readonly quorum: QuorumAdministration;
   readonly #world: World;
   readonly #options: ControllerChannelOptions;
-  readonly #connections: LeaderConnections;
+  readonly #connections: QuorumLeaderConnections;
   readonly #pauses = new Set<() => void>();
   #isClosed = false;
 
@@ -87,8 +88,8 @@ export class ControllerChannel {
     this.#options = options;
     const { nodeId, requestTimeoutMs, security = {} } = options;
     const settings = interNodeConnectionOptions(`node-${nodeId}`, { connectTimeoutMs, requestTimeoutMs }, security);
-    this.#connections = new LeaderConnections(world, settings);
-    const { describeQuorum, addRaftVoter, removeRaftVoter } = quorumApis(options.quorum);
+    this.#connections = new QuorumLeaderConnections(world, settings);
+    const { describeQuorum, addRaftVoter, removeRaftVoter } = forwardedQuorumApis(options.quorum);
     this.quorum = {
       describeQuorum: this.#sender(describeQuorum),
       addRaftVoter: this.#sender(addRaftVoter),
@@ -196,7 +197,7 @@ export class ControllerChannel {
 
   /** Waits for the metadata of the change, so that a client can use a new topic as soon as it gets the response. */
   async #catchUp(connection: BrokerConnection, deadlineMs: number): Promise<void> {
-    const endOffset = await committedOffset(connection).catch(() => undefined);
+    const endOffset = await requestQuorumHighWatermark(connection).catch(() => undefined);
     if (endOffset !== undefined) await this.#options.knows(endOffset, this.#leftMs(deadlineMs));
   }
 

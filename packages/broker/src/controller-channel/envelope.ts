@@ -5,7 +5,7 @@
 import type { ForwardedClient } from "@samsa/metadata";
 import { decodeResponseHeader, type Encodable, encodeRequestFrame, type MessageCodec, Reader } from "@samsa/protocol";
 import type { EnvelopeRequest } from "@samsa/protocol/messages/envelope-request";
-import { addressBytes, principalBytes } from "./forwarded-client.ts";
+import { encodeClientAddress, encodePrincipal } from "./forwarded-client.ts";
 
 const lengthBytes = 4;
 /** Each envelope has a single request. */
@@ -21,8 +21,8 @@ export function wrapInEnvelope<Request>(
   const frame = Buffer.concat(encodeRequestFrame(codec, version, correlationId, clientId, request));
   return {
     requestData: frame.subarray(lengthBytes),
-    requestPrincipal: principalBytes(principal),
-    clientHostAddress: addressBytes(remoteAddress),
+    requestPrincipal: encodePrincipal(principal),
+    clientHostAddress: encodeClientAddress(remoteAddress),
   };
 }
 

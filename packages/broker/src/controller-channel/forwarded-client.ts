@@ -5,7 +5,7 @@
  * A simulated host name is not an address and is sent as 0.0.0.0.
  */
 import type { ForwardedClient } from "@samsa/metadata";
-import { hostBytes } from "@samsa/metadata/acls";
+import { hostAddressToBytes } from "@samsa/metadata/acls";
 import { decodeMessage, encodeMessage, ProtocolError } from "@samsa/protocol";
 import { defaultPrincipalData } from "@samsa/protocol/messages/default-principal-data";
 
@@ -13,7 +13,7 @@ const principalVersion = 0;
 /** The bytes begin with the version. */
 const versionBytes = 2;
 
-export function principalBytes({ type, name, isTokenAuthenticated }: ForwardedClient["principal"]): Buffer {
+export function encodePrincipal({ type, name, isTokenAuthenticated }: ForwardedClient["principal"]): Buffer {
   const version = Buffer.alloc(versionBytes);
   version.writeInt16BE(principalVersion);
   const message = { type, name, tokenAuthenticated: isTokenAuthenticated };
@@ -21,13 +21,13 @@ export function principalBytes({ type, name, isTokenAuthenticated }: ForwardedCl
 }
 
 /** Throws ProtocolError. */
-export function principalOf(bytes: Buffer | null): ForwardedClient["principal"] {
+export function decodePrincipal(bytes: Buffer | null): ForwardedClient["principal"] {
   if (bytes === null || bytes.length < versionBytes) throw new ProtocolError("requestPrincipal", "there is none");
   const version = bytes.readInt16BE(0);
   const { type, name, tokenAuthenticated } = decodeMessage(defaultPrincipalData, version, bytes.subarray(versionBytes));
   return { type, name, ...(tokenAuthenticated && { isTokenAuthenticated: true }) };
 }
 
-export function addressBytes(address: string): Buffer {
-  return hostBytes(address) ?? Buffer.alloc(4);
+export function encodeClientAddress(address: string): Buffer {
+  return hostAddressToBytes(address) ?? Buffer.alloc(4);
 }

@@ -9,7 +9,7 @@ import type { World } from "@samsa/env";
 /** A leader that has resigned is still sending its last responses. */
 const lastResponsesMs = 500;
 
-export class LeaderConnections {
+export class QuorumLeaderConnections {
   readonly #world: World;
   readonly #settings: ConnectionSettings;
   readonly #closing = new Set<ConnectionPool>();

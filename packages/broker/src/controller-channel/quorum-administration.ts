@@ -2,7 +2,7 @@
  * Administrative requests about the controllers themselves. The active controller handles them, whichever node receives
  * them.
  */
-import type { SendRequest } from "@samsa/metadata";
+import type { ControllerRequestSender } from "@samsa/metadata";
 import { errorCode } from "@samsa/protocol";
 import { type AddRaftVoterRequest, addRaftVoterRequest } from "@samsa/protocol/messages/add-raft-voter-request";
 import { type AddRaftVoterResponse, addRaftVoterResponse } from "@samsa/protocol/messages/add-raft-voter-response";
@@ -20,9 +20,9 @@ import type { QuorumRequests } from "@samsa/raft";
 import type { ForwardedApi } from "./forwarded-api.ts";
 
 export interface QuorumAdministration {
-  readonly describeQuorum: SendRequest<DescribeQuorumRequest, DescribeQuorumResponse>;
-  readonly addRaftVoter: SendRequest<AddRaftVoterRequest, AddRaftVoterResponse>;
-  readonly removeRaftVoter: SendRequest<RemoveRaftVoterRequest, RemoveRaftVoterResponse>;
+  readonly describeQuorum: ControllerRequestSender<DescribeQuorumRequest, DescribeQuorumResponse>;
+  readonly addRaftVoter: ControllerRequestSender<AddRaftVoterRequest, AddRaftVoterResponse>;
+  readonly removeRaftVoter: ControllerRequestSender<RemoveRaftVoterRequest, RemoveRaftVoterResponse>;
 }
 
 /** This node's own replica responds, whether it leads or not. `requests` works only after the replica has started. */
@@ -39,7 +39,7 @@ type RequestOf<Name extends Administered> = Parameters<QuorumAdministration[Name
 type ResponseOf<Name extends Administered> = Awaited<ReturnType<QuorumAdministration[Name]>>;
 
 /** The requests in the form in which they are sent to the leader. */
-export function quorumApis(own: QuorumAdministration): {
+export function forwardedQuorumApis(own: QuorumAdministration): {
   readonly [Name in Administered]: ForwardedApi<RequestOf<Name>, ResponseOf<Name>>;
 } {
   const forClients = { purpose: "requests", isForClients: true } as const;

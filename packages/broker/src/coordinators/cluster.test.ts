@@ -5,7 +5,7 @@
 import assert from "node:assert";
 import { test } from "node:test";
 import { type Consumer, Kafka, text } from "@samsa/client";
-import { partitionFor } from "@samsa/coordinator";
+import { coordinatorPartitionFor } from "@samsa/coordinator";
 import { describeGroupsRequest } from "@samsa/protocol/messages/describe-groups-request";
 import { describeGroupsResponse } from "@samsa/protocol/messages/describe-groups-response";
 import { describeTransactionsRequest } from "@samsa/protocol/messages/describe-transactions-request";
@@ -30,8 +30,12 @@ import { offsetFetchRequest } from "@samsa/protocol/messages/offset-fetch-reques
 import { offsetFetchResponse } from "@samsa/protocol/messages/offset-fetch-response";
 import { syncGroupRequest } from "@samsa/protocol/messages/sync-group-request";
 import { syncGroupResponse } from "@samsa/protocol/messages/sync-group-response";
-import { combinedRoles, type Roles, TestCluster } from "../node/test-cluster.ts";
-import { nameOf, TransactionalClient, transactionalId } from "./transactions/test-transactional-client.ts";
+import { combinedRoles, type RolesByNodeId, TestCluster } from "../node/test-cluster.ts";
+import {
+  errorCodeName,
+  TestTransactionalClient,
+  testTransactionalId,
+} from "./transactions/test-transactional-client.ts";
 
 const brokers = [1, 2, 3];
 const partitions = [0, 1, 2];
@@ -41,7 +45,10 @@ function clientOf(cluster: TestCluster): Kafka {
 }
 
 /** Runs `body` with a started cluster and a client. */
-async function withCluster(roles: Roles, body: (cluster: TestCluster, kafka: Kafka) => Promise<void>): Promise<void> {
+async function withCluster(
+  roles: RolesByNodeId,
+  body: (cluster: TestCluster, kafka: Kafka) => Promise<void>,
+): Promise<void> {
   const cluster = new TestCluster(roles);
   await cluster.settle(async () => {
     await cluster.start();
@@ -58,7 +65,7 @@ function leaderOf(cluster: TestCluster, topic: string, partition: number, watchi
 }
 
 function coordinatorOf(cluster: TestCluster, topic: string, key: string, watching = 1): number {
-  return leaderOf(cluster, topic, partitionFor(key, 50), watching);
+  return leaderOf(cluster, topic, coordinatorPartitionFor(key, 50), watching);
 }
 
 /** The first `count` values that a reader of committed records gets, sorted. */
@@ -82,7 +89,7 @@ test("a transaction over partitions of three leaders is read atomically", () =>
   withCluster({ 1: combinedRoles, 2: combinedRoles, 3: combinedRoles }, async (cluster, kafka) => {
     await kafka.admin().topics.create([{ name: "t", partitions: 3, replicationFactor: 3 }]);
     await cluster.until(() => new Set(partitions.map((partition) => leaderOf(cluster, "t", partition))).size === 3);
-    const producer = kafka.producer({ transactionalId });
+    const producer = kafka.producer({ transactionalId: testTransactionalId });
     for (const round of ["a", "b"])
       await producer.transaction((transaction) => {
         for (const partition of partitions) void transaction.send("t", { partition, value: `${round}${partition}` });
@@ -92,9 +99,9 @@ test("a transaction over partitions of three leaders is read atomically", () =>
 
 test("the next coordinator completes a transaction whose coordinator was killed before all markers were written", () =>
   withCluster({ 1: ["broker"], 2: ["broker"], 3: ["broker"], 4: ["controller"] }, async (cluster, kafka) => {
-    const producer = kafka.producer({ transactionalId });
+    const producer = kafka.producer({ transactionalId: testTransactionalId });
     await producer.transaction(() => {});
-    const coordinator = coordinatorOf(cluster, "__transaction_state", transactionalId);
+    const coordinator = coordinatorOf(cluster, "__transaction_state", testTransactionalId);
     const [other = 0, silent = 0] = brokers.filter((id) => id !== coordinator);
     // One replica each, so that no other broker can write the marker.
     await kafka.admin().topics.create([{ name: "t", assignments: [[coordinator], [other], [silent]] }]);
@@ -103,7 +110,7 @@ test("the next coordinator completes a transaction whose coordinator was killed 
       cluster.kill(silent);
     });
     cluster.kill(coordinator);
-    await cluster.until(() => coordinatorOf(cluster, "__transaction_state", transactionalId, other) === other);
+    await cluster.until(() => coordinatorOf(cluster, "__transaction_state", testTransactionalId, other) === other);
     await cluster.start([silent]);
     await cluster.start([coordinator]);
     assert.deepEqual(await committed(kafka, "t", 3), ["a0", "a1", "a2"]);
@@ -119,7 +126,7 @@ for (const protocol of ["classic", "consumer"] as const) {
       const source = kafka.producer();
       const write = (round: string) =>
         Promise.all(partitions.map((partition) => source.send("in", { partition, value: `${round}${partition}` })));
-      const copier = kafka.producer({ transactionalId });
+      const copier = kafka.producer({ transactionalId: testTransactionalId });
       const reader = kafka.consumer({ topics: "in", group: "g", from: "earliest", value: text, protocol });
       const copy = async (count: number) => {
         let left = count;
@@ -159,40 +166,43 @@ test("all brokers return the same coordinator, also while its topic is created, 
   withCluster({ 1: combinedRoles, 2: combinedRoles, 3: combinedRoles }, async (cluster, kafka) => {
     const clients = await Promise.all(brokers.map((id) => cluster.client(id)));
     for (const keyType of [0, 1]) {
-      const find = { keyType, coordinatorKeys: [transactionalId] };
+      const find = { keyType, coordinatorKeys: [testTransactionalId] };
       const responses = await Promise.all(
         clients.map((client) => client.call(findCoordinatorRequest, findCoordinatorResponse, 6, find)),
       );
       const named = responses.flatMap(({ coordinators }) => coordinators.map(({ nodeId }) => nodeId));
       const topic = keyType === 0 ? "__consumer_offsets" : "__transaction_state";
-      assert.deepEqual(named, Array(3).fill(coordinatorOf(cluster, topic, transactionalId)));
+      assert.deepEqual(named, Array(3).fill(coordinatorOf(cluster, topic, testTransactionalId)));
     }
-    await kafka.producer({ transactionalId }).transaction(() => {});
+    await kafka.producer({ transactionalId: testTransactionalId }).transaction(() => {});
     for (const [at, client] of clients.entries()) {
-      const isGroups = coordinatorOf(cluster, "__consumer_offsets", transactionalId) === brokers[at];
-      const isTransactions = coordinatorOf(cluster, "__transaction_state", transactionalId) === brokers[at];
-      const member = { groupId: transactionalId, memberId: "m", generationId: 1 };
+      const isGroups = coordinatorOf(cluster, "__consumer_offsets", testTransactionalId) === brokers[at];
+      const isTransactions = coordinatorOf(cluster, "__transaction_state", testTransactionalId) === brokers[at];
+      const member = { groupId: testTransactionalId, memberId: "m", generationId: 1 };
       const { groups } = await client.call(describeGroupsRequest, describeGroupsResponse, 6, {
-        groups: [transactionalId],
+        groups: [testTransactionalId],
       });
       const fetched = await client.call(offsetFetchRequest, offsetFetchResponse, 9, {
-        groups: [{ groupId: transactionalId, topics: null }],
+        groups: [{ groupId: testTransactionalId, topics: null }],
       });
       const received = await client.call(heartbeatRequest, heartbeatResponse, 4, member);
-      const ofGroups = [groups[0]?.errorCode, fetched.groups[0]?.errorCode, received.errorCode].map(nameOf);
+      const ofGroups = [groups[0]?.errorCode, fetched.groups[0]?.errorCode, received.errorCode].map(errorCodeName);
       const there = ["GROUP_ID_NOT_FOUND", "NONE", "UNKNOWN_MEMBER_ID"];
       assert.deepEqual(ofGroups, isGroups ? there : Array(3).fill("NOT_COORDINATOR"));
       const described = await client.call(describeTransactionsRequest, describeTransactionsResponse, 0, {
-        transactionalIds: [transactionalId],
+        transactionalIds: [testTransactionalId],
       });
-      const ended = await client.call(endTxnRequest, endTxnResponse, 5, { transactionalId, producerId: 99 });
-      const ofTransactions = [described.transactionStates[0]?.errorCode, ended.errorCode].map(nameOf);
+      const ended = await client.call(endTxnRequest, endTxnResponse, 5, {
+        transactionalId: testTransactionalId,
+        producerId: 99,
+      });
+      const ofTransactions = [described.transactionStates[0]?.errorCode, ended.errorCode].map(errorCodeName);
       assert.deepEqual(
         ofTransactions,
         isTransactions ? ["NONE", "INVALID_PRODUCER_ID_MAPPING"] : Array(2).fill("NOT_COORDINATOR"),
       );
       const list = await client.call(listTransactionsRequest, listTransactionsResponse, 1, {});
-      assert.equal(nameOf(list.errorCode), "NONE");
+      assert.equal(errorCodeName(list.errorCode), "NONE");
       assert.equal(list.transactionStates.length, isTransactions ? 1 : 0);
       client.frames.close();
     }
@@ -200,7 +210,7 @@ test("all brokers return the same coordinator, also while its topic is created, 
 
 test("every broker rejects an invalid group or transaction request itself, whichever broker is the coordinator", () =>
   withCluster({ 1: combinedRoles, 2: combinedRoles, 3: combinedRoles }, async (cluster, kafka) => {
-    await kafka.producer({ transactionalId }).transaction(() => {});
+    await kafka.producer({ transactionalId: testTransactionalId }).transaction(() => {});
     const find = { keyType: 0, coordinatorKeys: ["g"] };
     for (const id of brokers) {
       const client = await cluster.client(id);
@@ -208,7 +218,10 @@ test("every broker rejects an invalid group or transaction request itself, which
       const join = (groupId: string, sessionTimeoutMs: number) =>
         client.call(joinGroupRequest, joinGroupResponse, 9, { groupId, sessionTimeoutMs, rebalanceTimeoutMs: 1000 });
       const begin = (transactionTimeoutMs: number) =>
-        client.call(initProducerIdRequest, initProducerIdResponse, 5, { transactionalId, transactionTimeoutMs });
+        client.call(initProducerIdRequest, initProducerIdResponse, 5, {
+          transactionalId: testTransactionalId,
+          transactionTimeoutMs,
+        });
       const member = { groupId: "", memberId: "m", generationId: 1 };
       const responses = [
         await join("", 1),
@@ -230,7 +243,7 @@ test("every broker rejects an invalid group or transaction request itself, which
         transactionalIds: [""],
       });
       assert.deepEqual(
-        [...responses, ...transactionStates].map(({ errorCode }) => nameOf(errorCode)),
+        [...responses, ...transactionStates].map(({ errorCode }) => errorCodeName(errorCode)),
         [
           ...Array(5).fill("INVALID_GROUP_ID"),
           ...Array(2).fill("INVALID_SESSION_TIMEOUT"),
@@ -244,12 +257,16 @@ test("every broker rejects an invalid group or transaction request itself, which
 
 test("a partition leader verifies transactional writes with the coordinator on another broker", () =>
   withCluster({ 1: combinedRoles, 2: combinedRoles, 3: combinedRoles }, async (cluster, kafka) => {
-    await kafka.producer({ transactionalId }).transaction(() => {});
-    const coordinator = coordinatorOf(cluster, "__transaction_state", transactionalId);
+    await kafka.producer({ transactionalId: testTransactionalId }).transaction(() => {});
+    const coordinator = coordinatorOf(cluster, "__transaction_state", testTransactionalId);
     const [leader = 0, third = 0] = brokers.filter((id) => id !== coordinator);
     await kafka.admin().topics.create([{ name: "t", assignments: [[leader, third]] }]);
     const client = async (version: 1 | 2) => {
-      const opened = new TransactionalClient(await cluster.client(coordinator), version, await cluster.client(leader));
+      const opened = new TestTransactionalClient(
+        await cluster.client(coordinator),
+        version,
+        await cluster.client(leader),
+      );
       await opened.begin();
       return opened;
     };

@@ -3,11 +3,11 @@ import assert from "node:assert";
 import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
 import type { ControllerRequests, MetadataRecord } from "@samsa/metadata";
-import { emptyImage, MetadataDelta, type MetadataImage } from "@samsa/metadata/image";
+import { emptyMetadataImage, MetadataDelta, type MetadataImage } from "@samsa/metadata/image";
 import type { EffectiveConfiguration } from "../configuration/effective-configuration.ts";
 import type { Endpoint, QuorumVoter } from "../configuration/node-config.ts";
 import { testNodeConfig } from "../node/test-node.ts";
-import type { Partitions } from "../partitions/partitions.ts";
+import type { HostedPartitions } from "../partitions/partitions.ts";
 import { internalReplicationFactor } from "../topics/internal-replication-factor.ts";
 import { CoordinatorTopic } from "./coordinator-topic.ts";
 
@@ -49,9 +49,9 @@ function imageOf(brokerEpoch: number): MetadataImage {
     { type: "TopicRecord", version: 0, message: { name: topic, topicId } },
     { type: "PartitionRecord", version: 2, message: partition },
   ];
-  const delta = new MetadataDelta(emptyImage);
+  const delta = new MetadataDelta(emptyMetadataImage);
   for (const record of records) delta.replay(record);
-  return delta.apply(emptyImage.provenance);
+  return delta.apply(emptyMetadataImage.provenance);
 }
 
 test("a single node creates its internal topics with one replica, however its controller is configured", () => {
@@ -60,7 +60,7 @@ test("a single node creates its internal topics with one replica, however its co
     internalReplicationFactor("offsets.topic.replication.factor", {
       config: { ...testNodeConfig, roles: ["broker", "controller"], quorumVoters, quorumBootstrapServers },
       configuration: { current: { isSet: () => false, number: () => 3 } } as unknown as EffectiveConfiguration,
-      partitions: { visible: imageOf(1) } as Partitions,
+      partitions: { visible: imageOf(1) } as HostedPartitions,
     });
   const voter = { nodeId, ...controller };
   assert.equal(factorWith([voter], []), 1);
@@ -77,7 +77,7 @@ test("a restarted broker loads no coordinator until the controller confirms its 
     clock,
     logger,
     controller: {} as ControllerRequests,
-    partitions: { get: () => ({ isLeader: true, leaderEpoch: 3 }) } as unknown as Partitions,
+    partitions: { get: () => ({ isLeader: true, leaderEpoch: 3 }) } as unknown as HostedPartitions,
     requestTimeoutMs: 1000,
     settings: () => ({ partitions: 1, replicationFactor: 2, configs: {} }),
     coordinators: { begin: (partition) => void begun.push(partition), end() {}, metadataChanged() {} },

@@ -5,12 +5,12 @@
  * Invariant: no coordinator starts before the controller has registered this start of the broker.
  */
 
-import { type CoordinatorLog, partitionFor } from "@samsa/coordinator";
+import { type CoordinatorLog, coordinatorPartitionFor } from "@samsa/coordinator";
 import type { Clock, Logger } from "@samsa/env";
 import type { ControllerRequests } from "@samsa/metadata";
 import type { MetadataImage } from "@samsa/metadata/image";
 import { errorByCode, errorCode } from "@samsa/protocol";
-import type { Partitions } from "../partitions/partitions.ts";
+import type { HostedPartitions } from "../partitions/partitions.ts";
 import { PartitionCoordinatorLog } from "./partition-coordinator-log.ts";
 
 export interface InternalTopicSettings {
@@ -31,7 +31,7 @@ export interface CoordinatorTopicOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly controller: ControllerRequests;
-  readonly partitions: Partitions;
+  readonly partitions: HostedPartitions;
   readonly requestTimeoutMs: number;
   readonly settings: () => InternalTopicSettings;
   readonly coordinators: Coordinators;
@@ -62,13 +62,13 @@ export class CoordinatorTopic {
   /** The partition for the key; undefined while the topic does not exist. */
   partitionOf(key: string): number | undefined {
     const topic = this.#options.partitions.visible.topics.topic(this.name);
-    return topic === undefined ? undefined : partitionFor(key, topic.partitions.size);
+    return topic === undefined ? undefined : coordinatorPartitionFor(key, topic.partitions.size);
   }
 
   /** The broker that coordinates the key, as far as this one knows; undefined or negative if there is none now. */
   leaderOf(key: string): number | undefined {
     const topic = this.#options.partitions.visible.topics.topic(this.name);
-    return topic?.partitions.get(partitionFor(key, topic.partitions.size))?.leader;
+    return topic?.partitions.get(coordinatorPartitionFor(key, topic.partitions.size))?.leader;
   }
 
   /** The leader epoch in which the partition is coordinated here; undefined if it is not. */

@@ -7,12 +7,12 @@ import { test } from "node:test";
 import { errorCode } from "@samsa/protocol";
 import { findCoordinatorRequest } from "@samsa/protocol/messages/find-coordinator-request";
 import { findCoordinatorResponse } from "@samsa/protocol/messages/find-coordinator-response";
-import { nodeHost, withNode } from "../node/test-node.ts";
+import { testNodeHost, withTestNode } from "../node/test-node.ts";
 
 const group = 0;
 
 test("the first FindCoordinator for a group returns a coordinator, and so do later ones", async () => {
-  await withNode(async ({ connect, node }) => {
+  await withTestNode(async ({ connect, node }) => {
     const client = await connect();
     const send = async (version: number) => {
       const message = version < 4 ? { key: "a", keyType: group } : { keyType: group, coordinatorKeys: ["a", "b"] };
@@ -21,7 +21,7 @@ test("the first FindCoordinator for a group returns a coordinator, and so do lat
     };
     for (const version of [6, 4, 3, 0]) {
       for (const { errorCode: error, nodeId, host, port } of await send(version)) {
-        assert.deepStrictEqual({ error, nodeId, host, port }, { error: 0, nodeId: 1, host: nodeHost, port: 9092 });
+        assert.deepStrictEqual({ error, nodeId, host, port }, { error: 0, nodeId: 1, host: testNodeHost, port: 9092 });
       }
     }
     const topic = node.inspect()?.image.topics.topic("__consumer_offsets");
@@ -32,7 +32,7 @@ test("the first FindCoordinator for a group returns a coordinator, and so do lat
 });
 
 test("FindCoordinator with an unknown key type is rejected", async () => {
-  await withNode(async ({ connect }) => {
+  await withTestNode(async ({ connect }) => {
     const client = await connect();
     const message = { keyType: 7, coordinatorKeys: ["a"] };
     const { coordinators } = await client.call(findCoordinatorRequest, findCoordinatorResponse, 6, message);

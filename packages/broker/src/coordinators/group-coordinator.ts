@@ -5,10 +5,10 @@
 import {
   type CoordinatorOperation,
   CoordinatorRuntime,
+  GroupCoordinatorState,
   type GroupRecord,
-  GroupState,
   groupRecordSerde,
-  type Producer,
+  type ProducerIdAndEpoch,
   type RequestContext,
 } from "@samsa/coordinator";
 import type { World } from "@samsa/env";
@@ -17,41 +17,41 @@ import { errorCode } from "@samsa/protocol";
 import { compression } from "@samsa/protocol/records";
 import type { EffectiveConfiguration } from "../configuration/effective-configuration.ts";
 import type { NodeConfig } from "../configuration/node-config.ts";
-import type { Partitions } from "../partitions/partitions.ts";
+import type { HostedPartitions } from "../partitions/partitions.ts";
 import { internalReplicationFactor } from "../topics/internal-replication-factor.ts";
 import { CoordinatorTopic } from "./coordinator-topic.ts";
-import { groupSettings } from "./group-settings.ts";
+import { readGroupSettings } from "./group-settings.ts";
 
 const offsetsTopic = "__consumer_offsets";
 
-export interface CoordinatorOptions {
+export interface GroupCoordinatorOptions {
   readonly world: World;
   readonly config: NodeConfig;
   readonly configuration: EffectiveConfiguration;
   readonly controller: ControllerRequests;
-  readonly partitions: Partitions;
+  readonly partitions: HostedPartitions;
   /** The broker epoch of this start's registration; -1 before it. */
   readonly brokerEpoch: () => number;
 }
 
 export class GroupCoordinator {
   readonly topic: CoordinatorTopic;
-  readonly #runtime: CoordinatorRuntime<GroupState, GroupRecord>;
+  readonly #runtime: CoordinatorRuntime<GroupCoordinatorState, GroupRecord>;
 
-  constructor({ world, config, configuration, controller, partitions, brokerEpoch }: CoordinatorOptions) {
+  constructor({ world, config, configuration, controller, partitions, brokerEpoch }: GroupCoordinatorOptions) {
     const { clock, random } = world;
     const logger = world.logger.child("GroupCoordinator");
-    const settings = () => groupSettings(configuration.current, partitions.visible.configurations);
+    const settings = () => readGroupSettings(configuration.current, partitions.visible.configurations);
     this.#runtime = new CoordinatorRuntime({
       clock,
       random,
       logger,
       serde: groupRecordSerde,
       image: () => partitions.visible,
-      compression: () => compressionOf(configuration.current.number("offsets.topic.compression.codec")),
+      compression: () => compressionOfCode(configuration.current.number("offsets.topic.compression.codec")),
       commitTimeoutMs: () => configuration.current.number("offsets.commit.timeout.ms"),
       needsCommittedLog: false,
-      createState: (services) => new GroupState(services, settings),
+      createState: (services) => new GroupCoordinatorState(services, settings),
     });
     this.topic = new CoordinatorTopic({
       topic: offsetsTopic,
@@ -85,7 +85,7 @@ export class GroupCoordinator {
    */
   run<Request, Response>(
     groupId: string,
-    operation: CoordinatorOperation<GroupState, GroupRecord, Request, Response>,
+    operation: CoordinatorOperation<GroupCoordinatorState, GroupRecord, Request, Response>,
     request: Request,
     context: RequestContext,
   ): Promise<Response> {
@@ -98,7 +98,7 @@ export class GroupCoordinator {
    */
   runNamed<Request, Response>(
     groupId: string,
-    operation: CoordinatorOperation<GroupState, GroupRecord, Request, Response>,
+    operation: CoordinatorOperation<GroupCoordinatorState, GroupRecord, Request, Response>,
     request: Request,
     context: RequestContext,
   ): Promise<Response> {
@@ -108,7 +108,7 @@ export class GroupCoordinator {
 
   /** Runs the operation at each partition that is coordinated here, for lists. */
   runAll<Request, Response>(
-    operation: CoordinatorOperation<GroupState, GroupRecord, Request, Response>,
+    operation: CoordinatorOperation<GroupCoordinatorState, GroupRecord, Request, Response>,
     request: Request,
     context: RequestContext,
   ): Promise<Response[]> {
@@ -116,12 +116,12 @@ export class GroupCoordinator {
   }
 
   /** The state of each partition that is coordinated here. */
-  states(): IterableIterator<GroupState> {
+  states(): IterableIterator<GroupCoordinatorState> {
     return this.#runtime.states();
   }
 
   /** A marker was written to a partition of `__consumer_offsets`. Call the returned function when it is committed. */
-  markerWritten(partition: number, producer: Producer, isCommitted: boolean): () => void {
+  markerWritten(partition: number, producer: ProducerIdAndEpoch, isCommitted: boolean): () => void {
     return this.#runtime.markerWritten(partition, producer, isCommitted);
   }
 
@@ -131,6 +131,6 @@ export class GroupCoordinator {
 }
 
 /** The codec with Kafka's number `code`. An unknown number means no compression. */
-export function compressionOf(code: number): (typeof compression)[keyof typeof compression] {
+export function compressionOfCode(code: number): (typeof compression)[keyof typeof compression] {
   return Object.values(compression).find((codec) => codec === code) ?? compression.NONE;
 }

@@ -8,7 +8,7 @@ import type { NodeServices } from "../handlers/node-services.ts";
 const features = { consumer: "group.version", share: "share.version", streams: "streams.version" } as const;
 const lowestLevel = 1;
 
-export function hasGroupProtocol(
+export function isGroupProtocolEnabled(
   { configuration, partitions }: NodeServices,
   protocol: keyof typeof features,
 ): boolean {
@@ -17,7 +17,7 @@ export function hasGroupProtocol(
   return isKnown && configuration.current.list("group.coordinator.rebalance.protocols").includes(protocol);
 }
 
-export const noGroupProtocol = {
+export const groupProtocolDisabledError = {
   errorCode: errorCode.UNSUPPORTED_VERSION,
   errorMessage: "The version of API is not supported.",
 };

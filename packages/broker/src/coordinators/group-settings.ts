@@ -6,7 +6,7 @@ import { configResourceType } from "@samsa/protocol";
 
 const msPerMinute = 60_000;
 
-export function groupSettings(broker: BrokerConfig, configurations: ConfigurationsImage): GroupSettings {
+export function readGroupSettings(broker: BrokerConfig, configurations: ConfigurationsImage): GroupSettings {
   return {
     initialRebalanceDelayMs: broker.number("group.initial.rebalance.delay.ms"),
     classicMembersMax: broker.number("group.max.size"),

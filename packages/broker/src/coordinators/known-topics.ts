@@ -2,7 +2,7 @@
  * Sorts the partitions in a request about a group's offsets. Those that exist and that the client may read go on to the
  * coordinator; the others are refused at once.
  */
-import type { TopicResponse } from "@samsa/coordinator";
+import type { OffsetCommitTopicResponse } from "@samsa/coordinator";
 import { errorCode, zeroUuid } from "@samsa/protocol";
 import { authorizationErrors } from "../authorization/authorizer.ts";
 import { splitByPermission } from "../authorization/permitted-items.ts";
@@ -13,20 +13,20 @@ interface NamedPartition {
   readonly partitionIndex: number;
 }
 
-export interface RequestedTopic<Partition> {
+export interface OffsetRequestTopic<Partition> {
   readonly name: string;
   /** Undefined or zero if the request's version has none. */
   readonly topicId?: string;
   readonly partitions: readonly Partition[];
 }
 
-export interface TopicWithId<Partition> extends RequestedTopic<Partition> {
+export interface TopicWithId<Partition> extends OffsetRequestTopic<Partition> {
   readonly topicId: string;
 }
 
-export interface ValidatedTopics<Partition> {
+export interface ValidatedOffsetTopics<Partition> {
   readonly known: readonly TopicWithId<Partition>[];
-  readonly refused: readonly TopicResponse[];
+  readonly refused: readonly OffsetCommitTopicResponse[];
 }
 
 export interface OffsetsRequester {
@@ -34,13 +34,13 @@ export interface OffsetsRequester {
   readonly usesTopicIds: boolean;
 }
 
-export function validateTopics<Partition extends NamedPartition>(
-  topics: readonly RequestedTopic<Partition>[],
+export function validateOffsetTopics<Partition extends NamedPartition>(
+  topics: readonly OffsetRequestTopic<Partition>[],
   { partitions: { visible } }: NodeServices,
   { connection, usesTopicIds }: OffsetsRequester,
-): ValidatedTopics<Partition> {
+): ValidatedOffsetTopics<Partition> {
   const known: TopicWithId<Partition>[] = [];
-  const refused: TopicResponse[] = [];
+  const refused: OffsetCommitTopicResponse[] = [];
   for (const { name: givenName, topicId: givenId = zeroUuid, partitions } of topics) {
     const topic = usesTopicIds ? visible.topics.topicById(givenId) : visible.topics.topic(givenName);
     const name = topic?.name ?? givenName;
@@ -63,12 +63,15 @@ export function validateTopics<Partition extends NamedPartition>(
 /**
  * Merges the refused partitions and the coordinator's results into one response, the refused ones first in each topic.
  */
-export function mergeResults(
-  refused: readonly TopicResponse[],
-  results: readonly TopicResponse[],
-): readonly TopicResponse[] {
+export function mergeTopicResponses(
+  refused: readonly OffsetCommitTopicResponse[],
+  results: readonly OffsetCommitTopicResponse[],
+): readonly OffsetCommitTopicResponse[] {
   if (refused.length === 0) return results;
-  const joined = new Map<string, TopicResponse & { readonly partitions: TopicResponse["partitions"][number][] }>();
+  const joined = new Map<
+    string,
+    OffsetCommitTopicResponse & { readonly partitions: OffsetCommitTopicResponse["partitions"][number][] }
+  >();
   for (const { name, topicId, partitions } of [...refused, ...results]) {
     // Topics with an unknown id have no name.
     const key = name || topicId;

@@ -5,7 +5,7 @@
  * as in any partition; nothing is appended in another leader epoch than the one in which the coordinator started.
  */
 
-import type { AppendProgress, CoordinatorLog } from "@samsa/coordinator";
+import type { AppendProgressListener, CoordinatorLog } from "@samsa/coordinator";
 import { errorByCode, errorCode } from "@samsa/protocol";
 import type { Partition } from "../partitions/partition.ts";
 
@@ -69,7 +69,7 @@ export class PartitionCoordinatorLog implements CoordinatorLog {
     return error === errorCode.NONE && partition.underMinInSyncReplicas ? errorCode.NOT_ENOUGH_REPLICAS : error;
   }
 
-  append(batch: Buffer, progress: AppendProgress): void {
+  append(batch: Buffer, progress: AppendProgressListener): void {
     const partition = this.#partition;
     const how = { owner: undefined, origin: "coordinator" } as const;
     partition.append({ records: batch, ...how }, (result) => {

@@ -1,7 +1,11 @@
 /** The context of a request that is passed to a coordinator. */
 import type { RequestContext } from "@samsa/coordinator";
-import type { Exchange } from "../handlers/handler.ts";
+import type { RequestExchange } from "../handlers/handler.ts";
 
-export function requestContextOf({ version, clientId, connection }: Exchange<unknown, unknown>): RequestContext {
+export function coordinatorRequestContext({
+  version,
+  clientId,
+  connection,
+}: RequestExchange<unknown, unknown>): RequestContext {
   return { apiVersion: version, clientId: clientId ?? "", clientHost: `/${connection.remoteAddress}` };
 }

@@ -11,7 +11,7 @@ import { produceResponse } from "@samsa/protocol/messages/produce-response";
 import { writeTxnMarkersRequest } from "@samsa/protocol/messages/write-txn-markers-request";
 import { writeTxnMarkersResponse } from "@samsa/protocol/messages/write-txn-markers-response";
 import { buildRecordBatch, compression } from "@samsa/protocol/records";
-import { type TestClient, type TestNode, testNodeConfig, withNode } from "../node/test-node.ts";
+import { type TestClient, type TestNode, testNodeConfig, withTestNode } from "../node/test-node.ts";
 
 const verification = "transaction.partition.verification.enable";
 const longMs = 60_000;
@@ -57,7 +57,7 @@ async function fetch(client: TestClient, partitions: readonly number[], limits: 
 const configs = { "segment.bytes": "1048576" };
 
 function withTopic(partitions: number, body: (client: TestClient, test: TestNode) => Promise<void>): Promise<void> {
-  return withNode(async (test) => {
+  return withTestNode(async (test) => {
     await test.createTopic("t", { partitions, configs });
     await body(await test.connect(), test);
     assert.ok(test.simulation.nowMs < longMs, "it was answered when its time was up");
@@ -100,7 +100,7 @@ test("a fetch that reaches the log end with less than min.bytes waits for more",
   }));
 
 test("a transaction that was open when a fetch began counts toward min.bytes when it ends", () =>
-  withNode(
+  withTestNode(
     async ({ createTopic, connect, simulation }) => {
       await createTopic("t", { partitions: 2, configs });
       const [reader, writer] = [await connect(), await connect()];
@@ -119,7 +119,7 @@ test("a transaction that was open when a fetch began counts toward min.bytes whe
   ));
 
 test("records that arrive during a fetch count toward min.bytes with their stored, compressed size", () =>
-  withNode(async ({ createTopic, connect, simulation }) => {
+  withTestNode(async ({ createTopic, connect, simulation }) => {
     await createTopic("t", { configs: { ...configs, "compression.type": "uncompressed" } });
     const [reader, writer] = [await connect(), await connect()];
     const waiting = fetch(reader, [0], { partitionMaxBytes: 1 << 20, minBytes: 250_000 });

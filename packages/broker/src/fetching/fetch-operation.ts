@@ -3,29 +3,29 @@
  *
  * Invariants: the exchange gets one response; what was read is released once, when the response was sent or when it was
  * not worth sending; a waiting fetch holds neither records nor its request, only the state of its partitions, whose
- * number `ParkedFetches` bounds.
+ * number `DelayedFetches` bounds.
  */
 import { errorCode } from "@samsa/protocol";
 import type { FetchRequest } from "@samsa/protocol/messages/fetch-request";
 import type { FetchResponse } from "@samsa/protocol/messages/fetch-response";
 import { clusterResource } from "../authorization/authorizer.ts";
-import type { Exchange } from "../handlers/handler.ts";
+import type { RequestExchange } from "../handlers/handler.ts";
 import type { NodeServices } from "../handlers/node-services.ts";
-import { fetchWaitMsMax, partitionMinBytesMax } from "../limits.ts";
+import { fetchMinBytesPerPartitionMax, fetchWaitMsMax } from "../limits.ts";
 import { missingPartitionError } from "../topics/missing-partition.ts";
+import type { DelayedFetch } from "./delayed-fetches.ts";
 import {
   type FetchedPartition,
-  missingPartition,
+  fetchResultWithoutRecords,
+  missingPartitionResult,
   type ResolvedFetchTarget,
-  readPartitions,
-  releaseResults,
-  withoutRecords,
+  readFetchPartitions,
+  releaseFetchedRecords,
 } from "./fetch-read.ts";
 import { FetchReader } from "./fetch-reader.ts";
-import { encodableFetchResponse } from "./fetch-response.ts";
-import type { ParkedFetch } from "./parked-fetches.ts";
+import { buildFetchResponse } from "./fetch-response.ts";
 import type { FetchTarget } from "./sessions/fetch-session.ts";
-import { type FetchContext, replicaIdOf } from "./sessions/fetch-sessions.ts";
+import { type FetchContext, replicaIdOfFetch } from "./sessions/fetch-sessions.ts";
 
 const topicIdVersion = 13;
 /** With these errors the client cannot read the partition; the fetch still waits for the other partitions. */
@@ -36,7 +36,7 @@ export const unreadablePartitionErrors: ReadonlySet<number> = new Set([
 ]);
 
 export class FetchOperation {
-  readonly #exchange: Exchange<FetchRequest, FetchResponse>;
+  readonly #exchange: RequestExchange<FetchRequest, FetchResponse>;
   readonly #services: NodeServices;
   readonly #context: FetchContext;
   #readable: ResolvedFetchTarget[] = [];
@@ -48,9 +48,9 @@ export class FetchOperation {
   readonly #bytesMax: number;
   readonly #bytesMin: number;
   readonly #deadlineMs: number;
-  #parked: ParkedFetch | undefined;
+  #parked: DelayedFetch | undefined;
 
-  constructor(exchange: Exchange<FetchRequest, FetchResponse>, services: NodeServices, context: FetchContext) {
+  constructor(exchange: RequestExchange<FetchRequest, FetchResponse>, services: NodeServices, context: FetchContext) {
     const { request } = exchange;
     this.#exchange = exchange;
     this.#services = services;
@@ -59,7 +59,7 @@ export class FetchOperation {
     this.#reader = new FetchReader(request, { version, listenerName: connection.listenerName, services });
     this.#bytesMax = Math.min(request.maxBytes, services.config.fetch.bytesMax);
     this.#bytesMin = Math.min(request.minBytes, this.#bytesMax);
-    if (replicaIdOf(request) >= 0) exchange.countNothing();
+    if (replicaIdOfFetch(request) >= 0) exchange.countNothing();
     this.#deadlineMs = services.world.clock.monotonicMs() + Math.min(request.maxWaitMs, fetchWaitMsMax);
     this.#findTargets();
   }
@@ -96,7 +96,7 @@ export class FetchOperation {
   /** The name is empty if no topic has the requested id: there is nothing to authorize. */
   #mayRead(name: string): boolean {
     const { request, connection } = this.#exchange;
-    if (replicaIdOf(request) >= 0) return connection.allows("CLUSTER_ACTION", clusterResource);
+    if (replicaIdOfFetch(request) >= 0) return connection.allows("CLUSTER_ACTION", clusterResource);
     return name === "" || connection.allows("READ", { type: "TOPIC", name });
   }
 
@@ -123,7 +123,7 @@ export class FetchOperation {
 
   #fail(target: FetchTarget, error: number): void {
     this.#failed ??= [];
-    this.#failed.push(missingPartition(target, error));
+    this.#failed.push(missingPartitionResult(target, error));
   }
 
   #named({ topic, partition }: FetchTarget) {
@@ -140,7 +140,7 @@ export class FetchOperation {
     const { unsentFetchBytes: unsent, config } = this.#services;
     const { rangeBytesMin: configured } = config.fetch;
     const rangeBytesMin = configured !== undefined && this.#exchange.connection.sendsRanges ? configured : undefined;
-    readPartitions(
+    readFetchPartitions(
       this.#readable,
       { bytesMax, reader, isFirst: this.#parked === undefined, unsent, rangeBytesMin },
       before,
@@ -155,7 +155,7 @@ export class FetchOperation {
     let bytes = 0;
     for (const result of results) {
       if (result.errorCode !== errorCode.NONE || result.sendsElsewhere) return true;
-      if (result.bytesThere >= partitionMinBytesMax) return true;
+      if (result.bytesThere >= fetchMinBytesPerPartitionMax) return true;
       bytes += result.bytesThere;
     }
     return bytes >= this.#bytesMin;
@@ -163,7 +163,7 @@ export class FetchOperation {
 
   /** Returns false if the fetch cannot wait. */
   #park(results: readonly FetchedPartition[]): boolean {
-    const waitedFor = results.map(withoutRecords);
+    const waitedFor = results.map(fetchResultWithoutRecords);
     this.#parked = this.#services.parkedFetches.park({
       waitedFor,
       failedCount: this.#failed?.length ?? 0,
@@ -179,7 +179,7 @@ export class FetchOperation {
       },
     });
     if (this.#parked === undefined) return false;
-    releaseResults(results);
+    releaseFetchedRecords(results);
     this.#exchange.releaseFrame();
     this.#exchange.whenAbandoned(() => {
       this.#parked?.cancel();
@@ -190,7 +190,7 @@ export class FetchOperation {
 
   /** The connection closed during the read. */
   #abort(results: readonly FetchedPartition[]): void {
-    releaseResults(results);
+    releaseFetchedRecords(results);
     this.#exchange.finishWithoutResponse();
   }
 
@@ -210,7 +210,7 @@ export class FetchOperation {
     const outcome = this.#context.finish(results);
     releaseUnnamed(results, outcome.named);
     this.#reader.sending(outcome.named);
-    const response = encodableFetchResponse(outcome, {
+    const response = buildFetchResponse(outcome, {
       version: this.#exchange.version,
       listenerName: this.#exchange.connection.listenerName,
       services: this.#services,
@@ -219,7 +219,7 @@ export class FetchOperation {
       const isSent = error === undefined && !this.#exchange.abandoned;
       for (const { read } of outcome.named)
         if (isSent && read !== undefined) this.#services.unsentFetchBytes.countSent(read);
-      releaseResults(outcome.named);
+      releaseFetchedRecords(outcome.named);
     });
   }
 }

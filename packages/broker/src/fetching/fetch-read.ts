@@ -5,7 +5,7 @@
  * - The first partition that has records returns its first batch whole, whatever its size, so that a consumer can
  *   always make progress.
  * - Otherwise the sum over all partitions stays below `bytesMax`, and below the room for unsent bytes.
- * - Whoever gets a ReadResult releases it with `releaseResults`.
+ * - Whoever gets a ReadResult releases it with `releaseFetchedRecords`.
  */
 import type { BufferOrFileRange } from "@samsa/env";
 import type { AbortedTransaction, ReadResult } from "@samsa/log";
@@ -41,7 +41,7 @@ export interface ResolvedFetchTarget {
 }
 
 /** A partition that does not exist here has an empty list of aborted transactions; one that cannot be read has null. */
-export function missingPartition(target: FetchTarget, error: number): FetchedPartition {
+export function missingPartitionResult(target: FetchTarget, error: number): FetchedPartition {
   return { ...failedPartition(target, error, undefined), abortedTransactions: [] };
 }
 
@@ -69,7 +69,7 @@ function failedPartition(target: FetchTarget, error: number, partition: Partitio
   };
 }
 
-export function releaseResults(results: readonly FetchedPartition[]): void {
+export function releaseFetchedRecords(results: readonly FetchedPartition[]): void {
   for (const { read } of results) read?.release();
 }
 
@@ -85,7 +85,7 @@ export function fetchOffsetLimit(partition: Partition, isolation: FetchIsolation
 }
 
 /** The result without its records, after they were released. */
-export function withoutRecords(result: FetchedPartition): FetchedPartition {
+export function fetchResultWithoutRecords(result: FetchedPartition): FetchedPartition {
   return result.sizeInBytes === 0 ? result : { ...result, parts: [], abortedTransactions: null, read: undefined };
 }
 
@@ -93,7 +93,7 @@ export function withoutRecords(result: FetchedPartition): FetchedPartition {
  * `done` may be called synchronously: cached reads are. `before` are the results of an earlier read of the same
  * targets; they are reused where there was nothing to read and still is nothing.
  */
-export function readPartitions(
+export function readFetchPartitions(
   targets: readonly ResolvedFetchTarget[],
   limits: FetchLimits,
   before: readonly FetchedPartition[],

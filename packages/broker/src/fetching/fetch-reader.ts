@@ -7,9 +7,9 @@ import { errorCode, type Int64 } from "@samsa/protocol";
 import type { FetchRequest } from "@samsa/protocol/messages/fetch-request";
 import type { NodeServices } from "../handlers/node-services.ts";
 import type { Partition } from "../partitions/partition.ts";
-import { preferredReplica } from "./preferred-replica.ts";
+import { selectPreferredReadReplica } from "./preferred-replica.ts";
 import type { FetchTarget } from "./sessions/fetch-session.ts";
-import { replicaIdOf } from "./sessions/fetch-sessions.ts";
+import { replicaIdOfFetch } from "./sessions/fetch-sessions.ts";
 
 /** The offset up to which the reader may read. */
 export type FetchIsolation = "highWatermark" | "lastStableOffset" | "logEnd";
@@ -35,7 +35,7 @@ export class FetchReader {
     request: FetchRequest,
     from: { readonly version: number; readonly listenerName: string; readonly services: NodeServices },
   ) {
-    this.#replicaId = replicaIdOf(request);
+    this.#replicaId = replicaIdOfFetch(request);
     this.#brokerEpoch = request.replicaState.replicaEpoch;
     this.#isLeaderNeeded = this.#replicaId >= 0 || from.version < anyReplicaVersion;
     this.isolation = isolationOf(request, this.#replicaId);
@@ -63,7 +63,11 @@ export class FetchReader {
   /** Returns the broker that the client should read from instead; -1 if it should stay here. */
   preferredReplica(partition: Partition, offset: number): number {
     if (this.#rack === undefined || !partition.isLeader) return nobody;
-    return preferredReplica(partition, { offset, rack: this.#rack, listenerName: this.#listenerName }, this.#services);
+    return selectPreferredReadReplica(
+      partition,
+      { offset, rack: this.#rack, listenerName: this.#listenerName },
+      this.#services,
+    );
   }
 
   /** A follower has every record below its fetch offset. Returns an error code if its progress does not count. */

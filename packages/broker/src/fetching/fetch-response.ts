@@ -4,7 +4,7 @@ import type { Encodable } from "@samsa/protocol";
 import { errorCode } from "@samsa/protocol";
 import type { FetchResponse, FetchResponsePartitionData } from "@samsa/protocol/messages/fetch-response";
 import type { NodeServices } from "../handlers/node-services.ts";
-import { CurrentLeaders } from "../topics/current-leaders.ts";
+import { CurrentLeaderHints } from "../topics/current-leaders.ts";
 import type { FetchedPartition } from "./fetch-read.ts";
 
 interface FetchOutcome {
@@ -23,11 +23,11 @@ interface FetchResponseOptions {
 const storageErrorVersion = 6;
 const currentLeaderVersion = 16;
 
-export function encodableFetchResponse(
+export function buildFetchResponse(
   outcome: FetchOutcome,
   options: FetchResponseOptions,
 ): Encodable<FetchResponse, FileRange> {
-  const leaders = new CurrentLeaders(options.services, options.listenerName);
+  const leaders = new CurrentLeaderHints(options.services, options.listenerName);
   const responses: {
     topic: string;
     topicId: string;
@@ -50,7 +50,7 @@ export function encodableFetchResponse(
 function partitionData(
   result: FetchedPartition,
   version: number,
-  leaders: CurrentLeaders,
+  leaders: CurrentLeaderHints,
 ): Encodable<FetchResponsePartitionData, FileRange> {
   const data = {
     partitionIndex: result.target.partition,
@@ -67,7 +67,7 @@ function partitionData(
   return isPlain ? data : { ...data, ...exception(result, version, leaders) };
 }
 
-function exception(result: FetchedPartition, version: number, leaders: CurrentLeaders) {
+function exception(result: FetchedPartition, version: number, leaders: CurrentLeaderHints) {
   return {
     ...(result.divergingEpoch === undefined ? {} : { divergingEpoch: result.divergingEpoch }),
     ...(version < currentLeaderVersion ? {} : leaders.forError(result.errorCode, result.partition)),

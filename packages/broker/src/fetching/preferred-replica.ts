@@ -16,7 +16,7 @@ interface Reader {
 }
 
 /** Returns the broker's id; -1 for the leader. */
-export function preferredReplica(
+export function selectPreferredReadReplica(
   partition: Partition,
   { offset, rack, listenerName }: Reader,
   { configuration, partitions, config }: NodeServices,

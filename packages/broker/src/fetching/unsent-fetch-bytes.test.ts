@@ -7,7 +7,7 @@ import assert from "node:assert";
 import { test } from "node:test";
 import { sleep } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
-import { stalledReaderMs } from "../limits.ts";
+import { stalledConsumerTimeoutMs } from "../limits.ts";
 import { UnsentFetchBytes } from "./unsent-fetch-bytes.ts";
 
 function readOf(sizeInBytes: number) {
@@ -40,12 +40,12 @@ test("above the limit on unsent fetch bytes, only as many stalled consumers as n
   assert.deepStrictEqual(requested, []);
   unsent.hold(readOf(50));
   assert.deepStrictEqual(requested, [
-    [stalledReaderMs, 50],
-    [stalledReaderMs, 20],
+    [stalledConsumerTimeoutMs, 50],
+    [stalledConsumerTimeoutMs, 20],
   ]);
   unsent.hold(readOf(1));
   assert.strictEqual(requested.length, 2);
-  const later = sleep(clock, stalledReaderMs);
+  const later = sleep(clock, stalledConsumerTimeoutMs);
   await simulation.settle(later, { eventsMax: 100 });
   unsent.hold(readOf(1));
   assert.strictEqual(requested.length, 4);

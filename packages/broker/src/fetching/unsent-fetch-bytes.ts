@@ -6,7 +6,7 @@
  */
 import type { Clock } from "@samsa/env";
 import type { ReadResult } from "@samsa/log";
-import { stalledReaderMs } from "../limits.ts";
+import { stalledConsumerTimeoutMs } from "../limits.ts";
 
 /**
  * Stalled readers are looked for this many times within the stall limit: the first check records when a reader stopped.
@@ -67,9 +67,9 @@ export class UnsentFetchBytes {
 
   #closeStalled(): void {
     const nowMs = this.#clock.monotonicMs();
-    if (nowMs - this.#lookedMs < stalledReaderMs / checksPerStall) return;
+    if (nowMs - this.#lookedMs < stalledConsumerTimeoutMs / checksPerStall) return;
     this.#lookedMs = nowMs;
     let over = this.#bytes - this.#bytesMax;
-    for (const readers of this.#readers) over -= over > 0 ? readers.closeStalled(stalledReaderMs, over) : 0;
+    for (const readers of this.#readers) over -= over > 0 ? readers.closeStalled(stalledConsumerTimeoutMs, over) : 0;
   }
 }

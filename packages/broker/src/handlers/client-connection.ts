@@ -1,9 +1,9 @@
 /** What handlers may know about the connection of a request. */
 import type { AclOperation } from "@samsa/protocol/acl-codes";
-import type { AuthorizationPurpose, Requester, Resource } from "../authorization/authorizer.ts";
+import type { AclRequester, AuthorizationPurpose, AuthorizedResource } from "../authorization/authorizer.ts";
 import type { ConnectionLogin } from "../logins/connection-login.ts";
 
-export interface ClientConnection extends Requester {
+export interface ClientConnection extends AclRequester {
   readonly id: number;
   /** Undefined if a broker forwarded the request. */
   readonly remotePort?: number;
@@ -23,7 +23,7 @@ export interface ClientConnection extends Requester {
   /** Calls `callback` once when the connection has closed. Undefined if a broker forwarded the request. */
   whenOver?(callback: () => void): void;
   /** Whether the client's principal is authorized for the operation. */
-  allows(operation: AclOperation, resource: Resource, purpose?: AuthorizationPurpose): boolean;
+  allows(operation: AclOperation, resource: AuthorizedResource, purpose?: AuthorizationPurpose): boolean;
 }
 
 /** Which table of handlers a listener serves. */

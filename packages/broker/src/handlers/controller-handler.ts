@@ -3,10 +3,15 @@
  * response come from the controller's own table (`metadata/src/controller/controller-apis.ts`); a handler adds only
  * which versions are served and which cluster operation the client needs.
  */
-import { type ControllerApi, type ControllerApiName, controllerApis, type SendRequest } from "@samsa/metadata";
+import {
+  type ControllerApi,
+  type ControllerApiName,
+  type ControllerRequestSender,
+  controllerApis,
+} from "@samsa/metadata";
 import type { ApiName } from "@samsa/protocol";
 import { clusterResource, type RequiredPermission } from "../authorization/authorizer.ts";
-import { defineHandler, type Handler } from "./handler.ts";
+import { defineHandler, type RequestHandler } from "./handler.ts";
 
 interface ControllerHandler {
   readonly name: ApiName;
@@ -15,7 +20,7 @@ interface ControllerHandler {
   readonly operation: RequiredPermission["operation"];
 }
 
-export function controllerHandler(api: ControllerApiName, definition: ControllerHandler): Handler {
+export function defineControllerHandler(api: ControllerApiName, definition: ControllerHandler): RequestHandler {
   const { name, versions, operation: needed } = definition;
   // The table pairs each request with its response, which the compiler cannot infer from a name.
   const { request, response, operation } = controllerApis[api] as unknown as ControllerApi<object, object>;
@@ -28,7 +33,7 @@ export function controllerHandler(api: ControllerApiName, definition: Controller
     refuse: (exchange, { errorCode: code, errorMessage: message }) =>
       operation.refuse(exchange.request, { code, message }),
     async handle(exchange, { controller }) {
-      const send = controller[api] as unknown as SendRequest<object, object>;
+      const send = controller[api] as unknown as ControllerRequestSender<object, object>;
       exchange.respond(await send(exchange.request, exchange.context));
     },
   });

@@ -3,247 +3,247 @@
  * any other API closes its connection.
  */
 import type { ApiName } from "@samsa/protocol";
-import { createAcls } from "./acls/create-acls.ts";
-import { deleteAcls } from "./acls/delete-acls.ts";
-import { describeAcls } from "./acls/describe-acls.ts";
-import { exportMetadata } from "./backup/export-metadata.ts";
-import { holdForBackup } from "./backup/hold-for-backup.ts";
-import { restoreMetadata } from "./backup/restore-metadata.ts";
-import { restoreRecords } from "./backup/restore-records.ts";
+import { createAclsHandler } from "./acls/create-acls.ts";
+import { deleteAclsHandler } from "./acls/delete-acls.ts";
+import { describeAclsHandler } from "./acls/describe-acls.ts";
+import { exportMetadataHandler } from "./backup/export-metadata.ts";
+import { holdForBackupHandler } from "./backup/hold-for-backup.ts";
+import { restoreMetadataHandler } from "./backup/restore-metadata.ts";
+import { restoreRecordsHandler } from "./backup/restore-records.ts";
 import type { ListenerRole } from "./client-connection.ts";
-import { alterReplicaLogDirs } from "./cluster/alter-replica-log-dirs.ts";
-import { apiVersions } from "./cluster/api-versions.ts";
-import { assignReplicasToDirs } from "./cluster/assign-replicas-to-dirs.ts";
-import { describeCluster } from "./cluster/describe-cluster.ts";
-import { describeLogDirs } from "./cluster/describe-log-dirs.ts";
-import { findCoordinator } from "./cluster/find-coordinator.ts";
-import { unregisterBroker } from "./cluster/unregister-broker.ts";
-import { unregisterController } from "./cluster/unregister-controller.ts";
-import { updateFeatures } from "./cluster/update-features.ts";
-import { alterConfigs } from "./configuration/alter-configs.ts";
-import { describeConfigs } from "./configuration/describe-configs.ts";
-import { incrementalAlterConfigs } from "./configuration/incremental-alter-configs.ts";
-import { listConfigResources } from "./configuration/list-config-resources.ts";
-import { allocateProducerIds } from "./controller/allocate-producer-ids.ts";
-import { alterPartition } from "./controller/alter-partition.ts";
-import { brokerHeartbeat } from "./controller/broker-heartbeat.ts";
-import { brokerRegistration } from "./controller/broker-registration.ts";
-import { controllerRegistration } from "./controller/controller-registration.ts";
-import { envelope } from "./controller/envelope.ts";
-import { consumerGroupDescribe } from "./groups/consumer-group-describe.ts";
-import { consumerGroupHeartbeat } from "./groups/consumer-group-heartbeat.ts";
-import { deleteGroups } from "./groups/delete-groups.ts";
-import { describeGroups } from "./groups/describe-groups.ts";
-import { heartbeat } from "./groups/heartbeat.ts";
-import { joinGroup } from "./groups/join-group.ts";
-import { leaveGroup } from "./groups/leave-group.ts";
-import { listGroups } from "./groups/list-groups.ts";
-import { offsetCommit } from "./groups/offset-commit.ts";
-import { offsetDelete } from "./groups/offset-delete.ts";
-import { offsetFetch } from "./groups/offset-fetch.ts";
-import { streamsGroupDescribe } from "./groups/streams-group-describe.ts";
-import { streamsGroupHeartbeat } from "./groups/streams-group-heartbeat.ts";
-import { streamsGroupTopologyDescriptionUpdate } from "./groups/streams-group-topology-description-update.ts";
-import { syncGroup } from "./groups/sync-group.ts";
-import type { Handler } from "./handler.ts";
-import { saslAuthenticate } from "./logins/sasl-authenticate.ts";
-import { saslHandshake } from "./logins/sasl-handshake.ts";
-import { alterPartitionReassignments } from "./partitions/alter-partition-reassignments.ts";
-import { electLeaders } from "./partitions/elect-leaders.ts";
-import { listPartitionReassignments } from "./partitions/list-partition-reassignments.ts";
-import { addRaftVoter } from "./quorum/add-raft-voter.ts";
-import { beginQuorumEpoch } from "./quorum/begin-quorum-epoch.ts";
-import { describeQuorum } from "./quorum/describe-quorum.ts";
-import { endQuorumEpoch } from "./quorum/end-quorum-epoch.ts";
-import { fetchMetadataLog } from "./quorum/fetch-metadata-log.ts";
-import { fetchSnapshot } from "./quorum/fetch-snapshot.ts";
-import { removeRaftVoter } from "./quorum/remove-raft-voter.ts";
-import { updateRaftVoter } from "./quorum/update-raft-voter.ts";
-import { vote } from "./quorum/vote.ts";
-import { alterClientQuotas } from "./quotas/alter-client-quotas.ts";
-import { describeClientQuotas } from "./quotas/describe-client-quotas.ts";
-import { deleteRecords } from "./records/delete-records.ts";
-import { fetch } from "./records/fetch.ts";
-import { listOffsets } from "./records/list-offsets.ts";
-import { offsetForLeaderEpoch } from "./records/offset-for-leader-epoch.ts";
-import { produce } from "./records/produce.ts";
-import { shareAcknowledge } from "./records/share-acknowledge.ts";
-import { shareFetch } from "./records/share-fetch.ts";
-import { alterShareGroupOffsets } from "./share-groups/alter-share-group-offsets.ts";
-import { deleteShareGroupOffsets } from "./share-groups/delete-share-group-offsets.ts";
-import { describeShareGroupOffsets } from "./share-groups/describe-share-group-offsets.ts";
-import { shareGroupDescribe } from "./share-groups/share-group-describe.ts";
-import { shareGroupHeartbeat } from "./share-groups/share-group-heartbeat.ts";
-import { deleteShareGroupState } from "./share-state/delete-share-group-state.ts";
-import { initializeShareGroupState } from "./share-state/initialize-share-group-state.ts";
-import { readShareGroupState } from "./share-state/read-share-group-state.ts";
-import { readShareGroupStateSummary } from "./share-state/read-share-group-state-summary.ts";
-import { writeShareGroupState } from "./share-state/write-share-group-state.ts";
-import { getTelemetrySubscriptions } from "./telemetry/get-telemetry-subscriptions.ts";
-import { pushTelemetry } from "./telemetry/push-telemetry.ts";
-import { createDelegationToken } from "./tokens/create-delegation-token.ts";
-import { describeDelegationToken } from "./tokens/describe-delegation-token.ts";
-import { expireDelegationToken } from "./tokens/expire-delegation-token.ts";
-import { renewDelegationToken } from "./tokens/renew-delegation-token.ts";
-import { createPartitions } from "./topics/create-partitions.ts";
-import { createTopics } from "./topics/create-topics.ts";
-import { deleteTopics } from "./topics/delete-topics.ts";
-import { describeTopicPartitions } from "./topics/describe-topic-partitions.ts";
-import { metadata } from "./topics/metadata.ts";
-import { recoverTopics } from "./topics/recover-topics.ts";
-import { addOffsetsToTxn } from "./transactions/add-offsets-to-txn.ts";
-import { addPartitionsToTxn } from "./transactions/add-partitions-to-txn.ts";
-import { describeProducers } from "./transactions/describe-producers.ts";
-import { describeTransactions } from "./transactions/describe-transactions.ts";
-import { endTxn } from "./transactions/end-txn.ts";
-import { initProducerId } from "./transactions/init-producer-id.ts";
-import { listTransactions } from "./transactions/list-transactions.ts";
-import { txnOffsetCommit } from "./transactions/txn-offset-commit.ts";
-import { writeTxnMarkers } from "./transactions/write-txn-markers.ts";
-import { alterUserScramCredentials } from "./users/alter-user-scram-credentials.ts";
-import { describeUserScramCredentials } from "./users/describe-user-scram-credentials.ts";
+import { alterReplicaLogDirsHandler } from "./cluster/alter-replica-log-dirs.ts";
+import { apiVersionsHandler } from "./cluster/api-versions.ts";
+import { assignReplicasToDirsHandler } from "./cluster/assign-replicas-to-dirs.ts";
+import { describeClusterHandler } from "./cluster/describe-cluster.ts";
+import { describeLogDirsHandler } from "./cluster/describe-log-dirs.ts";
+import { findCoordinatorHandler } from "./cluster/find-coordinator.ts";
+import { unregisterBrokerHandler } from "./cluster/unregister-broker.ts";
+import { unregisterControllerHandler } from "./cluster/unregister-controller.ts";
+import { updateFeaturesHandler } from "./cluster/update-features.ts";
+import { alterConfigsHandler } from "./configuration/alter-configs.ts";
+import { describeConfigsHandler } from "./configuration/describe-configs.ts";
+import { incrementalAlterConfigsHandler } from "./configuration/incremental-alter-configs.ts";
+import { listConfigResourcesHandler } from "./configuration/list-config-resources.ts";
+import { allocateProducerIdsHandler } from "./controller/allocate-producer-ids.ts";
+import { alterPartitionHandler } from "./controller/alter-partition.ts";
+import { brokerHeartbeatHandler } from "./controller/broker-heartbeat.ts";
+import { brokerRegistrationHandler } from "./controller/broker-registration.ts";
+import { controllerRegistrationHandler } from "./controller/controller-registration.ts";
+import { envelopeHandler } from "./controller/envelope.ts";
+import { consumerGroupDescribeHandler } from "./groups/consumer-group-describe.ts";
+import { consumerGroupHeartbeatHandler } from "./groups/consumer-group-heartbeat.ts";
+import { deleteGroupsHandler } from "./groups/delete-groups.ts";
+import { describeGroupsHandler } from "./groups/describe-groups.ts";
+import { heartbeatHandler } from "./groups/heartbeat.ts";
+import { joinGroupHandler } from "./groups/join-group.ts";
+import { leaveGroupHandler } from "./groups/leave-group.ts";
+import { listGroupsHandler } from "./groups/list-groups.ts";
+import { offsetCommitHandler } from "./groups/offset-commit.ts";
+import { offsetDeleteHandler } from "./groups/offset-delete.ts";
+import { offsetFetchHandler } from "./groups/offset-fetch.ts";
+import { streamsGroupDescribeHandler } from "./groups/streams-group-describe.ts";
+import { streamsGroupHeartbeatHandler } from "./groups/streams-group-heartbeat.ts";
+import { streamsGroupTopologyDescriptionUpdateHandler } from "./groups/streams-group-topology-description-update.ts";
+import { syncGroupHandler } from "./groups/sync-group.ts";
+import type { RequestHandler } from "./handler.ts";
+import { saslAuthenticateHandler } from "./logins/sasl-authenticate.ts";
+import { saslHandshakeHandler } from "./logins/sasl-handshake.ts";
+import { alterPartitionReassignmentsHandler } from "./partitions/alter-partition-reassignments.ts";
+import { electLeadersHandler } from "./partitions/elect-leaders.ts";
+import { listPartitionReassignmentsHandler } from "./partitions/list-partition-reassignments.ts";
+import { addRaftVoterHandler } from "./quorum/add-raft-voter.ts";
+import { beginQuorumEpochHandler } from "./quorum/begin-quorum-epoch.ts";
+import { describeQuorumHandler } from "./quorum/describe-quorum.ts";
+import { endQuorumEpochHandler } from "./quorum/end-quorum-epoch.ts";
+import { fetchMetadataLogHandler } from "./quorum/fetch-metadata-log.ts";
+import { fetchSnapshotHandler } from "./quorum/fetch-snapshot.ts";
+import { removeRaftVoterHandler } from "./quorum/remove-raft-voter.ts";
+import { updateRaftVoterHandler } from "./quorum/update-raft-voter.ts";
+import { voteHandler } from "./quorum/vote.ts";
+import { alterClientQuotasHandler } from "./quotas/alter-client-quotas.ts";
+import { describeClientQuotasHandler } from "./quotas/describe-client-quotas.ts";
+import { deleteRecordsHandler } from "./records/delete-records.ts";
+import { fetchHandler } from "./records/fetch.ts";
+import { listOffsetsHandler } from "./records/list-offsets.ts";
+import { offsetForLeaderEpochHandler } from "./records/offset-for-leader-epoch.ts";
+import { produceHandler } from "./records/produce.ts";
+import { shareAcknowledgeHandler } from "./records/share-acknowledge.ts";
+import { shareFetchHandler } from "./records/share-fetch.ts";
+import { alterShareGroupOffsetsHandler } from "./share-groups/alter-share-group-offsets.ts";
+import { deleteShareGroupOffsetsHandler } from "./share-groups/delete-share-group-offsets.ts";
+import { describeShareGroupOffsetsHandler } from "./share-groups/describe-share-group-offsets.ts";
+import { shareGroupDescribeHandler } from "./share-groups/share-group-describe.ts";
+import { shareGroupHeartbeatHandler } from "./share-groups/share-group-heartbeat.ts";
+import { deleteShareGroupStateHandler } from "./share-state/delete-share-group-state.ts";
+import { initializeShareGroupStateHandler } from "./share-state/initialize-share-group-state.ts";
+import { readShareGroupStateHandler } from "./share-state/read-share-group-state.ts";
+import { readShareGroupStateSummaryHandler } from "./share-state/read-share-group-state-summary.ts";
+import { writeShareGroupStateHandler } from "./share-state/write-share-group-state.ts";
+import { getTelemetrySubscriptionsHandler } from "./telemetry/get-telemetry-subscriptions.ts";
+import { pushTelemetryHandler } from "./telemetry/push-telemetry.ts";
+import { createDelegationTokenHandler } from "./tokens/create-delegation-token.ts";
+import { describeDelegationTokenHandler } from "./tokens/describe-delegation-token.ts";
+import { expireDelegationTokenHandler } from "./tokens/expire-delegation-token.ts";
+import { renewDelegationTokenHandler } from "./tokens/renew-delegation-token.ts";
+import { createPartitionsHandler } from "./topics/create-partitions.ts";
+import { createTopicsHandler } from "./topics/create-topics.ts";
+import { deleteTopicsHandler } from "./topics/delete-topics.ts";
+import { describeTopicPartitionsHandler } from "./topics/describe-topic-partitions.ts";
+import { metadataHandler } from "./topics/metadata.ts";
+import { recoverTopicsHandler } from "./topics/recover-topics.ts";
+import { addOffsetsToTxnHandler } from "./transactions/add-offsets-to-txn.ts";
+import { addPartitionsToTxnHandler } from "./transactions/add-partitions-to-txn.ts";
+import { describeProducersHandler } from "./transactions/describe-producers.ts";
+import { describeTransactionsHandler } from "./transactions/describe-transactions.ts";
+import { endTxnHandler } from "./transactions/end-txn.ts";
+import { initProducerIdHandler } from "./transactions/init-producer-id.ts";
+import { listTransactionsHandler } from "./transactions/list-transactions.ts";
+import { txnOffsetCommitHandler } from "./transactions/txn-offset-commit.ts";
+import { writeTxnMarkersHandler } from "./transactions/write-txn-markers.ts";
+import { alterUserScramCredentialsHandler } from "./users/alter-user-scram-credentials.ts";
+import { describeUserScramCredentialsHandler } from "./users/describe-user-scram-credentials.ts";
 
-type HandlerTable = Readonly<Partial<Record<ApiName, Handler>>>;
+type HandlerTable = Readonly<Partial<Record<ApiName, RequestHandler>>>;
 
 const brokerHandlers = {
-  PRODUCE: produce,
-  FETCH: fetch,
-  LIST_OFFSETS: listOffsets,
-  METADATA: metadata,
-  OFFSET_COMMIT: offsetCommit,
-  OFFSET_FETCH: offsetFetch,
-  FIND_COORDINATOR: findCoordinator,
-  JOIN_GROUP: joinGroup,
-  HEARTBEAT: heartbeat,
-  LEAVE_GROUP: leaveGroup,
-  SYNC_GROUP: syncGroup,
-  DESCRIBE_GROUPS: describeGroups,
-  LIST_GROUPS: listGroups,
-  SASL_HANDSHAKE: saslHandshake,
-  API_VERSIONS: apiVersions,
-  CREATE_TOPICS: createTopics,
-  DELETE_TOPICS: deleteTopics,
-  INIT_PRODUCER_ID: initProducerId,
-  DELETE_RECORDS: deleteRecords,
-  OFFSET_FOR_LEADER_EPOCH: offsetForLeaderEpoch,
-  ADD_PARTITIONS_TO_TXN: addPartitionsToTxn,
-  ADD_OFFSETS_TO_TXN: addOffsetsToTxn,
-  END_TXN: endTxn,
-  WRITE_TXN_MARKERS: writeTxnMarkers,
-  TXN_OFFSET_COMMIT: txnOffsetCommit,
-  DESCRIBE_ACLS: describeAcls,
-  CREATE_ACLS: createAcls,
-  DELETE_ACLS: deleteAcls,
-  DESCRIBE_CONFIGS: describeConfigs,
-  ALTER_CONFIGS: alterConfigs,
-  ALTER_REPLICA_LOG_DIRS: alterReplicaLogDirs,
-  DESCRIBE_LOG_DIRS: describeLogDirs,
-  SASL_AUTHENTICATE: saslAuthenticate,
-  CREATE_PARTITIONS: createPartitions,
-  CREATE_DELEGATION_TOKEN: createDelegationToken,
-  RENEW_DELEGATION_TOKEN: renewDelegationToken,
-  EXPIRE_DELEGATION_TOKEN: expireDelegationToken,
-  DESCRIBE_DELEGATION_TOKEN: describeDelegationToken,
-  DELETE_GROUPS: deleteGroups,
-  INCREMENTAL_ALTER_CONFIGS: incrementalAlterConfigs,
-  ELECT_LEADERS: electLeaders,
-  ALTER_PARTITION_REASSIGNMENTS: alterPartitionReassignments,
-  LIST_PARTITION_REASSIGNMENTS: listPartitionReassignments,
-  UPDATE_FEATURES: updateFeatures,
-  UNREGISTER_BROKER: unregisterBroker,
-  UNREGISTER_CONTROLLER: unregisterController,
-  OFFSET_DELETE: offsetDelete,
-  DESCRIBE_USER_SCRAM_CREDENTIALS: describeUserScramCredentials,
-  ALTER_USER_SCRAM_CREDENTIALS: alterUserScramCredentials,
-  DESCRIBE_CLIENT_QUOTAS: describeClientQuotas,
-  ALTER_CLIENT_QUOTAS: alterClientQuotas,
-  DESCRIBE_QUORUM: describeQuorum,
-  DESCRIBE_CLUSTER: describeCluster,
-  DESCRIBE_PRODUCERS: describeProducers,
-  CONSUMER_GROUP_HEARTBEAT: consumerGroupHeartbeat,
-  CONSUMER_GROUP_DESCRIBE: consumerGroupDescribe,
-  SHARE_GROUP_HEARTBEAT: shareGroupHeartbeat,
-  SHARE_GROUP_DESCRIBE: shareGroupDescribe,
-  DESCRIBE_SHARE_GROUP_OFFSETS: describeShareGroupOffsets,
-  ALTER_SHARE_GROUP_OFFSETS: alterShareGroupOffsets,
-  DELETE_SHARE_GROUP_OFFSETS: deleteShareGroupOffsets,
-  STREAMS_GROUP_HEARTBEAT: streamsGroupHeartbeat,
-  STREAMS_GROUP_DESCRIBE: streamsGroupDescribe,
-  STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE: streamsGroupTopologyDescriptionUpdate,
-  SHARE_FETCH: shareFetch,
-  SHARE_ACKNOWLEDGE: shareAcknowledge,
-  GET_TELEMETRY_SUBSCRIPTIONS: getTelemetrySubscriptions,
-  PUSH_TELEMETRY: pushTelemetry,
-  LIST_CONFIG_RESOURCES: listConfigResources,
-  DESCRIBE_TRANSACTIONS: describeTransactions,
-  LIST_TRANSACTIONS: listTransactions,
-  DESCRIBE_TOPIC_PARTITIONS: describeTopicPartitions,
-  INITIALIZE_SHARE_GROUP_STATE: initializeShareGroupState,
-  READ_SHARE_GROUP_STATE: readShareGroupState,
-  WRITE_SHARE_GROUP_STATE: writeShareGroupState,
-  DELETE_SHARE_GROUP_STATE: deleteShareGroupState,
-  READ_SHARE_GROUP_STATE_SUMMARY: readShareGroupStateSummary,
-  ADD_RAFT_VOTER: addRaftVoter,
-  REMOVE_RAFT_VOTER: removeRaftVoter,
-  RECOVER_TOPICS: recoverTopics,
-  EXPORT_METADATA: exportMetadata,
-  HOLD_FOR_BACKUP: holdForBackup,
-  RESTORE_METADATA: restoreMetadata,
-  RESTORE_RECORDS: restoreRecords,
+  PRODUCE: produceHandler,
+  FETCH: fetchHandler,
+  LIST_OFFSETS: listOffsetsHandler,
+  METADATA: metadataHandler,
+  OFFSET_COMMIT: offsetCommitHandler,
+  OFFSET_FETCH: offsetFetchHandler,
+  FIND_COORDINATOR: findCoordinatorHandler,
+  JOIN_GROUP: joinGroupHandler,
+  HEARTBEAT: heartbeatHandler,
+  LEAVE_GROUP: leaveGroupHandler,
+  SYNC_GROUP: syncGroupHandler,
+  DESCRIBE_GROUPS: describeGroupsHandler,
+  LIST_GROUPS: listGroupsHandler,
+  SASL_HANDSHAKE: saslHandshakeHandler,
+  API_VERSIONS: apiVersionsHandler,
+  CREATE_TOPICS: createTopicsHandler,
+  DELETE_TOPICS: deleteTopicsHandler,
+  INIT_PRODUCER_ID: initProducerIdHandler,
+  DELETE_RECORDS: deleteRecordsHandler,
+  OFFSET_FOR_LEADER_EPOCH: offsetForLeaderEpochHandler,
+  ADD_PARTITIONS_TO_TXN: addPartitionsToTxnHandler,
+  ADD_OFFSETS_TO_TXN: addOffsetsToTxnHandler,
+  END_TXN: endTxnHandler,
+  WRITE_TXN_MARKERS: writeTxnMarkersHandler,
+  TXN_OFFSET_COMMIT: txnOffsetCommitHandler,
+  DESCRIBE_ACLS: describeAclsHandler,
+  CREATE_ACLS: createAclsHandler,
+  DELETE_ACLS: deleteAclsHandler,
+  DESCRIBE_CONFIGS: describeConfigsHandler,
+  ALTER_CONFIGS: alterConfigsHandler,
+  ALTER_REPLICA_LOG_DIRS: alterReplicaLogDirsHandler,
+  DESCRIBE_LOG_DIRS: describeLogDirsHandler,
+  SASL_AUTHENTICATE: saslAuthenticateHandler,
+  CREATE_PARTITIONS: createPartitionsHandler,
+  CREATE_DELEGATION_TOKEN: createDelegationTokenHandler,
+  RENEW_DELEGATION_TOKEN: renewDelegationTokenHandler,
+  EXPIRE_DELEGATION_TOKEN: expireDelegationTokenHandler,
+  DESCRIBE_DELEGATION_TOKEN: describeDelegationTokenHandler,
+  DELETE_GROUPS: deleteGroupsHandler,
+  INCREMENTAL_ALTER_CONFIGS: incrementalAlterConfigsHandler,
+  ELECT_LEADERS: electLeadersHandler,
+  ALTER_PARTITION_REASSIGNMENTS: alterPartitionReassignmentsHandler,
+  LIST_PARTITION_REASSIGNMENTS: listPartitionReassignmentsHandler,
+  UPDATE_FEATURES: updateFeaturesHandler,
+  UNREGISTER_BROKER: unregisterBrokerHandler,
+  UNREGISTER_CONTROLLER: unregisterControllerHandler,
+  OFFSET_DELETE: offsetDeleteHandler,
+  DESCRIBE_USER_SCRAM_CREDENTIALS: describeUserScramCredentialsHandler,
+  ALTER_USER_SCRAM_CREDENTIALS: alterUserScramCredentialsHandler,
+  DESCRIBE_CLIENT_QUOTAS: describeClientQuotasHandler,
+  ALTER_CLIENT_QUOTAS: alterClientQuotasHandler,
+  DESCRIBE_QUORUM: describeQuorumHandler,
+  DESCRIBE_CLUSTER: describeClusterHandler,
+  DESCRIBE_PRODUCERS: describeProducersHandler,
+  CONSUMER_GROUP_HEARTBEAT: consumerGroupHeartbeatHandler,
+  CONSUMER_GROUP_DESCRIBE: consumerGroupDescribeHandler,
+  SHARE_GROUP_HEARTBEAT: shareGroupHeartbeatHandler,
+  SHARE_GROUP_DESCRIBE: shareGroupDescribeHandler,
+  DESCRIBE_SHARE_GROUP_OFFSETS: describeShareGroupOffsetsHandler,
+  ALTER_SHARE_GROUP_OFFSETS: alterShareGroupOffsetsHandler,
+  DELETE_SHARE_GROUP_OFFSETS: deleteShareGroupOffsetsHandler,
+  STREAMS_GROUP_HEARTBEAT: streamsGroupHeartbeatHandler,
+  STREAMS_GROUP_DESCRIBE: streamsGroupDescribeHandler,
+  STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE: streamsGroupTopologyDescriptionUpdateHandler,
+  SHARE_FETCH: shareFetchHandler,
+  SHARE_ACKNOWLEDGE: shareAcknowledgeHandler,
+  GET_TELEMETRY_SUBSCRIPTIONS: getTelemetrySubscriptionsHandler,
+  PUSH_TELEMETRY: pushTelemetryHandler,
+  LIST_CONFIG_RESOURCES: listConfigResourcesHandler,
+  DESCRIBE_TRANSACTIONS: describeTransactionsHandler,
+  LIST_TRANSACTIONS: listTransactionsHandler,
+  DESCRIBE_TOPIC_PARTITIONS: describeTopicPartitionsHandler,
+  INITIALIZE_SHARE_GROUP_STATE: initializeShareGroupStateHandler,
+  READ_SHARE_GROUP_STATE: readShareGroupStateHandler,
+  WRITE_SHARE_GROUP_STATE: writeShareGroupStateHandler,
+  DELETE_SHARE_GROUP_STATE: deleteShareGroupStateHandler,
+  READ_SHARE_GROUP_STATE_SUMMARY: readShareGroupStateSummaryHandler,
+  ADD_RAFT_VOTER: addRaftVoterHandler,
+  REMOVE_RAFT_VOTER: removeRaftVoterHandler,
+  RECOVER_TOPICS: recoverTopicsHandler,
+  EXPORT_METADATA: exportMetadataHandler,
+  HOLD_FOR_BACKUP: holdForBackupHandler,
+  RESTORE_METADATA: restoreMetadataHandler,
+  RESTORE_RECORDS: restoreRecordsHandler,
 } satisfies HandlerTable;
 
 const controllerHandlers = {
-  FETCH: fetchMetadataLog,
-  SASL_HANDSHAKE: saslHandshake,
-  API_VERSIONS: apiVersions,
-  CREATE_TOPICS: createTopics,
-  DELETE_TOPICS: deleteTopics,
-  DESCRIBE_ACLS: describeAcls,
-  CREATE_ACLS: createAcls,
-  DELETE_ACLS: deleteAcls,
-  DESCRIBE_CONFIGS: describeConfigs,
-  ALTER_CONFIGS: alterConfigs,
-  SASL_AUTHENTICATE: saslAuthenticate,
-  CREATE_PARTITIONS: createPartitions,
-  CREATE_DELEGATION_TOKEN: createDelegationToken,
-  RENEW_DELEGATION_TOKEN: renewDelegationToken,
-  EXPIRE_DELEGATION_TOKEN: expireDelegationToken,
-  DESCRIBE_DELEGATION_TOKEN: describeDelegationToken,
-  INCREMENTAL_ALTER_CONFIGS: incrementalAlterConfigs,
-  ELECT_LEADERS: electLeaders,
-  ALTER_PARTITION_REASSIGNMENTS: alterPartitionReassignments,
-  LIST_PARTITION_REASSIGNMENTS: listPartitionReassignments,
-  UPDATE_FEATURES: updateFeatures,
-  UNREGISTER_BROKER: unregisterBroker,
-  UNREGISTER_CONTROLLER: unregisterController,
-  VOTE: vote,
-  BEGIN_QUORUM_EPOCH: beginQuorumEpoch,
-  END_QUORUM_EPOCH: endQuorumEpoch,
-  DESCRIBE_USER_SCRAM_CREDENTIALS: describeUserScramCredentials,
-  ALTER_USER_SCRAM_CREDENTIALS: alterUserScramCredentials,
-  ALTER_CLIENT_QUOTAS: alterClientQuotas,
-  DESCRIBE_QUORUM: describeQuorum,
-  ALTER_PARTITION: alterPartition,
-  ENVELOPE: envelope,
-  FETCH_SNAPSHOT: fetchSnapshot,
-  DESCRIBE_CLUSTER: describeCluster,
-  BROKER_REGISTRATION: brokerRegistration,
-  BROKER_HEARTBEAT: brokerHeartbeat,
-  ALLOCATE_PRODUCER_IDS: allocateProducerIds,
-  CONTROLLER_REGISTRATION: controllerRegistration,
-  ASSIGN_REPLICAS_TO_DIRS: assignReplicasToDirs,
-  ADD_RAFT_VOTER: addRaftVoter,
-  REMOVE_RAFT_VOTER: removeRaftVoter,
-  UPDATE_RAFT_VOTER: updateRaftVoter,
-  RESTORE_METADATA: restoreMetadata,
+  FETCH: fetchMetadataLogHandler,
+  SASL_HANDSHAKE: saslHandshakeHandler,
+  API_VERSIONS: apiVersionsHandler,
+  CREATE_TOPICS: createTopicsHandler,
+  DELETE_TOPICS: deleteTopicsHandler,
+  DESCRIBE_ACLS: describeAclsHandler,
+  CREATE_ACLS: createAclsHandler,
+  DELETE_ACLS: deleteAclsHandler,
+  DESCRIBE_CONFIGS: describeConfigsHandler,
+  ALTER_CONFIGS: alterConfigsHandler,
+  SASL_AUTHENTICATE: saslAuthenticateHandler,
+  CREATE_PARTITIONS: createPartitionsHandler,
+  CREATE_DELEGATION_TOKEN: createDelegationTokenHandler,
+  RENEW_DELEGATION_TOKEN: renewDelegationTokenHandler,
+  EXPIRE_DELEGATION_TOKEN: expireDelegationTokenHandler,
+  DESCRIBE_DELEGATION_TOKEN: describeDelegationTokenHandler,
+  INCREMENTAL_ALTER_CONFIGS: incrementalAlterConfigsHandler,
+  ELECT_LEADERS: electLeadersHandler,
+  ALTER_PARTITION_REASSIGNMENTS: alterPartitionReassignmentsHandler,
+  LIST_PARTITION_REASSIGNMENTS: listPartitionReassignmentsHandler,
+  UPDATE_FEATURES: updateFeaturesHandler,
+  UNREGISTER_BROKER: unregisterBrokerHandler,
+  UNREGISTER_CONTROLLER: unregisterControllerHandler,
+  VOTE: voteHandler,
+  BEGIN_QUORUM_EPOCH: beginQuorumEpochHandler,
+  END_QUORUM_EPOCH: endQuorumEpochHandler,
+  DESCRIBE_USER_SCRAM_CREDENTIALS: describeUserScramCredentialsHandler,
+  ALTER_USER_SCRAM_CREDENTIALS: alterUserScramCredentialsHandler,
+  ALTER_CLIENT_QUOTAS: alterClientQuotasHandler,
+  DESCRIBE_QUORUM: describeQuorumHandler,
+  ALTER_PARTITION: alterPartitionHandler,
+  ENVELOPE: envelopeHandler,
+  FETCH_SNAPSHOT: fetchSnapshotHandler,
+  DESCRIBE_CLUSTER: describeClusterHandler,
+  BROKER_REGISTRATION: brokerRegistrationHandler,
+  BROKER_HEARTBEAT: brokerHeartbeatHandler,
+  ALLOCATE_PRODUCER_IDS: allocateProducerIdsHandler,
+  CONTROLLER_REGISTRATION: controllerRegistrationHandler,
+  ASSIGN_REPLICAS_TO_DIRS: assignReplicasToDirsHandler,
+  ADD_RAFT_VOTER: addRaftVoterHandler,
+  REMOVE_RAFT_VOTER: removeRaftVoterHandler,
+  UPDATE_RAFT_VOTER: updateRaftVoterHandler,
+  RESTORE_METADATA: restoreMetadataHandler,
 } satisfies HandlerTable;
 
 /** The handlers of each kind of listener, by API key. */
-export const handlersByRole: Readonly<Record<ListenerRole, ReadonlyMap<number, Handler>>> = {
+export const handlersByListenerRole: Readonly<Record<ListenerRole, ReadonlyMap<number, RequestHandler>>> = {
   broker: byKey(brokerHandlers),
   controller: byKey(controllerHandlers),
 };
 
-function byKey(table: HandlerTable): ReadonlyMap<number, Handler> {
+function byKey(table: HandlerTable): ReadonlyMap<number, RequestHandler> {
   return new Map(Object.values(table).map((handler) => [handler.apiKey, handler]));
 }

@@ -5,9 +5,9 @@ import assert from "node:assert";
 import { test } from "node:test";
 import { createBufferPool } from "@samsa/env";
 import { type MetadataResponse, metadataResponse } from "@samsa/protocol/messages/metadata-response";
-import { anonymous } from "../authorization/authorizer.ts";
+import { anonymousPrincipal } from "../authorization/authorizer.ts";
 import type { ClientConnection } from "./client-connection.ts";
-import { Exchange, type RequestSlot } from "./handler.ts";
+import { RequestExchange, type RequestSlot } from "./handler.ts";
 
 const connection: ClientConnection = {
   id: 1,
@@ -15,7 +15,7 @@ const connection: ClientConnection = {
   role: "broker",
   remoteAddress: "client",
   client: { name: "unknown", version: "unknown" },
-  principal: anonymous,
+  principal: anonymousPrincipal,
   allows: () => true,
 };
 
@@ -35,7 +35,7 @@ function slotNoting(events: string[]): RequestSlot {
 
 test("a response that cannot be encoded in its version fails the request and still runs the sent callback", () => {
   const events: string[] = [];
-  const exchange = new Exchange<object, MetadataResponse>(slotNoting(events), {}, metadataResponse);
+  const exchange = new RequestExchange<object, MetadataResponse>(slotNoting(events), {}, metadataResponse);
   exchange.respond({ brokers: [{ nodeId: 2 ** 40, host: "h", port: 1 }] }, () => void events.push("sent"));
   assert.deepStrictEqual(events, ["failed", "sent"]);
 });

@@ -14,8 +14,8 @@ import type { RequestContext } from "@samsa/metadata";
 import {
   decodeMessage,
   type Encodable,
-  encodedResponseFrame,
   encodeResponseFrame,
+  frameEncodedResponse,
   type MessageCodec,
   ProtocolError,
   Reader,
@@ -26,7 +26,7 @@ import { requestElementsMax } from "../limits.ts";
 import type { ClientConnection } from "./client-connection.ts";
 import type { NodeServices } from "./node-services.ts";
 
-export interface Handler {
+export interface RequestHandler {
   readonly apiKey: number;
   readonly name: string;
   readonly lowestVersion: number;
@@ -51,7 +51,7 @@ interface ServedApi<Q, R> {
    * and `exchange.releaseFrame()` may be called at once.
    */
   readonly keepsRequest?: boolean;
-  handle(exchange: Exchange<Q, R>, services: NodeServices): void | Promise<void>;
+  handle(exchange: RequestExchange<Q, R>, services: NodeServices): void | Promise<void>;
 }
 
 interface AuthorizedAsAWhole<Q, R> {
@@ -59,9 +59,9 @@ interface AuthorizedAsAWhole<Q, R> {
    * The permissions that the client needs before `handle` is called; it needs all of them. `handle` checks single items
    * itself, with `connection.allows`.
    */
-  authorize(exchange: Exchange<Q, R>): readonly RequiredPermission[];
+  authorize(exchange: RequestExchange<Q, R>): readonly RequiredPermission[];
   /** The response if one of the permissions is missing. */
-  refuse(exchange: Exchange<Q, R>, refusal: AuthorizationError): Encodable<R>;
+  refuse(exchange: RequestExchange<Q, R>, refusal: AuthorizationError): Encodable<R>;
 }
 
 interface AuthorizedOtherwise {
@@ -72,7 +72,7 @@ interface AuthorizedOtherwise {
   readonly authorize: "each item" | "nothing";
 }
 
-export function defineHandler<Q, R>(definition: HandlerDefinition<Q, R>): Handler {
+export function defineHandler<Q, R>(definition: HandlerDefinition<Q, R>): RequestHandler {
   const { request, response, versions } = definition;
   const whole = "refuse" in definition ? definition : undefined;
   return {
@@ -85,7 +85,7 @@ export function defineHandler<Q, R>(definition: HandlerDefinition<Q, R>): Handle
     begin(slot, services) {
       const message = decodeRequest(slot, request, definition.keepsRequest);
       if (message === undefined) return;
-      const exchange = new Exchange(slot, message, response);
+      const exchange = new RequestExchange(slot, message, response);
       const refusal = whole === undefined ? undefined : refusalOf(slot.connection, whole.authorize(exchange));
       if (whole === undefined || refusal === undefined) return definition.handle(exchange, services);
       exchange.respond(whole.refuse(exchange, refusal));
@@ -121,14 +121,14 @@ function requestReader({ frame, header }: RequestSlot, fromCopy: boolean): Reade
 }
 
 /** Called when a response has left, or never will. `error`: the connection closed while it was being sent. */
-export type SentCallback = (error?: Error) => void;
+export type ResponseSentCallback = (error?: Error) => void;
 
 /** One request's position in the order of its connection. */
 export interface RequestSlot {
   readonly header: RequestHeader;
   readonly frame: SharedBuffer;
   readonly connection: ClientConnection;
-  finish(response: readonly BufferOrFileRange[] | undefined, sent: SentCallback | undefined): void;
+  finish(response: readonly BufferOrFileRange[] | undefined, sent: ResponseSentCallback | undefined): void;
   close(reason: string): void;
   /** Reports a bug: logs one line and closes the connection. */
   fail(error: unknown): void;
@@ -162,7 +162,7 @@ export interface RequestQuota {
   readonly fetchBytesMax: number;
 }
 
-export class Exchange<Q, R> {
+export class RequestExchange<Q, R> {
   readonly request: Q;
   readonly #slot: RequestSlot;
   readonly #codec: MessageCodec<R>;
@@ -228,7 +228,7 @@ export class Exchange<Q, R> {
   }
 
   /** `sent` is called exactly once: when the response was sent, or when it never will be. */
-  respond(response: Encodable<R> | Encodable<R, FileRange>, sent?: SentCallback): void {
+  respond(response: Encodable<R> | Encodable<R, FileRange>, sent?: ResponseSentCallback): void {
     this.respondInVersion(this.version, response, sent);
   }
 
@@ -240,14 +240,18 @@ export class Exchange<Q, R> {
     const codec = this.#codec;
     const parts = this.#unlessFailed(() => {
       const encoded = body();
-      const frame = encodedResponseFrame(codec, version, correlationId, encoded);
+      const frame = frameEncodedResponse(codec, version, correlationId, encoded);
       return this.#counted(frame, version, 0, () => decodeMessage(codec, version, encoded) as Encodable<R>);
     });
     if (parts !== undefined) this.#slot.finish(parts, undefined);
   }
 
   /** Only ApiVersions responds in another version than that of the request. */
-  respondInVersion(version: number, response: Encodable<R> | Encodable<R, FileRange>, sent?: SentCallback): void {
+  respondInVersion(
+    version: number,
+    response: Encodable<R> | Encodable<R, FileRange>,
+    sent?: ResponseSentCallback,
+  ): void {
     this.#finish();
     this.#slot.recordResponse?.(response);
     const parts = this.#unlessFailed(() => {

@@ -4,29 +4,29 @@ import type { ShareGroupRequests } from "@samsa/coordinator";
 import type { World } from "@samsa/env";
 import type { ControllerRequests, MetadataRecord } from "@samsa/metadata";
 import type { RaftClient } from "@samsa/raft";
-import type { Recoveries } from "@samsa/tiered";
+import type { TopicRecoveryService } from "@samsa/tiered";
 import type { Authorizer } from "../authorization/authorizer.ts";
 import type { EffectiveConfiguration } from "../configuration/effective-configuration.ts";
 import type { NodeConfig } from "../configuration/node-config.ts";
 import type { QuorumAdministration } from "../controller-channel/quorum-administration.ts";
 import type { GroupCoordinator } from "../coordinators/group-coordinator.ts";
 import type { ShareCoordinator } from "../coordinators/share-states/share-coordinator.ts";
-import type { ProducerIds } from "../coordinators/transactions/producer-ids.ts";
+import type { ProducerIdAllocator } from "../coordinators/transactions/producer-ids.ts";
 import type { TransactionCoordinator } from "../coordinators/transactions/transaction-coordinator.ts";
-import type { ParkedFetches } from "../fetching/parked-fetches.ts";
+import type { DelayedFetches } from "../fetching/delayed-fetches.ts";
 import type { FetchSessions } from "../fetching/sessions/fetch-sessions.ts";
 import type { UnsentFetchBytes } from "../fetching/unsent-fetch-bytes.ts";
-import type { TokenChecks } from "../logins/tokens/token-checks.ts";
-import type { Partitions } from "../partitions/partitions.ts";
+import type { OauthTokenValidators } from "../logins/tokens/token-checks.ts";
+import type { HostedPartitions } from "../partitions/partitions.ts";
 import type { Replication } from "../replication/replication.ts";
 import type { ShareGroups } from "../share-groups/share-groups.ts";
 import type { ClientMetrics } from "../telemetry/client-metrics.ts";
 import type { NodeTls } from "../tls/node-tls.ts";
-import type { AutoCreation } from "../topics/auto-creation.ts";
-import type { BackupHolds } from "../topics/backup-holds.ts";
+import type { AutoTopicCreator } from "../topics/auto-creation.ts";
+import type { BackupRetentionHolds } from "../topics/backup-holds.ts";
 import type { StreamsInternalTopicCreator } from "../topics/streams-internal-topic-creator.ts";
 import type { ListenerRole } from "./client-connection.ts";
-import type { Handler } from "./handler.ts";
+import type { RequestHandler } from "./handler.ts";
 
 export interface NodeServices {
   readonly world: World;
@@ -37,22 +37,22 @@ export interface NodeServices {
   /** Handlers use `connection.allows` instead, which calls it. */
   readonly authorizer: Authorizer;
   readonly tls: NodeTls;
-  readonly tokenChecks: TokenChecks;
+  readonly tokenChecks: OauthTokenValidators;
   readonly raft: RaftClient<MetadataRecord>;
   readonly controller: ControllerRequests;
   /** Notifies this node's own controller; only on a controller's listener. */
   readonly heartbeatConnectionClosed?: (brokerId: number) => void;
   /** Administration of the quorum: by the node's own replica or by the leader, as with `controller`. */
   readonly quorum: QuorumAdministration;
-  readonly partitions: Partitions;
+  readonly partitions: HostedPartitions;
   readonly replication: Replication;
-  readonly parkedFetches: ParkedFetches;
+  readonly parkedFetches: DelayedFetches;
   readonly unsentFetchBytes: UnsentFetchBytes;
   readonly fetchSessions: FetchSessions;
   readonly shareGroups: ShareGroups;
   /** Metrics that clients push. */
   readonly clientMetrics: ClientMetrics;
-  readonly producerIds: ProducerIds;
+  readonly producerIds: ProducerIdAllocator;
   readonly groups: GroupCoordinator;
   readonly transactions: TransactionCoordinator;
   /** Coordinates some share partitions; its `states` reaches those of all. */
@@ -60,13 +60,13 @@ export interface NodeServices {
   /** Requests of the share group coordinator to other parts of the node. */
   readonly shareGroupRequests: ShareGroupRequests;
   /** Undefined without remote storage. */
-  readonly recoveries: Recoveries | undefined;
-  readonly backupHolds: BackupHolds;
+  readonly recoveries: TopicRecoveryService | undefined;
+  readonly backupHolds: BackupRetentionHolds;
   readonly health: () => BrokerHealth;
-  readonly autoCreation: AutoCreation;
+  readonly autoCreation: AutoTopicCreator;
   readonly applicationTopics: StreamsInternalTopicCreator;
   /** The handlers of each kind of listener, by API key. */
-  readonly handlers: Readonly<Record<ListenerRole, ReadonlyMap<number, Handler>>>;
+  readonly handlers: Readonly<Record<ListenerRole, ReadonlyMap<number, RequestHandler>>>;
   /** A random live broker, to which clients may send requests for the controller; -1 if none is alive. */
   randomAliveBrokerId(): number;
 }

@@ -12,8 +12,8 @@ import type { Clock, Timer } from "@samsa/env";
 import type { SaslMechanism } from "@samsa/metadata/configuration";
 import { apiKey } from "@samsa/protocol";
 import type { FrameConnection } from "@samsa/transport";
-import { anonymous, type Principal } from "../authorization/authorizer.ts";
-import { authenticationTimeoutMs, reauthenticationMsMin, unauthenticatedFrameInitialBytes } from "../limits.ts";
+import { anonymousPrincipal, type Principal } from "../authorization/authorizer.ts";
+import { authenticationTimeoutMs, reauthenticationIntervalMsMin, unauthenticatedFrameInitialBytes } from "../limits.ts";
 import { LoginRefusedError, type SaslConversation } from "./conversation.ts";
 
 /** The number of logins at a listener since the start. */
@@ -47,7 +47,7 @@ export class ConnectionLogin {
   #hasVersions = false;
   #attempt: Attempt | undefined;
   #mechanism: SaslMechanism | undefined;
-  #user: Principal = anonymous;
+  #user: Principal = anonymousPrincipal;
   #forwardedAddress: string | undefined;
   /** When the session expires (`Clock.monotonicMs`); Infinity if never. */
   #endsMs = Number.POSITIVE_INFINITY;
@@ -109,7 +109,7 @@ export class ConnectionLogin {
   get mayBegin(): boolean {
     if (this.isUnauthenticated) return true;
     const nowMs = this.#options.clock.monotonicMs();
-    return Number.isFinite(this.#endsMs) && nowMs - this.#begunMs >= reauthenticationMsMin;
+    return Number.isFinite(this.#endsMs) && nowMs - this.#begunMs >= reauthenticationIntervalMsMin;
   }
 
   begin(attempt: Attempt): void {

@@ -2,35 +2,35 @@
 import assert from "node:assert";
 import {
   type BrokerConfig,
-  type ListenerLogins,
-  listenerLogins,
+  type ListenerSaslConfig,
+  readListenerSaslConfig,
   type SaslMechanism,
 } from "@samsa/metadata/configuration";
 import type { SaslConversation } from "./conversation.ts";
-import { plainConversation } from "./plain.ts";
-import { type ScramCredentialSource, scramConversation } from "./scram.ts";
-import { oauthBearerConversation } from "./tokens/oauth-bearer.ts";
-import type { TokenChecks } from "./tokens/token-checks.ts";
+import { createPlainConversation } from "./plain.ts";
+import { createScramConversation, type ScramCredentialSource } from "./scram.ts";
+import { createOauthBearerConversation } from "./tokens/oauth-bearer.ts";
+import type { OauthTokenValidators } from "./tokens/token-checks.ts";
 
 /** By listener; the configuration in effect is the same object until something changes. */
-const read = new WeakMap<BrokerConfig, Map<string, ListenerLogins>>();
+const read = new WeakMap<BrokerConfig, Map<string, ListenerSaslConfig>>();
 
-export function effectiveListenerLogins(config: BrokerConfig, listener: string): ListenerLogins {
-  const byListener = read.get(config) ?? new Map<string, ListenerLogins>();
+export function effectiveListenerLogins(config: BrokerConfig, listener: string): ListenerSaslConfig {
+  const byListener = read.get(config) ?? new Map<string, ListenerSaslConfig>();
   read.set(config, byListener);
-  const logins = byListener.get(listener) ?? listenerLogins(config, listener);
+  const logins = byListener.get(listener) ?? readListenerSaslConfig(config, listener);
   byListener.set(listener, logins);
   return logins;
 }
 
-export function saslConversationFor(
+export function createSaslConversation(
   mechanism: SaslMechanism,
-  { passwords, tokens }: ListenerLogins,
-  users: ScramCredentialSource & { readonly tokenChecks: TokenChecks },
+  { passwords, tokens }: ListenerSaslConfig,
+  users: ScramCredentialSource & { readonly tokenChecks: OauthTokenValidators },
 ): SaslConversation {
   if (mechanism === "OAUTHBEARER") {
     assert(tokens !== undefined, "a listener with OAUTHBEARER has settings for token validation");
-    return oauthBearerConversation(users.tokenChecks.checkBy(tokens));
+    return createOauthBearerConversation(users.tokenChecks.checkBy(tokens));
   }
-  return mechanism === "PLAIN" ? plainConversation(passwords) : scramConversation(mechanism, users);
+  return mechanism === "PLAIN" ? createPlainConversation(passwords) : createScramConversation(mechanism, users);
 }

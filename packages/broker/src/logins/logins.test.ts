@@ -31,8 +31,8 @@ import { saslHandshakeRequest } from "@samsa/protocol/messages/sasl-handshake-re
 import { saslHandshakeResponse } from "@samsa/protocol/messages/sasl-handshake-response";
 import type { Authorizer, Principal } from "../authorization/authorizer.ts";
 import { authenticationTimeoutMs } from "../limits.ts";
-import { nodeHost, type TestClient, type TestNode, testNodeConfig, withNode } from "../node/test-node.ts";
-import { clientPort } from "../simulated/index.ts";
+import { type TestClient, type TestNode, testNodeConfig, testNodeHost, withTestNode } from "../node/test-node.ts";
+import { simulatedClientPort } from "../simulated/index.ts";
 
 const plain = "org.apache.kafka.common.security.plain.PlainLoginModule required";
 const shop = { mechanism: "PLAIN", username: "shop", password: "secret" } as const;
@@ -53,7 +53,7 @@ function withLogins(
   const listeners = testNodeConfig.listeners.map((listener) =>
     listener.name === "PLAINTEXT" ? ({ ...listener, securityProtocol: "SASL_PLAINTEXT" } as const) : listener,
   );
-  return withNode(body, { config: { listeners, properties }, ...(authorizer === undefined ? {} : { authorizer }) });
+  return withTestNode(body, { config: { listeners, properties }, ...(authorizer === undefined ? {} : { authorizer }) });
 }
 
 /** Lists the groups as that user. */
@@ -66,7 +66,7 @@ async function logIn({ simulation }: TestNode, login: PasswordLogin): Promise<vo
     authenticate: createSaslAuthenticator(login),
   });
   try {
-    const connection = await connections.to({ host: nodeHost, port: clientPort });
+    const connection = await connections.to({ host: testNodeHost, port: simulatedClientPort });
     await connection.call({ request: listGroupsRequest, response: listGroupsResponse }, () => ({}));
   } finally {
     await connections.close();

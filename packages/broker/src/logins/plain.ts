@@ -4,7 +4,7 @@ import { checkAuthorizationId, LoginRefusedError, type SaslConversation } from "
 
 const parts = 3;
 
-export function plainConversation(passwords: ReadonlyMap<string, string>): SaslConversation {
+export function createPlainConversation(passwords: ReadonlyMap<string, string>): SaslConversation {
   return (message) => {
     const texts = message.toString("utf8").split("\0");
     const [identity = "", user = "", password = ""] = texts;

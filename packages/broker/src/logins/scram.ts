@@ -10,18 +10,18 @@
 import { timingSafeEqual } from "node:crypto";
 import type { World } from "@samsa/env";
 import {
+  deriveScramStoredKey,
   isTokenExpired,
-  principalParts,
+  parsePrincipal,
   type ScramHash,
   scramHashes,
   scramHmac,
-  scramIterations,
-  storedKeyOf,
+  scramIterationRange,
 } from "@samsa/metadata";
 import type { SecurityImage } from "@samsa/metadata/image";
 import type { DelegationTokenRecord } from "@samsa/protocol/messages/delegation-token-record";
 import { checkAuthorizationId, LoginRefusedError, type SaslConversation } from "./conversation.ts";
-import { tokenCredential } from "./token-credential.ts";
+import { delegationTokenCredential } from "./token-credential.ts";
 
 type Credential = Exclude<ReturnType<SecurityImage["scramCredential"]>, undefined>;
 
@@ -50,7 +50,7 @@ export interface ScramCredentialSource {
   readonly world: Pick<World, "random" | "clock">;
 }
 
-export function scramConversation(
+export function createScramConversation(
   mechanism: "SCRAM-SHA-256" | "SCRAM-SHA-512",
   { security, secretKey, world: { random, clock } }: ScramCredentialSource,
 ): SaslConversation {
@@ -62,7 +62,7 @@ export function scramConversation(
     if (secretKey === undefined)
       throw new LoginRefusedError("delegation tokens require delegation.token.secret.key on this node");
     const token = security.delegationTokens.get(id);
-    const credential = token && tokenCredential(token, { mechanism: code, hash }, { secretKey, random });
+    const credential = token && delegationTokenCredential(token, { mechanism: code, hash }, { secretKey, random });
     return { token, credential };
   };
 
@@ -100,7 +100,7 @@ export function scramConversation(
     const given = Buffer.from(proof, "base64");
     if (given.length !== signature.length) throw unreadable();
     const clientKey = Buffer.from(given.map((byte, index) => byte ^ (signature[index] ?? 0)));
-    const isRight = timingSafeEqual(storedKeyOf(hash, clientKey), credential.storedKey);
+    const isRight = timingSafeEqual(deriveScramStoredKey(hash, clientKey), credential.storedKey);
     if (missing !== undefined) throw new LoginRefusedError(missing);
     if (!isRight) throw new LoginRefusedError(`wrong password for ${credential.name}`);
     const proved = scramHmac(hash, credential.serverKey, signed).toString("base64");
@@ -108,7 +108,7 @@ export function scramConversation(
     if (token === undefined) return { response, user: credential.name };
     if (isTokenExpired(token, clock.nowMs()))
       throw new LoginRefusedError(`delegation token ${token.tokenId} has expired`);
-    const { principalName: user } = principalParts(token.owner);
+    const { principalName: user } = parsePrincipal(token.owner);
     return { response, user, endsMs: Number(token.expirationTimestamp), isToken: true };
   };
 
@@ -136,7 +136,8 @@ function imagined(security: SecurityImage, mechanism: number, name: string, hash
   const { scramCredentials } = security;
   const [next] = scramCredentials.entriesFrom(`${mechanism}:${name}`);
   const [first] = scramCredentials;
-  const { salt: model = Buffer.alloc(nonceBytes, 255), iterations = scramIterations.min } = (next ?? first)?.[1] ?? {};
+  const { salt: model = Buffer.alloc(nonceBytes, 255), iterations = scramIterationRange.min } =
+    (next ?? first)?.[1] ?? {};
   const keys: Buffer[] = [];
   for (const { serverKey } of scramCredentials.values()) if (keys.push(serverKey) === saltMakers) break;
   const made = scramHmac(hash, Buffer.concat(keys), `${mechanism}:${name}`);

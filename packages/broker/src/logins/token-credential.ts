@@ -1,7 +1,7 @@
 /** The SCRAM credentials of a delegation token: its id is the user name, and its base64 secret the password. */
 import { pbkdf2Sync } from "node:crypto";
 import type { Random } from "@samsa/env";
-import { type ScramHash, scramIterations, scramKeys, tokenHmac } from "@samsa/metadata";
+import { delegationTokenHmac, deriveScramKeys, type ScramHash, scramIterationRange } from "@samsa/metadata";
 import type { DelegationTokenRecord } from "@samsa/protocol/messages/delegation-token-record";
 import type { UserScramCredentialRecord } from "@samsa/protocol/messages/user-scram-credential-record";
 
@@ -13,7 +13,7 @@ const saltBytes = 24;
  */
 const known = new WeakMap<DelegationTokenRecord, Map<number, UserScramCredentialRecord>>();
 
-export function tokenCredential(
+export function delegationTokenCredential(
   token: DelegationTokenRecord,
   { mechanism, hash }: { readonly mechanism: number; readonly hash: ScramHash },
   { secretKey, random }: { readonly secretKey: string; readonly random: Random },
@@ -25,10 +25,10 @@ export function tokenCredential(
   return credential;
 
   function derive(): UserScramCredentialRecord {
-    const { min: iterations } = scramIterations;
+    const { min: iterations } = scramIterationRange;
     const salt = random.bytes(saltBytes);
-    const password = tokenHmac(secretKey, token.tokenId).toString("base64");
-    const keys = scramKeys(hash, pbkdf2Sync(password, salt, iterations, hash.bytes, hash.digest));
+    const password = delegationTokenHmac(secretKey, token.tokenId).toString("base64");
+    const keys = deriveScramKeys(hash, pbkdf2Sync(password, salt, iterations, hash.bytes, hash.digest));
     return { name: token.tokenId, mechanism, iterations, salt, ...keys };
   }
 }

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { Kafka } from "@samsa/client";
 import { sleep } from "@samsa/env";
 import { combinedRoles, TestCluster } from "../node/test-cluster.ts";
-import { hostOf } from "../simulated/index.ts";
+import { simulatedHostName } from "../simulated/index.ts";
 
 test("a restarted node reports that it has caught up once its replicas are in sync, even if one falls behind later", async () => {
   const cluster = new TestCluster({ 1: combinedRoles, 2: ["broker"], 3: ["broker"] }, 1, {
@@ -16,7 +16,7 @@ test("a restarted node reports that it has caught up once its replicas are in sy
     const kafka = new Kafka({ brokers: cluster.bootstrapServers, world: cluster.simulation.world("client") });
     await kafka.admin().topics.create([{ name: "t", assignments: [[2, 3]] }]);
     await cluster.stop(3);
-    network.partition(hostOf(2), hostOf(3));
+    network.partition(simulatedHostName(2), simulatedHostName(3));
     await cluster.start();
     const reasons = (caughtUp: boolean) => cluster.nodeOf(3).reasonsAgainstReadiness({ caughtUp });
     await cluster.until(() => reasons(false).length === 0);
@@ -24,7 +24,7 @@ test("a restarted node reports that it has caught up once its replicas are in sy
     network.healAll();
     await cluster.until(() => reasons(true).length === 0);
     assert(cluster.imageOf(3).topics.topic("t")?.partitions.get(0)?.isr.includes(3));
-    network.partition(hostOf(2), hostOf(3));
+    network.partition(simulatedHostName(2), simulatedHostName(3));
     await kafka.producer().send("t", { value: "a" });
     await cluster.until(() => cluster.imageOf(3).topics.topic("t")?.partitions.get(0)?.isr.length === 1);
     await cluster.until(() => reasons(false).length === 0);
@@ -40,7 +40,7 @@ test("metrics have the free space and the reserve of each disk, and the lag of a
     const leader = cluster.inspect(1)?.controllerId ?? assert.fail();
     const other = (leader % 3) + 1;
     cluster.kill(other);
-    cluster.simulation.files(hostOf(leader)).capacityBytes = 900_000;
+    cluster.simulation.files(simulatedHostName(leader)).capacityBytes = 900_000;
     await sleep(cluster.simulation.world("client").clock, 5000);
     const process = { idleShare: 1, cpuSeconds: 0, residentBytes: 0, openFiles: 0 };
     let page = "";

@@ -6,7 +6,7 @@ import type { Clock } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
 import { listOffsetsRequest } from "@samsa/protocol/messages/list-offsets-request";
 import { listOffsetsResponse } from "@samsa/protocol/messages/list-offsets-response";
-import type { Partitions } from "../partitions/partitions.ts";
+import type { HostedPartitions } from "../partitions/partitions.ts";
 import type { Replication } from "../replication/replication.ts";
 
 /** How long a page waits for other nodes. */
@@ -24,7 +24,7 @@ export interface RequestedHighWatermark {
 
 export interface HighWatermarkLookupOptions {
   readonly clock: Clock;
-  readonly partitions: Partitions;
+  readonly partitions: HostedPartitions;
   readonly replication: Replication;
 }
 

@@ -1,17 +1,17 @@
 /** A page of metrics in chunks, written in time slices so that clients are not delayed. */
 import type { Clock } from "@samsa/env";
 import { TimeSlice } from "@samsa/log";
-import { type MetricsPageSteps, MetricsText } from "./metrics-text.ts";
+import { type MetricsPageSteps, PrometheusTextWriter } from "./metrics-text.ts";
 
 /** The number of samples between two readings of the clock, which is as expensive as several samples. */
 const samplesPerCheck = 50;
 
-export async function* metricsPage(
+export async function* renderMetricsPage(
   clock: Clock,
-  write: (text: MetricsText) => MetricsPageSteps,
+  write: (text: PrometheusTextWriter) => MetricsPageSteps,
 ): AsyncGenerator<string> {
   const slice = new TimeSlice(clock);
-  const text = new MetricsText();
+  const text = new PrometheusTextWriter();
   let samples = 0;
   for (const waits of write(text)) {
     if (waits === undefined && (++samples % samplesPerCheck !== 0 || !slice.isOver)) continue;

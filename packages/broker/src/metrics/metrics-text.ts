@@ -15,7 +15,7 @@ export interface MetricFamily<Subject> {
 /** The work on a page in small steps; after a yielded promise it resumes when that is settled. */
 export type MetricsPageSteps = Generator<Promise<void> | undefined>;
 
-export function gauge<Subject>(
+export function defineGauge<Subject>(
   name: string,
   help: string,
   value: MetricFamily<Subject>["value"],
@@ -23,7 +23,7 @@ export function gauge<Subject>(
   return { name, type: "gauge", help, value };
 }
 
-export function counter<Subject>(
+export function defineCounter<Subject>(
   name: string,
   help: string,
   value: MetricFamily<Subject>["value"],
@@ -32,19 +32,19 @@ export function counter<Subject>(
 }
 
 /** `labels`: the text between the braces; "" for none. */
-export interface Labelled<Subject> {
+export interface LabelledMetricSubject<Subject> {
   readonly labels: string;
   readonly subject: Subject;
 }
 
-export class MetricsText {
+export class PrometheusTextWriter {
   #text = "";
   #family = "";
 
   /** Yields after each sample, since there may be many. */
   *write<Subject>(
     families: readonly MetricFamily<Subject>[],
-    subjects: readonly Labelled<Subject>[],
+    subjects: readonly LabelledMetricSubject<Subject>[],
   ): MetricsPageSteps {
     for (const family of families) {
       for (const { labels, subject } of subjects) {
@@ -72,14 +72,14 @@ export class MetricsText {
 
 const escapes: Readonly<Record<string, string>> = { "\\": "\\\\", '"': '\\"', "\n": "\\n" };
 
-/** For example, `labelsOf({ topic: "orders" })` returns `topic="orders"`. */
-export function labelsOf(values: Readonly<Record<string, string | number>>): string {
+/** For example, `formatMetricLabels({ topic: "orders" })` returns `topic="orders"`. */
+export function formatMetricLabels(values: Readonly<Record<string, string | number>>): string {
   return Object.entries(values)
     .map(([name, value]) => `${name}="${String(value).replace(/[\\"\n]/g, (character) => escapes[character] ?? "")}"`)
     .join();
 }
 
 /** For metrics of the whole node. */
-export function unlabelled<Subject>(subject: Subject): Labelled<Subject>[] {
+export function withoutMetricLabels<Subject>(subject: Subject): LabelledMetricSubject<Subject>[] {
   return [{ labels: "", subject }];
 }

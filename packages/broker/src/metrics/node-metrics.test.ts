@@ -12,7 +12,7 @@ import { offsetCommitResponse } from "@samsa/protocol/messages/offset-commit-res
 import { produceRequest } from "@samsa/protocol/messages/produce-request";
 import { produceResponse } from "@samsa/protocol/messages/produce-response";
 import type { Node } from "../node/node.ts";
-import { batchOf, type TestClient, withNode } from "../node/test-node.ts";
+import { buildTestBatch, type TestClient, withTestNode } from "../node/test-node.ts";
 
 const processMetrics = {
   idleShare: 0.75,
@@ -51,10 +51,10 @@ async function fetchAll(client: TestClient, topic: string): Promise<number> {
 }
 
 test("records, bytes, requests and their errors are counted by topic and by API", () =>
-  withNode(async ({ node, connect, createTopic }) => {
+  withTestNode(async ({ node, connect, createTopic }) => {
     await createTopic("orders", { configs: { "max.message.bytes": "1000" } });
     const client = await connect();
-    const [few, tooLarge] = [batchOf("a", "b", "c"), batchOf("x".repeat(2000))];
+    const [few, tooLarge] = [buildTestBatch("a", "b", "c"), buildTestBatch("x".repeat(2000))];
     assert.equal(await produce(client, "orders", Buffer.from(few)), 0);
     assert.equal(await produce(client, "orders", Buffer.from(few)), 0);
     assert.equal(await produce(client, "orders", tooLarge), 10);
@@ -91,7 +91,7 @@ test("records, bytes, requests and their errors are counted by topic and by API"
   }));
 
 test("the time that a fetch waits for records counts as remote time", () =>
-  withNode(async ({ node, connect, createTopic }) => {
+  withTestNode(async ({ node, connect, createTopic }) => {
     await createTopic("quiet");
     const client = await connect();
     const partitions = [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1000 }];
@@ -107,10 +107,10 @@ test("the time that a fetch waits for records counts as remote time", () =>
   }));
 
 test("a group's lag metric is the log end offset minus its committed offset", () =>
-  withNode(async ({ node, connect, createTopic }) => {
+  withTestNode(async ({ node, connect, createTopic }) => {
     await createTopic("orders");
     const client = await connect();
-    await produce(client, "orders", batchOf("a", "b", "c", "d", "e"));
+    await produce(client, "orders", buildTestBatch("a", "b", "c", "d", "e"));
     const topics = [{ name: "orders", partitions: [{ partitionIndex: 0, committedOffset: 2 }] }];
     let code = -1;
     for (let tries = 0; code !== 0 && tries < 1000; tries++) {
@@ -132,10 +132,10 @@ test("a group's lag metric is the log end offset minus its committed offset", ()
   }));
 
 test("when a topic is deleted, its metrics disappear and the totals keep their values", () =>
-  withNode(async ({ node, connect, createTopic }) => {
+  withTestNode(async ({ node, connect, createTopic }) => {
     await createTopic("orders");
     const client = await connect();
-    await produce(client, "orders", batchOf("a", "b"));
+    await produce(client, "orders", buildTestBatch("a", "b"));
     await deleteTopic(client, "orders");
     const samples = await samplesOf(node);
     assert.equal(samples.get("kafka_server_brokertopicmetrics_messagesin_total"), 2);
@@ -145,7 +145,7 @@ test("when a topic is deleted, its metrics disappear and the totals keep their v
 
 test("a node is ready while it runs, and reports the reason when it is stopping", async () => {
   let stopped: Node | undefined;
-  await withNode(async ({ node }) => {
+  await withTestNode(async ({ node }) => {
     assert.deepEqual(node.reasonsAgainstReadiness(), []);
     stopped = node;
   });

@@ -8,9 +8,9 @@ import type { NodeServices } from "../handlers/node-services.ts";
 import type { RaftTrafficCounters } from "../quorum/raft-traffic-counters.ts";
 import type { NodeQuotas } from "../quotas/node-quotas.ts";
 import type { RemoteStorage } from "../remote-storage/remote-storage.ts";
-import { NodeFamilies, type ProcessMetrics } from "./families/node-families.ts";
+import { NodeMetricFamilies, type ProcessMetrics } from "./families/node-families.ts";
 import { writeClientMetrics } from "./families/write-client-metrics.ts";
-import { QuorumFamilies, writeControllerMetrics } from "./families/write-controller-metrics.ts";
+import { QuorumMetricFamilies, writeControllerMetrics } from "./families/write-controller-metrics.ts";
 import { writeGroupMetrics } from "./families/write-group-metrics.ts";
 import { writeHealthMetrics } from "./families/write-health-metrics.ts";
 import { writeJournalMetrics } from "./families/write-journal-metrics.ts";
@@ -19,8 +19,8 @@ import { writeRemoteStorageMetrics } from "./families/write-remote-storage-metri
 import { writeRequestMetrics } from "./families/write-request-metrics.ts";
 import { writeTopicMetrics } from "./families/write-topic-metrics.ts";
 import { HighWatermarkLookup } from "./high-watermark-lookup.ts";
-import { metricsPage } from "./metrics-page.ts";
-import type { MetricsPageSteps, MetricsText } from "./metrics-text.ts";
+import { renderMetricsPage } from "./metrics-page.ts";
+import type { MetricsPageSteps, PrometheusTextWriter } from "./metrics-text.ts";
 
 export interface NodeMetricsSources {
   readonly services: NodeServices;
@@ -34,31 +34,31 @@ export interface NodeMetricsSources {
 export class NodeMetrics {
   readonly #world: World;
   readonly #parts: NodeMetricsSources;
-  readonly #node: NodeFamilies;
-  readonly #quorum: QuorumFamilies;
+  readonly #node: NodeMetricFamilies;
+  readonly #quorum: QuorumMetricFamilies;
   readonly #logEnds: HighWatermarkLookup;
 
   constructor(world: World, parts: NodeMetricsSources) {
     const { services } = parts;
     this.#world = world;
     this.#parts = parts;
-    this.#node = new NodeFamilies(world, parts);
-    this.#quorum = new QuorumFamilies(services.raft, parts.quorumTraffic, world.clock.monotonicMs());
+    this.#node = new NodeMetricFamilies(world, parts);
+    this.#quorum = new QuorumMetricFamilies(services.raft, parts.quorumTraffic, world.clock.monotonicMs());
     this.#logEnds = new HighWatermarkLookup({ clock: world.clock, ...services });
   }
 
   /** Writes the page, in chunks. */
   write(process: ProcessMetrics): AsyncGenerator<string> {
-    return metricsPage(this.#world.clock, (text) => this.#families(text, process));
+    return renderMetricsPage(this.#world.clock, (text) => this.#families(text, process));
   }
 
   /** Writes the page of the metrics that clients push. */
   writeClients(): AsyncGenerator<string> {
     const { clientMetrics } = this.#parts.services;
-    return metricsPage(this.#world.clock, (text) => writeClientMetrics(text, clientMetrics.pushing()));
+    return renderMetricsPage(this.#world.clock, (text) => writeClientMetrics(text, clientMetrics.pushing()));
   }
 
-  *#families(text: MetricsText, process: ProcessMetrics): MetricsPageSteps {
+  *#families(text: PrometheusTextWriter, process: ProcessMetrics): MetricsPageSteps {
     const { clock, journal } = this.#world;
     const { services, listeners, ownController: own } = this.#parts;
     const { roles } = services.config;

@@ -20,7 +20,7 @@ export function notReadyReasons({ config, partitions, raft }: NodeServices): str
  * Why the node's replicas are not in sync; empty if they are. Replicas that a reassignment adds do not count, nor do
  * partitions without a leader, from which nothing can be copied.
  */
-export function notCaughtUpReasons({ config: { nodeId }, partitions }: NodeServices): string[] {
+export function replicasOutOfSyncReasons({ config: { nodeId }, partitions }: NodeServices): string[] {
   let behind = 0;
   for (const topic of partitions.visible.topics.byName.values())
     for (const { replicas, isr, leader, addingReplicas } of topic.partitions.values())

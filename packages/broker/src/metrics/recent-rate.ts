@@ -12,7 +12,7 @@ interface Sample {
   readonly count: number;
 }
 
-export class RecentRate {
+export class RecentRateMeter {
   #samples: Sample[];
 
   /** `nowMs`: `Clock.monotonicMs`. */

@@ -7,8 +7,8 @@ import { createTopicsRequest } from "@samsa/protocol/messages/create-topics-requ
 import { createTopicsResponse } from "@samsa/protocol/messages/create-topics-response";
 import { metadataRequest } from "@samsa/protocol/messages/metadata-request";
 import { metadataResponse } from "@samsa/protocol/messages/metadata-response";
-import { hostOf } from "../simulated/index.ts";
-import { combinedRoles, type Roles, TestCluster } from "./test-cluster.ts";
+import { simulatedHostName } from "../simulated/index.ts";
+import { combinedRoles, type RolesByNodeId, TestCluster } from "./test-cluster.ts";
 
 /** Creates a topic through that node, which has it at once. */
 async function createTopic(cluster: TestCluster, id: number, name: string, replicationFactor: number): Promise<void> {
@@ -33,7 +33,7 @@ function controllerOf(cluster: TestCluster, id: number): number {
 }
 
 /** Runs `body` with a started cluster; afterwards the nodes stop, and none may have logged an error. */
-async function withCluster(roles: Roles, body: (cluster: TestCluster) => Promise<void>): Promise<void> {
+async function withCluster(roles: RolesByNodeId, body: (cluster: TestCluster) => Promise<void>): Promise<void> {
   const cluster = new TestCluster(roles);
   await cluster.settle(async () => {
     await cluster.start();
@@ -107,7 +107,7 @@ test("a broker that is cut off from the network is fenced, and serves again when
     await createTopic(cluster, 2, "t", 2);
     const isFenced = (seenBy: number) => cluster.imageOf(seenBy).cluster.broker(3)?.fenced;
     const epoch = cluster.imageOf(2).cluster.broker(3)?.epoch;
-    cluster.simulation.network.isolate(hostOf(3));
+    cluster.simulation.network.isolate(simulatedHostName(3));
     await cluster.until(() => isFenced(2) === true);
     await createTopic(cluster, 2, "meanwhile", 1);
     cluster.simulation.network.healAll();

@@ -5,15 +5,15 @@
 import assert from "node:assert";
 import { test } from "node:test";
 import { Kafka, text } from "@samsa/client";
-import { hostOf } from "../simulated/index.ts";
-import { combinedRoles, type Roles, TestCluster } from "./test-cluster.ts";
+import { simulatedHostName } from "../simulated/index.ts";
+import { combinedRoles, type RolesByNodeId, TestCluster } from "./test-cluster.ts";
 
 const count = 20;
 const partitions = 3;
 
 /** Three replicas on brokers 1 to 3; each has every record on its disk when it is acknowledged. */
 async function withRecords(
-  roles: Roles,
+  roles: RolesByNodeId,
   body: (cluster: TestCluster, kafka: Kafka) => Promise<void>,
   settings: Readonly<Record<string, string>> = {},
 ): Promise<void> {
@@ -46,7 +46,7 @@ async function readAll(kafka: Kafka): Promise<void> {
   }
 }
 
-const separate: Roles = { 1: ["broker"], 2: ["broker"], 3: ["broker"], 4: ["controller"] };
+const separate: RolesByNodeId = { 1: ["broker"], 2: ["broker"], 3: ["broker"], 4: ["controller"] };
 
 for (const [name, roles] of Object.entries({
   "while the controller stays up": separate,
@@ -79,7 +79,7 @@ test("no committed record is lost when a broker with an empty disk restarts firs
 
 test("no committed record is lost when a broker with an outdated copy of its disk restarts first", () =>
   withRecords(separate, async (cluster, kafka) => {
-    const restore = cluster.simulation.files(hostOf(1)).copy();
+    const restore = cluster.simulation.files(simulatedHostName(1)).copy();
     const producer = kafka.producer({ value: text });
     for (let at = 0; at < count; at++) await producer.send("t", { value: `later ${at}` });
     for (const id of [1, 2, 3]) cluster.kill(id);

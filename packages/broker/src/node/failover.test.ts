@@ -3,17 +3,23 @@ import assert from "node:assert";
 import { test } from "node:test";
 import { Kafka } from "@samsa/client";
 import { sleep, type World } from "@samsa/env";
-import { clientPort, controllerPort, formatSimulatedNode, hostOf, simulatedNodeConfig } from "../simulated/index.ts";
+import {
+  formatSimulatedNode,
+  simulatedClientPort,
+  simulatedControllerPort,
+  simulatedHostName,
+  simulatedNodeConfig,
+} from "../simulated/index.ts";
 import { createNode } from "./node.ts";
-import { combinedRoles, type Roles, TestCluster } from "./test-cluster.ts";
+import { combinedRoles, type RolesByNodeId, TestCluster } from "./test-cluster.ts";
 
-const combined: Roles = { 1: combinedRoles, 2: combinedRoles, 3: combinedRoles };
-const separate: Roles = { 1: ["broker"], 2: ["broker"], 3: ["broker"], 4: ["controller"] };
+const combined: RolesByNodeId = { 1: combinedRoles, 2: combinedRoles, 3: combinedRoles };
+const separate: RolesByNodeId = { 1: ["broker"], 2: ["broker"], 3: ["broker"], 4: ["controller"] };
 /** A session lasts at least this long after the last possible heartbeat. */
 const sessionLeftMs = 6500;
 
 async function withCluster(
-  roles: Roles,
+  roles: RolesByNodeId,
   body: (cluster: TestCluster, kafka: Kafka) => Promise<void>,
   start = (cluster: TestCluster) => cluster.start(),
 ): Promise<void> {
@@ -59,7 +65,7 @@ for (const leadsQuorum of [false, true])
 
 const crashes: Record<string, (cluster: TestCluster) => void> = {
   "it has lost power": (cluster) => cluster.losePower(1),
-  "it is frozen": (cluster) => cluster.simulation.freeze(hostOf(1)),
+  "it is frozen": (cluster) => cluster.simulation.freeze(simulatedHostName(1)),
   "another broker is killed with it": (cluster) => [1, 2].forEach((id) => void cluster.kill(id)),
   "it is killed while another broker loses power": (cluster) => {
     cluster.kill(1);
@@ -101,7 +107,7 @@ test("a living broker whose advertised port refuses the controller is not fenced
     };
   };
   const unchanged = (port: number) => port;
-  const blocked = (port: number) => (port === clientPort && ++probes > 0 ? 1 : port);
+  const blocked = (port: number) => (port === simulatedClientPort && ++probes > 0 ? 1 : port);
   const start = async (cluster: TestCluster) => {
     await Promise.all([
       cluster.startIn(withConnect(blocked), 4),
@@ -125,7 +131,7 @@ test("a controller with a new disk that was formatted as standalone does not fou
   withCluster(combined, async (cluster) => {
     cluster.kill(3);
     const world = cluster.simulation.world("replaced");
-    const bootstrapServers = [{ host: hostOf(1), port: controllerPort }];
+    const bootstrapServers = [{ host: simulatedHostName(1), port: simulatedControllerPort }];
     const config = simulatedNodeConfig({ nodeId: 3, host: "replaced", bootstrapServers });
     await formatSimulatedNode(world, config, { clusterId: cluster.clusterId, isStandalone: true });
     await assert.rejects((await createNode(world, config)).start(), /already has a controller quorum/);

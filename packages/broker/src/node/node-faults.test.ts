@@ -12,19 +12,26 @@ import { metadataResponse } from "@samsa/protocol/messages/metadata-response";
 import { produceRequest } from "@samsa/protocol/messages/produce-request";
 import { produceResponse } from "@samsa/protocol/messages/produce-response";
 import { createNode, type Node } from "./node.ts";
-import { batchOf, nodeHost, type TestClient, type TestNode, testNodeConfig, withNode } from "./test-node.ts";
+import {
+  buildTestBatch,
+  type TestClient,
+  type TestNode,
+  testNodeConfig,
+  testNodeHost,
+  withTestNode,
+} from "./test-node.ts";
 
 async function produceError(client: TestClient, topic: string): Promise<number | undefined> {
-  const topicData = [{ name: topic, partitionData: [{ index: 0, records: batchOf("x") }] }];
+  const topicData = [{ name: topic, partitionData: [{ index: 0, records: buildTestBatch("x") }] }];
   const response = await client.call(produceRequest, produceResponse, 9, { acks: -1, topicData });
   return response.responses[0]?.partitionResponses[0]?.errorCode;
 }
 
 test("a failed fsync of the metadata log stops the node and logs the reason", () =>
-  withNode(
+  withTestNode(
     async ({ simulation, node, connect }) => {
       await connect();
-      simulation.files(nodeHost).failNext("sync", { under: "/data/__cluster_metadata-0" });
+      simulation.files(testNodeHost).failNext("sync", { under: "/data/__cluster_metadata-0" });
       const fault = await node.stopped;
       assert.ok(fault !== undefined);
     },
@@ -32,16 +39,16 @@ test("a failed fsync of the metadata log stops the node and logs the reason", ()
   ));
 
 test("a broker keeps its leaderships while the metadata disk stalls for longer than the broker session", () =>
-  withNode(async ({ simulation, node, connect, createTopic, lines }) => {
+  withTestNode(async ({ simulation, node, connect, createTopic, lines }) => {
     await createTopic("orders");
-    const { clock } = simulation.world(nodeHost);
+    const { clock } = simulation.world(testNodeHost);
     const pass = (ms: number) => sleep(clock, ms);
     const seen = () => {
       const image = node.inspect()?.image;
       return [image?.cluster.broker(1), image?.topics.topic("orders")?.partitions.get(0)];
     };
     const before = seen();
-    const { conditions } = simulation.files(nodeHost);
+    const { conditions } = simulation.files(testNodeHost);
     conditions.slowMs = { min: 30_000, max: 30_000 };
     conditions.slowProbability = 1;
     // In this time a record is written, since there is one every half second.
@@ -54,12 +61,12 @@ test("a broker keeps its leaderships while the metadata disk stalls for longer t
   }));
 
 test("when the only log directory fails, clients get KAFKA_STORAGE_ERROR and the node stops", () =>
-  withNode(
+  withTestNode(
     async ({ simulation, node, connect, createTopic }) => {
       await createTopic("orders");
       const client = await connect();
       assert.strictEqual(await produceError(client, "orders"), errorCode.NONE);
-      simulation.files(nodeHost).failNext("write", { under: "/data/orders-0" });
+      simulation.files(testNodeHost).failNext("write", { under: "/data/orders-0" });
       assert.strictEqual(await produceError(client, "orders"), errorCode.KAFKA_STORAGE_ERROR);
       assert.ok((await node.stopped) !== undefined);
     },
@@ -67,9 +74,9 @@ test("when the only log directory fails, clients get KAFKA_STORAGE_ERROR and the
   ));
 
 test("a second node cannot use the directory of a running node, which is unaffected", () =>
-  withNode(async ({ simulation, connect }) => {
+  withTestNode(async ({ simulation, connect }) => {
     const listeners = testNodeConfig.listeners.map((listener) => ({ ...listener, port: 0 }));
-    const twin = await createNode(simulation.world(nodeHost), { ...testNodeConfig, listeners });
+    const twin = await createNode(simulation.world(testNodeHost), { ...testNodeConfig, listeners });
     await assert.rejects(twin.start(), /locked/);
     assert.ok((await twin.stopped) !== undefined);
     const client = await connect();
@@ -79,7 +86,7 @@ test("a second node cannot use the directory of a running node, which is unaffec
 
 /** Returns how a start on the node's directory ends if `interfere` interferes after `afterMs`. */
 async function meddledStart({ simulation, pool }: TestNode, afterMs: number, interfere: (node: Node) => void) {
-  const world = simulation.world(nodeHost);
+  const world = simulation.world(testNodeHost);
   const node = await createNode(world, testNodeConfig, { pool });
   const starting = node.start().then(
     () => "started",
@@ -93,7 +100,7 @@ async function meddledStart({ simulation, pool }: TestNode, afterMs: number, int
 
 /** Makes the disk slow, so that a start takes some seconds. */
 function slowStarts({ simulation }: TestNode): void {
-  const { conditions } = simulation.files(nodeHost);
+  const { conditions } = simulation.files(testNodeHost);
   conditions.slowProbability = 1;
   conditions.slowMs = { min: 50, max: 50 };
 }
@@ -101,7 +108,7 @@ function slowStarts({ simulation }: TestNode): void {
 const startMoments = Array.from({ length: 60 }, (_, index) => index * 50 + 10);
 
 test("stopping a node at any point of its startup aborts it, and the next start succeeds", () =>
-  withNode(async (whole) => {
+  withTestNode(async (whole) => {
     await whole.node.stop();
     slowStarts(whole);
     const outcomes = new Set<string>();
@@ -116,7 +123,7 @@ test("stopping a node at any point of its startup aborts it, and the next start 
   }));
 
 test("a metadata log failure at any point of the startup fails it with the reason", () =>
-  withNode(async (whole) => {
+  withTestNode(async (whole) => {
     await whole.node.stop();
     slowStarts(whole);
     let failed = 0;
@@ -125,7 +132,7 @@ test("a metadata log failure at any point of the startup fails it with the reaso
       const fail = () => {
         Object.assign(
           fault,
-          whole.simulation.files(nodeHost).failNext("sync", { under: "/data/__cluster_metadata-0" }),
+          whole.simulation.files(testNodeHost).failNext("sync", { under: "/data/__cluster_metadata-0" }),
         );
       };
       const { outcome, node } = await meddledStart(whole, afterMs, fail);
@@ -138,14 +145,14 @@ test("a metadata log failure at any point of the startup fails it with the reaso
   }));
 
 test("an invalid configuration, an unformatted directory and another node's directory fail the start with a reason", () =>
-  withNode(async ({ simulation }) => {
-    const world = simulation.world(nodeHost);
+  withTestNode(async ({ simulation }) => {
+    const world = simulation.world(testNodeHost);
     const refused = (changes: object, reason: RegExp) =>
       assert.rejects(createNode(world, { ...testNodeConfig, ...changes }), reason);
     const listeners = testNodeConfig.listeners.slice(0, 1);
     await refused({ listeners }, /no listener from controller.listener.names/);
     await refused({ roles: ["controller"], listeners }, /no listener from controller.listener.names/);
-    const voter = { nodeId: 1, host: nodeHost, port: 9093 };
+    const voter = { nodeId: 1, host: testNodeHost, port: 9093 };
     await refused({ quorumVoters: [voter, voter] }, /never elect a leader: node 1 is specified twice/);
     await refused({ quorumVoters: [voter, { ...voter, nodeId: 2 }] }, /nodes 1 and 2 have the same address node:9093/);
     await refused({ quorumVoters: [voter, { nodeId: 2, host: "b", port: 0 }] }, /port 0 of node 2/);

@@ -2,11 +2,11 @@
 import type { World } from "@samsa/env";
 import type { LogStore } from "@samsa/log";
 import type { Controller } from "@samsa/metadata";
-import { emptyImage } from "@samsa/metadata/image";
+import { emptyMetadataImage } from "@samsa/metadata/image";
 import { randomUuid } from "@samsa/protocol";
 import { Balancer } from "../balancer/balancer.ts";
 import { CordonedDirectories } from "../configuration/cordoned-directories.ts";
-import { DynamicLimits } from "../configuration/dynamic-limits.ts";
+import { DynamicConnectionLimits } from "../configuration/dynamic-limits.ts";
 import { EffectiveConfiguration } from "../configuration/effective-configuration.ts";
 import type { RegisteredListener } from "../configuration/node-config.ts";
 import { advertisedListeners, isControllerListener } from "../configuration/node-config-check.ts";
@@ -15,8 +15,8 @@ import { TopicLogConfigs } from "../configuration/topic-log-configs.ts";
 import type { RequestListener } from "../connections/request-listener.ts";
 import { localQuorumAdministration } from "../controller-channel/quorum-administration.ts";
 import type { NodeServices } from "../handlers/node-services.ts";
-import { interNodeSecurityOf } from "../other-nodes/inter-node-security.ts";
-import { FullDisks } from "../partitions/directories/full-disks.ts";
+import { readInterNodeSecurity } from "../other-nodes/inter-node-security.ts";
+import { FullDiskFailover } from "../partitions/directories/full-disks.ts";
 import { openRaft } from "../quorum/open-raft.ts";
 import { RaftTrafficCounters } from "../quorum/raft-traffic-counters.ts";
 import { NodeQuotas } from "../quotas/node-quotas.ts";
@@ -28,14 +28,14 @@ import { BrokerLifecycle } from "./joining/broker-lifecycle.ts";
 import { checkControllerIdentity } from "./joining/identity-check.ts";
 import { registerBroker, registerController, waitForMetadata } from "./joining/join-cluster.ts";
 import { createNodeServices } from "./opening/create-services.ts";
-import { type Closeable, NodeStartup, type OpenNodeOptions } from "./opening/node-startup.ts";
+import { type NodeCloseOptions, NodeStartup, type OpenNodeOptions } from "./opening/node-startup.ts";
 import { openController } from "./opening/open-controller.ts";
-import { openListeners, type ServicesByRole } from "./opening/open-listeners.ts";
+import { openListeners, type ServicesByListenerRole } from "./opening/open-listeners.ts";
 import { LogStoreLoader } from "./opening/open-log-store.ts";
 import { openPartitions } from "./opening/open-partitions.ts";
 import { drainListeners, stopServing } from "./stop-serving.ts";
 
-export interface NodeParts {
+export interface NodeComponents {
   readonly listeners: readonly RequestListener[];
   /** The address that each listener advertises. */
   readonly advertised: readonly RegisteredListener[];
@@ -47,15 +47,15 @@ export interface NodeParts {
   readonly quotas: NodeQuotas;
   readonly remoteStorage: RemoteStorage | undefined;
   readonly tables: TableTopicRegistry;
-  close(closing: Closeable): Promise<void>;
+  close(closing: NodeCloseOptions): Promise<void>;
 }
 
 /** On failure, closes everything that was opened before it rejects. */
-export async function openNode(world: World, options: OpenNodeOptions): Promise<NodeParts> {
+export async function openNode(world: World, options: OpenNodeOptions): Promise<NodeComponents> {
   const { config } = options;
   const configuration = new EffectiveConfiguration({ config, logger: world.logger.child("ConfigurationInForce") });
   const tls = await NodeTls.open(world, { config, configuration });
-  const startup = new NodeStartup(world, { ...options, tls, interNodeSecurity: interNodeSecurityOf(config, tls) });
+  const startup = new NodeStartup(world, { ...options, tls, interNodeSecurity: readInterNodeSecurity(config, tls) });
   try {
     // A diskless node has fenced its predecessor, which may still respond.
     if (world.journal === undefined) await startup.unlessBroken(checkControllerIdentity(world, startup.options));
@@ -76,13 +76,13 @@ async function openParts(startup: NodeStartup, configuration: EffectiveConfigura
   const { world } = startup;
   const { config, tls } = startup.options;
   const logConfigs = new TopicLogConfigs(configuration);
-  const limits = new DynamicLimits({ network: config.network, configuration, world });
+  const limits = new DynamicConnectionLimits({ network: config.network, configuration, world });
   await limits.findHosts();
-  const servicesByRole: ServicesByRole = { broker: { current: undefined }, controller: { current: undefined } };
+  const servicesByRole: ServicesByListenerRole = { broker: { current: undefined }, controller: { current: undefined } };
   const quotas = new NodeQuotas(world.clock);
   const listeners = await openListeners(startup, servicesByRole, quotas);
-  limits.update(emptyImage, listeners);
-  quotas.update(emptyImage, configuration.at(emptyImage));
+  limits.update(emptyMetadataImage, listeners);
+  quotas.update(emptyMetadataImage, configuration.at(emptyMetadataImage));
   tls.follow(listeners);
   startup.closeWith(async () => tls.close());
   const bound = listeners.map((listener) => ({ ...listener.config, port: listener.port }));
@@ -165,9 +165,9 @@ function followMetadata(startup: NodeStartup, parts: OpenedParts, store: LogStor
   const { configuration, broker, loader, partitions, whenVisible } = parts;
   const changed = () => broker.current?.directoriesChanged();
   const cordoned = new CordonedDirectories({ configuration, store, changed });
-  cordoned.update(emptyImage);
+  cordoned.update(emptyMetadataImage);
   whenVisible((image) => cordoned.update(image));
-  const fullDisks = new FullDisks({ world: startup.world, nodeId: startup.options.config.nodeId, ...parts });
+  const fullDisks = new FullDiskFailover({ world: startup.world, nodeId: startup.options.config.nodeId, ...parts });
   parts.logs.foundNoRoom = (partition, isOnlyForProducers) => fullDisks.foundNoRoom(partition, isOnlyForProducers);
   whenVisible(() => fullDisks.metadataChanged());
   startup.closeWith(async () => fullDisks.close());

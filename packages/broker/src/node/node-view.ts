@@ -5,7 +5,7 @@ import type { MetadataImage } from "@samsa/metadata/image";
 import type { NodeServices } from "../handlers/node-services.ts";
 import type { RemoteLogSummary } from "../partitions/partition.ts";
 
-export interface PartitionView {
+export interface PartitionInspection {
   readonly topic: string;
   readonly topicId: string;
   readonly partition: number;
@@ -21,12 +21,12 @@ export interface PartitionView {
   readonly sizeInBytes: number;
 }
 
-export interface NodeView {
+export interface NodeInspection {
   readonly clusterId: string;
   /** The id of the active controller, as far as this node knows; else -1. */
   readonly controllerId: number;
   readonly image: MetadataImage;
-  readonly partitions: readonly PartitionView[];
+  readonly partitions: readonly PartitionInspection[];
   readonly connections: number;
   readonly parkedFetches: number;
   readonly fetchSessions: number;
@@ -35,7 +35,7 @@ export interface NodeView {
   readonly bufferBytesHeld: number;
 }
 
-export function inspectNode(services: NodeServices, pool: BufferPool, connections: number): NodeView {
+export function inspectNode(services: NodeServices, pool: BufferPool, connections: number): NodeInspection {
   return {
     clusterId: services.clusterId,
     controllerId: services.raft.leader.leaderId,

@@ -17,8 +17,8 @@ import { metadataResponse } from "@samsa/protocol/messages/metadata-response";
 import { produceRequest } from "@samsa/protocol/messages/produce-request";
 import { produceResponse } from "@samsa/protocol/messages/produce-response";
 import { readRecords } from "@samsa/protocol/records";
-import { handlersByRole } from "../handlers/handler-tables.ts";
-import { batchOf, type TestClient, withNode } from "./test-node.ts";
+import { handlersByListenerRole } from "../handlers/handler-tables.ts";
+import { buildTestBatch, type TestClient, withTestNode } from "./test-node.ts";
 
 function produceTo(topic: string, records: Buffer, acks = -1) {
   return { acks, timeoutMs: 1000, topicData: [{ name: topic, partitionData: [{ index: 0, records }] }] };
@@ -55,32 +55,32 @@ function valuesIn(records: Buffer): string[] {
 }
 
 test("produced records are fetched, and the stopped node leaks no buffer", () =>
-  withNode(async ({ connect, createTopic }) => {
+  withTestNode(async ({ connect, createTopic }) => {
     await createTopic("orders");
     const client = await connect();
-    assert.strictEqual((await produce(client, "orders", batchOf("a", "b")))?.baseOffset, 0);
-    assert.strictEqual((await produce(client, "orders", batchOf("c")))?.baseOffset, 2);
+    assert.strictEqual((await produce(client, "orders", buildTestBatch("a", "b")))?.baseOffset, 0);
+    assert.strictEqual((await produce(client, "orders", buildTestBatch("c")))?.baseOffset, 2);
     assert.deepStrictEqual(await fetchValues(client, fetchFrom("orders", 0)), ["a", "b", "c"]);
     assert.deepStrictEqual(await fetchValues(client, fetchFrom("orders", 2)), ["c"]);
   }));
 
 test("a waiting fetch returns as soon as records arrive, before max.wait.ms", () =>
-  withNode(async ({ connect, createTopic, simulation, node }) => {
+  withTestNode(async ({ connect, createTopic, simulation, node }) => {
     await createTopic("orders");
     const [consumer, producer] = [await connect(), await connect()];
     const begunMs = simulation.nowMs;
     const waiting = fetchValues(consumer, fetchFrom("orders", 0, { maxWaitMs: 60_000 }));
-    await produce(producer, "orders", batchOf("late"));
+    await produce(producer, "orders", buildTestBatch("late"));
     assert.deepStrictEqual(await waiting, ["late"]);
     assert.ok(simulation.nowMs - begunMs < 1000);
     assert.strictEqual(node.inspect()?.parkedFetches, 0);
   }));
 
 test("a fetch below min.bytes returns the available records after max.wait.ms", () =>
-  withNode(async ({ connect, createTopic, simulation }) => {
+  withTestNode(async ({ connect, createTopic, simulation }) => {
     await createTopic("orders");
     const client = await connect();
-    await produce(client, "orders", batchOf("few"));
+    await produce(client, "orders", buildTestBatch("few"));
     const begunMs = simulation.nowMs;
     const values = await fetchValues(client, fetchFrom("orders", 0, { maxWaitMs: 700, minBytes: 100_000 }));
     assert.deepStrictEqual(values, ["few"]);
@@ -88,7 +88,7 @@ test("a fetch below min.bytes returns the available records after max.wait.ms", 
   }));
 
 test("a client that disconnects while its fetch waits leaks nothing", () =>
-  withNode(async ({ connect, createTopic, node, simulation }) => {
+  withTestNode(async ({ connect, createTopic, node, simulation }) => {
     await createTopic("orders");
     const [leaver, other] = [await connect(), await connect()];
     const waiting = fetchValues(leaver, fetchFrom("orders", 0, { maxWaitMs: 600_000 }));
@@ -103,7 +103,7 @@ test("a client that disconnects while its fetch waits leaks nothing", () =>
 
 test("a stopping node responds to waiting fetches", () => {
   let waiting: Promise<string[]> | undefined;
-  return withNode(async ({ connect, createTopic }) => {
+  return withTestNode(async ({ connect, createTopic }) => {
     await createTopic("orders");
     const [client, other] = [await connect(), await connect()];
     waiting = fetchValues(client, fetchFrom("orders", 0, { maxWaitMs: 600_000 }));
@@ -112,7 +112,7 @@ test("a stopping node responds to waiting fetches", () => {
 });
 
 test("a waiting fetch gets an error when its topic is deleted", () =>
-  withNode(async ({ connect, createTopic, simulation }) => {
+  withTestNode(async ({ connect, createTopic, simulation }) => {
     await createTopic("orders");
     const [consumer, admin] = [await connect(), await connect()];
     const begunMs = simulation.nowMs;
@@ -124,24 +124,24 @@ test("a waiting fetch gets an error when its topic is deleted", () =>
   }));
 
 test("a restarted node has its topics and records, and accepts new ones", () =>
-  withNode(async (test) => {
+  withTestNode(async (test) => {
     await test.createTopic("orders", { partitions: 3 });
-    await produce(await test.connect(), "orders", batchOf("before"));
+    await produce(await test.connect(), "orders", buildTestBatch("before"));
     const before = test.node.inspect()?.image.topics.topic("orders");
     await test.restart();
     const after = test.node.inspect()?.image.topics.topic("orders");
     assert.strictEqual(after?.id, before?.id);
     assert.strictEqual(after?.partitions.size, 3);
     const client = await test.connect();
-    assert.strictEqual((await produce(client, "orders", batchOf("after")))?.baseOffset, 1);
+    assert.strictEqual((await produce(client, "orders", buildTestBatch("after")))?.baseOffset, 1);
     assert.deepStrictEqual(await fetchValues(client, fetchFrom("orders", 0)), ["before", "after"]);
   }));
 
 test("a node's inspection API lists the log segments of each partition of a topic", () =>
-  withNode(async ({ connect, createTopic, node }) => {
+  withTestNode(async ({ connect, createTopic, node }) => {
     await createTopic("orders", { partitions: 2, configs: { "segment.bytes": "1048576" } });
     const client = await connect();
-    const large = batchOf("x".repeat(700_000));
+    const large = buildTestBatch("x".repeat(700_000));
     for (let count = 0; count < 2; count++) await produce(client, "orders", large);
     const segments = await node.inspectSegments("orders");
     const [first, second] = segments.get(0) ?? [];
@@ -152,10 +152,10 @@ test("a node's inspection API lists the log segments of each partition of a topi
   }));
 
 test("a changed topic configuration applies to the next append", () =>
-  withNode(async ({ connect, createTopic }) => {
+  withTestNode(async ({ connect, createTopic }) => {
     await createTopic("orders");
     const client = await connect();
-    const large = batchOf("x".repeat(5000));
+    const large = buildTestBatch("x".repeat(5000));
     assert.strictEqual((await produce(client, "orders", large))?.errorCode, 0);
     const configs = [{ name: "max.message.bytes", configOperation: 0, value: "1000" }];
     const response = await client.call(incrementalAlterConfigsRequest, incrementalAlterConfigsResponse, 1, {
@@ -166,7 +166,7 @@ test("a changed topic configuration applies to the next append", () =>
   }));
 
 test("a dynamically set connection limit applies to the next connection", () =>
-  withNode(async ({ connect }) => {
+  withTestNode(async ({ connect }) => {
     const client = await connect();
     const configs = [{ name: "max.connections.per.ip", configOperation: 0, value: "1" }];
     const response = await client.call(incrementalAlterConfigsRequest, incrementalAlterConfigsResponse, 1, {
@@ -179,7 +179,7 @@ test("a dynamically set connection limit applies to the next connection", () =>
   }));
 
 test("producer ids are unique across restarts and across allocated id blocks", () =>
-  withNode(async (test) => {
+  withTestNode(async (test) => {
     const ids = new Set<unknown>();
     const send = async (client: TestClient) => {
       const request = { transactionalId: null, transactionTimeoutMs: 1000 };
@@ -195,7 +195,7 @@ test("producer ids are unique across restarts and across allocated id blocks", (
   }));
 
 test("a client that pipelines 1,000 requests and reads late gets all responses in order", () =>
-  withNode(async ({ connect, createTopic, node }) => {
+  withTestNode(async ({ connect, createTopic, node }) => {
     for (const name of ["a", "b", "c"]) await createTopic(name, { partitions: 50 });
     const client = await connect();
     const requested = Array.from({ length: 900 }, () =>
@@ -207,7 +207,7 @@ test("a client that pipelines 1,000 requests and reads late gets all responses i
   }));
 
 test("cached Metadata for all topics reflects each change, the request's version and its authorized operations", () =>
-  withNode(async ({ connect, createTopic }) => {
+  withTestNode(async ({ connect, createTopic }) => {
     const client = await connect();
     const send = (version = 12, includeTopicAuthorizedOperations = false) =>
       client.call(metadataRequest, metadataResponse, version, { topics: null, includeTopicAuthorizedOperations });
@@ -226,10 +226,10 @@ test("cached Metadata for all topics reflects each change, the request's version
   }));
 
 test("pipelined requests of one connection get responses in order, and append in order", () =>
-  withNode(async ({ connect, createTopic }) => {
+  withTestNode(async ({ connect, createTopic }) => {
     await createTopic("orders");
     const client = await connect();
-    const responses = Array.from({ length: 100 }, (_, index) => produce(client, "orders", batchOf(`v${index}`)));
+    const responses = Array.from({ length: 100 }, (_, index) => produce(client, "orders", buildTestBatch(`v${index}`)));
     const offsets = (await Promise.all(responses)).map((response) => response?.baseOffset);
     assert.deepStrictEqual(
       offsets,
@@ -238,7 +238,7 @@ test("pipelined requests of one connection get responses in order, and append in
   }));
 
 test("a Metadata request auto-creates topics with the broker's defaults", () =>
-  withNode(async ({ connect }) => {
+  withTestNode(async ({ connect }) => {
     const client = await connect();
     const send = () =>
       client.call(metadataRequest, metadataResponse, 12, { topics: [{ name: "fresh" }], allowAutoTopicCreation: true });
@@ -247,11 +247,11 @@ test("a Metadata request auto-creates topics with the broker's defaults", () =>
     let response = await send();
     for (let tries = 0; tries < 20 && response.topics[0]?.errorCode !== 0; tries++) response = await send();
     assert.strictEqual(response.topics[0]?.partitions.length, 1);
-    assert.strictEqual((await produce(client, "fresh", batchOf("x")))?.errorCode, 0);
+    assert.strictEqual((await produce(client, "fresh", buildTestBatch("x")))?.errorCode, 0);
   }));
 
 test("garbage, an unknown API or an unsupported version closes only that connection, with one log line", () =>
-  withNode(async ({ connect, createTopic, lines }) => {
+  withTestNode(async ({ connect, createTopic, lines }) => {
     await createTopic("orders");
     const bystander = await connect();
     const frame = (body: Buffer) => {
@@ -286,25 +286,25 @@ test("garbage, an unknown API or an unsupported version closes only that connect
       assert.strictEqual(lines.length, before + 1, String(expected));
       assert.match(lines.at(-1) ?? "", expected);
     }
-    assert.strictEqual((await produce(bystander, "orders", batchOf("x")))?.errorCode, 0);
+    assert.strictEqual((await produce(bystander, "orders", buildTestBatch("x")))?.errorCode, 0);
   }));
 
 test("a client that stalls in the middle of a frame does not affect other clients", () =>
-  withNode(async ({ connect, createTopic }) => {
+  withTestNode(async ({ connect, createTopic }) => {
     await createTopic("orders");
     const [half, other] = [await connect(), await connect()];
     half.frames.sendRaw([Buffer.from([0, 0, 100, 0, 1, 2, 3])]);
-    assert.strictEqual((await produce(other, "orders", batchOf("x")))?.errorCode, 0);
+    assert.strictEqual((await produce(other, "orders", buildTestBatch("x")))?.errorCode, 0);
     half.frames.close();
   }));
 
 test("Produce with acks=0 gets no response, and an error closes the connection", () =>
-  withNode(async ({ connect, createTopic, lines }) => {
+  withTestNode(async ({ connect, createTopic, lines }) => {
     await createTopic("orders");
     const client = await connect();
     const send = (topic: string) =>
       client.frames.send((id) =>
-        encodeRequestFrame(produceRequest, 9, id, "test", produceTo(topic, batchOf("quiet"), 0)),
+        encodeRequestFrame(produceRequest, 9, id, "test", produceTo(topic, buildTestBatch("quiet"), 0)),
       );
     send("orders");
     assert.deepStrictEqual(await fetchValues(client, fetchFrom("orders", 0, { maxWaitMs: 1000 })), ["quiet"]);
@@ -314,7 +314,7 @@ test("Produce with acks=0 gets no response, and an error closes the connection",
   }));
 
 test("ApiVersions lists exactly the handled APIs, each with all stable versions of Kafka 4.4", () =>
-  withNode(async ({ connect }) => {
+  withTestNode(async ({ connect }) => {
     for (const role of ["broker", "controller"] as const) {
       const client = await connect(role);
       const request = { clientSoftwareName: "test", clientSoftwareVersion: "1" };
@@ -326,12 +326,14 @@ test("ApiVersions lists exactly the handled APIs, each with all stable versions 
         // Offered only to Samsa's client.
         ...[apiKey.EXPORT_METADATA, apiKey.HOLD_FOR_BACKUP, apiKey.RESTORE_METADATA, apiKey.RESTORE_RECORDS],
       ];
-      const expected = [...handlersByRole[role].keys()].filter((key) => !others.includes(key)).sort((a, b) => a - b);
+      const expected = [...handlersByListenerRole[role].keys()]
+        .filter((key) => !others.includes(key))
+        .sort((a, b) => a - b);
       assert.deepStrictEqual(
         apiKeys.map(({ apiKey: key }) => key).sort((a, b) => a - b),
         expected,
       );
-      for (const handler of handlersByRole[role].values()) {
+      for (const handler of handlersByListenerRole[role].values()) {
         const facts = apis.find(({ key }) => key === handler.apiKey);
         assert.strictEqual(handler.name, facts?.name);
         assert.deepStrictEqual(
@@ -344,7 +346,7 @@ test("ApiVersions lists exactly the handled APIs, each with all stable versions 
   }));
 
 test("ApiVersions with an unknown version gets a version 0 response with its supported versions", () =>
-  withNode(async ({ connect }) => {
+  withTestNode(async ({ connect }) => {
     const client = await connect();
     const frame = await client.frames.request((id) => {
       const [head] = encodeRequestFrame(apiVersionsRequest, 4, id, "test", {});

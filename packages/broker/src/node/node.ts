@@ -17,28 +17,28 @@
 import assert from "node:assert";
 import { type BufferPool, createBufferPool, type TlsListenerOptions, toError, type World } from "@samsa/env";
 import { readMetaProperties, type SegmentDescription } from "@samsa/log";
-import { authorizerSettings } from "@samsa/metadata/configuration";
+import { readAuthorizerSettings } from "@samsa/metadata/configuration";
 import type { CreateTopicsRequest } from "@samsa/protocol/messages/create-topics-request";
 import type { CreateTopicsResponse } from "@samsa/protocol/messages/create-topics-response";
 import { AuditLog } from "../authorization/audit-log.ts";
-import { type Authorizer, allowEverything } from "../authorization/authorizer.ts";
+import { type Authorizer, allowAllAuthorizer } from "../authorization/authorizer.ts";
 import { StandardAuthorizer } from "../authorization/standard-authorizer.ts";
 import type { NodeConfig } from "../configuration/node-config.ts";
 import { validateNodeConfig } from "../configuration/node-config-check.ts";
 import { NodeStartError } from "../configuration/node-start-error.ts";
-import { drainMsMax, pooledBytesMax } from "../limits.ts";
+import { bufferPoolIdleBytesMax, shutdownDrainTimeoutMs } from "../limits.ts";
 import type { ProcessMetrics } from "../metrics/families/node-families.ts";
 import { NodeMetrics } from "../metrics/node-metrics.ts";
-import { notCaughtUpReasons, notReadyReasons } from "../metrics/readiness.ts";
+import { notReadyReasons, replicasOutOfSyncReasons } from "../metrics/readiness.ts";
 import type { RemoteLogSummary } from "../partitions/partition.ts";
 import type { TableTopicRegistry } from "../topics/table-topic-registry.ts";
-import { type NodeParts, openNode } from "./node-parts.ts";
+import { type NodeComponents, openNode } from "./node-parts.ts";
 import {
   inspectAcquiredRecords,
   inspectNode,
   inspectRemoteSegments,
   inspectSegments,
-  type NodeView,
+  type NodeInspection,
 } from "./node-view.ts";
 
 export interface NodeListener {
@@ -65,7 +65,7 @@ export interface Node {
   /** Creates topics as for a client, and resolves when their partitions can be used. Requires a running node. */
   createTopics(request: CreateTopicsRequest): Promise<CreateTopicsResponse>;
   /** The current state of the node; undefined unless it runs. */
-  inspect(): NodeView | undefined;
+  inspect(): NodeInspection | undefined;
   /** Metrics in Prometheus' text format, in chunks; undefined unless the node runs. */
   metrics(process: ProcessMetrics): AsyncIterable<string> | undefined;
   /** The metrics that clients push (KIP-714), in the same format. */
@@ -116,14 +116,14 @@ export async function createNode(world: World, config: NodeConfig, options: Node
       `node.id is ${config.nodeId}, but ${directory} was formatted for node ${properties.nodeId}`,
     );
   }
-  const pool = options.pool ?? createBufferPool({ bytesMax: pooledBytesMax });
+  const pool = options.pool ?? createBufferPool({ bytesMax: bufferPoolIdleBytesMax });
   const authorizer = options.authorizer ?? configuredAuthorizer(world, config);
   return new RunningNode(world, { config, pool, authorizer, clusterId: properties.clusterId });
 }
 
 function configuredAuthorizer(world: World, { properties }: NodeConfig): Authorizer {
-  const settings = authorizerSettings(properties);
-  return settings === undefined ? allowEverything : new StandardAuthorizer(settings, new AuditLog(world));
+  const settings = readAuthorizerSettings(properties);
+  return settings === undefined ? allowAllAuthorizer : new StandardAuthorizer(settings, new AuditLog(world));
 }
 
 /** Has error messages, and -1 for defaults. */
@@ -141,7 +141,7 @@ class RunningNode implements Node {
   readonly #world: World;
   readonly #identity: NodeIdentity;
   readonly #settleStopped: (error: Error | undefined) => void;
-  #parts: NodeParts | undefined;
+  #parts: NodeComponents | undefined;
   /** Created when metrics are first requested. */
   #watched: NodeMetrics | undefined;
   #starting: Promise<void> | undefined;
@@ -186,7 +186,7 @@ class RunningNode implements Node {
     return response;
   }
 
-  inspect(): NodeView | undefined {
+  inspect(): NodeInspection | undefined {
     const parts = this.#parts;
     if (parts?.services === undefined) return undefined;
     const connections = parts.listeners.reduce((count, listener) => count + listener.connectionCount, 0);
@@ -213,7 +213,7 @@ class RunningNode implements Node {
     if (services === undefined) return ["The node is starting."];
     const reasons = notReadyReasons(services);
     if (!caughtUp || this.#hasCaughtUp || reasons.length > 0) return reasons;
-    const behind = notCaughtUpReasons(services);
+    const behind = replicasOutOfSyncReasons(services);
     this.#hasCaughtUp = behind.length === 0;
     return behind;
   }
@@ -270,7 +270,7 @@ class RunningNode implements Node {
     } catch {
       return;
     }
-    if (this.#parts !== undefined) await this.#parts.close({ waitMsMax: drainMsMax });
+    if (this.#parts !== undefined) await this.#parts.close({ waitMsMax: shutdownDrainTimeoutMs });
     this.#identity.authorizer.close?.();
     this.#world.logger.info(`Node ${this.#identity.config.nodeId} stopped`);
     this.#settleStopped(this.#fault);

@@ -2,13 +2,13 @@
 import type { World } from "@samsa/env";
 import type { RequestListener } from "../connections/request-listener.ts";
 import type { NodeServices } from "../handlers/node-services.ts";
-import type { Closeable } from "./opening/node-startup.ts";
+import type { NodeCloseOptions } from "./opening/node-startup.ts";
 
 export async function stopServing(
   world: World,
   listeners: readonly RequestListener[],
   { parkedFetches, groups, transactions, shareCoordinator }: NodeServices,
-  closing: Closeable,
+  closing: NodeCloseOptions,
 ): Promise<void> {
   const drained = drainListeners(world, listeners, closing);
   parkedFetches.stop();
@@ -21,7 +21,7 @@ export async function stopServing(
 export async function drainListeners(
   { clock }: World,
   listeners: readonly RequestListener[],
-  { waitMsMax }: Closeable,
+  { waitMsMax }: NodeCloseOptions,
 ): Promise<void> {
   const drained = Promise.all(listeners.map((listener) => listener.drain()));
   await new Promise<void>((resolve) => {

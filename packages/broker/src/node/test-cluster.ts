@@ -3,15 +3,15 @@ import assert from "node:assert";
 import { type Logger, sleep, type World } from "@samsa/env";
 import { createBufferPool, createSimulation } from "@samsa/env/simulated";
 import type { MetadataImage } from "@samsa/metadata/image";
-import { connectForFrames } from "@samsa/transport";
+import { connectFrameClient } from "@samsa/transport";
 import type { NodeRole } from "../configuration/node-config.ts";
-import { clientPort, formatSimulatedNode, hostOf, SimulatedCluster } from "../simulated/index.ts";
+import { formatSimulatedNode, SimulatedCluster, simulatedClientPort, simulatedHostName } from "../simulated/index.ts";
 import { createNode } from "./node.ts";
 import { TestClient } from "./test-node.ts";
 
 const eventsMax = 1_000_000;
 
-export type Roles = Readonly<Record<number, readonly NodeRole[]>>;
+export type RolesByNodeId = Readonly<Record<number, readonly NodeRole[]>>;
 
 export const combinedRoles: readonly NodeRole[] = ["broker", "controller"];
 
@@ -20,7 +20,7 @@ export class TestCluster extends SimulatedCluster {
   readonly errors: readonly string[];
 
   /** `settings`: additional Kafka configuration. */
-  constructor(roles: Roles, seed = 1, settings: Readonly<Record<string, string>> = {}) {
+  constructor(roles: RolesByNodeId, seed = 1, settings: Readonly<Record<string, string>> = {}) {
     const errors: string[] = [];
     super(createSimulation({ seed, logger: (host) => errorsInto(errors, host) }), { nodes: roles, settings });
     this.errors = errors;
@@ -48,8 +48,14 @@ export class TestCluster extends SimulatedCluster {
 
   async client(id: number): Promise<TestClient> {
     const pool = createBufferPool({ bytesMax: 1 << 26 });
-    const options = { host: hostOf(id), port: clientPort, pool, frameBytesMax: 1 << 26, inFlightMax: 1000 };
-    return new TestClient(await connectForFrames(this.simulation.world("client"), { ...options, clientId: "test" }));
+    const options = {
+      host: simulatedHostName(id),
+      port: simulatedClientPort,
+      pool,
+      frameBytesMax: 1 << 26,
+      inFlightMax: 1000,
+    };
+    return new TestClient(await connectFrameClient(this.simulation.world("client"), { ...options, clientId: "test" }));
   }
 
   /** Resolves when the condition holds; the test bounds what may happen meanwhile. */

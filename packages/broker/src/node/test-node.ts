@@ -9,23 +9,28 @@ import type { Encodable, MessageCodec } from "@samsa/protocol";
 import { createTopicsRequest } from "@samsa/protocol/messages/create-topics-request";
 import { createTopicsResponse } from "@samsa/protocol/messages/create-topics-response";
 import { buildRecordBatch } from "@samsa/protocol/records";
-import { connectForFrames, type FrameClient } from "@samsa/transport";
+import { connectFrameClient, type FrameClient } from "@samsa/transport";
 import type { Authorizer } from "../authorization/authorizer.ts";
 import type { NodeConfig } from "../configuration/node-config.ts";
-import { clientPort, controllerPort, formatSimulatedNode, simulatedNodeConfig } from "../simulated/index.ts";
+import {
+  formatSimulatedNode,
+  simulatedClientPort,
+  simulatedControllerPort,
+  simulatedNodeConfig,
+} from "../simulated/index.ts";
 import { createNode, type Node } from "./node.ts";
 
 const eventsMax = 2_000_000;
 
-export const nodeHost = "node";
+export const testNodeHost = "node";
 const clientHost = "client";
 
 const unlimited = Number.POSITIVE_INFINITY;
 
 const simulatedConfig = simulatedNodeConfig({
   nodeId: 1,
-  host: nodeHost,
-  voters: [{ nodeId: 1, host: nodeHost, port: controllerPort }],
+  host: testNodeHost,
+  voters: [{ nodeId: 1, host: testNodeHost, port: simulatedControllerPort }],
 });
 
 /**
@@ -70,7 +75,7 @@ export interface TestNode {
 }
 
 /** Runs `body` against a started node and stops the node; fails if any buffer is still in use at the end. */
-export async function withNode(
+export async function withTestNode(
   body: (test: TestNode) => Promise<void>,
   options: {
     readonly config?: Partial<NodeConfig>;
@@ -84,9 +89,9 @@ export async function withNode(
   const lines: string[] = [];
   const simulation = createSimulation({
     seed: 1,
-    logger: (host) => (host === nodeHost ? warningsInto(lines) : silent()),
+    logger: (host) => (host === testNodeHost ? warningsInto(lines) : silent()),
   });
-  const world = simulation.world(nodeHost);
+  const world = simulation.world(testNodeHost);
   const pool = createBufferPool({ bytesMax: 1 << 26, poison: true });
   const whole = async () => {
     await formatSimulatedNode(world, testNodeConfig, { clusterId: "testclustertestcluster" });
@@ -130,9 +135,9 @@ function clientsOf(simulation: Simulation): Pick<TestNode, "connect" | "createTo
   const world = simulation.world(clientHost);
   const pool = createBufferPool({ bytesMax: 1 << 26 });
   const connect = async (to: "broker" | "controller" = "broker") => {
-    const port = to === "broker" ? clientPort : controllerPort;
-    const options = { host: nodeHost, port, pool, frameBytesMax: 1 << 26, inFlightMax: 1000, clientId: "test" };
-    return new TestClient(await connectForFrames(world, options));
+    const port = to === "broker" ? simulatedClientPort : simulatedControllerPort;
+    const options = { host: testNodeHost, port, pool, frameBytesMax: 1 << 26, inFlightMax: 1000, clientId: "test" };
+    return new TestClient(await connectFrameClient(world, options));
   };
   return {
     connect,
@@ -176,7 +181,7 @@ export function replicaDirectoryId(node: Node, topic: string): string | undefine
 }
 
 /** One batch with a record for each value. */
-export function batchOf(...values: readonly string[]): Buffer {
+export function buildTestBatch(...values: readonly string[]): Buffer {
   return buildRecordBatch({
     records: values.map((value, index) => ({ timestamp: 1000 + index, key: null, value: Buffer.from(value) })),
   });

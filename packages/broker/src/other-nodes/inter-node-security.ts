@@ -8,7 +8,7 @@ export interface InterNodeSecurity {
   readonly atControllers: ConnectionSecurity;
 }
 
-export function interNodeSecurityOf({ ownLogins, encryptedAt }: NodeConfig, tls: NodeTls): InterNodeSecurity {
+export function readInterNodeSecurity({ ownLogins, encryptedAt }: NodeConfig, tls: NodeTls): InterNodeSecurity {
   return {
     atBrokers: { login: ownLogins?.atBrokers, tls: encryptedAt?.brokers === undefined ? undefined : tls.atBrokers },
     atControllers: {

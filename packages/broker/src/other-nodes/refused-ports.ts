@@ -6,7 +6,7 @@ import type { Endpoint, NodeConfig } from "../configuration/node-config.ts";
 const connectTimeoutMs = 1000;
 
 /** Probes the node's inter-broker listener, and its controller listener if it has one. A timeout is no refusal. */
-export async function refusesConnections(
+export async function nodeRefusesConnections(
   world: World,
   { interBrokerListenerName, controllerListenerNames }: NodeConfig,
   cluster: ClusterImage,
@@ -20,7 +20,7 @@ export async function refusesConnections(
   return (await isRefused(world, ofBroker)) && (ofController === undefined || isRefused(world, ofController));
 }
 
-export function isRefusedConnection(error: unknown): boolean {
+export function isConnectionRefusedError(error: unknown): boolean {
   return typeof error === "object" && error !== null && "code" in error && error.code === "ECONNREFUSED";
 }
 
@@ -34,7 +34,7 @@ function isRefused({ network, clock }: World, { host, port }: Endpoint): Promise
         received: () => connection.destroy(),
         closed(error) {
           timer.cancel();
-          resolve(isRefusedConnection(error));
+          resolve(isConnectionRefusedError(error));
         },
       },
     );

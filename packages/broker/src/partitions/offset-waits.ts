@@ -10,7 +10,7 @@ import { errorCode } from "@samsa/protocol";
 /** `error`: 0, or why the offset can no longer be reached here. */
 export type OffsetWaitCallback = (error: number) => void;
 
-export interface OffsetWait {
+export interface OffsetWaiter {
   /** The offset that the caller waits for. */
   readonly offset: number;
   /** Undefined once the caller was notified or forgotten. */
@@ -19,25 +19,25 @@ export interface OffsetWait {
   isReleasable?: boolean;
 }
 
-export class OffsetWaits {
-  readonly #waits: OffsetWait[] = [];
+export class OffsetWaiterQueue {
+  readonly #waits: OffsetWaiter[] = [];
 
   get size(): number {
     return this.#waits.length;
   }
 
-  add(offset: number, done: OffsetWaitCallback): OffsetWait {
-    const wait: OffsetWait = { offset, done };
+  add(offset: number, done: OffsetWaitCallback): OffsetWaiter {
+    const wait: OffsetWaiter = { offset, done };
     let at = this.#waits.length;
     // Searches from the end, because appends complete in order and nearly all waits go there.
-    while (at > 0 && (this.#waits[at - 1] as OffsetWait).offset > offset) at--;
+    while (at > 0 && (this.#waits[at - 1] as OffsetWaiter).offset > offset) at--;
     if (at === this.#waits.length) this.#waits.push(wait);
     else this.#waits.splice(at, 0, wait);
     return wait;
   }
 
   /** Idempotent. */
-  forget(wait: OffsetWait): void {
+  forget(wait: OffsetWaiter): void {
     wait.done = undefined;
     const at = this.#waits.indexOf(wait);
     if (at >= 0) this.#waits.splice(at, 1);
@@ -46,7 +46,7 @@ export class OffsetWaits {
   /** The offset is now `offset`: notifies everyone who waited for it. */
   reached(offset: number): void {
     let count = 0;
-    while (count < this.#waits.length && (this.#waits[count] as OffsetWait).offset <= offset) count++;
+    while (count < this.#waits.length && (this.#waits[count] as OffsetWaiter).offset <= offset) count++;
     if (count > 0) notify(this.#waits.splice(0, count), errorCode.NONE);
   }
 
@@ -64,7 +64,7 @@ export class OffsetWaits {
   }
 }
 
-function notify(waits: readonly OffsetWait[], error: number): void {
+function notify(waits: readonly OffsetWaiter[], error: number): void {
   for (const wait of waits) {
     const { done } = wait;
     wait.done = undefined;

@@ -9,7 +9,7 @@
  *   overrides that change.
  */
 import { isOnlineDirectory } from "@samsa/metadata";
-import { type BrokerRegistration, directoryOf, type PartitionImage } from "@samsa/metadata/image";
+import { type BrokerRegistration, directoryIdOfReplica, type PartitionImage } from "@samsa/metadata/image";
 import { errorCode, type Int64 } from "@samsa/protocol";
 
 /** What a leader needs to know of its node. */
@@ -356,7 +356,7 @@ export class PartitionLeadership {
   #isEligible({ id, brokerEpoch }: Follower): boolean {
     const broker = this.#context.broker(id);
     if (broker === undefined || broker.fenced || broker.inControlledShutdown) return false;
-    const directory = this.#image === undefined ? undefined : directoryOf(this.#image, id);
+    const directory = this.#image === undefined ? undefined : directoryIdOfReplica(this.#image, id);
     if (directory !== undefined && !isOnlineDirectory(broker, directory)) return false;
     return brokerEpoch === -1 || brokerEpoch === broker.epoch;
   }

@@ -7,7 +7,7 @@ import { type AppendResult, defaultLogConfig } from "@samsa/log";
 import type { PartitionImage } from "@samsa/metadata/image";
 import { errorCode } from "@samsa/protocol";
 import { buildRecordBatch, compression } from "@samsa/protocol/records";
-import { batchOf } from "../node/test-node.ts";
+import { buildTestBatch } from "../node/test-node.ts";
 import { TestPartitionContext } from "../replication/test-partition-context.ts";
 import { Partition } from "./partition.ts";
 import { openTestLogStore } from "./test-log-store.ts";
@@ -37,7 +37,7 @@ for (const leader of [nodeId, 2, -1]) {
       new Promise((resolve) => partition.append({ records, owner: undefined, origin: "client" }, resolve));
     const record = { timestamp: 1000, key: null, value: Buffer.alloc(1 << 20) };
     const long = buildRecordBatch({ records: [record], compression: compression.GZIP });
-    const appends = [append(batchOf("before")), append(long), append(batchOf("behind"))];
+    const appends = [append(buildTestBatch("before")), append(long), append(buildTestBatch("behind"))];
     partition.update({ ...image, leader, leaderEpoch: 4 });
     const refused = [errorCode.NOT_LEADER_OR_FOLLOWER, -1];
     assert.deepStrictEqual(
@@ -49,7 +49,7 @@ for (const leader of [nodeId, 2, -1]) {
     const epochs = [{ epoch: 3, startOffset: 0 }];
     if (isLeader) epochs.push({ epoch: 4, startOffset: 1 });
     assert.deepStrictEqual(log.leaderEpochs, epochs);
-    if (isLeader) assert.strictEqual((await settle(append(batchOf("again")))).baseOffset, 1);
+    if (isLeader) assert.strictEqual((await settle(append(buildTestBatch("again")))).baseOffset, 1);
     await settle(store.close());
   });
 }
@@ -67,7 +67,7 @@ test("a caller that waits for an offset's commit is notified once and asynchrono
     partition.whenCommitted(endOffset, (error) => void reported.push([name, error]));
   const append = (): Promise<AppendResult> =>
     new Promise((resolve) =>
-      partition.append({ records: batchOf("value"), owner: undefined, origin: "client" }, resolve),
+      partition.append({ records: buildTestBatch("value"), owner: undefined, origin: "client" }, resolve),
     );
   await settle(append());
   wait("second", 2);
@@ -95,7 +95,7 @@ test("a write in progress when the leadership ends is not reported as committed"
   const context = new TestPartitionContext(nodeId, world.clock);
   const partition = new Partition({ log, context, image: { ...image, isr: [1, 2] } });
   const appended = new Promise<AppendResult>((resolve) =>
-    partition.append({ records: batchOf("value"), owner: undefined, origin: "client" }, resolve),
+    partition.append({ records: buildTestBatch("value"), owner: undefined, origin: "client" }, resolve),
   );
   partition.update({ ...image, isr: [1, 2], leader: 2, leaderEpoch: 4 });
   const { error, lastOffset } = await settle(appended);
@@ -111,7 +111,7 @@ test("a write in progress when the replica is removed from this node is not repo
   const context = new TestPartitionContext(nodeId, world.clock);
   const partition = new Partition({ log, context, image: { ...image, isr: [1, 2] } });
   const appended = new Promise<AppendResult>((resolve) =>
-    partition.append({ records: batchOf("value"), owner: undefined, origin: "client" }, resolve),
+    partition.append({ records: buildTestBatch("value"), owner: undefined, origin: "client" }, resolve),
   );
   partition.remove(errorCode.NOT_LEADER_OR_FOLLOWER);
   const { error, lastOffset } = await settle(appended);
@@ -128,7 +128,7 @@ test("a replica that left the ISR for lag does not rejoin just because it is at 
   const partition = new Partition({ log, context, image: { ...image, isr: [1, 2] } });
   await settle(
     new Promise<AppendResult>((resolve) =>
-      partition.append({ records: batchOf("value"), owner: undefined, origin: "client" }, resolve),
+      partition.append({ records: buildTestBatch("value"), owner: undefined, origin: "client" }, resolve),
     ),
   );
   const wait = (forMs: number) => settle(sleep(world.clock, forMs));

@@ -19,11 +19,11 @@ import type {
   SpecialTimestamp,
   StateAfterRemoteLog,
 } from "@samsa/log";
-import { emptyRead } from "@samsa/log";
+import { emptyReadResult } from "@samsa/log";
 import type { PartitionImage } from "@samsa/metadata/image";
 import { errorCode, type Int64 } from "@samsa/protocol";
 import type { TopicCounters, TrafficCounters } from "../metrics/topic-counters.ts";
-import { type OffsetWait, type OffsetWaitCallback, OffsetWaits } from "./offset-waits.ts";
+import { type OffsetWaitCallback, type OffsetWaiter, OffsetWaiterQueue } from "./offset-waits.ts";
 import {
   type FollowerFetch,
   type FollowerFetchSession,
@@ -51,7 +51,7 @@ export interface PartitionAppend {
 }
 
 /** The records that are in remote storage alone. */
-export interface RemoteRecords {
+export interface RemoteLogAccess {
   /**
    * Never waits: if the records must be loaded first, the result is empty and `cutShort` is "loading". `arrived` is
    * called when the next attempt will find them, or an error. If the next record is in the log's files, returns the
@@ -71,7 +71,7 @@ export interface RemoteRecords {
    * Returns how a log continues after the remote segment with this record. Rejects if it is not known yet, or cannot be
    * read now.
    */
-  beginningBehind(partition: Partition, record: RecordPosition): Promise<Omit<StateAfterRemoteLog, "logStartOffset">>;
+  beginningBehind(partition: Partition, record: OffsetAndEpoch): Promise<Omit<StateAfterRemoteLog, "logStartOffset">>;
 }
 
 /** The copied segments of a partition. */
@@ -81,7 +81,7 @@ export interface RemoteLogSummary {
   readonly maxTimestamp: Int64;
 }
 
-export interface RecordPosition {
+export interface OffsetAndEpoch {
   readonly offset: number;
   /** The leader epoch of the record. */
   readonly epoch: number;
@@ -90,7 +90,7 @@ export interface RecordPosition {
 /** What partitions need from the node; all of them share one object. */
 export interface PartitionContext extends LeaderContext {
   /** Undefined if the node has no remote storage. */
-  readonly remoteRecords?: RemoteRecords | undefined;
+  readonly remoteRecords?: RemoteLogAccess | undefined;
   /** Undefined unless the node is diskless. */
   readonly journal?: DirectoryJournal | undefined;
   readonly traffic: TrafficCounters;
@@ -127,7 +127,7 @@ export class Partition {
   /** Created for the first waiter. */
   #waiters: WaiterList<PartitionWaiter> | undefined;
   /** Created when somebody first waits for other replicas. */
-  #commitWaits: OffsetWaits | undefined;
+  #commitWaits: OffsetWaiterQueue | undefined;
   /** Bytes appended since this object was created: the difference of two readings is what was appended in between. */
   appendedBytes = 0;
   /** Counts for all partitions of the topic on this node. */
@@ -138,7 +138,7 @@ export class Partition {
   readonly #context: PartitionContext;
   #image: PartitionImage;
   /** Callers that wait until every replica's log starts at an offset. */
-  #startWaits: OffsetWaits | undefined;
+  #startWaits: OffsetWaiterQueue | undefined;
   /** The change of a follower's log that is in progress. */
   #following: Promise<unknown> | undefined;
   /** The leadership changes as soon as `#following` is done. */
@@ -236,7 +236,7 @@ export class Partition {
     if (isNewEpoch) this.#wakeWaiters();
   }
 
-  /** Begins the leadership that `RemoteRecords.holdsBack` has delayed. */
+  /** Begins the leadership that `RemoteLogAccess.holdsBack` has delayed. */
   lead(): void {
     if (this.#leads || this.isRemoved || this.#image.leader !== this.#context.nodeId) return;
     this.#leads = true;
@@ -328,7 +328,7 @@ export class Partition {
    * `done` is called once and never synchronously: with 0 when the high watermark has reached `endOffset`, or with an
    * error code if this node's leadership, its log or the topic ends before. `forgetWait` cancels it.
    */
-  whenCommitted(endOffset: number, done: OffsetWaitCallback): OffsetWait {
+  whenCommitted(endOffset: number, done: OffsetWaitCallback): OffsetWaiter {
     const late = this.#lateWait(endOffset, this.log.highWatermark, done);
     if (late !== undefined) return late;
     this.#commitWaits ??= this.#waitList();
@@ -339,14 +339,14 @@ export class Partition {
    * Like `whenCommitted`, for `acks=1` while the leader moves. Below `min.insync.replicas` nothing is committed, so
    * the wait also ends with 0 unless a follower is about to take over.
    */
-  whenSafeFromMove(endOffset: number, done: OffsetWaitCallback): OffsetWait {
+  whenSafeFromMove(endOffset: number, done: OffsetWaitCallback): OffsetWaiter {
     const wait = this.whenCommitted(endOffset, done);
     wait.isReleasable = true;
     return wait;
   }
 
   /** Like `whenCommitted`, for the log start offset of all live replicas. */
-  whenAllBeginAt(startOffset: number, done: OffsetWaitCallback): OffsetWait {
+  whenAllBeginAt(startOffset: number, done: OffsetWaitCallback): OffsetWaiter {
     const late = this.#lateWait(startOffset, this.lowWatermark, done);
     if (late !== undefined) return late;
     this.#startWaits ??= this.#waitList();
@@ -354,23 +354,23 @@ export class Partition {
   }
 
   /** Idempotent. */
-  forgetWait(wait: OffsetWait): void {
+  forgetWait(wait: OffsetWaiter): void {
     this.#commitWaits?.forget(wait);
     this.#startWaits?.forget(wait);
     wait.done = undefined;
   }
 
-  #lateWait(offset: number, reached: number, done: OffsetWaitCallback): OffsetWait | undefined {
+  #lateWait(offset: number, reached: number, done: OffsetWaitCallback): OffsetWaiter | undefined {
     const error = this.checkLeader(-1);
     if (error === errorCode.NONE && reached < offset) return undefined;
-    const wait: OffsetWait = { offset, done };
+    const wait: OffsetWaiter = { offset, done };
     this.#context.defer(() => wait.done?.(error));
     return wait;
   }
 
-  #waitList(): OffsetWaits {
+  #waitList(): OffsetWaiterQueue {
     this.#listenForOtherChanges();
-    return new OffsetWaits();
+    return new OffsetWaiterQueue();
   }
 
   /** Counts how often records that a reader waits for have arrived from remote storage. */
@@ -402,7 +402,7 @@ export class Partition {
       if (request.includeAborted === true) upTo = Math.min(upTo, this.log.lastStableOffset);
       else if (isReplicatedOnly) upTo = Math.min(upTo, this.log.highWatermark);
       if (request.offset >= upTo && upTo < request.upTo) {
-        done(emptyRead(errorCode.NONE));
+        done(emptyReadResult(errorCode.NONE));
         return;
       }
       const remote = remoteRecords.read(this, { ...request, upTo }, arrived);

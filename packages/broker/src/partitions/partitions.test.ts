@@ -6,10 +6,10 @@ import assert from "node:assert";
 import { test } from "node:test";
 import { silentLogger } from "@samsa/env";
 import { defaultLogConfig } from "@samsa/log";
-import { emptyImage, MetadataDelta, type MetadataImage } from "@samsa/metadata/image";
+import { emptyMetadataImage, MetadataDelta, type MetadataImage } from "@samsa/metadata/image";
 import { TestPartitionContext } from "../replication/test-partition-context.ts";
 import { ReplicaDirectories } from "./directories/replica-directories.ts";
-import { Partitions } from "./partitions.ts";
+import { HostedPartitions } from "./partitions.ts";
 import { openTestLogStore } from "./test-log-store.ts";
 
 const nodeId = 1;
@@ -29,7 +29,7 @@ async function setUp(onVisible: (image: MetadataImage) => void = () => {}) {
   const { store, settle, world } = await openTestLogStore(nodeId);
   const replicaDirectories = new SlowDirectories({ nodeId, logger: silentLogger });
   const failures: unknown[] = [];
-  const partitions = new Partitions({
+  const partitions = new HostedPartitions({
     nodeId,
     store,
     logger: silentLogger,
@@ -71,13 +71,13 @@ function withTopic(before: MetadataImage, name: keyof typeof topicIds): { delta:
 
 test("a caller that waits for the queued metadata images to be applied does not wait for images that arrive later", async () => {
   const { settle, store, partitions, replicaDirectories } = await setUp();
-  const first = withTopic(emptyImage, "a");
+  const first = withTopic(emptyMetadataImage, "a");
   const second = withTopic(first.image, "b");
   partitions.onMetadataUpdate(first.delta, first.image);
   const firstSettled = partitions.settled();
   partitions.onMetadataUpdate(second.delta, second.image);
   const bothSettled = partitions.settled();
-  assert.strictEqual(partitions.visible, emptyImage);
+  assert.strictEqual(partitions.visible, emptyMetadataImage);
   await settle(firstSettled);
   assert.strictEqual(partitions.visible, first.image);
   replicaDirectories.released.resolve();
@@ -94,7 +94,7 @@ test("an error while a metadata image is applied stops the node, rejects waiting
     shown.push(image);
     throw error;
   });
-  const first = withTopic(emptyImage, "a");
+  const first = withTopic(emptyMetadataImage, "a");
   const second = withTopic(first.image, "b");
   partitions.onMetadataUpdate(first.delta, first.image);
   partitions.onMetadataUpdate(second.delta, second.image);
@@ -111,7 +111,7 @@ test("an error in applying a metadata image without new partitions is thrown to 
   const { settle, store, partitions, failures } = await setUp(() => {
     throw error;
   });
-  assert.throws(() => partitions.onMetadataUpdate(new MetadataDelta(emptyImage), emptyImage), error);
+  assert.throws(() => partitions.onMetadataUpdate(new MetadataDelta(emptyMetadataImage), emptyMetadataImage), error);
   await assert.rejects(partitions.settled(), error);
   assert.deepStrictEqual(failures, []);
   await settle(store.close());
@@ -121,7 +121,7 @@ test("retention of a newly opened log waits until its metadata is visible and ta
   const heldFrom = (): number | undefined => partitions.get("a", 0)?.log.heldFrom;
   const whenVisible: (number | undefined)[] = [];
   const { settle, store, partitions } = await setUp((): void => void whenVisible.push(heldFrom()));
-  const { delta, image } = withTopic(emptyImage, "a");
+  const { delta, image } = withTopic(emptyMetadataImage, "a");
   partitions.onMetadataUpdate(delta, image);
   await settle(partitions.settled());
   assert.deepStrictEqual(whenVisible, [0]);

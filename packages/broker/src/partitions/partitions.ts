@@ -13,11 +13,11 @@
  */
 import type { Logger } from "@samsa/env";
 import { forEachConcurrently, type LogConfig, type LogDirectory, type LogStore, type PartitionLog } from "@samsa/log";
-import { isTiered } from "@samsa/metadata/configuration";
+import { isRemoteStorageEnabled } from "@samsa/metadata/configuration";
 import {
-  directoryOf,
-  emptyImage,
-  lostDirectory,
+  directoryIdOfReplica,
+  emptyMetadataImage,
+  lostDirectoryId,
   type MetadataDelta,
   type MetadataImage,
   type PartitionImage,
@@ -35,7 +35,7 @@ import { Partition, type PartitionContext } from "./partition.ts";
 const openedAtOnceMax = 16;
 const pendingImageHolder = "pending image";
 
-export interface PartitionsOptions {
+export interface HostedPartitionsOptions {
   readonly nodeId: number;
   readonly store: LogStore;
   readonly logger: Logger;
@@ -49,9 +49,9 @@ export interface PartitionsOptions {
   readonly failed: (error: unknown) => void;
 }
 
-export class Partitions {
+export class HostedPartitions {
   readonly name = "partitions";
-  readonly #options: PartitionsOptions;
+  readonly #options: HostedPartitionsOptions;
   /**
    * The partitions of each topic by index, with holes for those on other nodes. An array and not a Map, so that
    * neighbours are adjacent in memory.
@@ -68,7 +68,7 @@ export class Partitions {
   readonly #deleted = new Set<string>();
   /** The logs with settings from the image that is not visible yet. */
   readonly #held = new Set<PartitionLog>();
-  #image: MetadataImage = emptyImage;
+  #image: MetadataImage = emptyMetadataImage;
   #queue: { delta: MetadataDelta; image: MetadataImage }[] = [];
   #isOpening = false;
   #imagesHandedOver = 0;
@@ -77,7 +77,7 @@ export class Partitions {
   readonly #waiting: Waiting[] = [];
   #failure: { readonly error: unknown } | undefined;
 
-  constructor(options: PartitionsOptions) {
+  constructor(options: HostedPartitionsOptions) {
     this.#options = options;
   }
 
@@ -201,7 +201,7 @@ export class Partitions {
   /** Reports the replica as lost, so that another one takes over. A replica without others in sync is not reported. */
   #lost({ topicId, index }: OfflineReplica, { isr }: PartitionImage): ReplicaDirectory[] {
     const hasOthers = isr.some((id) => id !== this.#options.nodeId);
-    return hasOthers ? [{ topicId, index, directoryId: lostDirectory }] : [];
+    return hasOthers ? [{ topicId, index, directoryId: lostDirectoryId }] : [];
   }
 
   /** Throws the error that keeps this image, or one before it, from becoming visible. */
@@ -313,7 +313,7 @@ export class Partitions {
     const { topic, topicId, index } = partition;
     const known = image.topics.partition(topicId, index);
     const directoryId = store.directoryOf(topic, index)?.id;
-    if (known === undefined || directoryId === undefined || directoryId === directoryOf(known, nodeId))
+    if (known === undefined || directoryId === undefined || directoryId === directoryIdOfReplica(known, nodeId))
       return undefined;
     if (!isDirectoryAssignmentDeferred(partition, image, { nodeId, directoryId }))
       return { topicId, index, directoryId };
@@ -361,13 +361,16 @@ export class Partitions {
   ): Promise<ReplicaDirectory | undefined> {
     const { store, logger, nodeId, context, logConfigFor } = this.#options;
     const hasRemoteStorage = context.remoteRecords !== undefined;
-    if (!hasRemoteStorage && isTiered(image.configurations.properties(configResourceType.topic, topic.name))) {
+    if (
+      !hasRemoteStorage &&
+      isRemoteStorageEnabled(image.configurations.properties(configResourceType.topic, topic.name))
+    ) {
       this.#refuseTiered(topic.name);
       return this.#goOffline({ topic, index, partition }, errorCode.INVALID_CONFIG);
     }
     try {
       const config = logConfigFor(topic.name, image);
-      const directoryId = directoryOf(partition, nodeId);
+      const directoryId = directoryIdOfReplica(partition, nodeId);
       const known = store.directories.some((directory) => directory.id === directoryId);
       let present = store.get(topic.name, index);
       // If the metadata has the replica in another directory, a log without a topic id is left over from an interrupted

@@ -4,30 +4,30 @@ import { test } from "node:test";
 import { Kafka } from "@samsa/client";
 import { type Logger, silentLogger } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
-import { nodeHost, replicaDirectoryId, withNode } from "../node/test-node.ts";
-import { hostOf, SimulatedCluster } from "../simulated/index.ts";
+import { replicaDirectoryId, testNodeHost, withTestNode } from "../node/test-node.ts";
+import { SimulatedCluster, simulatedHostName } from "../simulated/index.ts";
 
 test("a log that belongs to no topic is renamed as stray, and its name can be reused", () =>
-  withNode(async ({ simulation, restart, createTopic, lines }) => {
-    const { files } = simulation.world(nodeHost);
+  withTestNode(async ({ simulation, restart, createTopic, lines }) => {
+    const { files } = simulation.world(testNodeHost);
     await files.makeDirectory("/data/late-0");
     await files.replace("/data/late-0/partition.metadata", "version: 0\ntopic_id: kiRzcid2TNO3JShn3dDf-A");
     await restart();
-    const names = await simulation.world(nodeHost).files.list("/data");
+    const names = await simulation.world(testNodeHost).files.list("/data");
     const stray = names.find((name) => /^late-0\.[0-9a-f]{32}-stray$/.test(name));
     assert(stray !== undefined && !names.includes("late-0"), names.join());
     assert(lines.some((line) => line.includes("late-0 does not belong to a topic")));
     await createTopic("late");
     await restart();
-    const after = await simulation.world(nodeHost).files.list("/data");
+    const after = await simulation.world(testNodeHost).files.list("/data");
     assert(after.includes(stray) && after.includes("late-0"));
   }));
 
 test("files left by an interrupted partition creation in another log directory are not used as the replica", () =>
-  withNode(
+  withTestNode(
     async (running) => {
       const { simulation, restart, createTopic } = running;
-      const { files } = simulation.world(nodeHost);
+      const { files } = simulation.world(testNodeHost);
       await createTopic("late");
       const [kept = "", other = ""] = (await files.list("/data")).includes("late-0")
         ? ["/data", "/other"]
@@ -36,10 +36,10 @@ test("files left by an interrupted partition creation in another log directory a
       // The state after a power failure: the replica's own directory is gone, and that of an earlier attempt has
       // reappeared.
       await restart(async () => {
-        await simulation.world(nodeHost).files.removeTree(`${kept}/late-0`);
-        await simulation.world(nodeHost).files.makeDirectory(`${other}/late-0`);
+        await simulation.world(testNodeHost).files.removeTree(`${kept}/late-0`);
+        await simulation.world(testNodeHost).files.makeDirectory(`${other}/late-0`);
       });
-      const after = simulation.world(nodeHost).files;
+      const after = simulation.world(testNodeHost).files;
       assert((await after.list(kept)).includes("late-0"), "made again where it is known to lie");
       const names = await after.list(other);
       assert(
@@ -54,7 +54,10 @@ test("files left by an interrupted partition creation in another log directory a
 test("a replica that was reassigned while its node was down is renamed as stray", async () => {
   const lines: string[] = [];
   const logger: Logger = { ...silentLogger, warn: (message) => void lines.push(message), child: () => logger };
-  const simulation = createSimulation({ seed: 1, logger: (host) => (host === hostOf(1) ? logger : silentLogger) });
+  const simulation = createSimulation({
+    seed: 1,
+    logger: (host) => (host === simulatedHostName(1) ? logger : silentLogger),
+  });
   const cluster = new SimulatedCluster(simulation, { nodes: { 1: ["broker"], 2: ["broker"], 3: ["controller"] } });
   const kafka = new Kafka({ brokers: cluster.bootstrapServers, world: simulation.world("client") });
   const whole = async (): Promise<void> => {

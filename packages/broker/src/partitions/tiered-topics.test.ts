@@ -7,8 +7,8 @@ import { defaultBootstrapRecords, type MetadataRecord, metadataRecordSerde } fro
 import { configResourceType } from "@samsa/protocol";
 import { formatMetadataDirectory } from "@samsa/raft";
 import { createNode } from "../node/node.ts";
-import { batchOf, nodeHost, testNodeConfig } from "../node/test-node.ts";
-import { clientPort, formatSimulatedNode } from "../simulated/index.ts";
+import { buildTestBatch, testNodeConfig, testNodeHost } from "../node/test-node.ts";
+import { formatSimulatedNode, simulatedClientPort } from "../simulated/index.ts";
 
 const topicId = "k6EFdqF1SeSUB4lpgtoMyw";
 const checkpointNames = ["log-start-offset", "recovery-point-offset", "replication-offset"];
@@ -48,7 +48,7 @@ const topicRecords: readonly MetadataRecord[] = [
 
 /** Of 250 records in the object store, 462 to 464 are still on the disk. */
 async function writeDirectory(simulation: Simulation): Promise<void> {
-  const world = simulation.world(nodeHost);
+  const world = simulation.world(testNodeHost);
   const { files } = world;
   await formatSimulatedNode(world, testNodeConfig, { clusterId: "testclustertestcluster" });
   await formatMetadataDirectory(world, {
@@ -63,7 +63,7 @@ async function writeDirectory(simulation: Simulation): Promise<void> {
   await node.stop();
   await files.makeDirectory("/data/remote-log-index-cache");
   await files.makeDirectory("/data/orders-0");
-  const batch = batchOf("a", "b", "c");
+  const batch = buildTestBatch("a", "b", "c");
   batch.writeBigInt64BE(462n, 0);
   await files.replace("/data/orders-0/00000000000000000462.log", batch);
   await files.replace("/data/orders-0/leader-epoch-checkpoint", "0\n3\n0 250\n2 400\n6 462\n");
@@ -72,7 +72,7 @@ async function writeDirectory(simulation: Simulation): Promise<void> {
 }
 
 function contents(simulation: Simulation): Map<string, string | undefined> {
-  const files = simulation.files(nodeHost);
+  const files = simulation.files(testNodeHost);
   const read = (name: string) => [name, files.content(`/data/orders-0/${name}`)?.toString("latin1")] as const;
   return new Map(files.list("/data/orders-0").map(read));
 }
@@ -85,10 +85,10 @@ test("without remote storage, a topic with remote.storage.enable=true is unavail
   const whole = async () => {
     await writeDirectory(simulation);
     const before = contents(simulation);
-    const node = await createNode(simulation.world(nodeHost), testNodeConfig);
+    const node = await createNode(simulation.world(testNodeHost), testNodeConfig);
     await node.start();
     const kafka = new Kafka({
-      brokers: `${nodeHost}:${clientPort}`,
+      brokers: `${testNodeHost}:${simulatedClientPort}`,
       world: simulation.world("client"),
       timeoutMs: 10_000,
     });
@@ -103,7 +103,7 @@ test("without remote storage, a topic with remote.storage.enable=true is unavail
     await kafka.close();
     await node.stop();
     assert.deepStrictEqual(contents(simulation), before);
-    const { files } = simulation.world(nodeHost);
+    const { files } = simulation.world(testNodeHost);
     for (const name of checkpointNames) {
       const checkpoint = (await files.readWhole(`/data/${name}-checkpoint`)).toString();
       assert.match(checkpoint, /^orders 0 300$/m);
@@ -117,9 +117,9 @@ test("a new topic with the name of an unavailable tiered topic gets a separate l
   const simulation = createSimulation({ seed: 1 });
   const whole = async () => {
     await writeDirectory(simulation);
-    const node = await createNode(simulation.world(nodeHost), testNodeConfig);
+    const node = await createNode(simulation.world(testNodeHost), testNodeConfig);
     await node.start();
-    const kafka = new Kafka({ brokers: `${nodeHost}:${clientPort}`, world: simulation.world("client") });
+    const kafka = new Kafka({ brokers: `${testNodeHost}:${simulatedClientPort}`, world: simulation.world("client") });
     await kafka.admin().topics.delete(["orders"]);
     await kafka.admin().topics.create([{ name: "orders" }]);
     assert.strictEqual((await kafka.producer().send("orders", { value: "a" })).offset, 0);
@@ -127,7 +127,7 @@ test("a new topic with the name of an unavailable tiered topic gets a separate l
     await node.stop();
     assert(
       simulation
-        .files(nodeHost)
+        .files(testNodeHost)
         .list("/data")
         .some((name) => /^orders-0\..*-stray$/.test(name)),
     );

@@ -3,13 +3,13 @@ import assert from "node:assert";
 import { test } from "node:test";
 import { Kafka } from "@samsa/client";
 import { TestCluster } from "../node/test-cluster.ts";
-import { hostOf } from "../simulated/index.ts";
+import { simulatedHostName } from "../simulated/index.ts";
 
 test("another replica becomes leader at once if a broker cannot open a partition's log", async () => {
   const cluster = new TestCluster({ 1: ["broker"], 2: ["broker"], 3: ["controller"] });
   await cluster.settle(async () => {
     await cluster.start();
-    cluster.simulation.files(hostOf(1)).fail({ code: "EACCES", under: "/data/t-0" });
+    cluster.simulation.files(simulatedHostName(1)).fail({ code: "EACCES", under: "/data/t-0" });
     const world = cluster.simulation.world("client");
     const kafka = new Kafka({ brokers: cluster.bootstrapServers, world });
     await kafka.admin().topics.create([

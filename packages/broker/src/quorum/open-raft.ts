@@ -3,7 +3,7 @@ import type { BufferPool, World } from "@samsa/env";
 import { openPartitionLog, type PartitionLog } from "@samsa/log";
 import { type MetadataRecord, metadataRecordSerde } from "@samsa/metadata";
 import { createRaftClient, type RaftClient } from "@samsa/raft";
-import { controllerEndpoints, staticVoters } from "../configuration/controller-options.ts";
+import { controllerEndpoints, staticQuorumVoters } from "../configuration/controller-options.ts";
 import type { AdvertisedListener, Endpoint, NodeConfig } from "../configuration/node-config.ts";
 import type { InterNodeSecurity } from "../other-nodes/inter-node-security.ts";
 import { MetadataLog, metadataLogConfig } from "./metadata-log.ts";
@@ -51,7 +51,7 @@ export async function openRaft(world: World, options: OpenRaftOptions): Promise<
     directory,
     log: new MetadataLog(log, world.clock, world.journal),
     serde: metadataRecordSerde,
-    staticVoters: staticVoters(config, advertised),
+    staticVoters: staticQuorumVoters(config, advertised),
     endpoints: controllerEndpoints(config, advertised),
     listenerName: config.controllerListenerNames[0] ?? "",
     retention: {

@@ -7,7 +7,7 @@ import type { World } from "@samsa/env";
 import type { QuorumNetwork } from "@samsa/raft";
 import type { Endpoint, NodeConfig } from "../configuration/node-config.ts";
 import { type ConnectionSecurity, interNodeConnectionOptions } from "../other-nodes/connection-options.ts";
-import { isRefusedConnection } from "../other-nodes/refused-ports.ts";
+import { isConnectionRefusedError } from "../other-nodes/refused-ports.ts";
 import { RaftTrafficCounters } from "./raft-traffic-counters.ts";
 
 export interface QuorumConnections extends QuorumNetwork {
@@ -53,7 +53,7 @@ export function connectToQuorum(
       traffic.responses++;
       return response;
     },
-    isRefusal: (error) => KafkaError.is(error) && isRefusedConnection(error.cause),
+    isRefusal: (error) => KafkaError.is(error) && isConnectionRefusedError(error.cause),
     close: () => connections.close(),
   };
 }

@@ -5,12 +5,12 @@ import { type Logger, silentLogger, sleep } from "@samsa/env";
 import { describeClusterRequest } from "@samsa/protocol/messages/describe-cluster-request";
 import { describeClusterResponse } from "@samsa/protocol/messages/describe-cluster-response";
 import { createNode } from "../node/node.ts";
-import { nodeHost, testNodeConfig, withNode } from "../node/test-node.ts";
-import { controllerPort, formatSimulatedNode, simulatedNodeConfig } from "../simulated/index.ts";
+import { testNodeConfig, testNodeHost, withTestNode } from "../node/test-node.ts";
+import { formatSimulatedNode, simulatedControllerPort, simulatedNodeConfig } from "../simulated/index.ts";
 import { connectToQuorum } from "./quorum-connections.ts";
 
 test("a controller's rejection of this node is logged once", () =>
-  withNode(
+  withTestNode(
     async ({ simulation }) => {
       const warnings: string[] = [];
       const logger: Logger = {
@@ -21,7 +21,7 @@ test("a controller's rejection of this node is logged once", () =>
         child: () => logger,
       };
       const world = { ...simulation.world("other"), logger };
-      const voters = [{ nodeId: 1, host: nodeHost, port: controllerPort }];
+      const voters = [{ nodeId: 1, host: testNodeHost, port: simulatedControllerPort }];
       const config = simulatedNodeConfig({ nodeId: 2, host: "other", voters, roles: ["broker"] });
       await formatSimulatedNode(world, config, { clusterId: "testclustertestcluster" });
       const node = await createNode(world, config);
@@ -48,14 +48,14 @@ test("a node with a wrong password logs the authentication failure at once, and 
   const listeners = testNodeConfig.listeners.map((listener) =>
     listener.name === "CONTROLLER" ? ({ ...listener, securityProtocol: "SASL_PLAINTEXT" } as const) : listener,
   );
-  await withNode(
+  await withTestNode(
     async ({ simulation }) => {
       const warnings: string[] = [];
       const logger = { ...silentLogger, warn: (line: string) => void warnings.push(line) };
       const login = { mechanism: "PLAIN", username: "a", password: "wrong" } as const;
       const quorum = connectToQuorum({ ...simulation.world("other"), logger }, testNodeConfig, { login });
       const api = { request: describeClusterRequest, response: describeClusterResponse };
-      const to = { host: nodeHost, port: controllerPort };
+      const to = { host: testNodeHost, port: simulatedControllerPort };
       for (let tries = 0; tries < 3; tries++) await assert.rejects(quorum.call(to, "fetches", api, {}));
       await quorum.close();
       assert.strictEqual(warnings.length, 1);

@@ -2,14 +2,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ClientQuotas } from "./client-quotas.ts";
-import { type ClientQuotaEntry, quotasOf } from "./test-quotas.ts";
+import { buildTestQuotasImage, type ClientQuotaEntry } from "./test-quotas.ts";
 
 const mia = { user: "mia", clientId: "shop" };
 
 /** The throttle times of clients that have each produced 20 seconds' worth of the first one's quota. */
 function waits(entries: readonly ClientQuotaEntry[], ...clients: readonly (typeof mia)[]): number[] {
   const quotas = new ClientQuotas();
-  quotas.update(quotasOf(entries));
+  quotas.update(buildTestQuotasImage(entries));
   return clients.map((client) => quotas.produce(client, 20_000, 0));
 }
 
@@ -42,19 +42,19 @@ test("a user's clients share the user's quota, and a default quota applies to ea
 
 test("a changed quota keeps the usage that was already recorded", () => {
   const quotas = new ClientQuotas();
-  quotas.update(quotasOf([[{ user: "mia" }, key, 1000]]));
+  quotas.update(buildTestQuotasImage([[{ user: "mia" }, key, 1000]]));
   quotas.produce(mia, 20_000, 0);
-  quotas.update(quotasOf([[{ user: "mia" }, key, 2000]]));
+  quotas.update(buildTestQuotasImage([[{ user: "mia" }, key, 2000]]));
   assert.equal(quotas.produce(mia, 0, 0), 0);
   assert.equal(quotas.produce(mia, 2000, 0), 1000);
-  quotas.update(quotasOf([]));
+  quotas.update(buildTestQuotasImage([]));
   assert.equal(quotas.isUsed, false);
 });
 
 test("clients with a quota are listed with their rate and throttle time", () => {
   const quotas = new ClientQuotas();
   quotas.update(
-    quotasOf([
+    buildTestQuotasImage([
       [{ user: "mia" }, key, 1000],
       [{ "client-id": "stock" }, "consumer_byte_rate", 1000],
     ]),
@@ -69,7 +69,7 @@ test("clients with a quota are listed with their rate and throttle time", () => 
 
 test("request_percentage measures event loop time, and its throttle time is capped", () => {
   const quotas = new ClientQuotas();
-  quotas.update(quotasOf([[{ user: "mia" }, "request_percentage", 1]]));
+  quotas.update(buildTestQuotasImage([[{ user: "mia" }, "request_percentage", 1]]));
   assert.equal(quotas.work(mia, 100, 0), 0);
   assert.equal(quotas.work(mia, 1, 0), 100);
   assert.equal(quotas.work(mia, 5000, 0), 1000);
@@ -78,7 +78,7 @@ test("request_percentage measures event loop time, and its throttle time is capp
 test("a fetch returns at most ten seconds' worth of the client's byte rate quota, and nothing while it is throttled", () => {
   const quotas = new ClientQuotas();
   assert.equal(quotas.fetchBytesMax(mia, 0), Number.POSITIVE_INFINITY);
-  quotas.update(quotasOf([[{ user: "mia" }, "consumer_byte_rate", 1000]]));
+  quotas.update(buildTestQuotasImage([[{ user: "mia" }, "consumer_byte_rate", 1000]]));
   assert.equal(quotas.fetchBytesMax(mia, 0), 10_000);
   assert.equal(quotas.fetch(mia, 10_500, 0), 500);
   assert.equal(quotas.fetchBytesMax(mia, 400), 0);

@@ -9,18 +9,18 @@ import {
   ClientStateCache,
   type EffectiveQuota,
   effectiveQuota,
-  emptyClientQuotas,
+  emptyClientQuotasImage,
   hasQuota,
   type QuotaClient,
   type QuotaKey,
 } from "@samsa/metadata/quotas";
-import { burstSeconds, SampledRate } from "./sampled-rate.ts";
+import { quotaBurstSeconds, SampledRate } from "./sampled-rate.ts";
 
 /** The maximum throttle time for using too much of the event loop. */
 const timeThrottleMsMax = 1000;
 
 export class ClientQuotas {
-  #image: ClientQuotasImage = emptyClientQuotas;
+  #image: ClientQuotasImage = emptyClientQuotasImage;
   #produced: Limits | undefined;
   #fetched: Limits | undefined;
   #worked: Limits | undefined;
@@ -114,7 +114,7 @@ class Limits {
   amountMax(client: QuotaClient, nowMs: number): number {
     const held = this.#heldBy(client, nowMs);
     if (held === unlimited) return held.limit;
-    return this.#rateOf(held, nowMs).overMs(held.limit, nowMs) > 0 ? 0 : held.limit * burstSeconds;
+    return this.#rateOf(held, nowMs).overMs(held.limit, nowMs) > 0 ? 0 : held.limit * quotaBurstSeconds;
   }
 
   clients(nowMs: number): Omit<ClientQuotaUsage, "resource">[] {

@@ -3,9 +3,9 @@
  * (`max.connection.creation.rate`), and for each address (`connection_creation_rate`, KIP-612).
  */
 import type { Clock } from "@samsa/env";
-import { hostAddress } from "@samsa/metadata/acls";
-import { type BrokerConfig, listenerLimit } from "@samsa/metadata/configuration";
-import { type ClientQuotasImage, ClientStateCache, emptyClientQuotas } from "@samsa/metadata/quotas";
+import { normalizeHostAddress } from "@samsa/metadata/acls";
+import { type BrokerConfig, listenerConnectionLimit } from "@samsa/metadata/configuration";
+import { type ClientQuotasImage, ClientStateCache, emptyClientQuotasImage } from "@samsa/metadata/quotas";
 import type { ConnectionRateLimit } from "@samsa/transport";
 import { SampledRate } from "./sampled-rate.ts";
 
@@ -26,11 +26,11 @@ class LimitedRate {
   }
 }
 
-export class ConnectionRates {
+export class ConnectionRateQuotas {
   readonly #clock: Clock;
   readonly #all = new LimitedRate();
   readonly #listeners = new Map<string, LimitedRate>();
-  #image: ClientQuotasImage = emptyClientQuotas;
+  #image: ClientQuotasImage = emptyClientQuotasImage;
   #addresses: ReadonlyMap<string | null, number> = new Map();
   readonly #byAddress = new ClientStateCache<SampledRate>();
 
@@ -40,7 +40,7 @@ export class ConnectionRates {
 
   update(config: BrokerConfig, image: ClientQuotasImage): void {
     this.#all.limit = config.number(key);
-    for (const [name, rate] of this.#listeners) rate.limit = listenerLimit(config, name, key) ?? unlimited;
+    for (const [name, rate] of this.#listeners) rate.limit = listenerConnectionLimit(config, name, key) ?? unlimited;
     if (image === this.#image) return;
     this.#image = image;
     this.#addresses = addressLimits(image);
@@ -62,7 +62,7 @@ export class ConnectionRates {
 
   #refusedMs(remoteAddress: string): number {
     if (this.#addresses.size === 0) return 0;
-    const address = hostAddress(remoteAddress);
+    const address = normalizeHostAddress(remoteAddress);
     const limit = this.#addresses.get(address) ?? this.#addresses.get(null);
     if (limit === undefined) return 0;
     const nowMs = this.#clock.monotonicMs();
@@ -82,7 +82,7 @@ function addressLimits({ entities }: ClientQuotasImage): ReadonlyMap<string | nu
     const limit = quotas.get("connection_creation_rate");
     const address = entity.find(({ entityType }) => entityType === "ip");
     if (limit === undefined || address === undefined) continue;
-    limits.set(address.entityName === null ? null : hostAddress(address.entityName), limit);
+    limits.set(address.entityName === null ? null : normalizeHostAddress(address.entityName), limit);
   }
   return limits;
 }

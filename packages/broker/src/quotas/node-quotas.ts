@@ -4,15 +4,15 @@ import type { BrokerConfig } from "@samsa/metadata/configuration";
 import type { MetadataImage } from "@samsa/metadata/image";
 import type { ListenerRole } from "../handlers/client-connection.ts";
 import { ClientQuotas } from "./client-quotas.ts";
-import { ConnectionRates } from "./connection-rates.ts";
+import { ConnectionRateQuotas } from "./connection-rates.ts";
 
 export class NodeQuotas {
   /** For the brokers' listeners: on controllers' listeners requests have no quotas. */
   readonly clients: ClientQuotas = new ClientQuotas();
-  readonly connections: Readonly<Record<ListenerRole, ConnectionRates>>;
+  readonly connections: Readonly<Record<ListenerRole, ConnectionRateQuotas>>;
 
   constructor(clock: Clock) {
-    this.connections = { broker: new ConnectionRates(clock), controller: new ConnectionRates(clock) };
+    this.connections = { broker: new ConnectionRateQuotas(clock), controller: new ConnectionRateQuotas(clock) };
   }
 
   /** `config`: the configuration in effect with this image. */

@@ -1,7 +1,7 @@
 /** Rates and throttle times as Apache Kafka 4.3.1 computes them, and invariants for random input. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { burstSeconds, SampledRate } from "./sampled-rate.ts";
+import { quotaBurstSeconds, SampledRate } from "./sampled-rate.ts";
 
 test("a client may use ten seconds' worth of its quota in one burst, and is throttled above that", () => {
   const rate = new SampledRate();
@@ -46,7 +46,7 @@ test("a client that obeys its throttle times never exceeds the quota plus the in
       nowMs += rate.overMs(limit, nowMs) + draw(20);
     }
     // Samples are dropped as a whole, up to a tenth of the window too early.
-    const valid = limit * (burstSeconds + (1.1 * (nowMs - beganMs)) / 1000) + largest;
+    const valid = limit * (quotaBurstSeconds + (1.1 * (nowMs - beganMs)) / 1000) + largest;
     assert(sum <= valid, `seed ${seed}: ${sum} of ${valid}`);
   }
 });

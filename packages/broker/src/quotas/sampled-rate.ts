@@ -10,7 +10,7 @@ const sampleMs = 1000;
 const samples = 11;
 const windowMsMin = (samples - 1) * sampleMs;
 /** The longest time that a quota can throttle a request that is within the quota by itself. */
-export const burstSeconds: number = windowMsMin / 1000;
+export const quotaBurstSeconds: number = windowMsMin / 1000;
 
 interface Sample {
   sum: number;

@@ -17,7 +17,7 @@ import { metadataRequest } from "@samsa/protocol/messages/metadata-request";
 import { metadataResponse } from "@samsa/protocol/messages/metadata-response";
 import { produceRequest } from "@samsa/protocol/messages/produce-request";
 import { produceResponse } from "@samsa/protocol/messages/produce-response";
-import { batchOf, type TestClient, type TestNode, testNodeConfig, withNode } from "../node/test-node.ts";
+import { buildTestBatch, type TestClient, type TestNode, testNodeConfig, withTestNode } from "../node/test-node.ts";
 
 async function limit(
   client: TestClient,
@@ -31,7 +31,7 @@ async function limit(
 }
 
 function produce(client: TestClient, bytes: number) {
-  const partitionData = [{ index: 0, records: batchOf("x".repeat(bytes)) }];
+  const partitionData = [{ index: 0, records: buildTestBatch("x".repeat(bytes)) }];
   const message = { acks: -1, timeoutMs: 1000, topicData: [{ name: "t", partitionData }] };
   return client.call(produceRequest, produceResponse, 9, message);
 }
@@ -53,7 +53,7 @@ async function taken({ simulation }: TestNode, work: Promise<unknown>): Promise<
 }
 
 test("a producer above its quota gets its response at once, and is muted for the throttle time", () =>
-  withNode(async (node) => {
+  withTestNode(async (node) => {
     await node.createTopic("t");
     const client = await node.connect();
     await limit(client, "producer_byte_rate", 1000);
@@ -69,7 +69,7 @@ test("a producer above its quota gets its response at once, and is muted for the
   }));
 
 test("a consumer above its quota is delayed but gets every record", () =>
-  withNode(async (node) => {
+  withTestNode(async (node) => {
     await node.createTopic("t");
     const producer = await node.connect();
     for (let count = 0; count < 4; count++) await produce(producer, 8000);
@@ -95,7 +95,7 @@ test("a consumer above its quota is delayed but gets every record", () =>
   }));
 
 test("partitions above controller_mutation_rate are rejected, and older clients are delayed instead", () =>
-  withNode(async (node) => {
+  withTestNode(async (node) => {
     const client = await node.connect();
     await limit(client, "controller_mutation_rate", 1);
     const create = (version: number, ...names: string[]) =>
@@ -118,7 +118,7 @@ test("partitions above controller_mutation_rate are rejected, and older clients 
   }));
 
 test("connections above an IP address's rate are delayed for a second, then closed", () =>
-  withNode(async (node) => {
+  withTestNode(async (node) => {
     const first = await node.connect();
     await limit(first, "connection_creation_rate", 1, [{ entityType: "ip", entityName: null }]);
     for (let count = 0; count < 10; count++) await served(await node.connect());
@@ -134,7 +134,7 @@ test("connections above an IP address's rate are delayed for a second, then clos
   }));
 
 test("connections above a listener's rate are delayed", () =>
-  withNode(
+  withTestNode(
     async (node) => {
       const began = node.simulation.nowMs;
       for (let count = 0; count < 25; count++) await served(await node.connect());

@@ -8,7 +8,7 @@ import { sleep } from "@samsa/env";
 import { createSimulation, SimulatedBucket } from "@samsa/env/simulated";
 import { recoverTopicsRequest } from "@samsa/protocol/messages/recover-topics-request";
 import { recoverTopicsResponse } from "@samsa/protocol/messages/recover-topics-response";
-import { hostOf, SimulatedCluster, type SimulatedClusterOptions } from "../simulated/index.ts";
+import { SimulatedCluster, type SimulatedClusterOptions, simulatedHostName } from "../simulated/index.ts";
 
 const settings = {
   "remote.log.storage.system.enable": "true",
@@ -408,7 +408,7 @@ test("a new leader that has not read the deletion of a segment yet does not repo
     const { leader } = t;
     const next = replicas.find((id) => id !== leader) ?? 0;
     const { network } = t.simulation;
-    for (const other of [leader, ofMetadata ?? 0]) network.partition(hostOf(next), hostOf(other));
+    for (const other of [leader, ofMetadata ?? 0]) network.partition(simulatedHostName(next), simulatedHostName(other));
     const [first = ""] = t.segments;
     await admin.configs.alter([{ type: "topic", name: "orders", set: { "retention.bytes": "8000" } }]);
     await t.until(() => !t.bucket.objects.has(first));

@@ -8,11 +8,11 @@ import { type Clock, type Logger, messageOf, sleep } from "@samsa/env";
 import type { PartitionLog } from "@samsa/log";
 import { errorByCode, errorCode } from "@samsa/protocol";
 import {
+  markersForOpenTransactions,
   type OpenTransactions,
   type RemoteLog,
   type RemoteReader,
   recoveredLogStart,
-  replacementMarkers,
   type TieredPartition,
 } from "@samsa/tiered";
 import type { Partition } from "../partitions/partition.ts";
@@ -41,7 +41,7 @@ export class LostLogRecovery {
     this.#options = options;
   }
 
-  /** See `RemoteRecords.holdsBack`. */
+  /** See `RemoteLogAccess.holdsBack`. */
   holdsBack(partition: Partition): boolean {
     const isNew = this.#isRunning && partition.leaderEpoch === 0;
     if (isNew || partition.log.sizeInBytes > 0 || this.#isClosed) return false;
@@ -120,7 +120,11 @@ export class LostLogRecovery {
   /** Resolves to the number of markers when they are durable. */
   async #endTransactions(log: PartitionLog, leaderEpoch: number, open: OpenTransactions | undefined): Promise<number> {
     const committedLater = open?.committedLater ?? [];
-    const markers = replacementMarkers(log, { committedLater, leaderEpoch, nowMs: this.#options.clock.nowMs() });
+    const markers = markersForOpenTransactions(log, {
+      committedLater,
+      leaderEpoch,
+      nowMs: this.#options.clock.nowMs(),
+    });
     if (markers.length === 0) return 0;
     await new Promise<void>((resolve, reject) => {
       log.appendAtOffsets({ records: Buffer.concat(markers), owner: undefined }, ({ error }) => {

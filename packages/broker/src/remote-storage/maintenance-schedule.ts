@@ -6,37 +6,41 @@
  */
 import { DiskFullForecast, type Logger, messageOf, ObjectStoreError, type Timer, type World } from "@samsa/env";
 import { type PartitionLog, remoteStorageRetentionHolder } from "@samsa/log";
-import { isTiered } from "@samsa/metadata/configuration";
+import { isRemoteStorageEnabled } from "@samsa/metadata/configuration";
 import type { ConfigurationsImage, MetadataImage } from "@samsa/metadata/image";
 import { configResourceType, errorCode } from "@samsa/protocol";
 import {
+  cancelPendingSegmentDeletions,
   copiedEndOffset,
+  deleteRemoteSegments,
   firstStoredOffset,
-  type MaintenanceOptions,
-  maintainPartition,
+  maintainRemotePartition,
   type RecoveryMetadataWriter,
   type RemoteLog,
+  type RemoteMaintenanceOptions,
   type RemotePartition,
-  removeSegments,
   type TieredPartition,
-  writeFence,
 } from "@samsa/tiered";
 import type { Partition } from "../partitions/partition.ts";
-import type { Partitions } from "../partitions/partitions.ts";
-import type { MetadataTopic } from "./metadata-topic.ts";
-import { PartitionTasks } from "./partition-tasks.ts";
-import { identityOf, type RemoteLogMetadataCache, type RemoteLogMetadataEntry } from "./remote-log-metadata-cache.ts";
+import type { HostedPartitions } from "../partitions/partitions.ts";
+import type { RemoteLogMetadataTopic } from "./metadata-topic.ts";
+import { PartitionTaskQueue } from "./partition-tasks.ts";
+import {
+  type RemoteLogMetadataCache,
+  type RemoteLogMetadataEntry,
+  tieredPartitionOf,
+} from "./remote-log-metadata-cache.ts";
 import { remoteLogMetadataTopic } from "./remote-log-records.ts";
 import type { SchemasBackup } from "./schemas-backup.ts";
 import { RemoteTopicMetrics } from "./topic-metrics.ts";
 
-export interface MaintenanceScheduleOptions
-  extends Omit<MaintenanceOptions, "write" | "beforeCopy" | "copied" | "brokerId"> {
+export interface RemoteLogTaskSchedulerOptions
+  extends Omit<RemoteMaintenanceOptions, "write" | "beforeCopy" | "copied" | "brokerId"> {
   readonly world: World;
   readonly logger: Logger;
   readonly nodeId: number;
-  readonly partitions: Partitions;
-  readonly topic: MetadataTopic;
+  readonly partitions: HostedPartitions;
+  readonly topic: RemoteLogMetadataTopic;
   readonly known: RemoteLogMetadataCache;
   readonly claims: RecoveryMetadataWriter;
   readonly schemas: SchemasBackup;
@@ -48,10 +52,10 @@ export interface MaintenanceScheduleOptions
   readonly metadataCaughtUp: () => Promise<void>;
 }
 
-export class MaintenanceSchedule {
-  readonly #options: MaintenanceScheduleOptions;
-  readonly #maintenance: MaintenanceOptions;
-  readonly #tasks: PartitionTasks;
+export class RemoteLogTaskScheduler {
+  readonly #options: RemoteLogTaskSchedulerOptions;
+  readonly #maintenance: RemoteMaintenanceOptions;
+  readonly #tasks: PartitionTaskQueue;
   readonly #disks: DiskFullForecast;
   /** The partitions that this node was the last to lead, as far as it knows. */
   readonly #led = new Set<RemoteLogMetadataEntry>();
@@ -69,24 +73,24 @@ export class MaintenanceSchedule {
   #lastTaskProblem = "";
   #isClosed = false;
 
-  constructor(options: MaintenanceScheduleOptions) {
+  constructor(options: RemoteLogTaskSchedulerOptions) {
     const { world, store, prefix, nodeId, topic, tasksMax, logger, partitions } = options;
     this.#options = options;
-    const write: MaintenanceOptions["write"] = (partition, record) => topic.write(partition, record);
-    const copied: MaintenanceOptions["copied"] = (partition, sizeInBytes) => {
+    const write: RemoteMaintenanceOptions["write"] = (partition, record) => topic.write(partition, record);
+    const copied: RemoteMaintenanceOptions["copied"] = (partition, sizeInBytes) => {
       const counts = this.#countsOf(partition.topic);
       counts.copyRequests++;
       counts.copyBytes += sizeInBytes;
       this.#tasks.forget(partition);
     };
-    const beforeCopy: MaintenanceOptions["beforeCopy"] = async (partition) => {
+    const beforeCopy: RemoteMaintenanceOptions["beforeCopy"] = async (partition) => {
       await options.schemas.save();
       await this.#writeTopicManifest(partition).catch(unlessOfStore);
     };
     this.#maintenance = { world, store, prefix, brokerId: nodeId, write, beforeCopy, copied };
     const failed = (partition: TieredPartition, error: unknown, delayMs: number): void =>
       this.#failed(partition, error, delayMs);
-    this.#tasks = new PartitionTasks({ clock: world.clock, tasksMax, failed });
+    this.#tasks = new PartitionTaskQueue({ clock: world.clock, tasksMax, failed });
     const directories = () => partitions.store.directories.map(({ path }) => path);
     this.#disks = new DiskFullForecast({
       ...{ world, logger, directories },
@@ -123,7 +127,7 @@ export class MaintenanceSchedule {
     const metrics = new Map<string, RemoteTopicMetrics>();
     for (const partition of this.#options.partitions.all()) {
       const { log, topic } = partition;
-      const remote = log.isTiered && partition.isLeader ? this.#remoteLogOf(identityOf(partition)) : undefined;
+      const remote = log.isTiered && partition.isLeader ? this.#remoteLogOf(tieredPartitionOf(partition)) : undefined;
       if (remote === undefined) continue;
       const ofTopic = metrics.get(topic) ?? Object.assign(new RemoteTopicMetrics(), this.#countsOf(topic));
       metrics.set(topic, ofTopic);
@@ -151,7 +155,7 @@ export class MaintenanceSchedule {
   /** Lets retention delete the files whose records are in the store. Leaders and followers do that by themselves. */
   release(partition: Partition): void {
     const { log } = partition;
-    const identity = identityOf(partition);
+    const identity = tieredPartitionOf(partition);
     if (!log.isTiered || log.config.remoteLogCopyDisable || !this.#options.topic.isLoaded(identity)) return;
     const known = this.#options.known.of(identity);
     const isUnfenced = this.#unfenced.has(log);
@@ -162,7 +166,7 @@ export class MaintenanceSchedule {
   /** The next `release` frees the files, or repeats a failed write. */
   async #fence(log: PartitionLog, known: RemoteLogMetadataEntry): Promise<void> {
     if (this.#isClosed || this.#unfenced.get(log) !== undefined || this.#isObsolete(known)) return;
-    const writing = writeFence(this.#maintenance, known).catch(() => false);
+    const writing = cancelPendingSegmentDeletions(this.#maintenance, known).catch(() => false);
     this.#unfenced.set(log, writing);
     const isWritten = await writing;
     // Remote storage may have been disabled again meanwhile.
@@ -174,7 +178,7 @@ export class MaintenanceSchedule {
   /** Returns the offset below which the records were deleted. A leader raises its log start offset to it. */
   correctStart(partition: Partition): number {
     const { log } = partition;
-    const identity = identityOf(partition);
+    const identity = tieredPartitionOf(partition);
     const remote = this.#remoteLogOf(identity);
     const offset = remote === undefined ? log.logStartOffset : firstStoredOffset({ ...identity, remote, log });
     if (partition.isLeader && Math.min(offset, log.highWatermark) > log.logStartOffset) {
@@ -213,7 +217,7 @@ export class MaintenanceSchedule {
     for (const partition of partitions.all()) {
       if (!partition.log.isTiered) continue;
       isNeeded = true;
-      const identity = identityOf(partition);
+      const identity = tieredPartitionOf(partition);
       if (!this.#options.topic.isLoaded(identity)) continue;
       this.release(partition);
       if (!partition.isLeader) continue;
@@ -242,7 +246,7 @@ export class MaintenanceSchedule {
     const run = async (): Promise<void> => {
       // If the store refuses only the topic manifest, segments are copied all the same, and the second attempt reports it.
       await this.#updateTopicManifest(known).catch(unlessOfStore);
-      await maintainPartition(this.#maintenance, remote, isOver);
+      await maintainRemotePartition(this.#maintenance, remote, isOver);
       await this.#updateTopicManifest(known);
     };
     this.#tasks.add({ partition: known, isOver, run });
@@ -280,7 +284,9 @@ export class MaintenanceSchedule {
   #isObsolete({ topicId }: Pick<TieredPartition, "topicId">): boolean {
     const { topics, configurations } = this.#options.partitions.visible;
     const topic = topics.topicById(topicId);
-    return topic === undefined || !isTiered(configurations.properties(configResourceType.topic, topic.name));
+    return (
+      topic === undefined || !isRemoteStorageEnabled(configurations.properties(configResourceType.topic, topic.name))
+    );
   }
 
   /**
@@ -305,7 +311,7 @@ export class MaintenanceSchedule {
       if (isOver() || !(await claims.mayRemove(known))) return;
       // Remote storage may be enabled again at any time, and other brokers may learn that first.
       const beforeEach = async (): Promise<void> => (isDeleted() ? undefined : metadataCaughtUp());
-      await removeSegments(this.#maintenance, known, { segments, isOver, beforeEach });
+      await deleteRemoteSegments(this.#maintenance, known, { segments, isOver, beforeEach });
       if (!isOver()) await claims.forget(known);
     };
     this.#tasks.add({ partition: known, isOver, run });

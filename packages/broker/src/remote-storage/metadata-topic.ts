@@ -11,12 +11,12 @@ import { buildRecordBatch } from "@samsa/protocol/records";
 import {
   encodeRemoteLogRecord,
   headersOfRemoteLogRecord,
-  metadataPartition,
   type RemoteLogRecord,
+  remoteLogMetadataPartitionFor,
   type TieredPartition,
 } from "@samsa/tiered";
 import type { Partition } from "../partitions/partition.ts";
-import type { Partitions } from "../partitions/partitions.ts";
+import type { HostedPartitions } from "../partitions/partitions.ts";
 import {
   type InternalTopicLeaderClient,
   InvalidOffsetError,
@@ -25,11 +25,11 @@ import {
 import { remoteLogMetadataTopic } from "./remote-log-records.ts";
 import { RemoteMetadataReadProgress, type RemoteMetadataReadProgressOptions } from "./remote-metadata-read-progress.ts";
 
-export interface MetadataTopicOptions extends RemoteMetadataReadProgressOptions {
+export interface RemoteLogMetadataTopicOptions extends RemoteMetadataReadProgressOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly controller: ControllerRequests;
-  readonly partitions: Partitions;
+  readonly partitions: HostedPartitions;
   readonly leaders: InternalTopicLeaderClient;
   /** How the topic is created. */
   readonly topic: () => {
@@ -45,14 +45,14 @@ const retryMs = 200;
 /** The attempts after which a problem is logged. Most pass when the leaders are known again. */
 const quietAttempts = 25;
 
-export class MetadataTopic {
-  readonly #options: MetadataTopicOptions;
+export class RemoteLogMetadataTopic {
+  readonly #options: RemoteLogMetadataTopicOptions;
   /** The partitions that this node reads. A partition that was needed once is read until the node stops. */
   readonly #progress = new Map<number, RemoteMetadataReadProgress>();
   #topicId: string | undefined;
   #isClosed = false;
 
-  constructor(options: MetadataTopicOptions) {
+  constructor(options: RemoteLogMetadataTopicOptions) {
     this.#options = options;
   }
 
@@ -184,7 +184,7 @@ export class MetadataTopic {
 
   #indexOf(topicId: string, partition: number): number | undefined {
     const topic = this.#options.partitions.visible.topics.topic(remoteLogMetadataTopic);
-    return topic === undefined ? undefined : metadataPartition(topicId, partition, topic.partitions.size);
+    return topic === undefined ? undefined : remoteLogMetadataPartitionFor(topicId, partition, topic.partitions.size);
   }
 
   async #follow(index: number, progress: RemoteMetadataReadProgress): Promise<void> {

@@ -7,11 +7,11 @@ import type { QuorumAdministration } from "../controller-channel/quorum-administ
 import type { MetadataImageWaiter } from "../node/joining/metadata-image-waiter.ts";
 import type { ConnectionSecurity } from "../other-nodes/connection-options.ts";
 import { InterBrokerClient } from "../other-nodes/inter-broker-client.ts";
-import type { Partitions } from "../partitions/partitions.ts";
-import { replicationFactorOf } from "../topics/internal-replication-factor.ts";
+import type { HostedPartitions } from "../partitions/partitions.ts";
+import { effectiveReplicationFactor } from "../topics/internal-replication-factor.ts";
 import { InternalTopicLeaderClient } from "./internal-topic-leader-client.ts";
-import { metadataCaughtUp } from "./metadata-caught-up.ts";
 import { RemoteStorage } from "./remote-storage.ts";
+import { waitForCommittedMetadata } from "./wait-for-committed-metadata.ts";
 
 export interface RemoteStorageDependencies {
   readonly clusterId: string;
@@ -19,7 +19,7 @@ export interface RemoteStorageDependencies {
   readonly configuration: EffectiveConfiguration;
   readonly controller: ControllerRequests;
   readonly quorum: QuorumAdministration;
-  readonly partitions: Partitions;
+  readonly partitions: HostedPartitions;
   /** Gets each visible image. */
   readonly watch: MetadataImageWaiter;
   readonly security: ConnectionSecurity;
@@ -57,12 +57,12 @@ export function openRemoteStorage(world: World, parts: RemoteStorageDependencies
     topic: () => {
       const { replicationFactor: value } = topic;
       const setting = { value: value ?? defaultReplicationFactor, isSet: value !== undefined };
-      const replicationFactor = replicationFactorOf(setting, parts);
+      const replicationFactor = effectiveReplicationFactor(setting, parts);
       const minInSyncReplicas = topic.minInSyncReplicas ?? (replicationFactor > 2 ? 2 : 1);
       return { partitions: topic.partitions, replicationFactor, minInSyncReplicas };
     },
     taskIntervalMs: number("remote.log.manager.task.interval.ms"),
     tasksMax: () => number("remote.log.manager.copier.thread.pool.size"),
-    metadataCaughtUp: () => metadataCaughtUp(parts),
+    metadataCaughtUp: () => waitForCommittedMetadata(parts),
   });
 }

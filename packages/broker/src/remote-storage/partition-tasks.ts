@@ -6,7 +6,7 @@
  */
 import { backoffMs, type Clock } from "@samsa/env";
 import type { TieredPartition } from "@samsa/tiered";
-import { keyOf } from "./remote-log-metadata-cache.ts";
+import { tieredPartitionKey } from "./remote-log-metadata-cache.ts";
 
 export interface PartitionTask {
   readonly partition: TieredPartition;
@@ -15,7 +15,7 @@ export interface PartitionTask {
   readonly isOver: () => boolean;
 }
 
-export interface PartitionTasksOptions {
+export interface PartitionTaskQueueOptions {
   readonly clock: Clock;
   /** `remote.log.manager.copier.thread.pool.size`: the number of partitions that are copied at once. */
   readonly tasksMax: () => number;
@@ -30,13 +30,13 @@ interface Failures {
   readonly untilMs: number;
 }
 
-export class PartitionTasks {
-  readonly #options: PartitionTasksOptions;
+export class PartitionTaskQueue {
+  readonly #options: PartitionTaskQueueOptions;
   readonly #waiting = new Map<string, PartitionTask>();
   readonly #running = new Map<string, Promise<void>>();
   readonly #failures = new Map<string, Failures>();
 
-  constructor(options: PartitionTasksOptions) {
+  constructor(options: PartitionTaskQueueOptions) {
     this.#options = options;
   }
 
@@ -47,7 +47,7 @@ export class PartitionTasks {
 
   /** Does nothing if the partition has a task already, or if its last one failed just now. */
   add(task: PartitionTask): void {
-    const key = keyOf(task.partition);
+    const key = tieredPartitionKey(task.partition);
     const isDue = (this.#failures.get(key)?.untilMs ?? 0) <= this.#options.clock.monotonicMs();
     if (!isDue || this.#running.has(key)) return;
     this.#waiting.set(key, task);
@@ -86,7 +86,7 @@ export class PartitionTasks {
 
   /** Resets the pause after failures: the partition has made progress, or is not this node's to copy any more. */
   forget(partition: TieredPartition): void {
-    this.#failures.delete(keyOf(partition));
+    this.#failures.delete(tieredPartitionKey(partition));
   }
 
   /** Resolves when no task is running. */

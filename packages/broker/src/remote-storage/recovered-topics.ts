@@ -1,24 +1,24 @@
 /** Creates topics that are recovered from remote storage. */
 import { type ControllerRequests, recoveredTopicSettings } from "@samsa/metadata";
 import { errorByCode, errorCode } from "@samsa/protocol";
-import type { Recoveries, TopicToCreate } from "@samsa/tiered";
-import type { Partitions } from "../partitions/partitions.ts";
+import type { TopicRecoveryService, TopicToCreate } from "@samsa/tiered";
+import type { HostedPartitions } from "../partitions/partitions.ts";
 
-type Tools = ConstructorParameters<typeof Recoveries>[0];
+type Tools = ConstructorParameters<typeof TopicRecoveryService>[0];
 
-export interface RecoveredTopicsOptions {
+export interface RecoveredTopicAdminOptions {
   readonly controller: ControllerRequests;
-  readonly partitions: Partitions;
+  readonly partitions: HostedPartitions;
   readonly requestTimeoutMs: number;
 }
 
 const createTopicsVersion = 7;
 
-export function recoveredTopics({
+export function createRecoveredTopicAdmin({
   controller,
   partitions,
   requestTimeoutMs,
-}: RecoveredTopicsOptions): Pick<Tools, "create" | "existing"> {
+}: RecoveredTopicAdminOptions): Pick<Tools, "create" | "existing"> {
   return {
     async create({ topic: name, topicId, leaderEpoch, partitions: numPartitions, settings }: TopicToCreate, options) {
       const configs = Object.entries({ ...settings, ...recoveredTopicSettings({ topicId, leaderEpoch }) });

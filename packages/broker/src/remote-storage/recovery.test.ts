@@ -8,11 +8,16 @@ import { createSimulation, type Simulation } from "@samsa/env/simulated";
 import { recoverTopicsRequest } from "@samsa/protocol/messages/recover-topics-request";
 import { type RecoverTopicsResponse, recoverTopicsResponse } from "@samsa/protocol/messages/recover-topics-response";
 import { FolderStore } from "@samsa/stores";
-import { writeRecorded } from "@samsa/tiered/testing";
+import { writeTieredFixtureFiles } from "@samsa/tiered/testing";
 import type { NodeConfig } from "../configuration/node-config.ts";
 import { createNode } from "../node/node.ts";
 import { testNodeConfig } from "../node/test-node.ts";
-import { clientPort, controllerPort, formatSimulatedNode, simulatedNodeConfig } from "../simulated/index.ts";
+import {
+  formatSimulatedNode,
+  simulatedClientPort,
+  simulatedControllerPort,
+  simulatedNodeConfig,
+} from "../simulated/index.ts";
 
 const bucketHost = "bucket";
 const api = { request: recoverTopicsRequest, response: recoverTopicsResponse };
@@ -25,7 +30,7 @@ const settings = {
 };
 
 function configOf(simulation: Simulation, host: string): NodeConfig {
-  const voters = [{ nodeId: 1, host, port: controllerPort }];
+  const voters = [{ nodeId: 1, host, port: simulatedControllerPort }];
   const { listeners, ...own } = simulatedNodeConfig({ nodeId: 1, host, voters });
   return {
     ...{ ...testNodeConfig, ...own, metadataLog: testNodeConfig.metadataLog, listeners },
@@ -59,7 +64,7 @@ async function withCluster(
     await formatSimulatedNode(world, configOf(simulation, host), { clusterId: host.padEnd(22, "A") });
   const node = await createNode(world, configOf(simulation, host));
   await node.start();
-  const kafka = new Kafka({ brokers: `${host}:${clientPort}`, world: simulation.world("client") });
+  const kafka = new Kafka({ brokers: `${host}:${simulatedClientPort}`, world: simulation.world("client") });
   let isKilled = false;
   const kill = () => {
     isKilled = true;
@@ -193,7 +198,7 @@ for (const end of ["stopped", "killed"])
 
 test("topics that Apache Kafka has copied to remote storage are recovered without their settings", () =>
   run(async (simulation) => {
-    await writeRecorded(simulation.world(bucketHost).files, "bucket/", "/bucket/shop");
+    await writeTieredFixtureFiles(simulation.world(bucketHost).files, "bucket/", "/bucket/shop");
     const recordedMs = 1_797_900_000_000;
     simulation.skewClock("second", recordedMs - simulation.world("second").clock.nowMs());
     await withCluster(simulation, "second", async ({ kafka }) => {

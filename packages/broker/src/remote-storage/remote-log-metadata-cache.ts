@@ -18,7 +18,7 @@ export class RemoteLogMetadataCache {
   }
 
   of(partition: TieredPartition): RemoteLogMetadataEntry {
-    const key = keyOf(partition);
+    const key = tieredPartitionKey(partition);
     let known = this.#known.get(key);
     if (known === undefined) {
       known = { ...partition, remote: new RemoteLog() };
@@ -37,14 +37,14 @@ export class RemoteLogMetadataCache {
   }
 
   forget(partition: TieredPartition): void {
-    this.#known.delete(keyOf(partition));
+    this.#known.delete(tieredPartitionKey(partition));
   }
 }
 
-export function identityOf({ topic, topicId, index }: Partition): TieredPartition {
+export function tieredPartitionOf({ topic, topicId, index }: Partition): TieredPartition {
   return { topic, topicId, partition: index };
 }
 
-export function keyOf({ topicId, partition }: TieredPartition): string {
+export function tieredPartitionKey({ topicId, partition }: TieredPartition): string {
   return `${topicId}/${partition}`;
 }

@@ -12,7 +12,7 @@ export const remoteLogMetadataTopic = "__remote_log_metadata";
 const batchBytesMax = 1024 * 1024;
 
 /** Whether every record of the batch decodes. */
-export function areRemoteLogRecords(batch: Buffer | null): boolean {
+export function isRemoteLogMetadataBatch(batch: Buffer | null): boolean {
   if (batch === null) return false;
   try {
     forEachRecord(batch, 0, { decompressedBytesMax: batchBytesMax }, ({ value }) => {

@@ -5,11 +5,11 @@ import { Kafka, text } from "@samsa/client";
 import { type Logger, type ObjectContent, ObjectStoreError, sleep } from "@samsa/env";
 import { createSimulation, type Simulation } from "@samsa/env/simulated";
 import { FolderStore } from "@samsa/stores";
-import { writeRecorded } from "@samsa/tiered/testing";
+import { writeTieredFixtureFiles } from "@samsa/tiered/testing";
 import type { NodeConfig } from "../configuration/node-config.ts";
 import { createNode, type Node } from "../node/node.ts";
-import { nodeHost, testNodeConfig } from "../node/test-node.ts";
-import { clientPort, formatSimulatedNode } from "../simulated/index.ts";
+import { testNodeConfig, testNodeHost } from "../node/test-node.ts";
+import { formatSimulatedNode, simulatedClientPort } from "../simulated/index.ts";
 
 const config: NodeConfig = {
   ...testNodeConfig,
@@ -45,9 +45,9 @@ class PassingStore extends FolderStore {
 }
 
 async function withStorage(simulation: Simulation, body: (kafka: Kafka, node: Node) => Promise<void>): Promise<void> {
-  const node = await createNode(simulation.world(nodeHost), config);
+  const node = await createNode(simulation.world(testNodeHost), config);
   await node.start();
-  const kafka = new Kafka({ brokers: `${nodeHost}:${clientPort}`, world: simulation.world("client") });
+  const kafka = new Kafka({ brokers: `${testNodeHost}:${simulatedClientPort}`, world: simulation.world("client") });
   await body(kafka, node);
   await kafka.close();
   await node.stop();
@@ -84,7 +84,7 @@ async function withOldRecords(
   logLines.length = 0;
   const simulation = createSimulation({ seed: 1, logger: () => logger });
   const whole = async () => {
-    await formatSimulatedNode(simulation.world(nodeHost), config, { clusterId: "testclustertestcluster" });
+    await formatSimulatedNode(simulation.world(testNodeHost), config, { clusterId: "testclustertestcluster" });
     await withStorage(simulation, async (kafka, node) => {
       await kafka.admin().topics.create([{ name: "orders", partitions: 1, configs: { ...configs, ...settings } }]);
       const producer = kafka.producer();
@@ -109,11 +109,11 @@ async function offset(
 
 const objects = (simulation: Simulation): string[] =>
   simulation
-    .files(nodeHost)
+    .files(testNodeHost)
     .list("/bucket")
     .flatMap((topic) =>
       simulation
-        .files(nodeHost)
+        .files(testNodeHost)
         .list(`/bucket/${topic}/0`)
         .map((name) => `${topic}/0/${name}`),
     );
@@ -190,7 +190,7 @@ test("a record that does not decode is refused in __remote_log_metadata", () =>
 test("a missing remote object is an error for its consumers, and later segments are readable", () =>
   withOldRecords(async (kafka, simulation) => {
     const name = objects(simulation).find((each) => each.includes("/00000000000000000000-") && each.endsWith(".log"));
-    await simulation.world(nodeHost).files.remove(`/bucket/${name}`);
+    await simulation.world(testNodeHost).files.remove(`/bucket/${name}`);
     await assert.rejects(readAll(kafka, "orders", 1));
     const later: string[] = [];
     for await (const { value } of kafka.consumer({
@@ -308,12 +308,12 @@ test("after crashes during segment copies, every record exists once and no objec
   const simulation = createSimulation({ seed: 2 });
   const { clock } = simulation.world("client");
   const whole = async () => {
-    await formatSimulatedNode(simulation.world(nodeHost), config, { clusterId: "testclustertestcluster" });
+    await formatSimulatedNode(simulation.world(testNodeHost), config, { clusterId: "testclustertestcluster" });
     const sent: string[] = [];
     for (let round = 0; round < 6; round++) {
-      const node = await createNode(simulation.world(nodeHost), config);
+      const node = await createNode(simulation.world(testNodeHost), config);
       await node.start();
-      const kafka = new Kafka({ brokers: `${nodeHost}:${clientPort}`, world: simulation.world("client") });
+      const kafka = new Kafka({ brokers: `${testNodeHost}:${simulatedClientPort}`, world: simulation.world("client") });
       if (round === 0) await kafka.admin().topics.create([{ name: "orders", partitions: 1, configs }]);
       const producer = kafka.producer();
       for (let index = 0; index < 100; index++) {
@@ -323,8 +323,8 @@ test("after crashes during segment copies, every record exists once and no objec
       }
       await sleep(clock, 37 * round);
       await kafka.close();
-      simulation.kill(nodeHost);
-      simulation.restart(nodeHost);
+      simulation.kill(testNodeHost);
+      simulation.restart(testNodeHost);
     }
     await withStorage(simulation, async (kafka) => {
       assert.deepEqual(await readAll(kafka, "orders", 600), sent);
@@ -341,9 +341,9 @@ test("after crashes during segment copies, every record exists once and no objec
 test("a log directory and a bucket written by Apache Kafka are readable, also after a restart", async () => {
   const simulation = createSimulation({ seed: 1 });
   const whole = async () => {
-    const { files } = simulation.world(nodeHost);
-    await writeRecorded(files, "data/", "/data");
-    await writeRecorded(files, "bucket/", "/bucket");
+    const { files } = simulation.world(testNodeHost);
+    await writeTieredFixtureFiles(files, "data/", "/data");
+    await writeTieredFixtureFiles(files, "bucket/", "/bucket");
     const read = async (kafka: Kafka) => {
       assert.equal((await readAll(kafka, "packed", 1200)).length, 1200);
       const positions = new Set<string>();

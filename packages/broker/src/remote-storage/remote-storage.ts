@@ -7,7 +7,7 @@
 import type { BrokerHealth } from "@samsa/client/connections";
 import { messageOf, type ObjectStore, ObjectStoreError, sleep, type World } from "@samsa/env";
 import {
-  emptyRead,
+  emptyReadResult,
   type OffsetForTimestampResult,
   type ReadRequest,
   type SpecialTimestamp,
@@ -16,42 +16,42 @@ import {
 import type { MetadataImage } from "@samsa/metadata/image";
 import { errorCode, type Int64 } from "@samsa/protocol";
 import {
-  type Decryption,
   ObjectCache,
-  Recoveries,
+  type ObjectStoreQuotas,
   RecoveryMetadataWriter,
   RemoteLog,
   type RemoteLogRecord,
-  type RemoteRead,
   RemoteReader,
+  type RemoteReadResult,
   type RemoteSegment,
-  type StoreQuotas,
+  type SegmentDecryptorFactory,
   ThrottledObjectStore,
   type TieredPartition,
+  TopicRecoveryService,
 } from "@samsa/tiered";
 import { NodeStartError } from "../configuration/node-start-error.ts";
-import type { Partition, RecordPosition, RemoteLogSummary, RemoteRecords } from "../partitions/partition.ts";
+import type { OffsetAndEpoch, Partition, RemoteLogAccess, RemoteLogSummary } from "../partitions/partition.ts";
 import { LostLogRecovery } from "./lost-log-recovery.ts";
-import { MaintenanceSchedule, type MaintenanceScheduleOptions } from "./maintenance-schedule.ts";
-import { MetadataTopic, type MetadataTopicOptions } from "./metadata-topic.ts";
-import { recoveredTopics } from "./recovered-topics.ts";
-import { identityOf, RemoteLogMetadataCache } from "./remote-log-metadata-cache.ts";
+import { RemoteLogTaskScheduler, type RemoteLogTaskSchedulerOptions } from "./maintenance-schedule.ts";
+import { RemoteLogMetadataTopic, type RemoteLogMetadataTopicOptions } from "./metadata-topic.ts";
+import { createRecoveredTopicAdmin } from "./recovered-topics.ts";
+import { RemoteLogMetadataCache, tieredPartitionOf } from "./remote-log-metadata-cache.ts";
 import { remoteLogMetadataTopic } from "./remote-log-records.ts";
 import { SchemasBackup } from "./schemas-backup.ts";
-import { findOffsetByTimestamp, remoteEndOffset, searchLocalLog } from "./stored-offsets.ts";
+import { findLocalOffsetByTimestamp, findOffsetByTimestamp, findTieredOffset } from "./tiered-list-offsets.ts";
 import type { RemoteTopicMetrics } from "./topic-metrics.ts";
 
 export interface RemoteStorageOptions
-  extends Omit<MetadataTopicOptions, "replay" | "loaded" | "clock">,
-    Pick<MaintenanceScheduleOptions, "taskIntervalMs" | "tasksMax" | "metadataCaughtUp"> {
+  extends Omit<RemoteLogMetadataTopicOptions, "replay" | "loaded" | "clock">,
+    Pick<RemoteLogTaskSchedulerOptions, "taskIntervalMs" | "tasksMax" | "metadataCaughtUp"> {
   readonly world: World;
   readonly nodeId: number;
   readonly clusterId: string;
   readonly store: ObjectStore;
-  readonly quotas: StoreQuotas;
+  readonly quotas: ObjectStoreQuotas;
   /** The prefix of all keys. */
   readonly prefix: string;
-  readonly decryption: Decryption | undefined;
+  readonly decryption: SegmentDecryptorFactory | undefined;
 }
 
 /** For segments that are being read. */
@@ -60,16 +60,16 @@ const loadsMax = 32;
 const searchMsMax = 30_000;
 const checkMsMax = 10_000;
 
-export class RemoteStorage implements RemoteRecords {
+export class RemoteStorage implements RemoteLogAccess {
   readonly #options: RemoteStorageOptions;
   readonly #store: ThrottledObjectStore;
-  readonly #topic: MetadataTopic;
+  readonly #topic: RemoteLogMetadataTopic;
   readonly #reader: RemoteReader;
   readonly #known = new RemoteLogMetadataCache();
-  readonly #maintenance: MaintenanceSchedule;
+  readonly #maintenance: RemoteLogTaskScheduler;
   readonly #lostLogs: LostLogRecovery;
   readonly #claims: RecoveryMetadataWriter;
-  readonly recoveries: Recoveries;
+  readonly recoveries: TopicRecoveryService;
   /** Wake the readers of partitions whose records are not replayed yet. */
   readonly #waitingReaders = new Map<Partition, () => void>();
   /** Called when more partitions are loaded. */
@@ -81,7 +81,7 @@ export class RemoteStorage implements RemoteRecords {
     this.#options = options;
     const store = new ThrottledObjectStore(options.store, world.clock, quotas);
     this.#store = store;
-    this.#topic = new MetadataTopic({
+    this.#topic = new RemoteLogMetadataTopic({
       ...options,
       clock: world.clock,
       replay: (record) => this.#replay(record),
@@ -94,10 +94,10 @@ export class RemoteStorage implements RemoteRecords {
     this.#claims = new RecoveryMetadataWriter({ ...storeContext, brokerId: nodeId });
     const shared = { store, topic: this.#topic, known: this.#known, claims: this.#claims };
     const schemas = new SchemasBackup({ ...options, ...storeContext });
-    this.#maintenance = new MaintenanceSchedule({ ...options, ...shared, schemas });
-    this.recoveries = new Recoveries({
+    this.#maintenance = new RemoteLogTaskScheduler({ ...options, ...shared, schemas });
+    this.recoveries = new TopicRecoveryService({
       ...storeContext,
-      ...recoveredTopics(options),
+      ...createRecoveredTopicAdmin(options),
       write: (...record) => this.#record(...record),
       unknownTransactions: (partition) => this.#lostLogs.unknownTransactions(partition),
     });
@@ -189,9 +189,9 @@ export class RemoteStorage implements RemoteRecords {
 
   async beginningBehind(
     partition: Partition,
-    { offset, epoch }: RecordPosition,
+    { offset, epoch }: OffsetAndEpoch,
   ): Promise<Omit<StateAfterRemoteLog, "logStartOffset">> {
-    const identity = identityOf(partition);
+    const identity = tieredPartitionOf(partition);
     const remote = await this.#whenLoaded(identity);
     // The leader may have replayed the record of the copy first.
     if (remote?.copyWith(offset, epoch) === undefined) await this.#topic.caughtUp(identity);
@@ -200,24 +200,26 @@ export class RemoteStorage implements RemoteRecords {
     return this.#reader.stateBehind(identity, segment);
   }
 
-  read(partition: Partition, request: ReadRequest, arrived: () => void): RemoteRead {
+  read(partition: Partition, request: ReadRequest, arrived: () => void): RemoteReadResult {
     // After a restart, the high watermark may be in the remote part. The reader waits for it, not for the store.
-    if (request.offset >= request.upTo) return emptyRead(errorCode.NONE);
+    if (request.offset >= request.upTo) return emptyReadResult(errorCode.NONE);
     const { log } = partition;
-    const identity = identityOf(partition);
+    const identity = tieredPartitionOf(partition);
     const remote = this.remoteLogOf(identity);
     if (remote === undefined) {
       this.#waitingReaders.set(partition, arrived);
-      return emptyRead(errorCode.NONE, "loading");
+      return emptyReadResult(errorCode.NONE, "loading");
     }
     const isStored = (remote.at(request.offset, log)?.startOffset ?? Number.POSITIVE_INFINITY) <= request.offset;
     if (!isStored && request.offset < this.#maintenance.correctStart(partition))
-      return emptyRead(errorCode.OFFSET_OUT_OF_RANGE);
-    return this.#reader.read({ ...identity, remote, log }, request, arrived) ?? emptyRead(errorCode.NONE, "loading");
+      return emptyReadResult(errorCode.OFFSET_OUT_OF_RANGE);
+    return (
+      this.#reader.read({ ...identity, remote, log }, request, arrived) ?? emptyReadResult(errorCode.NONE, "loading")
+    );
   }
 
   storedPart(partition: Partition): RemoteLogSummary | undefined {
-    const segments = this.remoteLogOf(identityOf(partition))?.readable(partition.log);
+    const segments = this.remoteLogOf(tieredPartitionOf(partition))?.readable(partition.log);
     return (
       segments && {
         sizeInBytes: segments.reduce((sum, each) => sum + each.sizeInBytes, 0),
@@ -237,13 +239,13 @@ export class RemoteStorage implements RemoteRecords {
     const { log } = partition;
     if (timestamp === "earliest") this.#maintenance.correctStart(partition);
     if (timestamp === "earliest" || timestamp === "earliestLocal" || timestamp === "latest")
-      return searchLocalLog(log, timestamp);
-    const identity = identityOf(partition);
+      return findLocalOffsetByTimestamp(log, timestamp);
+    const identity = tieredPartitionOf(partition);
     const isNothingCopied = this.#options.partitions.visible.topics.topic(remoteLogMetadataTopic) === undefined;
     const remote = isNothingCopied ? new RemoteLog() : await this.#whenLoaded(identity);
     if (remote === undefined) return notFound(errorCode.REQUEST_TIMED_OUT);
     const both = { ...identity, remote, log };
-    if (timestamp === "latestTiered" || timestamp === "earliestPendingUpload") return remoteEndOffset(both, timestamp);
+    if (timestamp === "latestTiered" || timestamp === "earliestPendingUpload") return findTieredOffset(both, timestamp);
     try {
       return await this.#inTime(findOffsetByTimestamp(this.#reader, both, timestamp));
     } catch (error) {

@@ -7,9 +7,9 @@ import { type Clock, type Logger, messageOf, type ObjectStore, ObjectStoreError 
 import { CoalescedTask, TimeSlice } from "@samsa/log";
 import { errorByCode, errorCode } from "@samsa/protocol";
 import { forEachRecord, recordBatch } from "@samsa/protocol/records";
-import { type SavedSchemas, writeSchemas } from "@samsa/tiered";
+import { type SchemasBackupContent, writeSchemasBackup } from "@samsa/tiered";
 import type { Partition } from "../partitions/partition.ts";
-import type { Partitions } from "../partitions/partitions.ts";
+import type { HostedPartitions } from "../partitions/partitions.ts";
 import type { InternalTopicLeaderClient } from "./internal-topic-leader-client.ts";
 import { readCommittedBatches } from "./metadata-topic.ts";
 
@@ -21,7 +21,7 @@ export interface SchemasBackupOptions {
   readonly logger: Logger;
   readonly store: ObjectStore;
   readonly prefix: string;
-  readonly partitions: Partitions;
+  readonly partitions: HostedPartitions;
   readonly leaders: InternalTopicLeaderClient;
 }
 
@@ -40,7 +40,7 @@ const delayMsMax = 120_000;
 export class SchemasBackup {
   readonly #options: SchemasBackupOptions;
   readonly #work = new CoalescedTask(() => this.#saveIfChanged());
-  #saved: Pick<SavedSchemas, "topicId" | "endOffset"> | undefined;
+  #saved: Pick<SchemasBackupContent, "topicId" | "endOffset"> | undefined;
   #failingSinceMs: number | undefined;
   #loggedProblem: string | undefined;
 
@@ -80,7 +80,7 @@ export class SchemasBackup {
     if (this.#saved?.topicId === topicId && this.#saved.endOffset === source.to) return;
     const saved = { topicId, endOffset: source.to };
     const records = await latestRecords(source, new TimeSlice(this.#options.clock));
-    await writeSchemas(this.#options, this.#options.nodeId, { ...saved, records });
+    await writeSchemasBackup(this.#options, this.#options.nodeId, { ...saved, records });
     this.#saved = saved;
   }
 
@@ -107,7 +107,7 @@ async function readHere(partition: Partition, offset: number): Promise<Buffer> {
 }
 
 /** Returns what compaction would keep. */
-async function latestRecords({ from, to, read }: Source, slice: TimeSlice): Promise<SavedSchemas["records"]> {
+async function latestRecords({ from, to, read }: Source, slice: TimeSlice): Promise<SchemasBackupContent["records"]> {
   const latest = new Map<string, string>();
   let sizeInBytes = 0;
   const add = (key: string, value: string): void => {

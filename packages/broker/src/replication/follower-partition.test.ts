@@ -9,7 +9,7 @@ import { defaultLogConfig } from "@samsa/log";
 import { errorCode } from "@samsa/protocol";
 import type { FetchResponsePartitionData } from "@samsa/protocol/messages/fetch-response";
 import { recordBatch } from "@samsa/protocol/records";
-import { batchOf } from "../node/test-node.ts";
+import { buildTestBatch } from "../node/test-node.ts";
 import { Partition } from "../partitions/partition.ts";
 import { openTestLogStore } from "../partitions/test-log-store.ts";
 import { FollowerPartition } from "./follower-partition.ts";
@@ -56,7 +56,7 @@ async function openFollower() {
 }
 
 function batchAt(baseOffset: number, epoch: number, ...values: readonly string[]): Buffer {
-  const batch = batchOf(...values);
+  const batch = buildTestBatch(...values);
   recordBatch.setBaseOffset(batch, 0, baseOffset);
   recordBatch.setPartitionLeaderEpoch(batch, 0, epoch);
   return batch;

@@ -11,8 +11,8 @@ import type { AppendResult, PartitionLog } from "@samsa/log";
 import { errorByCode, errorCode, type Int64 } from "@samsa/protocol";
 import type { FetchResponsePartitionData } from "@samsa/protocol/messages/fetch-response";
 import { batchesUpToEpoch, recordBatch, recordBatchHeaderBytes } from "@samsa/protocol/records";
-import type { Partition, RemoteRecords } from "../partitions/partition.ts";
-import type { Position } from "./follower-session.ts";
+import type { Partition, RemoteLogAccess } from "../partitions/partition.ts";
+import type { FollowerFetchPosition } from "./follower-session.ts";
 import type { LeaderOffsetClient } from "./leader-offset-client.ts";
 
 /** The first pause after an error; each further one in a row is twice as long. */
@@ -29,7 +29,7 @@ export interface FollowerPartitionOptions {
   readonly logger: Logger;
   readonly leaderLog: (followed: FollowerPartition) => Pick<LeaderOffsetClient, "offsets" | "lastRemoteRecord">;
   /** Undefined if the node has no remote storage. */
-  readonly remoteRecords?: RemoteRecords | undefined;
+  readonly remoteRecords?: RemoteLogAccess | undefined;
   /** A new replica of a tiered topic gets only what is not in remote storage yet. */
   readonly beginsAtRemoteEnd?: boolean;
   /** `replica.fetch.backoff.ms` */
@@ -68,7 +68,7 @@ export class FollowerPartition {
     return this.#isBusy || isOver ? Number.POSITIVE_INFINITY : this.#notBeforeMs;
   }
 
-  position(bytesMax: number): Position {
+  position(bytesMax: number): FollowerFetchPosition {
     const { log, topicId, index } = this.partition;
     return {
       topicId,
@@ -94,7 +94,7 @@ export class FollowerPartition {
   }
 
   /** Resolves when `dueMs` and `position` are right for the next fetch. */
-  async take(data: FetchResponsePartitionData, requested: Position, frame: SharedBuffer): Promise<void> {
+  async take(data: FetchResponsePartitionData, requested: FollowerFetchPosition, frame: SharedBuffer): Promise<void> {
     // The log was truncated meanwhile, or the leadership changed.
     if (requested.fetchOffset !== this.partition.log.logEndOffset) return;
     const { errorCode: error, divergingEpoch } = data;

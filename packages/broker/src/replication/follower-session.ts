@@ -9,7 +9,7 @@ import { type Encodable, errorCode, nextSessionEpoch } from "@samsa/protocol";
 import type { FetchRequest } from "@samsa/protocol/messages/fetch-request";
 
 /** The fetch position of a follower. */
-export interface Position {
+export interface FollowerFetchPosition {
   readonly topicId: string;
   readonly partition: number;
   readonly leaderEpoch: number;
@@ -20,7 +20,7 @@ export interface Position {
   readonly bytesMax: number;
 }
 
-export type SessionRequest = Pick<
+export type FetchSessionFields = Pick<
   Encodable<FetchRequest>,
   "sessionId" | "sessionEpoch" | "topics" | "forgottenTopicsData"
 >;
@@ -29,25 +29,25 @@ const initialEpoch = 0;
 const noSession = 0;
 
 /** The changes to report since the last request. */
-export interface SessionChanges {
+export interface FetchSessionChanges {
   /** The positions of partitions that may have moved, by partition. */
-  readonly moved: Iterable<readonly [string, Position]>;
+  readonly moved: Iterable<readonly [string, FollowerFetchPosition]>;
   /** Names of partitions that must not be read now. */
   readonly left: Iterable<string>;
   /** All positions, for a new session. */
-  readonly all: () => Iterable<readonly [string, Position]>;
+  readonly all: () => Iterable<readonly [string, FollowerFetchPosition]>;
 }
 
-export class FollowerSession {
+export class FollowerFetchSessionClient {
   #id = noSession;
   #epoch = initialEpoch;
   /** The positions last sent to the leader, by partition. */
-  readonly #sent = new Map<string, Position>();
+  readonly #sent = new Map<string, FollowerFetchPosition>();
 
   /** Builds the next request, so that the leader reads exactly the partitions that this node needs now. */
-  request({ moved, left, all }: SessionChanges): SessionRequest {
-    const forgotten: Position[] = [];
-    const changed: Position[] = [];
+  request({ moved, left, all }: FetchSessionChanges): FetchSessionFields {
+    const forgotten: FollowerFetchPosition[] = [];
+    const changed: FollowerFetchPosition[] = [];
     const isNew = this.#epoch === initialEpoch;
     if (isNew) this.#sent.clear();
     for (const name of left) {
@@ -72,7 +72,7 @@ export class FollowerSession {
   }
 
   /** The position from which the leader reads the partition now; undefined if it does not read it. */
-  positionOf(name: string): Position | undefined {
+  positionOf(name: string): FollowerFetchPosition | undefined {
     return this.#sent.get(name);
   }
 
@@ -96,7 +96,7 @@ export class FollowerSession {
   }
 }
 
-function isSame(sent: Position | undefined, position: Position): boolean {
+function isSame(sent: FollowerFetchPosition | undefined, position: FollowerFetchPosition): boolean {
   return (
     sent !== undefined &&
     sent.fetchOffset === position.fetchOffset &&
@@ -107,7 +107,10 @@ function isSame(sent: Position | undefined, position: Position): boolean {
   );
 }
 
-function byTopic<T>(positions: readonly Position[], item: (position: Position) => T): [string, T[]][] {
+function byTopic<T>(
+  positions: readonly FollowerFetchPosition[],
+  item: (position: FollowerFetchPosition) => T,
+): [string, T[]][] {
   const topics = new Map<string, T[]>();
   for (const position of positions) {
     const items = topics.get(position.topicId) ?? [];
@@ -117,7 +120,7 @@ function byTopic<T>(positions: readonly Position[], item: (position: Position) =
   return [...topics];
 }
 
-function fetchPartition({ partition, leaderEpoch, bytesMax, ...position }: Position) {
+function fetchPartition({ partition, leaderEpoch, bytesMax, ...position }: FollowerFetchPosition) {
   const { fetchOffset, lastFetchedEpoch, logStartOffset } = position;
   return {
     partition,

@@ -5,7 +5,7 @@ import { listOffsetsRequest } from "@samsa/protocol/messages/list-offsets-reques
 import { listOffsetsResponse } from "@samsa/protocol/messages/list-offsets-response";
 import { offsetForLeaderEpochRequest } from "@samsa/protocol/messages/offset-for-leader-epoch-request";
 import { offsetForLeaderEpochResponse } from "@samsa/protocol/messages/offset-for-leader-epoch-response";
-import type { Partition, RecordPosition } from "../partitions/partition.ts";
+import type { OffsetAndEpoch, Partition } from "../partitions/partition.ts";
 
 const listOffsetsApi = { request: listOffsetsRequest, response: listOffsetsResponse, lowestVersion: 4 };
 const epochEndApi = { request: offsetForLeaderEpochRequest, response: offsetForLeaderEpochResponse };
@@ -19,7 +19,7 @@ export interface LeaderOffsets {
 }
 
 /** The last record before the leader's files, or before what is not copied to remote storage yet. */
-export interface LastRemoteRecord extends RecordPosition {
+export interface LastRemoteRecord extends OffsetAndEpoch {
   /** The start of the leader's log. */
   readonly logStartOffset: number;
 }
@@ -54,7 +54,7 @@ export class LeaderOffsetClient {
     return { offset, epoch: await this.#epochOf(offset, next.epoch), logStartOffset };
   }
 
-  async #find(what: keyof typeof timestamps): Promise<RecordPosition> {
+  async #find(what: keyof typeof timestamps): Promise<OffsetAndEpoch> {
     const { topic, index } = this.#partition;
     const requested = { partitionIndex: index, currentLeaderEpoch: this.#leaderEpoch, timestamp: timestamps[what] };
     const connection = await this.#connect();

@@ -7,8 +7,8 @@ import assert from "node:assert";
 import { test } from "node:test";
 import type { PartitionLog } from "@samsa/log";
 import { readRecords, recordBatch } from "@samsa/protocol/records";
-import { contentOf, TestCluster, type TestLogs } from "./test-cluster.ts";
-import { TestWriters } from "./test-writers.ts";
+import { ReplicationTestCluster, readLogBytes, type TestLogSettings } from "./test-cluster.ts";
+import { TestProducers } from "./test-writers.ts";
 
 const { SAMSA_SEED: one, SAMSA_SEEDS: many } = process.env;
 const seeds = one === undefined ? Array.from({ length: Number(many ?? 1) }, (_, index) => index + 1) : [Number(one)];
@@ -24,7 +24,7 @@ const cleaner = {
 /** Shorter than the time for which replicas are away. */
 const deleteRetentionMs = 100;
 const compacted = { cleanupCompact: true, cleanupDelete: false, minCleanableDirtyRatio: 0.01, deleteRetentionMs };
-const histories: Readonly<Record<string, TestLogs>> = {
+const histories: Readonly<Record<string, TestLogSettings>> = {
   "records are deleted": { config: small },
   "retention deletes segments": {
     config: { ...small, retentionBytes: 2000 },
@@ -37,10 +37,10 @@ const histories: Readonly<Record<string, TestLogs>> = {
 for (const [history, logs] of Object.entries(histories)) {
   for (const seed of seeds) {
     test(`all replicas have the committed records and no aborted ones, while ${history} (seed ${seed})`, async () => {
-      const cluster = new TestCluster(seed, { "replica.lag.time.max.ms": "2000" }, logs);
+      const cluster = new ReplicationTestCluster(seed, { "replica.lag.time.max.ms": "2000" }, logs);
       for (const id of ids) await cluster.start(id);
       cluster.createTopic([1, 2, 3]);
-      const writers = new TestWriters(cluster, history === "the log is compacted" ? 12 : 1000);
+      const writers = new TestProducers(cluster, history === "the log is compacted" ? 12 : 1000);
       for (let round = 0; round < rounds; round++) await liveThrough(cluster, history);
       await inSync(cluster);
       await cluster.settle(writers.end());
@@ -49,7 +49,7 @@ for (const [history, logs] of Object.entries(histories)) {
       await cluster.until(() => replicas().every((log) => log.lastStableOffset === end));
       const start = Math.max(...replicas().map((log) => log.logStartOffset));
       const [first = Buffer.alloc(0), ...others] = await cluster.settle(
-        Promise.all(replicas().map((log) => contentOf(log, end))),
+        Promise.all(replicas().map((log) => readLogBytes(log, end))),
       );
       for (const content of history === "the log is compacted" ? [] : others)
         assert(areSame(content, first), "all bytes");
@@ -68,7 +68,7 @@ for (const [history, logs] of Object.entries(histories)) {
   }
 }
 
-function inSync(cluster: TestCluster): Promise<void> {
+function inSync(cluster: ReplicationTestCluster): Promise<void> {
   return cluster.until(() => cluster.partition().isr.length === cluster.partition().replicas.length);
 }
 
@@ -76,7 +76,7 @@ function inSync(cluster: TestCluster): Promise<void> {
  * A broker loses power and restarts, the link between two brokers is cut and repaired, and a replica may be added and
  * another removed.
  */
-async function liveThrough(cluster: TestCluster, history: string): Promise<void> {
+async function liveThrough(cluster: ReplicationTestCluster, history: string): Promise<void> {
   const { random } = cluster.simulation.world("chance");
   await inSync(cluster);
   const [victim, other] = [1 + random.integer(4), 1 + random.integer(4)];
@@ -96,12 +96,12 @@ async function liveThrough(cluster: TestCluster, history: string): Promise<void>
   if (cluster.partition().replicas.length === ids.length) await removeReplica(cluster, random.integer(3));
 }
 
-function addReplica(cluster: TestCluster): void {
+function addReplica(cluster: ReplicationTestCluster): void {
   const { replicas } = cluster.partition();
   cluster.change(0, { replicas: [...replicas, ...ids.filter((id) => !replicas.includes(id))] });
 }
 
-async function removeReplica(cluster: TestCluster, which: number): Promise<void> {
+async function removeReplica(cluster: ReplicationTestCluster, which: number): Promise<void> {
   await inSync(cluster);
   const { replicas, isr, leader } = cluster.partition();
   const gone = replicas.filter((id) => id !== leader)[which];
@@ -119,7 +119,7 @@ function areSame(left: Buffer, right: Buffer): boolean {
  * commits it.
  */
 async function committedValues(log: PartitionLog, end: number): Promise<Map<number, string>> {
-  const batches = await contentOf(log, end);
+  const batches = await readLogBytes(log, end);
   const values = new Map<number, string>();
   const open = new Map<string, Map<number, string>>();
   for (let at = 0; at < batches.length; at += recordBatch.sizeInBytes(batches, at)) {

@@ -13,9 +13,9 @@ import type { BrokerRegistration } from "@samsa/metadata/image";
 import { type Encodable, errorByCode, errorCode } from "@samsa/protocol";
 import { type FetchRequest, fetchRequest } from "@samsa/protocol/messages/fetch-request";
 import { type FetchResponse, fetchResponse } from "@samsa/protocol/messages/fetch-response";
-import type { Partition, RemoteRecords } from "../partitions/partition.ts";
+import type { Partition, RemoteLogAccess } from "../partitions/partition.ts";
 import { FollowerPartition } from "./follower-partition.ts";
-import { FollowerSession, type Position } from "./follower-session.ts";
+import { type FollowerFetchPosition, FollowerFetchSessionClient } from "./follower-session.ts";
 import { LeaderOffsetClient } from "./leader-offset-client.ts";
 
 /** From the first version with topic ids; the newest version is for the metadata log only. */
@@ -48,7 +48,7 @@ export interface ReplicaFetcherContext {
   throttledMs(partition: Partition): number;
   received(partition: Partition, bytes: number): void;
   /** Undefined if the node has no remote storage. */
-  readonly remoteRecords: RemoteRecords | undefined;
+  readonly remoteRecords: RemoteLogAccess | undefined;
   /** `follower.fetch.last.tiered.offset.enable` */
   readonly beginsAtRemoteEnd: boolean;
 }
@@ -57,7 +57,7 @@ export class ReplicaFetcher {
   readonly #leaderId: number;
   readonly #context: ReplicaFetcherContext;
   readonly #followed = new Map<string, FollowerPartition>();
-  readonly #session = new FollowerSession();
+  readonly #session = new FollowerFetchSessionClient();
   /** Partitions whose position may have changed since the last request. */
   #moved = new Set<FollowerPartition>();
   /** Partitions that are not fetched for a while. */
@@ -236,7 +236,7 @@ export class ReplicaFetcher {
     });
   }
 
-  *#positionsOf(partitions: Iterable<FollowerPartition>): IterableIterator<[string, Position]> {
+  *#positionsOf(partitions: Iterable<FollowerPartition>): IterableIterator<[string, FollowerFetchPosition]> {
     const { partitionBytesMax } = this.#context.fetchSettings;
     for (const followed of partitions) {
       if (!this.#resting.has(followed)) yield [followed.name, followed.position(partitionBytesMax)];

@@ -13,12 +13,12 @@ import { fetchResponse } from "@samsa/protocol/messages/fetch-response";
 import { produceRequest } from "@samsa/protocol/messages/produce-request";
 import { produceResponse } from "@samsa/protocol/messages/produce-response";
 import { buildRecordBatch, readRecords, recordBatch } from "@samsa/protocol/records";
-import { batchOf } from "../node/test-node.ts";
+import { buildTestBatch } from "../node/test-node.ts";
 import { ReplicationQuota } from "./replication-quota.ts";
-import { contentOf, type TestBroker, TestCluster, topic, topicId } from "./test-cluster.ts";
+import { ReplicationTestCluster, readLogBytes, type TestBroker, testTopic, testTopicId } from "./test-cluster.ts";
 
 async function clusterOf(ids: readonly number[], options: { seed?: number; properties?: Record<string, string> } = {}) {
-  const cluster = new TestCluster(options.seed ?? 1, options.properties);
+  const cluster = new ReplicationTestCluster(options.seed ?? 1, options.properties);
   for (const id of ids) await cluster.start(id);
   return cluster;
 }
@@ -29,14 +29,14 @@ function produce(broker: TestBroker, value: string): Promise<number> {
   const error = partition?.checkLeader(-1) ?? errorCode.UNKNOWN_TOPIC_OR_PARTITION;
   if (partition === undefined || error !== errorCode.NONE) return Promise.resolve(error);
   return new Promise((resolve) => {
-    partition.append({ records: batchOf(value), owner: undefined, origin: "client" }, (result) => {
+    partition.append({ records: buildTestBatch(value), owner: undefined, origin: "client" }, (result) => {
       if (result.error === errorCode.NONE) partition.whenCommitted(result.lastOffset + 1, resolve);
       else resolve(result.error);
     });
   });
 }
 
-function broker(cluster: TestCluster, id: number): TestBroker {
+function broker(cluster: ReplicationTestCluster, id: number): TestBroker {
   const found = cluster.brokers.get(id);
   assert(found !== undefined);
   return found;
@@ -50,7 +50,7 @@ test("committed records are on every replica, byte for byte", async () => {
     assert.strictEqual(await cluster.settle(produce(broker(cluster, 1), String(value))), errorCode.NONE);
   await cluster.until(() => [...cluster.brokers.values()].every((each) => each.log().highWatermark === 20));
   const [first, ...others] = await cluster.settle(
-    Promise.all([...cluster.brokers.values()].map((each) => contentOf(each.log(), 20))),
+    Promise.all([...cluster.brokers.values()].map((each) => readLogBytes(each.log(), 20))),
   );
   for (const other of others) assert.deepStrictEqual(other, first);
   await cluster.stop();
@@ -64,7 +64,7 @@ test("large fetch responses are replicated byte for byte, and their buffers are 
   const produced = await cluster.settle(Promise.all(values.map((value) => produce(broker(cluster, 1), value))));
   assert.deepStrictEqual(produced, [0, 0, 0, 0]);
   await cluster.until(() => broker(cluster, 2).log().highWatermark === values.length);
-  const contents = [1, 2].map((id) => contentOf(broker(cluster, id).log(), values.length));
+  const contents = [1, 2].map((id) => readLogBytes(broker(cluster, id).log(), values.length));
   const [leader, follower] = await cluster.settle(Promise.all(contents));
   assert.deepStrictEqual(follower, leader);
   const pools = Array.from(cluster.brokers.values(), ({ pool }) => pool);
@@ -85,7 +85,7 @@ test("an added replica catches up and joins the ISR, and a removed one leaves no
   assert.strictEqual(broker(cluster, 3).log().logEndOffset, 5);
   cluster.change(0, { replicas: [1, 3], isr: [1, 3] });
   await cluster.until(() => broker(cluster, 2).get() === undefined);
-  await cluster.until(() => broker(cluster, 2).store.get(topic, 0) === undefined);
+  await cluster.until(() => broker(cluster, 2).store.get(testTopic, 0) === undefined);
   assert.strictEqual(await cluster.settle(produce(broker(cluster, 1), "more")), errorCode.NONE);
   await cluster.until(() => broker(cluster, 3).log().highWatermark === 6);
   await cluster.stop();
@@ -118,7 +118,7 @@ test("an isolated leader commits nothing more, and truncates its unreplicated re
   cluster.simulation.network.healAll();
   await cluster.until(() => cluster.partition().isr.includes(1));
   await cluster.until(() => broker(cluster, 1).log().highWatermark === 2);
-  const contents = [1, 2].map((id) => contentOf(broker(cluster, id).log(), 2));
+  const contents = [1, 2].map((id) => readLogBytes(broker(cluster, id).log(), 2));
   const [old, present] = await cluster.settle(Promise.all(contents));
   assert.deepStrictEqual(old, present);
   await cluster.stop();
@@ -140,12 +140,12 @@ test("a replica whose log ends below the leader's log start offset restarts from
 
 test("Produce with acks=all waits for the ISR, and fails if there are too few in-sync replicas", async () => {
   const cluster = await clusterOf([1, 2], { properties: { "replica.lag.time.max.ms": "4000" } });
-  cluster.configure({ type: 2, name: topic }, "min.insync.replicas", "2");
+  cluster.configure({ type: 2, name: testTopic }, "min.insync.replicas", "2");
   cluster.createTopic([1, 2]);
   await cluster.until(() => broker(cluster, 1).get() !== undefined && broker(cluster, 2).get() !== undefined);
   const send = async (acks: number) => {
     const client = await cluster.client(1);
-    const topicData = [{ topicId, partitionData: [{ index: 0, records: batchOf("value") }] }];
+    const topicData = [{ topicId: testTopicId, partitionData: [{ index: 0, records: buildTestBatch("value") }] }];
     const request = { transactionalId: null, acks, timeoutMs: 1000, topicData };
     const response = await client.call(produceRequest, produceResponse, 13, request);
     client.frames.close();
@@ -167,7 +167,7 @@ test("Produce with acks=all waits for the ISR, and fails if there are too few in
 
 test("pending records are committed when min.insync.replicas is lowered", async () => {
   const cluster = await clusterOf([1, 2]);
-  cluster.configure({ type: 2, name: topic }, "min.insync.replicas", "2");
+  cluster.configure({ type: 2, name: testTopic }, "min.insync.replicas", "2");
   cluster.createTopic([1, 2]);
   await cluster.until(() => broker(cluster, 1).get() !== undefined);
   cluster.crash(2);
@@ -175,7 +175,7 @@ test("pending records are committed when min.insync.replicas is lowered", async 
   const waiting = produce(broker(cluster, 1), "value");
   await cluster.until(() => broker(cluster, 1).log().logEndOffset === 1);
   assert.strictEqual(broker(cluster, 1).log().highWatermark, 0);
-  cluster.configure({ type: 2, name: topic }, "min.insync.replicas", "1");
+  cluster.configure({ type: 2, name: testTopic }, "min.insync.replicas", "1");
   assert.strictEqual(await cluster.settle(waiting), errorCode.NONE);
   await cluster.stop();
 });
@@ -225,7 +225,7 @@ test("DeleteRecords responds when all replicas have raised their log start offse
   const deletion = async (offset: number, timeoutMs: number) => {
     const partitions = [{ partitionIndex: 0, offset }];
     const client = await cluster.client(1);
-    const request = { topics: [{ name: topic, partitions }], timeoutMs };
+    const request = { topics: [{ name: testTopic, partitions }], timeoutMs };
     const response = await client.call(deleteRecordsRequest, deleteRecordsResponse, 2, request);
     client.frames.close();
     return response.topics[0]?.partitions[0];
@@ -240,7 +240,7 @@ test("DeleteRecords responds when all replicas have raised their log start offse
 
 test("a consumer is redirected to the replica in its rack, which serves it up to the high watermark", async () => {
   const selector = "org.apache.kafka.common.replica.RackAwareReplicaSelector";
-  const cluster = new TestCluster(1, { "replica.selector.class": selector });
+  const cluster = new ReplicationTestCluster(1, { "replica.selector.class": selector });
   await cluster.start(1, { rack: "a" });
   await cluster.start(2, { rack: "b" });
   cluster.createTopic([1, 2]);
@@ -249,7 +249,13 @@ test("a consumer is redirected to the replica in its rack, which serves it up to
   const fetch = async (id: number, rackId: string) => {
     const client = await cluster.client(id);
     const partitions = [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1000 }];
-    const request = { rackId, maxWaitMs: 5000, minBytes: 1, maxBytes: 1000, topics: [{ topicId, partitions }] };
+    const request = {
+      rackId,
+      maxWaitMs: 5000,
+      minBytes: 1,
+      maxBytes: 1000,
+      topics: [{ topicId: testTopicId, partitions }],
+    };
     const response = await client.call(fetchRequest, fetchResponse, 17, request);
     client.frames.close();
     const data = response.responses[0]?.partitions[0];
@@ -274,7 +280,7 @@ for (const role of ["leader", "follower"]) {
   test(`a throttled ${role} stays within its rate for a replica that is out of sync`, async () => {
     const rate = { [`${role}.replication.throttled.rate`]: "10000" };
     const cluster = await clusterOf([1, 2, 3], { properties: rate });
-    cluster.configure({ type: 2, name: topic }, `${role}.replication.throttled.replicas`, "*");
+    cluster.configure({ type: 2, name: testTopic }, `${role}.replication.throttled.replicas`, "*");
     cluster.createTopic([1, 2]);
     await cluster.until(() => broker(cluster, 1).get() !== undefined && broker(cluster, 2).get() !== undefined);
     const batch = "x".repeat(1000);
@@ -290,7 +296,7 @@ for (const role of ["leader", "follower"]) {
 
   test(`a ${role} continues at once when its throttle is removed`, async () => {
     const cluster = await clusterOf([1, 2, 3], { properties: { [`${role}.replication.throttled.rate`]: "1" } });
-    cluster.configure({ type: 2, name: topic }, `${role}.replication.throttled.replicas`, "*");
+    cluster.configure({ type: 2, name: testTopic }, `${role}.replication.throttled.replicas`, "*");
     cluster.createTopic([1, 2]);
     await cluster.until(() => broker(cluster, 1).get() !== undefined && broker(cluster, 2).get() !== undefined);
     for (let index = 0; index < 10; index++) await cluster.settle(produce(broker(cluster, 1), "x".repeat(1000)));
@@ -298,7 +304,7 @@ for (const role of ["leader", "follower"]) {
     const removedMs = cluster.simulation.nowMs + 3000;
     await cluster.until(() => cluster.simulation.nowMs > removedMs);
     assert.deepStrictEqual(cluster.partition().isr, [1, 2]);
-    cluster.configure({ type: 2, name: topic }, `${role}.replication.throttled.replicas`, "");
+    cluster.configure({ type: 2, name: testTopic }, `${role}.replication.throttled.replicas`, "");
     await cluster.until(() => cluster.partition().isr.includes(3));
     assert(cluster.simulation.nowMs - removedMs < 5000);
     await cluster.stop();
@@ -308,7 +314,7 @@ for (const role of ["leader", "follower"]) {
 for (const seed of [1, 2, 3, 4, 5, 6]) {
   test(`no record that reached two replicas is lost during rolling power failures and network partitions (seed ${seed})`, async () => {
     const cluster = await clusterOf([1, 2, 3], { seed, properties: { "replica.lag.time.max.ms": "2000" } });
-    cluster.configure({ type: 2, name: topic }, "min.insync.replicas", "2");
+    cluster.configure({ type: 2, name: testTopic }, "min.insync.replicas", "2");
     cluster.createTopic([1, 2, 3]);
     const { random } = cluster.simulation.world("chance");
     const committed: string[] = [];
@@ -333,7 +339,7 @@ for (const seed of [1, 2, 3, 4, 5, 6]) {
     const all = [...cluster.brokers.values()];
     await cluster.until(() => all.every((each) => each.log().highWatermark === all[0]?.log().logEndOffset));
     const end = all[0]?.log().logEndOffset ?? 0;
-    const [first, ...others] = await cluster.settle(Promise.all(all.map((each) => contentOf(each.log(), end))));
+    const [first, ...others] = await cluster.settle(Promise.all(all.map((each) => readLogBytes(each.log(), end))));
     assert(first !== undefined);
     for (const same of others) assert.deepStrictEqual(same, first);
     const kept = new Set(valuesOf(first));

@@ -10,9 +10,9 @@ import type { BrokerAddress, ConnectionSettings } from "@samsa/client/connection
 import { ConnectionPool } from "@samsa/client/connections";
 import type { DirectoryJournal, Logger, Timer, World } from "@samsa/env";
 import type { BrokerConfig } from "@samsa/metadata/configuration";
-import { type BrokerRegistration, emptyImage, type MetadataImage } from "@samsa/metadata/image";
+import { type BrokerRegistration, emptyMetadataImage, type MetadataImage } from "@samsa/metadata/image";
 import { TrafficCounters } from "../metrics/topic-counters.ts";
-import type { Partition, PartitionContext, RemoteRecords } from "../partitions/partition.ts";
+import type { Partition, PartitionContext, RemoteLogAccess } from "../partitions/partition.ts";
 import type { IsrChange } from "../partitions/partition-leadership.ts";
 import { type AlterPartitionSender, type IsrChangeCounts, IsrChangeQueue } from "./isr-change-queue.ts";
 import { ReplicaFetcher, type ReplicaFetcherContext, type ReplicaFetchSettings } from "./replica-fetcher.ts";
@@ -41,11 +41,11 @@ export class Replication implements PartitionContext, ReplicaFetcherContext {
   readonly connections: ConnectionPool;
   readonly traffic = new TrafficCounters();
   /** Set before the partitions are created. */
-  remoteRecords: RemoteRecords | undefined;
+  remoteRecords: RemoteLogAccess | undefined;
   lagTimeMaxMs: number;
   fetchSettings: ReplicaFetchSettings;
   readonly #options: ReplicationOptions;
-  #image: MetadataImage = emptyImage;
+  #image: MetadataImage = emptyMetadataImage;
   readonly #changes: IsrChangeQueue;
   readonly #fetchers = new Map<number, ReplicaFetcher>();
   /** The broker from which each partition is fetched. */

@@ -5,7 +5,7 @@
 import { type Clock, sleep } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
 import { buildControlBatch, buildRecordBatch } from "@samsa/protocol/records";
-import type { TestCluster } from "./test-cluster.ts";
+import type { ReplicationTestCluster } from "./test-cluster.ts";
 
 export interface SentRecord {
   readonly key: string;
@@ -25,9 +25,9 @@ interface Position {
 const responseTimeoutMs = 3000;
 const refused: Position = { offset: -1, topicId: "" };
 
-export class TestWriters {
+export class TestProducers {
   readonly sent: SentRecord[] = [];
-  readonly #cluster: TestCluster;
+  readonly #cluster: ReplicationTestCluster;
   readonly #keys: number;
   readonly #random: { integer(below: number): number };
   readonly #clock: Clock;
@@ -35,7 +35,7 @@ export class TestWriters {
   #isOver = false;
   #count = 0;
 
-  constructor(cluster: TestCluster, keys: number) {
+  constructor(cluster: ReplicationTestCluster, keys: number) {
     const { random, clock } = cluster.simulation.world("writers");
     this.#cluster = cluster;
     this.#keys = keys;

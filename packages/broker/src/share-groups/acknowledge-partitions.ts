@@ -20,7 +20,7 @@ interface AcknowledgedTopic {
   }[];
 }
 
-export interface AcknowledgeRequest {
+export interface ShareAcknowledgeInput {
   readonly groupId: string;
   readonly memberId: string;
   readonly connection: ClientConnection;
@@ -42,8 +42,8 @@ export interface AcknowledgedPartition {
 const renewing = 4;
 
 /** Resolves when all accepted acknowledgements are stored. */
-export function acknowledgePartitions(
-  request: AcknowledgeRequest,
+export function acknowledgeSharePartitions(
+  request: ShareAcknowledgeInput,
   services: NodeServices,
 ): Promise<AcknowledgedPartition[]> {
   const { groupId, memberId, connection } = request;
@@ -82,7 +82,7 @@ export function acknowledgePartitions(
 /** Returns undefined if any batch is malformed: then none is applied. */
 function wellFormed(
   batches: readonly AcknowledgedBatch[],
-  { highestType, isRenewing }: AcknowledgeRequest,
+  { highestType, isRenewing }: ShareAcknowledgeInput,
 ): Acknowledgement[] | undefined {
   const acknowledgements: Acknowledgement[] = [];
   let before = -1;

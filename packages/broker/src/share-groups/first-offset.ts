@@ -8,7 +8,7 @@ interface FirstOffset {
   readonly offset: number;
 }
 
-export async function firstOffsetFor(
+export async function findShareStartOffset(
   partition: Partition,
   beginsAt: ShareGroupSettings["beginsAt"],
   nowMs: number,

@@ -10,15 +10,15 @@ import type { Clock, Logger, Timer } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
 import type { Partition } from "../partitions/partition.ts";
 import { WaiterList } from "../partitions/waiter-list.ts";
-import type { DeadLetters } from "./dead-letters/dead-letters.ts";
-import { firstOffsetFor } from "./first-offset.ts";
+import type { DeadLetterQueueWriter } from "./dead-letters/dead-letters.ts";
+import { findShareStartOffset } from "./first-offset.ts";
 import type { AcquiredRecords } from "./partition-state/acquired-records.ts";
-import { recordState } from "./partition-state/record-state-ranges.ts";
+import { shareRecordState } from "./partition-state/record-state-ranges.ts";
 import {
   type Acknowledgement,
-  type AcquireRequest,
+  type AcquireRecordsRequest,
+  type RecordStateChange,
   SharePartition,
-  type StateBatch,
 } from "./partition-state/share-partition.ts";
 import type { ShareGroupSettings } from "./share-settings.ts";
 
@@ -30,7 +30,7 @@ export interface LeaderSharePartitionContext {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly store: ShareStateStore;
-  readonly deadLetters: DeadLetters;
+  readonly deadLetters: DeadLetterQueueWriter;
   /** Called when this node is no longer the leader; removes the state. */
   ended(share: LeaderSharePartition): void;
 }
@@ -59,7 +59,7 @@ export class LeaderSharePartition {
   /** Another fetch has tried to read meanwhile. */
   #isReadingAwaited = false;
   #isOver = false;
-  #toStore: StateBatch[] = [];
+  #toStore: RecordStateChange[] = [];
   #lastWrite: Promise<number> = Promise.resolve(errorCode.NONE);
   #nextWrite: Promise<number> | undefined;
   #lockTimer: Timer | undefined;
@@ -111,7 +111,7 @@ export class LeaderSharePartition {
     if (error === errorCode.NONE) {
       const isNew = stored.startOffset === noOffset;
       const first = isNew
-        ? await firstOffsetFor(this.partition, this.settings().beginsAt, clock.nowMs())
+        ? await findShareStartOffset(this.partition, this.settings().beginsAt, clock.nowMs())
         : { error: errorCode.NONE, offset: stored.startOffset };
       error = first.error;
       if (error === errorCode.NONE) {
@@ -153,7 +153,7 @@ export class LeaderSharePartition {
     this.#wake();
   }
 
-  acquire(request: Omit<AcquireRequest, "nowMs">): AcquiredRecords[] {
+  acquire(request: Omit<AcquireRecordsRequest, "nowMs">): AcquiredRecords[] {
     if (this.#state === undefined || this.#isOver) return [];
     const nowMs = this.#context.clock.monotonicMs();
     const acquired = this.#state.acquire({ ...request, nowMs });
@@ -173,7 +173,7 @@ export class LeaderSharePartition {
     if (this.#state !== undefined && this.isCurrent()) await this.#change(this.#state.release(member));
   }
 
-  async #change(changed: readonly StateBatch[]): Promise<number> {
+  async #change(changed: readonly RecordStateChange[]): Promise<number> {
     if (changed.length === 0) return errorCode.NONE;
     const error = await this.#write(changed);
     this.#state?.finish(changed, error === errorCode.NONE);
@@ -185,12 +185,12 @@ export class LeaderSharePartition {
   }
 
   /** Copies records that could not be processed to the dead letter topic; they are archived even if that fails. */
-  #writeDeadLetters(changed: readonly StateBatch[]): void {
+  #writeDeadLetters(changed: readonly RecordStateChange[]): void {
     // The next load writes the letters.
     if (this.#isOver) return;
     const { deadLetters } = this.settings();
     for (const batch of changed) {
-      if (batch.state !== recordState.archiving) continue;
+      if (batch.state !== shareRecordState.archiving) continue;
       const letter = deadLetters === undefined ? undefined : { ...this.key, ...batch, ...deadLetters };
       const written =
         letter === undefined
@@ -206,7 +206,7 @@ export class LeaderSharePartition {
   }
 
   /** Changes that arrive during a write are combined in the next one. */
-  #write(changed: readonly StateBatch[]): Promise<number> {
+  #write(changed: readonly RecordStateChange[]): Promise<number> {
     this.#toStore.push(...changed);
     if (this.#nextWrite === undefined) {
       this.#nextWrite = this.#lastWrite.then(() => this.#writeAll());

@@ -3,7 +3,7 @@ import type { AbortedTransaction } from "@samsa/log";
 import { recordBatch } from "@samsa/protocol/records";
 import type { OffsetRange } from "./partition-state/record-state-ranges.ts";
 
-export interface ReadBatch extends OffsetRange {
+export interface ShareFetchBatch extends OffsetRange {
   readonly part: Buffer;
   /** The position in its part. */
   readonly at: number;
@@ -11,8 +11,8 @@ export interface ReadBatch extends OffsetRange {
 }
 
 /** `parts` contain whole batches, in order. */
-export function batchesIn(parts: readonly Buffer[]): ReadBatch[] {
-  const batches: ReadBatch[] = [];
+export function splitIntoBatches(parts: readonly Buffer[]): ShareFetchBatch[] {
+  const batches: ShareFetchBatch[] = [];
   for (const part of parts)
     for (let at = 0; at < part.length; ) {
       const end = at + recordBatch.sizeInBytes(part, at);
@@ -23,7 +23,10 @@ export function batchesIn(parts: readonly Buffer[]): ReadBatch[] {
 }
 
 /** Batches of aborted transactions. The markers that end them are not included. */
-export function abortedRanges(batches: readonly ReadBatch[], aborted: readonly AbortedTransaction[]): OffsetRange[] {
+export function abortedOffsetRanges(
+  batches: readonly ShareFetchBatch[],
+  aborted: readonly AbortedTransaction[],
+): OffsetRange[] {
   if (aborted.length === 0) return [];
   const beginning = [...aborted].sort((one, other) => one.firstOffset - other.firstOffset);
   const open = new Set<number>();
@@ -41,7 +44,7 @@ export function abortedRanges(batches: readonly ReadBatch[], aborted: readonly A
 }
 
 /** The bytes of the batches that overlap the range, adjacent ones in one part. */
-export function batchBytesInRange(batches: readonly ReadBatch[], { first, last }: OffsetRange): Buffer[] {
+export function batchBytesInRange(batches: readonly ShareFetchBatch[], { first, last }: OffsetRange): Buffer[] {
   const parts: Buffer[] = [];
   let run: { readonly part: Buffer; readonly at: number; end: number } | undefined;
   for (const batch of batches) {

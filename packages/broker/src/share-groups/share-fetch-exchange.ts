@@ -5,24 +5,24 @@ import type {
   ShareFetchResponse,
   ShareFetchResponsePartitionData,
 } from "@samsa/protocol/messages/share-fetch-response";
-import type { Exchange } from "../handlers/handler.ts";
+import type { RequestExchange } from "../handlers/handler.ts";
 import type { NodeServices } from "../handlers/node-services.ts";
-import { CurrentLeaders } from "../topics/current-leaders.ts";
-import { type AcknowledgedPartition, acknowledgePartitions } from "./acknowledge-partitions.ts";
+import { CurrentLeaderHints } from "../topics/current-leaders.ts";
+import { type AcknowledgedPartition, acknowledgeSharePartitions } from "./acknowledge-partitions.ts";
 import { ShareFetchOperation, type ShareFetchPartitionResult } from "./share-fetch-operation.ts";
-import { type SessionPartition, type ShareSession, sessionEpoch } from "./share-sessions.ts";
+import { type ShareSession, type ShareSessionPartition, specialShareSessionEpoch } from "./share-sessions.ts";
 
 const modesVersion = 2;
 /** The value of `shareAcquireMode` that makes `maxRecords` a strict limit. */
 const recordLimit = 1;
 
 export class ShareFetchExchange {
-  readonly #exchange: Exchange<ShareFetchRequest, ShareFetchResponse>;
+  readonly #exchange: RequestExchange<ShareFetchRequest, ShareFetchResponse>;
   readonly #services: NodeServices;
   readonly #session: ShareSession;
 
   constructor(
-    exchange: Exchange<ShareFetchRequest, ShareFetchResponse>,
+    exchange: RequestExchange<ShareFetchRequest, ShareFetchResponse>,
     services: NodeServices,
     session: ShareSession,
   ) {
@@ -33,7 +33,7 @@ export class ShareFetchExchange {
 
   async run(): Promise<void> {
     const { request } = this.#exchange;
-    const isLast = request.shareSessionEpoch === sessionEpoch.last;
+    const isLast = request.shareSessionEpoch === specialShareSessionEpoch.last;
     const acknowledging = this.#acknowledge();
     const fetched = isLast || request.isRenewAck ? [] : await this.#fetch();
     const acknowledged = await acknowledging;
@@ -61,7 +61,7 @@ export class ShareFetchExchange {
     }));
     const { groupId, memberId } = this.#session;
     const highestType = version >= modesVersion ? 4 : 3;
-    return acknowledgePartitions(
+    return acknowledgeSharePartitions(
       { groupId, memberId, connection, topics, highestType, isRenewing: request.isRenewAck },
       this.#services,
     );
@@ -97,7 +97,7 @@ export class ShareFetchExchange {
     fetched: readonly ShareFetchPartitionResult[],
     acknowledged: readonly AcknowledgedPartition[],
   ): Encodable<ShareFetchResponse> {
-    const leaders = new CurrentLeaders(this.#services, this.#exchange.connection.listenerName);
+    const leaders = new CurrentLeaderHints(this.#services, this.#exchange.connection.listenerName);
     const acknowledgements = new Map(acknowledged.map((each) => [`${each.topicId}:${each.partitionIndex}`, each]));
     const topics = new Map<string, Encodable<ShareFetchResponsePartitionData>[]>();
     const add = (topicId: string, data: Encodable<ShareFetchResponsePartitionData>) => {
@@ -140,7 +140,10 @@ export class ShareFetchExchange {
 }
 
 /** Within a session, the response includes only partitions with something new. */
-function isIncluded({ error, parts }: ShareFetchPartitionResult, partition: SessionPartition | undefined): boolean {
+function isIncluded(
+  { error, parts }: ShareFetchPartitionResult,
+  partition: ShareSessionPartition | undefined,
+): boolean {
   const isNew = partition?.isToBeSent ?? true;
   if (partition !== undefined) partition.isToBeSent = error !== errorCode.NONE;
   return isNew || parts.length > 0 || error !== errorCode.NONE;

@@ -11,12 +11,12 @@ import { errorCode } from "@samsa/protocol";
 import { unreadablePartitionErrors } from "../fetching/fetch-operation.ts";
 import type { ClientConnection } from "../handlers/client-connection.ts";
 import type { NodeServices } from "../handlers/node-services.ts";
-import { fetchWaitMsMax, partitionMinBytesMax } from "../limits.ts";
+import { fetchMinBytesPerPartitionMax, fetchWaitMsMax } from "../limits.ts";
 import type { Partition, PartitionWaiter } from "../partitions/partition.ts";
 import { missingPartitionError } from "../topics/missing-partition.ts";
 import type { LeaderSharePartition, SharePartitionWaiter } from "./leader-share-partition.ts";
 import type { AcquiredRecords } from "./partition-state/acquired-records.ts";
-import { abortedRanges, batchBytesInRange, batchesIn } from "./read-batches.ts";
+import { abortedOffsetRanges, batchBytesInRange, splitIntoBatches } from "./read-batches.ts";
 import type { ShareSession, TopicIdPartition } from "./share-sessions.ts";
 
 export interface ShareFetchOptions {
@@ -222,7 +222,7 @@ export class ShareFetchOperation implements PartitionWaiter, SharePartitionWaite
       if (read.error !== errorCode.NONE || read.cutShort !== undefined) return true;
       bytes += read.sizeInBytes;
     }
-    return bytes >= Math.min(this.#options.minBytes, partitionMinBytesMax);
+    return bytes >= Math.min(this.#options.minBytes, fetchMinBytesPerPartitionMax);
   }
 
   #respond(readings: readonly Reading[]): void {
@@ -247,13 +247,13 @@ export class ShareFetchOperation implements PartitionWaiter, SharePartitionWaite
       // The first records were deleted meanwhile: the next fetch starts after them.
       return { ...empty, error: read.error === errorCode.OFFSET_OUT_OF_RANGE ? errorCode.NONE : read.error };
     }
-    const batches = batchesIn(read.parts);
+    const batches = splitIntoBatches(read.parts);
     const { session, batchSize, isExact } = this.#options;
     const acquired = share.acquire({
       member: session.memberId,
       fetchOffset: offset,
       batches,
-      aborted: abortedRanges(batches, read.abortedTransactions),
+      aborted: abortedOffsetRanges(batches, read.abortedTransactions),
       recordsMax,
       batchSize,
       isExact,

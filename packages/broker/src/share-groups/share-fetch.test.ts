@@ -25,8 +25,8 @@ import { updateFeaturesRequest } from "@samsa/protocol/messages/update-features-
 import { updateFeaturesResponse } from "@samsa/protocol/messages/update-features-response";
 import { readRecords } from "@samsa/protocol/records";
 import type { Authorizer } from "../authorization/authorizer.ts";
-import { batchOf, type TestClient, type TestNode, withNode } from "../node/test-node.ts";
-import { batchesIn } from "./read-batches.ts";
+import { buildTestBatch, type TestClient, type TestNode, withTestNode } from "../node/test-node.ts";
+import { splitIntoBatches } from "./read-batches.ts";
 
 const accept = 1;
 const release = 2;
@@ -125,7 +125,7 @@ async function initialize(client: TestClient, topicId: string): Promise<void> {
 }
 
 function withGroup(body: (scenario: Scenario) => Promise<void>, authorizer?: Authorizer): Promise<void> {
-  return withNode(
+  return withTestNode(
     async (node) => {
       await node.createTopic("t");
       const client = await node.connect();
@@ -140,7 +140,7 @@ function withGroup(body: (scenario: Scenario) => Promise<void>, authorizer?: Aut
           return new Member(await node.connect(), id, topicId);
         },
         async produce(...values) {
-          const topicData = [{ name: "t", partitionData: [{ index: 0, records: batchOf(...values) }] }];
+          const topicData = [{ name: "t", partitionData: [{ index: 0, records: buildTestBatch(...values) }] }];
           const { responses } = await client.call(produceRequest, produceResponse, 9, {
             acks: -1,
             timeoutMs: 1000,
@@ -264,7 +264,7 @@ test("records that a share group archives are in its dead letter topic, with the
       ];
       const fetched = await client.call(fetchRequest, fetchResponse, 12, { ...waiting, topics });
       const records = fetched.responses[0]?.partitions[0]?.records ?? Buffer.alloc(0);
-      for (const { at } of batchesIn([records]))
+      for (const { at } of splitIntoBatches([records]))
         for (const { value, headers } of readRecords(records, at, { decompressedBytesMax: 1 << 20 }))
           letters.push([value, ...headers.map((header) => header.value)].map(String).join());
     }

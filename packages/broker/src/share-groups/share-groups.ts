@@ -3,21 +3,21 @@ import type { ShareStateStore } from "@samsa/coordinator";
 import type { World } from "@samsa/env";
 import type { EffectiveConfiguration } from "../configuration/effective-configuration.ts";
 import type { Partition } from "../partitions/partition.ts";
-import type { Partitions } from "../partitions/partitions.ts";
-import { DeadLetters, type DeadLettersOptions } from "./dead-letters/dead-letters.ts";
+import type { HostedPartitions } from "../partitions/partitions.ts";
+import { DeadLetterQueueWriter, type DeadLetterQueueWriterOptions } from "./dead-letters/dead-letters.ts";
 import { LeaderSharePartition, type LeaderSharePartitionContext } from "./leader-share-partition.ts";
 import { type ShareSession, ShareSessions } from "./share-sessions.ts";
-import { type ShareGroupSettings, shareSettingsOf } from "./share-settings.ts";
+import { cachedShareGroupSettings, type ShareGroupSettings } from "./share-settings.ts";
 
 /** The level of `share.version` with dead letter topics (KIP-1191). */
 const deadLettersLevel = 2;
 
 export interface ShareGroupsOptions {
   readonly world: Pick<World, "clock" | "logger">;
-  readonly partitions: Partitions;
+  readonly partitions: HostedPartitions;
   readonly configuration: EffectiveConfiguration;
   readonly store: ShareStateStore;
-  readonly deadLetters: Omit<DeadLettersOptions, "clock" | "logger" | "broker" | "partitions">;
+  readonly deadLetters: Omit<DeadLetterQueueWriterOptions, "clock" | "logger" | "broker" | "partitions">;
 }
 
 interface LedGroup {
@@ -30,7 +30,7 @@ export class ShareGroups {
   readonly #options: ShareGroupsOptions;
   readonly #groups = new Map<string, LedGroup>();
   readonly #context: LeaderSharePartitionContext;
-  readonly #deadLetters: DeadLetters;
+  readonly #deadLetters: DeadLetterQueueWriter;
 
   constructor(options: ShareGroupsOptions) {
     this.#options = options;
@@ -38,7 +38,7 @@ export class ShareGroups {
     const { clock } = world;
     const logger = world.logger.child("ShareGroups");
     const broker = () => configuration.current;
-    this.#deadLetters = new DeadLetters({ ...options.deadLetters, clock, logger, partitions, broker });
+    this.#deadLetters = new DeadLetterQueueWriter({ ...options.deadLetters, clock, logger, partitions, broker });
     this.#context = {
       ...{ clock, logger, store },
       deadLetters: this.#deadLetters,
@@ -96,7 +96,7 @@ export class ShareGroups {
 
   #newSettings(groupId: string): () => ShareGroupSettings {
     const { configuration, partitions } = this.#options;
-    return shareSettingsOf(groupId, {
+    return cachedShareGroupSettings(groupId, {
       broker: () => configuration.current,
       configurations: () => partitions.visible.configurations,
       hasDeadLetters: () => partitions.visible.features.level("share.version") >= deadLettersLevel,

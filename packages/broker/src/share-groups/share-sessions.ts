@@ -4,16 +4,16 @@
  */
 import { errorCode, nextSessionEpoch } from "@samsa/protocol";
 import type { ClientConnection } from "../handlers/client-connection.ts";
-import { allSessionsPartitionsMax, fetchSessionPartitionsMax } from "../limits.ts";
+import { cachedFetchPartitionsMax, fetchSessionPartitionsMax } from "../limits.ts";
 
-export const sessionEpoch = { first: 0, last: -1 } as const;
+export const specialShareSessionEpoch = { first: 0, last: -1 } as const;
 
 export interface TopicIdPartition {
   readonly topicId: string;
   readonly partition: number;
 }
 
-export interface SessionPartition extends TopicIdPartition {
+export interface ShareSessionPartition extends TopicIdPartition {
   /** The next response includes the partition even without records, because it is new or had an error. */
   isToBeSent: boolean;
 }
@@ -23,7 +23,7 @@ export class ShareSession {
   readonly memberId: string;
   /** The epoch of the next request. */
   epoch = 1;
-  readonly partitions: Map<string, SessionPartition> = new Map();
+  readonly partitions: Map<string, ShareSessionPartition> = new Map();
 
   constructor(groupId: string, memberId: string) {
     this.groupId = groupId;
@@ -94,7 +94,7 @@ export class ShareSessions {
   use(groupId: string, memberId: string, epoch: number): ShareSession | number {
     const session = this.#groups.get(groupId)?.get(memberId);
     if (session === undefined) return errorCode.SHARE_SESSION_NOT_FOUND;
-    if (epoch === sessionEpoch.last) return session;
+    if (epoch === specialShareSessionEpoch.last) return session;
     if (epoch !== session.epoch) return errorCode.INVALID_SHARE_SESSION_EPOCH;
     session.epoch = nextSessionEpoch(epoch);
     return session;
@@ -102,7 +102,7 @@ export class ShareSessions {
 
   /** Returns false if the session has too many partitions to continue. */
   hasRoomFor({ partitions }: ShareSession): boolean {
-    return partitions.size <= Math.min(fetchSessionPartitionsMax, allSessionsPartitionsMax / (this.#sessions + 1));
+    return partitions.size <= Math.min(fetchSessionPartitionsMax, cachedFetchPartitionsMax / (this.#sessions + 1));
   }
 
   /** Idempotent. */

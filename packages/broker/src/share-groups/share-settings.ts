@@ -1,8 +1,8 @@
 /** The settings of share groups at partition leaders: the group's own, within the broker's limits, or the broker's. */
-import { type BrokerConfig, durationMs } from "@samsa/metadata/configuration";
+import { type BrokerConfig, parseDurationMs } from "@samsa/metadata/configuration";
 import type { ConfigurationsImage } from "@samsa/metadata/image";
 import { configResourceType } from "@samsa/protocol";
-import type { ShareSettings } from "./partition-state/share-partition.ts";
+import type { SharePartitionSettings } from "./partition-state/share-partition.ts";
 
 export interface DeadLetterSettings {
   readonly topic: string;
@@ -10,7 +10,7 @@ export interface DeadLetterSettings {
   readonly copiesRecord: boolean;
 }
 
-export interface ShareGroupSettings extends ShareSettings {
+export interface ShareGroupSettings extends SharePartitionSettings {
   readonly isReadCommitted: boolean;
   /** The dead letter topic; undefined if there is none. */
   readonly deadLetters: DeadLetterSettings | undefined;
@@ -28,7 +28,7 @@ export interface ShareSettingsSource {
 type Properties = ReadonlyMap<string, string>;
 
 /** Returns a function with a cached result: each fetch needs the settings, and they seldom change. */
-export function shareSettingsOf(groupId: string, source: ShareSettingsSource): () => ShareGroupSettings {
+export function cachedShareGroupSettings(groupId: string, source: ShareSettingsSource): () => ShareGroupSettings {
   let seen: { readonly broker: BrokerConfig; readonly own: Properties; readonly isNew: boolean } | undefined;
   let settings: ShareGroupSettings | undefined;
   return () => {
@@ -69,6 +69,6 @@ function settingsFrom(broker: BrokerConfig, own: Properties, isNew: boolean): Sh
 /** Parses, for example, `by_duration:PT1H30M`; the value was validated when it was set. */
 function beginningOf(text: string): ShareGroupSettings["beginsAt"] {
   if (text === "earliest") return "earliest";
-  const agoMs = text.startsWith("by_duration:") ? durationMs(text.slice("by_duration:".length)) : undefined;
+  const agoMs = text.startsWith("by_duration:") ? parseDurationMs(text.slice("by_duration:".length)) : undefined;
   return agoMs === undefined ? "latest" : { agoMs };
 }

@@ -9,7 +9,7 @@ import { randomUuid } from "@samsa/protocol";
 import { formatMetadataDirectory, type InitialVoter, writeInitialVoters } from "@samsa/raft";
 import type { NodeConfig } from "../configuration/node-config.ts";
 
-export interface SimulatedFormat {
+export interface SimulatedFormatOptions {
   readonly clusterId: string;
   /** The node is the cluster's only voter, according to its log and not its configuration. */
   readonly isStandalone?: boolean;
@@ -20,7 +20,7 @@ export interface SimulatedFormat {
 export async function formatSimulatedNode(
   world: World,
   config: NodeConfig,
-  { clusterId, isStandalone = false, initialVoters = [] }: SimulatedFormat,
+  { clusterId, isStandalone = false, initialVoters = [] }: SimulatedFormatOptions,
 ): Promise<void> {
   const { nodeId, logDirectories, metadataLogDirectory, quorumBootstrapServers } = config;
   const endpoints = quorumBootstrapServers.map((server) => ({ name: "CONTROLLER", ...server }));

@@ -1,4 +1,9 @@
 /** Whole clusters in one process, on simulated hosts: for tests, benches and pages that show one. */
 export { formatSimulatedNode } from "./format-simulated-node.ts";
-export { hostOf, SimulatedCluster, type SimulatedClusterOptions } from "./simulated-cluster.ts";
-export { clientPort, controllerPort, type SimulatedNodeOptions, simulatedNodeConfig } from "./simulated-node-config.ts";
+export { SimulatedCluster, type SimulatedClusterOptions, simulatedHostName } from "./simulated-cluster.ts";
+export {
+  type SimulatedNodeOptions,
+  simulatedClientPort,
+  simulatedControllerPort,
+  simulatedNodeConfig,
+} from "./simulated-node-config.ts";

@@ -18,9 +18,9 @@ import { randomUuid } from "@samsa/protocol";
 import type { InitialVoter } from "@samsa/raft";
 import type { NodeConfig, NodeRole } from "../configuration/node-config.ts";
 import { createNode, type Node } from "../node/node.ts";
-import type { NodeView } from "../node/node-view.ts";
+import type { NodeInspection } from "../node/node-view.ts";
 import { formatSimulatedNode } from "./format-simulated-node.ts";
-import { clientPort, controllerPort, simulatedNodeConfig } from "./simulated-node-config.ts";
+import { simulatedClientPort, simulatedControllerPort, simulatedNodeConfig } from "./simulated-node-config.ts";
 
 const pooledBytesMax = 1_048_576;
 const combined: readonly NodeRole[] = ["broker", "controller"];
@@ -69,7 +69,7 @@ export class SimulatedCluster {
     );
     this.#voters = [...this.#roles]
       .filter(([, each]) => each.includes("controller"))
-      .map(([nodeId]) => ({ nodeId, host: hostOf(nodeId), port: controllerPort }));
+      .map(([nodeId]) => ({ nodeId, host: simulatedHostName(nodeId), port: simulatedControllerPort }));
     this.clusterId = randomUuid(simulation.world("cluster").random.bytes(16));
     this.#initialVoters = (options.isQuorumDynamic === true ? this.#voters : []).map(({ nodeId, ...address }) => ({
       nodeId,
@@ -88,7 +88,7 @@ export class SimulatedCluster {
 
   /** Each broker's `host:port`, for clients. */
   get bootstrapServers(): string[] {
-    return this.brokerIds.map((id) => `${hostOf(id)}:${clientPort}`);
+    return this.brokerIds.map((id) => `${simulatedHostName(id)}:${simulatedClientPort}`);
   }
 
   /** Starts the given nodes, by default all that do not run. Resolves when all serve clients. */
@@ -106,8 +106,8 @@ export class SimulatedCluster {
   /** `around` wraps the world of the node's host. */
   protected async startNode(id: number, around: (world: World) => World = (world) => world): Promise<void> {
     assert(!this.#lives.has(id), `node ${id} is not running`);
-    if (this.#dead.delete(id)) this.simulation.restart(hostOf(id));
-    const world = around(this.simulation.world(hostOf(id)));
+    if (this.#dead.delete(id)) this.simulation.restart(simulatedHostName(id));
+    const world = around(this.simulation.world(simulatedHostName(id)));
     const config = this.configOf(id);
     const initialVoters = this.#replaced.has(id) ? [] : this.#initialVoters;
     if (!this.#formatted.has(id))
@@ -136,7 +136,7 @@ export class SimulatedCluster {
     this.#lives.delete(id);
     if (this.#dead.has(id)) return;
     this.#dead.add(id);
-    this.simulation.kill(hostOf(id));
+    this.simulation.kill(simulatedHostName(id));
   }
 
   /** Unsynced data is lost, completely or in part. */
@@ -144,7 +144,7 @@ export class SimulatedCluster {
     this.#lives.delete(id);
     if (this.#dead.has(id)) return;
     this.#dead.add(id);
-    this.simulation.crash(hostOf(id));
+    this.simulation.crash(simulatedHostName(id));
   }
 
   /**
@@ -153,7 +153,7 @@ export class SimulatedCluster {
    */
   loseDisk(id: number): void {
     assert(this.#dead.has(id), `node ${id} is not running`);
-    this.simulation.files(hostOf(id)).empty();
+    this.simulation.files(simulatedHostName(id)).empty();
     this.#formatted.delete(id);
     this.#replaced.add(id);
   }
@@ -163,7 +163,7 @@ export class SimulatedCluster {
   }
 
   /** Undefined unless the node serves clients. */
-  inspect(id: number): NodeView | undefined {
+  inspect(id: number): NodeInspection | undefined {
     return this.#lives.get(id)?.node.inspect();
   }
 
@@ -189,7 +189,7 @@ export class SimulatedCluster {
     });
   }
 
-  protected configOf(id: number, roles = this.#roles.get(id) ?? combined, host = hostOf(id)): NodeConfig {
+  protected configOf(id: number, roles = this.#roles.get(id) ?? combined, host = simulatedHostName(id)): NodeConfig {
     const { rackOf, settings, remoteStorage } = this.#options;
     const config = simulatedNodeConfig({
       nodeId: id,
@@ -203,6 +203,6 @@ export class SimulatedCluster {
   }
 }
 
-export function hostOf(id: number): string {
+export function simulatedHostName(id: number): string {
   return `node-${id}`;
 }

@@ -4,8 +4,8 @@
  */
 import type { Endpoint, NodeConfig, NodeRole, QuorumVoter } from "../configuration/node-config.ts";
 
-export const clientPort = 9092;
-export const controllerPort = 9093;
+export const simulatedClientPort = 9092;
+export const simulatedControllerPort = 9093;
 
 export interface SimulatedNodeOptions {
   readonly nodeId: number;
@@ -25,8 +25,8 @@ export function simulatedNodeConfig(options: SimulatedNodeOptions): NodeConfig {
   const { nodeId, host, roles = ["broker", "controller"], directories = ["/data"], settings = {} } = options;
   const { voters = [], bootstrapServers = [] } = options;
   const listeners = [
-    { name: "PLAINTEXT", host, port: clientPort, securityProtocol: "PLAINTEXT", role: "broker" },
-    { name: "CONTROLLER", host, port: controllerPort, securityProtocol: "PLAINTEXT", role: "controller" },
+    { name: "PLAINTEXT", host, port: simulatedClientPort, securityProtocol: "PLAINTEXT", role: "broker" },
+    { name: "CONTROLLER", host, port: simulatedControllerPort, securityProtocol: "PLAINTEXT", role: "controller" },
   ] as const;
   const own = listeners.filter(({ role }) => roles.includes(role)).map(({ role: _, ...listener }) => listener);
   const properties = new Map([

@@ -9,7 +9,7 @@ import { incrementalAlterConfigsResponse } from "@samsa/protocol/messages/increm
 import { type PushTelemetryRequest, pushTelemetryRequest } from "@samsa/protocol/messages/push-telemetry-request";
 import { pushTelemetryResponse } from "@samsa/protocol/messages/push-telemetry-response";
 import { compress, compression } from "@samsa/protocol/records";
-import { type TestClient, type TestNode, withNode } from "../node/test-node.ts";
+import { type TestClient, type TestNode, withTestNode } from "../node/test-node.ts";
 
 const field = (number: number, ...parts: readonly (Buffer | string)[]): Buffer => {
   const bytes = Buffer.concat(parts.map((part) => Buffer.from(part)));
@@ -59,7 +59,7 @@ async function page({ node }: Pick<TestNode, "node">): Promise<string> {
 }
 
 test("a client gets its metrics subscription, and its pushed metrics are exposed", () =>
-  withNode(async (node) => {
+  withTestNode(async (node) => {
     const client = await node.connect();
     const nothing = await send(client);
     assert.deepEqual([nothing.errorCode, nothing.requestedMetrics, nothing.pushIntervalMs], [0, [], 300_000]);
@@ -84,7 +84,7 @@ test("a client gets its metrics subscription, and its pushed metrics are exposed
   }));
 
 test("PushTelemetry that is too large, malformed or for an outdated subscription gets the matching error", () =>
-  withNode(async ({ connect }) => {
+  withTestNode(async ({ connect }) => {
     const client = await connect();
     const outcome = async (request: Partial<PushTelemetryRequest>) => {
       const { clientInstanceId, subscriptionId } = await send(client);

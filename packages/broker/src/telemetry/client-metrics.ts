@@ -10,9 +10,9 @@ import type { ConfigurationsImage } from "@samsa/metadata/image";
 import { errorCode, ProtocolError, randomUuid, zeroUuid } from "@samsa/protocol";
 import type { PushTelemetryRequest } from "@samsa/protocol/messages/push-telemetry-request";
 import { compression, DecompressedSizeError, decompress } from "@samsa/protocol/records";
-import { clientSamplesMax, metricClientsMax, pushedSamplesMax } from "../limits.ts";
-import { type ClientProperties, type MetricSubscription, subscriptionOf } from "./metric-subscriptions.ts";
-import { type ClientSample, readSamples, TooManySamplesError } from "./read-samples.ts";
+import { telemetryClientsMax, telemetrySamplesPerClientMax, telemetrySamplesTotalMax } from "../limits.ts";
+import { type ClientProperties, findMetricSubscription, type MetricSubscription } from "./metric-subscriptions.ts";
+import { type ClientMetricSample, decodeMetricSamples, TooManySamplesError } from "./read-samples.ts";
 
 export interface ClientMetricsOptions {
   readonly clock: Clock;
@@ -24,7 +24,7 @@ export interface ClientMetricsOptions {
 /** A client that pushes metrics. */
 export interface TelemetryClient {
   readonly properties: ClientProperties;
-  samples: readonly ClientSample[];
+  samples: readonly ClientMetricSample[];
 }
 
 interface Client extends TelemetryClient {
@@ -98,10 +98,13 @@ export class ClientMetrics {
     const bytesMax = this.#options.bytesMax();
     if (metrics.length > bytesMax) return errorCode.TELEMETRY_TOO_LARGE;
     if (metrics.length === 0) return errorCode.NONE;
-    const samplesMax = Math.min(clientSamplesMax, pushedSamplesMax - this.#samples + client.samples.length);
+    const samplesMax = Math.min(
+      telemetrySamplesPerClientMax,
+      telemetrySamplesTotalMax - this.#samples + client.samples.length,
+    );
     try {
       const message = decompress(codec, metrics, { bytesMax });
-      this.#replace(client, readSamples(message, samplesMax));
+      this.#replace(client, decodeMetricSamples(message, samplesMax));
       return errorCode.NONE;
     } catch (error) {
       if (error instanceof TooManySamplesError || error instanceof DecompressedSizeError)
@@ -111,7 +114,7 @@ export class ClientMetrics {
     }
   }
 
-  #replace(client: Client, samples: readonly ClientSample[]): void {
+  #replace(client: Client, samples: readonly ClientMetricSample[]): void {
     this.#samples += samples.length - client.samples.length;
     client.samples = samples;
   }
@@ -125,7 +128,7 @@ export class ClientMetrics {
     const client: Client = known ?? {
       properties: named,
       samples: [],
-      subscription: subscriptionOf(named, configurations),
+      subscription: findMetricSubscription(named, configurations),
       configurations,
       requestedMs: Number.NEGATIVE_INFINITY,
       pushedMs: Number.NEGATIVE_INFINITY,
@@ -134,7 +137,7 @@ export class ClientMetrics {
       isLeaving: false,
     };
     if (client.configurations !== configurations) {
-      const subscription = subscriptionOf(named, configurations);
+      const subscription = findMetricSubscription(named, configurations);
       // A client may request a new subscription early.
       client.needsSubscription ||= subscription.id !== client.subscription.id;
       client.subscription = subscription;
@@ -150,7 +153,7 @@ export class ClientMetrics {
     const nowMs = this.#options.clock.monotonicMs();
     for (const [id, client] of this.#clients) {
       const silentMsMax = Math.max(silentMsMin, pushesMissedMax * client.subscription.intervalMs);
-      if (this.#clients.size < metricClientsMax && nowMs - client.seenMs < silentMsMax) return;
+      if (this.#clients.size < telemetryClientsMax && nowMs - client.seenMs < silentMsMax) return;
       this.#replace(client, []);
       this.#clients.delete(id);
     }

@@ -21,7 +21,10 @@ export interface MetricSubscription {
 const allMetrics = "*";
 const intervalMsDefault = 300_000;
 
-export function subscriptionOf(client: ClientProperties, configurations: ConfigurationsImage): MetricSubscription {
+export function findMetricSubscription(
+  client: ClientProperties,
+  configurations: ConfigurationsImage,
+): MetricSubscription {
   const metrics = new Set<string>();
   let intervalMs = intervalMsDefault;
   for (const resource of configurations.resources()) {
@@ -39,7 +42,7 @@ export function subscriptionOf(client: ClientProperties, configurations: Configu
 const subscribed = new WeakMap<ConfigurationsImage, boolean>();
 
 /** Whether any client may have a metrics subscription. */
-export function hasSubscriptions(configurations: ConfigurationsImage): boolean {
+export function hasMetricSubscriptions(configurations: ConfigurationsImage): boolean {
   const known = subscribed.get(configurations);
   if (known !== undefined) return known;
   const found = [...configurations.resources()].some(

@@ -17,7 +17,7 @@ const nothing = Buffer.alloc(0);
 const varintBytesMax = 10;
 
 /** Throws ProtocolError if the message is truncated or invalid. */
-export function* protobufFields(message: Buffer): Generator<ProtobufField> {
+export function* readProtobufFields(message: Buffer): Generator<ProtobufField> {
   let at = 0;
   const varint = (): number => {
     let value = 0n;

@@ -2,9 +2,9 @@
  * Decodes the metrics that a client pushes (KIP-714): OpenTelemetry's `MetricsData`, of which Kafka's clients use
  * gauges and sums.
  */
-import { protobufFields } from "./protobuf-fields.ts";
+import { readProtobufFields } from "./protobuf-fields.ts";
 
-export interface ClientSample {
+export interface ClientMetricSample {
   /** The name in Prometheus' format. */
   readonly name: string;
   readonly isCounter: boolean;
@@ -29,8 +29,8 @@ const anyValue = { text: 1, boolean: 2, integer: 3, double: 4 } as const;
 type Labels = Map<string, string>;
 
 /** Throws ProtocolError, and TooManySamplesError above `samplesMax`. */
-export function readSamples(message: Buffer, samplesMax: number): ClientSample[] {
-  const samples: ClientSample[] = [];
+export function decodeMetricSamples(message: Buffer, samplesMax: number): ClientMetricSample[] {
+  const samples: ClientMetricSample[] = [];
   for (const { bytes: ofResource } of fieldsOf(message, metricsData.resourceMetrics)) {
     const common: Labels = new Map();
     for (const { bytes } of fieldsOf(ofResource, resourceMetrics.resource))
@@ -45,24 +45,24 @@ export function readSamples(message: Buffer, samplesMax: number): ClientSample[]
   return samples;
 }
 
-function* samplesOf(message: Buffer, common: Labels): Generator<ClientSample> {
+function* samplesOf(message: Buffer, common: Labels): Generator<ClientMetricSample> {
   let name = "";
   let data: { readonly bytes: Buffer; readonly isSum: boolean } | undefined;
-  for (const { number, bytes } of protobufFields(message)) {
+  for (const { number, bytes } of readProtobufFields(message)) {
     if (number === metric.name) name = prometheusName(bytes.toString());
     if (number === metric.gauge || number === metric.sum) data = { bytes, isSum: number === metric.sum };
   }
   if (data === undefined || name === "") return;
   let isMonotonic = false;
   const found: Buffer[] = [];
-  for (const { number, bytes, integer } of protobufFields(data.bytes)) {
+  for (const { number, bytes, integer } of readProtobufFields(data.bytes)) {
     if (number === points.dataPoints) found.push(bytes);
     if (number === points.isMonotonic) isMonotonic = integer !== 0;
   }
   for (const point of found) {
     const labels: Labels = new Map(common);
     let value = Number.NaN;
-    for (const { number, bytes } of protobufFields(point)) {
+    for (const { number, bytes } of readProtobufFields(point)) {
       if (number === dataPoint.asDouble && bytes.length === 8) value = bytes.readDoubleLE();
       if (number === dataPoint.asInteger && bytes.length === 8) value = Number(bytes.readBigInt64LE());
       if (number === dataPoint.attributes) addLabel(labels, bytes);
@@ -72,12 +72,12 @@ function* samplesOf(message: Buffer, common: Labels): Generator<ClientSample> {
 }
 
 function* fieldsOf(message: Buffer, requested: number) {
-  for (const field of protobufFields(message)) if (field.number === requested) yield field;
+  for (const field of readProtobufFields(message)) if (field.number === requested) yield field;
 }
 
 function addLabel(labels: Labels, message: Buffer): void {
   let [key, value] = ["", ""];
-  for (const { number, bytes } of protobufFields(message)) {
+  for (const { number, bytes } of readProtobufFields(message)) {
     if (number === keyValue.key) key = bytes.toString();
     if (number === keyValue.value) value = textOf(bytes);
   }
@@ -85,7 +85,7 @@ function addLabel(labels: Labels, message: Buffer): void {
 }
 
 function textOf(message: Buffer): string {
-  for (const { number, bytes, integer } of protobufFields(message)) {
+  for (const { number, bytes, integer } of readProtobufFields(message)) {
     if (number === anyValue.text) return bytes.toString();
     if (number === anyValue.boolean) return String(integer !== 0);
     if (number === anyValue.integer) return String(integer);

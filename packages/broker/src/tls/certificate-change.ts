@@ -3,7 +3,7 @@
  * its host names must still accept it.
  */
 import { X509Certificate } from "node:crypto";
-import { subjectOf } from "./principals/distinguished-name.ts";
+import { certificateSubject } from "./principals/distinguished-name.ts";
 
 export interface AllowedCertificateChanges {
   /** `ssl.allow.dn.changes` */
@@ -19,7 +19,7 @@ export function certificateChangeError(
   allowed: AllowedCertificateChanges,
 ): string | undefined {
   const [old, young] = [new X509Certificate(before), new X509Certificate(after)];
-  const [oldSubject, subject] = [subjectOf(old.raw), subjectOf(young.raw)];
+  const [oldSubject, subject] = [certificateSubject(old.raw), certificateSubject(young.raw)];
   if (!allowed.subject && oldSubject !== subject)
     return `the new certificate is for ${subject} instead of ${oldSubject}; ssl.allow.dn.changes=true allows that, after a restart`;
   const names = namesOf(young);

@@ -10,15 +10,15 @@ import { X509Certificate } from "node:crypto";
 import { messageOf, type TlsListenerOptions, type TlsOptions, type World } from "@samsa/env";
 import { type BrokerConfig, ConfigurationError } from "@samsa/metadata/configuration";
 import type { MetadataImage } from "@samsa/metadata/image";
-import { clientTls, keyStoreFiles, listenerTls, listenerTlsSettings } from "@samsa/metadata/tls";
+import { keyStoreFiles, listenerTlsSettings, loadClientTlsOptions, loadListenerTlsOptions } from "@samsa/metadata/tls";
 import type { Principal } from "../authorization/authorizer.ts";
 import type { EffectiveConfiguration } from "../configuration/effective-configuration.ts";
 import type { NodeConfig } from "../configuration/node-config.ts";
 import { NodeStartError } from "../configuration/node-start-error.ts";
 import { type AllowedCertificateChanges, certificateChangeError } from "./certificate-change.ts";
 import { CertificateExpiryWarnings } from "./certificate-expiry.ts";
-import { certificatePrincipal } from "./principals/certificate-principal.ts";
-import { isTrusted } from "./truststore-check.ts";
+import { createCertificatePrincipalMapper } from "./principals/certificate-principal.ts";
+import { isCertificateTrusted } from "./truststore-check.ts";
 
 /** How often the files are checked. */
 const fileCheckMs = 5000;
@@ -67,7 +67,7 @@ export class NodeTls {
         .filter(({ securityProtocol }) => securityProtocol === "SSL")
         .map(({ name }) => {
           const rules = listenerTlsSettings(this.#read, name)("ssl.principal.mapping.rules");
-          return [name, certificatePrincipal(rules ?? "DEFAULT")];
+          return [name, createCertificatePrincipalMapper(rules ?? "DEFAULT")];
         }),
     );
     const allows = (key: string) => options.config.properties.get(key)?.trim().toLowerCase() === "true";
@@ -213,15 +213,15 @@ async function readCertificates({ files }: World, config: Encrypted, broker: Bro
   const { listeners, encryptedAt } = config;
   const own = listeners.filter(({ securityProtocol }) => securityProtocol.endsWith("SSL"));
   const at = async (name: string | undefined) =>
-    name === undefined ? undefined : clientTls(files, listenerTlsSettings(broker, name));
+    name === undefined ? undefined : loadClientTlsOptions(files, listenerTlsSettings(broker, name));
   const byName = new Map(
     await Promise.all(
-      own.map(async (listener) => [listener.name, await listenerTls(files, broker, listener)] as const),
+      own.map(async (listener) => [listener.name, await loadListenerTlsOptions(files, broker, listener)] as const),
     ),
   );
   const between = encryptedAt?.brokers ?? "";
   const tls = byName.get(between);
-  if (tls?.ca !== undefined && !isTrusted(tls))
+  if (tls?.ca !== undefined && !isCertificateTrusted(tls))
     throw new ConfigurationError(
       `The certificate of listener ${between} is not trusted by the listener's own truststore (ssl.truststore.*), so other brokers would reject it`,
     );

@@ -1,11 +1,11 @@
 /** Whether a truststore trusts a certificate. */
 import { X509Certificate } from "node:crypto";
 import type { TlsListenerOptions } from "@samsa/env";
-import { certificatesOf } from "@samsa/metadata/tls";
+import { extractPemCertificates } from "@samsa/metadata/tls";
 
 /** `cert`: the certificate itself, and the intermediate ones that are sent with it. */
-export function isTrusted({ cert, ca }: Pick<TlsListenerOptions, "cert" | "ca">): boolean {
-  const sent = certificatesOf(String(cert)).map((pem) => new X509Certificate(pem));
+export function isCertificateTrusted({ cert, ca }: Pick<TlsListenerOptions, "cert" | "ca">): boolean {
+  const sent = extractPemCertificates(String(cert)).map((pem) => new X509Certificate(pem));
   const trusted = [ca ?? []].flat().map((pem) => new X509Certificate(pem));
   let next = sent.shift();
   while (next !== undefined) {

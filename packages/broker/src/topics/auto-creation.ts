@@ -2,20 +2,20 @@
  * Creates topics that clients refer to, with the broker's defaults, if `auto.create.topics.enable` allows it.
  * Coordinators create the internal topics themselves.
  *
- * Invariants: each name has one creation in progress at a time; at most `autoCreationsInFlightMax` names at once.
+ * Invariants: each name has one creation in progress at a time; at most `topicAutoCreationsMax` names at once.
  * Whatever exceeds that is left for the client's next attempt.
  */
 import type { Logger } from "@samsa/env";
 import type { ControllerRequests, RequestContext } from "@samsa/metadata";
 import { errorByCode, errorCode } from "@samsa/protocol";
 import type { NodeConfig } from "../configuration/node-config.ts";
-import { autoCreationsInFlightMax } from "../limits.ts";
+import { topicAutoCreationsMax } from "../limits.ts";
 import { isInternalTopic } from "./internal-topics.ts";
 import { unknownTopicError } from "./unknown-topic.ts";
 
 const createTopicsVersion = 7;
 
-export class AutoCreation {
+export class AutoTopicCreator {
   readonly #controller: ControllerRequests;
   readonly #config: NodeConfig;
   readonly #logger: Logger;
@@ -33,7 +33,7 @@ export class AutoCreation {
       const wrong = unknownTopicError(name) !== errorCode.UNKNOWN_TOPIC_OR_PARTITION;
       return !wrong && !isInternalTopic(name) && !this.#inFlight.has(name);
     });
-    const taken = creatable.slice(0, Math.max(0, autoCreationsInFlightMax - this.#inFlight.size));
+    const taken = creatable.slice(0, Math.max(0, topicAutoCreationsMax - this.#inFlight.size));
     if (taken.length === 0) return;
     for (const name of taken) this.#inFlight.add(name);
     this.#request(taken, context).catch((error: unknown) =>

@@ -6,7 +6,7 @@
  */
 import type { Clock, Timer } from "@samsa/env";
 import type { MetadataImage } from "@samsa/metadata/image";
-import type { Partitions } from "../partitions/partitions.ts";
+import type { HostedPartitions } from "../partitions/partitions.ts";
 
 const holdMs = 60_000;
 const pauseMs = 5000;
@@ -19,9 +19,9 @@ interface Hold {
   readonly expiry: Timer;
 }
 
-export class BackupHolds {
+export class BackupRetentionHolds {
   readonly #clock: Clock;
-  readonly #partitions: Partitions;
+  readonly #partitions: HostedPartitions;
   readonly #holds = new Map<string, Hold>();
   readonly #pauses = new Map<string, Timer>();
   /** At most one for each connection, whose requests are processed one at a time. */
@@ -29,7 +29,7 @@ export class BackupHolds {
   #runningCommits = 0;
   #topics: MetadataImage["topics"] | undefined;
 
-  constructor(clock: Clock, partitions: Partitions) {
+  constructor(clock: Clock, partitions: HostedPartitions) {
     this.#clock = clock;
     this.#partitions = partitions;
   }

@@ -13,7 +13,7 @@ export interface NodeEndpoint {
   readonly rack: string | null;
 }
 
-export class CurrentLeaders {
+export class CurrentLeaderHints {
   readonly endpoints: NodeEndpoint[] = [];
   readonly #services: NodeServices;
   readonly #listenerName: string;

@@ -1,17 +1,17 @@
 /** How many replicas the topics get that the brokers create for themselves. */
 import type { EffectiveConfiguration } from "../configuration/effective-configuration.ts";
 import type { NodeConfig } from "../configuration/node-config.ts";
-import type { Partitions } from "../partitions/partitions.ts";
+import type { HostedPartitions } from "../partitions/partitions.ts";
 
 interface Context {
   readonly config: NodeConfig;
   readonly configuration: EffectiveConfiguration;
-  readonly partitions: Partitions;
+  readonly partitions: HostedPartitions;
 }
 
 export function internalReplicationFactor(key: string, context: Context): number {
   const { current } = context.configuration;
-  return replicationFactorOf({ value: current.number(key), isSet: current.isSet(key) }, context);
+  return effectiveReplicationFactor({ value: current.number(key), isSet: current.isSet(key) }, context);
 }
 
 /**
@@ -20,7 +20,7 @@ export function internalReplicationFactor(key: string, context: Context): number
  * topic could never be created. Other clusters wait for their third broker, as in Kafka: a topic with fewer replicas
  * could be lost with one broker.
  */
-export function replicationFactorOf(
+export function effectiveReplicationFactor(
   setting: { readonly value: number; readonly isSet: boolean },
   { config, configuration, partitions }: Context,
 ): number {

@@ -13,7 +13,7 @@ import {
   type StreamsGroupHeartbeatResponse,
   streamsGroupHeartbeatResponse,
 } from "@samsa/protocol/messages/streams-group-heartbeat-response";
-import { type TestNode, withNode } from "../node/test-node.ts";
+import { type TestNode, withTestNode } from "../node/test-node.ts";
 
 const partitions = 3;
 /** The heartbeat interval that the broker sets. */
@@ -54,7 +54,7 @@ async function join({ connect, simulation }: TestNode, replicationFactor: number
 const detailOf = ({ status }: StreamsGroupHeartbeatResponse) => status?.map(({ statusDetail }) => statusDetail).join();
 
 test("a streams group's missing internal topics are created with the topology's settings, then tasks are assigned", async () => {
-  await withNode(async (bed) => {
+  await withTestNode(async (bed) => {
     await bed.createTopic("words", { partitions });
     const member = await join(bed, 0);
     assert.match(detailOf(await member.beat()) ?? "", /Internal topics are missing: counting-changelog$/);
@@ -67,7 +67,7 @@ test("a streams group's missing internal topics are created with the topology's 
 });
 
 test("a streams group reports why an internal topic cannot be created", async () => {
-  await withNode(async (bed) => {
+  await withTestNode(async (bed) => {
     await bed.createTopic("words", { partitions });
     const member = await join(bed, 2);
     await member.beat();

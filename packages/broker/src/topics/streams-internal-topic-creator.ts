@@ -9,7 +9,7 @@ import { BoundedMap, type Clock, type Logger } from "@samsa/env";
 import type { ControllerRequests } from "@samsa/metadata";
 import { errorByCode, errorCode } from "@samsa/protocol";
 import type { CreateTopicsRequestCreatableTopic } from "@samsa/protocol/messages/create-topics-request";
-import { applicationTopicErrorsMax, autoCreationsInFlightMax } from "../limits.ts";
+import { streamsTopicCreationErrorsMax, topicAutoCreationsMax } from "../limits.ts";
 
 const createTopicsVersion = 7;
 
@@ -25,7 +25,7 @@ export class StreamsInternalTopicCreator {
   readonly #requestTimeoutMs: number;
   readonly #inFlight = new Set<string>();
   /** Failures by topic, the oldest first. */
-  readonly #failures = new BoundedMap<string, Failure>(applicationTopicErrorsMax);
+  readonly #failures = new BoundedMap<string, Failure>(streamsTopicCreationErrorsMax);
 
   constructor(options: { clock: Clock; logger: Logger; controller: ControllerRequests; requestTimeoutMs: number }) {
     this.#clock = options.clock;
@@ -37,7 +37,7 @@ export class StreamsInternalTopicCreator {
   /** Starts the creation and returns at once. An error is kept for `retryMs`. */
   create(topics: readonly CreateTopicsRequestCreatableTopic[], retryMs: number): void {
     const requested = topics.filter(({ name }) => !this.#inFlight.has(name) && this.errorOf(name) === undefined);
-    const taken = requested.slice(0, Math.max(0, autoCreationsInFlightMax - this.#inFlight.size));
+    const taken = requested.slice(0, Math.max(0, topicAutoCreationsMax - this.#inFlight.size));
     if (taken.length === 0) return;
     for (const { name } of taken) this.#inFlight.add(name);
     this.#request(taken, retryMs)

@@ -6,25 +6,25 @@ import { Kafka } from "@samsa/client";
 import { sleep } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
 import { createNode } from "../node/node.ts";
-import { nodeHost, testNodeConfig } from "../node/test-node.ts";
-import { clientPort, formatSimulatedNode } from "../simulated/index.ts";
-import type { TopicTable } from "./table-topic-registry.ts";
+import { testNodeConfig, testNodeHost } from "../node/test-node.ts";
+import { formatSimulatedNode, simulatedClientPort } from "../simulated/index.ts";
+import type { RegisteredTableTopic } from "./table-topic-registry.ts";
 
 test("retention keeps a topic's records until they are in its Iceberg table", async () => {
   const simulation = createSimulation({ seed: 1 });
   const config = { ...testNodeConfig, logs: { ...testNodeConfig.logs, retentionCheckIntervalMs: 500 } };
   await simulation.settle(
-    formatSimulatedNode(simulation.world(nodeHost), config, { clusterId: "testclustertestcluster" }),
+    formatSimulatedNode(simulation.world(testNodeHost), config, { clusterId: "testclustertestcluster" }),
     { eventsMax: 100_000 },
   );
   await simulation.settle(check(), { eventsMax: 2_000_000 });
 
   async function check(): Promise<void> {
-    const node = await createNode(simulation.world(nodeHost), config);
+    const node = await createNode(simulation.world(testNodeHost), config);
     await node.start();
-    let tables: readonly TopicTable[] = [];
+    let tables: readonly RegisteredTableTopic[] = [];
     const world = simulation.world("client");
-    const kafka = new Kafka({ brokers: `${nodeHost}:${clientPort}`, world });
+    const kafka = new Kafka({ brokers: `${testNodeHost}:${simulatedClientPort}`, world });
     const configs = {
       "segment.bytes": "1048576",
       "retention.bytes": "1",

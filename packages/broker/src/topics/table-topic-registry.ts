@@ -4,12 +4,12 @@
  * Invariant: retention keeps the records of these topics until it is known that their tables have them, also on a node
  * that writes no tables.
  */
-import { type ConfigurationsImage, emptyImage, type MetadataImage } from "@samsa/metadata/image";
+import { type ConfigurationsImage, emptyMetadataImage, type MetadataImage } from "@samsa/metadata/image";
 import { configResourceType } from "@samsa/protocol";
 import type { NodeConfig } from "../configuration/node-config.ts";
-import type { Partitions } from "../partitions/partitions.ts";
+import type { HostedPartitions } from "../partitions/partitions.ts";
 
-export interface TopicTable {
+export interface RegisteredTableTopic {
   readonly topic: string;
   readonly topicId: string;
   /** The name of the table. */
@@ -32,7 +32,7 @@ const columnsKey = "samsa.table.columns";
 const topicsKey = "samsa.tables.topics";
 const retentionHolder = "table";
 
-type NamedTable = Pick<TopicTable, "name" | "isLatest" | "listedColumns">;
+type NamedTable = Pick<RegisteredTableTopic, "name" | "isLatest" | "listedColumns">;
 
 /** Whether a topic with these settings is a table, for a node with this configuration. */
 export function isTableTopic(
@@ -49,25 +49,25 @@ function listedTopics(properties: NodeConfig["properties"]): string[] {
 
 export class TableTopicRegistry {
   readonly #nodeId: number;
-  readonly #partitions: Partitions;
+  readonly #partitions: HostedPartitions;
   readonly #listed: readonly string[];
-  readonly #followers: ((tables: readonly TopicTable[]) => void)[] = [];
-  #image: MetadataImage = emptyImage;
-  #tables: readonly TopicTable[] = [];
+  readonly #followers: ((tables: readonly RegisteredTableTopic[]) => void)[] = [];
+  #image: MetadataImage = emptyMetadataImage;
+  #tables: readonly RegisteredTableTopic[] = [];
   /** The tables' names by topic, for the configurations that they are from. */
   #names: { readonly of: ConfigurationsImage; readonly byTopic: ReadonlyMap<string, NamedTable> };
   /** The offsets below which the tables have all records, by topic id and partition. */
   readonly #written = new Map<string, ReadonlyMap<number, number>>();
 
-  constructor({ nodeId, properties }: Pick<NodeConfig, "nodeId" | "properties">, partitions: Partitions) {
+  constructor({ nodeId, properties }: Pick<NodeConfig, "nodeId" | "properties">, partitions: HostedPartitions) {
     this.#nodeId = nodeId;
     this.#partitions = partitions;
     this.#listed = listedTopics(properties);
-    this.#names = { of: emptyImage.configurations, byTopic: this.#namesIn(emptyImage.configurations) };
+    this.#names = { of: emptyMetadataImage.configurations, byTopic: this.#namesIn(emptyMetadataImage.configurations) };
   }
 
   /** Calls back at once, and after each change. */
-  follow(changed: (tables: readonly TopicTable[]) => void): void {
+  follow(changed: (tables: readonly RegisteredTableTopic[]) => void): void {
     this.#followers.push(changed);
     this.#check();
     this.#hold();
@@ -112,7 +112,7 @@ export class TableTopicRegistry {
     return names;
   }
 
-  #tablesIn({ topics }: MetadataImage): readonly TopicTable[] {
+  #tablesIn({ topics }: MetadataImage): readonly RegisteredTableTopic[] {
     return Array.from(this.#names.byTopic).flatMap(([topic, named]) => {
       const found = topics.topic(topic);
       if (found === undefined) return [];
@@ -130,6 +130,6 @@ export class TableTopicRegistry {
   }
 }
 
-function isSame(one: readonly TopicTable[], other: readonly TopicTable[]): boolean {
+function isSame(one: readonly RegisteredTableTopic[], other: readonly RegisteredTableTopic[]): boolean {
   return JSON.stringify(one) === JSON.stringify(other);
 }

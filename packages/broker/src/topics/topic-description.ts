@@ -15,7 +15,7 @@ export interface DescribedPartition {
   readonly offlineReplicas: number[];
 }
 
-export interface DescribeOptions {
+export interface DescribePartitionOptions {
   readonly image: MetadataImage;
   /** The brokers that clients of the listener can connect to (`reachableBrokerIds`). */
   readonly reachable: ReadonlySet<number>;
@@ -30,7 +30,7 @@ const unknownLeader = -1;
 export function describePartition(
   index: number,
   partition: PartitionImage,
-  options: DescribeOptions,
+  options: DescribePartitionOptions,
 ): DescribedPartition {
   const { reachable } = options;
   const shown = (ids: readonly number[]) =>
@@ -55,7 +55,7 @@ export function describePartition(
   };
 }
 
-function unreachableLeaderError(leader: number, { image, hasMissingListenerError }: DescribeOptions): number {
+function unreachableLeaderError(leader: number, { image, hasMissingListenerError }: DescribePartitionOptions): number {
   const registered = image.cluster.broker(leader) !== undefined;
   return registered && hasMissingListenerError ? errorCode.LISTENER_NOT_FOUND : errorCode.LEADER_NOT_AVAILABLE;
 }
@@ -63,7 +63,11 @@ function unreachableLeaderError(leader: number, { image, hasMissingListenerError
 /** Unassigned and migrating: the replica's directory is unknown, so it does not count as offline. */
 const reservedDirectories: ReadonlySet<string> = new Set(["AAAAAAAAAAAAAAAAAAAAAA", "AAAAAAAAAAAAAAAAAAAAAg"]);
 
-function isOffline({ image, reachable }: DescribeOptions, brokerId: number, directory: string | undefined): boolean {
+function isOffline(
+  { image, reachable }: DescribePartitionOptions,
+  brokerId: number,
+  directory: string | undefined,
+): boolean {
   const broker = image.cluster.broker(brokerId);
   if (broker === undefined || !reachable.has(brokerId)) return true;
   if (directory === undefined || reservedDirectories.has(directory) || broker.logDirs.length === 0) return false;

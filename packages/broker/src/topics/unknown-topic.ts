@@ -1,9 +1,9 @@
 /** The error for an unknown topic name: it depends on whether the name is valid. */
-import { invalidTopicName } from "@samsa/metadata";
+import { invalidTopicNameReason } from "@samsa/metadata";
 import { errorCode } from "@samsa/protocol";
 
 export function unknownTopicError(name: string): number {
-  return invalidTopicName(name) === undefined
+  return invalidTopicNameReason(name) === undefined
     ? errorCode.UNKNOWN_TOPIC_OR_PARTITION
     : errorCode.INVALID_TOPIC_EXCEPTION;
 }

@@ -12,7 +12,7 @@ import type { World } from "@samsa/env";
 import { apiKey, encodeRequestFrame, errorCode } from "@samsa/protocol";
 import { apiVersionsRequest } from "@samsa/protocol/messages/api-versions-request";
 import { type ApiVersionsResponse, apiVersionsResponse } from "@samsa/protocol/messages/api-versions-response";
-import { connectForFrames, type FrameClient } from "@samsa/transport";
+import { connectFrameClient, type FrameClient } from "@samsa/transport";
 import { KafkaError } from "../kafka-error.ts";
 import type { ApiDefinition, PooledResponse, RequestBuilder } from "./api.ts";
 import { type BrokerAddress, formatBrokerAddress } from "./broker-address.ts";
@@ -120,7 +120,7 @@ export class BrokerConnection {
       clientId,
       signal,
     };
-    const connecting = connectForFrames(world, options);
+    const connecting = connectFrameClient(world, options);
     const frames = await withTimeout(world.clock, connecting, {
       timeoutMs: connectTimeoutMs,
       late: () => {},

@@ -1,18 +1,18 @@
 /** Describes problems with an address, a connection or a request, so that the reader can fix them. */
-import { invalidResponseCode, unencodableRequestCode } from "@samsa/transport";
+import { invalidResponseErrorCode, unencodableRequestErrorCode } from "@samsa/transport";
 import { KafkaError } from "../kafka-error.ts";
 import { type BrokerAddress, formatBrokerAddress } from "./broker-address.ts";
 
 /** `hint` is added to the message of a connection that was closed before the response. */
 export function noResponseError(address: BrokerAddress, api: string, error: unknown, hint: string): KafkaError {
   if (KafkaError.is(error)) return error;
-  if (codeOf(error) === unencodableRequestCode) return requestEncodingError(error);
+  if (codeOf(error) === unencodableRequestErrorCode) return requestEncodingError(error);
   return new KafkaError(
     "CONNECTION_FAILED",
     `${formatBrokerAddress(address)} did not respond to ${api}: ${textOf(error)}${hint}`,
     {
       cause: error,
-      retriable: codeOf(error) !== invalidResponseCode,
+      retriable: codeOf(error) !== invalidResponseErrorCode,
     },
   );
 }

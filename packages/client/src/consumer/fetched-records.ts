@@ -11,7 +11,7 @@ import { ProtocolError } from "@samsa/protocol";
 import {
   compression,
   decompress,
-  endOfBatch,
+  findBatchEndPosition,
   type LegacyMessage,
   type RecordCursor,
   readMessageSet,
@@ -181,7 +181,7 @@ export class FetchedRecords {
     const records = this.#records;
     while (!isLegacyMessage(records, this.#at) && this.#isWhole) {
       const at = this.#at;
-      const end = endOfBatch(records, at);
+      const end = findBatchEndPosition(records, at);
       const lastOffset = recordBatch.lastOffset(records, at);
       if (lastOffset >= this.nextOffset && this.#readable.has(records, at)) return this.#open(at, end);
       this.#passBatch(at, end);

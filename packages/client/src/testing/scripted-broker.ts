@@ -15,7 +15,7 @@ import {
 } from "@samsa/protocol";
 import { apiVersionsRequest } from "@samsa/protocol/messages/api-versions-request";
 import { apiVersionsResponse } from "@samsa/protocol/messages/api-versions-response";
-import { ConnectionCounts, type FrameConnection, type FrameListener, listenForFrames } from "@samsa/transport";
+import { ConnectionCounts, type FrameConnection, type FrameListener, openFrameListener } from "@samsa/transport";
 
 type ScriptedResponse<Response> = Encodable<Response> | undefined;
 
@@ -74,7 +74,7 @@ export class ScriptedBroker {
     };
     const pool = createBufferPool({ bytesMax: 1 << 24 });
     const options = { host: "", port, pool, frameBytesMax: 1 << 24, idleMsMax: Number.POSITIVE_INFINITY, limits };
-    this.#listener = await listenForFrames(
+    this.#listener = await openFrameListener(
       this.#world,
       { ...options, counts: new ConnectionCounts(), isBetweenBrokers: false },
       (connection) => {

@@ -1,6 +1,11 @@
 /** Converts the options of `samsa acls`, which are those of Kafka's tool, to ACLs. */
 import type { Admin } from "@samsa/client";
-import { type AclOperation, aclOperation, clusterName, supportedOperations } from "@samsa/protocol/acl-codes";
+import {
+  type AclOperation,
+  aclClusterResourceName,
+  aclOperation,
+  aclOperationsByResourceType,
+} from "@samsa/protocol/acl-codes";
 import { findMostSimilarName } from "../calling/nearest-key.ts";
 import { StartError } from "../calling/start-error.ts";
 
@@ -46,7 +51,7 @@ export function aclResourcesFromOptions(options: AclResourceOptions): AclResourc
     ...named("TRANSACTIONAL_ID", options.transactionalId),
     ...named("DELEGATION_TOKEN", options.delegationToken),
     ...named("USER", options.userPrincipal),
-    ...(options.cluster === true ? named("CLUSTER", [clusterName]) : []),
+    ...(options.cluster === true ? named("CLUSTER", [aclClusterResourceName]) : []),
   ];
 }
 
@@ -77,7 +82,8 @@ function producer(resources: readonly AclResource[], { idempotent }: AclOptions)
     if (resource.resourceType === "TOPIC") return [[resource, ["WRITE", "DESCRIBE", "CREATE"]]];
     return resource.resourceType === "TRANSACTIONAL_ID" ? [[resource, ["WRITE", "DESCRIBE"]]] : [];
   });
-  if (idempotent === true) granted.push([{ resourceType: "CLUSTER", resourceName: clusterName }, ["IDEMPOTENT_WRITE"]]);
+  if (idempotent === true)
+    granted.push([{ resourceType: "CLUSTER", resourceName: aclClusterResourceName }, ["IDEMPOTENT_WRITE"]]);
   return granted;
 }
 
@@ -104,7 +110,7 @@ function rules(resources: readonly AclResource[], operations: readonly Operation
     ...entriesOf("DENY", operations, options.denyPrincipal, options.denyHost),
   ];
   for (const { resourceType } of resources) {
-    const supported = supportedOperations[resourceType];
+    const supported = aclOperationsByResourceType[resourceType];
     const unsupported = operations.find((operation) => operation !== "ALL" && !supported.includes(operation));
     if (unsupported !== undefined)
       throw new StartError(

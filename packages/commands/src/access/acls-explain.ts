@@ -3,8 +3,13 @@
  * decides it. The ACLs are read from the cluster and evaluated as its brokers do.
  */
 import type { Admin } from "@samsa/client";
-import { type AccessDecision, type AccessQuery, explainAccess, resourcesToCheck } from "@samsa/metadata/acls";
-import { aclResourceType, clusterName, supportedOperations, wildcard } from "@samsa/protocol/acl-codes";
+import { type AccessDecision, type AccessQuery, explainAccess, resourcesForAccessQuery } from "@samsa/metadata/acls";
+import {
+  aclClusterResourceName,
+  aclOperationsByResourceType,
+  aclResourceType,
+  aclWildcard,
+} from "@samsa/protocol/acl-codes";
 import { findMostSimilarName } from "../calling/nearest-key.ts";
 import { StartError } from "../calling/start-error.ts";
 import { type OutputOptions, printResult } from "../terminal/output.ts";
@@ -24,15 +29,15 @@ export async function explainAcls(
     );
   const resource = resourceOf(what);
   const { resourceType, resourceName } = resource;
-  const operation = supportedOperations[resourceType].find((each) => each === parseAclOperation(operationName));
+  const operation = aclOperationsByResourceType[resourceType].find((each) => each === parseAclOperation(operationName));
   if (operation === undefined)
     throw new StartError(
-      `${resourceType} does not support the operation ${operationName}; expected one of: ${supportedOperations[resourceType].join(", ")}`,
+      `${resourceType} does not support the operation ${operationName}; expected one of: ${aclOperationsByResourceType[resourceType].join(", ")}`,
     );
   const principal = parsePrincipal(user);
   const question: AccessQuery = { ...resource, principal, operation, host: options.host };
   const lists = await Promise.all(
-    resourcesToCheck(question).map((each) => acls.list({ ...each, patternType: "MATCH" })),
+    resourcesForAccessQuery(question).map((each) => acls.list({ ...each, patternType: "MATCH" })),
   );
   const decision = explainAccess(lists.flat(), question);
   const { elsewhere, ...fromHost } = decision;
@@ -45,7 +50,7 @@ export async function explainAcls(
 }
 
 function sentence(principal: string, action: string, { host, isAllowed, rule }: AccessDecision): string {
-  const subject = host === wildcard ? principal : `From ${host} ${principal}`;
+  const subject = host === aclWildcard ? principal : `From ${host} ${principal}`;
   if (rule !== null)
     return `${subject} ${isAllowed === true ? "is allowed to" : "is not allowed to"} ${action} by this ACL:\n${formatAclTable([rule])}`;
   if (isAllowed === false) return `${subject} is not allowed to ${action}: no ACL allows it.\n`;
@@ -63,7 +68,7 @@ function resourceOf(text: string): AclResource {
     const hint = nearest === undefined ? `expected one of: ${types.join(", ")}` : `did you mean ${nearest}?`;
     throw new StartError(`${text} is not a resource type; ${hint}`);
   }
-  const resourceName = resourceType === "CLUSTER" ? clusterName : text.slice(colon + 1);
+  const resourceName = resourceType === "CLUSTER" ? aclClusterResourceName : text.slice(colon + 1);
   if (colon < 0 && resourceType !== "CLUSTER") throw new StartError(`Missing resource name: ${text}:name`);
   return { resourceType, resourceName };
 }

@@ -6,7 +6,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { type Admin, KafkaError } from "@samsa/client";
 import type { ConfigEntry, TopicInfo } from "@samsa/client/internals";
-import { configDefinition } from "@samsa/metadata/configuration";
+import { configKeysOfScope } from "@samsa/metadata/configuration";
 import { resultOrKafkaError } from "../terminal/output.ts";
 import { type ClusterFile, type DeclaredTopic, formatAcl, formatQuotaEntity } from "./cluster-file.ts";
 import type { YamlLineError } from "./yaml-reader.ts";
@@ -130,7 +130,7 @@ async function alterationsOf(
 }
 
 function parsed(key: string, text: string): unknown {
-  return configDefinition("topic").get(key)?.parse(text).value;
+  return configKeysOfScope("topic").get(key)?.parse(text).value;
 }
 
 const msPerUnit: Readonly<Record<string, number>> = {
@@ -144,7 +144,7 @@ function inheritedValue(key: string, entry: ConfigEntry | undefined): string {
     entry?.synonyms.find((each) => each.source !== "DYNAMIC_TOPIC_CONFIG" && each.value !== null) ?? {};
   const unit = msPerUnit[name];
   if (unit !== undefined) return String(Number(value) * unit);
-  return value ?? configDefinition("topic").get(key)?.defaultText ?? "";
+  return value ?? configKeysOfScope("topic").get(key)?.defaultText ?? "";
 }
 
 function lossOf(key: string, before: string, after: string): string[] {

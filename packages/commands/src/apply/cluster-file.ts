@@ -1,11 +1,11 @@
 /** The file of `samsa apply`: its topics, ACLs and quotas, validated as far as that is possible without a cluster. */
 import { isIP } from "node:net";
 import type { Acl, Quota } from "@samsa/client/internals";
-import { invalidTopicName } from "@samsa/metadata";
-import { hostAddress } from "@samsa/metadata/acls";
-import { configDefinition, unfinishedRestoreKey } from "@samsa/metadata/configuration";
+import { invalidTopicNameReason } from "@samsa/metadata";
+import { normalizeHostAddress } from "@samsa/metadata/acls";
+import { configKeysOfScope, unfinishedRestoreKey } from "@samsa/metadata/configuration";
 import { addressQuotaKeys, clientQuotaKeys } from "@samsa/metadata/quotas";
-import { clusterName, supportedOperations } from "@samsa/protocol/acl-codes";
+import { aclClusterResourceName, aclOperationsByResourceType } from "@samsa/protocol/acl-codes";
 import { type YamlLineError, YamlReader, type YamlValue } from "./yaml-reader.ts";
 
 interface Declared {
@@ -80,11 +80,11 @@ export function parseClusterFile(text: string): ClusterFile {
 
 function readTopic(reader: YamlReader, value: YamlValue): DeclaredTopic[] {
   const { name, line } = value;
-  const nameError = invalidTopicName(name);
+  const nameError = invalidTopicNameReason(name);
   if (nameError !== undefined) reader.fail(value, nameError);
   const isShort = reader.isKeyword(value, absentKeyword);
   const fields = reader.map(isShort ? undefined : value, ["partitions", "replication-factor", "configs", "absent"]);
-  const definition = configDefinition("topic");
+  const definition = configKeysOfScope("topic");
   const configs = new Map<string, string | null>();
   for (const [key, setting] of reader.map(fields.get("configs"))) {
     const parser = definition.get(key);
@@ -139,12 +139,14 @@ function readAcls(reader: YamlReader, value: YamlValue): DeclaredAcl[] {
     return reader.fail(value, `An ACL needs exactly one of: ${resourceKeys.join(", ")}`) ?? [];
   const resource = fields.get(aclResourceKeys[resourceType]);
   const resourceName =
-    resourceType === "CLUSTER" ? reader.choice(resource, ["true", clusterName]) && clusterName : reader.text(resource);
+    resourceType === "CLUSTER"
+      ? reader.choice(resource, ["true", aclClusterResourceName]) && aclClusterResourceName
+      : reader.text(resource);
   if (resourceName === "") reader.fail(value, "The name of the ACL's resource is empty");
   const operations = reader.list(fields.get("operations"));
   if (operations.length === 0) reader.fail(value, "The ACL has no operations");
   // Kafka stores any operation for any resource, so one that has no effect must be removable, and exportable.
-  const known = ["ALL", ...new Set(Object.values(supportedOperations).flat())] as const;
+  const known = ["ALL", ...new Set(Object.values(aclOperationsByResourceType).flat())] as const;
   return operations.flatMap((each) => {
     const operation = reader.choice(each, known);
     if (operation === undefined || resourceName === undefined) return [];
@@ -153,7 +155,7 @@ function readAcls(reader: YamlReader, value: YamlValue): DeclaredAcl[] {
       resourceName,
       patternType,
       principal,
-      host: hostAddress(host),
+      host: normalizeHostAddress(host),
       operation,
       permissionType,
     };

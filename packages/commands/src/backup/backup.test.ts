@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { Kafka } from "@samsa/client";
 import { Deadline, fetchOnce } from "@samsa/client/internals";
-import { buildRecordBatch, readRecords, recordBatch, storedBatches } from "@samsa/protocol/records";
+import { buildRecordBatch, iterateStoredBatches, readRecords, recordBatch } from "@samsa/protocol/records";
 import { startNode } from "samsa";
 import { callCommand } from "../testing/call-command.ts";
 import { BackupClient } from "./backup-client.ts";
@@ -46,7 +46,7 @@ async function startCluster(
       bytesMax: 1 << 24,
     };
     const { bytes, aborted } = await fetchOnce(kafka.cluster, { topic, partition, offset: start }, options);
-    const batches = [...storedBatches(bytes)].map((batch) => batch.bytes);
+    const batches = [...iterateStoredBatches(bytes)].map((batch) => batch.bytes);
     const isAborted = (batch: Buffer) =>
       aborted.some(
         ({ producerId, firstOffset }) =>

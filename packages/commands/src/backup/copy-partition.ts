@@ -8,7 +8,7 @@ import { KafkaError } from "@samsa/client";
 import { errorCode } from "@samsa/protocol";
 import { fetchRequest } from "@samsa/protocol/messages/fetch-request";
 import { fetchResponse } from "@samsa/protocol/messages/fetch-response";
-import { recordBatch, type StoredBatch, storedBatches } from "@samsa/protocol/records";
+import { iterateStoredBatches, recordBatch, type StoredBatch } from "@samsa/protocol/records";
 import { StartError } from "../calling/start-error.ts";
 import type { BackupClient } from "./backup-client.ts";
 import type { BackupLocation } from "./backup-location.ts";
@@ -160,7 +160,7 @@ function fetchBatches(
       throw new StartError(`${nameOf(source)} was truncated during the backup. Repeat the backup.`);
     if (code !== errorCode.NONE) throw KafkaError.ofCode(code, what);
     leaders.add(broker);
-    const batches = [...storedBatches(result?.records ?? Buffer.alloc(0))];
+    const batches = [...iterateStoredBatches(result?.records ?? Buffer.alloc(0))];
     // The broker throttles this client, loads the records from remote storage, or has just become the leader.
     if (batches.length === 0) throw new KafkaError("TIMED_OUT", `${what} returned no records`);
     return batches;

@@ -6,7 +6,7 @@
  */
 import { restoreRecordsRequest } from "@samsa/protocol/messages/restore-records-request";
 import { restoreRecordsResponse } from "@samsa/protocol/messages/restore-records-response";
-import { buildControlBatch, buildRecordBatch, recordBatch, storedBatches } from "@samsa/protocol/records";
+import { buildControlBatch, buildRecordBatch, iterateStoredBatches, recordBatch } from "@samsa/protocol/records";
 import type { BackupClient } from "./backup-client.ts";
 import type { BackupLocation } from "./backup-location.ts";
 import type { ConcurrentTransfer } from "./concurrent-transfer.ts";
@@ -53,7 +53,7 @@ export async function restorePartition(context: RestoreContext, saved: Partition
     const batches = await location.readRecords(object, topic);
     let deletedBytes = 0;
     let nextOffset = endOffset;
-    for (const { bytes, lastOffset, isLegacy } of storedBatches(batches)) {
+    for (const { bytes, lastOffset, isLegacy } of iterateStoredBatches(batches)) {
       if (lastOffset < startOffset) deletedBytes += bytes.length;
       else {
         nextOffset = lastOffset + 1;

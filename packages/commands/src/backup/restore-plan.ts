@@ -1,7 +1,7 @@
 /** Decides what a restore writes, and refuses it before the first write if the cluster or the backup does not allow it. */
 import type { TopicToCreate } from "@samsa/client/internals";
 import { unfinishedRestoreKey } from "@samsa/metadata/configuration";
-import { recordBatch, storedBatches } from "@samsa/protocol/records";
+import { iterateStoredBatches, recordBatch } from "@samsa/protocol/records";
 import { StartError } from "../calling/start-error.ts";
 import { readableSize } from "../terminal/readable.ts";
 import type { Terminal } from "../terminal/terminal.ts";
@@ -172,7 +172,7 @@ export async function verifyBackupRecords(
   await transfer.each(objects, async ({ name, object }) => {
     const batches = await location.readRecords(object, name);
     let oldest = oldestTimestamps.get(name) ?? Number.POSITIVE_INFINITY;
-    for (const { bytes, isLegacy } of storedBatches(batches)) {
+    for (const { bytes, isLegacy } of iterateStoredBatches(batches)) {
       oldest = Math.min(oldest, isLegacy ? 0 : Number(recordBatch.maxTimestamp(bytes, 0)));
       const producerId = isLegacy ? -1 : recordBatch.producerId(bytes, 0);
       if (producerId < remappedProducerIdBase) producerIdCount = Math.max(producerIdCount, producerId + 1);

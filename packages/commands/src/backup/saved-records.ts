@@ -1,5 +1,5 @@
 /** Reads the records of a backup: for the checks before a restore, and for the topics of the registry and of Connect. */
-import { isAbortMarker, readRecords, recordBatch, storedBatches } from "@samsa/protocol/records";
+import { isAbortMarker, iterateStoredBatches, readRecords, recordBatch } from "@samsa/protocol/records";
 import type { BackupLocation } from "./backup-location.ts";
 import type { TopicBackup } from "./manifest.ts";
 
@@ -16,7 +16,7 @@ const connectKey = /^(?:(?:connector|target-state|tasks?|commit|restart-connecto
 async function* committedRecords(location: BackupLocation, topic: TopicBackup): AsyncGenerator<TextRecord> {
   const open = new Map<number, TextRecord[]>();
   for (const object of topic.partitions[0]?.objects ?? []) {
-    for (const { bytes, isLegacy } of storedBatches(await location.readRecords(object, topic.name))) {
+    for (const { bytes, isLegacy } of iterateStoredBatches(await location.readRecords(object, topic.name))) {
       if (isLegacy) continue;
       const producerId = recordBatch.producerId(bytes, 0);
       const records = readRecords(bytes, 0, readOptions);

@@ -1,7 +1,7 @@
 /** `--command-config`: reads the settings of Kafka's Java clients that concern the connection to the brokers. */
 import type { KafkaOptions } from "@samsa/client";
 import { createRealWorld, messageOf, silentLogger } from "@samsa/env";
-import { parseJaasConfig, type TokenSource, tokenSource } from "@samsa/metadata/configuration";
+import { parseJaasConfig, readTokenSource, type TokenSource } from "@samsa/metadata/configuration";
 import { StartError } from "../calling/start-error.ts";
 import { saslOptionsFromLogin } from "../logins/oauth-token.ts";
 import { javaSystemProperty } from "../properties/java-options.ts";
@@ -68,7 +68,7 @@ function tokenSourceOf(properties: Properties): TokenSource {
   const options = loginOptions(properties.get("sasl.jaas.config") ?? "");
   const textOf = (key: string) => properties.get(key) ?? javaSystemProperty(process.env.KAFKA_OPTS ?? "", key);
   try {
-    return tokenSource(properties.get("sasl.login.callback.handler.class"), options, textOf);
+    return readTokenSource(properties.get("sasl.login.callback.handler.class"), options, textOf);
   } catch (error) {
     throw new StartError(messageOf(error));
   }

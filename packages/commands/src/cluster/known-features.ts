@@ -9,7 +9,7 @@ import {
   kafkaReleases,
   levelsOfRelease,
   metadataVersionName,
-  newestRelease,
+  newestKafkaRelease,
 } from "@samsa/metadata/releases";
 import { findMostSimilarName } from "../calling/nearest-key.ts";
 import { StartError } from "../calling/start-error.ts";
@@ -39,7 +39,7 @@ export function featureLevelsOfRelease(release: string): ReadonlyMap<string, num
 /** `release`: the newest one by default. */
 export function showReleaseFeatureLevels(
   terminal: Terminal,
-  release: string = newestRelease,
+  release: string = newestKafkaRelease,
   options: OutputOptions = {},
 ): void {
   const levels = Array.from(featureLevelsOfRelease(release), ([name, level]) => ({ name, level }));

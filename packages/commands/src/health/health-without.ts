@@ -1,7 +1,7 @@
 /** `samsa health --without`: checks whether nodes may stop, or waits until they may. */
 import { type Kafka, KafkaError } from "@samsa/client";
 import { sleep } from "@samsa/env";
-import { checkNodeStop, type NodeStopCheck, readReplicationState } from "@samsa/health";
+import { checkNodeStop, type NodeStopCheckResult, readReplicationState } from "@samsa/health";
 import { StartError } from "../calling/start-error.ts";
 import type { ClusterOptions } from "../cluster-command/connection.ts";
 import { printResult } from "../terminal/output.ts";
@@ -41,7 +41,11 @@ export async function checkNodesCanStop(
 }
 
 /** A cluster that does not respond is an obstacle, because its nodes may be restarting. */
-async function checkOnce(kafka: Kafka, nodeIds: readonly number[], nodeTimeoutMs: number): Promise<NodeStopCheck> {
+async function checkOnce(
+  kafka: Kafka,
+  nodeIds: readonly number[],
+  nodeTimeoutMs: number,
+): Promise<NodeStopCheckResult> {
   try {
     await kafka.connect();
     const state = await readReplicationState(kafka, { nodeTimeoutMs });

@@ -2,9 +2,9 @@
 import { type Kafka, KafkaError } from "@samsa/client";
 import {
   checkHealth,
-  type Finding,
   findingCodes,
-  needsAction,
+  type HealthFinding,
+  isActionableFinding,
   readClusterState,
   unreachableClusterFinding,
 } from "@samsa/health";
@@ -46,7 +46,7 @@ export function define(command: Command, terminal: Terminal): void {
     const findings = all
       .filter(({ code }) => ignore?.includes(code) !== true)
       .map((each) => runnable(each, connection));
-    const count = findings.filter(needsAction).length;
+    const count = findings.filter(isActionableFinding).length;
     const summary = count === 0 ? "The cluster is healthy.\n" : "";
     printResult(
       terminal,
@@ -77,13 +77,13 @@ function connectionArguments(command: Command, { bootstrapServer, commandConfig 
 }
 
 /** The command can be copied as it is. `samsa security` works on files, and has no connection. */
-function runnable(finding: Finding, connection: string): Finding {
+function runnable(finding: HealthFinding, connection: string): HealthFinding {
   const words = finding.command?.slice("samsa ".length);
   if (words === undefined) return finding;
   return { ...finding, command: `${commandPrefix()} ${words}${words.startsWith("security ") ? "" : connection}` };
 }
 
-function textOf({ severity, code, cause, advice, command }: Finding): string {
+function textOf({ severity, code, cause, advice, command }: HealthFinding): string {
   return `${severity.toUpperCase()} ${code}\n  ${cause}\n  ${advice}\n${command === null ? "" : `    ${command}\n`}\n`;
 }
 

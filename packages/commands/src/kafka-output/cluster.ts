@@ -1,6 +1,6 @@
 /** The output formats of kafka-metadata-quorum.sh, kafka-features.sh, kafka-transactions.sh and kafka-configs.sh. */
 import type { Admin } from "@samsa/client";
-import { metadataFeature, metadataVersionName } from "@samsa/metadata/releases";
+import { metadataVersionFeatureName, metadataVersionName } from "@samsa/metadata/releases";
 import { formatTabSeparated, joinLines } from "./kafka-lines.ts";
 
 type Quorum = Awaited<ReturnType<Admin["cluster"]["quorum"]>>;
@@ -65,7 +65,7 @@ export function formatFeatures({ features, epoch }: Features): string {
       .toSorted((a, b) => (a.name < b.name ? -1 : 1))
       .map(({ name, supported, level }) => {
         const shown = (value: number) =>
-          name === metadataFeature ? (metadataVersionName(value) ?? `UNKNOWN ${value}`) : String(value);
+          name === metadataVersionFeatureName ? (metadataVersionName(value) ?? `UNKNOWN ${value}`) : String(value);
         return (
           `Feature: ${name.padEnd(34)}SupportedMinVersion: ${shown(supported.lowest).padEnd(17)}` +
           `SupportedMaxVersion: ${shown(supported.highest).padEnd(17)}FinalizedVersionLevel: ${shown(level).padEnd(17)}Epoch: ${epoch}`

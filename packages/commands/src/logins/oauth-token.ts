@@ -1,7 +1,12 @@
 /** Obtains the OAUTHBEARER token with which a node or a command logs in to a broker. */
 import { readFile } from "node:fs/promises";
 import type { CustomLogin, KafkaOptions } from "@samsa/client";
-import type { NodeLogin, TokenServer, TokenSource, UnsignedToken } from "@samsa/metadata/configuration";
+import type {
+  InterNodeLogin,
+  TokenEndpointConfig,
+  TokenSource,
+  UnsignedTokenConfig,
+} from "@samsa/metadata/configuration";
 import { sendWebRequest } from "./web-request.ts";
 
 type SaslOptions = Exclude<KafkaOptions["sasl"], CustomLogin | undefined>;
@@ -11,7 +16,7 @@ const defaultTimeoutMs = 10_000;
 /** A token is reused until this share of its lifetime has passed. */
 const usedShare = 0.8;
 
-export function saslOptionsFromLogin(login: NodeLogin): SaslOptions {
+export function saslOptionsFromLogin(login: InterNodeLogin): SaslOptions {
   if (login.mechanism !== "OAUTHBEARER") return login;
   const { source } = login;
   return { mechanism: "OAUTHBEARER", token: tokenFrom(source), extensions: Object.fromEntries(source.extensions) };
@@ -24,14 +29,14 @@ function tokenFrom(source: TokenSource): () => Promise<string> {
 }
 
 /** Creates an unsigned token, which servers accept only for tests. */
-function unsignedToken({ claims, lifetimeSeconds }: UnsignedToken): string {
+function unsignedToken({ claims, lifetimeSeconds }: UnsignedTokenConfig): string {
   const encoded = (value: unknown) => Buffer.from(JSON.stringify(value)).toString("base64url");
   const nowSeconds = Math.floor(Date.now() / 1000);
   const times = { iat: nowSeconds, exp: nowSeconds + lifetimeSeconds };
   return `${encoded({ alg: "none" })}.${encoded({ ...Object.fromEntries(claims), ...times })}.`;
 }
 
-async function requestToken(server: TokenServer): Promise<string> {
+async function requestToken(server: TokenEndpointConfig): Promise<string> {
   const { url, clientId, clientSecret, scope, encodesHeader, tls } = server;
   const encoded = (text: string) => (encodesHeader ? formEncoded(text) : text);
   const credentials = Buffer.from(`${encoded(clientId)}:${encoded(clientSecret)}`).toString("base64");

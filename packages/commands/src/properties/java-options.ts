@@ -1,5 +1,5 @@
 /** Reads KAFKA_OPTS: options for a JVM, some of which configure the files and URLs for logins. */
-import { allowedLocationKeys } from "@samsa/metadata/configuration";
+import { allowedUrlKeys } from "@samsa/metadata/configuration";
 
 /** Returns the value of `-DNAME=VALUE`; undefined if it is not set. */
 export function javaSystemProperty(javaOptions: string, name: string): string | undefined {
@@ -13,7 +13,7 @@ export function withAllowedOAuthUrls(
   settings: ReadonlyMap<string, string>,
   javaOptions = "",
 ): ReadonlyMap<string, string> {
-  const pairs = allowedLocationKeys.map((key) => [key, javaSystemProperty(javaOptions, key)] as const);
+  const pairs = allowedUrlKeys.map((key) => [key, javaSystemProperty(javaOptions, key)] as const);
   const defined = pairs.filter((pair): pair is [string, string] => pair[1] !== undefined);
   return new Map([...defined, ...settings]);
 }

@@ -3,15 +3,15 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Admin } from "@samsa/client";
 import {
   type BalancerSettings,
-  type BrokerReport,
+  type BrokerLoadReport,
   balancerBatchKey,
-  balancerSettings,
   type ClusterLoad,
   isMoveInProgress,
-  machineOf,
-  measureLoad,
+  machineNameOfEndpoints,
+  measureClusterLoad,
   type PartitionMove,
   parseBalancerBatch,
+  readBalancerSettings,
 } from "@samsa/metadata/balancing";
 import { partitionName } from "./sizes.ts";
 
@@ -29,7 +29,7 @@ export async function describeClusterLoad(admin: Admin): Promise<ClusterLoad> {
   // Tables only matter if some brokers write them and others do not.
   const kinds = new Set(brokers.flatMap(({ directories, writesTables }) => (directories ? [writesTables] : [])));
   const tables = await resourcesWith(admin, "topic", kinds.size > 1 ? all : [], "samsa.table.name", Boolean);
-  return measureLoad(
+  return measureClusterLoad(
     brokers,
     topics.flatMap(({ name: topic, partitions }) =>
       partitions.map(({ partition, replicas, inSyncReplicas, leader }) => ({
@@ -61,7 +61,7 @@ export async function describeClusterLoadWithTraffic(admin: Admin): Promise<Clus
   return { brokers, partitions: grown };
 }
 
-async function describeBrokers(admin: Admin): Promise<BrokerReport[]> {
+async function describeBrokers(admin: Admin): Promise<BrokerLoadReport[]> {
   const { brokers } = await admin.cluster.describe({ includeFenced: true }).catch(() => admin.cluster.describe());
   const online = brokers.filter(({ isFenced }) => !isFenced).map(({ id }) => id);
   const [described, withRemoteStorage, withTables] = await Promise.all([
@@ -79,7 +79,7 @@ async function describeBrokers(admin: Admin): Promise<BrokerReport[]> {
       ? [{ totalBytes: -1, usableBytes: -1, isCordoned: false, replicas: [] }]
       : outcome?.directories?.flatMap((directory) => (directory.error === undefined ? [directory] : []));
     const abilities = { hasRemoteStorage: withRemoteStorage.has(`${id}`), writesTables: withTables.has(`${id}`) };
-    return { id, rack, machine: machineOf([broker]), ...abilities, directories };
+    return { id, rack, machine: machineNameOfEndpoints([broker]), ...abilities, directories };
   });
 }
 
@@ -110,7 +110,7 @@ export async function describeBalancer(admin: Admin): Promise<BalancerState> {
     return own.length === 0 || settings.size > 0;
   };
   if (!(await read(""))) for (const { id } of (await admin.cluster.describe()).brokers) if (await read(`${id}`)) break;
-  return { ...balancerSettings(settings), moves: parseBalancerBatch(settings.get(balancerBatchKey)).moves };
+  return { ...readBalancerSettings(settings), moves: parseBalancerBatch(settings.get(balancerBatchKey)).moves };
 }
 
 /** Returns undefined if an operator has started the reassignment. */

@@ -4,7 +4,7 @@
  */
 import { type Kafka, KafkaError, type RecordOrigin, type ValueType } from "@samsa/client";
 import type { RegistryOptions } from "@samsa/registry/api";
-import { hasSchema, readSchemaPrefix } from "@samsa/registry/value-text";
+import { hasSchemaId, readSchemaPrefix } from "@samsa/registry/value-text";
 import type { LoginOptions } from "../servers/access.ts";
 import {
   findServerInCluster,
@@ -60,7 +60,7 @@ export class ClusterSchemaRegistry implements AsyncDisposable {
     let finding: Promise<void> | undefined;
     let isSearched = false;
     const isDecoded = (bytes: Buffer, origin: RecordOrigin | undefined) =>
-      hasSchema(bytes, origin) &&
+      hasSchemaId(bytes, origin) &&
       readSchemaPrefix(bytes, origin).key !== 0 &&
       !unknown.has(readSchemaPrefix(bytes, origin).key);
     const prepare = (bytes: Buffer, origin?: RecordOrigin): Promise<unknown> | undefined => {

@@ -1,7 +1,7 @@
 /** Formats records as text, with the properties of Kafka's formatter, or as JSON. */
 import { isUtf8 } from "node:buffer";
 import type { ConsumedRecord } from "@samsa/client";
-import { plainValue } from "@samsa/registry/value-text";
+import { toJsonSafeValue } from "@samsa/registry/value-text";
 import { printJson } from "@samsa/values";
 import { StartError } from "../calling/start-error.ts";
 import { escapeBytesForTerminal, escapeControlCharacters } from "../terminal/readable.ts";
@@ -129,7 +129,7 @@ function schemaIn(name: string, value: DecodedValue): { readonly [name: string]:
 
 function jsonOf(bytes: DecodedValue, type: ValueTypeName | undefined): unknown {
   if (bytes === null) return null;
-  if (bytes instanceof SchemaDecodedValue) return plainValue(bytes.value);
+  if (bytes instanceof SchemaDecodedValue) return toJsonSafeValue(bytes.value);
   const digits = decodeNumber(bytes, type);
   // A number that JSON parsers would change, such as an integer beyond 2^53, is written as a string. So are those in
   // values with a schema.

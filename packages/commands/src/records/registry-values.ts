@@ -5,8 +5,8 @@
 import type { RecordOrigin, ValueType } from "@samsa/client";
 import { type Logger, messageOf, type TlsOptions } from "@samsa/env";
 import type { RegistryOptions } from "@samsa/registry/api";
-import type { TextWriter } from "@samsa/registry/text-writer";
-import { hasSchema, readSchemaPrefix } from "@samsa/registry/value-text";
+import type { JsonTextSerializer } from "@samsa/registry/text-writer";
+import { hasSchemaId, readSchemaPrefix } from "@samsa/registry/value-text";
 import { StartError } from "../calling/start-error.ts";
 
 /** A value that was read by its schema. */
@@ -51,7 +51,7 @@ export async function registryValueType(options: RegistryOptions, logger: Logger
         throw new StartError(`${messageOf(error)}${hint}`, { cause: error });
       }),
     decode(bytes, origin) {
-      if (!hasSchema(bytes, origin)) return bytes;
+      if (!hasSchemaId(bytes, origin)) return bytes;
       try {
         return new SchemaDecodedValue(type.decode(bytes, origin), readSchemaPrefix(bytes, origin).key);
       } catch (error) {
@@ -65,13 +65,13 @@ export async function registryValueType(options: RegistryOptions, logger: Logger
 }
 
 export interface KeyValueEncoders {
-  readonly key: TextWriter | undefined;
-  readonly value: TextWriter;
+  readonly key: JsonTextSerializer | undefined;
+  readonly value: JsonTextSerializer;
 }
 
 /** Encodes texts with the newest schemas of the topic. Throws `StartError`. */
 export async function loadSchemaEncoders(options: RegistryOptions, topic: string): Promise<KeyValueEncoders> {
-  const { textWriter } = await import("@samsa/registry/text-writer");
+  const { createJsonTextSerializer: textWriter } = await import("@samsa/registry/text-writer");
   const [key, value] = await Promise.all(["key", "value"].map((part) => textWriter(options, `${topic}-${part}`))).catch(
     (error: unknown) => {
       throw new StartError(messageOf(error), { cause: error });

@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs";
 import { extname } from "node:path";
 import { messageOf } from "@samsa/env";
-import { plainText } from "@samsa/registry/api";
+import { toPortableSchemaText } from "@samsa/registry/api";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
 import { decodeTextFile } from "../properties/file-text.ts";
@@ -36,7 +36,7 @@ export function readSchemaFile(path: string, type: SchemaTypeName | undefined): 
       const line = text.slice(0, invalidAt).split("\n").length;
       throw new Error(`line ${line} has a character that is not UTF-8. Save the file as UTF-8.`);
     }
-    const schema = plainText(byEnding, text);
+    const schema = toPortableSchemaText(byEnding, text);
     if (schema.trim() === "") throw new Error("it is empty");
     return { schema, schemaType: type === undefined && byEnding === "JSON" && isAvro(schema) ? "AVRO" : byEnding };
   } catch (error) {

@@ -1,7 +1,7 @@
 /** `samsa schemas`: the schemas in a registry, Samsa's or any other with Confluent's API. */
 
 import { createRealWorld, messageOf, silentLogger } from "@samsa/env";
-import { RegistryApi, RegistryError, registrySettings } from "@samsa/registry/api";
+import { RegistryApi, RegistryError, resolveRegistryOptions } from "@samsa/registry/api";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { findMostSimilarName } from "../calling/nearest-key.ts";
 import { StartError } from "../calling/start-error.ts";
@@ -115,7 +115,7 @@ function registryAt(found: FoundServer, options: SchemasOptions): RegistryReques
     throw new StartError(`${message.replace(/^new Registry: url/, "--registry")}${hint}`, { cause: error });
   };
   try {
-    const settings = registrySettings(registryOptionsForServer(found), silentLogger);
+    const settings = resolveRegistryOptions(registryOptionsForServer(found), silentLogger);
     const api = new RegistryApi(createRealWorld({ logger: silentLogger }), silentLogger, settings);
     // A user sees the first failure at once, and can retry.
     const retry = { forMs: 0, requestMs: options.timeout };

@@ -1,5 +1,5 @@
 /** Tab completion: keywords of the language, and names that exist on the server. */
-import { printUnquoted } from "@samsa/values";
+import { printUnquotedJson } from "@samsa/values";
 import { getJsonField, type SqlRestClient, type SqlSessionState } from "./sql-service.ts";
 
 const firstWords =
@@ -51,9 +51,9 @@ export async function fetchCompletionNames(service: SqlRestClient, state: SqlSes
   const send = async ({ ksql, list, kind, name }: (typeof questions)[number]) => {
     for (const entity of await service.execute(ksql, state, AbortSignal.timeout(timeoutMs)))
       for (const each of itemsOf(entity, list)) {
-        names[kind].add(printUnquoted(getJsonField(each, name) ?? ""));
+        names[kind].add(printUnquotedJson(getJsonField(each, name) ?? ""));
         for (const field of itemsOf(each, "fields"))
-          names.columns.add(printUnquoted(getJsonField(field, "name") ?? ""));
+          names.columns.add(printUnquotedJson(getJsonField(field, "name") ?? ""));
       }
   };
   await Promise.allSettled(questions.map(send));

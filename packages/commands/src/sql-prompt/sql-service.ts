@@ -1,6 +1,6 @@
 /** A client for the HTTP API of SQL servers, Samsa's or ksqlDB's: one statement per request, with streamed rows. */
 import { createRealWorld, type HttpStreamResponse, readHttpResponse, silentLogger } from "@samsa/env";
-import { parseExactJson, printUnquoted } from "@samsa/values";
+import { parseExactJson, printUnquotedJson } from "@samsa/values";
 import { commandPrefix } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
 
@@ -82,7 +82,7 @@ export class SqlRestClient {
       for (const line of lines) {
         // Later errors are sent as JSON; no other line begins with a brace.
         const failure = line.startsWith("{") ? getJsonField(objectIn(line), "message") : undefined;
-        if (failure !== undefined) throw new StartError(printUnquoted(failure));
+        if (failure !== undefined) throw new StartError(printUnquotedJson(failure));
         if (line.trim() !== "") yield line;
       }
   }

@@ -4,7 +4,7 @@
  */
 import { readFileSync } from "node:fs";
 import { parseStatements } from "@samsa/sql/statements";
-import { withVariables } from "@samsa/sql/variables";
+import { substituteVariables } from "@samsa/sql/variables";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { isUserFacingError, StartError } from "../calling/start-error.ts";
 import { decodeTextFile } from "../properties/file-text.ts";
@@ -88,7 +88,7 @@ export class SqlSession {
 
   async #runOwn(written: string, signal: AbortSignal): Promise<void> {
     const variables = new Map(Array.from(this.#variables, ([name, value]) => [name.toUpperCase(), value]));
-    const text = withVariables(written, variables);
+    const text = substituteVariables(written, variables);
     const [statement] = parseStatements(text);
     switch (statement?.type) {
       case "set": {

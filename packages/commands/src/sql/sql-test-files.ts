@@ -2,13 +2,13 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { createRealWorld, silentLogger } from "@samsa/env";
-import { createFunctionRegistry, readTestFile, runTest, SqlError, type TestOutcome } from "@samsa/sql";
+import { createFunctionRegistry, parseSqlTestFile, runSqlTest, SqlError, type SqlTestOutcome } from "@samsa/sql";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
 import { decodeTextFile } from "../properties/file-text.ts";
 import { loadCustomFunctions } from "./custom-functions.ts";
 
-export interface SqlTestFileOutcome extends TestOutcome {
+export interface SqlTestFileOutcome extends SqlTestOutcome {
   readonly file: string;
 }
 
@@ -26,7 +26,7 @@ export async function runSqlTestFiles(
   for (const path of files) {
     const file = relative(resolveFromCallerDirectory("."), path);
     for (const test of testsOf(path, file)) {
-      const outcome = { file, ...(await runTest(test, functions, (script) => textOfScript(path, script))) };
+      const outcome = { file, ...(await runSqlTest(test, functions, (script) => textOfScript(path, script))) };
       outcomes.push(outcome);
       done(outcome);
     }
@@ -43,9 +43,9 @@ function textOf(path: string): string {
   return decodeTextFile(readFileSync(path), "utf-8");
 }
 
-function testsOf(path: string, file: string): ReturnType<typeof readTestFile> {
+function testsOf(path: string, file: string): ReturnType<typeof parseSqlTestFile> {
   try {
-    const tests = readTestFile(textOf(path));
+    const tests = parseSqlTestFile(textOf(path));
     if (tests.length > 0) return tests;
   } catch (error) {
     throw error instanceof SqlError ? new StartError(`${file}: ${error.message}`) : error;

@@ -1,11 +1,11 @@
 /** Runs commands against a simulated cluster, into which a test injects faults. */
 import assert from "node:assert/strict";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { hostOf, SimulatedCluster, type SimulatedClusterOptions } from "@samsa/broker/simulated";
+import { SimulatedCluster, type SimulatedClusterOptions, simulatedHostName } from "@samsa/broker/simulated";
 import { Kafka } from "@samsa/client";
 import { silentLogger, sleep } from "@samsa/env";
 import { createSimulation, type Simulation } from "@samsa/env/simulated";
-import type { Finding } from "@samsa/health";
+import type { HealthFinding } from "@samsa/health";
 import { commandPrefix } from "../calling/invocation.ts";
 import { callCommand } from "./call-command.ts";
 
@@ -61,7 +61,7 @@ export class SimulatedCommands extends SimulatedCluster {
   }
 
   filesOf(id: number): ReturnType<Simulation["files"]> {
-    return this.simulation.files(hostOf(id));
+    return this.simulation.files(simulatedHostName(id));
   }
 
   pause(ms: number): Promise<void> {
@@ -74,19 +74,19 @@ export class SimulatedCommands extends SimulatedCluster {
   }
 
   /** Runs the command of a finding as it is printed. */
-  async follow({ command }: Finding, ...more: string[]): Promise<void> {
+  async follow({ command }: HealthFinding, ...more: string[]): Promise<void> {
     const words = command?.slice(commandPrefix().length + 1).split(" ") ?? assert.fail("the finding has no command");
     const { code, stderr } = await callCommand({ world: this.#world }, [...words, ...more]);
     assert.equal(code, 0, stderr);
   }
 
   /** Waits until `samsa health` reports exactly these codes, and checks its exit code. */
-  async findings(...codes: string[]): Promise<[Finding, ...Finding[]]> {
+  async findings(...codes: string[]): Promise<[HealthFinding, ...HealthFinding[]]> {
     const endMs = this.#world.clock.monotonicMs() + waitMsMax;
     for (;;) {
       const { code, output, stderr } = await this.samsa("health", "--json");
       assert.notEqual(output, "", stderr);
-      const { ok, findings } = JSON.parse(output) as { ok: boolean; findings: [Finding, ...Finding[]] };
+      const { ok, findings } = JSON.parse(output) as { ok: boolean; findings: [HealthFinding, ...HealthFinding[]] };
       const isHealthy = findings.every(({ severity }) => severity === "notice");
       assert.deepEqual([ok, code], [isHealthy, isHealthy ? 0 : 1]);
       if (findings.map((finding) => finding.code).join() === codes.join()) return findings;

@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Admin, KafkaError } from "@samsa/client";
 import { messageOf } from "@samsa/env";
-import { parseColumns } from "@samsa/values";
+import { parseColumnList } from "@samsa/values";
 import { type Command, Option } from "commander";
 import { commandPrefix } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
@@ -78,7 +78,7 @@ export function topicConfigsForTable(
 
 function checkedColumns(columns: string): string {
   try {
-    if (columns.trim() !== "") parseColumns(columns);
+    if (columns.trim() !== "") parseColumnList(columns);
     return columns.trim();
   } catch (error) {
     throw new StartError(`--columns is invalid: ${messageOf(error)}`);

@@ -1,8 +1,8 @@
 /** The settings that every connector has, with Kafka Connect's names and defaults. */
 import type { SettingDefinitions } from "../connector/index.ts";
-import { patternError } from "../transforms/patterns.ts";
+import { regexSyntaxError } from "../transforms/patterns.ts";
 
-export const commonSettings = {
+export const commonConnectorSettings = {
   name: { type: "string", importance: "high", group: "Common", doc: "The name of the connector." },
   "connector.class": {
     type: "string",
@@ -110,7 +110,7 @@ export const commonSettings = {
   },
 } as const satisfies SettingDefinitions;
 
-export const sourceSettings = {
+export const commonSourceSettings = {
   "topic.creation.default.partitions": {
     type: "int",
     default: -1,
@@ -150,7 +150,7 @@ export const sourceSettings = {
   },
 } as const satisfies SettingDefinitions;
 
-export const sinkSettings = {
+export const commonSinkSettings = {
   topics: { type: "list", default: [], importance: "high", group: "Common", doc: "The topics to read." },
   "topics.regex": {
     type: "string",
@@ -158,7 +158,7 @@ export const sinkSettings = {
     importance: "high",
     group: "Common",
     doc: "Instead of topics: an expression that matches their whole names, in the syntax of RE2.",
-    check: patternError,
+    check: regexSyntaxError,
   },
 } as const satisfies SettingDefinitions;
 

@@ -5,19 +5,20 @@ import { test } from "node:test";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { builtInConnectors } from "../connectors/built-in.ts";
 import type { StringMap } from "../storage/configurations.ts";
-import { type ConnectorConfiguration, readConfiguration } from "./connector-configuration.ts";
+import { type ConnectorConfiguration, readConnectorConfiguration } from "./connector-configuration.ts";
 import { withoutSecrets } from "./hidden-secrets.ts";
-import { readsOwnDeadLetterTopic, withCreationDefaults } from "./new-connectors.ts";
-import { Plugins } from "./plugins.ts";
+import { checkDeadLetterTopicLoop, withCreationDefaults } from "./new-connectors.ts";
+import { PluginRegistry } from "./plugins.ts";
 
 const context = {
-  plugins: new Plugins(builtInConnectors("test"), "test"),
+  plugins: new PluginRegistry(builtInConnectors("test"), "test"),
   secrets: { env: () => "token/of the+worker", file: async () => undefined },
   defaults: {},
   world: createRealWorld({ logger: silentLogger }),
 };
 const http = { name: "out", "connector.class": "http", topics: "orders", url: "http://127.0.0.1:1/" };
-const read = (more: StringMap): Promise<ConnectorConfiguration> => readConfiguration({ ...http, ...more }, context);
+const read = (more: StringMap): Promise<ConnectorConfiguration> =>
+  readConnectorConfiguration({ ...http, ...more }, context);
 const refused = async (more: StringMap): Promise<string[]> => (await read(more)).errors.map(({ setting }) => setting);
 
 test("a connector configuration accepts comments, plugin versions and other converters' settings, and rejects misspelled keys", async () => {
@@ -40,7 +41,7 @@ test("a connector configuration accepts comments, plugin versions and other conv
 test("topic.creation.default.* accepts only topic configs", async () => {
   const source = { name: "in", "connector.class": "file-source", file: "a.txt", topic: "a" };
   const more = { "topic.creation.default.cleanup.policy": "compact", "topic.creation.default.partition": "3" };
-  const { newTopicConfigs, errors } = await readConfiguration({ ...source, ...more }, context);
+  const { newTopicConfigs, errors } = await readConnectorConfiguration({ ...source, ...more }, context);
   assert.deepEqual(newTopicConfigs, { "cleanup.policy": "compact" });
   assert.deepEqual(
     errors.map(({ setting }) => setting),
@@ -51,7 +52,7 @@ test("topic.creation.default.* accepts only topic configs", async () => {
 test("a new sink that would consume its own dead letter queue is rejected, as is an invalid topics.regex", async () => {
   const letters = { "errors.deadletterqueue.topic.name": "dead", "errors.tolerance": "all" };
   const looping = async (config: StringMap) =>
-    readsOwnDeadLetterTopic((await read(config)).framework).map(({ setting }) => setting);
+    checkDeadLetterTopicLoop((await read(config)).framework).map(({ setting }) => setting);
   assert.deepEqual(await looping({ ...letters, topics: "dead", "errors.tolerance": "none" }), []);
   assert.deepEqual(await looping(letters), []);
   assert.deepEqual(await looping({ ...letters, topics: "orders,dead" }), ["topics"]);

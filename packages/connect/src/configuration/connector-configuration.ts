@@ -10,26 +10,36 @@ import type {
   SourceConnector,
 } from "../connector/index.ts";
 import {
+  builtInConverters,
+  builtInHeaderConverters,
   type Converter,
   type ConverterPlugin,
-  converters,
-  headerConverters,
   plainConverter,
   simpleHeaderConverter,
 } from "../converters/index.ts";
 import type { StringMap } from "../storage/configurations.ts";
 import type { Transform } from "../transforms/index.ts";
-import { clientOverrideSettings, commonSettings, sinkSettings, sourceSettings } from "./common-settings.ts";
+import {
+  clientOverrideSettings,
+  commonConnectorSettings,
+  commonSinkSettings,
+  commonSourceSettings,
+} from "./common-settings.ts";
 import { createSecretMasker, type SecretMasker } from "./hidden-secrets.ts";
 import { didYouMean } from "./nearest-name.ts";
-import { newTopicSettings } from "./new-topics.ts";
-import { type ConnectorPlugin, findPlugin, type Plugins } from "./plugins.ts";
+import { parseTopicCreationSettings } from "./new-topics.ts";
+import { type ConnectorPlugin, findPlugin, type PluginRegistry } from "./plugins.ts";
 import { type RawSettings, readSettings } from "./read-settings.ts";
-import { type TransformChain, transformChain } from "./record-chain.ts";
 import { withSamsaDefaults } from "./samsa-defaults.ts";
-import { resolveSecrets, type Secrets } from "./secrets.ts";
+import { resolveSecrets, type SecretProviders } from "./secrets.ts";
+import { createTransformChain, type TransformChain } from "./transform-chain.ts";
 
-const frameworkSettings = { ...commonSettings, ...sourceSettings, ...sinkSettings, ...clientOverrideSettings };
+const frameworkSettings = {
+  ...commonConnectorSettings,
+  ...commonSourceSettings,
+  ...commonSinkSettings,
+  ...clientOverrideSettings,
+};
 export type FrameworkSettings = Settings<typeof frameworkSettings>;
 
 export interface Converters {
@@ -64,8 +74,8 @@ export interface ConnectorConfiguration {
 }
 
 export interface ConfigurationContext {
-  readonly plugins: Plugins;
-  readonly secrets: Secrets;
+  readonly plugins: PluginRegistry;
+  readonly secrets: SecretProviders;
   /** `key.converter`, `value.converter` and theirs, for connectors that set none. */
   readonly defaults: StringMap;
   /** The settings of converters for the worker's own registry. They apply where `schema.registry.url` is not set. */
@@ -74,7 +84,7 @@ export interface ConfigurationContext {
 }
 
 /** Rejects with ConnectError if there is no such connector. */
-export async function readConfiguration(
+export async function readConnectorConfiguration(
   stored: StringMap,
   { plugins, secrets, defaults: defaultValue, registry, world }: ConfigurationContext,
 ): Promise<ConnectorConfiguration> {
@@ -84,7 +94,7 @@ export async function readConfiguration(
   const resolved = await resolveSecrets(written, secrets);
   const given: RawSettings = { written, texts: resolved.texts };
   const errors = [...resolved.errors];
-  const ofType = plugin.type === "source" ? sourceSettings : sinkSettings;
+  const ofType = plugin.type === "source" ? commonSourceSettings : commonSinkSettings;
   const framework = readSettings(frameworkSettings, given);
   const own = readSettings(connector.config, given);
   errors.push(...framework.errors, ...own.errors);
@@ -92,7 +102,7 @@ export async function readConfiguration(
   else if (!framework.errors.some(({ setting }) => setting === "topics.regex"))
     errors.push(...wrongTopics(framework.values));
   errors.push(...wrongNames(deadLetterTopic, framework.values[deadLetterTopic]));
-  const chain = transformChain(framework.values, given, () => world.clock.nowMs(), plugins.transforms);
+  const chain = createTransformChain(framework.values, given, () => world.clock.nowMs(), plugins.transforms);
   errors.push(...chain.errors);
   const used: Record<string, SettingDefinitions[string]> = {};
   const rules: SettingRules[] = [connector.rules ?? {}, commonRules(chain.definitions)];
@@ -108,17 +118,17 @@ export async function readConfiguration(
     return found.converter ?? defaultValue;
   };
   const made: Converters = {
-    key: converter("key.converter", converters, plainConverter),
-    value: converter("value.converter", converters, plainConverter),
+    key: converter("key.converter", builtInConverters, plainConverter),
+    value: converter("value.converter", builtInConverters, plainConverter),
     header: converter(
       "header.converter",
-      headerConverters,
+      builtInHeaderConverters,
       connector.copiesBytes ? plainConverter : simpleHeaderConverter,
     ),
   };
-  const newTopics = newTopicSettings(plugin.type === "source" ? resolved.texts : {});
+  const newTopics = parseTopicCreationSettings(plugin.type === "source" ? resolved.texts : {});
   const definitions = {
-    ...commonSettings,
+    ...commonConnectorSettings,
     ...ofType,
     ...newTopics.definitions,
     ...connector.config,
@@ -151,12 +161,12 @@ export async function readConfiguration(
 }
 
 function formatOf(written: string | undefined, { structs }: Converter): string {
-  const name = findPlugin(converters, written ?? "plain")?.names[0];
+  const name = findPlugin(builtInConverters, written ?? "plain")?.names[0];
   return structs?.hasSchema ? `${name} with schema` : String(name);
 }
 
 async function loadConnector(
-  plugins: Plugins,
+  plugins: PluginRegistry,
   written: string,
 ): Promise<{ readonly plugin: ConnectorPlugin; readonly connector: SourceConnector | SinkConnector }> {
   const plugin = plugins.connector(written);

@@ -1,12 +1,12 @@
 /** Settings as Kafka Connect's REST API describes them, for forms. */
 import type { SettingDefinitions, SettingError } from "../connector/index.ts";
 import type { StringMap } from "../storage/configurations.ts";
-import { commonSettings, sinkSettings, sourceSettings } from "./common-settings.ts";
+import { commonConnectorSettings, commonSinkSettings, commonSourceSettings } from "./common-settings.ts";
 import type { ConnectorConfiguration } from "./connector-configuration.ts";
 import { newConnectorDefaults } from "./new-connectors.ts";
-import type { Plugins } from "./plugins.ts";
-import { definitionOf, isRequired } from "./read-settings.ts";
-import { samsaDefaults } from "./samsa-defaults.ts";
+import type { PluginRegistry } from "./plugins.ts";
+import { isSettingRequired, toSettingDefinition } from "./read-settings.ts";
+import { samsaConnectorDefaults } from "./samsa-defaults.ts";
 
 export interface DescribedSetting {
   readonly name: string;
@@ -25,14 +25,14 @@ export interface DescribedSetting {
 function describeSettings(definitions: SettingDefinitions): DescribedSetting[] {
   const orders = new Map<string, number>();
   return Object.entries(definitions).map(([name, defined]) => {
-    const definition = definitionOf(defined);
+    const definition = toSettingDefinition(defined);
     const { type, default: defaultValue, importance = "high", doc = "", group } = definition;
     const order = (orders.get(group ?? "") ?? 0) + 1;
     orders.set(group ?? "", order);
     return {
       name,
       type: type.toUpperCase(),
-      required: isRequired(definition),
+      required: isSettingRequired(definition),
       default_value: defaultValue === undefined ? null : String(defaultValue),
       importance: importance.toUpperCase(),
       documentation: doc,
@@ -46,7 +46,10 @@ function describeSettings(definitions: SettingDefinitions): DescribedSetting[] {
 }
 
 /** Returns undefined if there is no such connector, converter, transform or predicate. */
-export async function describePlugin(plugins: Plugins, written: string): Promise<DescribedSetting[] | undefined> {
+export async function describePlugin(
+  plugins: PluginRegistry,
+  written: string,
+): Promise<DescribedSetting[] | undefined> {
   const plugin = plugins.connector(written);
   if (plugin === undefined) {
     const other = plugins.other(written);
@@ -54,16 +57,18 @@ export async function describePlugin(plugins: Plugins, written: string): Promise
   }
   const { config } = await plugin.load();
   const described = describeSettings({
-    ...commonSettings,
-    ...(plugin.type === "source" ? sourceSettings : sinkSettings),
+    ...commonConnectorSettings,
+    ...(plugin.type === "source" ? commonSourceSettings : commonSinkSettings),
     ...config,
   });
   const defaults =
-    written === plugin.name ? { ...samsaDefaults(plugin, config, "NAME"), ...newConnectorDefaults(written) } : {};
+    written === plugin.name
+      ? { ...samsaConnectorDefaults(plugin, config, "NAME"), ...newConnectorDefaults(written) }
+      : {};
   return described.map((setting) => ({ ...setting, default_value: defaults[setting.name] ?? setting.default_value }));
 }
 
-export interface Validation {
+export interface ConfigValidationResult {
   readonly name: string;
   readonly error_count: number;
   readonly groups: readonly string[];
@@ -83,13 +88,13 @@ export interface Validation {
 export function describeValidation(
   { plugin, definitions, written }: ConnectorConfiguration,
   errors: readonly SettingError[],
-): Validation {
+): ConfigValidationResult {
   const unknown = errors.map(({ setting }) => setting).filter((setting) => !Object.hasOwn(definitions, setting));
   const all: SettingDefinitions = {
     ...definitions,
     ...Object.fromEntries(unknown.map((setting) => [setting, { type: "string", optional: true, importance: "low" }])),
   };
-  const groups = Object.values(all).flatMap((definition) => definitionOf(definition).group ?? []);
+  const groups = Object.values(all).flatMap((definition) => toSettingDefinition(definition).group ?? []);
   return {
     name: plugin.name,
     error_count: errors.length,
@@ -107,16 +112,16 @@ function valueOfSetting(
   written: StringMap,
   errors: readonly SettingError[],
 ) {
-  const { default: defaultValue, values = [] } = definitionOf(definitions[name] ?? "string");
+  const { default: defaultValue, values = [] } = toSettingDefinition(definitions[name] ?? "string");
   return {
     name,
     value: written[name] ?? (defaultValue === undefined ? null : String(defaultValue)),
     recommended_values: values,
-    errors: errors.filter(({ setting }) => setting === name).map(settingErrorText),
+    errors: errors.filter(({ setting }) => setting === name).map(formatSettingError),
     visible: true,
   };
 }
 
-export function settingErrorText({ setting, message }: SettingError): string {
+export function formatSettingError({ setting, message }: SettingError): string {
   return `The '${setting}' value is invalid: ${message}`;
 }

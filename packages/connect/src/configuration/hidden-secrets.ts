@@ -3,7 +3,7 @@ import type { Logger } from "@samsa/env";
 import { messageWithCauses } from "../connect-error.ts";
 import type { SettingDefinitions } from "../connector/index.ts";
 import type { StringMap } from "../storage/configurations.ts";
-import { definitionOf } from "./read-settings.ts";
+import { toSettingDefinition } from "./read-settings.ts";
 
 export type SecretMasker = (message: string) => string;
 
@@ -23,21 +23,21 @@ export function hasSecretName(setting: string): boolean {
 }
 
 /** A reference such as `${env:NAME}` is no secret. */
-export function isReference(value: string): boolean {
+export function isSecretReference(value: string): boolean {
   return reference.test(value);
 }
 
 function isSecret(setting: string, definitions: SettingDefinitions): boolean {
   const defined = Object.hasOwn(definitions, setting) ? definitions[setting] : undefined;
   if (defined === undefined) return hasSecretName(setting);
-  const { type, default: value } = definitionOf(defined);
+  const { type, default: value } = toSettingDefinition(defined);
   // A string with a default, such as the name of a header, is public.
   return type === "password" || (type === "string" && !value && hasSecretName(setting));
 }
 
 export function withoutSecrets(config: StringMap, definitions: SettingDefinitions): StringMap {
   const shown = (setting: string, value: string): string => {
-    if (value === "" || isReference(value)) return value;
+    if (value === "" || isSecretReference(value)) return value;
     return isSecret(setting, definitions) ? hidden : value.replace(urlPassword, `$1${hidden}@`);
   };
   return Object.fromEntries(Object.entries(config).map(([setting, value]) => [setting, shown(setting, value)]));
@@ -115,7 +115,7 @@ function formsOf(secret: string): readonly string[] {
 
 const fieldDepthMax = 8;
 
-export function maskingLogger(logger: Logger, hide: SecretMasker): Logger {
+export function createMaskingLogger(logger: Logger, hide: SecretMasker): Logger {
   const shown = (value: unknown, depth: number): unknown => {
     if (typeof value === "string") return hide(value);
     if (typeof value !== "object" || value === null) return value;
@@ -134,7 +134,7 @@ export function maskingLogger(logger: Logger, hide: SecretMasker): Logger {
     info: at("info"),
     warn: at("warn"),
     error: at("error"),
-    child: (name) => maskingLogger(logger.child(name), hide),
+    child: (name) => createMaskingLogger(logger.child(name), hide),
     get writesDebug() {
       return logger.writesDebug ?? false;
     },

@@ -8,14 +8,14 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { test } from "node:test";
 import { isDeepStrictEqual } from "node:util";
 import { createRealWorld, silentLogger } from "@samsa/env";
-import { isExactNumber, parseLosslessJson, printJson, printUnquoted } from "@samsa/values";
+import { isExactNumber, parseLosslessJson, printJson, printUnquotedJson } from "@samsa/values";
 import type { Data } from "../connector/index.ts";
-import { headerConverters } from "../converters/index.ts";
+import { builtInHeaderConverters } from "../converters/index.ts";
 import { JsonConverter } from "../converters/json-converter.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
 import { findPlugin } from "./plugins.ts";
 import { readSettings } from "./read-settings.ts";
-import { transformChain } from "./record-chain.ts";
+import { createTransformChain } from "./transform-chain.ts";
 
 interface Case {
   readonly transform?: string;
@@ -49,7 +49,7 @@ function recordOf({ key, value }: Case): ConnectRecord {
 function transformed(given: Case): unknown {
   const all = Object.entries({ ...given.settings, type: `org.apache.kafka.connect.transforms.${given.transform}` });
   const texts = Object.fromEntries(all.map(([name, text]) => [`transforms.it.${name}`, text]));
-  const chain = transformChain({ transforms: ["it"], predicates: [] }, { written: texts, texts }, () =>
+  const chain = createTransformChain({ transforms: ["it"], predicates: [] }, { written: texts, texts }, () =>
     Date.UTC(2026, 0),
   );
   if (chain.errors.length > 0) return "refused";
@@ -63,7 +63,7 @@ function transformed(given: Case): unknown {
 }
 
 async function converted({ converter: name, settings = {}, value, bytes }: Case): Promise<unknown> {
-  const plugin = findPlugin(headerConverters, `org.apache.kafka.connect.${name}`);
+  const plugin = findPlugin(builtInHeaderConverters, `org.apache.kafka.connect.${name}`);
   assert(plugin !== undefined);
   const { values, errors } = readSettings(plugin.config, { written: settings, texts: settings });
   const converter = errors.length > 0 ? "error" : await attempt(() => plugin.create(values, { isKey: false, world }));
@@ -94,7 +94,7 @@ function comparable(result: unknown, given: Case): unknown {
     if (name === "bytes" && isNumberText) return walk(parseLosslessJson(String(value)));
     if (name === "optional" && isOptional) return true;
     const isNumber = typeof value === "number" || typeof value === "bigint" || isExactNumber(value);
-    if (isNumber) return float === undefined ? value : float(Number(printUnquoted(value)));
+    if (isNumber) return float === undefined ? value : float(Number(printUnquotedJson(value)));
     if (typeof value !== "object" || value === null) return value;
     return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, walk(each, key)]));
   };

@@ -1,8 +1,8 @@
 /** Defaults and checks that apply only to connectors that are created now, so that stored ones continue unchanged. */
 import type { SettingError } from "../connector/index.ts";
 import type { StringMap } from "../storage/configurations.ts";
-import { outbox } from "../transforms/debezium-routes.ts";
-import { compilePattern } from "../transforms/patterns.ts";
+import { outboxEventRouter } from "../transforms/debezium-routes.ts";
+import { compileRegex } from "../transforms/patterns.ts";
 import type { FrameworkSettings } from "./connector-configuration.ts";
 import { findPlugin } from "./plugins.ts";
 
@@ -42,13 +42,13 @@ export function withCreationDefaults(config: StringMap, stored: StringMap | unde
 const hasOutbox = (config: StringMap): boolean =>
   (config.transforms ?? "")
     .split(",")
-    .some((name) => findPlugin([outbox], config[`transforms.${name.trim()}.type`] ?? ""));
+    .some((name) => findPlugin([outboxEventRouter], config[`transforms.${name.trim()}.type`] ?? ""));
 
 /** Kafka refuses a sink that reads its own dead letters (KAFKA-9985). */
-export function readsOwnDeadLetterTopic(framework: FrameworkSettings): SettingError[] {
+export function checkDeadLetterTopicLoop(framework: FrameworkSettings): SettingError[] {
   const { topics, "topics.regex": regex, "errors.deadletterqueue.topic.name": letters } = framework;
   if (framework["errors.tolerance"].toLowerCase() !== "all") return [];
-  if (letters === "" || !(regex === "" ? topics.includes(letters) : compilePattern(regex).matches(letters))) return [];
+  if (letters === "" || !(regex === "" ? topics.includes(letters) : compileRegex(regex).matches(letters))) return [];
   const message = `The value includes ${letters}, the connector's own dead letter queue topic, which would be read in a loop.`;
   return [{ setting: regex === "" ? "topics" : "topics.regex", message }];
 }

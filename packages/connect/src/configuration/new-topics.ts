@@ -14,7 +14,7 @@ const definition = {
 } as const;
 
 /** The broker validates the values, and the names of Samsa's own settings. */
-export function newTopicSettings(texts: StringMap): {
+export function parseTopicCreationSettings(texts: StringMap): {
   readonly configs: StringMap;
   readonly definitions: SettingDefinitions;
 } {

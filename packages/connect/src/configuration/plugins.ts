@@ -1,7 +1,7 @@
 /** All that a configuration can name: connectors, converters, transforms and predicates. */
 import type { SettingDefinitions, SinkConnector, SourceConnector } from "../connector/index.ts";
-import { converters, headerConverters } from "../converters/index.ts";
-import { predicates, type TransformPlugin, transforms } from "../transforms/index.ts";
+import { builtInConverters, builtInHeaderConverters } from "../converters/index.ts";
+import { builtInPredicates, builtInTransforms, type TransformPlugin } from "../transforms/index.ts";
 import { didYouMean } from "./nearest-name.ts";
 
 export interface ConnectorPlugin {
@@ -39,7 +39,7 @@ export function findPlugin<Plugin extends Named>(plugins: readonly Plugin[], wri
   return plugins.find(({ names }) => names[0] === written) ?? plugins.find(({ names }) => isNamed(names, written));
 }
 
-export class Plugins {
+export class PluginRegistry {
   readonly connectors: readonly ConnectorPlugin[];
   readonly transforms: readonly TransformPlugin[];
   readonly #version: string;
@@ -49,7 +49,7 @@ export class Plugins {
     version: string,
     customTransforms: readonly TransformPlugin[] = [],
   ) {
-    this.transforms = [...customTransforms, ...transforms];
+    this.transforms = [...customTransforms, ...builtInTransforms];
     this.connectors = connectors;
     this.#version = version;
   }
@@ -72,9 +72,9 @@ export class Plugins {
     const name = written.replace(/\$(?:Key|Value)$/, "");
     return (
       findPlugin(this.transforms, name) ??
-      findPlugin(predicates, name) ??
-      findPlugin(converters, name) ??
-      findPlugin(headerConverters, name)
+      findPlugin(builtInPredicates, name) ??
+      findPlugin(builtInConverters, name) ??
+      findPlugin(builtInHeaderConverters, name)
     );
   }
 
@@ -96,9 +96,9 @@ export class Plugins {
           return classes.map((each) => ({ class: each, type: "transformation" as const, version: this.#version }));
         })
         .toSorted(byName),
-      ...others("predicate", predicates),
-      ...others("converter", converters),
-      ...others("header_converter", headerConverters),
+      ...others("predicate", builtInPredicates),
+      ...others("converter", builtInConverters),
+      ...others("header_converter", builtInHeaderConverters),
     ];
   }
 }

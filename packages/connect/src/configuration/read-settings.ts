@@ -18,11 +18,11 @@ export interface ParsedSettings<Definitions extends SettingDefinitions> {
 const safeMax = Number.MAX_SAFE_INTEGER;
 const ranges = { int: [-(2 ** 31), 2 ** 31 - 1], long: [-safeMax, safeMax] } as const;
 
-export function definitionOf(definition: SettingDefinitions[string]): SettingDefinition {
+export function toSettingDefinition(definition: SettingDefinitions[string]): SettingDefinition {
   return (typeof definition === "string" ? { type: definition } : definition) as SettingDefinition;
 }
 
-export function isRequired({ default: defaultValue, optional }: SettingDefinition): boolean {
+export function isSettingRequired({ default: defaultValue, optional }: SettingDefinition): boolean {
   return defaultValue === undefined && optional !== true;
 }
 
@@ -34,11 +34,11 @@ export function readSettings<const Definitions extends SettingDefinitions>(
 ): ParsedSettings<Definitions> {
   const errors: SettingError[] = [];
   const values = Object.entries(definitions).map(([name, defined]) => {
-    const definition = definitionOf(defined);
+    const definition = toSettingDefinition(defined);
     const setting = prefix + name;
     const text = given.texts[setting];
     if (text === undefined || (text === "" && definition.type !== "string")) {
-      if (isRequired(definition)) errors.push({ setting, message: "A value is required" });
+      if (isSettingRequired(definition)) errors.push({ setting, message: "A value is required" });
       return [name, definition.default];
     }
     const shown = definition.type === "password" ? "The value" : (given.written[setting] ?? "").slice(0, 200);

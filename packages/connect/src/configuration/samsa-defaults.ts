@@ -26,14 +26,18 @@ export function withSamsaDefaults(
 ): StringMap {
   const isOwnName = written["connector.class"] === plugin.name;
   return {
-    ...(isOwnName ? samsaDefaults(plugin, definitions, written.name ?? "") : {}),
+    ...(isOwnName ? samsaConnectorDefaults(plugin, definitions, written.name ?? "") : {}),
     ...(written["value.converter"] === "json" ? { "value.converter.replace.null.with.default": "false" } : {}),
     ...written,
   };
 }
 
 /** Empty for connectors whose own name is the Java class. */
-export function samsaDefaults(plugin: ConnectorPlugin, definitions: SettingDefinitions, connector: string): StringMap {
+export function samsaConnectorDefaults(
+  plugin: ConnectorPlugin,
+  definitions: SettingDefinitions,
+  connector: string,
+): StringMap {
   if (plugin.replaces.length === 0) return {};
   const all = Object.entries({ ...readableValues, ...namesInDatabase(connector) });
   return Object.fromEntries(all.filter(([setting]) => Object.hasOwn(definitions, setting)));

@@ -5,14 +5,14 @@
 import type { SettingError } from "../connector/index.ts";
 import type { StringMap } from "../storage/configurations.ts";
 
-export interface Secrets {
+export interface SecretProviders {
   /** Returns undefined if the worker was not started with this variable. */
   env(name: string): string | undefined;
   /** Returns undefined if the worker was not started with this file, or if the file does not have the key. */
   file(name: string, key: string): Promise<string | undefined>;
 }
 
-export const noSecrets: Secrets = { env: () => undefined, file: async () => undefined };
+export const noSecretProviders: SecretProviders = { env: () => undefined, file: async () => undefined };
 
 const placeholder = /\$\{(env|file):([^}]*)\}/g;
 
@@ -23,7 +23,7 @@ export interface ResolvedSettings {
   readonly errors: readonly SettingError[];
 }
 
-export async function resolveSecrets(written: StringMap, secrets: Secrets): Promise<ResolvedSettings> {
+export async function resolveSecrets(written: StringMap, secrets: SecretProviders): Promise<ResolvedSettings> {
   const texts: Record<string, string> = {};
   const errors: SettingError[] = [];
   const used = new Map<string, string>();

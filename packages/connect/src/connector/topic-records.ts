@@ -2,7 +2,10 @@
 import type { Kafka } from "@samsa/client";
 
 /** Empty if the topic does not exist. */
-export async function partitionsOf(kafka: Kafka, topic: string): Promise<{ topic: string; partition: number }[]> {
+export async function listTopicPartitions(
+  kafka: Kafka,
+  topic: string,
+): Promise<{ topic: string; partition: number }[]> {
   const [found] = await kafka.admin().topics.describe([topic]);
   if (found === undefined || found.error?.code === "UNKNOWN_TOPIC_OR_PARTITION") return [];
   // A transform may send the records to another topic, and this one need not be permitted.
@@ -12,8 +15,8 @@ export async function partitionsOf(kafka: Kafka, topic: string): Promise<{ topic
 }
 
 /** Whether a record was ever written to the topic. */
-export async function hasRecords(kafka: Kafka, topic: string): Promise<boolean> {
-  const partitions = await partitionsOf(kafka, topic);
+export async function topicHasRecords(kafka: Kafka, topic: string): Promise<boolean> {
+  const partitions = await listTopicPartitions(kafka, topic);
   if (partitions.length === 0) return false;
   return (await kafka.admin().records.offsets(partitions, "latest")).some((end) => {
     if (end.error !== undefined) throw end.error;

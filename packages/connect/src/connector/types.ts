@@ -2,35 +2,35 @@
 import { BoundedMap } from "@samsa/env";
 import {
   type DecimalEncoding,
-  isEnvelope,
-  isNested,
+  isDebeziumEnvelope,
+  isNestedType,
   isPlainObject,
   type PlainObject,
   rowTypeOfSourceColumns,
   type Type,
   typeOfConnectName,
 } from "@samsa/values";
-import { memoize } from "./cached.ts";
-import { logicalNames } from "./logical-names.ts";
+import { logicalTypeNames } from "./logical-names.ts";
+import { memoize } from "./memoize.ts";
 import type { SinkRecord } from "./records.ts";
 import type { Data, Schema } from "./schema.ts";
 
 const anyJson: Type = { kind: "json", encoding: "inline" };
 
-export interface TypeOptions {
+export interface TypeMappingOptions {
   /** The encoding of Connect's Decimal, which each converter decides. */
   readonly decimals: DecimalEncoding;
   /** Returns what a reader of the serialized schema knows. */
   readonly ignoresLogical?: boolean;
 }
 
-export function encodedTypeOf(schema: Schema | undefined, options: TypeOptions): Type {
+export function encodedTypeOfSchema(schema: Schema | undefined, options: TypeMappingOptions): Type {
   if (schema === undefined) return anyJson;
   const { type, name, parameters, logical } = schema;
   const known = (options.ignoresLogical ? undefined : logical) ?? typeOfConnectName(name, parameters);
-  if (known?.kind === "decimal" && name === logicalNames.decimal) return { ...known, encoding: options.decimals };
+  if (known?.kind === "decimal" && name === logicalTypeNames.decimal) return { ...known, encoding: options.decimals };
   if (known !== undefined) return known;
-  const typeOf = (member: Schema | undefined): Type => encodedTypeOf(member, options);
+  const typeOf = (member: Schema | undefined): Type => encodedTypeOfSchema(member, options);
   switch (type) {
     case "struct":
       return { kind: type, fields: (schema.fields ?? []).map((each) => ({ name: each.field, type: typeOf(each) })) };
@@ -51,7 +51,7 @@ const types = new WeakMap<Schema, Type>();
 
 /** The type and encoding of a `Data`'s value. It is the same object for the same schema. */
 export const typeOfSchema = (schema: Schema): Type =>
-  memoize(types, schema, () => encodedTypeOf(schema, { decimals: "text" }));
+  memoize(types, schema, () => encodedTypeOfSchema(schema, { decimals: "text" }));
 
 export const typeOfData = ({ schema, logical }: Data): Type | undefined => (schema ? typeOfSchema(schema) : logical);
 
@@ -59,7 +59,7 @@ export const typeOfData = ({ schema, logical }: Data): Type | undefined => (sche
 export function withColumnType(schema: Schema): Schema {
   if (schema.items !== undefined) return { ...schema, items: withColumnType(schema.items) };
   const logical = typeOfSchema(schema);
-  return isNested(logical) ? schema : { ...schema, logical };
+  return isNestedType(logical) ? schema : { ...schema, logical };
 }
 
 export interface SinkRecordTypes {
@@ -74,7 +74,7 @@ export interface SinkRecordTypes {
  */
 export function sinkRecordTypesOf({ key, value }: Pick<SinkRecord, "key" | "value">): SinkRecordTypes {
   const type = typeOfData(value);
-  if (!isEnvelope(value.value)) return { key: typeOfData(key), value: type };
+  if (!isDebeziumEnvelope(value.value)) return { key: typeOfData(key), value: type };
   if (type?.kind === "struct")
     return { key: typeOfData(key), value: type.fields.find(({ name }) => name === "after")?.type };
   const listed = listedTypes(value.value, key.value);

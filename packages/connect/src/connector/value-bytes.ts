@@ -6,7 +6,7 @@ const slotBytes = 16;
 const depthMax = 64;
 
 /** Estimates the memory of a value. A character counts as one byte. */
-export function valueBytes(value: unknown): number {
+export function estimateValueBytes(value: unknown): number {
   const path: object[] = [];
   const bytesOf = (each: unknown): number => {
     if (typeof each === "string") return slotBytes + each.length;

@@ -8,7 +8,7 @@ import type { SettingDefinitions, SourceBatch, SourceContext, SourcePartition } 
 
 type Context = Pick<SourceContext<SettingDefinitions>, "offsetOf" | "report" | "name">;
 
-export interface StatusOptions {
+export interface SourceStatusOptions {
   /** Tells the events apart from those of other tasks and servers. */
   readonly owner: SourcePartition;
   /** Logs each text once. */
@@ -30,7 +30,7 @@ export class SourceStatus {
   #problems: readonly string[] = [];
   #isStored: boolean;
 
-  constructor(context: Context, { owner, warn, isFirst }: StatusOptions) {
+  constructor(context: Context, { owner, warn, isFirst }: SourceStatusOptions) {
     this.#context = context;
     this.#warn = warn;
     this.#partition = { ...owner, samsa: "differences" };

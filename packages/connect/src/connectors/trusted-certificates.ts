@@ -1,5 +1,5 @@
 /** The setting for the CA of a server, such as that of a hosted database. */
-export const trustedCertificates = {
+export const trustedCertificatesSetting = {
   type: "password",
   optional: true,
   importance: "medium",

@@ -5,12 +5,12 @@
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { test } from "node:test";
-import { type BinlogEvent, EventDecoder } from "./mysql/binlog/binlog-events.ts";
-import { CommittedTransactions } from "./mysql/binlog/committed-transactions.ts";
-import { parseStatement } from "./mysql/binlog/statements.ts";
+import { type BinlogEvent, BinlogEventDecoder } from "./mysql/binlog/binlog-events.ts";
+import { CommittedTransactionReader } from "./mysql/binlog/committed-transactions.ts";
+import { parseBinlogStatement } from "./mysql/binlog/statements.ts";
 import { type BinlogPosition, initialPosition } from "./mysql/position.ts";
-import { bulkResults } from "./opensearch/bulk-items.ts";
-import { valuesOfReplies } from "./redis/redis-replies.ts";
+import { parseBulkResults } from "./opensearch/bulk-items.ts";
+import { unwrapRedisReplies } from "./redis/redis-replies.ts";
 
 const { SAMSA_SEED: one, SAMSA_SEEDS: many = 20 } = process.env;
 const seeds = one === undefined ? Array.from({ length: Number(many) }, (_, seed) => seed) : [Number(one)];
@@ -43,7 +43,7 @@ seeded("a bulk item that is neither a listed success nor a bad document is retri
   };
   const expected = listed[`${status} ${type}`];
   const results = () =>
-    bulkResults([{ action, index: "i", id: "1", version: 1, document: "{}" }], { items: [{ [action]: item }] });
+    parseBulkResults([{ action, index: "i", id: "1", version: 1, document: "{}" }], { items: [{ [action]: item }] });
   if (expected === undefined) assert.throws(results);
   else assert.equal(results()[0]?.type, expected);
 });
@@ -53,7 +53,7 @@ seeded("a reply of Redis that is not the command's success is an error", 100, (p
   const reply = pick(["OK", "QUEUED", null, 1, -1, []]);
   const error = pick([null, new Error("READONLY")]);
   const count = pick([0, 1, 2]);
-  const check = () => valuesOfReplies([[name, "key"]], Array(count).fill([error, reply]));
+  const check = () => unwrapRedisReplies([[name, "key"]], Array(count).fill([error, reply]));
   if (count === 1 && error === null && reply === (name === "set" ? "OK" : 1)) check();
   else assert.throws(check);
 });
@@ -79,15 +79,15 @@ seeded("a statement that may change rows is never harmless, and an unlisted even
     ["MERGE INTO t", "unknown"],
   ] as const);
   const prefix = pick(["", "/* CREATE USER */ ", "-- x\n", "/*!40000 ", "SET STATEMENT a=1 FOR "]);
-  assert.equal(parseStatement(prefix + sql, "shop").type, type, prefix + sql);
+  assert.equal(parseBinlogStatement(prefix + sql, "shop").type, type, prefix + sql);
   const code = pick([0, 1, 6, 20, 26, 33, 39, 40, 172, 255]);
-  assert.equal(new EventDecoder(new Map(), "mariadb").decode(code, {} as never, Buffer.alloc(0)).type, "unknown");
+  assert.equal(new BinlogEventDecoder(new Map(), "mariadb").decode(code, {} as never, Buffer.alloc(0)).type, "unknown");
 });
 
 seeded("only committed rows are read, with any memory limit and restarts between transactions", 5, async (pick) => {
   const log: BinlogEvent[] = [];
   const add = (event: object): number => log.push({ ...event, end: log.length + 5, timestampMs: 0 } as BinlogEvent);
-  const run = (sql: string): number => add({ type: "statement", statement: parseStatement(sql, "") });
+  const run = (sql: string): number => add({ type: "statement", statement: parseBinlogStatement(sql, "") });
   const committed: number[] = [];
   const prepared: { readonly xid: string; readonly rows: readonly number[] }[] = [];
   for (let number = 1; number < 20; number++) {
@@ -111,14 +111,14 @@ seeded("only committed rows are read, with any memory limit and restarts between
     return { hasWaiting: false, stop() {}, next: async () => ({ event: log[at++] ?? assert.fail("ended"), bytes: 1 }) };
   };
   const start = initialPosition({ file: "binlog.000001", pos: 4, gtids: "" });
-  let reader = new CommittedTransactions(open, start, pick([3, 1000]));
+  let reader = new CommittedTransactionReader(open, start, pick([3, 1000]));
   const read: number[] = [];
   while (reader.position.pos < log.length + 4) {
     for await (const { event, isUndone } of (await reader.next())?.events ?? [])
       if (event.type === "rows" && !isUndone) read.push(event.end);
     // Without the list, prepared transactions are searched, as after a snapshot.
     const position = { ...start, ...reader.position, ...pick([{}, { prepared: [] }]) };
-    if (pick([true, false])) reader = new CommittedTransactions(open, position, pick([3, 1000]));
+    if (pick([true, false])) reader = new CommittedTransactionReader(open, position, pick([3, 1000]));
   }
   assert.deepEqual(read, committed);
 });

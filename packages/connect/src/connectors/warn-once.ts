@@ -4,7 +4,7 @@ import type { Logger } from "@samsa/env";
 const rememberedMax = 1000;
 
 /** Returns a function that logs each text once. */
-export function warnOnce(logger: Logger): (text: string) => void {
+export function createWarnOnce(logger: Logger): (text: string) => void {
   const logged = new Set<string>();
   return (text) => {
     if (logged.has(text)) return;

@@ -31,7 +31,7 @@ export interface ConverterPlugin {
   readonly create: (config: Settings<SettingDefinitions>, use: ConverterContext) => Converter;
 }
 
-export function converterPlugin<const Definitions extends SettingDefinitions>(plugin: {
+export function defineConverterPlugin<const Definitions extends SettingDefinitions>(plugin: {
   readonly names: readonly [string, ...string[]];
   readonly doc: string;
   readonly config: Definitions;

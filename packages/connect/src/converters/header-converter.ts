@@ -2,17 +2,18 @@
 
 import { isExactNumber, parseLosslessJson } from "@samsa/values";
 import type { Data } from "../connector/index.ts";
-import { type Converter, converterPlugin } from "./converter.ts";
-import { textBytesOf, timeTextOf } from "./value-text.ts";
+import { type Converter, defineConverterPlugin } from "./converter.ts";
+import { formatLogicalTime, valueToTextBytes } from "./value-text.ts";
 
 const maybeJson = /^(?:-?\d|[[{]|true$|false$|null$)/;
 
 export const simpleHeaderConverter: Converter = {
-  toBytes: (_, { schema, value }) => (value === null ? null : textBytesOf(schema, timeTextOf(schema, value) ?? value)),
+  toBytes: (_, { schema, value }) =>
+    value === null ? null : valueToTextBytes(schema, formatLogicalTime(schema, value) ?? value),
   fromBytes: (_, bytes) => (bytes === null ? { value: null } : valueIn(bytes)),
 };
 
-export const headerConverter = converterPlugin({
+export const headerConverterPlugin = defineConverterPlugin({
   names: ["simple", "org.apache.kafka.connect.storage.SimpleHeaderConverter"],
   doc: "The default for headers: text, from which numbers, lists and objects become values again.",
   config: {},

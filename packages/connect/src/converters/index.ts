@@ -1,20 +1,20 @@
 import type { ConverterPlugin } from "./converter.ts";
-import { headerConverter } from "./header-converter.ts";
-import { jsonConverter } from "./json-converter.ts";
+import { headerConverterPlugin } from "./header-converter.ts";
+import { jsonConverterPlugin } from "./json-converter.ts";
 import { plainConverterPlugin } from "./plain-converter.ts";
 import { registryConverters } from "./registry/index.ts";
-import { bytesConverter, numberConverters, textConverter } from "./simple-converters.ts";
+import { bytesConverterPlugin, numberConverters, textConverterPlugin } from "./simple-converters.ts";
 
 export { type Converter, type ConverterPlugin, ConverterUnavailableError } from "./converter.ts";
 export { simpleHeaderConverter } from "./header-converter.ts";
 export { plainConverter } from "./plain-converter.ts";
 
-export const converters: readonly ConverterPlugin[] = [
+export const builtInConverters: readonly ConverterPlugin[] = [
   plainConverterPlugin,
-  jsonConverter,
-  textConverter,
-  bytesConverter,
+  jsonConverterPlugin,
+  textConverterPlugin,
+  bytesConverterPlugin,
   ...numberConverters,
   ...registryConverters,
 ];
-export const headerConverters: readonly ConverterPlugin[] = [headerConverter, ...converters];
+export const builtInHeaderConverters: readonly ConverterPlugin[] = [headerConverterPlugin, ...builtInConverters];

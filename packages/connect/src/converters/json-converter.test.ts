@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Data, Schema } from "../connector/index.ts";
-import { dateSchema, logicalNames, timestampSchema } from "../connector/logical-names.ts";
+import { dateSchema, logicalTypeNames, timestampSchema } from "../connector/logical-names.ts";
 import { JsonConverter } from "./json-converter.ts";
 import { plainConverter } from "./plain-converter.ts";
 
@@ -53,6 +53,9 @@ test("with a schema, a Date is serialized as its logical type's number, and a mi
   assert.equal(await written(timestampSchema, new Date(5)), '{"a":[5]}');
   assert.equal(await written(dateSchema, new Date(86_400_000)), '{"a":[1]}');
   await assert.rejects(written(dateSchema, new Date(5)), /a\[0\]: .* is not midnight/);
-  await assert.rejects(written({ type: "bytes", name: logicalNames.decimal }, "NaN"), /a\[0\]: "NaN" is not a decimal/);
+  await assert.rejects(
+    written({ type: "bytes", name: logicalTypeNames.decimal }, "NaN"),
+    /a\[0\]: "NaN" is not a decimal/,
+  );
   await assert.rejects(written({ type: "int32" }, null), /a\[0\]: null is not allowed/);
 });

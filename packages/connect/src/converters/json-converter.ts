@@ -1,15 +1,15 @@
 /** JSON, with the schema in each record or without schemas. */
 import { BoundedMap } from "@samsa/env";
 import { isPlainObject, parseLosslessJson, printJson } from "@samsa/values";
-import { memoize } from "../connector/cached.ts";
 import type { Data } from "../connector/index.ts";
-import { type Converter, converterPlugin } from "./converter.ts";
-import { isConnectSchema, jsonDecoder, schemaOfJson, schemaText } from "./json-schemas.ts";
+import { memoize } from "../connector/memoize.ts";
+import { type Converter, defineConverterPlugin } from "./converter.ts";
+import { createJsonDecoder, isConnectSchema, schemaOfJson, schemaToJsonText } from "./json-schemas.ts";
 import { type DecimalFormat, toJsonValue } from "./json-values.ts";
-import { conversionLossCheck } from "./registry/read-losses.ts";
+import { createConversionLossCheck } from "./registry/read-losses.ts";
 import { registryTypeOf } from "./registry/registry-types.ts";
 
-export interface JsonOptions {
+export interface JsonConverterOptions {
   /** Undefined: writes none, and reads both. */
   readonly hasSchemas: boolean | undefined;
   readonly decimals: DecimalFormat;
@@ -26,11 +26,11 @@ const schemasMax = 1000;
 
 export class JsonConverter implements Converter {
   readonly structs: NonNullable<Converter["structs"]>;
-  readonly #options: JsonOptions;
+  readonly #options: JsonConverterOptions;
   readonly #readers = new BoundedMap<string, Reader>(schemasMax);
   readonly #fixed: Reader | undefined;
 
-  constructor(options: JsonOptions) {
+  constructor(options: JsonConverterOptions) {
     const { hasSchemas, decimals, schemaContent } = options;
     this.structs = { hasSchema: hasSchemas === true, decimals: decimals === "BASE64" ? "bytes" : "number" };
     this.#options = options;
@@ -42,7 +42,7 @@ export class JsonConverter implements Converter {
     if (value === null && (schema === undefined || hasSchemas !== true)) return null;
     const payload = JSON.stringify(toJsonValue(schema, value, decimals, replacesNull) ?? null);
     if (hasSchemas !== true) return Buffer.from(payload);
-    return Buffer.from(`{"schema":${schema === undefined ? "null" : schemaText(schema)},"payload":${payload}}`);
+    return Buffer.from(`{"schema":${schema === undefined ? "null" : schemaToJsonText(schema)},"payload":${payload}}`);
   }
 
   fromBytes(_: string, bytes: Buffer | null): Data {
@@ -67,8 +67,8 @@ export class JsonConverter implements Converter {
 
   #readerOf(json: unknown): Reader {
     const schema = schemaOfJson(json);
-    const decode = jsonDecoder(schema, this.#options.replacesNull);
-    const findLoss = conversionLossCheck(registryTypeOf(schema, "text"), true);
+    const decode = createJsonDecoder(schema, this.#options.replacesNull);
+    const findLoss = createConversionLossCheck(registryTypeOf(schema, "text"), true);
     return (payload) => {
       const [value, loss] = [decode(payload), findLoss?.(payload)];
       return loss === undefined ? { schema, value } : { schema, value, loss };
@@ -85,7 +85,7 @@ function textOfSchema(schema: unknown): string {
   }
 }
 
-export const jsonConverter = converterPlugin({
+export const jsonConverterPlugin = defineConverterPlugin({
   names: ["json", "org.apache.kafka.connect.json.JsonConverter"],
   doc: "JSON, with or without the schema in each record.",
   config: {

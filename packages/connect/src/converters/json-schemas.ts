@@ -1,15 +1,15 @@
 /** The schemas that JsonConverter writes into records, and the values that it reads with them. */
-import { isExactNumber, isPlainObject, printUnquoted } from "@samsa/values";
-import { memoize } from "../connector/cached.ts";
+import { isExactNumber, isPlainObject, printUnquotedJson } from "@samsa/values";
 import type { Schema, SchemaField } from "../connector/index.ts";
-import { logicalNames } from "../connector/logical-names.ts";
-import { decimalAtScale, decimalOfBytes, scaleOf } from "./decimals.ts";
+import { logicalTypeNames } from "../connector/logical-names.ts";
+import { memoize } from "../connector/memoize.ts";
+import { decimalOfBytes, decimalScaleOf, formatDecimalAtScale } from "./decimals.ts";
 import { toJsonValue } from "./json-values.ts";
-import { listMapper, mapEntriesOf, structMapper, toBytes, type ValueMapper } from "./value-changes.ts";
+import { listMapper, mapEntriesOf, structMapper, toBytes, type ValueMapper } from "./value-mappers.ts";
 
 const schemaTexts = new WeakMap<Schema, string>();
 
-export const schemaText = (schema: Schema): string =>
+export const schemaToJsonText = (schema: Schema): string =>
   memoize(schemaTexts, schema, () => JSON.stringify(schemaJson(schema)));
 
 /** The names are in the order in which Connect writes them. */
@@ -39,7 +39,7 @@ export const isConnectSchema = (json: unknown): boolean => isPlainObject(json) &
 export function schemaOfJson(json: unknown, depth = 0): Schema {
   const { logical: _, fields, items, keys, values, default: given, ...rest } = isPlainObject(json) ? json : {};
   if (!types.has(rest.type))
-    throw new Error(`The schema has the unknown type ${printUnquoted(rest.type).slice(0, 100)}.`);
+    throw new Error(`The schema has the unknown type ${printUnquotedJson(rest.type).slice(0, 100)}.`);
   if (depth > depthMax) throw new Error(`The schema is nested more than ${depthMax} levels deep.`);
   if (rest.type === "struct" && !Array.isArray(fields)) throw new Error("The schema has a struct without fields.");
   const member = (each: unknown): Schema => schemaOfJson(each, depth + 1);
@@ -55,11 +55,13 @@ export function schemaOfJson(json: unknown, depth = 0): Schema {
     ...(keys !== undefined && { keys: member(keys) }),
     ...(values !== undefined && { values: member(values) }),
   } as Schema;
-  return given === undefined || given === null ? schema : { ...schema, default: jsonDecoder(schema, false)(given) };
+  return given === undefined || given === null
+    ? schema
+    : { ...schema, default: createJsonDecoder(schema, false)(given) };
 }
 
 /** `replacesNull`: a field that is null gets its default, as those that are missing. Throws MisfitError. */
-export function jsonDecoder(schema: Schema | undefined, replacesNull: boolean): ValueMapper {
+export function createJsonDecoder(schema: Schema | undefined, replacesNull: boolean): ValueMapper {
   if (schema === undefined) return (value) => value ?? null;
   const change = presentDecoder(schema, replacesNull);
   const defaultValue = schema.default ?? null;
@@ -70,10 +72,10 @@ export function jsonDecoder(schema: Schema | undefined, replacesNull: boolean): 
 const specialFloats: ReadonlySet<unknown> = new Set(["NaN", "Infinity", "-Infinity"]);
 
 function presentDecoder(schema: Schema, replacesNull: boolean): ValueMapper {
-  if (schema.name === logicalNames.decimal) {
-    const scale = scaleOf(schema);
+  if (schema.name === logicalTypeNames.decimal) {
+    const scale = decimalScaleOf(schema);
     return (value) =>
-      typeof value === "string" ? decimalOfBytes(toBytes(value), scale) : decimalAtScale(value, scale);
+      typeof value === "string" ? decimalOfBytes(toBytes(value), scale) : formatDecimalAtScale(value, scale);
   }
   switch (schema.type) {
     case "bytes":
@@ -82,13 +84,14 @@ function presentDecoder(schema: Schema, replacesNull: boolean): ValueMapper {
     case "double":
       return (value) =>
         specialFloats.has(value) || typeof value === "bigint" || isExactNumber(value)
-          ? Number(printUnquoted(value))
+          ? Number(printUnquotedJson(value))
           : value;
     case "array":
-      return listMapper(jsonDecoder(schema.items, replacesNull));
+      return listMapper(createJsonDecoder(schema.items, replacesNull));
     case "map": {
-      const change = jsonDecoder(schema.values, replacesNull);
-      const keyOf = schema.keys?.name === logicalNames.decimal ? jsonDecoder(schema.keys, false) : printUnquoted;
+      const change = createJsonDecoder(schema.values, replacesNull);
+      const keyOf =
+        schema.keys?.name === logicalTypeNames.decimal ? createJsonDecoder(schema.keys, false) : printUnquotedJson;
       return (value) => {
         const entries = Array.isArray(value) ? (value as [unknown, unknown][]) : mapEntriesOf(value);
         return Object.fromEntries(entries.map(([key, each]) => [keyOf(key), change(each)]));
@@ -96,7 +99,7 @@ function presentDecoder(schema: Schema, replacesNull: boolean): ValueMapper {
     }
     case "struct":
       return structMapper(
-        (schema.fields ?? []).map((field) => ({ from: field.field, change: jsonDecoder(field, replacesNull) })),
+        (schema.fields ?? []).map((field) => ({ from: field.field, change: createJsonDecoder(field, replacesNull) })),
       );
     default:
       return (value) => value;

@@ -8,14 +8,21 @@ import {
   isExactNumber,
   isMap,
   parseLosslessJson,
-  setField,
+  setOwnField,
   shortestFloat32,
 } from "@samsa/values";
-import { memoize } from "../connector/cached.ts";
 import type { Schema } from "../connector/index.ts";
-import { logicalNames } from "../connector/logical-names.ts";
-import { decimalNumber, decimalToBytes, scaleOf } from "./decimals.ts";
-import { listMapper, mapEntriesOf, misfitError, structMapper, timeMapper, type ValueMapper } from "./value-changes.ts";
+import { logicalTypeNames } from "../connector/logical-names.ts";
+import { memoize } from "../connector/memoize.ts";
+import { decimalScaleOf, decimalToBytes, decimalToJsonNumber } from "./decimals.ts";
+import {
+  dateValueMapper,
+  listMapper,
+  mapEntriesOf,
+  structMapper,
+  throwConversionError,
+  type ValueMapper,
+} from "./value-mappers.ts";
 
 export type DecimalFormat = "BASE64" | "NUMERIC";
 
@@ -63,13 +70,13 @@ function withoutSchema(value: unknown, depth = 0): unknown {
   const inner = (member: unknown): unknown => withoutSchema(member, depth + 1);
   if (Array.isArray(value)) return value.map(inner);
   if ("toJSON" in value && typeof value.toJSON === "function")
-    return inner(value.toJSON() ?? misfitError(String(value), "cannot be written as JSON"));
+    return inner(value.toJSON() ?? throwConversionError(String(value), "cannot be written as JSON"));
   const isObject = isMap(value)
     ? [...value.keys()].every((key) => typeof key === "string")
     : !(Symbol.iterator in value);
   if (!isObject) return Array.from(value as Iterable<unknown>, inner);
   const object: Record<string, unknown> = {};
-  for (const [name, member] of mapEntriesOf(value)) setField(object, name as string, inner(member));
+  for (const [name, member] of mapEntriesOf(value)) setOwnField(object, name as string, inner(member));
   return object;
 }
 
@@ -83,14 +90,16 @@ function encoderOf(schema: Schema | undefined, rules: WritingRules): ValueMapper
     if (defaultValue !== null && isReplaced) return change(defaultValue);
     return schema.optional === true
       ? null
-      : misfitError(null, `is not allowed for a required ${schema.name ?? schema.type}`);
+      : throwConversionError(null, `is not allowed for a required ${schema.name ?? schema.type}`);
   };
 }
 
 function presentEncoderOf(schema: Schema, rules: WritingRules): ValueMapper {
-  if (schema.name === logicalNames.decimal) {
-    const scale = scaleOf(schema);
-    return rules.decimals === "NUMERIC" ? decimalNumber : (value) => decimalToBytes(value, scale).toString("base64");
+  if (schema.name === logicalTypeNames.decimal) {
+    const scale = decimalScaleOf(schema);
+    return rules.decimals === "NUMERIC"
+      ? decimalToJsonNumber
+      : (value) => decimalToBytes(value, scale).toString("base64");
   }
   switch (schema.type) {
     case "bytes":
@@ -107,7 +116,7 @@ function presentEncoderOf(schema: Schema, rules: WritingRules): ValueMapper {
         (schema.fields ?? []).map((field) => ({ from: field.field, change: encoderOf(field, rules) })),
       );
     default: {
-      const ofObject = timeMapper(schema);
+      const ofObject = dateValueMapper(schema);
       return (value) => (typeof value === "string" ? value : withoutSchema(ofObject(value)));
     }
   }
@@ -120,7 +129,7 @@ function mapEncoderOf({ keys = { type: "string" }, values }: Schema, rules: Writ
     return (value) => Object.fromEntries(mapEntriesOf(value).map(([name, each]) => [name, change(each)]));
   const encodeKey = encoderOf(keys, rules);
   const keyOf = (key: unknown): unknown => {
-    if (typeof key !== "string" || keys.name === logicalNames.decimal) return encodeKey(key);
+    if (typeof key !== "string" || keys.name === logicalTypeNames.decimal) return encodeKey(key);
     return keys.type === "bytes" ? key : withoutSchema(parseLosslessJson(key));
   };
   return (value) => mapEntriesOf(value).map(([key, each]) => [keyOf(key), change(each)]);

@@ -4,7 +4,7 @@
  */
 import { bufferOf } from "@samsa/values";
 import type { Data } from "../connector/index.ts";
-import { type Converter, converterPlugin } from "./converter.ts";
+import { type Converter, defineConverterPlugin } from "./converter.ts";
 import { JsonConverter } from "./json-converter.ts";
 
 const json = new JsonConverter({ hasSchemas: undefined, decimals: "NUMERIC", replacesNull: false });
@@ -43,7 +43,7 @@ function textIn(bytes: Buffer): Data {
   }
 }
 
-export const plainConverterPlugin = converterPlugin({
+export const plainConverterPlugin = defineConverterPlugin({
   names: ["plain"],
   doc: "The default for keys and values: text and bytes unchanged, and everything else as JSON.",
   config: {},

@@ -1,12 +1,19 @@
 /** Text, bytes and single numbers, in the bytes that Kafka's own serializers write. */
-import { bufferOf, type Decode, decoder, integerOf, orThrow, shortestFloat32 } from "@samsa/values";
+import {
+  bufferOf,
+  createDecoder,
+  normalizeInteger,
+  shortestFloat32,
+  throwIfUnconvertible,
+  type ValueDecoder,
+} from "@samsa/values";
 import type { SchemaType } from "../connector/index.ts";
-import { type Converter, type ConverterPlugin, converterPlugin } from "./converter.ts";
-import { textBytesOf } from "./value-text.ts";
+import { type Converter, type ConverterPlugin, defineConverterPlugin } from "./converter.ts";
+import { valueToTextBytes } from "./value-text.ts";
 
 const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
-export const textConverter = converterPlugin({
+export const textConverterPlugin = defineConverterPlugin({
   names: ["text", "org.apache.kafka.connect.storage.StringConverter"],
   doc: "Text in UTF-8.",
   config: {
@@ -20,7 +27,7 @@ export const textConverter = converterPlugin({
   },
   create: () => ({
     structs: { hasSchema: false, decimals: "number" },
-    toBytes: (_, { schema, value }) => (value === null ? null : textBytesOf(schema, value)),
+    toBytes: (_, { schema, value }) => (value === null ? null : valueToTextBytes(schema, value)),
     fromBytes: (_, bytes) => ({
       schema: { type: "string", optional: true },
       value: bytes === null ? null : utf8.decode(bytes),
@@ -28,7 +35,7 @@ export const textConverter = converterPlugin({
   }),
 });
 
-export const bytesConverter = converterPlugin({
+export const bytesConverterPlugin = defineConverterPlugin({
   names: ["bytes", "org.apache.kafka.connect.converters.ByteArrayConverter"],
   doc: "Bytes, unchanged.",
   config: {},
@@ -65,7 +72,7 @@ const numbers: Readonly<Record<string, NumberFormat & { readonly type: SchemaTyp
     type: "int64",
     size: 8,
     write: (to, value) => to.writeBigInt64BE(BigInt(value as number | bigint)),
-    read: (from) => integerOf(from.readBigInt64BE()),
+    read: (from) => normalizeInteger(from.readBigInt64BE()),
   },
   Float: {
     type: "float",
@@ -88,7 +95,7 @@ const numbers: Readonly<Record<string, NumberFormat & { readonly type: SchemaTyp
 };
 
 export const numberConverters: readonly ConverterPlugin[] = Object.entries(numbers).map(([name, format]) =>
-  converterPlugin({
+  defineConverterPlugin({
     names: [name.toLowerCase(), `org.apache.kafka.connect.converters.${name}Converter`],
     doc: `A single ${format.type} in the binary format of Kafka's serializer.`,
     config: {},
@@ -103,9 +110,9 @@ function isOfType(value: unknown, type: SchemaType): boolean {
 }
 
 /** They refuse a number that the type would round. */
-const floatDecoders: Partial<Record<SchemaType, Decode>> = {
-  float: decoder({ kind: "float32" }),
-  double: decoder({ kind: "float64" }),
+const floatDecoders: Partial<Record<SchemaType, ValueDecoder>> = {
+  float: createDecoder({ kind: "float32" }),
+  double: createDecoder({ kind: "float64" }),
 };
 
 function numberConverter({ type, size, write, read }: NumberFormat & { readonly type: SchemaType }): Converter {
@@ -114,7 +121,7 @@ function numberConverter({ type, size, write, read }: NumberFormat & { readonly 
     toBytes(_, { schema, value }) {
       if (value === null) return null;
       if (!isOfType(value, type)) throw new Error(`The value is not of the type ${type}.`);
-      if (decodeFloat !== undefined && schema?.type !== type) orThrow(decodeFloat(value));
+      if (decodeFloat !== undefined && schema?.type !== type) throwIfUnconvertible(decodeFloat(value));
       const bytes = Buffer.alloc(size);
       write(bytes, value);
       return bytes;

@@ -1,5 +1,5 @@
 /** What workers tell the leader of their group when they join, and what they get from it: JSON. */
-import { asJsonObject, type JsonObject, parseObject } from "../storage/json-objects.ts";
+import { asJsonObject, type JsonObject, parseJsonObject } from "../storage/json-objects.ts";
 import type { OwnedTasks, TaskNumbersByConnector } from "./assign-tasks.ts";
 
 export interface WorkerAddress {
@@ -14,7 +14,7 @@ export interface WorkerJoinMetadata extends WorkerAddress, OwnedTasks {
   readonly changes: number;
 }
 
-export interface Assignment {
+export interface WorkerAssignment {
   readonly round: number;
   readonly leader: WorkerAddress;
   readonly workers: readonly WorkerAddress[];
@@ -28,7 +28,7 @@ export function encodeJoinMetadata({ tasks, workerId, ...rest }: WorkerJoinMetad
   return encode({ worker_id: workerId, ...rest, tasks });
 }
 
-export function encodeAssignment({ leader, workers, ...rest }: Assignment): Buffer {
+export function encodeAssignment({ leader, workers, ...rest }: WorkerAssignment): Buffer {
   return encode({ ...rest, leader: addressOut(leader), workers: workers.map(addressOut) });
 }
 
@@ -38,7 +38,7 @@ export function decodeJoinMetadata(bytes: Buffer): WorkerJoinMetadata {
   return { ...addressIn(value), round: numberIn(value.round), changes: numberIn(value.changes), tasks: tasksIn(value) };
 }
 
-export function decodeAssignment(bytes: Buffer): Assignment {
+export function decodeAssignment(bytes: Buffer): WorkerAssignment {
   const value = decode(bytes);
   const workers = Array.isArray(value.workers) ? value.workers.map((each) => addressIn(asJsonObject(each))) : [];
   return {
@@ -58,7 +58,7 @@ function encode({
 
 function decode(bytes: Buffer): JsonObject {
   try {
-    return parseObject(bytes.toString());
+    return parseJsonObject(bytes.toString());
   } catch {
     return {};
   }

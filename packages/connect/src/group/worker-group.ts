@@ -10,12 +10,12 @@ import { type Logger, sleep } from "@samsa/env";
 import { ConnectError, messageWithCauses } from "../connect-error.ts";
 import { assignTasks, type TaskNumbersByConnector } from "./assign-tasks.ts";
 import {
-  type Assignment,
   decodeAssignment,
   decodeJoinMetadata,
   encodeAssignment,
   encodeJoinMetadata,
   type WorkerAddress,
+  type WorkerAssignment,
 } from "./group-messages.ts";
 
 /** Thrown if another worker must execute the request. */
@@ -41,7 +41,7 @@ export interface WorkerGroupOptions {
 }
 
 /** Undefined while the group elects one. */
-export type Leader = "self" | WorkerAddress | undefined;
+export type WorkerGroupLeader = "self" | WorkerAddress | undefined;
 
 /** Kafka's workers have the protocols `default`, `compatible` and `sessioned`. */
 const protocolName = "samsa";
@@ -59,8 +59,8 @@ export class WorkerGroup {
   readonly #options: WorkerGroupOptions;
   #own: WorkerAddress | undefined;
   #member: GroupMember | undefined;
-  #assignment: Assignment | undefined;
-  #leader: Leader;
+  #assignment: WorkerAssignment | undefined;
+  #leader: WorkerGroupLeader;
   /** This worker has assigned the tasks of the next generation. */
   #hasAssigned = false;
   #changes = 0;
@@ -73,7 +73,7 @@ export class WorkerGroup {
     this.#options = options;
   }
 
-  get leader(): Leader {
+  get leader(): WorkerGroupLeader {
     // A worker that was frozen may not know yet that another one has replaced it.
     return this.#leader === "self" && !this.isHeld ? undefined : this.#leader;
   }
@@ -212,7 +212,7 @@ export class WorkerGroup {
     return new Map(Array.from(shares, ([id, tasks]) => [id, encodeAssignment({ ...common, tasks })]));
   }
 
-  #assigned(assignment: Assignment): void {
+  #assigned(assignment: WorkerAssignment): void {
     this.#problem = undefined;
     this.#assignment = assignment;
     this.#leader = this.#hasAssigned ? "self" : assignment.leader;

@@ -5,7 +5,7 @@
  * Invariants: only `replay` changes the state. Settings of tasks count from their commit record on. A source with several
  * tasks waits until the leader has fenced all earlier ones, because these may have read the same.
  */
-import { asJsonObject, parseObject, toStringMap } from "./json-objects.ts";
+import { asJsonObject, parseJsonObject, toStringMap } from "./json-objects.ts";
 
 export type TargetState = "STARTED" | "PAUSED" | "STOPPED";
 export type StringMap = Readonly<Record<string, string>>;
@@ -40,7 +40,7 @@ interface Stored {
   readonly uncommitted: Map<number, StringMap>;
 }
 
-export interface ConfigurationEvents {
+export interface ConfigStoreEvents {
   /** `hasOtherTasks`: their number is another one. */
   readonly changed: (connector: string, hasOtherTasks: boolean) => void;
   readonly restart: (wish: RestartRequest) => void;
@@ -48,15 +48,15 @@ export interface ConfigurationEvents {
   readonly leveled: (logger: string, level: unknown) => void;
 }
 
-export class Configurations {
-  readonly #events: ConfigurationEvents;
+export class ConfigStore {
+  readonly #events: ConfigStoreEvents;
   #connectors = new Map<string, Stored>();
   /** The number of tasks for which earlier ones were fenced. Tasks of a deleted connector may still run somewhere. */
   #fencedFor = new Map<string, number>();
   /** Gets the records during a second replay. */
-  #next: Configurations | undefined;
+  #next: ConfigStore | undefined;
 
-  constructor(events: ConfigurationEvents) {
+  constructor(events: ConfigStoreEvents) {
     this.#events = events;
   }
 
@@ -86,7 +86,7 @@ export class Configurations {
   /** Only the result of a second replay counts: an earlier deletion would drop the slot of the current connector. */
   clear(replayed: Promise<void>): void {
     const changed = new Set<string>();
-    const next = new Configurations({ changed: (name) => changed.add(name), restart() {}, leveled() {} });
+    const next = new ConfigStore({ changed: (name) => changed.add(name), restart() {}, leveled() {} });
     this.#next = next;
     void replayed.then(() => {
       if (this.#next !== next) return;
@@ -105,7 +105,7 @@ export class Configurations {
   }
 
   #apply(key: string, text: string | undefined): void {
-    const value = text === undefined ? undefined : parseObject(text);
+    const value = text === undefined ? undefined : parseJsonObject(text);
     const [, kind, name = ""] =
       /^(connector|target-state|tasks-fencing|task|commit|restart-connector|logger-cluster)-(.+)$/s.exec(key) ?? [];
     if (kind === "task") {
@@ -161,7 +161,7 @@ function targetIn(value: Readonly<Record<string, unknown>>): TargetState {
   return state === "PAUSED" || state === "STOPPED" ? state : "STARTED";
 }
 
-export function connectorRecord(name: string, config: StringMap | undefined): RecordToStore {
+export function connectorConfigRecord(name: string, config: StringMap | undefined): RecordToStore {
   return { key: `connector-${name}`, value: config && { properties: config } };
 }
 
@@ -171,7 +171,7 @@ export function targetStateRecord(name: string, target: TargetState | undefined)
   return { key: `target-state-${name}`, value: target && { state, "state.v2": target } };
 }
 
-export function taskRecords(name: string, tasks: readonly StringMap[]): RecordToStore[] {
+export function taskConfigRecords(name: string, tasks: readonly StringMap[]): RecordToStore[] {
   return [
     ...tasks.map((properties, task) => ({ key: `task-${name}-${task}`, value: { properties } })),
     { key: `commit-${name}`, value: { tasks: tasks.length } },
@@ -179,7 +179,7 @@ export function taskRecords(name: string, tasks: readonly StringMap[]): RecordTo
 }
 
 /** Earlier tasks are fenced, so that these many may run. */
-export function fencingRecord(name: string, tasks: number): RecordToStore {
+export function taskCountRecord(name: string, tasks: number): RecordToStore {
   return { key: `tasks-fencing-${name}`, value: { tasks } };
 }
 
@@ -187,7 +187,7 @@ export function logLevelRecord(logger: string, level: string): RecordToStore {
   return { key: `logger-cluster-${logger}`, value: { level } };
 }
 
-export function restartRecord({ connector, includeTasks, onlyFailed }: RestartRequest): RecordToStore {
+export function restartRequestRecord({ connector, includeTasks, onlyFailed }: RestartRequest): RecordToStore {
   return {
     key: `restart-connector-${connector}`,
     value: { "include-tasks": includeTasks, "only-failed": onlyFailed },

@@ -8,7 +8,7 @@ export function asJsonObject(value: unknown): JsonObject {
 }
 
 /** Throws SyntaxError. */
-export function parseObject(text: string): JsonObject {
+export function parseJsonObject(text: string): JsonObject {
   return asJsonObject(JSON.parse(text));
 }
 

@@ -13,7 +13,7 @@ interface Kept extends StoredOffset {
   readonly key: string;
 }
 
-export class Offsets {
+export class SourceOffsetStore {
   readonly #connectors = new Map<string, Map<string, Kept>>();
 
   replay(key: string, text: string | undefined): void {

@@ -1,11 +1,11 @@
 /** The topic of configurations is replayed again after it has lost records. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Configurations } from "./configurations.ts";
+import { ConfigStore } from "./configurations.ts";
 
 test("replaying Connect's internal topics again repeats no deletion or restart, and serves the old state until the replay ends", async () => {
   const events: string[] = [];
-  const configurations: Configurations = new Configurations({
+  const configurations: ConfigStore = new ConfigStore({
     changed: (name) => events.push(configurations.get(name)?.config.version ?? "deleted"),
     restart: () => events.push("restart"),
     leveled() {},

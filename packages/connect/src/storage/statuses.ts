@@ -1,6 +1,6 @@
 /** The states of connectors and tasks, and the topics that they use, as `connect-status` has them. */
 import type { RecordToStore } from "./configurations.ts";
-import { asJsonObject, parseObject } from "./json-objects.ts";
+import { asJsonObject, parseJsonObject } from "./json-objects.ts";
 
 export const connectorStates = [
   "UNASSIGNED",
@@ -11,10 +11,10 @@ export const connectorStates = [
   "RESTARTING",
   "DESTROYED",
 ] as const;
-export type State = (typeof connectorStates)[number];
+export type ConnectorState = (typeof connectorStates)[number];
 
-export interface Status {
-  readonly state: State;
+export interface ConnectorOrTaskStatus {
+  readonly state: ConnectorState;
   /** Why it failed. */
   readonly trace: string | undefined;
   readonly workerId: string;
@@ -22,22 +22,22 @@ export interface Status {
 }
 
 interface OfConnector {
-  status: Status | undefined;
-  readonly tasks: Map<number, Status>;
+  status: ConnectorOrTaskStatus | undefined;
+  readonly tasks: Map<number, ConnectorOrTaskStatus>;
   readonly topics: Map<string, string>;
 }
 
-export class Statuses {
+export class StatusStore {
   readonly #connectors = new Map<string, OfConnector>();
-  readonly #reported: (connector: string, task: number, status: Status | undefined) => void;
+  readonly #reported: (connector: string, task: number, status: ConnectorOrTaskStatus | undefined) => void;
 
   /** `reported` is called for each state of a task. */
-  constructor(reported: (connector: string, task: number, status: Status | undefined) => void) {
+  constructor(reported: (connector: string, task: number, status: ConnectorOrTaskStatus | undefined) => void) {
     this.#reported = reported;
   }
 
   replay(key: string, text: string | undefined): void {
-    const value = text === undefined ? undefined : parseObject(text);
+    const value = text === undefined ? undefined : parseJsonObject(text);
     const [, kind, name = ""] = /^status-(connector|task|topic)-(.+)$/s.exec(key) ?? [];
     if (kind === "connector") this.#of(name).status = value && statusIn(value);
     else if (kind === "task") {
@@ -67,11 +67,11 @@ export class Statuses {
       .map(([name]) => name);
   }
 
-  connector(name: string): Status | undefined {
+  connector(name: string): ConnectorOrTaskStatus | undefined {
     return this.#connectors.get(name)?.status;
   }
 
-  tasks(connector: string): ReadonlyMap<number, Status> {
+  tasks(connector: string): ReadonlyMap<number, ConnectorOrTaskStatus> {
     return this.#connectors.get(connector)?.tasks ?? new Map();
   }
 
@@ -88,7 +88,7 @@ export class Statuses {
   }
 }
 
-function statusIn(value: unknown): Status {
+function statusIn(value: unknown): ConnectorOrTaskStatus {
   const { state, trace, worker_id: workerId, version } = asJsonObject(value);
   return {
     state: connectorStates.find((each) => each === state) ?? "UNASSIGNED",
@@ -99,14 +99,18 @@ function statusIn(value: unknown): Status {
 }
 
 /** `task`: undefined for the connector itself. `status`: undefined deletes it. */
-export function statusRecord(connector: string, task: number | undefined, status: Status | undefined): RecordToStore {
+export function statusRecord(
+  connector: string,
+  task: number | undefined,
+  status: ConnectorOrTaskStatus | undefined,
+): RecordToStore {
   const key = task === undefined ? `status-connector-${connector}` : `status-task-${connector}-${task}`;
   if (status === undefined) return { key, value: undefined };
   const { state, trace = null, workerId, version = null } = status;
   return { key, value: { state, trace, worker_id: workerId, generation: 1, version } };
 }
 
-export function topicRecord(
+export function activeTopicRecord(
   connector: string,
   topic: string,
   use: { readonly task: number; readonly nowMs: number } | undefined,

@@ -4,7 +4,7 @@ import { createKafkaReplaySource, ReplayedTopic } from "@samsa/client/internals"
 import type { Logger } from "@samsa/env";
 import { ConnectError, messageWithCauses } from "../connect-error.ts";
 
-export interface TopicSettings {
+export interface StorageTopicSettings {
   readonly name: string;
   readonly partitions: number;
   /** Undefined for three, or for one on each broker if there are fewer. */
@@ -18,7 +18,12 @@ export interface TopicReplay {
 }
 
 /** Its `open` rejects with ConnectError if the records would be deleted after a while. */
-export function storageTopic(kafka: Kafka, logger: Logger, settings: TopicSettings, state: TopicReplay): ReplayedTopic {
+export function createStorageTopic(
+  kafka: Kafka,
+  logger: Logger,
+  settings: StorageTopicSettings,
+  state: TopicReplay,
+): ReplayedTopic {
   const { name } = settings;
   const check = ({ cleanupPolicy }: { readonly cleanupPolicy: string }): void => {
     if (cleanupPolicy === "compact") return;

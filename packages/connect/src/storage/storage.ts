@@ -5,23 +5,23 @@ import type { Logger } from "@samsa/env";
 import { messageWithCauses } from "../connect-error.ts";
 import type { SourceStorage } from "../tasks/source-task.ts";
 import { type ConfigRecordWriter, ConfigurationWriter } from "./configuration-writer.ts";
-import { type ConfigurationEvents, Configurations, type RecordToStore } from "./configurations.ts";
-import { Offsets } from "./offsets.ts";
-import { type Status, Statuses } from "./statuses.ts";
-import { storageTopic, type TopicSettings } from "./storage-topic.ts";
+import { ConfigStore, type ConfigStoreEvents, type RecordToStore } from "./configurations.ts";
+import { SourceOffsetStore } from "./offsets.ts";
+import { type ConnectorOrTaskStatus, StatusStore } from "./statuses.ts";
+import { createStorageTopic, type StorageTopicSettings } from "./storage-topic.ts";
 
 export interface StorageTopics {
-  readonly configs: TopicSettings;
-  readonly offsets: TopicSettings;
-  readonly statuses: TopicSettings;
+  readonly configs: StorageTopicSettings;
+  readonly offsets: StorageTopicSettings;
+  readonly statuses: StorageTopicSettings;
 }
 
-export interface StorageOptions {
+export interface WorkerStorageOptions {
   readonly topics: StorageTopics;
   readonly groupId: string;
-  readonly events: ConfigurationEvents;
+  readonly events: ConfigStoreEvents;
   /** Called for each state of a task. */
-  readonly reported: (connector: string, task: number, status: Status | undefined) => void;
+  readonly reported: (connector: string, task: number, status: ConnectorOrTaskStatus | undefined) => void;
   /** Rejects unless this worker is the leader. */
   readonly requireLeader: () => Promise<void>;
 }
@@ -29,10 +29,10 @@ export interface StorageOptions {
 /** Clients wait for the response. */
 const storingMsMax = 20_000;
 
-export class Storage {
-  readonly configurations: Configurations;
-  readonly offsets: Offsets = new Offsets();
-  readonly statuses: Statuses;
+export class WorkerStorage {
+  readonly configurations: ConfigStore;
+  readonly offsets: SourceOffsetStore = new SourceOffsetStore();
+  readonly statuses: StatusStore;
   readonly #logger: Logger;
   readonly #producer: Producer<string | null, string | null>;
   readonly #writer: ConfigurationWriter;
@@ -40,15 +40,15 @@ export class Storage {
   readonly #offsetsTopic: ReplayedTopic;
   readonly #statusesTopic: ReplayedTopic;
 
-  constructor(kafka: Kafka, logger: Logger, options: StorageOptions) {
+  constructor(kafka: Kafka, logger: Logger, options: WorkerStorageOptions) {
     const { topics, groupId, events, reported, requireLeader } = options;
     this.#logger = logger;
     this.#producer = kafka.producer({ deliveryTimeoutMs: storingMsMax });
-    this.configurations = new Configurations(events);
-    this.statuses = new Statuses(reported);
-    this.#configsTopic = storageTopic(kafka, logger, topics.configs, this.configurations);
-    this.#offsetsTopic = storageTopic(kafka, logger, topics.offsets, this.offsets);
-    this.#statusesTopic = storageTopic(kafka, logger, topics.statuses, this.statuses);
+    this.configurations = new ConfigStore(events);
+    this.statuses = new StatusStore(reported);
+    this.#configsTopic = createStorageTopic(kafka, logger, topics.configs, this.configurations);
+    this.#offsetsTopic = createStorageTopic(kafka, logger, topics.offsets, this.offsets);
+    this.#statusesTopic = createStorageTopic(kafka, logger, topics.statuses, this.statuses);
     const caughtUp = () => this.#configsTopic.caughtUp();
     this.#writer = new ConfigurationWriter(kafka, { topic: topics.configs.name, groupId, requireLeader, caughtUp });
   }

@@ -5,7 +5,7 @@ import type { RoutedRecord } from "./send-records.ts";
 import { type TaskContext, TaskStopped } from "./task-context.ts";
 
 /** Connect's names for where a record has failed. */
-export type Stage =
+export type FailureStage =
   | "TASK_POLL"
   | "TRANSFORMATION"
   | "KEY_CONVERTER"
@@ -35,7 +35,7 @@ export function deadLetterWithoutPayload({ topic, record }: RoutedRecord, refusa
   return { topic, record: { ...record, key: null, value: null, headers } };
 }
 
-export class BadRecords {
+export class BadRecordReporter {
   readonly #context: TaskContext;
 
   constructor(context: TaskContext) {
@@ -46,7 +46,7 @@ export class BadRecords {
    * Returns the dead letter, if the connector wants one. Throws TaskStopped if bad records are not tolerated, and the
    * error itself if it is an outage.
    */
-  refuse(record: BadRecord, stage: Stage, error: unknown): RoutedRecord | undefined {
+  refuse(record: BadRecord, stage: FailureStage, error: unknown): RoutedRecord | undefined {
     if (error instanceof ConverterUnavailableError) throw error;
     const { configuration, logger, counts } = this.#context;
     const { framework, hide } = configuration;
@@ -87,7 +87,7 @@ export class BadRecords {
     };
   }
 
-  #headers({ topic, partition, offset }: BadRecord, stage: Stage, error: unknown, reason: string) {
+  #headers({ topic, partition, offset }: BadRecord, stage: FailureStage, error: unknown, reason: string) {
     const { configuration, connectorName, task } = this.#context;
     const { name = "Error", stack = "" } = (error ?? {}) as Partial<Error>;
     const values: Readonly<Record<string, string | number | undefined>> = {

@@ -1,7 +1,7 @@
 /** The columns of a key whose bytes are one bare value or have a window, as in the results of SQL queries. */
 import { type Field, isPlainObject, parseExactJson, type RecordTypes, type StructType, type Type } from "@samsa/values";
-import { memoize } from "../connector/cached.ts";
 import type { Data } from "../connector/index.ts";
+import { memoize } from "../connector/memoize.ts";
 
 /** In the order of their bytes, each a long of milliseconds. */
 const windowColumns = { time: ["WINDOWSTART"], session: ["WINDOWEND", "WINDOWSTART"] } as const;

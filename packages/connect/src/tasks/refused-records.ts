@@ -19,7 +19,7 @@ export function isRecordRejectedError(error: unknown): error is KafkaError {
   return KafkaError.is(error) && refusals.has(error.code) && !error.retriable;
 }
 
-export function isTooLarge({ code }: KafkaError): boolean {
+export function isRecordTooLargeError({ code }: KafkaError): boolean {
   return code === "MESSAGE_TOO_LARGE" || code === "RECORD_LIST_TOO_LARGE";
 }
 

@@ -3,14 +3,14 @@ import { KafkaError } from "@samsa/client";
 import { backoffMs, type Clock, sleep, type Timer } from "@samsa/env";
 import { messageWithCauses } from "../connect-error.ts";
 import { ConfigurationRefused } from "../connector/index.ts";
-import type { State } from "../storage/statuses.ts";
-import { stopTimeoutMs, type TaskProgress, TaskStopped, whenAborted } from "./task-context.ts";
+import type { ConnectorState } from "../storage/statuses.ts";
+import { type TaskProgress, TaskStopped, taskStopTimeoutMs, whenAborted } from "./task-context.ts";
 
 const pauseMsMin = 1000;
 const pauseMsMax = 300_000;
 const trialMs = 10_000;
 /** More than a source or a sink waits for its connector. */
-const stopMsMax = 2 * stopTimeoutMs;
+const stopMsMax = 2 * taskStopTimeoutMs;
 
 /**
  * Whoever has fenced the task is usually the rightful one, and a new start would take the id back from it. But it can also
@@ -21,7 +21,7 @@ const fenced: ReadonlySet<string> = new Set(["PRODUCER_FENCED", "INVALID_PRODUCE
 export interface RunningTaskOptions {
   readonly clock: Clock;
   readonly run: (signal: AbortSignal, progress: TaskProgress) => Promise<void>;
-  readonly report: (state: State, trace: string | undefined) => void;
+  readonly report: (state: ConnectorState, trace: string | undefined) => void;
   /**
    * Called when the task is fenced. Resolves when the group has confirmed that it belongs to this worker, or when the
    * signal is aborted.

@@ -13,7 +13,7 @@ const unacknowledgedBytesMax = 8 * 1024 * 1024;
 /** The framing of a record in a batch, at most. */
 const overheadBytes = 32;
 
-export function recordBytes({ key, value, headers }: RoutedRecord["record"]): number {
+export function recordSizeInBytes({ key, value, headers }: RoutedRecord["record"]): number {
   let bytes = (key?.length ?? 0) + (value?.length ?? 0);
   if (Array.isArray(headers)) for (const header of headers) bytes += header.key.length + (header.value?.length ?? 0);
   return bytes;
@@ -29,7 +29,7 @@ export async function sendRecords(
   let bytes = 0;
   for (const [index, { topic, record }] of records.entries()) {
     deliveries.push(transaction.send(topic, record));
-    bytes += recordBytes(record) + overheadBytes;
+    bytes += recordSizeInBytes(record) + overheadBytes;
     if (bytes < unacknowledgedBytesMax && index < records.length - 1) continue;
     for (const { offset } of await Promise.all(deliveries)) offsets.push(offset);
     deliveries = [];

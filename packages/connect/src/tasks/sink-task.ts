@@ -15,13 +15,19 @@ import type {
 } from "../connector/index.ts";
 import { RecordRefused } from "../connector/index.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
-import { compilePattern } from "../transforms/patterns.ts";
-import { BadRecords, deadLetterWithoutPayload, type Stage } from "./bad-records.ts";
+import { compileRegex } from "../transforms/patterns.ts";
+import { BadRecordReporter, deadLetterWithoutPayload, type FailureStage } from "./bad-records.ts";
 import { isRecordRejectedError } from "./refused-records.ts";
-import { isRowSink, type SinkKeyStorage, SinkKeys } from "./row-keys/sink-keys.ts";
+import { isRowSink, SinkKeyChecker, type SinkKeyStorage } from "./row-keys/sink-keys.ts";
 import type { RoutedRecord } from "./send-records.ts";
-import { connectorContext, sleepOrThrow, stopTimeoutMs, type TaskContext, unlessAborted } from "./task-context.ts";
-import { KnownTopics } from "./topics.ts";
+import {
+  createConnectorContext,
+  raceWithAbort,
+  sleepOrThrow,
+  type TaskContext,
+  taskStopTimeoutMs,
+} from "./task-context.ts";
+import { MissingTopicCreator } from "./topics.ts";
 import {
   droppedOldRowMessage,
   droppedTruncateMessage,
@@ -45,7 +51,11 @@ const deadLetterBytesMax = 2 ** 30;
 /** A batch for a sink ends with the record that reaches this size, after decompression. */
 export const sinkBatchBytesMax = 4 * 1024 * 1024;
 
-export async function runSink(context: TaskContext, connector: SinkConnector, storage: SinkKeyStorage): Promise<void> {
+export async function runSinkTask(
+  context: TaskContext,
+  connector: SinkConnector,
+  storage: SinkKeyStorage,
+): Promise<void> {
   const { kafka, configuration, connectorName, signal } = context;
   const { framework } = configuration;
   const sink = await openUnlessStopped(connector, context, (offsets) => commitOffsets(context, consumer, offsets));
@@ -90,7 +100,7 @@ export async function runSink(context: TaskContext, connector: SinkConnector, st
   // After this time the consumer leaves its group, even if the sink does not end.
   const closed = Promise.withResolvers<void>();
   const stop = (): void => {
-    const closing = consumer.close({ timeoutMs: stopTimeoutMs });
+    const closing = consumer.close({ timeoutMs: taskStopTimeoutMs });
     closing.then(closed.resolve, closed.resolve);
   };
   signal.addEventListener("abort", stop, { once: true });
@@ -147,13 +157,13 @@ async function openUnlessStopped(
   commitOffsets: SinkContext<SettingDefinitions>["commitOffsets"],
 ): Promise<OpenSink> {
   const opening = openSink(connector, {
-    ...connectorContext(context),
+    ...createConnectorContext(context),
     commitOffsets,
     retrying: context.progress.retrying,
     reportProblem: context.progress.problem,
   });
   try {
-    return await unlessAborted(context.signal, opening, "The task was stopped before its sink was open.");
+    return await raceWithAbort(context.signal, opening, "The task was stopped before its sink was open.");
   } catch (error) {
     opening.then((sink) => sink.close?.()).catch(() => {});
     throw error;
@@ -200,7 +210,7 @@ class Subscription {
   }
 
   async #matching(regex: string): Promise<readonly string[]> {
-    const pattern = compilePattern(regex);
+    const pattern = compileRegex(regex);
     const topics = await this.#context.kafka.admin().topics.list();
     return topics.filter(({ name, isInternal }) => !isInternal && pattern.matches(name)).map(({ name }) => name);
   }
@@ -209,10 +219,10 @@ class Subscription {
 class SinkTask {
   readonly #context: TaskContext;
   readonly #sink: OpenSink;
-  readonly #bad: BadRecords;
-  readonly #topics: KnownTopics;
+  readonly #bad: BadRecordReporter;
+  readonly #topics: MissingTopicCreator;
   readonly #types = new DeclaredTypesReader();
-  readonly #keys: SinkKeys | undefined;
+  readonly #keys: SinkKeyChecker | undefined;
   /** The losses in a converter that are reported, each with its topic. */
   readonly #lossy = new Set<string>();
   #deadLetters: Producer<Uint8Array | null, Uint8Array | null> | undefined;
@@ -220,12 +230,12 @@ class SinkTask {
   constructor(context: TaskContext, sink: OpenSink, storage: SinkKeyStorage) {
     this.#context = context;
     this.#sink = sink;
-    this.#bad = new BadRecords(context);
+    this.#bad = new BadRecordReporter(context);
     const { configuration, progress } = context;
-    this.#keys = isRowSink(configuration) ? new SinkKeys(configuration, storage, progress.problem) : undefined;
+    this.#keys = isRowSink(configuration) ? new SinkKeyChecker(configuration, storage, progress.problem) : undefined;
     const { framework } = configuration;
     const replicationFactor = framework["errors.deadletterqueue.topic.replication.factor"];
-    this.#topics = new KnownTopics(context.kafka, () => ({ partitions: 1, replicationFactor, configs: {} }));
+    this.#topics = new MissingTopicCreator(context.kafka, () => ({ partitions: 1, replicationFactor, configs: {} }));
   }
 
   async run(consumer: Consumer<Buffer | null, Buffer | null>): Promise<void> {
@@ -277,7 +287,7 @@ class SinkTask {
     const { converters, transform } = this.#context.configuration;
     const { topic, topicId = "", partition, offset, timestamp } = consumed;
     const header = (name: string) => consumed.headerList.findLast(({ key }) => key === name)?.value;
-    let stage: Stage = "KEY_CONVERTER";
+    let stage: FailureStage = "KEY_CONVERTER";
     try {
       const key = await converters.key.fromBytes(topic, consumed.key, header);
       stage = "VALUE_CONVERTER";
@@ -315,7 +325,7 @@ class SinkTask {
     this.#context.progress.problem(`The records of ${topic} are written without ${loss}.`);
   }
 
-  async #refuse(consumed: Consumed, stage: Stage, error: unknown): Promise<void> {
+  async #refuse(consumed: Consumed, stage: FailureStage, error: unknown): Promise<void> {
     const { topic, partition, offset, key, value, headerList: headers, timestamp: timestampMs } = consumed;
     const letter = this.#bad.refuse({ topic, partition, offset, key, value, headers, timestampMs }, stage, error);
     if (letter !== undefined) await this.#send(letter);

@@ -6,12 +6,12 @@
  */
 import type { SnapshotRequest, SourcePartition } from "../connector/index.ts";
 import type { RecordToStore } from "../storage/configurations.ts";
-import type { Offsets } from "../storage/offsets.ts";
+import type { SourceOffsetStore } from "../storage/offsets.ts";
 
 const requested = "snapshot requested";
 
 export function snapshotRequestRecord(
-  offsets: Offsets,
+  offsets: SourceOffsetStore,
   connector: string,
   { table, truncate, id }: Pick<SnapshotRequest, "table" | "truncate"> & { readonly id: string },
 ): RecordToStore {
@@ -19,7 +19,10 @@ export function snapshotRequestRecord(
 }
 
 /** Returns `takeSnapshotRequests` for one run of a task. */
-export function snapshotRequestsOf(offsets: Offsets, connector: string): () => readonly SnapshotRequest[] {
+export function createSnapshotRequestReader(
+  offsets: SourceOffsetStore,
+  connector: string,
+): () => readonly SnapshotRequest[] {
   /** The ids of the last requests, by their tables. */
   const taken = new Map<string, unknown>();
   return () =>

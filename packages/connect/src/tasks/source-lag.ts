@@ -2,7 +2,7 @@
 import type { SourceLag } from "../connector/index.ts";
 import type { TaskCounts } from "./task-context.ts";
 
-export class ReportedLag {
+export class SourceLagTracker {
   readonly #counts: TaskCounts;
   #records: number | undefined;
   #bytes: number | undefined;

@@ -4,12 +4,12 @@
  * Invariant: the source is read only while the queue is below its limits, so it holds at most these and one batch.
  */
 import type { Data, SourceBatch, SourceOffset, SourcePartition, SourceRecord } from "../connector/index.ts";
-import { valueBytes } from "../connector/value-bytes.ts";
+import { estimateValueBytes } from "../connector/value-bytes.ts";
 import { canonicalJson } from "../storage/json-objects.ts";
 import { TaskStopped } from "./task-context.ts";
 
 const queuedRecordsMax = 5000;
-export const queuedBytesMax = 16 * 1024 * 1024;
+export const sourceQueueBytesMax = 16 * 1024 * 1024;
 
 export interface QueuedBatch {
   readonly records: readonly SourceRecord[];
@@ -34,7 +34,7 @@ export class SourceQueue {
 
   get isFull(): boolean {
     // A batch without records needs memory, too.
-    return Math.max(this.#records, this.#batches) >= queuedRecordsMax || this.#bytes >= queuedBytesMax;
+    return Math.max(this.#records, this.#batches) >= queuedRecordsMax || this.#bytes >= sourceQueueBytesMax;
   }
 
   /** Throws TaskStopped if the batch does not have the documented form. */
@@ -45,7 +45,7 @@ export class SourceQueue {
     let sizeInBytes = offsetJson.length;
     for (const { key, value, headers = [] } of records as readonly SourceRecord[]) {
       sizeInBytes += dataBytes("value", value) + dataBytes("key", key ?? noData);
-      for (const header of headers) sizeInBytes += valueBytes(header.value);
+      for (const header of headers) sizeInBytes += estimateValueBytes(header.value);
     }
     const batch = { records, partition, partitionId, offset, offsetJson, sizeInBytes };
     this.#waiting.push(batch);
@@ -73,7 +73,7 @@ const noData: Data = { value: null };
 /** A value that is not wrapped would be written as null. */
 function dataBytes(field: "key" | "value", data: Data): number {
   const isObject = typeof data === "object" && data !== null;
-  if (isObject && ("value" in data || isEmptyData(data))) return valueBytes(data.value);
+  if (isObject && ("value" in data || isEmptyData(data))) return estimateValueBytes(data.value);
   throw new TaskStopped(
     `The source has yielded a record whose ${field} is not wrapped. Write { ${field}: { value: … } }, with an optional schema beside the inner value.`,
   );

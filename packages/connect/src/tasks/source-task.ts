@@ -8,28 +8,28 @@ import type { Kafka, Producer } from "@samsa/client";
 import { printJson } from "@samsa/values";
 import type { SourceConnector, SourceOffset, SourcePartition, SourceRecord } from "../connector/index.ts";
 import { ConfigurationRefused } from "../connector/index.ts";
-import type { Offsets } from "../storage/offsets.ts";
+import type { SourceOffsetStore } from "../storage/offsets.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
-import { type BadRecord, BadRecords, deadLetterWithoutPayload, type Stage } from "./bad-records.ts";
-import { findRejectedRecords, isRecordRejectedError, isTooLarge } from "./refused-records.ts";
-import { keyFormatsOwner } from "./row-keys/key-formats.ts";
-import { type FormatToStore, SourceKeys, topicRoutingOf } from "./row-keys/source-keys.ts";
-import { type RoutedRecord, recordBytes, sendRecords } from "./send-records.ts";
-import { snapshotRequestsOf } from "./snapshot-requests.ts";
-import { ReportedLag } from "./source-lag.ts";
+import { type BadRecord, BadRecordReporter, deadLetterWithoutPayload, type FailureStage } from "./bad-records.ts";
+import { findRejectedRecords, isRecordRejectedError, isRecordTooLargeError } from "./refused-records.ts";
+import { keyFormatsConnectorName } from "./row-keys/key-formats.ts";
+import { type KeyFormatToStore, SourceKeyChecker, topicRoutingOf } from "./row-keys/source-keys.ts";
+import { type RoutedRecord, recordSizeInBytes, sendRecords } from "./send-records.ts";
+import { createSnapshotRequestReader } from "./snapshot-requests.ts";
+import { SourceLagTracker } from "./source-lag.ts";
 import { type QueuedBatch, SourceQueue } from "./source-queue.ts";
-import { connectorContext, stopTimeoutMs, type TaskContext, whenAborted } from "./task-context.ts";
-import { KnownTopics } from "./topics.ts";
+import { createConnectorContext, type TaskContext, taskStopTimeoutMs, whenAborted } from "./task-context.ts";
+import { MissingTopicCreator } from "./topics.ts";
 import {
   droppedOldRowMessage,
   droppedTruncateMessage,
   isOldRowDropped,
   isTruncateDropped,
 } from "./truncate-records.ts";
-import { TypesHeaders } from "./types-header.ts";
+import { TypesHeaderCache } from "./types-header.ts";
 
 export interface SourceStorage {
-  readonly offsets: Offsets;
+  readonly offsets: SourceOffsetStore;
   readonly topic: string;
   /** Resolves when all committed offsets are known. */
   caughtUp(): Promise<void>;
@@ -52,7 +52,7 @@ export interface SourceTaskOptions {
 type Bytes = Uint8Array | null;
 
 /** Ends the transactions of an earlier task, which cannot write from then on. */
-export async function fence(kafka: Kafka, transactionalId: string): Promise<void> {
+export async function fenceTransactionalId(kafka: Kafka, transactionalId: string): Promise<void> {
   const producer = kafka.producer({ transactionalId });
   await producer.transaction(() => {}).finally(() => producer.close());
 }
@@ -62,7 +62,7 @@ interface GivenRecord extends ConnectRecord {
   readonly onStored: SourceRecord["onStored"];
 }
 
-interface OffsetToStore extends FormatToStore {
+interface OffsetToStore extends KeyFormatToStore {
   readonly offsetJson: string | undefined;
   /** The connector by default. */
   readonly owner?: string;
@@ -73,7 +73,7 @@ interface ToSend extends RoutedRecord {
   readonly given: GivenRecord | undefined;
 }
 
-export async function runSource(context: TaskContext, options: SourceTaskOptions): Promise<void> {
+export async function runSourceTask(context: TaskContext, options: SourceTaskOptions): Promise<void> {
   const { kafka, configuration, signal } = context;
   const { framework } = configuration;
   const { transactionalId, storage, stillCurrent } = options;
@@ -101,12 +101,12 @@ class SourceTask {
   readonly #context: TaskContext;
   readonly #options: SourceTaskOptions;
   readonly #producer: Producer<Bytes, Bytes>;
-  readonly #topics: KnownTopics;
-  readonly #bad: BadRecords;
+  readonly #topics: MissingTopicCreator;
+  readonly #bad: BadRecordReporter;
   readonly #queue = new SourceQueue();
-  readonly #lag: ReportedLag;
-  readonly #types: TypesHeaders | undefined;
-  readonly #keys: SourceKeys;
+  readonly #lag: SourceLagTracker;
+  readonly #types: TypesHeaderCache | undefined;
+  readonly #keys: SourceKeyChecker;
   #hasEnded = false;
   #wake = (): void => {};
   #committed: (offset: SourceOffset, partition: SourcePartition) => void = () => {};
@@ -116,21 +116,21 @@ class SourceTask {
     this.#options = options;
     this.#producer = producer;
     const { framework, newTopicConfigs, written, plugin } = context.configuration;
-    this.#topics = new KnownTopics(context.kafka, (topic) => ({
+    this.#topics = new MissingTopicCreator(context.kafka, (topic) => ({
       partitions: framework["topic.creation.default.partitions"],
       replicationFactor: framework["topic.creation.default.replication.factor"],
       // A compacted topic would refuse dead letters without a key, and drop others.
       configs: topic === framework["errors.deadletterqueue.topic.name"] ? {} : newTopicConfigs,
     }));
-    this.#bad = new BadRecords(context);
-    this.#lag = new ReportedLag(context.counts);
-    this.#keys = new SourceKeys(context.kafka, context.configuration, {
+    this.#bad = new BadRecordReporter(context);
+    this.#lag = new SourceLagTracker(context.counts);
+    this.#keys = new SourceKeyChecker(context.kafka, context.configuration, {
       offsets: options.storage.offsets,
       connectorName: context.connectorName,
       hasConnector: options.hasConnector,
     });
     const hasTypesHeader = framework["types.header"] ?? written["connector.class"] === plugin.name;
-    this.#types = hasTypesHeader ? new TypesHeaders(context.configuration) : undefined;
+    this.#types = hasTypesHeader ? new TypesHeaderCache(context.configuration) : undefined;
   }
 
   async run(): Promise<void> {
@@ -156,8 +156,8 @@ class SourceTask {
   async #ended(reading: Promise<void>): Promise<void> {
     const { kafka, logger } = this.#context;
     const late = Promise.withResolvers<void>();
-    const timer = kafka.cluster.world.clock.setTimer(stopTimeoutMs, () => {
-      logger.warn(`The source has not ended in ${stopTimeoutMs} ms`);
+    const timer = kafka.cluster.world.clock.setTimer(taskStopTimeoutMs, () => {
+      logger.warn(`The source has not ended in ${taskStopTimeoutMs} ms`);
       late.resolve();
     });
     await Promise.race([reading.catch(() => {}), late.promise]);
@@ -169,13 +169,13 @@ class SourceTask {
     const { connector, storage } = this.#options;
     const offsetOf = (partition: SourcePartition) => storage.offsets.get(connectorName, partition);
     const batches = connector.read({
-      ...connectorContext({ ...this.#context, signal }),
+      ...createConnectorContext({ ...this.#context, signal }),
       task: this.#context.settings,
       offset: offsetOf({}),
       offsetOf,
       offsets: storage.offsets.of(connectorName),
       ...topicRoutingOf(storage.offsets, this.#context.configuration),
-      takeSnapshotRequests: snapshotRequestsOf(storage.offsets, connectorName),
+      takeSnapshotRequests: createSnapshotRequestReader(storage.offsets, connectorName),
       onCommitted: (committed) => {
         this.#committed = committed;
       },
@@ -237,7 +237,7 @@ class SourceTask {
     const formats = await this.#keys.take(this.#options.reportLoss);
     const keyFormats = formats.map((each) => ({
       ...each,
-      owner: keyFormatsOwner,
+      owner: keyFormatsConnectorName,
       offsetJson: each.offset && printJson(each.offset),
     }));
     for (;;) {
@@ -297,10 +297,10 @@ class SourceTask {
   async #tooLargeAmong(topic: string, records: readonly ToSend[]): Promise<readonly (readonly [ToSend, Error])[]> {
     // The topic's limit applies after compression.
     if (this.#context.configuration.framework["producer.override.compression.type"] !== "none") return [];
-    const largest = records.reduce((bytes, { record }) => Math.max(bytes, recordBytes(record)), 0);
+    const largest = records.reduce((bytes, { record }) => Math.max(bytes, recordSizeInBytes(record)), 0);
     const bytesMax = await this.#topics.exceededLimit(topic, largest);
     if (bytesMax === undefined) return [];
-    return records.filter(({ record }) => recordBytes(record) > bytesMax).map((each) => [each, tooLarge(each)]);
+    return records.filter(({ record }) => recordSizeInBytes(record) > bytesMax).map((each) => [each, tooLarge(each)]);
   }
 
   /** Leaves out refused records, or has their dead letters in their place. */
@@ -309,7 +309,7 @@ class SourceTask {
       const error = refused.get(each);
       if (error === undefined) return [each];
       if (each.given === undefined) return [{ ...deadLetterWithoutPayload(each, error), given: undefined }];
-      const reason = isRecordRejectedError(error) && isTooLarge(error) ? tooLarge(each) : error;
+      const reason = isRecordRejectedError(error) && isRecordTooLargeError(error) ? tooLarge(each) : error;
       const letter = this.#bad.refuse(badRecord(each.given), "KAFKA_PRODUCE", reason);
       return letter === undefined ? [] : [{ ...letter, given: undefined }];
     });
@@ -332,7 +332,7 @@ class SourceTask {
       onRefused: record.onRefused,
       onStored: record.onStored,
     };
-    let stage: Stage = "TASK_POLL";
+    let stage: FailureStage = "TASK_POLL";
     try {
       if (record.refused !== undefined) throw new Error(record.refused);
       stage = "TRANSFORMATION";
@@ -353,7 +353,7 @@ class SourceTask {
       const types = this.#types?.of(changed);
       if (types !== undefined) headers.push(types);
       stage = "KAFKA_PRODUCE";
-      const size = recordBytes({ key, value, headers });
+      const size = recordSizeInBytes({ key, value, headers });
       const sizeMax = framework["producer.override.max.request.size"];
       if (size > sizeMax)
         throw new Error(
@@ -380,7 +380,7 @@ class SourceTask {
 }
 
 function tooLarge({ topic, record }: RoutedRecord): Error {
-  const size = recordBytes(record);
+  const size = recordSizeInBytes(record);
   const enough = 2 ** Math.ceil(Math.log2(size + 1024));
   return new Error(
     `The record has ${size} bytes, more than the topic allows. Raise the limit: samsa configs alter topic ${topic} max.message.bytes=${enough}`,

@@ -2,12 +2,12 @@
 import type { Kafka } from "@samsa/client";
 import { type Clock, type Logger, sleep } from "@samsa/env";
 import type { ConnectorConfiguration } from "../configuration/connector-configuration.ts";
-import { maskingLogger } from "../configuration/hidden-secrets.ts";
+import { createMaskingLogger } from "../configuration/hidden-secrets.ts";
 import type { ConnectorContext, MachineAccess, SettingDefinitions } from "../connector/index.ts";
 import type { StringMap } from "../storage/configurations.ts";
 
 /** How long a connector may take to end after it was told to. */
-export const stopTimeoutMs = 5000;
+export const taskStopTimeoutMs = 5000;
 
 export interface TaskProgress {
   /** The task has begun. */
@@ -34,7 +34,7 @@ export interface TaskCounts {
   newestMs: number | undefined;
 }
 
-export function noCounts(): TaskCounts {
+export function createEmptyTaskCounts(): TaskCounts {
   return { records: 0, skipped: 0, behindRecords: undefined, behindBytes: undefined, newestMs: undefined };
 }
 
@@ -62,7 +62,7 @@ export class TaskStopped extends Error {
   override readonly name = "TaskStopped";
 }
 
-export function connectorContext({
+export function createConnectorContext({
   kafka,
   configuration,
   connectorName,
@@ -78,7 +78,7 @@ export function connectorContext({
     name: connectorName,
     config: configuration.own,
     signal,
-    logger: maskingLogger(logger, configuration.hide),
+    logger: createMaskingLogger(logger, configuration.hide),
     clock,
     files,
     kafka,
@@ -103,7 +103,7 @@ export function whenAborted(signal: AbortSignal): Promise<void> {
 }
 
 /** Rejects when the signal is aborted, even if the work goes on. */
-export function unlessAborted<Result>(
+export function raceWithAbort<Result>(
   signal: AbortSignal,
   work: Result | Promise<Result>,
   message: string,

@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { type RunningNode, startNode } from "samsa";
 import { type SourceBatch, sink, source } from "../connector/index.ts";
-import { openTestWorker, type TestWorker, until } from "../testing/open-worker.ts";
+import { openTestWorker, type TestWorker, waitUntil } from "../testing/open-worker.ts";
 import { sinkBatchBytesMax } from "./sink-task.ts";
-import { queuedBytesMax } from "./source-queue.ts";
+import { sourceQueueBytesMax } from "./source-queue.ts";
 
 let node: RunningNode;
 before(async () => {
@@ -24,7 +24,7 @@ const once = (batch: unknown) =>
 /** Resolves with the trace if the task fails before it has written so many records. */
 async function outcomeOf({ worker, kafka }: TestWorker, name: string, count: number): Promise<string | undefined> {
   const trace = () => worker.storage.statuses.tasks(name).get(0)?.trace;
-  await until(kafka, () => trace() !== undefined || worker.counts(name)[0]?.records === count);
+  await waitUntil(kafka, () => trace() !== undefined || worker.counts(name)[0]?.records === count);
   return trace();
 }
 
@@ -42,7 +42,7 @@ test("a batch that exceeds the producer's memory is committed, and a sink gets i
   await worker.configure("pages", { "connector.class": "pages", topic: "pages", ...compressed });
   assert.equal(await outcomeOf(opened, "pages", 1200), undefined);
   await worker.configure("sizes", { "connector.class": "sizes", topics: "pages", "value.converter": "bytes" });
-  await until(kafka, () => worker.counts("sizes")[0]?.records === 1200);
+  await waitUntil(kafka, () => worker.counts("sizes")[0]?.records === 1200);
   assert.equal(Math.max(...sizes), Math.ceil(sinkBatchBytesMax / 100_000) * 100_000);
   for (const name of worker.names) await worker.delete(name);
 });
@@ -66,7 +66,7 @@ test("a source's read-ahead is bounded in bytes, and its offset is stored as it 
   const { worker } = opened;
   await worker.configure("rows", { "connector.class": "rows", topic: "rows" });
   assert.equal(await outcomeOf(opened, "rows", 80), undefined);
-  assert.equal(aheadMax, Math.ceil(queuedBytesMax / 500_000));
+  assert.equal(aheadMax, Math.ceil(sourceQueueBytesMax / 500_000));
   await worker.storage.ofSources.caughtUp();
   assert.deepEqual(worker.storage.ofSources.offsets.get("rows", {}), { count: 80 });
   await worker.delete("rows");
@@ -120,7 +120,7 @@ test("a sink's onRevoked, and its deprecated alias left, are called when partiti
     await worker.configure(name, { "connector.class": name, topics: "single" });
     assert.equal(await outcomeOf(opened, name, 1), undefined);
     await worker.delete(name);
-    await until(kafka, () => revoked.has(name));
+    await waitUntil(kafka, () => revoked.has(name));
   }
   await worker.delete("single");
 });

@@ -11,7 +11,7 @@ export interface NewTopicSettings {
 /** Kafka's default of `max.message.bytes`, without the batch's header. A lower limit is found by sending. */
 const defaultRecordBytesMax = 1024 * 1024;
 
-export class KnownTopics {
+export class MissingTopicCreator {
   readonly #kafka: Kafka;
   readonly #settingsOf: (topic: string) => NewTopicSettings;
   readonly #known = new Set<string>();

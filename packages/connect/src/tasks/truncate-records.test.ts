@@ -2,7 +2,7 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: users write such texts as settings
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { truncateHeader } from "../connector/truncate-header.ts";
+import { truncateHeaderName } from "../connector/truncate-header.ts";
 import { isStoredRow } from "../connectors/redis/stored-rows.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
 import { isOldRowDropped, isTruncateDropped } from "./truncate-records.ts";
@@ -18,7 +18,7 @@ function event(op: string): ConnectRecord {
 test("a truncate record is detected as lost if transforms remove both its value and its truncate header", () => {
   const envelope = event("t");
   const empty = { ...envelope, value: { value: null } };
-  const unwrapped = { ...empty, headers: [{ key: truncateHeader, value: true }] };
+  const unwrapped = { ...empty, headers: [{ key: truncateHeaderName, value: true }] };
   assert.equal(isTruncateDropped(envelope, unwrapped), false);
   assert.equal(isTruncateDropped(envelope, empty), true);
   assert.equal(isTruncateDropped(unwrapped, undefined), true);

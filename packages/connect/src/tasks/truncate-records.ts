@@ -1,7 +1,7 @@
 /** Transforms can drop a truncate record, or the old row of a table without a key. Sinks would then keep too many rows. */
 import { isPlainObject } from "@samsa/values";
 import type { Data } from "../connector/index.ts";
-import { truncateHeader } from "../connector/truncate-header.ts";
+import { truncateHeaderName } from "../connector/truncate-header.ts";
 import { isChangeEvent } from "../transforms/debezium-unwrap.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
 
@@ -9,7 +9,7 @@ export const isTruncateEvent = (data: Data): boolean =>
   isPlainObject(data.value) && data.value.op === "t" && isChangeEvent(data);
 
 const hasTruncateHeader = ({ headers }: Pick<ConnectRecord, "headers">): boolean =>
-  headers.some(({ key }) => key === truncateHeader);
+  headers.some(({ key }) => key === truncateHeaderName);
 
 /** `changed`: the result of the transforms. */
 export function isTruncateDropped(given: ConnectRecord, changed: ConnectRecord | undefined): boolean {

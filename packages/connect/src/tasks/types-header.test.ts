@@ -1,15 +1,15 @@
 /** The way of a column's type from a source, through a format and the header, to a sink's transforms and the sink. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { decoder, printType } from "@samsa/values";
-import { transformChain } from "../configuration/record-chain.ts";
+import { createDecoder, printType } from "@samsa/values";
+import { createTransformChain } from "../configuration/transform-chain.ts";
 import type { Data, Schema } from "../connector/index.ts";
 import { sinkRecordTypesOf } from "../connector/types.ts";
-import { envelopeSchema, keySchema } from "../connectors/debezium/envelope-schema.ts";
+import { createEnvelopeSchema, createKeySchema } from "../connectors/debezium/envelope-schema.ts";
 import { type Converter, plainConverter } from "../converters/index.ts";
 import { JsonConverter } from "../converters/json-converter.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
-import { DeclaredTypesReader, TypesHeaders } from "./types-header.ts";
+import { DeclaredTypesReader, TypesHeaderCache } from "./types-header.ts";
 
 const price: Schema = { type: "string", logical: { kind: "decimal", precision: 10, scale: 2, encoding: "text" } };
 const tax: Schema = {
@@ -25,23 +25,27 @@ const columns = [
 const row = { id: 1, price: "12.30", tax: "1234567890123456789.10" };
 const change: ConnectRecord = {
   ...{ topic: "orders", partition: 0, offset: 0, timestampMs: 0, headers: [] },
-  key: { schema: keySchema("orders", columns, ["id"]), value: { id: 1 } },
+  key: { schema: createKeySchema("orders", columns, ["id"]), value: { id: 1 } },
   value: {
-    schema: envelopeSchema("orders", columns, { type: "struct", fields: [], field: "source" }),
+    schema: createEnvelopeSchema("orders", columns, { type: "struct", fields: [], field: "source" }),
     value: { before: null, after: row, source: {}, op: "c" },
   },
 };
 const json = (hasSchemas: boolean): Converter =>
   new JsonConverter({ hasSchemas, decimals: "BASE64", replacesNull: false });
 
-const headersOf = (converter: Converter, own = {}): TypesHeaders =>
-  new TypesHeaders({ converters: { key: converter, value: converter, header: converter }, own });
+const headersOf = (converter: Converter, own = {}): TypesHeaderCache =>
+  new TypesHeaderCache({ converters: { key: converter, value: converter, header: converter }, own });
 
 function transformed(record: ConnectRecord, ...steps: Readonly<Record<string, string>>[]): ConnectRecord {
   const texts = Object.fromEntries(
     steps.flatMap((step, at) => Object.entries(step).map(([name, text]) => [`transforms.${at}.${name}`, text])),
   );
-  const chain = transformChain({ transforms: Object.keys(steps), predicates: [] }, { written: texts, texts }, Date.now);
+  const chain = createTransformChain(
+    { transforms: Object.keys(steps), predicates: [] },
+    { written: texts, texts },
+    Date.now,
+  );
   assert.deepEqual(chain.errors, []);
   return chain.apply(record)!;
 }
@@ -88,7 +92,7 @@ for (const [name, converter] of Object.entries({ plain: plainConverter, bare: js
     const rows = [transformed(envelope, unwrap), await received(transformed(change, unwrap), converter)];
     for (const record of rows) {
       assert.deepEqual(typeTexts(record), typeTexts(envelope));
-      assert.deepEqual(decoder(sinkRecordTypesOf(record).value!)(record.value.value), [
+      assert.deepEqual(createDecoder(sinkRecordTypesOf(record).value!)(record.value.value), [
         1,
         1230n,
         123456789012345678910n,

@@ -2,9 +2,9 @@
 import { BoundedMap } from "@samsa/env";
 import { sanitizeName } from "@samsa/registry/types";
 import {
-  defaultPlaceholder,
-  envelopeType,
-  isNested,
+  debeziumEnvelopeType,
+  defaultUnavailablePlaceholder,
+  isNestedType,
   isPlainObject,
   printType,
   printTypesHeader,
@@ -15,10 +15,10 @@ import {
   typesHeaderName,
 } from "@samsa/values";
 import type { ConnectorConfiguration } from "../configuration/connector-configuration.ts";
-import { memoize } from "../connector/cached.ts";
 import type { Data, Schema } from "../connector/index.ts";
-import { logicalNames } from "../connector/logical-names.ts";
-import { encodedTypeOf } from "../connector/types.ts";
+import { logicalTypeNames } from "../connector/logical-names.ts";
+import { memoize } from "../connector/memoize.ts";
+import { encodedTypeOfSchema } from "../connector/types.ts";
 import type { Converter } from "../converters/index.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
 import { keyColumnsOf } from "./key-columns.ts";
@@ -33,7 +33,7 @@ const topicsMax = 1000;
 const noSchema: Schema = { type: "string" };
 
 /** Computes the header once for each topic and pair of schemas. */
-export class TypesHeaders {
+export class TypesHeaderCache {
   readonly #converters: ConnectorConfiguration["converters"];
   readonly #placeholder: string | undefined;
   readonly #headers = new WeakMap<Schema, WeakMap<Schema, Map<string, WrittenHeader | null>>>();
@@ -41,7 +41,8 @@ export class TypesHeaders {
   constructor({ converters, own }: Pick<ConnectorConfiguration, "converters" | "own">) {
     const placeholder = own["unavailable.value.placeholder"];
     this.#converters = converters;
-    this.#placeholder = typeof placeholder === "string" && placeholder !== defaultPlaceholder ? placeholder : undefined;
+    this.#placeholder =
+      typeof placeholder === "string" && placeholder !== defaultUnavailablePlaceholder ? placeholder : undefined;
   }
 
   /** Returns undefined if the formats lose no type. */
@@ -78,9 +79,12 @@ const structSchemaOf = ({ schema, value }: Data): Schema =>
 function writtenType(schema: Schema, { structs }: Converter): { type: Type; isLost: boolean } | undefined {
   if (schema === noSchema || structs === undefined) return undefined;
   const { decimals, hasSchema } = structs;
-  const type = encodedTypeOf(schema, { decimals });
+  const type = encodedTypeOfSchema(schema, { decimals });
   if (!hasSchema) return { type, isLost: !isTextOnly(schema) };
-  return { type, isLost: printType(type) !== printType(encodedTypeOf(schema, { decimals, ignoresLogical: true })) };
+  return {
+    type,
+    isLost: printType(type) !== printType(encodedTypeOfSchema(schema, { decimals, ignoresLogical: true })),
+  };
 }
 
 /** Such as the rows of a CSV file. */
@@ -111,7 +115,7 @@ export class DeclaredTypesReader {
     if (types === undefined) return { key, value };
     const declared = memoize(this.#declared, types, () => ({
       key: types.key && new DeclaredType(types.key),
-      value: types.value && new DeclaredType(types.envelope ? envelopeType(types.value) : types.value),
+      value: types.value && new DeclaredType(types.envelope ? debeziumEnvelopeType(types.value) : types.value),
     }));
     const columns = keyColumnsOf(keyBytes, key, types);
     const typedKey = columns === undefined ? (declared.key?.apply(key) ?? key) : { ...key, columns };
@@ -146,8 +150,8 @@ function withLogical<Described extends Schema>(schema: Described, type: Type | u
   }
   if (type?.kind === "list" && items !== undefined) return { ...schema, items: withLogical(items, type.items) };
   if (type?.kind === "map" && values !== undefined) return { ...schema, values: withLogical(values, type.values) };
-  if (type === undefined || isNested(type) || (fields ?? items ?? values) !== undefined) return schema;
+  if (type === undefined || isNestedType(type) || (fields ?? items ?? values) !== undefined) return schema;
   // The converter has turned a Decimal into its text.
-  if (name === logicalNames.decimal && type.kind !== "decimal") return schema;
-  return { ...schema, logical: name === logicalNames.decimal ? { ...type, encoding: "text" } : type };
+  if (name === logicalTypeNames.decimal && type.kind !== "decimal") return schema;
+  return { ...schema, logical: name === logicalTypeNames.decimal ? { ...type, encoding: "text" } : type };
 }

@@ -1,6 +1,11 @@
 /** Checks that a sink's target gets each record. */
 import type { OpenSink, SettingDefinitions, SinkConnector, SinkRecord } from "../connector/index.ts";
-import { CheckedConnector, CheckTexts, type ConnectorCheckOptions, recordsAre } from "./checked-connector.ts";
+import {
+  type ConnectorCheckOptions,
+  ConnectorUnderTest,
+  NumberedTestTexts,
+  recordProblemMessage,
+} from "./checked-connector.ts";
 
 export interface SinkCheckOptions extends ConnectorCheckOptions {
   /**
@@ -28,8 +33,8 @@ export async function checkSink<Definitions extends SettingDefinitions>(
   options: SinkCheckOptions,
 ): Promise<void> {
   const state: WriteState = { failsNext: false };
-  await using checked = await CheckedConnector.open(observed(connector as SinkConnector, state), options);
-  const texts = new CheckTexts();
+  await using checked = await ConnectorUnderTest.open(observed(connector as SinkConnector, state), options);
+  const texts = new NumberedTestTexts();
   let producedOffset: number | undefined;
   const produce = async (added: readonly string[]): Promise<void> => {
     await using producer = checked.kafka.producer({ requestBytesMax: 2 ** 30 });
@@ -39,7 +44,7 @@ export async function checkSink<Definitions extends SettingDefinitions>(
       producedOffset = (await producer.send(options.topic, record)).offset;
     }
   };
-  const missing = async () => recordsAre(texts.compare(await options.read()).missing, "missing or changed");
+  const missing = async () => recordProblemMessage(texts.compare(await options.read()).missing, "missing or changed");
   const verify = async (): Promise<void> => {
     await checked.eventually(() =>
       state.writtenOffset !== producedOffset ? "It does not write all records." : undefined,
@@ -47,7 +52,8 @@ export async function checkSink<Definitions extends SettingDefinitions>(
     // The worker commits the offsets when `write` has resolved.
     if (connector.commitsOffsets === true) await checked.eventually(missing);
     else checked.fail(await missing());
-    if (options.isExactlyOnce) checked.fail(recordsAre(texts.compare(await options.read()).doubled, "written twice"));
+    if (options.isExactlyOnce)
+      checked.fail(recordProblemMessage(texts.compare(await options.read()).doubled, "written twice"));
   };
   await checked.create({ topics: options.topic });
   await produce(texts.create(5));

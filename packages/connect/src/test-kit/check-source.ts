@@ -1,6 +1,11 @@
 /** Checks that a source writes each item of its system exactly once. */
 import type { SettingDefinitions, SourceConnector } from "../connector/index.ts";
-import { CheckedConnector, CheckTexts, type ConnectorCheckOptions, recordsAre } from "./checked-connector.ts";
+import {
+  type ConnectorCheckOptions,
+  ConnectorUnderTest,
+  NumberedTestTexts,
+  recordProblemMessage,
+} from "./checked-connector.ts";
 
 export interface SourceCheckOptions extends ConnectorCheckOptions {
   /** Adds an item to the other system for each text, such as a row or a line. The system is empty at first. */
@@ -21,19 +26,22 @@ export async function checkSource<Definitions extends SettingDefinitions>(
   options: SourceCheckOptions,
 ): Promise<void> {
   const interruption = { isRequested: false, isCommitted: false };
-  await using checked = await CheckedConnector.open(interruptible(connector as SourceConnector, interruption), options);
-  const texts = new CheckTexts();
+  await using checked = await ConnectorUnderTest.open(
+    interruptible(connector as SourceConnector, interruption),
+    options,
+  );
+  const texts = new NumberedTestTexts();
   let first = 0;
   const compared = async () => texts.compare(await recordsOf(checked, options.topic), first);
   const addAndVerify = async (added: readonly string[]): Promise<void> => {
     await options.add(added);
-    await checked.eventually(async () => recordsAre((await compared()).missing, "missing or changed"));
-    checked.fail(recordsAre((await compared()).doubled, "written twice"));
+    await checked.eventually(async () => recordProblemMessage((await compared()).missing, "missing or changed"));
+    checked.fail(recordProblemMessage((await compared()).doubled, "written twice"));
   };
   await checked.create("topic" in connector.config ? { topic: options.topic } : {});
   // A database's first row can be in both its snapshot and its log.
   await options.add(texts.create(1));
-  await checked.eventually(async () => recordsAre((await compared()).missing, "missing or changed"));
+  await checked.eventually(async () => recordProblemMessage((await compared()).missing, "missing or changed"));
   first = texts.count;
   await addAndVerify(texts.create(5));
 
@@ -84,7 +92,7 @@ function interruptible(
   };
 }
 
-async function recordsOf({ kafka }: CheckedConnector, topic: string): Promise<string[]> {
+async function recordsOf({ kafka }: ConnectorUnderTest, topic: string): Promise<string[]> {
   const records: string[] = [];
   await using consumer = kafka.consumer({ topics: topic, from: "earliest", until: "end" });
   for await (const { value } of consumer) records.push(String(value));

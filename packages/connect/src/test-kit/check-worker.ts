@@ -1,12 +1,12 @@
 /** The worker of a check. It has a group and topics of its own, so several checks can share a cluster. */
 import { Kafka, type KafkaOptions } from "@samsa/client";
 import { createRealWorld, silentLogger } from "@samsa/env";
-import { Plugins } from "../configuration/plugins.ts";
-import { noSecrets } from "../configuration/secrets.ts";
+import { PluginRegistry } from "../configuration/plugins.ts";
+import { noSecretProviders } from "../configuration/secrets.ts";
 import type { MachineAccess, SinkConnector, SourceConnector } from "../connector/index.ts";
 import { Worker } from "../worker/worker.ts";
 
-export function createCheckWorker(
+export function createTestKitWorker(
   connector: SourceConnector | SinkConnector,
   options: { readonly cluster: KafkaOptions; readonly topic: string; readonly access?: Partial<MachineAccess> },
 ): { readonly kafka: Kafka; readonly worker: Worker; readonly name: string } {
@@ -16,8 +16,8 @@ export function createCheckWorker(
   const worker = new Worker({
     connection: options.cluster,
     world: createRealWorld({ logger: silentLogger }),
-    plugins: new Plugins([plugin], "1"),
-    secrets: noSecrets,
+    plugins: new PluginRegistry([plugin], "1"),
+    secrets: noSecretProviders,
     defaults: {},
     groupId: name,
     topics: { configs: topic("configs"), offsets: topic("offsets"), statuses: topic("status") },

@@ -24,7 +24,7 @@ const pollMs = 20;
 const textPattern = /check(\d+)x+end/g;
 
 /** Numbered texts of letters and digits, which are found in any format. */
-export class CheckTexts {
+export class NumberedTestTexts {
   readonly #texts: string[] = [];
 
   create(count: number, length = 1): string[] {
@@ -48,10 +48,10 @@ export class CheckTexts {
   }
 }
 
-export const recordsAre = (numbers: readonly number[], state: string): string | undefined =>
+export const recordProblemMessage = (numbers: readonly number[], state: string): string | undefined =>
   numbers.length === 0 ? undefined : `These records are ${state}: ${numbers.join(", ")}.`;
 
-export class CheckedConnector implements AsyncDisposable {
+export class ConnectorUnderTest implements AsyncDisposable {
   readonly kafka: Kafka;
   /** What is being checked, for messages. */
   rule = "the first start";
@@ -70,10 +70,10 @@ export class CheckedConnector implements AsyncDisposable {
   static async open(
     connector: SourceConnector | SinkConnector,
     options: ConnectorCheckOptions,
-  ): Promise<CheckedConnector> {
-    const { createCheckWorker } = await import("./check-worker.ts");
+  ): Promise<ConnectorUnderTest> {
+    const { createTestKitWorker: createCheckWorker } = await import("./check-worker.ts");
     const { kafka, worker, name } = createCheckWorker(connector, options);
-    return new CheckedConnector(kafka, worker, name, options);
+    return new ConnectorUnderTest(kafka, worker, name, options);
   }
 
   async create(config: Readonly<Record<string, string>>): Promise<void> {

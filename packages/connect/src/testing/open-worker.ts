@@ -1,24 +1,24 @@
 /** A worker on a node of its own, with connectors of the test. */
 import { Kafka, type KafkaOptions } from "@samsa/client";
 import { createRealWorld, type Logger, silentLogger, sleep } from "@samsa/env";
-import { type ConnectorPlugin, Plugins } from "../configuration/plugins.ts";
-import { noSecrets } from "../configuration/secrets.ts";
+import { type ConnectorPlugin, PluginRegistry } from "../configuration/plugins.ts";
+import { noSecretProviders } from "../configuration/secrets.ts";
 import type { MachineAccess, SinkConnector, SourceConnector } from "../connector/index.ts";
 import { builtInConnectors } from "../connectors/built-in.ts";
 import type { StringMap } from "../storage/configurations.ts";
-import type { State } from "../storage/statuses.ts";
+import type { ConnectorState } from "../storage/statuses.ts";
 import { Worker, type WorkerOptions } from "../worker/worker.ts";
 
 export interface TestWorker extends AsyncDisposable {
   readonly worker: Worker;
   readonly kafka: Kafka;
   /** Resolves when the connector, or its task, is in the state. */
-  reaches(name: string, state: State, task?: number): Promise<void>;
+  reaches(name: string, state: ConnectorState, task?: number): Promise<void>;
   /** Reads so many records of a topic, as texts. */
   read(topic: string, count: number): Promise<{ readonly key: string | null; readonly value: string | null }[]>;
 }
 
-export function testPlugin(
+export function createTestPlugin(
   name: string,
   connector: SourceConnector | SinkConnector,
   replaces: readonly string[] = [],
@@ -27,7 +27,7 @@ export function testPlugin(
 }
 
 /** Resolves when the condition holds. */
-export async function until({ cluster }: Kafka, holds: () => boolean | Promise<boolean>): Promise<void> {
+export async function waitUntil({ cluster }: Kafka, holds: () => boolean | Promise<boolean>): Promise<void> {
   while (!(await holds())) await sleep(cluster.world.clock, 10);
 }
 
@@ -39,7 +39,7 @@ export async function openTestWorker(
     replaces = {},
     logger = silentLogger,
     defaults = {},
-    secrets = noSecrets,
+    secrets = noSecretProviders,
     access = {},
     port = 8083,
     ...others
@@ -55,12 +55,14 @@ export async function openTestWorker(
   } = {},
 ): Promise<TestWorker> {
   const connection = typeof cluster === "string" ? { brokers: cluster } : cluster;
-  const plugins = Object.entries(connectors).map(([name, connector]) => testPlugin(name, connector, replaces[name]));
+  const plugins = Object.entries(connectors).map(([name, connector]) =>
+    createTestPlugin(name, connector, replaces[name]),
+  );
   const topic = (name: string, partitions: number) => ({ name, partitions, replicationFactor: undefined });
   const worker = new Worker({
     connection,
     world: createRealWorld({ logger }),
-    plugins: new Plugins([...plugins, ...builtInConnectors("test")], "test"),
+    plugins: new PluginRegistry([...plugins, ...builtInConnectors("test")], "test"),
     secrets,
     defaults,
     groupId: "connect-cluster",
@@ -85,7 +87,7 @@ export async function openTestWorker(
     kafka,
     async reaches(name, state, task) {
       const { statuses } = worker.storage;
-      await until(kafka, () => {
+      await waitUntil(kafka, () => {
         const status = task === undefined ? statuses.connector(name) : statuses.tasks(name).get(task);
         return status?.state === state;
       });

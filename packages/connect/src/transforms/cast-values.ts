@@ -1,35 +1,35 @@
 /** The conversions of Kafka's `Cast`, which are those of Java's number classes. */
 import {
-  decoder,
-  defaultPlaceholder,
+  createDecoder,
+  createValuePrinter,
+  defaultUnavailablePlaceholder,
   isExactNumber,
-  orThrow,
   placeholderPredicate,
   shortestFloat32,
   type Type,
-  textPrinter,
+  throwIfUnconvertible,
 } from "@samsa/values";
-import { memoize } from "../connector/cached.ts";
 import type { Data, SchemaType } from "../connector/index.ts";
-import { logicalNames } from "../connector/logical-names.ts";
+import { logicalTypeNames } from "../connector/logical-names.ts";
+import { memoize } from "../connector/memoize.ts";
 import { typeOfData } from "../connector/types.ts";
-import { textOf, timeTextOf } from "../converters/value-text.ts";
+import { formatLogicalTime, valueToText } from "../converters/value-text.ts";
 
 const integerBits: Partial<Record<SchemaType, number>> = { int8: 8, int16: 16, int32: 32, int64: 64 };
 
 /** An empty cell of a table is no zero. */
-export const isBlank = (value: unknown): boolean => typeof value === "string" && value.trim() === "";
+export const isBlankText = (value: unknown): boolean => typeof value === "string" && value.trim() === "";
 
 /** A bigint for integers, a number for floats, and `{ decimal }` for the text of a decimal. */
 type Operand = bigint | number | boolean | string | { readonly decimal: string };
 
 /** Throws if the value cannot be cast. */
-export function castTo(type: SchemaType, data: Data): unknown {
+export function castValue(type: SchemaType, data: Data): unknown {
   const { value } = data;
   if (value === null || value === undefined) return null;
   const decimal = decodedDecimalOf(data);
   if (type === "string") return decimal ?? stringOf(data);
-  if (isBlank(value)) return null;
+  if (isBlankText(value)) return null;
   const operand = decimal === undefined ? operandOf(data) : { decimal };
   if (operand === undefined) throw new Error("Bytes, lists and structs can only be cast to string.");
   const bits = integerBits[type];
@@ -50,13 +50,13 @@ function decodedDecimalOf(data: Data): string | undefined {
   const type = typeOfData(data);
   if ((type?.kind !== "decimal" && type?.kind !== "numeric") || (type.encoding ?? "text") === "text") return undefined;
   return memoize(decimalReaders, type, () => {
-    const [decode, print] = [decoder(type), textPrinter(type)];
-    return (value) => print(orThrow(decode(value)));
+    const [decode, print] = [createDecoder(type), createValuePrinter(type)];
+    return (value) => print(throwIfUnconvertible(decode(value)));
   })(data.value);
 }
 
 function operandOf({ schema, value }: Data): Operand | undefined {
-  if (schema?.name === logicalNames.decimal) return { decimal: String(value) };
+  if (schema?.name === logicalTypeNames.decimal) return { decimal: String(value) };
   if (isExactNumber(value)) return Number(value.rawJSON);
   if (typeof value !== "number") return typeof value === "object" ? undefined : (value as Operand);
   if (schema?.type === "float") return Math.fround(value);
@@ -95,10 +95,10 @@ const isPlaceholder = placeholderPredicate();
 function stringOf(data: Data): string {
   const { schema, value } = data;
   // Sinks would take the JSON text of this list for the new value.
-  if (Array.isArray(value) && isPlaceholder(value)) return defaultPlaceholder;
+  if (Array.isArray(value) && isPlaceholder(value)) return defaultUnavailablePlaceholder;
   if (ArrayBuffer.isView(value)) return Buffer.from(value as Uint8Array).toString("base64");
-  if (typeof value !== "number") return textOf(schema, value);
-  if (typeof operandOf(data) === "bigint") return timeTextOf(schema, value) ?? String(value);
+  if (typeof value !== "number") return valueToText(schema, value);
+  if (typeof operandOf(data) === "bigint") return formatLogicalTime(schema, value) ?? String(value);
   return javaFloatText(schema?.type === "float" ? shortestFloat32(Math.fround(value)) : value);
 }
 

@@ -1,8 +1,15 @@
 /** Kafka's `Cast`. */
 import type { Data, Schema, SchemaType } from "../connector/index.ts";
-import { castTo } from "./cast-values.ts";
-import { type Field, fieldOf, fieldsOf, replaceNullSetting, SchemaChangeCache, withFields } from "./structs.ts";
-import { kafkaTransforms, parsePair, type TransformPlugin, transformPlugin } from "./transform.ts";
+import { castValue } from "./cast-values.ts";
+import {
+  fieldDataOf,
+  type NamedFieldData,
+  replaceNullSetting,
+  requireStructValue,
+  SchemaUpdateCache,
+  withFields,
+} from "./structs.ts";
+import { defineTransformPlugin, kafkaTransformsPackage, parseColonPair, type TransformPlugin } from "./transform.ts";
 
 const typesByName: ReadonlyMap<string, SchemaType> = new Map([
   ["int8", "int8"],
@@ -23,21 +30,21 @@ function typeNamed(name: string): SchemaType {
 
 /** Returns the function that casts a value with its schema. */
 function caster(type: SchemaType, isWhole: boolean): (data: Data) => Data {
-  const schemas = new SchemaChangeCache();
+  const schemas = new SchemaUpdateCache();
   const optional: Schema = { type, optional: true };
   const changed = (schema: Schema): Schema => {
-    const defaultValue = castTo(type, { schema, value: schema.default });
+    const defaultValue = castValue(type, { schema, value: schema.default });
     return { type, optional: schema.optional === true, ...(defaultValue === null ? {} : { default: defaultValue }) };
   };
   return (data) => {
     const { schema } = data;
-    const value = castTo(type, data);
+    const value = castValue(type, data);
     return { schema: isWhole || schema === undefined ? optional : schemas.of(schema, () => changed(schema)), value };
   };
 }
 
-export const cast: TransformPlugin = transformPlugin({
-  names: ["Cast", `${kafkaTransforms}Cast`],
+export const castTransform: TransformPlugin = defineTransformPlugin({
+  names: ["Cast", `${kafkaTransformsPackage}Cast`],
   doc: "Converts fields, or the whole key or value, to other types.",
   hasSides: true,
   config: {
@@ -50,14 +57,14 @@ export const cast: TransformPlugin = transformPlugin({
       const castWhole = caster(typeNamed(whole), true);
       return (record) => (record[side].value === null ? record : { ...record, [side]: castWhole(record[side]) });
     }
-    const pairs = spec.map((each) => parsePair(each, "spec"));
+    const pairs = spec.map((each) => parseColonPair(each, "spec"));
     const casters = pairs.map(([name, type]) => [name, caster(typeNamed(type), false)] as const);
-    const schemas = new SchemaChangeCache();
+    const schemas = new SchemaUpdateCache();
     return (record) => {
       if (record[side].value === null) return record;
-      const data = { ...record[side], value: fieldsOf(record[side], "Cast", replacesNull) };
-      const changed = casters.flatMap(([name, castField]): Field[] => {
-        const field = fieldOf(data, name);
+      const data = { ...record[side], value: requireStructValue(record[side], "Cast", replacesNull) };
+      const changed = casters.flatMap(([name, castField]): NamedFieldData[] => {
+        const field = fieldDataOf(data, name);
         return data.schema !== undefined && field.schema === undefined ? [] : [{ name, ...castField(field) }];
       });
       return { ...record, [side]: withFields(data, changed, schemas) };

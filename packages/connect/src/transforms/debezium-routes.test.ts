@@ -1,7 +1,7 @@
 /** The transform `outbox` with the forms that columns have in Samsa's sources and in Debezium's. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { transformChain } from "../configuration/record-chain.ts";
+import { createTransformChain } from "../configuration/transform-chain.ts";
 import type { Data, Schema } from "../connector/index.ts";
 import { JsonConverter } from "../converters/json-converter.ts";
 import type { ConnectRecord } from "./transform.ts";
@@ -12,7 +12,7 @@ const event = { id: text("1"), aggregatetype: text("order"), aggregateid: text("
 function routed(settings: Record<string, string>, columns: Record<string, Data>, op = "c"): ConnectRecord | undefined {
   const given = Object.entries({ type: "outbox", ...settings });
   const texts = Object.fromEntries(given.map(([name, value]) => [`transforms.it.${name}`, value]));
-  const chain = transformChain({ transforms: ["it"], predicates: [] }, { written: texts, texts }, Date.now);
+  const chain = createTransformChain({ transforms: ["it"], predicates: [] }, { written: texts, texts }, Date.now);
   assert.deepEqual(chain.errors, []);
   const row = Object.entries({ ...event, ...columns });
   const fields = row.map(([field, { schema }]) => ({ ...(schema as Schema), field }));

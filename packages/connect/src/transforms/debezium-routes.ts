@@ -1,18 +1,18 @@
 /** Debezium's ByLogicalTableRouter, which joins the topics of several tables, and its outbox. */
-import { isPlainObject, parseLosslessJson, parseTimestamp, printUnquoted } from "@samsa/values";
+import { isPlainObject, parseIsoTimestamp, parseLosslessJson, printUnquotedJson } from "@samsa/values";
 import type { Data, Header, Schema } from "../connector/index.ts";
 import { typeOfData } from "../connector/types.ts";
 import { toJsonValue } from "../converters/json-values.ts";
 import { isChangeEvent } from "./debezium-unwrap.ts";
-import { compilePattern, patternError } from "./patterns.ts";
-import { type Field, fieldAt, SchemaChangeCache, withFields } from "./structs.ts";
-import { transformPlugin } from "./transform.ts";
+import { compileRegex, regexSyntaxError } from "./patterns.ts";
+import { fieldDataAtPath, type NamedFieldData, SchemaUpdateCache, withFields } from "./structs.ts";
+import { defineTransformPlugin } from "./transform.ts";
 
 const sameKeys = "so rows of different tables with the same key replace each other";
 const keyWithoutFields = `The transform route cannot add the table's name to a key without fields, ${sameKeys}. Put it before the transform that extracts the key, or set key.enforce.uniqueness=false if the keys are unique.`;
 const emptyTableName = `The transform route adds an empty name to the keys, ${sameKeys}. Set key.field.replacement.`;
 
-export const logicalTableRouter = transformPlugin({
+export const logicalTableRouter = defineTransformPlugin({
   names: ["route", "io.debezium.transforms.ByLogicalTableRouter"],
   doc: "Routes the changes of several tables to one topic.",
   config: {
@@ -20,7 +20,7 @@ export const logicalTableRouter = transformPlugin({
       type: "string",
       importance: "low",
       doc: "A regular expression for the whole topic name.",
-      check: patternError,
+      check: regexSyntaxError,
     },
     "topic.replacement": { type: "string", importance: "low", doc: "The new topic; $1 is the first group." },
     "key.enforce.uniqueness": {
@@ -40,14 +40,14 @@ export const logicalTableRouter = transformPlugin({
       optional: true,
       importance: "low",
       doc: "A regular expression for the value of the added key field.",
-      check: patternError,
+      check: regexSyntaxError,
     },
     "key.field.replacement": { type: "string", default: "", importance: "low", doc: "The replacement for that value." },
   },
   create(config) {
-    const topics = compilePattern(config["topic.regex"]);
-    const keys = config["key.field.regex"] ? compilePattern(config["key.field.regex"]) : undefined;
-    const schemas = new SchemaChangeCache();
+    const topics = compileRegex(config["topic.regex"]);
+    const keys = config["key.field.regex"] ? compileRegex(config["key.field.regex"]) : undefined;
+    const schemas = new SchemaUpdateCache();
     return (record, report) => {
       const topic = topics.replaced(record.topic, config["topic.replacement"]);
       if (topic === undefined || topic === "") return record;
@@ -58,7 +58,7 @@ export const logicalTableRouter = transformPlugin({
       }
       const table = keys?.replaced(record.topic, config["key.field.replacement"]) ?? record.topic;
       if (table === "") report?.(emptyTableName);
-      const field: Field = { name: config["key.field.name"], schema: { type: "string" }, value: table };
+      const field: NamedFieldData = { name: config["key.field.name"], schema: { type: "string" }, value: table };
       return { ...record, topic, key: withFields(record.key, [field], schemas) };
     };
   },
@@ -82,7 +82,7 @@ function additionalOf(text: string): Additional {
   return { field, placement, alias };
 }
 
-export const outbox = transformPlugin({
+export const outboxEventRouter = defineTransformPlugin({
   names: ["outbox", "io.debezium.transforms.outbox.EventRouter"],
   doc: "Turns the rows of an outbox table into events, with a topic for each aggregate type.",
   config: {
@@ -136,7 +136,7 @@ export const outbox = transformPlugin({
       default: "(?<routedByValue>.*)",
       importance: "low",
       doc: "A regular expression for the value of that column.",
-      check: patternError,
+      check: regexSyntaxError,
     },
     "route.topic.replacement": {
       type: "string",
@@ -153,14 +153,14 @@ export const outbox = transformPlugin({
     },
   },
   create(config) {
-    const topics = compilePattern(config["route.topic.regex"]);
+    const topics = compileRegex(config["route.topic.regex"]);
     const additional = config["table.fields.additional.placement"].map(additionalOf);
     const isEnveloped = additional.some(({ placement }) => placement === "envelope");
-    const schemas = new SchemaChangeCache();
+    const schemas = new SchemaUpdateCache();
     return (record) => {
       if (record.value.value === null) return undefined;
       if (!isChangeEvent(record.value)) return record;
-      const op = fieldAt(record.value, ["op"])?.value;
+      const op = fieldDataAtPath(record.value, ["op"])?.value;
       if (op === "d" || op === "t") return undefined;
       if (op === "u") {
         if (config["table.op.invalid.behavior"].toLowerCase() === "fatal")
@@ -169,9 +169,9 @@ export const outbox = transformPlugin({
           );
         return undefined;
       }
-      const row = fieldAt(record.value, ["after"]) ?? { value: null };
+      const row = fieldDataAtPath(record.value, ["after"]) ?? { value: null };
       const column = (name: string): Data => {
-        const found = fieldAt(row, [name]);
+        const found = fieldDataAtPath(row, [name]);
         if (found !== undefined) return found;
         throw new Error(`The outbox has no column ${name}.`);
       };
@@ -179,7 +179,8 @@ export const outbox = transformPlugin({
       const envelope: (Data & { readonly name: string })[] = [];
       let { partition } = record;
       for (const { field, placement, alias } of additional) {
-        if (!config["table.fields.additional.error.on.missing"] && fieldAt(row, [field]) === undefined) continue;
+        if (!config["table.fields.additional.error.on.missing"] && fieldDataAtPath(row, [field]) === undefined)
+          continue;
         const { schema, value } = column(field);
         if (placement === "header") headers.push({ key: alias, schema, value });
         else if (placement === "envelope") envelope.push({ name: alias, schema, value });
@@ -215,7 +216,7 @@ export const outbox = transformPlugin({
         key: column(config["table.field.event.key"]),
         value: value(),
         headers,
-        timestampMs: ownTimeMs ?? timeMsOf(fieldAt(record.value, ["ts_ms"]) ?? { value: null }, "ts_ms"),
+        timestampMs: ownTimeMs ?? timeMsOf(fieldDataAtPath(record.value, ["ts_ms"]) ?? { value: null }, "ts_ms"),
       };
     };
   },
@@ -240,7 +241,7 @@ function timeMsOf(data: Data, column: string): number | undefined {
   if (value === null) return undefined;
   const type = typeOfData(data);
   const digits = typeof value === "string" ? 9 : type !== undefined && "digits" in type ? type.digits : 3;
-  const units = typeof value === "string" ? parseTimestamp(value, digits) : value;
+  const units = typeof value === "string" ? parseIsoTimestamp(value, digits) : value;
   const isCounted = typeof units === "bigint" || (typeof units === "number" && Number.isFinite(units));
   if (isCounted) {
     const whole = typeof units === "bigint" ? units : BigInt(Math.floor(units));
@@ -248,6 +249,6 @@ function timeMsOf(data: Data, column: string): number | undefined {
     if (Number.isSafeInteger(timeMs)) return timeMs;
   }
   throw new Error(
-    `The column ${column} of the outbox has ${printUnquoted(value).slice(0, 100)}, which is not a timestamp.`,
+    `The column ${column} of the outbox has ${printUnquotedJson(value).slice(0, 100)}, which is not a timestamp.`,
   );
 }

@@ -3,14 +3,21 @@
 import { isDeepStrictEqual } from "node:util";
 import { isPlainObject } from "@samsa/values";
 import type { Data, Header } from "../connector/index.ts";
-import { truncateHeader } from "../connector/truncate-header.ts";
-import { type Field, fieldAt, fieldsOf, replaceNullSetting, SchemaChangeCache, withFields } from "./structs.ts";
+import { truncateHeaderName } from "../connector/truncate-header.ts";
+import {
+  fieldDataAtPath,
+  type NamedFieldData,
+  replaceNullSetting,
+  requireStructValue,
+  SchemaUpdateCache,
+  withFields,
+} from "./structs.ts";
 import {
   type ConnectRecord,
+  defineTransformPlugin,
   isTruncateMarker,
   type ReportProblem,
   type Transform,
-  transformPlugin,
 } from "./transform.ts";
 
 /** Fields of the event itself; all others are those of its source. */
@@ -46,15 +53,15 @@ export function isChangeEvent({ value }: Data): boolean {
  * no `source.columns`, is dropped as in Debezium.
  */
 function isKeptTruncate(event: Data): boolean {
-  if (fieldAt(event, ["op"])?.value !== "t") return false;
-  const isOfSnapshot = String(fieldAt(event, ["source", "snapshot"])?.value ?? false) !== "false";
-  return isOfSnapshot || typeof fieldAt(event, ["source", "columns"])?.value === "string";
+  if (fieldDataAtPath(event, ["op"])?.value !== "t") return false;
+  const isOfSnapshot = String(fieldDataAtPath(event, ["source", "snapshot"])?.value ?? false) !== "false";
+  return isOfSnapshot || typeof fieldDataAtPath(event, ["source", "columns"])?.value === "string";
 }
 
 const deleteModes = ["drop", "tombstone", "rewrite", "rewrite-with-tombstone"] as const;
 const oldModes = ["drop", "none", "rewrite"] as const;
 
-export const unwrap = transformPlugin({
+export const unwrapEnvelopeTransform = defineTransformPlugin({
   names: ["unwrap", "io.debezium.transforms.ExtractNewRecordState"],
   doc: "Replaces Debezium's envelope with the row after the change.",
   config: {
@@ -91,19 +98,22 @@ export const unwrap = transformPlugin({
     const headers = config["add.headers"].map((text) => addedOf(text, config["add.headers.prefix"]));
     const route = config["route.by.field"];
     const isRewriting = mode === "rewrite";
-    const schemas = new SchemaChangeCache();
+    const schemas = new SchemaUpdateCache();
     const topicOf = (row: Data): string | undefined =>
-      route === "" ? undefined : String(fieldAt(row, [route])?.value ?? "") || undefined;
+      route === "" ? undefined : String(fieldDataAtPath(row, [route])?.value ?? "") || undefined;
     const unwrapped = (record: ConnectRecord, given: Data, isDeleted: boolean): ConnectRecord => {
-      const row = config["replace.null.with.default"] ? { ...given, value: fieldsOf(given, "unwrap", true) } : given;
+      const row = config["replace.null.with.default"]
+        ? { ...given, value: requireStructValue(given, "unwrap", true) }
+        : given;
       const event = record.value;
-      const added = fields.map(({ path, name }): Field => {
-        const found = fieldAt(event, path);
+      const added = fields.map(({ path, name }): NamedFieldData => {
+        const found = fieldDataAtPath(event, path);
         return { name, schema: optional(found), logical: found?.logical, value: found?.value ?? null };
       });
       if (isRewriting)
         added.push({ name: "__deleted", schema: { type: "string", optional: true }, value: String(isDeleted) });
-      const value = added.length === 0 ? row : withFields({ ...row, value: fieldsOf(row, "unwrap") }, added, schemas);
+      const value =
+        added.length === 0 ? row : withFields({ ...row, value: requireStructValue(row, "unwrap") }, added, schemas);
       return { ...record, topic: topicOf(row) ?? record.topic, value };
     };
     const lastDeletions = new LastDeletions();
@@ -120,7 +130,7 @@ export const unwrap = transformPlugin({
       return undefined;
     };
     const ofDeletion: Transform = (record, report) => {
-      const before = fieldAt(record.value, ["before"]) ?? { value: null };
+      const before = fieldDataAtPath(record.value, ["before"]) ?? { value: null };
       const topic = topicOf(before);
       lastDeletions.set(record, topic);
       if (mode === "drop") return undefined;
@@ -135,7 +145,7 @@ export const unwrap = transformPlugin({
       lastDeletions.delete(given);
       if (!isChangeEvent(given.value)) return given;
       const more = headers.flatMap(({ path, name }): Header[] => {
-        const found = fieldAt(given.value, path);
+        const found = fieldDataAtPath(given.value, path);
         return found === undefined ? [] : [{ key: name, ...found }];
       });
       const record = more.length === 0 ? given : { ...given, headers: [...given.headers, ...more] };
@@ -144,11 +154,11 @@ export const unwrap = transformPlugin({
         return {
           ...record,
           value: { value: null },
-          headers: [...record.headers, { key: truncateHeader, value: true }],
+          headers: [...record.headers, { key: truncateHeaderName, value: true }],
         };
-      const after = fieldAt(record.value, ["after"]);
+      const after = fieldDataAtPath(record.value, ["after"]);
       if (after?.value !== null && after !== undefined) return unwrapped(record, after, false);
-      return fieldAt(record.value, ["op"])?.value === "d" ? ofDeletion(record, report) : undefined;
+      return fieldDataAtPath(record.value, ["op"])?.value === "d" ? ofDeletion(record, report) : undefined;
     };
   },
 });

@@ -1,14 +1,14 @@
 /** Kafka's transforms that add, remove and move fields. */
 import type { Type, Field as TypeField } from "@samsa/values";
-import { isPlainObject, setField } from "@samsa/values";
+import { isPlainObject, setOwnField } from "@samsa/values";
 import type { Data, Schema, SchemaField } from "../connector/index.ts";
 import { timestampSchema } from "../connector/logical-names.ts";
 import {
-  type Field,
-  fieldOf,
-  fieldsOf,
+  fieldDataOf,
+  type NamedFieldData,
   replaceNullSetting,
-  SchemaChangeCache,
+  requireStructValue,
+  SchemaUpdateCache,
   schemaOfField,
   structFieldsOf,
   structWithFields,
@@ -17,11 +17,11 @@ import {
 } from "./structs.ts";
 import {
   type ConnectRecord,
+  defineTransformPlugin,
   isTruncateMarker,
-  kafkaTransforms,
-  parsePair,
+  kafkaTransformsPackage,
+  parseColonPair,
   type TransformPlugin,
-  transformPlugin,
 } from "./transform.ts";
 
 /** The syntax V2 of KIP-821: dots separate the names, except between backticks. */
@@ -32,8 +32,8 @@ function pathOf(text: string): string[] {
   });
 }
 
-const extractField = transformPlugin({
-  names: ["ExtractField", `${kafkaTransforms}ExtractField`],
+const extractField = defineTransformPlugin({
+  names: ["ExtractField", `${kafkaTransformsPackage}ExtractField`],
   doc: "Replaces a struct or map with one of its fields.",
   hasSides: true,
   config: {
@@ -54,8 +54,9 @@ const extractField = transformPlugin({
       let data = record[side];
       if (data.value === null) return record;
       for (const name of path) {
-        const value = data.value === null ? null : fieldsOf(data, "ExtractField", config["replace.null.with.default"]);
-        const found = fieldOf({ ...data, value }, name);
+        const value =
+          data.value === null ? null : requireStructValue(data, "ExtractField", config["replace.null.with.default"]);
+        const found = fieldDataOf({ ...data, value }, name);
         if (found.schema === undefined && data.schema !== undefined)
           throw new Error(`The record has no field ${config.field}.`);
         if (data.schema === undefined && value !== null && !Object.hasOwn(value, name)) report?.(missing);
@@ -66,13 +67,13 @@ const extractField = transformPlugin({
   },
 });
 
-const hoistField = transformPlugin({
-  names: ["HoistField", `${kafkaTransforms}HoistField`],
+const hoistField = defineTransformPlugin({
+  names: ["HoistField", `${kafkaTransformsPackage}HoistField`],
   doc: "Wraps the key or value in a struct or map with one field.",
   hasSides: true,
   config: { field: { type: "string", importance: "high", doc: "The only field of the new record." } },
   create({ field }, side) {
-    const schemas = new SchemaChangeCache();
+    const schemas = new SchemaUpdateCache();
     const change = {
       schema: (schema: Schema): Schema => ({ type: "struct", fields: [{ ...schema, field }], optional: false }),
       logical: (type: Type): Type => ({ kind: "struct", fields: [{ name: field, type }] }),
@@ -87,8 +88,8 @@ const hoistField = transformPlugin({
 
 const optionalField = { type: "string", optional: true, importance: "medium" } as const;
 
-const insertField = transformPlugin({
-  names: ["InsertField", `${kafkaTransforms}InsertField`],
+const insertField = defineTransformPlugin({
+  names: ["InsertField", `${kafkaTransformsPackage}InsertField`],
   doc: "Adds fields with the record's metadata or a constant.",
   hasSides: true,
   config: {
@@ -113,12 +114,12 @@ const insertField = transformPlugin({
       return [{ name: written.replace(/[!?]$/, ""), schema: { ...schema, optional: !written.endsWith("!") }, read }];
     });
     if (fields.length === 0) throw new Error("InsertField needs a field to insert.");
-    const schemas = new SchemaChangeCache();
+    const schemas = new SchemaUpdateCache();
     return (record) => {
       const data = record[side];
       if (data.value === null) return record;
-      const values = fieldsOf(data, "InsertField", config["replace.null.with.default"]);
-      const added = fields.map(({ name, schema, read }): Field => {
+      const values = requireStructValue(data, "InsertField", config["replace.null.with.default"]);
+      const added = fields.map(({ name, schema, read }): NamedFieldData => {
         const value = read(record);
         if (value === null && !schema.optional)
           throw new Error(`InsertField has no value for the required field ${name} in this record.`);
@@ -133,8 +134,8 @@ const insertField = transformPlugin({
 const sameNames = (transform: string, remedy: string): string =>
   `The transform ${transform} gives two fields the same name, so one of their values is lost. ${remedy}`;
 
-const replaceField = transformPlugin({
-  names: ["ReplaceField", `${kafkaTransforms}ReplaceField`],
+const replaceField = defineTransformPlugin({
+  names: ["ReplaceField", `${kafkaTransformsPackage}ReplaceField`],
   doc: "Removes or renames fields.",
   hasSides: true,
   config: {
@@ -144,14 +145,14 @@ const replaceField = transformPlugin({
     ...replaceNullSetting,
   },
   create({ exclude, include, renames, "replace.null.with.default": replacesNull }, side) {
-    const names = new Map(renames.map((each) => parsePair(each, "renames")));
+    const names = new Map(renames.map((each) => parseColonPair(each, "renames")));
     const isKept = (name: string) => !exclude.includes(name) && (include.length === 0 || include.includes(name));
     const rename = (name: string) => (isKept(name) ? (names.get(name) ?? name) : undefined);
-    const schemas = new SchemaChangeCache();
+    const schemas = new SchemaUpdateCache();
     return (record, report) => {
       const data = record[side];
       if (data.value === null) return record;
-      const value = fieldsOf(data, "ReplaceField", replacesNull);
+      const value = requireStructValue(data, "ReplaceField", replacesNull);
       const changed = withRenamedFields({ ...data, value }, rename, schemas);
       if (names.size > 0 && Object.keys(changed.value as object).length < Object.keys(value).filter(isKept).length)
         report?.(sameNames("ReplaceField", "Remove the other field with exclude."));
@@ -160,15 +161,15 @@ const replaceField = transformPlugin({
   },
 });
 
-const valueToKey = transformPlugin({
-  names: ["ValueToKey", `${kafkaTransforms}ValueToKey`],
+const valueToKey = defineTransformPlugin({
+  names: ["ValueToKey", `${kafkaTransformsPackage}ValueToKey`],
   doc: "Replaces the key with fields of the value.",
   config: {
     fields: { type: "list", importance: "high", doc: "The fields of the value that become the key." },
     ...replaceNullSetting,
   },
   create({ fields, "replace.null.with.default": replacesNull }) {
-    const schemas = new SchemaChangeCache();
+    const schemas = new SchemaUpdateCache();
     const change = {
       schema: (schema: Schema): Schema => ({
         type: "struct",
@@ -188,8 +189,8 @@ const valueToKey = transformPlugin({
     return (record, report) => {
       // Rows with a key replace those of an earlier snapshot, and a compacted topic would refuse this record.
       if (record.value.value === null) return isTruncateMarker(record) ? undefined : record;
-      const value = fieldsOf(record.value, "ValueToKey", replacesNull);
-      const key = Object.fromEntries(fields.map((field) => [field, fieldOf({ value }, field).value]));
+      const value = requireStructValue(record.value, "ValueToKey", replacesNull);
+      const key = Object.fromEntries(fields.map((field) => [field, fieldDataOf({ value }, field).value]));
       const changed = schemas.apply(record.value, key, change);
       if (!fields.some((field) => Object.hasOwn(value, field))) report?.(missing);
       return { ...record, key: changed };
@@ -200,15 +201,15 @@ const valueToKey = transformPlugin({
 /** Limits the recursion through a value without a schema. */
 const flattenedDepthMax = 100;
 
-const flatten = transformPlugin({
-  names: ["Flatten", `${kafkaTransforms}Flatten`],
+const flatten = defineTransformPlugin({
+  names: ["Flatten", `${kafkaTransformsPackage}Flatten`],
   doc: "Turns nested fields into top-level fields with joined names.",
   hasSides: true,
   config: {
     delimiter: { type: "string", default: ".", importance: "medium", doc: "The delimiter between the names." },
   },
   create({ delimiter }, side) {
-    const schemas = new SchemaChangeCache();
+    const schemas = new SchemaUpdateCache();
     const flatFields = (schema: Schema, prefix: string, isOptional: boolean): SchemaField[] =>
       (schema.fields ?? []).flatMap((field) => {
         const name = prefix + field.field;
@@ -227,8 +228,8 @@ const flatten = transformPlugin({
     };
     const flat = (data: Data, prefix: string, add: (name: string, value: unknown) => void, depth: number): void => {
       if (depth > flattenedDepthMax) throw new Error(`The value is nested more than ${flattenedDepthMax} levels deep.`);
-      for (const [name, value] of Object.entries(fieldsOf(data, "Flatten"))) {
-        const { schema, logical } = fieldOf(data, name);
+      for (const [name, value] of Object.entries(requireStructValue(data, "Flatten"))) {
+        const { schema, logical } = fieldDataOf(data, name);
         const inner = prefix + name + delimiter;
         if (schema === undefined && value === null && logical?.kind === "struct")
           for (const field of flatTypes(logical, inner)) add(field.name, null);
@@ -244,7 +245,7 @@ const flatten = transformPlugin({
       const add = (name: string, each: unknown): void => {
         if (data.schema === undefined && Object.hasOwn(value, name))
           report?.(sameNames("Flatten", "Set another delimiter."));
-        setField(value, name, each);
+        setOwnField(value, name, each);
       };
       flat(data, "", add, 0);
       return { ...record, [side]: schemas.apply(data, value, change) };

@@ -1,22 +1,22 @@
-import { cast } from "./cast.ts";
-import { logicalTableRouter, outbox } from "./debezium-routes.ts";
-import { unwrap } from "./debezium-unwrap.ts";
+import { castTransform } from "./cast.ts";
+import { logicalTableRouter, outboxEventRouter } from "./debezium-routes.ts";
+import { unwrapEnvelopeTransform } from "./debezium-unwrap.ts";
 import { fieldTransforms } from "./field-transforms.ts";
-import { maskField } from "./mask-field.ts";
+import { maskFieldTransform } from "./mask-field.ts";
 import { recordTransforms } from "./record-transforms.ts";
 import { timestampConverter } from "./timestamp-converter.ts";
 import type { TransformPlugin } from "./transform.ts";
 
-export { predicates } from "./predicates.ts";
-export type { ConnectRecord, KeyOrValue, Predicate, Transform, TransformPlugin } from "./transform.ts";
+export { builtInPredicates } from "./predicates.ts";
+export type { ConnectRecord, KeyOrValue, RecordPredicate, Transform, TransformPlugin } from "./transform.ts";
 
-export const transforms: readonly TransformPlugin[] = [
+export const builtInTransforms: readonly TransformPlugin[] = [
   ...recordTransforms,
   ...fieldTransforms,
-  maskField,
-  cast,
+  maskFieldTransform,
+  castTransform,
   timestampConverter,
-  unwrap,
+  unwrapEnvelopeTransform,
   logicalTableRouter,
-  outbox,
+  outboxEventRouter,
 ];

@@ -1,15 +1,22 @@
 /** Kafka's `MaskField`. */
 import { isExactNumber, type Type } from "@samsa/values";
 import type { Data } from "../connector/index.ts";
-import { logicalNames } from "../connector/logical-names.ts";
+import { logicalTypeNames } from "../connector/logical-names.ts";
 import { typeOfData } from "../connector/types.ts";
-import { castTo } from "./cast-values.ts";
+import { castValue } from "./cast-values.ts";
 import { isChangeEvent } from "./debezium-unwrap.ts";
-import { type Field, fieldOf, fieldsOf, replaceNullSetting, SchemaChangeCache, withFields } from "./structs.ts";
-import { kafkaTransforms, type TransformPlugin, transformPlugin } from "./transform.ts";
+import {
+  fieldDataOf,
+  type NamedFieldData,
+  replaceNullSetting,
+  requireStructValue,
+  SchemaUpdateCache,
+  withFields,
+} from "./structs.ts";
+import { defineTransformPlugin, kafkaTransformsPackage, type TransformPlugin } from "./transform.ts";
 
-export const maskField: TransformPlugin = transformPlugin({
-  names: ["MaskField", `${kafkaTransforms}MaskField`],
+export const maskFieldTransform: TransformPlugin = defineTransformPlugin({
+  names: ["MaskField", `${kafkaTransformsPackage}MaskField`],
   doc: "Replaces fields with an empty value or a constant.",
   hasSides: true,
   config: {
@@ -23,15 +30,15 @@ export const maskField: TransformPlugin = transformPlugin({
     ...replaceNullSetting,
   },
   create: ({ fields, replacement, "replace.null.with.default": replacesNull }, side) => {
-    const schemas = new SchemaChangeCache();
+    const schemas = new SchemaUpdateCache();
     const unmasked = `The transform MaskField has not masked ${fields.join(", ")}, because the values are Debezium's envelopes. Put unwrap before it.`;
     return (record, report) => {
       if (record[side].value === null) return record;
-      const value = fieldsOf(record[side], "MaskField", replacesNull);
+      const value = requireStructValue(record[side], "MaskField", replacesNull);
       if (isChangeEvent(record[side]) && !fields.some((name) => Object.hasOwn(value, name))) report?.(unmasked);
       const data = { ...record[side], value };
-      const masked = fields.flatMap((name): Field[] => {
-        const field = fieldOf(data, name);
+      const masked = fields.flatMap((name): NamedFieldData[] => {
+        const field = fieldDataOf(data, name);
         if (data.schema !== undefined && field.schema === undefined) return [];
         return [{ name, ...maskedType(field), value: maskOf(field, replacement) }];
       });
@@ -56,12 +63,12 @@ function isText(type: Type): boolean {
 
 function maskOf({ schema, value }: Data, replacement: string | undefined): unknown {
   if (value === null) return null;
-  if (schema?.name === logicalNames.decimal) return replacement ?? "0";
+  if (schema?.name === logicalTypeNames.decimal) return replacement ?? "0";
   if (typeof value === "string") return replacement ?? "";
   if (typeof value === "number" || typeof value === "bigint" || isExactNumber(value)) {
     if (replacement === undefined) return 0;
-    const number = castTo(/^[+-]?\d+$/.test(replacement) ? "int64" : "double", { value: replacement });
-    return schema === undefined ? number : castTo(schema.type, { value: number });
+    const number = castValue(/^[+-]?\d+$/.test(replacement) ? "int64" : "double", { value: replacement });
+    return schema === undefined ? number : castValue(schema.type, { value: number });
   }
   if (typeof value === "boolean") return false;
   if (ArrayBuffer.isView(value)) return Buffer.alloc(0);

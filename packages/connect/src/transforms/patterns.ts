@@ -2,7 +2,7 @@
 import { messageOf } from "@samsa/env";
 import { RE2JS } from "re2js";
 
-export interface Pattern {
+export interface CompiledRegex {
   matches(text: string): boolean;
   /**
    * Returns undefined if the expression does not match the whole text. `replacement` has Java's syntax: `$0`, `$1`,
@@ -12,7 +12,7 @@ export interface Pattern {
 }
 
 /** Throws if the expression is invalid. */
-export function compilePattern(expression: string): Pattern {
+export function compileRegex(expression: string): CompiledRegex {
   const compiled = RE2JS.compile(expression);
   return {
     matches: (text) => compiled.matches(text),
@@ -42,7 +42,7 @@ function expand(replacement: string, compiled: RE2JS, group: (index: number) => 
 }
 
 /** For `check` of a setting. */
-export function patternError(expression: string): string | undefined {
+export function regexSyntaxError(expression: string): string | undefined {
   try {
     RE2JS.compile(expression);
     return undefined;

@@ -1,11 +1,11 @@
 /** Kafka's predicates, which say for which records a transform is applied. */
-import { compilePattern, patternError } from "./patterns.ts";
-import { type PredicatePlugin, predicatePlugin } from "./transform.ts";
+import { compileRegex, regexSyntaxError } from "./patterns.ts";
+import { definePredicatePlugin, type PredicatePlugin } from "./transform.ts";
 
 const kafkaPredicates = "org.apache.kafka.connect.transforms.predicates.";
 
-export const predicates: readonly PredicatePlugin[] = [
-  predicatePlugin({
+export const builtInPredicates: readonly PredicatePlugin[] = [
+  definePredicatePlugin({
     names: ["HasHeaderKey", `${kafkaPredicates}HasHeaderKey`],
     doc: "Matches records that have a header with this name.",
     config: { name: { type: "string", importance: "medium", doc: "The name of the header." } },
@@ -14,7 +14,7 @@ export const predicates: readonly PredicatePlugin[] = [
       ({ headers }) =>
         headers.some(({ key }) => key === name),
   }),
-  predicatePlugin({
+  definePredicatePlugin({
     names: ["RecordIsTombstone", `${kafkaPredicates}RecordIsTombstone`],
     doc: "Matches records whose value is null.",
     config: {},
@@ -23,12 +23,14 @@ export const predicates: readonly PredicatePlugin[] = [
       ({ value }) =>
         value.value === null,
   }),
-  predicatePlugin({
+  definePredicatePlugin({
     names: ["TopicNameMatches", `${kafkaPredicates}TopicNameMatches`],
     doc: "Matches records whose topic matches a regular expression.",
-    config: { pattern: { type: "string", importance: "medium", doc: "Matches the whole name.", check: patternError } },
+    config: {
+      pattern: { type: "string", importance: "medium", doc: "Matches the whole name.", check: regexSyntaxError },
+    },
     create({ pattern }) {
-      const compiled = compilePattern(pattern);
+      const compiled = compileRegex(pattern);
       return ({ topic }) => compiled.matches(topic);
     },
   }),

@@ -1,26 +1,32 @@
 /** Kafka's transforms of topics, headers and schemas' names. */
 import type { Header, Schema } from "../connector/index.ts";
-import { datePatternOf } from "./date-patterns/date-pattern.ts";
+import { parseDatePattern } from "./date-patterns/date-pattern.ts";
 import { formatTime } from "./date-patterns/format-time.ts";
-import { compilePattern, patternError } from "./patterns.ts";
-import { fieldOf, fieldsOf, replaceNullSetting, SchemaChangeCache, withRenamedFields } from "./structs.ts";
-import { kafkaTransforms, transformPlugin } from "./transform.ts";
+import { compileRegex, regexSyntaxError } from "./patterns.ts";
+import {
+  fieldDataOf,
+  replaceNullSetting,
+  requireStructValue,
+  SchemaUpdateCache,
+  withRenamedFields,
+} from "./structs.ts";
+import { defineTransformPlugin, kafkaTransformsPackage } from "./transform.ts";
 
-const regexRouter = transformPlugin({
-  names: ["RegexRouter", `${kafkaTransforms}RegexRouter`],
+const regexRouter = defineTransformPlugin({
+  names: ["RegexRouter", `${kafkaTransformsPackage}RegexRouter`],
   doc: "Renames the topic with a regular expression.",
   config: {
-    regex: { type: "string", importance: "high", doc: "Matches the whole name of the topic.", check: patternError },
+    regex: { type: "string", importance: "high", doc: "Matches the whole name of the topic.", check: regexSyntaxError },
     replacement: { type: "string", importance: "high", doc: "The new name; $1 is the first group." },
   },
   create({ regex, replacement }) {
-    const pattern = compilePattern(regex);
+    const pattern = compileRegex(regex);
     return (record) => ({ ...record, topic: pattern.replaced(record.topic, replacement) ?? record.topic });
   },
 });
 
-const timestampRouter = transformPlugin({
-  names: ["TimestampRouter", `${kafkaTransforms}TimestampRouter`],
+const timestampRouter = defineTransformPlugin({
+  names: ["TimestampRouter", `${kafkaTransformsPackage}TimestampRouter`],
   doc: "Renames the topic with the record's timestamp.",
   config: {
     // biome-ignore lint/suspicious/noTemplateCurlyInString: Kafka's placeholders.
@@ -33,7 +39,7 @@ const timestampRouter = transformPlugin({
     },
   },
   create(config) {
-    const pattern = datePatternOf(config["timestamp.format"]);
+    const pattern = parseDatePattern(config["timestamp.format"]);
     return (record) => {
       if (record.timestampMs === undefined) throw new Error("The record has no timestamp.");
       const time = formatTime(record.timestampMs, pattern);
@@ -45,8 +51,8 @@ const timestampRouter = transformPlugin({
   },
 });
 
-const dropHeaders = transformPlugin({
-  names: ["DropHeaders", `${kafkaTransforms}DropHeaders`],
+const dropHeaders = defineTransformPlugin({
+  names: ["DropHeaders", `${kafkaTransformsPackage}DropHeaders`],
   doc: "Removes headers.",
   config: { headers: { type: "list", importance: "high", doc: "The names of the headers." } },
   create({ headers }) {
@@ -55,8 +61,8 @@ const dropHeaders = transformPlugin({
   },
 });
 
-const insertHeader = transformPlugin({
-  names: ["InsertHeader", `${kafkaTransforms}InsertHeader`],
+const insertHeader = defineTransformPlugin({
+  names: ["InsertHeader", `${kafkaTransformsPackage}InsertHeader`],
   doc: "Adds a constant header.",
   config: {
     header: { type: "string", importance: "high", doc: "The name of the header." },
@@ -68,8 +74,8 @@ const insertHeader = transformPlugin({
   },
 });
 
-const headerFrom = transformPlugin({
-  names: ["HeaderFrom", `${kafkaTransforms}HeaderFrom`],
+const headerFrom = defineTransformPlugin({
+  names: ["HeaderFrom", `${kafkaTransformsPackage}HeaderFrom`],
   doc: "Copies or moves fields to headers.",
   hasSides: true,
   config: {
@@ -81,29 +87,29 @@ const headerFrom = transformPlugin({
   create({ fields, headers, operation, "replace.null.with.default": replacesNull }, side) {
     if (fields.length !== headers.length)
       throw new Error("The settings headers and fields must have the same number of entries.");
-    const schemas = new SchemaChangeCache();
+    const schemas = new SchemaUpdateCache();
     const isMoved = operation.toLowerCase() === "move";
     const unlessMoved = (name: string) => (fields.includes(name) ? undefined : name);
     return (record) => {
       const data = record[side];
       if (data.value === null) return record;
-      const given = { ...data, value: fieldsOf(data, "HeaderFrom", replacesNull) };
-      const added = fields.map((field, index) => ({ key: headers[index] ?? field, ...fieldOf(given, field) }));
+      const given = { ...data, value: requireStructValue(data, "HeaderFrom", replacesNull) };
+      const added = fields.map((field, index) => ({ key: headers[index] ?? field, ...fieldDataOf(given, field) }));
       const all = { ...record, headers: [...record.headers, ...added] };
       return isMoved ? { ...all, [side]: withRenamedFields(given, unlessMoved, schemas) } : all;
     };
   },
 });
 
-const filter = transformPlugin({
-  names: ["Filter", `${kafkaTransforms}Filter`],
+const filter = defineTransformPlugin({
+  names: ["Filter", `${kafkaTransformsPackage}Filter`],
   doc: "Drops records; a predicate selects which.",
   config: {},
   create: () => () => undefined,
 });
 
-const setSchemaMetadata = transformPlugin({
-  names: ["SetSchemaMetadata", `${kafkaTransforms}SetSchemaMetadata`],
+const setSchemaMetadata = defineTransformPlugin({
+  names: ["SetSchemaMetadata", `${kafkaTransformsPackage}SetSchemaMetadata`],
   doc: "Sets the name or version of the schema.",
   hasSides: true,
   config: {
@@ -112,7 +118,7 @@ const setSchemaMetadata = transformPlugin({
     ...replaceNullSetting,
   },
   create(config, side) {
-    const schemas = new SchemaChangeCache();
+    const schemas = new SchemaUpdateCache();
     const { "schema.name": name, "schema.version": version } = config;
     return (record) => {
       const data = record[side];
@@ -122,7 +128,7 @@ const setSchemaMetadata = transformPlugin({
         throw new Error("SetSchemaMetadata needs a record with a schema.");
       }
       const isReplaced = config["replace.null.with.default"] && schema.type === "struct" && data.value !== null;
-      const value = isReplaced ? fieldsOf(data, "SetSchemaMetadata", true) : data.value;
+      const value = isReplaced ? requireStructValue(data, "SetSchemaMetadata", true) : data.value;
       const change = (): Schema => ({
         ...schema,
         ...(name === undefined ? {} : { name }),

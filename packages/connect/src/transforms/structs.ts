@@ -4,12 +4,12 @@
  * Invariant: a change of a value's fields is also made to its schema, or to its `logical` if it has no schema.
  */
 import type { Type, Field as TypeField } from "@samsa/values";
-import { isPlainObject, type PlainObject, setField } from "@samsa/values";
-import { memoize } from "../connector/cached.ts";
+import { isPlainObject, type PlainObject, setOwnField } from "@samsa/values";
 import type { Data, Schema, SchemaField } from "../connector/index.ts";
+import { memoize } from "../connector/memoize.ts";
 import { typeOfData } from "../connector/types.ts";
 
-export interface Field extends Data {
+export interface NamedFieldData extends Data {
   readonly name: string;
 }
 
@@ -24,7 +24,7 @@ export const replaceNullSetting = {
 } as const;
 
 /** Throws if the value has no fields. `replacesNull`: fields that are null get their defaults. */
-export function fieldsOf({ schema, value }: Data, what: string, replacesNull = false): PlainObject {
+export function requireStructValue({ schema, value }: Data, what: string, replacesNull = false): PlainObject {
   if (!isPlainObject(value))
     throw new Error(
       `${what} needs a record with fields, and this one is ${value === null ? "null" : `a ${typeof value}`}.`,
@@ -32,7 +32,7 @@ export function fieldsOf({ schema, value }: Data, what: string, replacesNull = f
   if (!replacesNull) return value;
   const replaced = { ...value };
   for (const { field, default: defaultValue } of schema?.fields ?? [])
-    if (defaultValue !== undefined) setField(replaced, field, value[field] ?? defaultValue);
+    if (defaultValue !== undefined) setOwnField(replaced, field, value[field] ?? defaultValue);
   return replaced;
 }
 
@@ -54,30 +54,30 @@ function withoutField(field: SchemaField): Schema {
 }
 
 /** The value is null if the field is missing. */
-export function fieldOf({ schema, logical, value }: Data, name: string): Data {
+export function fieldDataOf({ schema, logical, value }: Data, name: string): Data {
   const found = isPlainObject(value) && Object.hasOwn(value, name) ? (value[name] ?? null) : null;
   const type = logical?.kind === "struct" ? logical.fields.find((field) => field.name === name)?.type : undefined;
   return { schema: schemaOfField(schema, name), value: found, ...(type && { logical: type }) };
 }
 
 /** A path such as `source.ts_ms`; undefined if a part of it is missing. */
-export function fieldAt(data: Data, path: readonly string[]): Data | undefined {
+export function fieldDataAtPath(data: Data, path: readonly string[]): Data | undefined {
   let found: Data = data;
   for (const name of path) {
     if (!isPlainObject(found.value) || !Object.hasOwn(found.value, name)) return undefined;
-    found = fieldOf(found, name);
+    found = fieldDataOf(found, name);
   }
   return found;
 }
 
-export interface SchemaChange {
+export interface SchemaUpdate {
   schema(schema: Schema): Schema;
   /** For values without a schema. */
   logical?(type: Type): Type;
 }
 
 /** Returns the same schema for the same one, for transforms whose change depends on the schema alone. */
-export class SchemaChangeCache {
+export class SchemaUpdateCache {
   readonly #changed = new WeakMap<object, object>();
 
   of<Described extends Schema | Type>(given: Described, change: () => Described): Described {
@@ -85,7 +85,7 @@ export class SchemaChangeCache {
   }
 
   /** Returns `value` with the changed schema or type of `data`. */
-  apply({ schema, logical }: Data, value: unknown, change: SchemaChange): Data {
+  apply({ schema, logical }: Data, value: unknown, change: SchemaUpdate): Data {
     if (schema !== undefined) return { schema: this.of(schema, () => change.schema(schema)), value };
     if (logical === undefined || change.logical === undefined) return { schema, value };
     return { schema, value, logical: this.of(logical, () => change.logical?.(logical) ?? logical) };
@@ -107,9 +107,9 @@ export const structFieldsOf = (type: Type): readonly TypeField[] => (type.kind =
 const unknownField: Schema = { type: "string", optional: true };
 
 /** Adds fields, or replaces those with the same names, and so also their `logical`. */
-export function withFields(data: Data, added: readonly Field[], schemas: SchemaChangeCache): Data {
+export function withFields(data: Data, added: readonly NamedFieldData[], schemas: SchemaUpdateCache): Data {
   const value = { ...(data.value as PlainObject) };
-  for (const field of added) setField(value, field.name, field.value);
+  for (const field of added) setOwnField(value, field.name, field.value);
   return schemas.apply(data, value, {
     schema(schema) {
       if (schema.type !== "struct") return schema;
@@ -133,13 +133,13 @@ export function withFields(data: Data, added: readonly Field[], schemas: SchemaC
 export function withRenamedFields(
   data: Data,
   rename: (name: string) => string | undefined,
-  schemas: SchemaChangeCache,
+  schemas: SchemaUpdateCache,
 ): Data {
   const value: Record<string, unknown> = {};
   for (const [name, each] of Object.entries(data.value as PlainObject)) {
     const renamed = rename(name);
     // Without a schema, a renamed field replaces the one that has its new name.
-    if (renamed !== undefined && (renamed !== name || !Object.hasOwn(value, name))) setField(value, renamed, each);
+    if (renamed !== undefined && (renamed !== name || !Object.hasOwn(value, name))) setOwnField(value, renamed, each);
   }
   const kept = <Each>(name: string, renamed: (name: string) => Each): Each[] => {
     const found = rename(name);

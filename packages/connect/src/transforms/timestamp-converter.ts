@@ -1,15 +1,15 @@
 /** Kafka's `TimestampConverter`. */
-import { integerOf, parseTime as parseIsoTime, parseTimestamp, printJson, type Type } from "@samsa/values";
+import { normalizeInteger, parseIsoTime, parseIsoTimestamp, printJson, type Type } from "@samsa/values";
 import type { Data, Schema } from "../connector/index.ts";
 import { dateSchema, timeSchema, timestampSchema } from "../connector/logical-names.ts";
 import { typeOfData } from "../connector/types.ts";
-import { isBlank } from "./cast-values.ts";
-import { type DatePattern, datePatternOf } from "./date-patterns/date-pattern.ts";
+import { isBlankText } from "./cast-values.ts";
+import { type DatePattern, parseDatePattern } from "./date-patterns/date-pattern.ts";
 import { formatTime } from "./date-patterns/format-time.ts";
 import { dayMs, modulo } from "./date-patterns/hybrid-calendar.ts";
 import { parseTime } from "./date-patterns/parse-time.ts";
-import { fieldOf, fieldsOf, replaceNullSetting, SchemaChangeCache, withFields } from "./structs.ts";
-import { kafkaTransforms, type TransformPlugin, transformPlugin } from "./transform.ts";
+import { fieldDataOf, replaceNullSetting, requireStructValue, SchemaUpdateCache, withFields } from "./structs.ts";
+import { defineTransformPlugin, kafkaTransformsPackage, type TransformPlugin } from "./transform.ts";
 
 const nanosecondsPerMs = 1_000_000n;
 const unitNanoseconds: Readonly<Record<string, bigint>> = {
@@ -38,7 +38,7 @@ const targets: Readonly<Record<string, readonly [Schema, (timeMs: number, forms:
 
 function int64Of(value: bigint): number | bigint {
   if (BigInt.asIntN(64, value) !== value) throw new Error(`The time ${value} is outside the range of int64.`);
-  return integerOf(value);
+  return normalizeInteger(value);
 }
 
 /** Throws if the value is not a time. A declared type has precedence over `unix.precision`. */
@@ -61,7 +61,7 @@ function timeMsOf(data: Data, forms: TimeForms): number {
 /** A declared time is ISO text, which another pattern can misread: `yyyyMMdd` takes `2024-01-02` for 1 December 2023. */
 function timeMsOfText(text: string, type: Type | undefined, { pattern, beginsLikeIso, nowMs }: TimeForms): number {
   const isTime = type !== undefined && (type.kind === "date" || "digits" in type);
-  const declaredMs = isTime ? (type.kind === "time" ? parseIsoTime : parseTimestamp)(text, 3) : undefined;
+  const declaredMs = isTime ? (type.kind === "time" ? parseIsoTime : parseIsoTimestamp)(text, 3) : undefined;
   if (typeof declaredMs === "number" && !beginsLikeIso) return declaredMs;
   if (pattern.length === 0)
     throw new Error("TimestampConverter needs the setting format to convert from or to a string.");
@@ -73,8 +73,8 @@ function timeMsOfText(text: string, type: Type | undefined, { pattern, beginsLik
   }
 }
 
-export const timestampConverter: TransformPlugin = transformPlugin({
-  names: ["TimestampConverter", `${kafkaTransforms}TimestampConverter`],
+export const timestampConverter: TransformPlugin = defineTransformPlugin({
+  names: ["TimestampConverter", `${kafkaTransformsPackage}TimestampConverter`],
   doc: "Converts times between text, Unix time and the types of Connect.",
   hasSides: true,
   config: {
@@ -108,18 +108,21 @@ export const timestampConverter: TransformPlugin = transformPlugin({
       throw new Error("TimestampConverter needs the setting format to convert from or to a string.");
     const unit = unitNanoseconds[config["unix.precision"].toLowerCase()] ?? nanosecondsPerMs;
     const beginsLikeIso = /^(?:[yu]+-MM(?:-dd|$)|HH:mm)/.test(format);
-    const forms = { pattern: datePatternOf(format), beginsLikeIso, unit, nowMs };
+    const forms = { pattern: parseDatePattern(format), beginsLikeIso, unit, nowMs };
     // Also for a required field, since an empty cell becomes null.
     const schema: Schema = { ...targetSchema, optional: true };
     const converted = (data: Data): unknown =>
-      data.value === null || isBlank(data.value) ? null : write(timeMsOf(data, forms), forms);
-    const schemas = new SchemaChangeCache();
+      data.value === null || isBlankText(data.value) ? null : write(timeMsOf(data, forms), forms);
+    const schemas = new SchemaUpdateCache();
     return (record) => {
       const given = record[side];
       if (given.value === null) return record;
       if (field === "") return { ...record, [side]: { schema: given.schema && schema, value: converted(given) } };
-      const data = { ...given, value: fieldsOf(given, "TimestampConverter", config["replace.null.with.default"]) };
-      const found = fieldOf(data, field);
+      const data = {
+        ...given,
+        value: requireStructValue(given, "TimestampConverter", config["replace.null.with.default"]),
+      };
+      const found = fieldDataOf(data, field);
       if (data.schema !== undefined && found.schema === undefined) return record;
       return { ...record, [side]: withFields(data, [{ name: field, schema, value: converted(found) }], schemas) };
     };

@@ -1,6 +1,6 @@
 /** Transforms change single records between a connector and Kafka. */
 import type { Data, Header, SettingDefinitions, Settings } from "../connector/index.ts";
-import { truncateHeader } from "../connector/truncate-header.ts";
+import { truncateHeaderName } from "../connector/truncate-header.ts";
 
 /** The common part of the records of sources and sinks. */
 export interface ConnectRecord {
@@ -18,7 +18,7 @@ export interface ConnectRecord {
 export type ReportProblem = (problem: string) => void;
 /** Returns undefined to drop the record. It can be called twice for a record. */
 export type Transform = (record: ConnectRecord, report?: ReportProblem) => ConnectRecord | undefined;
-export type Predicate = (record: ConnectRecord) => boolean;
+export type RecordPredicate = (record: ConnectRecord) => boolean;
 export type KeyOrValue = "key" | "value";
 
 interface Named<Definitions extends SettingDefinitions> {
@@ -38,16 +38,16 @@ export interface TransformPlugin<Definitions extends SettingDefinitions = Settin
 
 export interface PredicatePlugin<Definitions extends SettingDefinitions = SettingDefinitions>
   extends Named<Definitions> {
-  readonly create: (config: Settings<Definitions>) => Predicate;
+  readonly create: (config: Settings<Definitions>) => RecordPredicate;
 }
 
-export function transformPlugin<const Definitions extends SettingDefinitions>(
+export function defineTransformPlugin<const Definitions extends SettingDefinitions>(
   plugin: TransformPlugin<Definitions>,
 ): TransformPlugin {
   return plugin as unknown as TransformPlugin;
 }
 
-export function predicatePlugin<const Definitions extends SettingDefinitions>(
+export function definePredicatePlugin<const Definitions extends SettingDefinitions>(
   plugin: PredicatePlugin<Definitions>,
 ): PredicatePlugin {
   return plugin as unknown as PredicatePlugin;
@@ -55,12 +55,12 @@ export function predicatePlugin<const Definitions extends SettingDefinitions>(
 
 /** Whether the record stands for a truncate record among plain rows. */
 export const isTruncateMarker = ({ value, headers }: ConnectRecord): boolean =>
-  value.value === null && headers.some(({ key }) => key === truncateHeader);
+  value.value === null && headers.some(({ key }) => key === truncateHeaderName);
 
-export function parsePair(text: string, setting: string): readonly [string, string] {
+export function parseColonPair(text: string, setting: string): readonly [string, string] {
   const [from, to, ...others] = text.split(":");
   if (from && to && others.length === 0) return [from.trim(), to.trim()];
   throw new Error(`${text} in ${setting} is not a pair such as a:b.`);
 }
 
-export const kafkaTransforms = "org.apache.kafka.connect.transforms.";
+export const kafkaTransformsPackage = "org.apache.kafka.connect.transforms.";

@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parseType } from "@samsa/values";
-import { transformChain } from "../configuration/record-chain.ts";
+import { createTransformChain } from "../configuration/transform-chain.ts";
 import type { Schema, SinkRecord } from "../connector/index.ts";
-import { truncateHeader } from "../connector/truncate-header.ts";
+import { truncateHeaderName } from "../connector/truncate-header.ts";
 import { rowChangeOf } from "../connectors/row-changes/row-change.ts";
 import type { ConnectRecord } from "./transform.ts";
 
@@ -27,7 +27,7 @@ function recordOf(value: unknown, hasSchema = false): ConnectRecord {
 
 function chainOf(settings: Readonly<Record<string, string>>) {
   const texts = Object.fromEntries(Object.entries(settings).map(([name, value]) => [`transforms.it.${name}`, value]));
-  const chain = transformChain({ transforms: ["it"], predicates: [] }, { written: texts, texts }, Date.now);
+  const chain = createTransformChain({ transforms: ["it"], predicates: [] }, { written: texts, texts }, Date.now);
   assert.deepEqual(chain.errors, []);
   return chain.apply;
 }
@@ -192,7 +192,7 @@ test("Flatten sets the fields of a null struct to null if the samsa.types header
 });
 
 test("HoistField leaves a truncate record unchanged", () => {
-  const truncate = { ...recordOf(null), headers: [{ key: truncateHeader, value: true }] };
+  const truncate = { ...recordOf(null), headers: [{ key: truncateHeaderName, value: true }] };
   for (const type of ["HoistField$Key", "HoistField$Value"])
     assert.deepEqual(chainOf({ type, field: "id" })(truncate), truncate);
 });

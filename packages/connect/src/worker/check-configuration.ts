@@ -1,18 +1,18 @@
 /** Checks a connector's name and configuration before they are stored, also at the other system. */
 import type { ConnectorConfiguration } from "../configuration/connector-configuration.ts";
-import { settingErrorText } from "../configuration/describe-settings.ts";
-import { readsOwnDeadLetterTopic } from "../configuration/new-connectors.ts";
+import { formatSettingError } from "../configuration/describe-settings.ts";
+import { checkDeadLetterTopicLoop } from "../configuration/new-connectors.ts";
 import { ConnectError, messageWithCauses } from "../connect-error.ts";
 import type { SettingError } from "../connector/index.ts";
-import { connectorContext, unlessAborted } from "../tasks/task-context.ts";
-import type { ConnectorSetup } from "./connector-setup.ts";
+import { createConnectorContext, raceWithAbort } from "../tasks/task-context.ts";
+import type { WorkerContext } from "./connector-setup.ts";
 
 /** How long a connector may check its settings at the other system. */
-export const checkMsMax = 10_000;
+export const validationTimeoutMs = 10_000;
 
 /** Returns all errors, also those that only the other system can tell. */
 export async function validateConfiguration(
-  setup: ConnectorSetup,
+  setup: WorkerContext,
   name: string,
   configuration: ConnectorConfiguration,
 ): Promise<readonly SettingError[]> {
@@ -20,15 +20,15 @@ export async function validateConfiguration(
   if (configuration.errors.length > 0) return configuration.errors;
   const isNewSink = connector.type === "sink" && setup.storage.configurations.get(name) === undefined;
   const errors = isNewSink
-    ? readsOwnDeadLetterTopic(framework).map((each) => ({ ...each, message: hide(each.message) }))
+    ? checkDeadLetterTopicLoop(framework).map((each) => ({ ...each, message: hide(each.message) }))
     : [];
   if (errors.length > 0 || connector.check === undefined) return errors;
   const late = new AbortController();
-  const timer = setup.kafka.cluster.world.clock.setTimer(checkMsMax, () => late.abort());
+  const timer = setup.kafka.cluster.world.clock.setTimer(validationTimeoutMs, () => late.abort());
   const own = { ...setup, configuration, connectorName: name, signal: late.signal };
   try {
-    const timeoutError = `The connector has not checked its settings within ${checkMsMax / 1000} s.`;
-    const found = await unlessAborted(late.signal, connector.check(connectorContext(own)), timeoutError);
+    const timeoutError = `The connector has not checked its settings within ${validationTimeoutMs / 1000} s.`;
+    const found = await raceWithAbort(late.signal, connector.check(createConnectorContext(own)), timeoutError);
     return found.map(({ setting, message }) => ({ setting, message: hide(message) }));
   } catch (error) {
     return [{ setting: "connector.class", message: hide(messageWithCauses(error)) }];
@@ -40,7 +40,7 @@ export async function validateConfiguration(
 const nameLengthMax = 249;
 
 /** Throws ConnectError. */
-export function checkName(name: string): void {
+export function checkConnectorName(name: string): void {
   const isValid = name.trim() !== "" && name.length <= nameLengthMax && !/[\p{Cc}/\\]/u.test(name);
   if (!isValid)
     throw new ConnectError(
@@ -50,6 +50,6 @@ export function checkName(name: string): void {
 }
 
 /** The message for users. */
-export function invalidConfigurationError(errors: readonly SettingError[]): string {
-  return `Connector configuration is invalid and contains the following ${errors.length} error(s):\n${errors.map(settingErrorText).join("\n")}\nYou can also find the above list of errors at the endpoint \`/connector-plugins/{connectorType}/config/validate\``;
+export function invalidConfigurationMessage(errors: readonly SettingError[]): string {
+  return `Connector configuration is invalid and contains the following ${errors.length} error(s):\n${errors.map(formatSettingError).join("\n")}\nYou can also find the above list of errors at the endpoint \`/connector-plugins/{connectorType}/config/validate\``;
 }

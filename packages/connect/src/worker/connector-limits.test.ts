@@ -20,7 +20,7 @@ import { createSimulation } from "@samsa/env/simulated";
 import { startNode } from "samsa";
 import { sink, source } from "../connector/index.ts";
 import { sinkBatchBytesMax } from "../tasks/sink-task.ts";
-import { openTestWorker, type TestWorker, until } from "../testing/open-worker.ts";
+import { openTestWorker, type TestWorker, waitUntil } from "../testing/open-worker.ts";
 
 const seed = Number(process.env.SAMSA_SEED ?? randomInt(2 ** 31));
 const totalBytes = Number(process.env.SAMSA_MEGABYTES ?? 12) * 1_000_000;
@@ -33,7 +33,7 @@ const digest = (line: string): string => createHash("sha1").update(line).digest(
 /** Rejects with the trace of a task that fails before. */
 async function finished({ worker, kafka }: TestWorker, name: string, holds: () => boolean): Promise<void> {
   const trace = () => [...worker.storage.statuses.tasks(name).values()].find((each) => each.trace)?.trace;
-  await until(kafka, () => holds() || trace() !== undefined);
+  await waitUntil(kafka, () => holds() || trace() !== undefined);
   assert.equal(trace(), undefined, name);
 }
 
@@ -87,7 +87,7 @@ test(`large records pass through file, mirror, http, webhook and s3 in requests 
   await run("webhook", { port: hook, topic: "hooked", secret: "secret" }, () => true);
   await worker.delete("http");
   await run("http", { topics: "read", url: `http://a:secret@127.0.0.1:${hook}`, ...fromStart }, () => true);
-  await until(opened.kafka, () => worker.counts("webhook")[0]?.records === expected.length);
+  await waitUntil(opened.kafka, () => worker.counts("webhook")[0]?.records === expected.length);
   await using target = await startNode();
   await using other = await openTestWorker(target.bootstrapServers);
   await other.worker.configure("mirror", { ...mirrored, "source.cluster.bootstrap.servers": node.bootstrapServers });

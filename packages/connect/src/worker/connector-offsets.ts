@@ -1,15 +1,15 @@
 /** How far connectors are, and how to change it: positions of sources, and offsets of the groups of sinks. */
 import type { Kafka, OffsetToCommit } from "@samsa/client";
-import { readConfiguration } from "../configuration/connector-configuration.ts";
+import { readConnectorConfiguration } from "../configuration/connector-configuration.ts";
 import { ConnectError, messageWithCauses } from "../connect-error.ts";
 import type { ConfiguredConnector } from "../storage/configurations.ts";
 import { asJsonObject, type JsonObject } from "../storage/json-objects.ts";
-import type { Storage } from "../storage/storage.ts";
-import { connectorContext, unlessAborted } from "../tasks/task-context.ts";
-import { invalidConfigurationError } from "./check-configuration.ts";
-import type { ConnectorSetup } from "./connector-setup.ts";
-import { type SinkLag, sinkLag } from "./sink-lag.ts";
-import { clearProblems } from "./stored-problems.ts";
+import type { WorkerStorage } from "../storage/storage.ts";
+import { createConnectorContext, raceWithAbort } from "../tasks/task-context.ts";
+import { invalidConfigurationMessage } from "./check-configuration.ts";
+import type { WorkerContext } from "./connector-setup.ts";
+import { fetchSinkLag, type SinkLag } from "./sink-lag.ts";
+import { clearStoredProblems } from "./stored-problems.ts";
 
 const resetMsMax = 20_000;
 
@@ -21,12 +21,12 @@ export interface OffsetEntry {
 
 export class ConnectorOffsets {
   readonly #kafka: Kafka;
-  readonly #storage: Storage;
-  readonly #setup: ConnectorSetup;
+  readonly #storage: WorkerStorage;
+  readonly #setup: WorkerContext;
   readonly #ended: (connector: string, type: "source" | "sink") => Promise<void>;
 
   /** `ended` resolves when no task of a stopped connector can write any more. */
-  constructor(setup: ConnectorSetup, ended: (connector: string, type: "source" | "sink") => Promise<void>) {
+  constructor(setup: WorkerContext, ended: (connector: string, type: "source" | "sink") => Promise<void>) {
     this.#ended = ended;
     this.#setup = setup;
     this.#kafka = setup.kafka;
@@ -47,7 +47,7 @@ export class ConnectorOffsets {
 
   /** Rejects if the lag of the sink is unknown. */
   behind({ name, config }: ConfiguredConnector): Promise<SinkLag> {
-    return sinkLag(this.#kafka, groupOf(name, config), config);
+    return fetchSinkLag(this.#kafka, groupOf(name, config), config);
   }
 
   /** The connector must be stopped. `entries`: undefined resets everything. */
@@ -82,7 +82,7 @@ export class ConnectorOffsets {
     ];
     for (const { error } of outcomes) if (error !== undefined) throw error;
     await this.#resetInTarget(connector, requested);
-    if (entries === undefined) await clearProblems(this.#setup, name);
+    if (entries === undefined) await clearStoredProblems(this.#setup, name);
   }
 
   /** Offsets that a sink has stored in its target would override those of the group. */
@@ -90,15 +90,20 @@ export class ConnectorOffsets {
     { name, config }: ConfiguredConnector,
     partitions: readonly Pick<OffsetToCommit, "topic" | "partition">[] | undefined,
   ): Promise<void> {
-    const configuration = await readConfiguration(config, this.#setup);
+    const configuration = await readConnectorConfiguration(config, this.#setup);
     const { connector, errors, hide } = configuration;
     if (connector.type !== "sink" || connector.resetOffsets === undefined) return;
-    if (errors.length > 0) throw new ConnectError(400, invalidConfigurationError(errors));
+    if (errors.length > 0) throw new ConnectError(400, invalidConfigurationMessage(errors));
     const timeout = new AbortController();
     const timer = this.#kafka.cluster.world.clock.setTimer(resetMsMax, () => timeout.abort());
-    const context = connectorContext({ ...this.#setup, configuration, connectorName: name, signal: timeout.signal });
+    const context = createConnectorContext({
+      ...this.#setup,
+      configuration,
+      connectorName: name,
+      signal: timeout.signal,
+    });
     try {
-      await unlessAborted(timeout.signal, connector.resetOffsets(context, partitions), "The request has timed out.");
+      await raceWithAbort(timeout.signal, connector.resetOffsets(context, partitions), "The request has timed out.");
     } catch (error) {
       throw new ConnectError(
         500,

@@ -4,25 +4,25 @@
  */
 
 import type { Clock, Logger } from "@samsa/env";
-import { type ConnectorConfiguration, readConfiguration } from "../configuration/connector-configuration.ts";
-import { settingErrorText } from "../configuration/describe-settings.ts";
+import { type ConnectorConfiguration, readConnectorConfiguration } from "../configuration/connector-configuration.ts";
+import { formatSettingError } from "../configuration/describe-settings.ts";
 import { ConnectError, messageWithCauses } from "../connect-error.ts";
 import type { SourcePartition } from "../connector/index.ts";
 import { ConfigurationRefused } from "../connector/index.ts";
 import {
   type ConfiguredConnector,
-  fencingRecord,
   type RecordToStore,
   type StringMap,
-  taskRecords,
+  taskConfigRecords,
+  taskCountRecord,
 } from "../storage/configurations.ts";
 import { canonicalJson } from "../storage/json-objects.ts";
-import { type State, statusRecord, topicRecord } from "../storage/statuses.ts";
+import { activeTopicRecord, type ConnectorState, statusRecord } from "../storage/statuses.ts";
 import { RunningTask } from "../tasks/running-task.ts";
-import { fence } from "../tasks/source-task.ts";
-import { connectorContext, sleepOrThrow, unlessAborted, waitAtMost, whenAborted } from "../tasks/task-context.ts";
-import { type ConnectorSetup, reportState, storedTaskConfig, transactionalIdOf } from "./connector-setup.ts";
-import { clearProblems } from "./stored-problems.ts";
+import { fenceTransactionalId } from "../tasks/source-task.ts";
+import { createConnectorContext, raceWithAbort, sleepOrThrow, waitAtMost, whenAborted } from "../tasks/task-context.ts";
+import { reportStatus, storedTaskConfig, transactionalIdOf, type WorkerContext } from "./connector-setup.ts";
+import { clearStoredProblems } from "./stored-problems.ts";
 
 const removalMsMax = 10_000;
 /** More than a task may take to stop. */
@@ -31,7 +31,7 @@ const lookMs = 50;
 
 export class ConnectorRunner {
   readonly #name: string;
-  readonly #setup: ConnectorSetup;
+  readonly #setup: WorkerContext;
   readonly #logger: Logger;
   readonly #clock: Clock;
   /** Divides the work, and then waits for the next change. */
@@ -45,7 +45,7 @@ export class ConnectorRunner {
   readonly #closing = new AbortController();
   #last: Promise<void> = Promise.resolve();
 
-  constructor(name: string, setup: ConnectorSetup) {
+  constructor(name: string, setup: WorkerContext) {
     this.#name = name;
     this.#setup = setup;
     this.#logger = setup.logger.child(`connect.${name}`);
@@ -79,7 +79,7 @@ export class ConnectorRunner {
 
   /** Resolves when the connector is as its configuration wants it, so that all tasks of a stopped one have ended. */
   async settled(signal: AbortSignal): Promise<void> {
-    await unlessAborted(
+    await raceWithAbort(
       signal,
       this.#settled.promise,
       `The tasks of ${this.#name} have not ended yet. Try again later.`,
@@ -107,7 +107,7 @@ export class ConnectorRunner {
 
   #begin(requested: ConfiguredConnector): void {
     const hide = (message: string): string => this.#configuration?.hide(message) ?? message;
-    const defaultValue: State = requested.target === "STARTED" ? "RUNNING" : requested.target;
+    const defaultValue: ConnectorState = requested.target === "STARTED" ? "RUNNING" : requested.target;
     this.#dividing = new RunningTask({
       clock: this.#clock,
       run: async (signal, { worked }) => {
@@ -122,7 +122,7 @@ export class ConnectorRunner {
         if (typeof leader === "object") return;
         if (trace !== undefined) this.#logger.error(hide(trace), { state });
         const shown = { state: state === "RUNNING" ? defaultValue : state, trace: trace && hide(trace) };
-        reportState(this.#setup, { connector: this.#name, task: undefined }, shown);
+        reportStatus(this.#setup, { connector: this.#name, task: undefined }, shown);
       },
       // Another leader has written.
       confirmed: (signal) => this.#setup.group.confirmed(signal, this.#clock.monotonicMs()),
@@ -144,19 +144,19 @@ export class ConnectorRunner {
         if (!signal.aborted) await store(records);
       });
     const found = configurations.get(this.#name)?.tasks;
-    if (canonicalJson(found) !== canonicalJson(tasks)) await write(taskRecords(this.#name, tasks));
+    if (canonicalJson(found) !== canonicalJson(tasks)) await write(taskConfigRecords(this.#name, tasks));
     if (configuration?.plugin.type === "source" && configurations.get(this.#name)?.mustFence === true) {
       const count = Math.max(configurations.earlierTasks(this.#name), tasks.length);
       const earlier = Array.from({ length: count }, (_, task) => transactionalIdOf(this.#setup, this.#name, task));
-      await Promise.all(earlier.map((id) => fence(this.#setup.kafka, id)));
-      await write([fencingRecord(this.#name, tasks.length)]);
+      await Promise.all(earlier.map((id) => fenceTransactionalId(this.#setup.kafka, id)));
+      await write([taskCountRecord(this.#name, tasks.length)]);
     }
     this.#written.resolve();
     await this.#ended(tasks.length, signal);
   }
 
   async #read(config: StringMap): Promise<ConnectorConfiguration> {
-    this.#configuration = await readConfiguration(config, this.#setup).catch((error: unknown) => {
+    this.#configuration = await readConnectorConfiguration(config, this.#setup).catch((error: unknown) => {
       throw error instanceof ConnectError ? new ConfigurationRefused(error.message) : error;
     });
     return this.#configuration;
@@ -169,15 +169,15 @@ export class ConnectorRunner {
     signal: AbortSignal,
   ): Promise<readonly StringMap[]> {
     const { errors, ignored, framework, plugin, connector } = configuration;
-    if (errors.length > 0) throw new ConfigurationRefused(errors.map(settingErrorText).join("\n"));
+    if (errors.length > 0) throw new ConfigurationRefused(errors.map(formatSettingError).join("\n"));
     if (ignored.length > 0) this.#logger.info(`These settings have no effect and are ignored: ${ignored.join(", ")}`);
     const tasksMax = framework["tasks.max"];
     const stored = (own: StringMap): StringMap => storedTaskConfig(config, own, plugin.name);
     if (connector.type === "sink") return Array.from({ length: tasksMax }, () => stored({}));
     if (connector.tasks === undefined) return [stored({})];
-    const context = connectorContext({ ...this.#setup, ...this.#own(configuration, signal) });
+    const context = createConnectorContext({ ...this.#setup, ...this.#own(configuration, signal) });
     const late = "The connector was changed before its task configurations were created.";
-    const divided = await unlessAborted(signal, connector.tasks(context, tasksMax), late);
+    const divided = await raceWithAbort(signal, connector.tasks(context, tasksMax), late);
     if (divided.length > tasksMax)
       throw new ConfigurationRefused(`The connector requests ${divided.length} tasks, but tasks.max is ${tasksMax}.`);
     return divided.map(stored);
@@ -205,10 +205,10 @@ export class ConnectorRunner {
     const late = new AbortController();
     try {
       await this.#ended(0, this.#closing.signal);
-      await clearProblems(this.#setup, this.#name);
+      await clearStoredProblems(this.#setup, this.#name);
       await storage.storeStatuses([
         statusRecord(this.#name, undefined, undefined),
-        ...storage.statuses.topics(this.#name).map((topic) => topicRecord(this.#name, topic, undefined)),
+        ...storage.statuses.topics(this.#name).map((topic) => activeTopicRecord(this.#name, topic, undefined)),
       ]);
     } catch (error) {
       this.#logger.warn(
@@ -217,12 +217,12 @@ export class ConnectorRunner {
     }
     if (configuration?.connector.remove === undefined) return;
     const timer = this.#clock.setTimer(removalMsMax, () => late.abort());
-    const context = connectorContext({ ...this.#setup, ...this.#own(configuration, late.signal) });
+    const context = createConnectorContext({ ...this.#setup, ...this.#own(configuration, late.signal) });
     try {
       const noEnd = `it has not ended within ${removalMsMax / 1000} s`;
-      await unlessAborted(late.signal, storage.ofSources.caughtUp(), noEnd);
+      await raceWithAbort(late.signal, storage.ofSources.caughtUp(), noEnd);
       const offsetOf = (partition: SourcePartition) => storage.offsets.get(this.#name, partition);
-      await unlessAborted(late.signal, configuration.connector.remove({ ...context, offsetOf }), noEnd);
+      await raceWithAbort(late.signal, configuration.connector.remove({ ...context, offsetOf }), noEnd);
     } catch (error) {
       this.#logger.warn(
         `The connector was deleted, but its cleanup failed: ${configuration.hide(messageWithCauses(error))}`,

@@ -5,29 +5,29 @@ import type { ConfigurationContext } from "../configuration/connector-configurat
 import type { MachineAccess } from "../connector/index.ts";
 import type { WorkerGroup } from "../group/worker-group.ts";
 import type { StringMap } from "../storage/configurations.ts";
-import { type State, type Status, statusRecord } from "../storage/statuses.ts";
-import type { Storage } from "../storage/storage.ts";
+import { type ConnectorOrTaskStatus, type ConnectorState, statusRecord } from "../storage/statuses.ts";
+import type { WorkerStorage } from "../storage/storage.ts";
 
-export interface ConnectorSetup extends ConfigurationContext {
+export interface WorkerContext extends ConfigurationContext {
   readonly kafka: Kafka;
   readonly logger: Logger;
-  readonly storage: Storage;
+  readonly storage: WorkerStorage;
   readonly group: WorkerGroup;
   readonly groupId: string;
   readonly access: MachineAccess;
 }
 
 /** A source's id for transactions, as that of Kafka Connect. */
-export function transactionalIdOf({ groupId }: ConnectorSetup, connector: string, task: number): string {
+export function transactionalIdOf({ groupId }: WorkerContext, connector: string, task: number): string {
   return `${groupId}-${connector}-${task}`;
 }
 
 /** `task`: undefined for the connector itself. */
-export function reportState(
-  { storage, group, plugins }: ConnectorSetup,
+export function reportStatus(
+  { storage, group, plugins }: WorkerContext,
   { connector, task }: { readonly connector: string; readonly task: number | undefined },
-  { state, trace }: { readonly state: State; readonly trace: string | undefined },
-): Status {
+  { state, trace }: { readonly state: ConnectorState; readonly trace: string | undefined },
+): ConnectorOrTaskStatus {
   const className = storage.configurations.get(connector)?.config["connector.class"];
   const version = plugins.connector(className ?? "")?.version;
   const status = { state, trace, workerId: group.own?.workerId ?? "", version };

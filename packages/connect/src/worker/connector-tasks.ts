@@ -6,20 +6,25 @@
  * of a newer one start.
  */
 import type { Logger } from "@samsa/env";
-import { type ConnectorConfiguration, readConfiguration } from "../configuration/connector-configuration.ts";
-import { settingErrorText } from "../configuration/describe-settings.ts";
+import { type ConnectorConfiguration, readConnectorConfiguration } from "../configuration/connector-configuration.ts";
+import { formatSettingError } from "../configuration/describe-settings.ts";
 import { ConnectError, messageWithCauses } from "../connect-error.ts";
 import type { ConfiguredConnector, StringMap } from "../storage/configurations.ts";
 import { canonicalJson } from "../storage/json-objects.ts";
-import { type State, type Status, statusRecord, topicRecord } from "../storage/statuses.ts";
-import { keyFormatsOwner } from "../tasks/row-keys/key-formats.ts";
+import {
+  activeTopicRecord,
+  type ConnectorOrTaskStatus,
+  type ConnectorState,
+  statusRecord,
+} from "../storage/statuses.ts";
+import { keyFormatsConnectorName } from "../tasks/row-keys/key-formats.ts";
 import type { SinkKeyStorage } from "../tasks/row-keys/sink-keys.ts";
 import { RunningTask } from "../tasks/running-task.ts";
-import { runSink } from "../tasks/sink-task.ts";
-import { runSource } from "../tasks/source-task.ts";
-import { noCounts, type TaskContext, type TaskCounts, whenAborted } from "../tasks/task-context.ts";
-import { type ConnectorSetup, readStoredTask, reportState, transactionalIdOf } from "./connector-setup.ts";
-import { clearProblems, withStoredLosses, withStoredProblems } from "./stored-problems.ts";
+import { runSinkTask } from "../tasks/sink-task.ts";
+import { runSourceTask } from "../tasks/source-task.ts";
+import { createEmptyTaskCounts, type TaskContext, type TaskCounts, whenAborted } from "../tasks/task-context.ts";
+import { readStoredTask, reportStatus, transactionalIdOf, type WorkerContext } from "./connector-setup.ts";
+import { clearStoredProblems, withStoredLosses, withStoredProblems } from "./stored-problems.ts";
 
 interface Started {
   readonly task: RunningTask;
@@ -28,11 +33,11 @@ interface Started {
 
 export class ConnectorTasks {
   readonly #name: string;
-  readonly #setup: ConnectorSetup;
+  readonly #setup: WorkerContext;
   readonly #logger: Logger;
   readonly #tasks = new Map<number, Started>();
   /** What this worker has said last about each of its tasks. */
-  readonly #reports = new Map<number, Status>();
+  readonly #reports = new Map<number, ConnectorOrTaskStatus>();
   /** What the tasks were started for. */
   #current: ConfiguredConnector | undefined;
   #own: readonly number[] = [];
@@ -40,7 +45,7 @@ export class ConnectorTasks {
   #isClosed = false;
   #working: Promise<void> | undefined;
 
-  constructor(name: string, setup: ConnectorSetup) {
+  constructor(name: string, setup: WorkerContext) {
     this.#name = name;
     this.#setup = setup;
     this.#logger = setup.logger.child(`connect.${name}`);
@@ -73,12 +78,12 @@ export class ConnectorTasks {
   async restartTask(task: number): Promise<void> {
     const hasFailed = this.#tasks.get(task)?.task.hasFailed;
     await this.#stop([task]);
-    if (hasFailed === false) await clearProblems(this.#setup, this.#name, task);
+    if (hasFailed === false) await clearStoredProblems(this.#setup, this.#name, task);
     this.refresh();
   }
 
   /** Another worker has written a state. That of the worker to which the task belongs counts, so it is repeated. */
-  reported(task: number, status: Status | undefined): void {
+  reported(task: number, status: ConnectorOrTaskStatus | undefined): void {
     const own = this.#reports.get(task);
     const { group, storage } = this.#setup;
     if (own === undefined || status?.workerId === own.workerId || !group.isHeld) return;
@@ -125,9 +130,9 @@ export class ConnectorTasks {
     // Kafka's workers store other settings, which the leader replaces.
     if (config["connector.class"] === undefined) return;
     try {
-      const configuration = await readConfiguration(config, this.#setup);
+      const configuration = await readConnectorConfiguration(config, this.#setup);
       const { errors, plugin } = configuration;
-      if (errors.length > 0) throw new ConnectError(400, errors.map(settingErrorText).join("\n"));
+      if (errors.length > 0) throw new ConnectError(400, errors.map(formatSettingError).join("\n"));
       if (this.#reports.get(task)?.state !== "UNASSIGNED") this.#report(task, "UNASSIGNED", undefined);
       if (plugin.type === "source" && mustFence) return;
       this.#tasks.set(task, this.#run(configuration, task, own));
@@ -141,7 +146,7 @@ export class ConnectorTasks {
     const { kafka, storage, group, access } = this.#setup;
     const { connector, hide } = configuration;
     const { clock } = kafka.cluster.world;
-    const counts = noCounts();
+    const counts = createEmptyTaskCounts();
     const startedFor = this.#current;
     const running = new RunningTask({
       clock,
@@ -169,7 +174,7 @@ export class ConnectorTasks {
         const own = { connector: this.#name, task, hide };
         if (connector.type === "sink") {
           const ofSink = withStoredProblems(this.#setup, own, progress);
-          return runSink({ ...context, progress: ofSink }, connector, sinkKeyStorage(this.#setup));
+          return runSinkTask({ ...context, progress: ofSink }, connector, sinkKeyStorage(this.#setup));
         }
         const transactionalId = transactionalIdOf(this.#setup, this.#name, task);
         const stillCurrent = async (): Promise<void> => {
@@ -181,7 +186,7 @@ export class ConnectorTasks {
         const { reportLoss, progress: ofSource } = withStoredLosses(this.#setup, own, progress);
         const hasConnector = (name: string): boolean => storage.configurations.get(name) !== undefined;
         const options = { connector, storage: storage.ofSources, transactionalId, stillCurrent, reportLoss };
-        return runSource({ ...context, progress: ofSource }, { ...options, hasConnector });
+        return runSourceTask({ ...context, progress: ofSource }, { ...options, hasConnector });
       },
     });
     return { task: running, counts };
@@ -196,8 +201,8 @@ export class ConnectorTasks {
     await Promise.all(tasks.map(stop));
   }
 
-  #report(task: number, state: State, trace: string | undefined): void {
-    this.#reports.set(task, reportState(this.#setup, { connector: this.#name, task }, { state, trace }));
+  #report(task: number, state: ConnectorState, trace: string | undefined): void {
+    this.#reports.set(task, reportStatus(this.#setup, { connector: this.#name, task }, { state, trace }));
   }
 
   /** `isOver`: there is no such task any more, so its state disappears. */
@@ -209,17 +214,17 @@ export class ConnectorTasks {
   #usesTopic(task: number, topic: string): void {
     const { storage, kafka } = this.#setup;
     if (storage.statuses.topics(this.#name).includes(topic)) return;
-    storage.notice([topicRecord(this.#name, topic, { task, nowMs: kafka.cluster.world.clock.nowMs() })]);
+    storage.notice([activeTopicRecord(this.#name, topic, { task, nowMs: kafka.cluster.world.clock.nowMs() })]);
   }
 }
 
 /** A sink does not wait for its writes, since the open transaction of any source would delay it. */
-function sinkKeyStorage({ storage, logger }: ConnectorSetup): SinkKeyStorage {
+function sinkKeyStorage({ storage, logger }: WorkerContext): SinkKeyStorage {
   return {
-    offsetOf: (partition) => storage.offsets.get(keyFormatsOwner, partition),
+    offsetOf: (partition) => storage.offsets.get(keyFormatsConnectorName, partition),
     store(partition, offset) {
       storage
-        .storeOffsets([storage.offsets.record(keyFormatsOwner, partition, offset)])
+        .storeOffsets([storage.offsets.record(keyFormatsConnectorName, partition, offset)])
         .catch((error) => logger.warn(`The format of a sink's keys could not be stored: ${messageWithCauses(error)}`));
     },
   };

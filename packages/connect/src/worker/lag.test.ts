@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { type RunningNode, startNode } from "samsa";
 import { ConfigurationRefused, type SourceLag, sink, source } from "../connector/index.ts";
-import { ReportedLag } from "../tasks/source-lag.ts";
-import { noCounts } from "../tasks/task-context.ts";
-import { openTestWorker, type TestWorker, until } from "../testing/open-worker.ts";
+import { SourceLagTracker } from "../tasks/source-lag.ts";
+import { createEmptyTaskCounts } from "../tasks/task-context.ts";
+import { openTestWorker, type TestWorker, waitUntil } from "../testing/open-worker.ts";
 
 const failure = Promise.withResolvers<never>();
 let report: ((lag: SourceLag) => void) | undefined;
@@ -32,8 +32,8 @@ after(async () => {
 });
 
 test("a source's lag includes the records that are read and not committed", () => {
-  const counts = noCounts();
-  const lag = new ReportedLag(counts);
+  const counts = createEmptyTaskCounts();
+  const lag = new SourceLagTracker(counts);
   lag.setUncommitted(3);
   assert.equal(counts.behindRecords, undefined);
   lag.report({ behindBytes: 0 });
@@ -45,12 +45,12 @@ test("a source's lag includes the records that are read and not committed", () =
 test("a source's problem is in its status until it is cleared, and its lag is unknown after a failure", async () => {
   const { worker, kafka } = opened;
   await worker.configure("in", { "connector.class": "reporting" });
-  await until(kafka, () => report !== undefined);
+  await waitUntil(kafka, () => report !== undefined);
   const status = () => worker.storage.statuses.tasks("in").get(0);
   report?.({ behindRecords: 0, problem: "The folder is missing." });
-  await until(kafka, () => status()?.state === "RUNNING" && status()?.trace === "The folder is missing.");
+  await waitUntil(kafka, () => status()?.state === "RUNNING" && status()?.trace === "The folder is missing.");
   report?.({ problem: null });
-  await until(kafka, () => status()?.trace === undefined);
+  await waitUntil(kafka, () => status()?.trace === undefined);
   assert.equal(worker.counts("in")[0]?.behindRecords, 0);
   failure.reject(new ConfigurationRefused("The source is gone."));
   await opened.reaches("in", "FAILED", 0);

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { type RunningNode, startNode } from "samsa";
 import { RecordRefused, type SinkRecord, sink, source } from "../connector/index.ts";
-import { openTestWorker, type TestWorker, until } from "../testing/open-worker.ts";
+import { openTestWorker, type TestWorker, waitUntil } from "../testing/open-worker.ts";
 
 let node: RunningNode;
 before(async () => {
@@ -134,7 +134,7 @@ test("connectors that hang or fail do not affect the others and can be deleted",
   await opened.reaches("broken", "RESTARTING", 0);
   await opened.reaches("hanging", "RUNNING", 0);
   await producer.send("shared", { value: "second" });
-  await until(kafka, () => written.length === 2);
+  await waitUntil(kafka, () => written.length === 2);
   for (const name of names) await worker.delete(name);
-  await until(kafka, () => names.every((name) => worker.storage.statuses.connector(name) === undefined));
+  await waitUntil(kafka, () => names.every((name) => worker.storage.statuses.connector(name) === undefined));
 });

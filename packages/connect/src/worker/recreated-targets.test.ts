@@ -18,7 +18,7 @@ import { createSimulation } from "@samsa/env/simulated";
 import { type RunningNode, startNode } from "samsa";
 import { type SinkRecord, sink } from "../connector/index.ts";
 import type { StringMap } from "../storage/configurations.ts";
-import { openTestWorker, type TestWorker, until } from "../testing/open-worker.ts";
+import { openTestWorker, type TestWorker, waitUntil } from "../testing/open-worker.ts";
 import { fastMirrorSettings } from "../testing/two-clusters.ts";
 
 const seed = Number(process.env.SAMSA_SEED ?? randomInt(2 ** 31));
@@ -171,7 +171,7 @@ const subjects: Readonly<Record<string, (name: string) => Promise<Subject>>> = {
       config: { port, topic: name, secret: "secret" },
       // The sender retries until the connector runs.
       write(values) {
-        for (const value of values) sent = sent.then(() => until(opened.kafka, () => post(value)));
+        for (const value of values) sent = sent.then(() => waitUntil(opened.kafka, () => post(value)));
       },
       recreate: (await topicIn(opened.kafka, name)).recreate,
       delivered: collected(name),
@@ -200,7 +200,7 @@ describe(`with a recreated topic or file (SAMSA_SEED=${seed})`, { concurrency: t
         await subject.write(values);
       };
       const compare = async (): Promise<void> => {
-        await until(opened.kafka, () => subject.delivered().includes(written.at(-1) ?? ""));
+        await waitUntil(opened.kafka, () => subject.delivered().includes(written.at(-1) ?? ""));
         assert.deepEqual(subject.delivered(), written);
       };
       await write();
@@ -227,13 +227,13 @@ describe(`with a recreated topic or file (SAMSA_SEED=${seed})`, { concurrency: t
     await topic.write(["1", "2"]);
     const config = { "connector.class": "holding", topics: "held", "consumer.override.max.poll.records": "1" };
     await worker.configure("held", config);
-    await until(kafka, () => held.length === 1);
+    await waitUntil(kafka, () => held.length === 1);
     await topic.recreate();
     await topic.write(["3"]);
     const newId = await idOf();
-    await until(kafka, () => workersClient?.cluster.metadata.topics.get("held")?.id === newId);
+    await waitUntil(kafka, () => workersClient?.cluster.metadata.topics.get("held")?.id === newId);
     released.resolve();
-    await until(kafka, () => held.length === 3);
+    await waitUntil(kafka, () => held.length === 3);
     assert.deepEqual(
       held.map(({ topicId }) => topicId),
       [oldId, oldId, newId],

@@ -1,34 +1,34 @@
 /** Checks a request for the snapshot of one table at the source, and stores it for the connector's task. */
-import { readConfiguration } from "../configuration/connector-configuration.ts";
+import { readConnectorConfiguration } from "../configuration/connector-configuration.ts";
 import { ConnectError, messageWithCauses } from "../connect-error.ts";
 import type { ConfiguredConnector } from "../storage/configurations.ts";
 import { topicRoutingOf } from "../tasks/row-keys/source-keys.ts";
 import { snapshotRequestRecord } from "../tasks/snapshot-requests.ts";
-import { connectorContext, unlessAborted } from "../tasks/task-context.ts";
-import { checkMsMax, invalidConfigurationError } from "./check-configuration.ts";
-import type { ConnectorSetup } from "./connector-setup.ts";
+import { createConnectorContext, raceWithAbort } from "../tasks/task-context.ts";
+import { invalidConfigurationMessage, validationTimeoutMs } from "./check-configuration.ts";
+import type { WorkerContext } from "./connector-setup.ts";
 
 /** Returns a warning if the snapshot will not do all that is requested. Rejects with ConnectError. */
 export async function requestSnapshot(
-  setup: ConnectorSetup,
+  setup: WorkerContext,
   { name, config }: ConfiguredConnector,
   request: { readonly table: string; readonly truncate: boolean },
 ): Promise<string | undefined> {
-  const configuration = await readConfiguration(config, setup);
+  const configuration = await readConnectorConfiguration(config, setup);
   const { connector, errors, hide } = configuration;
   if (connector.type !== "source" || connector.checkSnapshotRequest === undefined)
     throw new ConnectError(
       400,
       `${name} is a ${config["connector.class"]} connector, which has no snapshots on request.`,
     );
-  if (errors.length > 0) throw new ConnectError(400, invalidConfigurationError(errors));
+  if (errors.length > 0) throw new ConnectError(400, invalidConfigurationMessage(errors));
   const { clock, random } = setup.kafka.cluster.world;
   const timeout = new AbortController();
-  const timer = clock.setTimer(checkMsMax, () => timeout.abort());
-  const context = connectorContext({ ...setup, configuration, connectorName: name, signal: timeout.signal });
+  const timer = clock.setTimer(validationTimeoutMs, () => timeout.abort());
+  const context = createConnectorContext({ ...setup, configuration, connectorName: name, signal: timeout.signal });
   const routing = topicRoutingOf(setup.storage.offsets, configuration);
   const checked = connector.checkSnapshotRequest({ ...context, ...routing }, request);
-  const { problem, warning } = await unlessAborted(timeout.signal, checked, "The request has timed out.")
+  const { problem, warning } = await raceWithAbort(timeout.signal, checked, "The request has timed out.")
     .catch((error: unknown) => {
       throw new ConnectError(500, `The table could not be checked: ${hide(messageWithCauses(error))}`);
     })

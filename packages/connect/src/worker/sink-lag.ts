@@ -1,7 +1,7 @@
 /** The lag of a sink: the records of its topics after the offsets of its group. */
 import type { Kafka } from "@samsa/client";
 import type { StringMap } from "../storage/configurations.ts";
-import { compilePattern } from "../transforms/patterns.ts";
+import { compileRegex } from "../transforms/patterns.ts";
 
 export interface SinkLag {
   readonly records: number;
@@ -10,7 +10,7 @@ export interface SinkLag {
 }
 
 /** Rejects if the lag of a partition is unknown. A partition without a committed offset counts from its start. */
-export async function sinkLag(kafka: Kafka, groupId: string, config: StringMap): Promise<SinkLag> {
+export async function fetchSinkLag(kafka: Kafka, groupId: string, config: StringMap): Promise<SinkLag> {
   const { groups, records } = kafka.admin();
   const [partitions, committed] = await Promise.all([partitionsOf(kafka, config), groups.offsets(groupId)]);
   const offsets = new Map(committed.map(({ topic, partition, offset }) => [`${topic}-${partition}`, offset]));
@@ -38,7 +38,7 @@ async function partitionsOf(kafka: Kafka, config: StringMap): Promise<{ topic: s
   const { topics } = kafka.admin();
   const regex = config["topics.regex"]?.trim() ?? "";
   const names = new Set((config.topics ?? "").split(",").flatMap((name) => name.trim() || []));
-  const pattern = regex === "" ? undefined : compilePattern(regex);
+  const pattern = regex === "" ? undefined : compileRegex(regex);
   const found =
     pattern === undefined
       ? await topics.describe([...names])

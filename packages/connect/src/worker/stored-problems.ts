@@ -4,7 +4,7 @@
  */
 import { messageWithCauses } from "../connect-error.ts";
 import type { TaskProgress } from "../tasks/task-context.ts";
-import type { ConnectorSetup } from "./connector-setup.ts";
+import type { WorkerContext } from "./connector-setup.ts";
 
 /** Earlier problems are only in the log. */
 const storedMax = 10;
@@ -13,7 +13,7 @@ const partitionOf = (task: number) => ({ samsa: "problems", task });
 
 /** Returns the progress for a run of the task, whose problems add up. `hide` replaces secrets. */
 export function withStoredProblems(
-  { storage, logger }: ConnectorSetup,
+  { storage, logger }: WorkerContext,
   { connector, task, hide }: { readonly connector: string; readonly task: number; hide(text: string): string },
   progress: TaskProgress,
 ): TaskProgress {
@@ -38,7 +38,7 @@ export function withStoredProblems(
 
 /** A source replaces its own problem with each report. Those of `reportLoss` are stored, and shown beside it. */
 export function withStoredLosses(
-  setup: ConnectorSetup,
+  setup: WorkerContext,
   own: Parameters<typeof withStoredProblems>[1],
   progress: TaskProgress,
 ): { readonly progress: TaskProgress; readonly reportLoss: (reason: string) => void } {
@@ -54,8 +54,8 @@ export function withStoredLosses(
 }
 
 /** `task`: undefined for all tasks. Never rejects. */
-export async function clearProblems(
-  { storage, logger }: ConnectorSetup,
+export async function clearStoredProblems(
+  { storage, logger }: WorkerContext,
   connector: string,
   task?: number,
 ): Promise<void> {

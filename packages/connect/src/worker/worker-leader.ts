@@ -1,19 +1,19 @@
 /** The connectors at the leader of the workers. All other workers only run tasks. */
-import { fence } from "../tasks/source-task.ts";
+import { fenceTransactionalId } from "../tasks/source-task.ts";
 import { waitAtMost } from "../tasks/task-context.ts";
 import { ConnectorRunner } from "./connector-runner.ts";
-import { type ConnectorSetup, transactionalIdOf } from "./connector-setup.ts";
+import { transactionalIdOf, type WorkerContext } from "./connector-setup.ts";
 
 /** Clients wait for the response. */
 const endedMsMax = 20_000;
 const writtenMsMax = 2000;
 
 export class WorkerLeader {
-  readonly #setup: ConnectorSetup;
+  readonly #setup: WorkerContext;
   #leads = new Map<string, ConnectorRunner>();
   #isLeading = false;
 
-  constructor(setup: ConnectorSetup) {
+  constructor(setup: WorkerContext) {
     this.#setup = setup;
   }
 
@@ -63,6 +63,6 @@ export class WorkerLeader {
     if (type === "sink") return;
     const count = storage.configurations.earlierTasks(name);
     const ids = Array.from({ length: count }, (_, task) => transactionalIdOf(this.#setup, name, task));
-    await Promise.all(ids.map((id) => fence(kafka, id)));
+    await Promise.all(ids.map((id) => fenceTransactionalId(kafka, id)));
   }
 }

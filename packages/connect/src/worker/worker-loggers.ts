@@ -39,7 +39,7 @@ export class WorkerLoggers {
 }
 
 /** Returns undefined if there is no such level. */
-export function levelNamed(text: unknown): LoggerLevel | undefined {
+export function parseLoggerLevel(text: unknown): LoggerLevel | undefined {
   const requested = String(text ?? "").toUpperCase();
   return loggerLevels.find((each) => each === requested);
 }

@@ -7,7 +7,7 @@ import { FakeRegistry } from "@samsa/registry/testing";
 import { type RunningNode, startNode } from "samsa";
 import { sink, source } from "../connector/index.ts";
 import { targetStateRecord } from "../storage/configurations.ts";
-import { openTestWorker, type TestWorker, until } from "../testing/open-worker.ts";
+import { openTestWorker, type TestWorker, waitUntil } from "../testing/open-worker.ts";
 
 let node: RunningNode;
 before(async () => {
@@ -69,7 +69,7 @@ test("a source's status names the settings that change the bytes of its record k
     assert.equal(first?.key === second?.key, settings === json);
     const trace = (): string => worker.storage.statuses.tasks(topic).get(0)?.trace ?? "";
     if (settings === json) assert.equal(trace(), "");
-    else await until(opened.kafka, () => /copies may have rows twice/.test(trace()));
+    else await waitUntil(opened.kafka, () => /copies may have rows twice/.test(trace()));
     await worker.delete(topic);
   }
 });
@@ -87,7 +87,7 @@ test("a sink's status reports records that were deleted before the sink read the
   await admin.records.delete(at(3));
   await worker.configure("late", { "connector.class": "idle", topics: "expired" });
   const trace = (): string => worker.storage.statuses.tasks("late").get(0)?.trace ?? "";
-  await until(kafka, () => trace() !== "");
+  await waitUntil(kafka, () => trace() !== "");
   assert.match(trace(), /offsets 1 to 2 of expired-0 were deleted/);
   await worker.delete("late");
 });
@@ -111,7 +111,7 @@ test("a sink that stores its own offsets reports no loss if only a transaction m
   await admin.groups.alterOffsets("connect-quiet", end);
   await admin.records.delete(end);
   await worker.configure("quiet", { "connector.class": "storing", topics: "quiet" });
-  await until(kafka, () => written.length > 0);
+  await waitUntil(kafka, () => written.length > 0);
   await worker.storage.configurationsCaughtUp();
   assert.deepEqual([written, worker.storage.statuses.tasks("quiet").get(0)?.trace ?? ""], [[2], ""]);
   await worker.delete("quiet");
@@ -154,14 +154,14 @@ test("a problem reported by a sink stays in its status after a worker restart, u
   {
     await using first = await openTestWorker(node.bootstrapServers, { connectors: { lossy } });
     await first.worker.configure("lossy", { "connector.class": "lossy", topics: "connect-status" });
-    await until(first.kafka, () => first.worker.storage.offsets.of("lossy").length > 0);
+    await waitUntil(first.kafka, () => first.worker.storage.offsets.of("lossy").length > 0);
   }
   problem = undefined;
   await using second = await openTestWorker(node.bootstrapServers, { connectors: { lossy }, port: 8084 });
-  await until(second.kafka, () => traceAt(second, 8084) !== undefined);
+  await waitUntil(second.kafka, () => traceAt(second, 8084) !== undefined);
   assert.match(traceAt(second, 8084) ?? "", /^A row is missing/);
   await second.worker.restart({ connector: "lossy", includeTasks: true, onlyFailed: false });
-  await until(second.kafka, () => traceAt(second, 8084) === "");
+  await waitUntil(second.kafka, () => traceAt(second, 8084) === "");
   await second.worker.delete("lossy");
 });
 
@@ -188,7 +188,7 @@ test("while the schema registry is down no record counts as bad, and all arrive 
   assert.match(worker.storage.statuses.tasks("into").get(0)?.trace ?? "", /schema registry at .* does not respond/);
   await registry.listen(world, port);
   await worker.restart({ connector: "into", includeTasks: true, onlyFailed: false });
-  await until(opened.kafka, () => written.length === 5);
+  await waitUntil(opened.kafka, () => written.length === 5);
   assert.deepEqual(
     written,
     [0, 1, 2, 3, 4].map((count) => ({ count })),
@@ -228,7 +228,7 @@ test("connectors and offsets of a standalone worker are taken over unchanged", a
     (await opened.read("kept", 2)).map(({ value }) => value),
     ['{"count":3}', '{"count":4}'],
   );
-  await until(kafka, () => opened.worker.storage.statuses.tasks("kept").get(0)?.workerId === "127.0.0.1:8083");
+  await waitUntil(kafka, () => opened.worker.storage.statuses.tasks("kept").get(0)?.workerId === "127.0.0.1:8083");
   assert.deepEqual(await end(), before, "nothing is configured anew");
   await opened.worker.delete("kept");
   await kafka.close();
@@ -274,7 +274,7 @@ test("a truncate record dropped by a source's transform is reported in the statu
     "transforms.u.type": "unwrap",
   });
   const trace = (): string => worker.storage.statuses.tasks("emptied").get(0)?.trace ?? "";
-  await until(kafka, () => trace().includes("truncated"));
+  await waitUntil(kafka, () => trace().includes("truncated"));
   assert.match(trace(), /^A table is missing.\nThe table of emptied was truncated/);
   await worker.delete("emptied");
 });
@@ -297,7 +297,7 @@ test("a problem that a transform reports is in the status of a source and of a s
   };
   for (const [name, more] of Object.entries({ colliding: {}, ignoring: { topics: "merged" } })) {
     await worker.configure(name, { "connector.class": name, ...route, ...more });
-    await until(kafka, () => worker.storage.statuses.tasks(name).get(0)?.trace?.includes("same key") === true);
+    await waitUntil(kafka, () => worker.storage.statuses.tasks(name).get(0)?.trace?.includes("same key") === true);
   }
   for (const name of ["colliding", "ignoring"]) await worker.delete(name);
 });

@@ -6,40 +6,40 @@
  */
 import { Kafka, type KafkaOptions } from "@samsa/client";
 import type { Logger, LoggerLevel, World } from "@samsa/env";
-import { type ConnectorConfiguration, readConfiguration } from "../configuration/connector-configuration.ts";
+import { type ConnectorConfiguration, readConnectorConfiguration } from "../configuration/connector-configuration.ts";
 import { withCreationDefaults } from "../configuration/new-connectors.ts";
-import type { Plugins } from "../configuration/plugins.ts";
-import type { Secrets } from "../configuration/secrets.ts";
+import type { PluginRegistry } from "../configuration/plugins.ts";
+import type { SecretProviders } from "../configuration/secrets.ts";
 import { ConnectError } from "../connect-error.ts";
 import type { MachineAccess, SettingError } from "../connector/index.ts";
 import type { WorkerAddress } from "../group/group-messages.ts";
 import { NotOwnerError, WorkerGroup } from "../group/worker-group.ts";
 import {
   type ConfiguredConnector,
-  connectorRecord,
+  connectorConfigRecord,
   logLevelRecord,
   type RestartRequest,
-  restartRecord,
+  restartRequestRecord,
   type StringMap,
   type TargetState,
   targetStateRecord,
 } from "../storage/configurations.ts";
-import { topicRecord } from "../storage/statuses.ts";
-import { Storage, type StorageTopics } from "../storage/storage.ts";
+import { activeTopicRecord } from "../storage/statuses.ts";
+import { type StorageTopics, WorkerStorage } from "../storage/storage.ts";
 import type { TaskCounts } from "../tasks/task-context.ts";
-import { checkName, invalidConfigurationError, validateConfiguration } from "./check-configuration.ts";
+import { checkConnectorName, invalidConfigurationMessage, validateConfiguration } from "./check-configuration.ts";
 import { ConnectorOffsets } from "./connector-offsets.ts";
-import type { ConnectorSetup } from "./connector-setup.ts";
+import type { WorkerContext } from "./connector-setup.ts";
 import { ConnectorTasks } from "./connector-tasks.ts";
 import { requestSnapshot } from "./request-snapshot.ts";
 import { WorkerLeader } from "./worker-leader.ts";
-import { levelNamed, WorkerLoggers } from "./worker-loggers.ts";
+import { parseLoggerLevel, WorkerLoggers } from "./worker-loggers.ts";
 
 export interface WorkerOptions {
   readonly connection: KafkaOptions;
   readonly world: World;
-  readonly plugins: Plugins;
-  readonly secrets: Secrets;
+  readonly plugins: PluginRegistry;
+  readonly secrets: SecretProviders;
   /** Converters for connectors that set none. */
   readonly defaults: StringMap;
   /** The settings of converters for the registry that applies where `schema.registry.url` is not set. */
@@ -56,14 +56,14 @@ const connectorsMax = 10_000;
 const defaultSessionMs = 10_000;
 
 export class Worker {
-  readonly plugins: Plugins;
-  readonly storage: Storage;
+  readonly plugins: PluginRegistry;
+  readonly storage: WorkerStorage;
   readonly offsets: ConnectorOffsets;
   readonly group: WorkerGroup;
   readonly loggers: WorkerLoggers;
   readonly #kafka: Kafka;
   readonly #logger: Logger;
-  readonly #setup: ConnectorSetup;
+  readonly #setup: WorkerContext;
   readonly #connectors = new Map<string, ConnectorTasks>();
   readonly #leading: WorkerLeader;
   #isOpen = false;
@@ -82,14 +82,14 @@ export class Worker {
       running: () => new Map(Array.from(this.#connectors, ([name, { running }]) => [name, running])),
       assigned: () => this.#assigned(),
     });
-    this.storage = new Storage(this.#kafka, logger, {
+    this.storage = new WorkerStorage(this.#kafka, logger, {
       topics,
       groupId,
       events: {
         changed: (name, hasOtherTasks) => this.#changed(name, hasOtherTasks),
         restart: (wish) => this.#restart(wish),
         leveled: (logger, text) => {
-          const level = levelNamed(text);
+          const level = parseLoggerLevel(text);
           // Levels last as long as the worker.
           if (this.#isOpen && level !== undefined) this.loggers.set(logger, level);
         },
@@ -145,14 +145,14 @@ export class Worker {
     config: StringMap,
     how: { readonly mustBeNew?: boolean; readonly initialState?: TargetState | undefined } = {},
   ): Promise<boolean> {
-    checkName(name);
+    checkConnectorName(name);
     if (config.name !== undefined && config.name !== name)
       throw new ConnectError(400, `Connector name configuration (${config.name}) doesn't match connector name ${name}`);
     await this.group.requireLeader();
     const complete = withCreationDefaults({ ...config, name }, this.storage.configurations.get(name)?.config);
-    const configuration = await readConfiguration(complete, this.#setup);
+    const configuration = await readConnectorConfiguration(complete, this.#setup);
     const errors = await validateConfiguration(this.#setup, name, configuration);
-    if (errors.length > 0) throw new ConnectError(400, invalidConfigurationError(errors));
+    if (errors.length > 0) throw new ConnectError(400, invalidConfigurationMessage(errors));
     const isCreated = await this.storage.configure(async (write) => {
       const isNew = this.storage.configurations.get(name) === undefined;
       if (how.mustBeNew === true && !isNew) throw new ConnectError(409, `Connector ${name} already exists`);
@@ -162,7 +162,7 @@ export class Worker {
           `No connector can be added, because the limit of ${connectorsMax} connectors is reached.`,
         );
       const state = isNew && how.initialState !== undefined ? [targetStateRecord(name, how.initialState)] : [];
-      await write([...state, connectorRecord(name, complete)]);
+      await write([...state, connectorConfigRecord(name, complete)]);
       return isNew;
     });
     // A client that requests the state next should not get that of the former tasks.
@@ -177,7 +177,7 @@ export class Worker {
   }> {
     const { name = "" } = config;
     const complete = withCreationDefaults(config, this.storage.configurations.get(name)?.config);
-    const configuration = await readConfiguration(complete, this.#setup);
+    const configuration = await readConnectorConfiguration(complete, this.#setup);
     return { configuration, errors: await validateConfiguration(this.#setup, name, configuration) };
   }
 
@@ -191,14 +191,14 @@ export class Worker {
   delete(name: string): Promise<void> {
     return this.storage.configure(async (write) => {
       this.connector(name);
-      await write([connectorRecord(name, undefined), targetStateRecord(name, undefined)]);
+      await write([connectorConfigRecord(name, undefined), targetStateRecord(name, undefined)]);
     });
   }
 
   restart(wish: RestartRequest): Promise<void> {
     return this.storage.configure(async (write) => {
       this.connector(wish.connector);
-      await write([restartRecord(wish)]);
+      await write([restartRequestRecord(wish)]);
     });
   }
 
@@ -231,7 +231,7 @@ export class Worker {
   async resetTopics(name: string): Promise<void> {
     this.connector(name);
     const topics = this.storage.statuses.topics(name);
-    await this.storage.storeStatuses(topics.map((topic) => topicRecord(name, topic, undefined)));
+    await this.storage.storeStatuses(topics.map((topic) => activeTopicRecord(name, topic, undefined)));
   }
 
   async close(): Promise<void> {

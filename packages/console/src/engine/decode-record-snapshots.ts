@@ -1,6 +1,6 @@
 /** Decodes record batches for the drawings: from disk, or from a request or a response. */
 import { ProtocolError } from "@samsa/protocol";
-import { endOfBatch, forEachRecord, recordBatch } from "@samsa/protocol/records";
+import { findBatchEndPosition, forEachRecord, recordBatch } from "@samsa/protocol/records";
 import type { RecordSnapshot } from "./frame.ts";
 
 /** Longer keys and values are truncated. */
@@ -11,7 +11,7 @@ const inflatedBytesMax = 1_048_576;
 export function decodeRecordSnapshots(bytes: Buffer): RecordSnapshot[] {
   const records: RecordSnapshot[] = [];
   for (let at = 0; at < bytes.length; ) {
-    const end = tried(() => endOfBatch(bytes, at));
+    const end = tried(() => findBatchEndPosition(bytes, at));
     if (end === undefined) break;
     tried(() => addRecords(bytes, at, records));
     at = end;
@@ -22,7 +22,7 @@ export function decodeRecordSnapshots(bytes: Buffer): RecordSnapshot[] {
 /** Returns the position of the value of the record with this offset, in uncompressed bytes. */
 export function findValueBytePosition(bytes: Buffer, wanted: number): number | undefined {
   let position: number | undefined;
-  for (let at = 0; position === undefined && at < bytes.length; at = endOfBatch(bytes, at)) {
+  for (let at = 0; position === undefined && at < bytes.length; at = findBatchEndPosition(bytes, at)) {
     forEachRecord(bytes, at, { decompressedBytesMax: inflatedBytesMax }, ({ offset, valueStart }) => {
       if (offset === wanted) position = valueStart;
     });

@@ -1,5 +1,5 @@
 /** The requests and responses in transit between the hosts, decoded from the bytes in the simulated network. */
-import { clientPort, controllerPort } from "@samsa/broker/simulated";
+import { simulatedClientPort, simulatedControllerPort } from "@samsa/broker/simulated";
 import type { ConnectionDirection, NetworkObserver, PipeEvent } from "@samsa/env/simulated";
 import { apis } from "@samsa/protocol";
 import { apiDisplayName } from "./api-display-name.ts";
@@ -72,10 +72,10 @@ export class MessagesInFlight implements NetworkObserver {
   }
 
   #readFrame(frame: Buffer, way: ConnectionDirection): Content | undefined {
-    const isRequest = way.toPort === clientPort || way.toPort === controllerPort;
+    const isRequest = way.toPort === simulatedClientPort || way.toPort === simulatedControllerPort;
     const asked = isRequest ? this.#request(frame, way) : this.#response(frame, way);
     if (asked === undefined) return undefined;
-    const isOfClients = way.toPort === clientPort || way.fromPort === clientPort;
+    const isOfClients = way.toPort === simulatedClientPort || way.fromPort === simulatedClientPort;
     const values = isOfClients ? recordValuesInFrame(frame, { ...asked, isRequest }) : [];
     return { id: ++this.#count, from: way.from, to: way.to, api: asked.api, isRequest, values };
   }

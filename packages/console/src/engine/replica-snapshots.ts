@@ -1,5 +1,5 @@
 /** The nodes and their replicas, from the nodes' state and the files on their disks. */
-import { hostOf, type SimulatedCluster } from "@samsa/broker/simulated";
+import { type SimulatedCluster, simulatedHostName } from "@samsa/broker/simulated";
 import { decodeRecordSnapshots } from "./decode-record-snapshots.ts";
 import type { NodeSnapshot, RecordSnapshot, ReplicaSnapshot } from "./frame.ts";
 
@@ -50,7 +50,7 @@ export class ReplicaSnapshots {
   }
 
   #content({ node, topic, partition }: Place): Content {
-    const disk = this.#cluster.simulation.files(hostOf(node));
+    const disk = this.#cluster.simulation.files(simulatedHostName(node));
     const directory = `/data/${topic}-${partition}`;
     const parts = disk.list(directory).flatMap((name) => {
       const [, baseOffset] = logFile.exec(name) ?? [];

@@ -1,8 +1,8 @@
 /** Classic groups in the state of a partition. */
-import type { GroupState } from "../group-coordinator/group-state.ts";
-import type { GroupStateHandlers } from "../groups/group-state-part.ts";
+import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
+import type { GroupStateHandlers } from "../groups/group-state-handlers.ts";
 import { ClassicGroup } from "./classic-group.ts";
-import { rebalanceWithoutRequest, renewSession } from "./rebalance.ts";
+import { rebalanceWithoutRequest, renewMemberSession } from "./rebalance.ts";
 
 export const classicGroupHandlers: GroupStateHandlers = {
   replay: {
@@ -26,7 +26,7 @@ export const classicGroupHandlers: GroupStateHandlers = {
  * After a load, members get a full session timeout to send a heartbeat. A group that exceeds a lowered size limit
  * rebalances, and keeps the members that join first.
  */
-function goOn(state: GroupState, group: ClassicGroup): void {
-  for (const member of group.members.values()) renewSession(state, group, member);
+function goOn(state: GroupCoordinatorState, group: ClassicGroup): void {
+  for (const member of group.members.values()) renewMemberSession(state, group, member);
   if (group.memberCount > state.settings().classicMembersMax) rebalanceWithoutRequest(state, group);
 }

@@ -11,8 +11,8 @@ import type { GroupMetadataValue } from "@samsa/protocol/messages/group-metadata
 import type { JoinGroupRequestProtocol } from "@samsa/protocol/messages/join-group-request";
 import type { Group, MemberIdentity } from "../groups/group.ts";
 import type { GroupRecord } from "../groups/group-record.ts";
-import { type ClassicMember, newClassicMember, protocolMetadataOf } from "./classic-member.ts";
-import { subscribedTopics } from "./subscribed-topics.ts";
+import { type ClassicMember, memberProtocolMetadata, newClassicMember } from "./classic-member.ts";
+import { parseSubscribedTopics } from "./subscribed-topics.ts";
 
 export type ClassicGroupStateName = "Empty" | "PreparingRebalance" | "CompletingRebalance" | "Stable";
 
@@ -85,7 +85,7 @@ export class ClassicGroup implements Group {
       clientHost: member.clientHost,
       rebalanceTimeout: member.rebalanceTimeoutMs,
       sessionTimeout: member.sessionTimeoutMs,
-      subscription: protocolMetadataOf(member, this.protocol),
+      subscription: memberProtocolMetadata(member, this.protocol),
       assignment: assignmentOf(member),
     }));
     const { id, protocolType, generation, protocol, leader, stateSinceMs } = this;
@@ -102,7 +102,7 @@ export class ClassicGroup implements Group {
     const members = [...this.members.values()];
     this.subscribedTopics =
       this.protocolType === consumerProtocolType
-        ? subscribedTopics(members.map((member) => protocolMetadataOf(member, this.protocol)))
+        ? parseSubscribedTopics(members.map((member) => memberProtocolMetadata(member, this.protocol)))
         : undefined;
   }
 

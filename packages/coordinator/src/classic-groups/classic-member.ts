@@ -30,7 +30,7 @@ export interface ClassicMember {
   isNew: boolean;
 }
 
-export const noBytes = Buffer.alloc(0);
+export const emptyBuffer = Buffer.alloc(0);
 
 export function newClassicMember(recorded: GroupMetadataValueMemberMetadata, protocol: string | null): ClassicMember {
   return {
@@ -49,6 +49,6 @@ export function newClassicMember(recorded: GroupMetadataValueMemberMetadata, pro
   };
 }
 
-export function protocolMetadataOf({ protocols }: ClassicMember, protocol: string | null): Buffer {
-  return protocols.find(({ name }) => name === protocol)?.metadata ?? noBytes;
+export function memberProtocolMetadata({ protocols }: ClassicMember, protocol: string | null): Buffer {
+  return protocols.find(({ name }) => name === protocol)?.metadata ?? emptyBuffer;
 }

@@ -5,31 +5,36 @@
  * record of a generation with members is written with the leader's assignment (sync-group.ts).
  */
 import { errorCode } from "@samsa/protocol";
-import type { GroupState } from "../group-coordinator/group-state.ts";
+import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
 import type { GroupRecord } from "../groups/group-record.ts";
 import type { ClassicGroup } from "./classic-group.ts";
-import { noBytes } from "./classic-member.ts";
-import { joinedResponse, refusedJoin, syncedResponse, unknownMemberId } from "./member-responses.ts";
+import { emptyBuffer } from "./classic-member.ts";
+import {
+  buildJoinGroupResponse,
+  buildSyncGroupResponse,
+  joinGroupErrorResponse,
+  unknownMemberId,
+} from "./member-responses.ts";
 
 /** Starts a rebalance, or completes the one in progress if all members have joined. */
-export function rebalance(state: GroupState, group: ClassicGroup): GroupRecord[] {
+export function startOrCompleteRebalance(state: GroupCoordinatorState, group: ClassicGroup): GroupRecord[] {
   if (group.stateName !== "PreparingRebalance") return prepare(state, group);
   return group.isInitialRebalance ? [] : completeIfAllJoined(state, group);
 }
 
 /** Like `rebalance`, but for when no request waits for the result. */
-export function rebalanceWithoutRequest(state: GroupState, group: ClassicGroup): void {
-  state.services.perform(() => ({ records: rebalance(state, group), response: undefined }));
+export function rebalanceWithoutRequest(state: GroupCoordinatorState, group: ClassicGroup): void {
+  state.services.perform(() => ({ records: startOrCompleteRebalance(state, group), response: undefined }));
 }
 
 /** Completes the rebalance in progress if all members have joined. */
-function completeIfAllJoined(state: GroupState, group: ClassicGroup): GroupRecord[] {
+function completeIfAllJoined(state: GroupCoordinatorState, group: ClassicGroup): GroupRecord[] {
   return group.stateName === "PreparingRebalance" && group.haveAllJoined ? complete(state, group) : [];
 }
 
 /** Renews the member's session for `timeoutMs`. */
-export function renewSession(
-  state: GroupState,
+export function renewMemberSession(
+  state: GroupCoordinatorState,
   group: ClassicGroup,
   member: { readonly id: string; readonly sessionTimeoutMs: number },
   timeoutMs = member.sessionTimeoutMs,
@@ -40,45 +45,45 @@ export function renewSession(
 }
 
 /** Removes the member, and fails its waiting requests with UNKNOWN_MEMBER_ID. */
-export function removeMember(state: GroupState, group: ClassicGroup, memberId: string): void {
+export function removeClassicMember(state: GroupCoordinatorState, group: ClassicGroup, memberId: string): void {
   const member = group.members.get(memberId);
-  member?.joined?.(refusedJoin(errorCode.UNKNOWN_MEMBER_ID, unknownMemberId));
+  member?.joined?.(joinGroupErrorResponse(errorCode.UNKNOWN_MEMBER_ID, unknownMemberId));
   member?.synced?.({ errorCode: errorCode.UNKNOWN_MEMBER_ID });
   group.remove(memberId);
   state.services.cancel(sessionKey(group.id, memberId));
 }
 
 function removeAfterTimeout(
-  state: GroupState,
+  state: GroupCoordinatorState,
   group: ClassicGroup,
   memberId: string,
   kind: "session" | "join" | "sync",
 ): void {
   const message = `Removing a member from its group after its ${kind} timeout`;
   state.services.logger.info(message, { groupId: group.id, memberId });
-  removeMember(state, group, memberId);
+  removeClassicMember(state, group, memberId);
 }
 
 /** Responds to all members that wait for their assignment. */
-export function respondToSyncs(state: GroupState, group: ClassicGroup, error: number): void {
+export function respondToPendingSyncs(state: GroupCoordinatorState, group: ClassicGroup, error: number): void {
   for (const member of group.members.values()) {
     if (member.synced === undefined) continue;
-    member.synced(error === errorCode.NONE ? syncedResponse(group, member) : { errorCode: error });
+    member.synced(error === errorCode.NONE ? buildSyncGroupResponse(group, member) : { errorCode: error });
     member.synced = undefined;
-    renewSession(state, group, member);
+    renewMemberSession(state, group, member);
   }
 }
 
 /** Called when the member has sent SyncGroup. */
-export function hasSynced(state: GroupState, group: ClassicGroup, memberId: string): void {
+export function markMemberSynced(state: GroupCoordinatorState, group: ClassicGroup, memberId: string): void {
   group.pendingSyncs.delete(memberId);
   if (group.pendingSyncs.size === 0) state.services.cancel(syncKey(group.id));
 }
 
-function prepare(state: GroupState, group: ClassicGroup): GroupRecord[] {
+function prepare(state: GroupCoordinatorState, group: ClassicGroup): GroupRecord[] {
   if (group.stateName === "CompletingRebalance") {
-    for (const member of group.members.values()) member.assignment = noBytes;
-    respondToSyncs(state, group, errorCode.REBALANCE_IN_PROGRESS);
+    for (const member of group.members.values()) member.assignment = emptyBuffer;
+    respondToPendingSyncs(state, group, errorCode.REBALANCE_IN_PROGRESS);
   }
   group.pendingSyncs.clear();
   state.services.cancel(syncKey(group.id));
@@ -98,7 +103,11 @@ function prepare(state: GroupState, group: ClassicGroup): GroupRecord[] {
  * Delays the first rebalance of an empty group, and again after each new member, so that many members that start
  * together cause only one rebalance.
  */
-function waitForOthers(state: GroupState, group: ClassicGroup, wait: { delayMs: number; leftMs: number }): void {
+function waitForOthers(
+  state: GroupCoordinatorState,
+  group: ClassicGroup,
+  wait: { delayMs: number; leftMs: number },
+): void {
   const { delayMs, leftMs } = wait;
   later(state, group, { key: joinKey(group.id), delayMs }, () => {
     if (!group.hasNewMember || leftMs === 0) return complete(state, group);
@@ -110,11 +119,11 @@ function waitForOthers(state: GroupState, group: ClassicGroup, wait: { delayMs: 
 }
 
 /** Completes the rebalance after the rebalance timeout, without the members that have not joined by then. */
-function completeLater(state: GroupState, group: ClassicGroup): void {
+function completeLater(state: GroupCoordinatorState, group: ClassicGroup): void {
   later(state, group, { key: joinKey(group.id), delayMs: group.rebalanceTimeoutMs }, () => complete(state, group));
 }
 
-function complete(state: GroupState, group: ClassicGroup): GroupRecord[] {
+function complete(state: GroupCoordinatorState, group: ClassicGroup): GroupRecord[] {
   state.services.cancel(joinKey(group.id));
   for (const member of [...group.members.values()]) {
     // Static members keep their membership, because they may be restarting.
@@ -128,12 +137,15 @@ function complete(state: GroupState, group: ClassicGroup): GroupRecord[] {
   return [];
 }
 
-function emptyGeneration({ services }: GroupState, { id, protocolType, generation }: ClassicGroup): GroupRecord {
+function emptyGeneration(
+  { services }: GroupCoordinatorState,
+  { id, protocolType, generation }: ClassicGroup,
+): GroupRecord {
   const left = { protocol: null, leader: null, members: [], currentStateTimestamp: services.nowMs() };
   return { type: "GroupMetadata", key: { group: id }, value: { protocolType, generation: generation + 1, ...left } };
 }
 
-function beginGeneration(state: GroupState, group: ClassicGroup): void {
+function beginGeneration(state: GroupCoordinatorState, group: ClassicGroup): void {
   group.generation++;
   group.protocol = group.selectProtocol();
   group.findSubscribedTopics();
@@ -141,22 +153,22 @@ function beginGeneration(state: GroupState, group: ClassicGroup): void {
   const { id: groupId, generation, memberCount: members } = group;
   state.services.logger.info("A group has a new generation", { groupId, generation, members });
   for (const member of group.members.values()) {
-    member.joined?.(joinedResponse(group, member));
+    member.joined?.(buildJoinGroupResponse(group, member));
     member.joined = undefined;
     member.isNew = false;
-    renewSession(state, group, member);
+    renewMemberSession(state, group, member);
     group.pendingSyncs.add(member.id);
   }
   later(state, group, { key: syncKey(group.id), delayMs: group.rebalanceTimeoutMs }, () => expireSyncs(state, group));
 }
 
-function expireSyncs(state: GroupState, group: ClassicGroup): GroupRecord[] {
+function expireSyncs(state: GroupCoordinatorState, group: ClassicGroup): GroupRecord[] {
   if (group.pendingSyncs.size === 0) return [];
   for (const memberId of [...group.pendingSyncs]) removeAfterTimeout(state, group, memberId, "sync");
   return prepare(state, group);
 }
 
-function expireSession(state: GroupState, group: ClassicGroup, memberId: string): GroupRecord[] {
+function expireSession(state: GroupCoordinatorState, group: ClassicGroup, memberId: string): GroupRecord[] {
   const member = group.members.get(memberId);
   // A member that waits for a response cannot send heartbeats. A new member still expires, since its client may be
   // gone.
@@ -169,7 +181,7 @@ function expireSession(state: GroupState, group: ClassicGroup, memberId: string)
 
 /** Schedules `work`, which is skipped if the group has been replaced by then. */
 function later(
-  state: GroupState,
+  state: GroupCoordinatorState,
   group: ClassicGroup,
   { key, delayMs }: { readonly key: string; readonly delayMs: number },
   work: () => GroupRecord[],

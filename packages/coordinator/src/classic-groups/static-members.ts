@@ -4,9 +4,9 @@
  */
 import { errorCode } from "@samsa/protocol";
 import type { ClassicMember } from "./classic-member.ts";
-import { awaitJoinPhase, type JoinContext, type JoinResult, updateMember } from "./joining.ts";
-import { joinedResponse, refusedJoin } from "./member-responses.ts";
-import { rebalanceWithoutRequest, removeMember, renewSession } from "./rebalance.ts";
+import { awaitJoinPhase, type JoinGroupContext, type JoinGroupResult, updateClassicMember } from "./joining.ts";
+import { buildJoinGroupResponse, joinGroupErrorResponse } from "./member-responses.ts";
+import { rebalanceWithoutRequest, removeClassicMember, renewMemberSession } from "./rebalance.ts";
 
 /**
  * From this version on, the leader can be told to skip the assignment (KIP-814). In older versions the response must
@@ -14,15 +14,19 @@ import { rebalanceWithoutRequest, removeMember, renewSession } from "./rebalance
  */
 const skipAssignmentVersion = 9;
 
-export function replaceStaticMember(joining: JoinContext, present: ClassicMember, memberId: string): JoinResult {
+export function replaceStaticMember(
+  joining: JoinGroupContext,
+  present: ClassicMember,
+  memberId: string,
+): JoinGroupResult {
   const { state, group, request, context } = joining;
   const leaderBefore = group.leader ?? "";
   const member = replaceMember(joining, present, memberId);
-  renewSession(state, group, member);
+  renewMemberSession(state, group, member);
   if (group.stateName !== "Stable") return awaitJoinPhase(joining, member);
-  updateMember(member, request);
+  updateClassicMember(member, request);
   if (group.selectProtocol() !== group.protocol) return awaitJoinPhase(joining, member);
-  const joined = joinedResponse(group, member);
+  const joined = buildJoinGroupResponse(group, member);
   return {
     records: [group.recorded()],
     response:
@@ -33,12 +37,12 @@ export function replaceStaticMember(joining: JoinContext, present: ClassicMember
   };
 }
 
-function replaceMember({ state, group }: JoinContext, present: ClassicMember, id: string): ClassicMember {
+function replaceMember({ state, group }: JoinGroupContext, present: ClassicMember, id: string): ClassicMember {
   const [isLeader, isPendingSync] = [group.leader === present.id, group.pendingSyncs.has(present.id)];
-  present.joined?.(refusedJoin(errorCode.FENCED_INSTANCE_ID, present.id));
+  present.joined?.(joinGroupErrorResponse(errorCode.FENCED_INSTANCE_ID, present.id));
   present.synced?.({ errorCode: errorCode.FENCED_INSTANCE_ID });
   const member = { ...present, id, joined: undefined, synced: undefined };
-  removeMember(state, group, present.id);
+  removeClassicMember(state, group, present.id);
   group.members.set(id, member);
   if (isLeader) group.leader = id;
   if (isPendingSync) group.pendingSyncs.add(id);

@@ -10,7 +10,7 @@ const versionBytes = 2;
 const commonVersion = 0;
 
 /** Returns undefined if any subscription cannot be read. */
-export function subscribedTopics(subscriptions: readonly Buffer[]): ReadonlySet<string> | undefined {
+export function parseSubscribedTopics(subscriptions: readonly Buffer[]): ReadonlySet<string> | undefined {
   const topics = new Set<string>();
   try {
     for (const subscription of subscriptions) {

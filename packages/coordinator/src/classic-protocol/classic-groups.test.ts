@@ -3,7 +3,7 @@ import assert from "node:assert";
 import { test } from "node:test";
 import { errorCode } from "@samsa/protocol";
 import type { JoinResponse } from "../classic-groups/classic-member.ts";
-import { GroupState } from "../group-coordinator/group-state.ts";
+import { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
 import { groupRecordSerde } from "../groups/group-record.ts";
 import type { GroupSettings } from "../groups/group-settings.ts";
 import { CoordinatorTestBed } from "../runtime/test-bed.ts";
@@ -17,7 +17,8 @@ const settings = {
 };
 
 async function bedWith(current: Partial<GroupSettings> = settings) {
-  const createState = (services: GroupState["services"]) => new GroupState(services, () => current as GroupSettings);
+  const createState = (services: GroupCoordinatorState["services"]) =>
+    new GroupCoordinatorState(services, () => current as GroupSettings);
   const bed = new CoordinatorTestBed({ serde: groupRecordSerde, createState, operations: {} });
   await bed.pass();
   return bed;

@@ -3,11 +3,11 @@ import { errorCode } from "@samsa/protocol";
 import type { HeartbeatRequest } from "@samsa/protocol/messages/heartbeat-request";
 import type { ConsumerGroup } from "../consumer-groups/consumer-group.ts";
 import { setDeadline, setFirstDeadline } from "../consumer-groups/members/member-deadlines.ts";
-import { findClassicProtocolMember, hasToRejoin } from "../consumer-groups/migration/classic-member.ts";
-import type { GroupState } from "../group-coordinator/group-state.ts";
+import { findClassicProtocolMember, mustMemberRejoin } from "../consumer-groups/migration/classic-member.ts";
+import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
 
 export function classicHeartbeatInConsumerGroup(
-  state: GroupState,
+  state: GroupCoordinatorState,
   group: ConsumerGroup,
   request: HeartbeatRequest,
 ): number {
@@ -15,7 +15,7 @@ export function classicHeartbeatInConsumerGroup(
   if (typeof member === "number") return member;
   const name = { groupId: group.id, memberId: member.id };
   setDeadline(state, "session", name, member.classic.sessionTimeoutMs);
-  if (!hasToRejoin(group, member)) return errorCode.NONE;
+  if (!mustMemberRejoin(group, member)) return errorCode.NONE;
   setFirstDeadline(state, "join", name, member.rebalanceTimeoutMs);
   return errorCode.REBALANCE_IN_PROGRESS;
 }

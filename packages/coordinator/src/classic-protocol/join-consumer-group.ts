@@ -6,65 +6,75 @@
 import { errorCode, randomUuid } from "@samsa/protocol";
 import type { JoinGroupRequest } from "@samsa/protocol/messages/join-group-request";
 import type { JoinResponse } from "../classic-groups/classic-member.ts";
-import { type JoinResult, joinFailure } from "../classic-groups/joining.ts";
+import { type JoinGroupResult, joinGroupErrorResult } from "../classic-groups/joining.ts";
 import { unknownMemberId } from "../classic-groups/member-responses.ts";
 import type { ConsumerGroup } from "../consumer-groups/consumer-group.ts";
 import type { ConsumerMember } from "../consumer-groups/members/consumer-member.ts";
 import { cancelDeadline, setDeadline } from "../consumer-groups/members/member-deadlines.ts";
-import { type MemberUpdate, updateMember, updateSubscription } from "../consumer-groups/members/update-member.ts";
-import { allUseClassicProtocol, downgradeGroup } from "../consumer-groups/migration/downgrade-group.ts";
-import { membersWithUpdate } from "../consumer-groups/target-assignment.ts";
-import type { GroupState } from "../group-coordinator/group-state.ts";
-import { isError } from "../groups/api-error.ts";
-import { GroupChange } from "../groups/group-change.ts";
+import {
+  type MemberUpdate,
+  updateConsumerMember,
+  updateSubscription,
+} from "../consumer-groups/members/update-member.ts";
+import { allUseClassicProtocol, downgradeToClassicGroup } from "../consumer-groups/migration/downgrade-group.ts";
+import { membersIncludingUpdated } from "../consumer-groups/target-assignment.ts";
+import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
+import { isApiError } from "../groups/api-error.ts";
+import { PendingGroupChange } from "../groups/group-change.ts";
 import type { RequestContext } from "../runtime/coordinator-operation.ts";
-import { joinError, memberAfterHeartbeat, memberForJoinRequest, ownedPartitions } from "./joining-classic-member.ts";
+import {
+  consumerGroupJoinError,
+  memberAfterJoinRequest,
+  memberForJoinRequest,
+  readOwnedPartitions,
+} from "./joining-classic-member.ts";
 
 /** From this version on, a new member first gets its id and then joins with it. */
 const knownMemberIdVersion = 4;
 
-export function joinConsumerGroup(
-  state: GroupState,
+export function classicJoinConsumerGroup(
+  state: GroupCoordinatorState,
   group: ConsumerGroup,
   request: JoinGroupRequest,
   context: RequestContext,
-): JoinResult {
+): JoinGroupResult {
   const isNew = request.memberId === unknownMemberId;
-  const error = joinError(state, group, request);
-  if (error !== errorCode.NONE) return joinFailure(error, request.memberId);
+  const error = consumerGroupJoinError(state, group, request);
+  if (error !== errorCode.NONE) return joinGroupErrorResult(error, request.memberId);
   const memberId = isNew ? randomUuid(state.services.random.bytes(16)) : request.memberId;
   if (isNew && request.groupInstanceId === null && context.apiVersion >= knownMemberIdVersion) {
-    return joinFailure(errorCode.MEMBER_ID_REQUIRED, memberId);
+    return joinGroupErrorResult(errorCode.MEMBER_ID_REQUIRED, memberId);
   }
-  const change = new GroupChange();
+  const change = new PendingGroupChange();
   const before = memberForJoinRequest(state, group, request, memberId, change);
-  const member = typeof before === "number" ? before : memberAfterHeartbeat(before, request, context);
-  if (typeof before === "number" || typeof member === "number") return joinFailure(Number(member), request.memberId);
-  const owned = ownedPartitions(state, request);
+  const member = typeof before === "number" ? before : memberAfterJoinRequest(before, request, context);
+  if (typeof before === "number" || typeof member === "number")
+    return joinGroupErrorResult(Number(member), request.memberId);
+  const owned = readOwnedPartitions(state, request);
   const update = { state, group, before, member, owned, mayDescribe: () => true };
   return isLastToChange(state, group, member) ? downgrade(update) : join(update, change);
 }
 
 /** Whether this member was the last one with the new protocol, and now rejoins with the classic one. */
-function isLastToChange(state: GroupState, group: ConsumerGroup, member: ConsumerMember): boolean {
+function isLastToChange(state: GroupCoordinatorState, group: ConsumerGroup, member: ConsumerMember): boolean {
   const present = member.instanceId === null ? undefined : group.memberOfInstance(member.instanceId);
-  return present?.classic === null && allUseClassicProtocol(state, membersWithUpdate(group, member));
+  return present?.classic === null && allUseClassicProtocol(state, membersIncludingUpdated(group, member));
 }
 
 /** Downgrades the consumer group to a classic group, so the records of the member's update are not needed. */
-function downgrade(update: MemberUpdate): JoinResult {
+function downgrade(update: MemberUpdate): JoinGroupResult {
   const { state, group, member } = update;
-  const subscription = updateSubscription(update, new GroupChange());
-  const needsRebalance = isError(subscription) || group.target.epoch < subscription.groupEpoch;
-  const change = new GroupChange();
-  downgradeGroup(state, group, { members: membersWithUpdate(group, member), needsRebalance }, change);
+  const subscription = updateSubscription(update, new PendingGroupChange());
+  const needsRebalance = isApiError(subscription) || group.target.epoch < subscription.groupEpoch;
+  const change = new PendingGroupChange();
+  downgradeToClassicGroup(state, group, { members: membersIncludingUpdated(group, member), needsRebalance }, change);
   return change.result(joined(member, needsRebalance ? member.epoch : group.epoch));
 }
 
-function join(update: MemberUpdate, change: GroupChange): JoinResult {
+function join(update: MemberUpdate, change: PendingGroupChange): JoinGroupResult {
   const { state, group, member } = update;
-  const updated = updateMember(update, change);
-  if (isError(updated)) return joinFailure(updated.code, member.id);
+  const updated = updateConsumerMember(update, change);
+  if (isApiError(updated)) return joinGroupErrorResult(updated.code, member.id);
   const name = { groupId: group.id, memberId: member.id };
   change.whenAppended(() => {
     cancelDeadline(state, "join", name);

@@ -4,17 +4,22 @@
 import { errorCode } from "@samsa/protocol";
 import type { JoinGroupRequest } from "@samsa/protocol/messages/join-group-request";
 import { ClassicGroup } from "../classic-groups/classic-group.ts";
-import { type JoinResponse, noBytes } from "../classic-groups/classic-member.ts";
-import { awaitJoinPhase, type JoinContext, type JoinResult, joinFailure } from "../classic-groups/joining.ts";
-import { joinedResponse, refusedJoin, unknownMemberId } from "../classic-groups/member-responses.ts";
+import { emptyBuffer, type JoinResponse } from "../classic-groups/classic-member.ts";
+import {
+  awaitJoinPhase,
+  type JoinGroupContext,
+  type JoinGroupResult,
+  joinGroupErrorResult,
+} from "../classic-groups/joining.ts";
+import { buildJoinGroupResponse, joinGroupErrorResponse, unknownMemberId } from "../classic-groups/member-responses.ts";
 import { newMemberId } from "../classic-groups/new-member-id.ts";
-import { removeMember, renewSession } from "../classic-groups/rebalance.ts";
+import { removeClassicMember, renewMemberSession } from "../classic-groups/rebalance.ts";
 import { replaceStaticMember } from "../classic-groups/static-members.ts";
 import { ConsumerGroup } from "../consumer-groups/consumer-group.ts";
-import type { GroupState } from "../group-coordinator/group-state.ts";
+import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
 import type { GroupRecord } from "../groups/group-record.ts";
 import type { CoordinatorOperation, RequestContext } from "../runtime/coordinator-operation.ts";
-import { joinConsumerGroup } from "./join-consumer-group.ts";
+import { classicJoinConsumerGroup } from "./join-consumer-group.ts";
 
 /**
  * From this version on, a new member first gets its id and then joins with it. So a client that disconnects early
@@ -26,25 +31,29 @@ const pendingJoinsMax = 10_000;
 /** The longest time that a new member whose client is gone can delay a rebalance. */
 const newMemberJoinTimeoutMs = 5 * 60_000;
 
-export const joinGroup: CoordinatorOperation<GroupState, GroupRecord, JoinGroupRequest, JoinResponse> = {
+export const joinGroup: CoordinatorOperation<GroupCoordinatorState, GroupRecord, JoinGroupRequest, JoinResponse> = {
   handle(state, request, context) {
     const { groupId, memberId } = request;
     const group = state.groups.get(groupId);
     if (group instanceof ClassicGroup) return join({ state, group, request, context });
     if (group instanceof ConsumerGroup && group.memberCount > 0) {
-      return joinConsumerGroup(state, group, request, context);
+      return classicJoinConsumerGroup(state, group, request, context);
     }
     if (group !== undefined && (group.memberCount > 0 || group.type === "share")) {
-      return joinFailure(errorCode.INCONSISTENT_GROUP_PROTOCOL, unknownMemberId);
+      return joinGroupErrorResult(errorCode.INCONSISTENT_GROUP_PROTOCOL, unknownMemberId);
     }
-    if (memberId !== unknownMemberId) return joinFailure(errorCode.UNKNOWN_MEMBER_ID, memberId);
+    if (memberId !== unknownMemberId) return joinGroupErrorResult(errorCode.UNKNOWN_MEMBER_ID, memberId);
     return joinNewGroup(state, request, context);
   },
-  refuse: ({ memberId }, error) => refusedJoin(error, memberId),
+  refuse: ({ memberId }, error) => joinGroupErrorResponse(error, memberId),
 };
 
 /** Records the group before it has members, which replaces any earlier group with the same id. */
-function joinNewGroup(state: GroupState, request: JoinGroupRequest, context: RequestContext): JoinResult {
+function joinNewGroup(
+  state: GroupCoordinatorState,
+  request: JoinGroupRequest,
+  context: RequestContext,
+): JoinGroupResult {
   const { groupId } = request;
   const group = new ClassicGroup(groupId);
   group.enter("Empty", state.services.nowMs());
@@ -61,19 +70,20 @@ function joinNewGroup(state: GroupState, request: JoinGroupRequest, context: Req
   };
 }
 
-function join(joining: JoinContext): JoinResult {
+function join(joining: JoinGroupContext): JoinGroupResult {
   const { group, request } = joining;
   const { memberId, protocolType, protocols } = request;
   if (!hasRoom(joining)) {
-    removeMember(joining.state, group, memberId);
-    return joinFailure(errorCode.GROUP_MAX_SIZE_REACHED, unknownMemberId);
+    removeClassicMember(joining.state, group, memberId);
+    return joinGroupErrorResult(errorCode.GROUP_MAX_SIZE_REACHED, unknownMemberId);
   }
-  if (!group.supports(protocolType, protocols)) return joinFailure(errorCode.INCONSISTENT_GROUP_PROTOCOL, memberId);
+  if (!group.supports(protocolType, protocols))
+    return joinGroupErrorResult(errorCode.INCONSISTENT_GROUP_PROTOCOL, memberId);
   if (memberId === unknownMemberId) return joinAsNew(joining);
   return group.pendingJoins.has(memberId) ? addMember(joining, memberId) : joinAgain(joining);
 }
 
-function hasRoom({ state, group, request: { memberId } }: JoinContext): boolean {
+function hasRoom({ state, group, request: { memberId } }: JoinGroupContext): boolean {
   const { classicMembersMax } = state.settings();
   const member = group.members.get(memberId);
   switch (group.stateName) {
@@ -91,7 +101,7 @@ function joinedCount(group: ClassicGroup): number {
   return [...group.members.values()].filter(({ joined }) => joined !== undefined).length;
 }
 
-function joinAsNew(joining: JoinContext): JoinResult {
+function joinAsNew(joining: JoinGroupContext): JoinGroupResult {
   const { state, group, request, context } = joining;
   const memberId = newMemberId(request.groupInstanceId ?? context.clientId, state.services.random);
   if (request.groupInstanceId !== null) {
@@ -99,36 +109,37 @@ function joinAsNew(joining: JoinContext): JoinResult {
     return present === undefined ? addMember(joining, memberId) : replaceStaticMember(joining, present, memberId);
   }
   if (context.apiVersion < knownMemberIdVersion) return addMember(joining, memberId);
-  if (group.pendingJoins.size >= pendingJoinsMax) return joinFailure(errorCode.GROUP_MAX_SIZE_REACHED, unknownMemberId);
+  if (group.pendingJoins.size >= pendingJoinsMax)
+    return joinGroupErrorResult(errorCode.GROUP_MAX_SIZE_REACHED, unknownMemberId);
   group.pendingJoins.add(memberId);
-  renewSession(state, group, { id: memberId, sessionTimeoutMs: request.sessionTimeoutMs });
-  return joinFailure(errorCode.MEMBER_ID_REQUIRED, memberId);
+  renewMemberSession(state, group, { id: memberId, sessionTimeoutMs: request.sessionTimeoutMs });
+  return joinGroupErrorResult(errorCode.MEMBER_ID_REQUIRED, memberId);
 }
 
-function addMember(joining: JoinContext, id: string): JoinResult {
+function addMember(joining: JoinGroupContext, id: string): JoinGroupResult {
   const { state, group, request, context } = joining;
   const { groupInstanceId: instanceId, protocolType, protocols, rebalanceTimeoutMs, sessionTimeoutMs } = request;
   const { clientId, clientHost } = context;
   const waiting = { joined: undefined, synced: undefined, isNew: true };
   const timeouts = { rebalanceTimeoutMs, sessionTimeoutMs };
-  const member = { id, instanceId, clientId, clientHost, ...timeouts, protocols, assignment: noBytes, ...waiting };
+  const member = { id, instanceId, clientId, clientHost, ...timeouts, protocols, assignment: emptyBuffer, ...waiting };
   if (group.stateName === "PreparingRebalance" && group.isInitialRebalance) group.hasNewMember = true;
   group.add(member, protocolType);
-  renewSession(state, group, member, newMemberJoinTimeoutMs);
+  renewMemberSession(state, group, member, newMemberJoinTimeoutMs);
   return awaitJoinPhase(joining, member);
 }
 
-function joinAgain(joining: JoinContext): JoinResult {
+function joinAgain(joining: JoinGroupContext): JoinGroupResult {
   const { group, request } = joining;
   const { memberId, groupInstanceId, protocols } = request;
   const error = group.checkMember(memberId, groupInstanceId);
   const member = group.members.get(memberId);
-  if (member === undefined || error !== errorCode.NONE) return joinFailure(error, memberId);
+  if (member === undefined || error !== errorCode.NONE) return joinGroupErrorResult(error, memberId);
   const hasChanged = !isSame(member.protocols, protocols);
   // Either the response to the first JoinGroup was lost, or a follower checks for changes.
   const isMissed = group.stateName === "CompletingRebalance" && !hasChanged;
   const isFollower = group.stateName === "Stable" && !hasChanged && group.leader !== memberId;
-  if (isMissed || isFollower) return { records: [], response: joinedResponse(group, member) };
+  if (isMissed || isFollower) return { records: [], response: buildJoinGroupResponse(group, member) };
   return awaitJoinPhase(joining, member);
 }
 

@@ -1,20 +1,24 @@
 /** Finds or creates the member that joins a consumer group with the classic protocol, and reads its subscription. */
 import { errorCode } from "@samsa/protocol";
 import type { JoinGroupRequest } from "@samsa/protocol/messages/join-group-request";
-import { noBytes } from "../classic-groups/classic-member.ts";
+import { emptyBuffer } from "../classic-groups/classic-member.ts";
 import { unknownMemberId } from "../classic-groups/member-responses.ts";
 import type { ConsumerGroup } from "../consumer-groups/consumer-group.ts";
-import { type ConsumerMember, newMember } from "../consumer-groups/members/consumer-member.ts";
-import { replaceMember } from "../consumer-groups/members/replace-member.ts";
-import { findMember } from "../consumer-groups/migration/classic-member.ts";
-import { readSubscription } from "../consumer-groups/migration/consumer-protocol.ts";
-import type { GroupState } from "../group-coordinator/group-state.ts";
-import type { GroupChange } from "../groups/group-change.ts";
+import { type ConsumerMember, newConsumerMember } from "../consumer-groups/members/consumer-member.ts";
+import { replaceConsumerMember } from "../consumer-groups/members/replace-member.ts";
+import { findMemberByIdentity } from "../consumer-groups/migration/classic-member.ts";
+import { decodeConsumerSubscription } from "../consumer-groups/migration/consumer-protocol.ts";
+import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
+import type { PendingGroupChange } from "../groups/group-change.ts";
 import { groupFullError } from "../groups/group-lookup.ts";
 import type { TopicPartitions } from "../groups/partition-epochs.ts";
 import type { RequestContext } from "../runtime/coordinator-operation.ts";
 
-export function joinError(state: GroupState, group: ConsumerGroup, request: JoinGroupRequest): number {
+export function consumerGroupJoinError(
+  state: GroupCoordinatorState,
+  group: ConsumerGroup,
+  request: JoinGroupRequest,
+): number {
   const { memberId, protocolType, protocols } = request;
   if (state.settings().migrationPolicy === "disabled") return errorCode.INCONSISTENT_GROUP_PROTOCOL;
   const full = groupFullError(group, state.settings().consumerMembersMax, memberId);
@@ -32,26 +36,28 @@ function isCommon(group: ConsumerGroup, protocol: string): boolean {
 
 /** Returns the existing or new member, updated with this request, or an error code. */
 export function memberForJoinRequest(
-  state: GroupState,
+  state: GroupCoordinatorState,
   group: ConsumerGroup,
   request: JoinGroupRequest,
   memberId: string,
-  change: GroupChange,
+  change: PendingGroupChange,
 ): ConsumerMember | number {
   const { groupInstanceId: instanceId } = request;
-  if (instanceId === null) return group.members.get(memberId) ?? newMember(memberId);
-  if (request.memberId !== unknownMemberId) return findMember(group, request);
+  if (instanceId === null) return group.members.get(memberId) ?? newConsumerMember(memberId);
+  if (request.memberId !== unknownMemberId) return findMemberByIdentity(group, request);
   const present = group.memberOfInstance(instanceId);
-  return present === undefined ? newMember(memberId) : replaceMember(state, group, present, memberId, change);
+  return present === undefined
+    ? newConsumerMember(memberId)
+    : replaceConsumerMember(state, group, present, memberId, change);
 }
 
 /** Returns the updated member or an error code. */
-export function memberAfterHeartbeat(
+export function memberAfterJoinRequest(
   member: ConsumerMember,
   { groupInstanceId, rebalanceTimeoutMs, sessionTimeoutMs, protocols }: JoinGroupRequest,
   { clientId, clientHost }: RequestContext,
 ): ConsumerMember | number {
-  const subscription = readSubscription(protocols[0]?.metadata ?? noBytes);
+  const subscription = decodeConsumerSubscription(protocols[0]?.metadata ?? emptyBuffer);
   if (subscription === undefined) return errorCode.UNKNOWN_SERVER_ERROR;
   return {
     ...member,
@@ -66,9 +72,12 @@ export function memberAfterHeartbeat(
   };
 }
 
-export function ownedPartitions({ services }: GroupState, { protocols }: JoinGroupRequest): TopicPartitions[] {
+export function readOwnedPartitions(
+  { services }: GroupCoordinatorState,
+  { protocols }: JoinGroupRequest,
+): TopicPartitions[] {
   const { topics } = services.image();
-  const owned = readSubscription(protocols[0]?.metadata ?? noBytes)?.ownedPartitions ?? [];
+  const owned = decodeConsumerSubscription(protocols[0]?.metadata ?? emptyBuffer)?.ownedPartitions ?? [];
   return owned.flatMap(({ topic, partitions }) => {
     const topicId = topics.topic(topic)?.id;
     return topicId === undefined ? [] : [{ topicId, partitions }];

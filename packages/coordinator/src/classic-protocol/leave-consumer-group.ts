@@ -3,12 +3,16 @@ import { errorCode } from "@samsa/protocol";
 import type { LeaveGroupRequest, LeaveGroupRequestMemberIdentity } from "@samsa/protocol/messages/leave-group-request";
 import type { ConsumerGroup } from "../consumer-groups/consumer-group.ts";
 import type { ConsumerMember } from "../consumer-groups/members/consumer-member.ts";
-import { removeMembers } from "../consumer-groups/members/remove-members.ts";
-import { findMember } from "../consumer-groups/migration/classic-member.ts";
-import type { GroupState } from "../group-coordinator/group-state.ts";
-import { GroupChange } from "../groups/group-change.ts";
+import { removeConsumerMembers } from "../consumer-groups/members/remove-members.ts";
+import { findMemberByIdentity } from "../consumer-groups/migration/classic-member.ts";
+import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
+import { PendingGroupChange } from "../groups/group-change.ts";
 
-export function leaveConsumerGroup(state: GroupState, group: ConsumerGroup, { members }: LeaveGroupRequest) {
+export function classicLeaveConsumerGroup(
+  state: GroupCoordinatorState,
+  group: ConsumerGroup,
+  { members }: LeaveGroupRequest,
+) {
   const leaving = new Set<ConsumerMember>();
   const responded = members.map((identity) => {
     const { memberId, groupInstanceId } = identity;
@@ -16,8 +20,8 @@ export function leaveConsumerGroup(state: GroupState, group: ConsumerGroup, { me
     if (typeof member !== "number") leaving.add(member);
     return { memberId, groupInstanceId, errorCode: typeof member === "number" ? member : errorCode.NONE };
   });
-  const change = new GroupChange();
-  removeMembers(state, group, leaving, change);
+  const change = new PendingGroupChange();
+  removeConsumerMembers(state, group, leaving, change);
   return change.result({ members: responded });
 }
 
@@ -25,5 +29,5 @@ export function leaveConsumerGroup(state: GroupState, group: ConsumerGroup, { me
 function leavingMember(group: ConsumerGroup, identity: LeaveGroupRequestMemberIdentity): ConsumerMember | number {
   const { memberId, groupInstanceId: instanceId } = identity;
   const named = instanceId !== null && memberId === "" ? (group.instances.get(instanceId) ?? memberId) : memberId;
-  return findMember(group, { memberId: named, groupInstanceId: instanceId });
+  return findMemberByIdentity(group, { memberId: named, groupInstanceId: instanceId });
 }

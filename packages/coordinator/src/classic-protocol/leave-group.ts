@@ -4,20 +4,20 @@ import type { LeaveGroupRequest, LeaveGroupRequestMemberIdentity } from "@samsa/
 import type { LeaveGroupResponse } from "@samsa/protocol/messages/leave-group-response";
 import { ClassicGroup } from "../classic-groups/classic-group.ts";
 import { unknownMemberId } from "../classic-groups/member-responses.ts";
-import { rebalance, rebalanceWithoutRequest, removeMember } from "../classic-groups/rebalance.ts";
+import { rebalanceWithoutRequest, removeClassicMember, startOrCompleteRebalance } from "../classic-groups/rebalance.ts";
 import { ConsumerGroup } from "../consumer-groups/consumer-group.ts";
-import type { GroupState } from "../group-coordinator/group-state.ts";
+import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
 import type { GroupRecord } from "../groups/group-record.ts";
 import type { CoordinatorOperation } from "../runtime/coordinator-operation.ts";
-import { leaveConsumerGroup } from "./leave-consumer-group.ts";
+import { classicLeaveConsumerGroup } from "./leave-consumer-group.ts";
 
 type Response = Encodable<LeaveGroupResponse>;
 
-export const leaveGroup: CoordinatorOperation<GroupState, GroupRecord, LeaveGroupRequest, Response> = {
+export const leaveGroup: CoordinatorOperation<GroupCoordinatorState, GroupRecord, LeaveGroupRequest, Response> = {
   handle(state, request) {
     const { groupId, members } = request;
     const group = state.groups.get(groupId);
-    if (group instanceof ConsumerGroup) return leaveConsumerGroup(state, group, request);
+    if (group instanceof ConsumerGroup) return classicLeaveConsumerGroup(state, group, request);
     const responded = members.map((member) => ({
       memberId: member.memberId,
       groupInstanceId: member.groupInstanceId,
@@ -27,16 +27,20 @@ export const leaveGroup: CoordinatorOperation<GroupState, GroupRecord, LeaveGrou
     const hasChanged = responded.some((member) => member.errorCode === errorCode.NONE);
     if (!hasChanged || !(group instanceof ClassicGroup) || group.stateName === "Empty")
       return { records: [], response };
-    return { records: rebalance(state, group), response, refused: () => rebalanceWithoutRequest(state, group) };
+    return {
+      records: startOrCompleteRebalance(state, group),
+      response,
+      refused: () => rebalanceWithoutRequest(state, group),
+    };
   },
   refuse: (_request, error) => ({ errorCode: error }),
 };
 
-function leave(state: GroupState, group: ClassicGroup, member: LeaveGroupRequestMemberIdentity): number {
+function leave(state: GroupCoordinatorState, group: ClassicGroup, member: LeaveGroupRequestMemberIdentity): number {
   const { groupInstanceId: instanceId } = member;
   const memberId = member.memberId === unknownMemberId ? group.memberOfInstance(instanceId)?.id : member.memberId;
   if (memberId === undefined) return errorCode.UNKNOWN_MEMBER_ID;
   const error = group.pendingJoins.has(memberId) ? errorCode.NONE : group.checkMember(memberId, instanceId);
-  if (error === errorCode.NONE) removeMember(state, group, memberId);
+  if (error === errorCode.NONE) removeClassicMember(state, group, memberId);
   return error;
 }

@@ -5,29 +5,29 @@
 import { errorCode } from "@samsa/protocol";
 import type { SyncGroupRequest } from "@samsa/protocol/messages/sync-group-request";
 import { ClassicGroup } from "../classic-groups/classic-group.ts";
-import { type ClassicMember, noBytes, type SyncResponse } from "../classic-groups/classic-member.ts";
-import { syncedResponse } from "../classic-groups/member-responses.ts";
-import { hasSynced, rebalanceWithoutRequest, respondToSyncs } from "../classic-groups/rebalance.ts";
+import { type ClassicMember, emptyBuffer, type SyncResponse } from "../classic-groups/classic-member.ts";
+import { buildSyncGroupResponse } from "../classic-groups/member-responses.ts";
+import { markMemberSynced, rebalanceWithoutRequest, respondToPendingSyncs } from "../classic-groups/rebalance.ts";
 import { ConsumerGroup } from "../consumer-groups/consumer-group.ts";
-import type { GroupState } from "../group-coordinator/group-state.ts";
+import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
 import type { GroupRecord } from "../groups/group-record.ts";
 import type { CoordinatorOperation, CoordinatorResult } from "../runtime/coordinator-operation.ts";
-import { syncWithConsumerGroup } from "./sync-with-consumer-group.ts";
+import { classicSyncConsumerGroup } from "./sync-with-consumer-group.ts";
 
-export const syncGroup: CoordinatorOperation<GroupState, GroupRecord, SyncGroupRequest, SyncResponse> = {
+export const syncGroup: CoordinatorOperation<GroupCoordinatorState, GroupRecord, SyncGroupRequest, SyncResponse> = {
   handle(state, request) {
     const { groupId, memberId } = request;
     const group = state.groups.get(groupId);
     if (group instanceof ConsumerGroup) {
-      return { records: [], response: syncWithConsumerGroup(state, group, request) };
+      return { records: [], response: classicSyncConsumerGroup(state, group, request) };
     }
     const member = group instanceof ClassicGroup ? group.members.get(memberId) : undefined;
     const error = errorOf(group, request);
     if (!(group instanceof ClassicGroup) || member === undefined || error !== errorCode.NONE) {
       return { records: [], response: { errorCode: error } };
     }
-    hasSynced(state, group, memberId);
-    if (group.stateName === "Stable") return { records: [], response: syncedResponse(group, member) };
+    markMemberSynced(state, group, memberId);
+    if (group.stateName === "Stable") return { records: [], response: buildSyncGroupResponse(group, member) };
     const response = waitForLeader(member);
     return group.leader === memberId ? { ...assign(state, group, request), response } : { records: [], response };
   },
@@ -57,16 +57,16 @@ function waitForLeader(member: ClassicMember): Promise<SyncResponse> {
 }
 
 function assign(
-  state: GroupState,
+  state: GroupCoordinatorState,
   group: ClassicGroup,
   { assignments }: SyncGroupRequest,
 ): Omit<CoordinatorResult<GroupRecord, SyncResponse>, "response"> {
   const byMember = new Map(assignments.map(({ memberId, assignment }) => [memberId, assignment]));
   return {
-    records: [group.recorded(({ id }) => byMember.get(id) ?? noBytes)],
-    appended: () => respondToSyncs(state, group, errorCode.NONE),
+    records: [group.recorded(({ id }) => byMember.get(id) ?? emptyBuffer)],
+    appended: () => respondToPendingSyncs(state, group, errorCode.NONE),
     refused: (error) => {
-      respondToSyncs(state, group, error);
+      respondToPendingSyncs(state, group, error);
       rebalanceWithoutRequest(state, group);
     },
   };

@@ -5,16 +5,16 @@
 import { errorCode } from "@samsa/protocol";
 import type { SyncGroupRequest } from "@samsa/protocol/messages/sync-group-request";
 import type { SyncResponse } from "../classic-groups/classic-member.ts";
-import { noBytes } from "../classic-groups/classic-member.ts";
+import { emptyBuffer } from "../classic-groups/classic-member.ts";
 import type { ConsumerGroup } from "../consumer-groups/consumer-group.ts";
-import { memberState } from "../consumer-groups/members/consumer-member.ts";
+import { consumerMemberState } from "../consumer-groups/members/consumer-member.ts";
 import { cancelDeadline, setDeadline, setFirstDeadline } from "../consumer-groups/members/member-deadlines.ts";
 import { type ClassicProtocolMember, findClassicProtocolMember } from "../consumer-groups/migration/classic-member.ts";
-import { writeAssignment } from "../consumer-groups/migration/consumer-protocol.ts";
-import type { GroupState } from "../group-coordinator/group-state.ts";
+import { encodeConsumerAssignment } from "../consumer-groups/migration/consumer-protocol.ts";
+import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
 
-export function syncWithConsumerGroup(
-  state: GroupState,
+export function classicSyncConsumerGroup(
+  state: GroupCoordinatorState,
   group: ConsumerGroup,
   request: SyncGroupRequest,
 ): SyncResponse {
@@ -22,18 +22,18 @@ export function syncWithConsumerGroup(
   if (typeof member === "number") return { errorCode: member };
   if (!speaks(member, request)) return { errorCode: errorCode.INCONSISTENT_GROUP_PROTOCOL };
   const name = { groupId: group.id, memberId: member.id };
-  if (group.target.epoch > member.epoch && member.state !== memberState.unrevoked) {
+  if (group.target.epoch > member.epoch && member.state !== consumerMemberState.unrevoked) {
     setFirstDeadline(state, "join", name, member.rebalanceTimeoutMs);
     return { errorCode: errorCode.REBALANCE_IN_PROGRESS };
   }
   cancelDeadline(state, "sync", name);
   setDeadline(state, "session", name, member.classic.sessionTimeoutMs);
-  const subscription = member.classic.supportedProtocols[0]?.metadata ?? noBytes;
+  const subscription = member.classic.supportedProtocols[0]?.metadata ?? emptyBuffer;
   return {
     errorCode: errorCode.NONE,
     protocolType: request.protocolType,
     protocolName: request.protocolName,
-    assignment: writeAssignment(member.assigned, subscription, state.services.image()),
+    assignment: encodeConsumerAssignment(member.assigned, subscription, state.services.image()),
   };
 }
 

@@ -4,8 +4,8 @@ import type {
   ConsumerGroupDescribeResponseDescribedGroup,
   ConsumerGroupDescribeResponseMember,
 } from "@samsa/protocol/messages/consumer-group-describe-response";
-import type { GroupState } from "../group-coordinator/group-state.ts";
-import { noAssignment } from "../groups/assignment.ts";
+import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
+import { emptyAssignment } from "../groups/assignment.ts";
 import { describeGroupsOperation } from "../groups/group-description.ts";
 import type { GroupRecord } from "../groups/group-record.ts";
 import type { CoordinatorOperation } from "../runtime/coordinator-operation.ts";
@@ -16,7 +16,7 @@ import { preferredAssignor } from "./target-assignment.ts";
 const memberType = { classic: 0, consumer: 1 } as const;
 
 export const consumerGroupDescribe: CoordinatorOperation<
-  GroupState,
+  GroupCoordinatorState,
   GroupRecord,
   string,
   ConsumerGroupDescribeResponseDescribedGroup
@@ -26,7 +26,7 @@ export const consumerGroupDescribe: CoordinatorOperation<
 }));
 
 function describedMember(
-  state: GroupState,
+  state: GroupCoordinatorState,
   group: ConsumerGroup,
   member: ConsumerMember,
 ): ConsumerGroupDescribeResponseMember {
@@ -44,14 +44,14 @@ function describedMember(
     subscribedTopicNames: [...member.topicNames],
     subscribedTopicRegex: member.topicRegex,
     assignment: withNames(state, held),
-    targetAssignment: withNames(state, group.targets.get(member.id) ?? noAssignment),
+    targetAssignment: withNames(state, group.targets.get(member.id) ?? emptyAssignment),
     memberType: member.classic === null ? memberType.consumer : memberType.classic,
   };
 }
 
 /** Omits deleted topics, which have no name. */
 function withNames(
-  state: GroupState,
+  state: GroupCoordinatorState,
   partitionsByTopic: ReadonlyMap<string, Iterable<number>>,
 ): ConsumerGroupDescribeResponseAssignment {
   const { topics } = state.services.image();

@@ -1,13 +1,13 @@
 /** Consumer groups in the state of a partition. */
-import type { GroupState } from "../group-coordinator/group-state.ts";
-import type { GroupStateHandlers } from "../groups/group-state-part.ts";
+import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
+import type { GroupStateHandlers } from "../groups/group-state-handlers.ts";
 import { ConsumerGroup } from "./consumer-group.ts";
 import type { ConsumerGroupRecord } from "./consumer-group-records.ts";
-import { memberState } from "./members/consumer-member.ts";
+import { consumerMemberState } from "./members/consumer-member.ts";
 import { setDeadline, setRevocationDeadline } from "./members/member-deadlines.ts";
 
 /** Creates the group with its first record, of whatever type: a compacted log may have them in any order. */
-function replay({ groups }: GroupState, record: ConsumerGroupRecord): void {
+function replay({ groups }: GroupCoordinatorState, record: ConsumerGroupRecord): void {
   const { groupId } = record.key;
   const present = groups.get(groupId);
   const isPresent = present instanceof ConsumerGroup;
@@ -33,10 +33,10 @@ export const consumerGroupHandlers: GroupStateHandlers = {
   },
 };
 
-function setDeadlines(state: GroupState, group: ConsumerGroup): void {
+function setDeadlines(state: GroupCoordinatorState, group: ConsumerGroup): void {
   const { sessionTimeoutMs } = state.settings().consumerGroup(group.id);
   for (const member of group.members.values()) {
     setDeadline(state, "session", { groupId: group.id, memberId: member.id }, sessionTimeoutMs);
-    if (member.state === memberState.unrevoked) setRevocationDeadline(state, group.id, member);
+    if (member.state === consumerMemberState.unrevoked) setRevocationDeadline(state, group.id, member);
   }
 }

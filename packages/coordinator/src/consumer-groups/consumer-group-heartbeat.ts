@@ -5,66 +5,70 @@
 import { errorCode } from "@samsa/protocol";
 import type { ConsumerGroupHeartbeatRequest } from "@samsa/protocol/messages/consumer-group-heartbeat-request";
 import type { ConsumerGroupHeartbeatResponse } from "@samsa/protocol/messages/consumer-group-heartbeat-response";
-import type { GroupState } from "../group-coordinator/group-state.ts";
-import { type ApiError, isError } from "../groups/api-error.ts";
-import { GroupChange } from "../groups/group-change.ts";
+import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
+import { type ApiError, isApiError } from "../groups/api-error.ts";
+import { PendingGroupChange } from "../groups/group-change.ts";
 import type { GroupRecord } from "../groups/group-record.ts";
-import { memberEpoch } from "../groups/members/member-epoch.ts";
-import { isEqual, topicPartitions } from "../groups/partition-epochs.ts";
+import { specialMemberEpoch } from "../groups/members/member-epoch.ts";
+import { isSamePartitionEpochs, toTopicPartitionList } from "../groups/partition-epochs.ts";
 import type { CoordinatorOperation, CoordinatorResult, RequestContext } from "../runtime/coordinator-operation.ts";
-import { leaveGroup } from "./leave-consumer-group.ts";
-import { findGroup, findMember, memberAfterHeartbeat } from "./members/heartbeating-member.ts";
+import { handleLeaveHeartbeat } from "./leave-consumer-group.ts";
+import { groupForHeartbeat, memberAfterHeartbeat, memberForHeartbeat } from "./members/heartbeating-member.ts";
 import { setDeadline } from "./members/member-deadlines.ts";
-import { updateMember } from "./members/update-member.ts";
-import { unknownAssignor, validateHeartbeat } from "./validate-heartbeat.ts";
+import { updateConsumerMember } from "./members/update-member.ts";
+import { unsupportedAssignorError, validateHeartbeat } from "./validate-heartbeat.ts";
 
 type Result = CoordinatorResult<GroupRecord, ConsumerGroupHeartbeatResponse>;
 
 export const consumerGroupHeartbeat: CoordinatorOperation<
-  GroupState,
+  GroupCoordinatorState,
   GroupRecord,
   ConsumerGroupHeartbeatRequest,
   ConsumerGroupHeartbeatResponse
 > = {
   handle(state, request, context) {
     const error =
-      validateHeartbeat(request, context.apiVersion) ?? unknownAssignor(request, state.settings().consumerAssignors);
-    const result = error ?? (isLeaving(request) ? leaveGroup(state, request) : heartbeat(state, request, context));
-    return isError(result) ? { records: [], response: refused(result) } : result;
+      validateHeartbeat(request, context.apiVersion) ??
+      unsupportedAssignorError(request, state.settings().consumerAssignors);
+    const result =
+      error ?? (isLeaving(request) ? handleLeaveHeartbeat(state, request) : heartbeat(state, request, context));
+    return isApiError(result) ? { records: [], response: refused(result) } : result;
   },
   refuse: (request, code, { apiVersion }) => refused(validateHeartbeat(request, apiVersion) ?? { code, message: null }),
 };
 
 function isLeaving({ memberEpoch: epoch }: ConsumerGroupHeartbeatRequest): boolean {
-  return epoch === memberEpoch.leaving || epoch === memberEpoch.leavingTemporarily;
+  return epoch === specialMemberEpoch.leaving || epoch === specialMemberEpoch.leavingTemporarily;
 }
 
 function heartbeat(
-  state: GroupState,
+  state: GroupCoordinatorState,
   request: ConsumerGroupHeartbeatRequest,
   context: RequestContext,
 ): Result | ApiError {
-  const change = new GroupChange();
-  const group = findGroup(state, request, change);
-  if (isError(group)) return group;
-  const before = findMember(state, group, request, change);
-  if (isError(before)) return before;
+  const change = new PendingGroupChange();
+  const group = groupForHeartbeat(state, request, change);
+  if (isApiError(group)) return group;
+  const before = memberForHeartbeat(state, group, request, change);
+  if (isApiError(before)) return before;
   const member = memberAfterHeartbeat(before, request, context);
   const owned = request.topicPartitions;
   const mayDescribe = context.mayDescribe ?? (() => true);
-  const updated = updateMember({ state, group, before, member, owned, mayDescribe }, change);
-  if (isError(updated)) return updated;
+  const updated = updateConsumerMember({ state, group, before, member, owned, mayDescribe }, change);
+  if (isApiError(updated)) return updated;
   const { sessionTimeoutMs, heartbeatIntervalMs } = state.settings().consumerGroup(group.id);
   const name = { groupId: group.id, memberId: member.id };
   change.whenAppended(() => setDeadline(state, "session", name, sessionTimeoutMs));
   const sendsAssignment =
-    request.memberEpoch === memberEpoch.joining || isWhole(request) || !isEqual(before.assigned, updated.assigned);
+    request.memberEpoch === specialMemberEpoch.joining ||
+    isWhole(request) ||
+    !isSamePartitionEpochs(before.assigned, updated.assigned);
   return change.result({
     ...nothing,
     memberId: updated.id,
     memberEpoch: updated.epoch,
     heartbeatIntervalMs,
-    assignment: sendsAssignment ? { topicPartitions: topicPartitions(updated.assigned) } : null,
+    assignment: sendsAssignment ? { topicPartitions: toTopicPartitionList(updated.assigned) } : null,
   });
 }
 

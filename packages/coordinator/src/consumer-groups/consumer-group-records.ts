@@ -2,13 +2,13 @@
 import type { Int64 } from "@samsa/protocol";
 import type { Assignment } from "../groups/assignment.ts";
 import type { GroupRecord } from "../groups/group-record.ts";
-import { topicPartitions, toRecord } from "../groups/partition-epochs.ts";
+import { partitionEpochsToRecord, toTopicPartitionList } from "../groups/partition-epochs.ts";
 import type { ConsumerMember } from "./members/consumer-member.ts";
 import type { ResolvedRegex } from "./subscribed-topics.ts";
 
 export type ConsumerGroupRecord = Extract<GroupRecord, { key: { groupId: string } }>;
 
-export function memberRecord(groupId: string, member: ConsumerMember): ConsumerGroupRecord {
+export function consumerMemberRecord(groupId: string, member: ConsumerMember): ConsumerGroupRecord {
   return {
     type: "ConsumerGroupMemberMetadata",
     key: { groupId, memberId: member.id },
@@ -34,18 +34,18 @@ export function currentAssignmentRecord(groupId: string, member: ConsumerMember)
       memberEpoch: member.epoch,
       previousMemberEpoch: member.previousEpoch,
       state: member.state,
-      assignedPartitions: toRecord(member.assigned),
-      partitionsPendingRevocation: toRecord(member.revoking),
+      assignedPartitions: partitionEpochsToRecord(member.assigned),
+      partitionsPendingRevocation: partitionEpochsToRecord(member.revoking),
     },
   };
 }
 
 export function targetAssignmentRecord(groupId: string, memberId: string, target: Assignment): ConsumerGroupRecord {
-  const value = { topicPartitions: topicPartitions(target) };
+  const value = { topicPartitions: toTopicPartitionList(target) };
   return { type: "ConsumerGroupTargetAssignmentMember", key: { groupId, memberId }, value };
 }
 
-export function targetEpochRecord(
+export function targetAssignmentEpochRecord(
   groupId: string,
   assignmentEpoch: number,
   assignmentTimestamp: number,
@@ -54,17 +54,21 @@ export function targetEpochRecord(
   return { type: "ConsumerGroupTargetAssignmentMetadata", key: { groupId }, value };
 }
 
-export function epochRecord(groupId: string, epoch: number, metadataHash: Int64): ConsumerGroupRecord {
+export function consumerGroupEpochRecord(groupId: string, epoch: number, metadataHash: Int64): ConsumerGroupRecord {
   return { type: "ConsumerGroupMetadata", key: { groupId }, value: { epoch, metadataHash } };
 }
 
-export function regexRecord(groupId: string, regularExpression: string, resolved: ResolvedRegex): ConsumerGroupRecord {
+export function resolvedRegexRecord(
+  groupId: string,
+  regularExpression: string,
+  resolved: ResolvedRegex,
+): ConsumerGroupRecord {
   const { topicNames, version, timestampMs } = resolved;
   const value = { topics: [...topicNames].sort(), version, timestamp: timestampMs };
   return { type: "ConsumerGroupRegularExpression", key: { groupId, regularExpression }, value };
 }
 
-export function regexTombstone(groupId: string, regularExpression: string): ConsumerGroupRecord {
+export function resolvedRegexTombstone(groupId: string, regularExpression: string): ConsumerGroupRecord {
   return { type: "ConsumerGroupRegularExpression", key: { groupId, regularExpression }, value: null };
 }
 
@@ -98,7 +102,7 @@ export function groupTombstones(
     ...ofMembers("ConsumerGroupTargetAssignmentMember"),
     { type: "ConsumerGroupTargetAssignmentMetadata", key: { groupId }, value: null },
     ...ofMembers("ConsumerGroupMemberMetadata"),
-    ...regexes.map((regex) => regexTombstone(groupId, regex)),
+    ...regexes.map((regex) => resolvedRegexTombstone(groupId, regex)),
     partitionMetadataTombstone(groupId),
     { type: "ConsumerGroupMetadata", key: { groupId }, value: null },
   ];

@@ -7,17 +7,17 @@ import type { Assignment } from "../groups/assignment.ts";
 import { isSameSet } from "../groups/assignment.ts";
 import type { CommittedTopic } from "../groups/group.ts";
 import { ModernGroup } from "../groups/modern-group.ts";
-import { noPartitions } from "../groups/partition-epochs.ts";
+import { emptyPartitionEpochs } from "../groups/partition-epochs.ts";
 import { type ConsumerGroupRecord, groupTombstones } from "./consumer-group-records.ts";
 import {
   type ConsumerMember,
-  isReconciled,
-  newMember,
-  withAssignment,
-  withMetadata,
+  isMemberReconciled,
+  newConsumerMember,
+  withCurrentAssignment,
+  withMemberMetadata,
 } from "./members/consumer-member.ts";
 import { PartitionOwners } from "./partition-owners.ts";
-import { type ResolvedRegex, subscribedTopics } from "./subscribed-topics.ts";
+import { type ResolvedRegex, subscribedTopicsOfMembers } from "./subscribed-topics.ts";
 
 export class ConsumerGroup extends ModernGroup<ConsumerMember> {
   readonly type = "consumer";
@@ -78,7 +78,7 @@ export class ConsumerGroup extends ModernGroup<ConsumerMember> {
   }
 
   isSubscribedTo(topic: string): boolean {
-    this.#subscribed ??= subscribedTopics(this.members.values(), this.regexes);
+    this.#subscribed ??= subscribedTopicsOfMembers(this.members.values(), this.regexes);
     return this.#subscribed.has(topic);
   }
 
@@ -97,16 +97,16 @@ export class ConsumerGroup extends ModernGroup<ConsumerMember> {
       this.replayWithdrawal(memberId, record.type === "ConsumerGroupCurrentMemberAssignment");
       return;
     }
-    const before = this.members.get(memberId) ?? newMember(memberId);
+    const before = this.members.get(memberId) ?? newConsumerMember(memberId);
     this.put(
       record.type === "ConsumerGroupMemberMetadata"
-        ? withMetadata(before, record.value)
-        : withAssignment(before, record.value),
+        ? withMemberMetadata(before, record.value)
+        : withCurrentAssignment(before, record.value),
     );
   }
 
   protected override withoutWork(member: ConsumerMember): ConsumerMember {
-    return { ...member, assigned: noPartitions, revoking: noPartitions };
+    return { ...member, assigned: emptyPartitionEpochs, revoking: emptyPartitionEpochs };
   }
 
   protected override remove(member: ConsumerMember): void {
@@ -156,7 +156,7 @@ export class ConsumerGroup extends ModernGroup<ConsumerMember> {
   }
 
   protected override isReconciled(member: ConsumerMember, targetEpoch: number): boolean {
-    return isReconciled(member, targetEpoch);
+    return isMemberReconciled(member, targetEpoch);
   }
 
   protected override knowsEpochs({ classic }: ConsumerMember): boolean {

@@ -13,11 +13,11 @@ import { heartbeatRequest } from "@samsa/protocol/messages/heartbeat-request";
 import { joinGroupRequest } from "@samsa/protocol/messages/join-group-request";
 import { leaveGroupRequest } from "@samsa/protocol/messages/leave-group-request";
 import { syncGroupRequest } from "@samsa/protocol/messages/sync-group-request";
-import { heartbeat as classicHeartbeat } from "../classic-protocol/heartbeat.ts";
+import { classicGroupHeartbeat as classicHeartbeat } from "../classic-protocol/heartbeat.ts";
 import { joinGroup } from "../classic-protocol/join-group.ts";
 import { leaveGroup } from "../classic-protocol/leave-group.ts";
 import { syncGroup } from "../classic-protocol/sync-group.ts";
-import { GroupState } from "../group-coordinator/group-state.ts";
+import { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
 import { type GroupRecord, groupRecordSerde } from "../groups/group-record.ts";
 import type { GroupSettings } from "../groups/group-settings.ts";
 import type { CoordinatorOperation } from "../runtime/coordinator-operation.ts";
@@ -25,10 +25,10 @@ import { CoordinatorTestBed, type TranscriptOperation } from "../runtime/test-be
 import { consumerGroupDescribe } from "./consumer-group-describe.ts";
 import { consumerGroupHeartbeat } from "./consumer-group-heartbeat.ts";
 
-type Operation<Request> = CoordinatorOperation<GroupState, GroupRecord, Request, unknown>;
+type Operation<Request> = CoordinatorOperation<GroupCoordinatorState, GroupRecord, Request, unknown>;
 
 function transcript<Request>(request: MessageCodec<Request>, operation: Operation<Request>) {
-  return { operation, request } as unknown as TranscriptOperation<GroupState, GroupRecord>;
+  return { operation, request } as unknown as TranscriptOperation<GroupCoordinatorState, GroupRecord>;
 }
 
 const describeFirst: Operation<ConsumerGroupDescribeRequest> = {
@@ -72,11 +72,11 @@ const defaults: GroupSettings = {
   consumerGroup: () => ({ sessionTimeoutMs: 45_000, heartbeatIntervalMs: 5000, assignmentIntervalMs: 1000 }),
 };
 
-function bed(): CoordinatorTestBed<GroupState, GroupRecord> {
+function bed(): CoordinatorTestBed<GroupCoordinatorState, GroupRecord> {
   let settings = defaults;
-  return new CoordinatorTestBed<GroupState, GroupRecord>({
+  return new CoordinatorTestBed<GroupCoordinatorState, GroupRecord>({
     serde: groupRecordSerde,
-    createState: (services) => new GroupState(services, () => settings),
+    createState: (services) => new GroupCoordinatorState(services, () => settings),
     operations,
     commands: {
       settings: (changed: Partial<GroupSettings>) => {

@@ -2,32 +2,33 @@
 import { errorCode } from "@samsa/protocol";
 import type { ConsumerGroupHeartbeatRequest } from "@samsa/protocol/messages/consumer-group-heartbeat-request";
 import type { ConsumerGroupHeartbeatResponse } from "@samsa/protocol/messages/consumer-group-heartbeat-response";
-import type { GroupState } from "../group-coordinator/group-state.ts";
-import { type ApiError, isError } from "../groups/api-error.ts";
-import { GroupChange } from "../groups/group-change.ts";
-import { groupOrError, memberOrError } from "../groups/group-lookup.ts";
+import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
+import { type ApiError, isApiError } from "../groups/api-error.ts";
+import { PendingGroupChange } from "../groups/group-change.ts";
+import { findGroupOrError, findMemberOrError } from "../groups/group-lookup.ts";
 import type { GroupRecord } from "../groups/group-record.ts";
-import { memberEpoch } from "../groups/members/member-epoch.ts";
-import { noPartitions, withEpoch } from "../groups/partition-epochs.ts";
+import { specialMemberEpoch } from "../groups/members/member-epoch.ts";
+import { emptyPartitionEpochs, withAssignmentEpoch } from "../groups/partition-epochs.ts";
 import type { CoordinatorResult } from "../runtime/coordinator-operation.ts";
 import { ConsumerGroup } from "./consumer-group.ts";
 import { currentAssignmentRecord } from "./consumer-group-records.ts";
 import type { ConsumerMember } from "./members/consumer-member.ts";
-import { removeMembers } from "./members/remove-members.ts";
-import { fencedInstance, unknownInstance } from "./members/static-members.ts";
+import { removeConsumerMembers } from "./members/remove-members.ts";
+import { fencedInstanceIdError, unknownInstanceIdError } from "./members/static-members.ts";
 
-export function leaveGroup(
-  state: GroupState,
+export function handleLeaveHeartbeat(
+  state: GroupCoordinatorState,
   request: ConsumerGroupHeartbeatRequest,
 ): CoordinatorResult<GroupRecord, ConsumerGroupHeartbeatResponse> | ApiError {
   const { groupId, memberId, memberEpoch: epoch } = request;
-  const group = groupOrError(state, groupId, ConsumerGroup, "consumer");
-  if (isError(group)) return group;
+  const group = findGroupOrError(state, groupId, ConsumerGroup, "consumer");
+  if (isApiError(group)) return group;
   const member = leavingMember(group, request);
-  if (isError(member)) return member;
-  const change = new GroupChange();
-  if (epoch === memberEpoch.leavingTemporarily) change.records.push(currentAssignmentRecord(groupId, absent(member)));
-  else removeMembers(state, group, new Set([member]), change);
+  if (isApiError(member)) return member;
+  const change = new PendingGroupChange();
+  if (epoch === specialMemberEpoch.leavingTemporarily)
+    change.records.push(currentAssignmentRecord(groupId, absent(member)));
+  else removeConsumerMembers(state, group, new Set([member]), change);
   return change.result({
     throttleTimeMs: 0,
     errorCode: errorCode.NONE,
@@ -43,9 +44,11 @@ function leavingMember(
   group: ConsumerGroup,
   { memberId, instanceId }: ConsumerGroupHeartbeatRequest,
 ): ConsumerMember | ApiError {
-  if (instanceId === null) return memberOrError(group, memberId);
+  if (instanceId === null) return findMemberOrError(group, memberId);
   const member = group.memberOfInstance(instanceId);
-  return member === undefined ? unknownInstance(instanceId) : (fencedInstance(member, memberId) ?? member);
+  return member === undefined
+    ? unknownInstanceIdError(instanceId)
+    : (fencedInstanceIdError(member, memberId) ?? member);
 }
 
 /**
@@ -55,8 +58,8 @@ function leavingMember(
 function absent(member: ConsumerMember): ConsumerMember {
   return {
     ...member,
-    epoch: memberEpoch.leavingTemporarily,
-    assigned: withEpoch(member.assigned, 0),
-    revoking: noPartitions,
+    epoch: specialMemberEpoch.leavingTemporarily,
+    assigned: withAssignmentEpoch(member.assigned, 0),
+    revoking: emptyPartitionEpochs,
   };
 }

@@ -6,17 +6,17 @@ import assert from "node:assert";
 import { test } from "node:test";
 import { errorCode } from "@samsa/protocol";
 import fc from "fast-check";
-import { heartbeat as classicHeartbeat } from "../classic-protocol/heartbeat.ts";
+import { classicGroupHeartbeat as classicHeartbeat } from "../classic-protocol/heartbeat.ts";
 import { joinGroup } from "../classic-protocol/join-group.ts";
 import { leaveGroup } from "../classic-protocol/leave-group.ts";
 import { syncGroup } from "../classic-protocol/sync-group.ts";
-import { GroupState } from "../group-coordinator/group-state.ts";
+import { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
 import type { Assignment } from "../groups/assignment.ts";
 import { type GroupRecord, groupRecordSerde } from "../groups/group-record.ts";
 import type { GroupSettings } from "../groups/group-settings.ts";
 import { CoordinatorTestBed } from "../runtime/test-bed.ts";
 import { consumerGroupHeartbeat } from "./consumer-group-heartbeat.ts";
-import { readAssignment, writeAssignment } from "./migration/consumer-protocol.ts";
+import { decodeConsumerAssignment, encodeConsumerAssignment } from "./migration/consumer-protocol.ts";
 
 const groupId = "g";
 const timeoutMs = 1_000_000;
@@ -45,11 +45,11 @@ const protocols = [{ name: "range", metadata: subscription }];
 const protocol = { protocolType: "consumer", protocolName: "range" };
 
 class World {
-  state: GroupState | undefined;
-  readonly bed = new CoordinatorTestBed<GroupState, GroupRecord>({
+  state: GroupCoordinatorState | undefined;
+  readonly bed = new CoordinatorTestBed<GroupCoordinatorState, GroupRecord>({
     serde: groupRecordSerde,
     createState: (services) => {
-      this.state = new GroupState(services, () => settings);
+      this.state = new GroupCoordinatorState(services, () => settings);
       return this.state;
     },
     operations: {},
@@ -67,7 +67,7 @@ class World {
   }
 
   get partitions(): string[] {
-    const { topics } = (this.state as GroupState).services.image();
+    const { topics } = (this.state as GroupCoordinatorState).services.image();
     return [...topics.byName.values()].flatMap(({ id, partitions }) =>
       [...partitions.keys()].map((at) => `${id} ${at}`),
     );
@@ -187,9 +187,11 @@ class ClassicMember implements Member {
       const isLeader = joined.leader === joined.memberId;
       const assignments = isLeader ? this.#assign((joined.members ?? []).map(({ memberId = "" }) => memberId)) : [];
       const synced = await bed.run(syncGroup, { ...this.#self, ...protocol, assignments });
-      const { image } = (this.#world.state as GroupState).services;
+      const { image } = (this.#world.state as GroupCoordinatorState).services;
       const owned =
-        synced.errorCode === errorCode.NONE ? readAssignment(synced.assignment as Buffer, image()) : new Map();
+        synced.errorCode === errorCode.NONE
+          ? decodeConsumerAssignment(synced.assignment as Buffer, image())
+          : new Map();
       if (typeof owned !== "string") this.owned = owned;
       if (synced.errorCode !== errorCode.NONE) this.#generationId = -1;
     }
@@ -198,7 +200,7 @@ class ClassicMember implements Member {
 
   /** Assigns round-robin, as the group's leader. */
   #assign(memberIds: readonly string[]) {
-    const { image } = (this.#world.state as GroupState).services;
+    const { image } = (this.#world.state as GroupCoordinatorState).services;
     return memberIds.map((memberId, index) => {
       const own = this.#world.partitions
         .filter((_, at) => at % memberIds.length === index)
@@ -207,7 +209,7 @@ class ClassicMember implements Member {
       const partitionsOf = (topicId: string) =>
         own.flatMap(([id, partition]) => (id === topicId ? Number(partition) : []));
       const assignment = new Map([...topicIds].map((topicId) => [topicId, new Set(partitionsOf(topicId))]));
-      return { memberId, assignment: writeAssignment(assignment, subscription, image()) };
+      return { memberId, assignment: encodeConsumerAssignment(assignment, subscription, image()) };
     });
   }
 }

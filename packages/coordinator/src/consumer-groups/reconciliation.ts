@@ -3,22 +3,22 @@
  * others have released.
  */
 import type { Assignment } from "../groups/assignment.ts";
-import { type AssignmentChanges, assignmentChanges } from "../groups/assignment-changes.ts";
+import { type AssignmentChanges, computeAssignmentChanges } from "../groups/assignment-changes.ts";
 import {
-  includesAny,
+  emptyPartitionEpochs,
+  includesAnyPartition,
   mergePartitionEpochs,
-  noPartitions,
   type PartitionEpochs,
   type TopicPartitions,
 } from "../groups/partition-epochs.ts";
-import { type ConsumerMember, memberState } from "./members/consumer-member.ts";
+import { type ConsumerMember, consumerMemberState } from "./members/consumer-member.ts";
 
 export interface TargetAssignment {
   readonly epoch: number;
   readonly assignment: Assignment;
 }
 
-export interface Reconciliation {
+export interface ReconciliationInput {
   readonly target: TargetAssignment;
   readonly hasSubscriptionChanged: boolean;
   /** The partitions that the member reports; null if the request does not include them. */
@@ -29,15 +29,15 @@ export interface Reconciliation {
 }
 
 /** Returns undefined if the member's state is unknown and it does not report an empty assignment. */
-export function reconcileMember(member: ConsumerMember, options: Reconciliation): ConsumerMember | undefined {
+export function reconcileMember(member: ConsumerMember, options: ReconciliationInput): ConsumerMember | undefined {
   const { target, hasSubscriptionChanged, owned } = options;
   const unsubscribed = (): ConsumerMember => (hasSubscriptionChanged ? withoutUnread(member, options) : member);
   switch (member.state) {
-    case memberState.stable:
+    case consumerMemberState.stable:
       return member.epoch === target.epoch ? unsubscribed() : next(member, options);
-    case memberState.unrevoked:
+    case consumerMemberState.unrevoked:
       return holdsAny(member.revoking, owned) ? unsubscribed() : next(member, options);
-    case memberState.unreleased:
+    case consumerMemberState.unreleased:
       return next(member, options);
     default:
       return owned?.length === 0 ? next(member, options) : undefined;
@@ -46,11 +46,11 @@ export function reconcileMember(member: ConsumerMember, options: Reconciliation)
 
 /** If the member does not report its partitions, it may still have them. */
 function holdsAny(partitions: PartitionEpochs, owned: readonly TopicPartitions[] | null): boolean {
-  return owned === null || includesAny(partitions, owned);
+  return owned === null || includesAnyPartition(partitions, owned);
 }
 
 /** Partitions of unsubscribed topics are revoked at once, because the next target assignment may take a while. */
-function withoutUnread(member: ConsumerMember, { readsTopic, owned }: Reconciliation): ConsumerMember {
+function withoutUnread(member: ConsumerMember, { readsTopic, owned }: ReconciliationInput): ConsumerMember {
   const unread = [...member.assigned].filter(([topicId]) => !readsTopic(topicId));
   if (unread.length === 0) return member;
   const assigned = new Map(member.assigned);
@@ -60,29 +60,29 @@ function withoutUnread(member: ConsumerMember, { readsTopic, owned }: Reconcilia
     revoking.set(topicId, new Map([...(revoking.get(topicId) ?? []), ...partitions]));
   }
   const updated = { ...member, previousEpoch: member.epoch, assigned };
-  return holdsAny(revoking, owned) ? { ...updated, state: memberState.unrevoked, revoking } : updated;
+  return holdsAny(revoking, owned) ? { ...updated, state: consumerMemberState.unrevoked, revoking } : updated;
 }
 
-function next(member: ConsumerMember, options: Reconciliation): ConsumerMember {
+function next(member: ConsumerMember, options: ReconciliationInput): ConsumerMember {
   const { target, owned } = options;
   const { kept, revoked, gained, isWaiting } = changesOf(member, options);
   if (revoked.size > 0 && holdsAny(revoked, owned)) {
     const { epoch } = member;
-    return { ...member, previousEpoch: epoch, state: memberState.unrevoked, assigned: kept, revoking: revoked };
+    return { ...member, previousEpoch: epoch, state: consumerMemberState.unrevoked, assigned: kept, revoking: revoked };
   }
   return {
     ...member,
     epoch: target.epoch,
     previousEpoch: member.epoch,
-    state: isWaiting ? memberState.unreleased : memberState.stable,
+    state: isWaiting ? consumerMemberState.unreleased : consumerMemberState.stable,
     assigned: mergePartitionEpochs(kept, gained),
-    revoking: noPartitions,
+    revoking: emptyPartitionEpochs,
   };
 }
 
-function changesOf(member: ConsumerMember, { target, readsTopic, isOwned }: Reconciliation): AssignmentChanges {
+function changesOf(member: ConsumerMember, { target, readsTopic, isOwned }: ReconciliationInput): AssignmentChanges {
   const requested = new Map([...target.assignment].filter(([topicId]) => readsTopic(topicId)));
-  return assignmentChanges(member.assigned, requested, {
+  return computeAssignmentChanges(member.assigned, requested, {
     epoch: target.epoch,
     // A member can keep partitions that it is about to revoke itself.
     isFree: (topicId, partition) =>

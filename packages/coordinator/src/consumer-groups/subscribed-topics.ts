@@ -14,17 +14,23 @@ export type ResolvedRegexes = ReadonlyMap<string, ResolvedRegex>;
 
 const none: ReadonlySet<string> = new Set();
 
-export function topicsOf({ topicNames, topicRegex }: ConsumerMember, regexes: ResolvedRegexes): ReadonlySet<string> {
+export function subscribedTopicsOfMember(
+  { topicNames, topicRegex }: ConsumerMember,
+  regexes: ResolvedRegexes,
+): ReadonlySet<string> {
   const matching = regexes.get(topicRegex)?.topicNames ?? none;
   if (matching.size === 0) return topicNames;
   return topicNames.size === 0 ? matching : new Set([...topicNames, ...matching]);
 }
 
-export function subscribedTopics(members: Iterable<ConsumerMember>, regexes: ResolvedRegexes): ReadonlySet<string> {
+export function subscribedTopicsOfMembers(
+  members: Iterable<ConsumerMember>,
+  regexes: ResolvedRegexes,
+): ReadonlySet<string> {
   const topics = new Set<string>();
   const seen = new Set<ReadonlySet<string>>();
   for (const member of members) {
-    const own = topicsOf(member, regexes);
+    const own = subscribedTopicsOfMember(member, regexes);
     // Members with the same regular expression share one set of topics.
     if (seen.has(own)) continue;
     seen.add(own);

@@ -1,17 +1,17 @@
 /** The target assignment of a consumer group, made by the assignor that most members prefer. */
 import type { MetadataImage } from "@samsa/metadata/image";
-import type { GroupState } from "../group-coordinator/group-state.ts";
-import { type Assignment, isSameAssignment, noAssignment } from "../groups/assignment.ts";
-import type { GroupChange } from "../groups/group-change.ts";
+import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
+import { type Assignment, emptyAssignment, isSameAssignment } from "../groups/assignment.ts";
+import type { PendingGroupChange } from "../groups/group-change.ts";
 import { isAssignmentDue, recordTargetAssignment, type TargetAssignmentFormat } from "../groups/group-target.ts";
 import type { Assignor, MemberToAssign } from "./assignors/assignor.ts";
 import { rangeAssignor } from "./assignors/range-assignor.ts";
 import { uniformAssignor } from "./assignors/uniform-assignor.ts";
 import type { ConsumerGroup } from "./consumer-group.ts";
-import { targetAssignmentRecord, targetEpochRecord } from "./consumer-group-records.ts";
+import { targetAssignmentEpochRecord, targetAssignmentRecord } from "./consumer-group-records.ts";
 import type { ConsumerMember } from "./members/consumer-member.ts";
 import type { TargetAssignment } from "./reconciliation.ts";
-import { topicsOf } from "./subscribed-topics.ts";
+import { subscribedTopicsOfMember } from "./subscribed-topics.ts";
 
 const assignors: ReadonlyMap<string, Assignor> = new Map([
   ["uniform", uniformAssignor],
@@ -19,34 +19,38 @@ const assignors: ReadonlyMap<string, Assignor> = new Map([
 ]);
 
 const form: TargetAssignmentFormat<Assignment> = {
-  nothing: noAssignment,
+  nothing: emptyAssignment,
   isSame: isSameAssignment,
   ofMember: targetAssignmentRecord,
-  ofGroup: targetEpochRecord,
+  ofGroup: targetAssignmentEpochRecord,
 };
 
 export interface MemberInGroup {
-  readonly state: GroupState;
+  readonly state: GroupCoordinatorState;
   readonly group: ConsumerGroup;
   /** The member after the update. */
   readonly member: ConsumerMember;
 }
 
 /** Returns the member's target assignment, which is recomputed for a new group epoch. */
-export function targetAssignmentFor(where: MemberInGroup, groupEpoch: number, change: GroupChange): TargetAssignment {
+export function targetAssignmentFor(
+  where: MemberInGroup,
+  groupEpoch: number,
+  change: PendingGroupChange,
+): TargetAssignment {
   const { state, group, member } = where;
   const { target } = group;
   const { assignmentIntervalMs } = state.settings().consumerGroup(group.id);
   if (target.epoch >= groupEpoch || !isAssignmentDue(state, group, assignmentIntervalMs))
     return { epoch: target.epoch, assignment: targetOf(group, member) };
-  const members = membersWithUpdate(group, member);
+  const members = membersIncludingUpdated(group, member);
   const assignment = assign(where, members);
   recordTargetAssignment(state, group, { epoch: groupEpoch, members, assignment }, form, change);
-  return { epoch: groupEpoch, assignment: assignment.get(member.id) ?? noAssignment };
+  return { epoch: groupEpoch, assignment: assignment.get(member.id) ?? emptyAssignment };
 }
 
 /** Returns the group's members, including the updated one. */
-export function membersWithUpdate(group: ConsumerGroup, member: ConsumerMember): ConsumerMember[] {
+export function membersIncludingUpdated(group: ConsumerGroup, member: ConsumerMember): ConsumerMember[] {
   const others = [...group.members.values()].filter(({ id, instanceId }) => {
     return id !== member.id && (instanceId === null || instanceId !== member.instanceId);
   });
@@ -56,7 +60,7 @@ export function membersWithUpdate(group: ConsumerGroup, member: ConsumerMember):
 /** A static member that rejoins with another member id keeps its target assignment. */
 function targetOf(group: ConsumerGroup, { id, instanceId }: ConsumerMember): Assignment {
   const memberId = instanceId === null ? id : (group.instances.get(instanceId) ?? id);
-  return group.targets.get(memberId) ?? noAssignment;
+  return group.targets.get(memberId) ?? emptyAssignment;
 }
 
 function assign({ state, group, member }: MemberInGroup, members: readonly ConsumerMember[]): Map<string, Assignment> {
@@ -65,7 +69,7 @@ function assign({ state, group, member }: MemberInGroup, members: readonly Consu
     (member): MemberToAssign => ({
       id: member.id,
       instanceId: member.instanceId,
-      topicIds: new Set(idsOf(topicsOf(member, group.regexes), topics)),
+      topicIds: new Set(idsOf(subscribedTopicsOfMember(member, group.regexes), topics)),
       assigned: targetOf(group, member),
     }),
   );

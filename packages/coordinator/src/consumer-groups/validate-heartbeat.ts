@@ -2,21 +2,21 @@
 import { errorCode } from "@samsa/protocol";
 import type { ConsumerGroupHeartbeatRequest } from "@samsa/protocol/messages/consumer-group-heartbeat-request";
 import type { ApiError } from "../groups/api-error.ts";
-import { memberEpoch } from "../groups/members/member-epoch.ts";
+import { specialMemberEpoch } from "../groups/members/member-epoch.ts";
 
 /** From this version on, members choose their own id. */
 const ownIdVersion = 1;
 
 export function validateHeartbeat(request: ConsumerGroupHeartbeatRequest, apiVersion: number): ApiError | undefined {
   const { memberEpoch: epoch } = request;
-  const needsId = apiVersion >= ownIdVersion || epoch > 0 || epoch === memberEpoch.leaving;
+  const needsId = apiVersion >= ownIdVersion || epoch > 0 || epoch === specialMemberEpoch.leaving;
   if (needsId && isBlank(request.memberId)) return invalid("MemberId can't be empty.");
   if (isBlank(request.groupId)) return invalid("GroupId can't be empty.");
   if (isBlank(request.instanceId)) return invalid("InstanceId can't be empty.");
   if (isBlank(request.rackId)) return invalid("RackId can't be empty.");
-  if (epoch === memberEpoch.joining) return joinError(request);
-  if (epoch < memberEpoch.leavingTemporarily) return invalid("MemberEpoch is invalid.");
-  const isNameless = epoch === memberEpoch.leavingTemporarily && request.instanceId === null;
+  if (epoch === specialMemberEpoch.joining) return joinError(request);
+  if (epoch < specialMemberEpoch.leavingTemporarily) return invalid("MemberEpoch is invalid.");
+  const isNameless = epoch === specialMemberEpoch.leavingTemporarily && request.instanceId === null;
   return isNameless ? invalid("InstanceId can't be null.") : undefined;
 }
 
@@ -27,7 +27,7 @@ function joinError(request: ConsumerGroupHeartbeatRequest): ApiError | undefined
   return invalid("Either SubscribedTopicNames or SubscribedTopicRegex must be non-null when (re-)joining.");
 }
 
-export function unknownAssignor(
+export function unsupportedAssignorError(
   { serverAssignor }: ConsumerGroupHeartbeatRequest,
   available: readonly string[],
 ): ApiError | undefined {

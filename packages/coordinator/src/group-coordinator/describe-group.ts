@@ -5,18 +5,18 @@
 import { type Encodable, errorCode } from "@samsa/protocol";
 import type { DescribeGroupsResponseDescribedGroup } from "@samsa/protocol/messages/describe-groups-response";
 import { ClassicGroup } from "../classic-groups/classic-group.ts";
-import { noBytes, protocolMetadataOf } from "../classic-groups/classic-member.ts";
+import { emptyBuffer, memberProtocolMetadata } from "../classic-groups/classic-member.ts";
 import { groupNotFoundError } from "../groups/group-lookup.ts";
 import type { GroupRecord } from "../groups/group-record.ts";
 import type { CoordinatorOperation } from "../runtime/coordinator-operation.ts";
-import type { GroupState } from "./group-state.ts";
+import type { GroupCoordinatorState } from "./group-state.ts";
 
 export type DescribedGroup = Encodable<DescribeGroupsResponseDescribedGroup> & { readonly errorCode: number };
 
 /** From this version on, a missing group is an error; before, it is described as Dead. */
 const missingGroupVersion = 6;
 
-export const describeGroup: CoordinatorOperation<GroupState, GroupRecord, string, DescribedGroup> = {
+export const describeGroup: CoordinatorOperation<GroupCoordinatorState, GroupRecord, string, DescribedGroup> = {
   handle({ groups }, groupId, { apiVersion }) {
     const group = groups.get(groupId);
     if (group instanceof ClassicGroup) return { records: [], response: described(group) };
@@ -42,8 +42,8 @@ function described(group: ClassicGroup): DescribedGroup {
       groupInstanceId: member.instanceId,
       clientId: member.clientId,
       clientHost: member.clientHost,
-      memberMetadata: isStable ? protocolMetadataOf(member, group.protocol) : noBytes,
-      memberAssignment: isStable ? member.assignment : noBytes,
+      memberMetadata: isStable ? memberProtocolMetadata(member, group.protocol) : emptyBuffer,
+      memberAssignment: isStable ? member.assignment : emptyBuffer,
     })),
   };
 }

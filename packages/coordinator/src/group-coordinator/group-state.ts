@@ -4,38 +4,43 @@
  * Invariants: recorded state is only changed by replaying records; other state (waiting members, timers) is only in
  * memory and belongs to its type of group.
  */
-import { emptyImage } from "@samsa/metadata/image";
+import { emptyMetadataImage } from "@samsa/metadata/image";
 import { classicGroupHandlers } from "../classic-groups/classic-group-handlers.ts";
 import { consumerGroupHandlers } from "../consumer-groups/consumer-group-handlers.ts";
 import type { Group } from "../groups/group.ts";
 import type { GroupRecord } from "../groups/group-record.ts";
 import type { GroupSettings } from "../groups/group-settings.ts";
-import type { GroupStateHandlers } from "../groups/group-state-part.ts";
+import type { GroupStateHandlers } from "../groups/group-state-handlers.ts";
 import { CommittedOffsets } from "../offsets/committed-offsets.ts";
-import { offsetHandlers } from "../offsets/offset-handlers.ts";
-import type { CoordinatorServices, CoordinatorState, Producer, ReplayContext } from "../runtime/coordinator-state.ts";
+import { offsetStateHandlers } from "../offsets/offset-handlers.ts";
+import type {
+  CoordinatorServices,
+  CoordinatorState,
+  ProducerIdAndEpoch,
+  ReplayContext,
+} from "../runtime/coordinator-state.ts";
 import { shareGroupHandlers } from "../share-groups/share-group-handlers.ts";
 import { streamsGroupHandlers } from "../streams-groups/streams-group-handlers.ts";
 
 const parts: readonly GroupStateHandlers[] = [
-  offsetHandlers,
+  offsetStateHandlers,
   classicGroupHandlers,
   consumerGroupHandlers,
   streamsGroupHandlers,
   shareGroupHandlers,
 ];
 
-type Replay = (state: GroupState, record: GroupRecord, context: ReplayContext) => void;
+type Replay = (state: GroupCoordinatorState, record: GroupRecord, context: ReplayContext) => void;
 
 // The cast is safe because each part's table is typed to pair every record type with its own record.
 const replays = new Map(parts.flatMap(({ replay }) => Object.entries(replay) as [string, Replay][]));
 
-export class GroupState implements CoordinatorState<GroupRecord> {
+export class GroupCoordinatorState implements CoordinatorState<GroupRecord> {
   readonly services: CoordinatorServices<GroupRecord>;
   readonly settings: () => GroupSettings;
   readonly groups = new Map<string, Group>();
   readonly offsets = new CommittedOffsets();
-  #image = emptyImage;
+  #image = emptyMetadataImage;
 
   constructor(services: CoordinatorServices<GroupRecord>, settings: () => GroupSettings) {
     this.services = services;
@@ -46,7 +51,7 @@ export class GroupState implements CoordinatorState<GroupRecord> {
     replays.get(record.type)?.(this, record, context);
   }
 
-  endTransaction(producer: Producer, isCommitted: boolean): void {
+  endTransaction(producer: ProducerIdAndEpoch, isCommitted: boolean): void {
     this.offsets.endTransaction(producer, isCommitted);
   }
 

@@ -4,14 +4,14 @@ import type { ListGroupsRequest } from "@samsa/protocol/messages/list-groups-req
 import type { ListGroupsResponseListedGroup } from "@samsa/protocol/messages/list-groups-response";
 import type { GroupRecord } from "../groups/group-record.ts";
 import type { CoordinatorOperation } from "../runtime/coordinator-operation.ts";
-import type { GroupState } from "./group-state.ts";
+import type { GroupCoordinatorState } from "./group-state.ts";
 
 export interface ListedGroups {
   readonly errorCode: number;
   readonly groups: readonly ListGroupsResponseListedGroup[];
 }
 
-export const listGroups: CoordinatorOperation<GroupState, GroupRecord, ListGroupsRequest, ListedGroups> = {
+export const listGroups: CoordinatorOperation<GroupCoordinatorState, GroupRecord, ListGroupsRequest, ListedGroups> = {
   handle(state, { statesFilter, typesFilter }) {
     const [isInState, isOfType] = [filterOf(statesFilter), filterOf(typesFilter)];
     const groups = [...state.groups.values()]

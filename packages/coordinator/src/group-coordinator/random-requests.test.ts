@@ -6,7 +6,7 @@ import assert from "node:assert";
 import { test } from "node:test";
 import { zeroUuid } from "@samsa/protocol";
 import fc from "fast-check";
-import { heartbeat } from "../classic-protocol/heartbeat.ts";
+import { classicGroupHeartbeat } from "../classic-protocol/heartbeat.ts";
 import { joinGroup } from "../classic-protocol/join-group.ts";
 import { leaveGroup } from "../classic-protocol/leave-group.ts";
 import { syncGroup } from "../classic-protocol/sync-group.ts";
@@ -19,7 +19,7 @@ import { CoordinatorTestBed } from "../runtime/test-bed.ts";
 import { StreamsGroup } from "../streams-groups/streams-group.ts";
 import { streamsGroupHeartbeat } from "../streams-groups/streams-group-heartbeat.ts";
 import { deleteGroup } from "./delete-group.ts";
-import { GroupState } from "./group-state.ts";
+import { GroupCoordinatorState } from "./group-state.ts";
 
 const settings = {
   initialRebalanceDelayMs: 100,
@@ -46,11 +46,11 @@ interface Client {
 }
 
 class World {
-  state: GroupState | undefined;
-  readonly bed = new CoordinatorTestBed<GroupState, GroupRecord>({
+  state: GroupCoordinatorState | undefined;
+  readonly bed = new CoordinatorTestBed<GroupCoordinatorState, GroupRecord>({
     serde: groupRecordSerde,
     createState: (services) => {
-      this.state = new GroupState(services, () => settings);
+      this.state = new GroupCoordinatorState(services, () => settings);
       return this.state;
     },
     operations: {},
@@ -70,7 +70,7 @@ class World {
 
   /** All state that must be restored from the log, except for the log offsets of commits, which change. */
   recorded(): unknown {
-    const { offsets, groups } = this.state as GroupState;
+    const { offsets, groups } = this.state as GroupCoordinatorState;
     return Array.from(groups.values(), (group) => {
       const tables = [offsets.stable, ...offsets.pendingOf(group.id)].map((table) =>
         Array.from(table.ofGroup(group.id), ([topic, partitions]) =>
@@ -141,7 +141,7 @@ const sync = fc.tuple(groupId, client).map(
 const beat = fc.tuple(groupId, client).map(
   ([group, who]): Step =>
     ({ bed, clients, send }) =>
-      send(bed.run(heartbeat, { groupId: group, ...(clients[who] as Client) })),
+      send(bed.run(classicGroupHeartbeat, { groupId: group, ...(clients[who] as Client) })),
 );
 
 const leave = fc.tuple(groupId, client).map(
@@ -239,7 +239,7 @@ test("random group requests all get a response, groups without live members beco
       for (const take of steps) await take(world);
       await world.bed.pass(quietMs);
       assert.equal(world.waiting.size, 0, "nobody waits for ever");
-      const states = Array.from((world.state as GroupState).groups.values(), ({ stateName }) => stateName);
+      const states = Array.from((world.state as GroupCoordinatorState).groups.values(), ({ stateName }) => stateName);
       assert.deepEqual(new Set(states), new Set(states.length === 0 ? [] : ["Empty"]));
     }),
     { numRuns: 200 },

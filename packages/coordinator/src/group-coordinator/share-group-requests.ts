@@ -11,22 +11,22 @@ import type { ShareGroupHeartbeatRequest } from "@samsa/protocol/messages/share-
 import type { ShareGroupHeartbeatResponse } from "@samsa/protocol/messages/share-group-heartbeat-response";
 import type { GroupRecord } from "../groups/group-record.ts";
 import type { CoordinatorOperation, RequestContext } from "../runtime/coordinator-operation.ts";
-import { alterOffsets, withInitializationErrors } from "../share-groups/offsets/alter-offsets.ts";
-import { deleteOffsets, recordDeletedOffsets } from "../share-groups/offsets/delete-offsets.ts";
+import { alterShareOffsets, withInitializationErrors } from "../share-groups/offsets/alter-offsets.ts";
+import { deleteShareOffsets, recordDeletedShareOffsets } from "../share-groups/offsets/delete-offsets.ts";
 import { shareGroupHeartbeat } from "../share-groups/share-group-heartbeat.ts";
-import { beginDeletion } from "../share-groups/states/begin-deletion.ts";
+import { beginShareGroupDeletion } from "../share-groups/states/begin-deletion.ts";
 import type { SharePartitionToInitialize } from "../share-groups/states/initialize-missing-share-states.ts";
-import { initializedPartitions } from "../share-groups/states/initialized-partitions.ts";
-import { recordInitializedStates } from "../share-groups/states/record-initialized-states.ts";
+import { listInitializedSharePartitions } from "../share-groups/states/initialized-partitions.ts";
+import { recordInitializedShareStates } from "../share-groups/states/record-initialized-states.ts";
 import type { SharePartitionKey, ShareStateStore, ShareStateSummary } from "../share-state/share-state-store.ts";
 import { deleteGroup } from "./delete-group.ts";
-import type { GroupState } from "./group-state.ts";
+import type { GroupCoordinatorState } from "./group-state.ts";
 
-export interface GroupOperations {
+export interface GroupOperationRunner {
   /** Runs the operation at the group's coordinator, if that is on this broker. */
   run<Request, Response>(
     groupId: string,
-    operation: CoordinatorOperation<GroupState, GroupRecord, Request, Response>,
+    operation: CoordinatorOperation<GroupCoordinatorState, GroupRecord, Request, Response>,
     request: Request,
     context: RequestContext,
   ): Promise<Response>;
@@ -46,10 +46,10 @@ function isFailedDeletion(error: number): boolean {
 }
 
 export class ShareGroupRequests {
-  readonly #groups: GroupOperations;
+  readonly #groups: GroupOperationRunner;
   readonly #states: ShareStateStore;
 
-  constructor(groups: GroupOperations, states: ShareStateStore) {
+  constructor(groups: GroupOperationRunner, states: ShareStateStore) {
     this.#groups = groups;
     this.#states = states;
   }
@@ -67,7 +67,7 @@ export class ShareGroupRequests {
 
   /** Deletes a group of any type. Returns an error code. */
   async deleteGroup(groupId: string, context: RequestContext): Promise<number> {
-    const { errorCode: refusal, states } = await this.#groups.run(groupId, beginDeletion, groupId, context);
+    const { errorCode: refusal, states } = await this.#groups.run(groupId, beginShareGroupDeletion, groupId, context);
     if (refusal !== errorCode.NONE) return refusal;
     const failure = await this.#deleteStates(states);
     return failure === errorCode.NONE ? this.#groups.run(groupId, deleteGroup, groupId, context) : failure;
@@ -79,7 +79,7 @@ export class ShareGroupRequests {
     context: RequestContext,
   ): Promise<AlterShareGroupOffsetsResponse> {
     const { groupId } = request;
-    const { response, newStates } = await this.#groups.run(groupId, alterOffsets, request, context);
+    const { response, newStates } = await this.#groups.run(groupId, alterShareOffsets, request, context);
     if (newStates.length === 0) return response;
     const failures = await this.#makeStates(groupId, newStates, context);
     return failures.size === 0 ? response : withInitializationErrors(response, failures);
@@ -90,7 +90,7 @@ export class ShareGroupRequests {
     context: RequestContext,
   ): Promise<DeleteShareGroupOffsetsResponse> {
     const { groupId } = request;
-    const { response, topics } = await this.#groups.run(groupId, deleteOffsets, request, context);
+    const { response, topics } = await this.#groups.run(groupId, deleteShareOffsets, request, context);
     if (topics.length === 0) return response;
     const deletions = topics.map(async ({ topicId, topicName, states }) => {
       return { topicId, topicName, errorCode: await this.#deleteStates(states), errorMessage: null };
@@ -99,7 +99,7 @@ export class ShareGroupRequests {
     const deleted = responded.filter((topic) => topic.errorCode === errorCode.NONE).map(({ topicId }) => topicId);
     const error = await this.#groups.run(
       groupId,
-      recordDeletedOffsets,
+      recordDeletedShareOffsets,
       { groupId, topicIds: new Set(deleted) },
       context,
     );
@@ -112,7 +112,8 @@ export class ShareGroupRequests {
     named: readonly SharePartitionKey[] | null,
     context: RequestContext,
   ): Promise<DescribedShareOffsets> {
-    const begun = named === null ? await this.#groups.run(groupId, initializedPartitions, groupId, context) : undefined;
+    const begun =
+      named === null ? await this.#groups.run(groupId, listInitializedSharePartitions, groupId, context) : undefined;
     const summaries = (begun?.partitions ?? named ?? []).map(async (key) => {
       return { key, summary: await this.#states.readSummary(key, anyLeaderEpoch) };
     });
@@ -138,7 +139,12 @@ export class ShareGroupRequests {
     };
     await Promise.all(newStates.map(make));
     const made = newStates.filter((state) => !failures.has(state));
-    await this.#groups.run(groupId, recordInitializedStates, { groupId, made, failed: [...failures.keys()] }, context);
+    await this.#groups.run(
+      groupId,
+      recordInitializedShareStates,
+      { groupId, made, failed: [...failures.keys()] },
+      context,
+    );
     return failures;
   }
 }

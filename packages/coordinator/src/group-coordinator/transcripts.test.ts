@@ -18,7 +18,7 @@ import { offsetDeleteRequest } from "@samsa/protocol/messages/offset-delete-requ
 import { type OffsetFetchRequest, offsetFetchRequest } from "@samsa/protocol/messages/offset-fetch-request";
 import { syncGroupRequest } from "@samsa/protocol/messages/sync-group-request";
 import { txnOffsetCommitRequest } from "@samsa/protocol/messages/txn-offset-commit-request";
-import { heartbeat } from "../classic-protocol/heartbeat.ts";
+import { classicGroupHeartbeat } from "../classic-protocol/heartbeat.ts";
 import { joinGroup } from "../classic-protocol/join-group.ts";
 import { leaveGroup } from "../classic-protocol/leave-group.ts";
 import { syncGroup } from "../classic-protocol/sync-group.ts";
@@ -32,13 +32,13 @@ import type { CoordinatorOperation } from "../runtime/coordinator-operation.ts";
 import { CoordinatorTestBed, type TranscriptOperation } from "../runtime/test-bed.ts";
 import { deleteGroup } from "./delete-group.ts";
 import { describeGroup } from "./describe-group.ts";
-import { GroupState } from "./group-state.ts";
+import { GroupCoordinatorState } from "./group-state.ts";
 import { listGroups } from "./list-groups.ts";
 
-const operations: { readonly [name: string]: TranscriptOperation<GroupState, GroupRecord> } = {
+const operations: { readonly [name: string]: TranscriptOperation<GroupCoordinatorState, GroupRecord> } = {
   JoinGroup: { operation: joinGroup, request: joinGroupRequest },
   SyncGroup: { operation: syncGroup, request: syncGroupRequest },
-  Heartbeat: { operation: heartbeat, request: heartbeatRequest },
+  Heartbeat: { operation: classicGroupHeartbeat, request: heartbeatRequest },
   LeaveGroup: { operation: leaveGroup, request: leaveGroupRequest },
   ListGroups: { operation: listGroups, request: listGroupsRequest },
   OffsetDelete: { operation: of(offsetDelete, withTopicIds), request: offsetDeleteRequest },
@@ -81,7 +81,8 @@ for (const path of globSync(
 ).sort()) {
   test(`the group coordinator matches the transcript: ${basename(path, ".txt").replaceAll("-", " ")}`, async () => {
     const recorded = readFileSync(path, "utf8");
-    const createState = (services: GroupState["services"]) => new GroupState(services, () => settings);
+    const createState = (services: GroupCoordinatorState["services"]) =>
+      new GroupCoordinatorState(services, () => settings);
     const played = await new CoordinatorTestBed({ serde: groupRecordSerde, createState, operations }).play(recorded);
     if (process.env.SAMSA_RECORD === "1") writeFileSync(path, played);
     else assert.equal(played, recorded);
@@ -90,9 +91,9 @@ for (const path of globSync(
 
 /** Adapts an operation whose request has fewer or more fields than the API's request. */
 function of<Request, Response>(
-  operation: CoordinatorOperation<GroupState, GroupRecord, Request, Response>,
+  operation: CoordinatorOperation<GroupCoordinatorState, GroupRecord, Request, Response>,
   part: (request: never) => Request | undefined,
-): CoordinatorOperation<GroupState, GroupRecord, never, Response> {
+): CoordinatorOperation<GroupCoordinatorState, GroupRecord, never, Response> {
   return {
     handle: (state, request, context) => operation.handle(state, part(request) as Request, context),
     refuse: (request, error, context) => operation.refuse(part(request) as Request, error, context),

@@ -4,6 +4,6 @@ export interface ApiError {
   readonly message: string | null;
 }
 
-export function isError(value: object): value is ApiError {
+export function isApiError(value: object): value is ApiError {
   return "code" in value;
 }

@@ -13,7 +13,7 @@ export interface AssignmentChanges {
 }
 
 /** `epoch`: the assignment epoch of what the member gains. `isFree`: whether no other member has it. */
-export function assignmentChanges(
+export function computeAssignmentChanges(
   held: PartitionEpochs,
   target: AssignedPartitionsOrTasks,
   { epoch, isFree }: { readonly epoch: number; readonly isFree: (id: string, partition: number) => boolean },

@@ -3,7 +3,7 @@
 /** Partitions by topic id. Invariant: no topic has an empty set. */
 export type Assignment = ReadonlyMap<string, ReadonlySet<number>>;
 
-export const noAssignment: Assignment = new Map();
+export const emptyAssignment: Assignment = new Map();
 
 export function isSameAssignment(a: Assignment, b: Assignment): boolean {
   return (

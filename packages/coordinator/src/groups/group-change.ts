@@ -3,7 +3,7 @@
 import type { CoordinatorResult } from "../runtime/coordinator-operation.ts";
 import type { GroupRecord } from "./group-record.ts";
 
-export class GroupChange {
+export class PendingGroupChange {
   readonly records: GroupRecord[] = [];
   readonly #effects: (() => void)[] = [];
 

@@ -1,10 +1,10 @@
 /** What ConsumerGroupDescribe, StreamsGroupDescribe and ShareGroupDescribe have in common, for one group. */
 import { errorCode } from "@samsa/protocol";
-import type { GroupState } from "../group-coordinator/group-state.ts";
+import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
 import type { CoordinatorOperation } from "../runtime/coordinator-operation.ts";
-import { type ApiError, isError } from "./api-error.ts";
+import { type ApiError, isApiError } from "./api-error.ts";
 import type { Group } from "./group.ts";
-import { type GroupConstructor, groupOrError } from "./group-lookup.ts";
+import { findGroupOrError, type GroupConstructor } from "./group-lookup.ts";
 import type { GroupRecord } from "./group-record.ts";
 
 export interface GroupDescription {
@@ -30,8 +30,8 @@ export function describeGroupsOperation<Kind extends GroupWithEpochs, Details ex
   kind: GroupConstructor<Kind>,
   type: Kind["type"],
   nothing: NoInfer<Details>,
-  detailsOf: (group: Kind, state: GroupState) => Details,
-): CoordinatorOperation<GroupState, GroupRecord, string, GroupDescription & NoInfer<Details>> {
+  detailsOf: (group: Kind, state: GroupCoordinatorState) => Details,
+): CoordinatorOperation<GroupCoordinatorState, GroupRecord, string, GroupDescription & NoInfer<Details>> {
   const refused = (groupId: string, { code, message }: ApiError): GroupDescription & Details => ({
     errorCode: code,
     errorMessage: message,
@@ -44,8 +44,8 @@ export function describeGroupsOperation<Kind extends GroupWithEpochs, Details ex
   });
   return {
     handle(state, groupId) {
-      const group = groupOrError(state, groupId, kind, type);
-      if (isError(group)) return { records: [], response: refused(groupId, group) };
+      const group = findGroupOrError(state, groupId, kind, type);
+      if (isApiError(group)) return { records: [], response: refused(groupId, group) };
       const response = {
         errorCode: errorCode.NONE,
         errorMessage: null,

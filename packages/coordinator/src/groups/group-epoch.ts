@@ -1,10 +1,10 @@
 /** The epoch of a group, which increases when the members' subscriptions or the subscribed topics change. */
 import type { TopicsImage } from "@samsa/metadata/image";
 import type { Int64 } from "@samsa/protocol";
-import type { GroupState } from "../group-coordinator/group-state.ts";
-import type { GroupChange } from "./group-change.ts";
+import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
+import type { PendingGroupChange } from "./group-change.ts";
 import type { GroupRecord } from "./group-record.ts";
-import { metadataHash } from "./metadata-hash.ts";
+import { computeTopicMetadataHash } from "./metadata-hash.ts";
 
 interface GroupWithTopics {
   readonly id: string;
@@ -14,7 +14,7 @@ interface GroupWithTopics {
   checkedTopics: TopicsImage | undefined;
 }
 
-export interface SubscribedTopics {
+export interface GroupSubscriptionState {
   /** Whether the members' subscriptions have changed. */
   readonly hasChanged: boolean;
   /** All topics that members subscribe to. */
@@ -23,15 +23,15 @@ export interface SubscribedTopics {
 
 /** Returns the current epoch of the group, which may have just increased. */
 export function updateGroupEpoch(
-  state: GroupState,
+  state: GroupCoordinatorState,
   group: GroupWithTopics,
-  { hasChanged, topicNames }: SubscribedTopics,
+  { hasChanged, topicNames }: GroupSubscriptionState,
   epochRecord: (groupId: string, epoch: number, metadataHash: Int64) => GroupRecord,
-  change: GroupChange,
+  change: PendingGroupChange,
 ): number {
   const image = state.services.image();
   if (!hasChanged && group.checkedTopics === image.topics) return group.epoch;
-  const hash = metadataHash(topicNames(), image);
+  const hash = computeTopicMetadataHash(topicNames(), image);
   const isRaised = hasChanged || hash !== group.metadataHash;
   const epoch = isRaised ? group.epoch + 1 : group.epoch;
   if (isRaised) change.records.push(epochRecord(group.id, epoch, hash));

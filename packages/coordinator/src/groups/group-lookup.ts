@@ -1,14 +1,14 @@
 /** Finds groups and members by the ids in a request, with Kafka's messages if they do not exist. */
 import { errorCode } from "@samsa/protocol";
-import type { GroupState } from "../group-coordinator/group-state.ts";
+import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
 import type { ApiError } from "./api-error.ts";
 import type { Group } from "./group.ts";
 
 export type GroupConstructor<Kind extends Group> = abstract new (id: string) => Kind;
 
 /** Returns the group, or an error if it does not exist or has another type. */
-export function groupOrError<Kind extends Group>(
-  { groups }: GroupState,
+export function findGroupOrError<Kind extends Group>(
+  { groups }: GroupCoordinatorState,
   groupId: string,
   kind: GroupConstructor<Kind>,
   type: Kind["type"],
@@ -43,7 +43,7 @@ export function groupFullError(
   return { code: errorCode.GROUP_MAX_SIZE_REACHED, message };
 }
 
-export function memberOrError<Member extends object>(
+export function findMemberOrError<Member extends object>(
   group: { readonly id: string; readonly members: ReadonlyMap<string, Member> },
   memberId: string,
 ): Member | ApiError {

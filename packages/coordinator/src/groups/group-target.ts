@@ -2,11 +2,11 @@
  * The target assignment of a group. It is recomputed when the group epoch has increased, but not more often than the
  * group's assignment interval.
  */
-import type { GroupState } from "../group-coordinator/group-state.ts";
-import { inHashOrder } from "../runtime/hash-order.ts";
-import { javaHash } from "../runtime/java-hash.ts";
+import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
+import { sortInJavaHashOrder } from "../runtime/hash-order.ts";
+import { javaStringHashCode } from "../runtime/java-hash.ts";
 import type { Group } from "./group.ts";
-import type { GroupChange } from "./group-change.ts";
+import type { PendingGroupChange } from "./group-change.ts";
 import type { GroupRecord } from "./group-record.ts";
 
 interface GroupWithTarget<Work> extends Group {
@@ -32,19 +32,23 @@ export interface NewTargetAssignment<Work> {
 }
 
 /** Whether the assignment interval has passed since the last target. */
-export function isAssignmentDue(state: GroupState, { target }: GroupWithTarget<unknown>, intervalMs: number): boolean {
+export function isAssignmentDue(
+  state: GroupCoordinatorState,
+  { target }: GroupWithTarget<unknown>,
+  intervalMs: number,
+): boolean {
   const isFirst = target.timestampMs === 0 || intervalMs === 0;
   return isFirst || state.services.nowMs() >= target.timestampMs + intervalMs;
 }
 
 export function recordTargetAssignment<Work>(
-  state: GroupState,
+  state: GroupCoordinatorState,
   group: GroupWithTarget<Work>,
   { epoch, members, assignment }: NewTargetAssignment<Work>,
   form: TargetAssignmentFormat<Work>,
-  change: GroupChange,
+  change: PendingGroupChange,
 ): void {
-  for (const { id } of inHashOrder(members, ({ id }) => javaHash(id))) {
+  for (const { id } of sortInJavaHashOrder(members, ({ id }) => javaStringHashCode(id))) {
     const [before, after] = [group.targets.get(id), assignment.get(id) ?? form.nothing];
     if (before === undefined || !form.isSame(before, after)) change.records.push(form.ofMember(group.id, id, after));
   }

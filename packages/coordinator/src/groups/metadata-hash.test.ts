@@ -1,9 +1,9 @@
 /** Topic hashes are the same as in Apache Kafka 4.3.1. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { emptyImage, MetadataDelta, type MetadataImage } from "@samsa/metadata/image";
+import { emptyMetadataImage, MetadataDelta, type MetadataImage } from "@samsa/metadata/image";
 import { randomUuid, zeroUuid } from "@samsa/protocol";
-import { metadataHash } from "./metadata-hash.ts";
+import { computeTopicMetadataHash } from "./metadata-hash.ts";
 
 /** Name, id, number of partitions, and Kafka's hash of this topic and all before it. */
 const topics = [
@@ -16,7 +16,7 @@ const topics = [
 
 /** Four brokers, the last without a rack; each partition has two replicas. */
 function imageOfTopics(): MetadataImage {
-  const delta = new MetadataDelta(emptyImage);
+  const delta = new MetadataDelta(emptyMetadataImage);
   for (let brokerId = 0; brokerId < 4; brokerId++) {
     const message = {
       brokerId,
@@ -63,12 +63,12 @@ test("a group's metadata hash equals Apache Kafka's", () => {
   const names: string[] = [];
   for (const [name, , , hash] of topics) {
     names.unshift(name);
-    assert.equal(metadataHash(names, image), hash, names.join());
+    assert.equal(computeTopicMetadataHash(names, image), hash, names.join());
   }
 });
 
 test("a group's metadata hash ignores topics that do not exist", () => {
   const image = imageOfTopics();
-  assert.equal(metadataHash(["gone"], image), 0);
-  assert.equal(metadataHash(["gone", "a"], image), topics[0][3]);
+  assert.equal(computeTopicMetadataHash(["gone"], image), 0);
+  assert.equal(computeTopicMetadataHash(["gone", "a"], image), topics[0][3]);
 });

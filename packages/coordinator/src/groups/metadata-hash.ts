@@ -4,7 +4,7 @@
  */
 import type { MetadataImage, TopicImage } from "@samsa/metadata/image";
 import { type Int64, int64FromHalves, uuidToBytes } from "@samsa/protocol";
-import { xxh3 } from "./xxh3.ts";
+import { xxh3Hash64 } from "./xxh3.ts";
 
 /** The version of the hashed format. */
 const topicHashVersion = 0;
@@ -13,13 +13,13 @@ const topicHashVersion = 0;
 const hashes = new WeakMap<TopicImage, bigint>();
 
 /** Topics that do not exist are ignored. */
-export function metadataHash(topicNames: Iterable<string>, image: MetadataImage): Int64 {
+export function computeTopicMetadataHash(topicNames: Iterable<string>, image: MetadataImage): Int64 {
   const topics = [...topicNames].sort().flatMap((name) => image.topics.topic(name) ?? []);
   if (topics.length === 0) return 0;
   const bytes = Buffer.alloc(8 * topics.length);
   for (const [index, topic] of topics.entries()) bytes.writeBigInt64LE(topicHash(topic, image), 8 * index);
   const hash = Buffer.alloc(8);
-  hash.writeBigInt64BE(xxh3(bytes));
+  hash.writeBigInt64BE(xxh3Hash64(bytes));
   return int64FromHalves(hash.readInt32BE(0), hash.readUInt32BE(4));
 }
 
@@ -39,7 +39,7 @@ function topicHash(topic: TopicImage, image: MetadataImage): bigint {
     const racks = replicas.flatMap((replica) => image.cluster.brokers.get(replica)?.rack ?? []).sort();
     parts.push(number(index), ...racks.flatMap((rack) => [number(rack.length), text(rack)]));
   }
-  const hash = xxh3(Buffer.concat(parts));
+  const hash = xxh3Hash64(Buffer.concat(parts));
   hashes.set(topic, hash);
   return hash;
 }

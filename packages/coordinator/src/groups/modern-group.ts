@@ -12,10 +12,10 @@
 import { errorCode, type Int64 } from "@samsa/protocol";
 import type { CommittedTopic, Group, MemberIdentity } from "./group.ts";
 import type { GroupRecord } from "./group-record.ts";
-import { memberEpoch } from "./members/member-epoch.ts";
+import { specialMemberEpoch } from "./members/member-epoch.ts";
 
 /** The group epoch before the first assignment. */
-export const firstEpoch = 1;
+export const initialGroupEpoch = 1;
 /** The target of a group that is being deleted. */
 export const emptyTargetAssignment: { readonly epoch: number; readonly timestampMs: number } = {
   epoch: -1,
@@ -56,9 +56,9 @@ interface Owners<Member> {
 export abstract class ModernGroup<Member extends ModernGroupMember> implements Group {
   abstract readonly type: "consumer" | "streams";
   readonly id: string;
-  epoch: number = firstEpoch;
+  epoch: number = initialGroupEpoch;
   metadataHash: Int64 = 0;
-  target: { readonly epoch: number; readonly timestampMs: number } = { epoch: firstEpoch, timestampMs: 0 };
+  target: { readonly epoch: number; readonly timestampMs: number } = { epoch: initialGroupEpoch, timestampMs: 0 };
   readonly members: Map<string, Member> = new Map();
   abstract readonly owners: Owners<Member>;
 
@@ -153,7 +153,7 @@ export abstract class ModernGroup<Member extends ModernGroupMember> implements G
       this.remove(member);
       return;
     }
-    const { leaving } = memberEpoch;
+    const { leaving } = specialMemberEpoch;
     this.put({ ...this.withoutWork(member), epoch: leaving, previousEpoch: leaving });
   }
 

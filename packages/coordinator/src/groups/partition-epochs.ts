@@ -10,9 +10,9 @@ import type { ConsumerGroupCurrentMemberAssignmentValueTopicPartitions as Record
 export type PartitionEpochs = ReadonlyMap<string, ReadonlyMap<number, number>>;
 
 /** With epochs or without. */
-export type Partitions = ReadonlyMap<string, ReadonlySet<number> | ReadonlyMap<number, number>>;
+export type PartitionsByTopicId = ReadonlyMap<string, ReadonlySet<number> | ReadonlyMap<number, number>>;
 
-export const noPartitions: PartitionEpochs = new Map();
+export const emptyPartitionEpochs: PartitionEpochs = new Map();
 
 export interface TopicPartitions {
   readonly topicId: string;
@@ -20,7 +20,7 @@ export interface TopicPartitions {
 }
 
 /** Older records have no assignment epochs, so the member epoch is used. */
-export function fromRecord(recorded: readonly Recorded[], memberEpoch: number): PartitionEpochs {
+export function partitionEpochsFromRecord(recorded: readonly Recorded[], memberEpoch: number): PartitionEpochs {
   return new Map(
     recorded.map(({ topicId, partitions, assignmentEpochs: epochs }) => {
       const isWhole = epochs !== null && epochs.length === partitions.length;
@@ -30,8 +30,8 @@ export function fromRecord(recorded: readonly Recorded[], memberEpoch: number): 
   );
 }
 
-export function toRecord(partitions: PartitionEpochs): Recorded[] {
-  return topicPartitions(partitions).map(({ topicId, partitions: indexes }) => ({
+export function partitionEpochsToRecord(partitions: PartitionEpochs): Recorded[] {
+  return toTopicPartitionList(partitions).map(({ topicId, partitions: indexes }) => ({
     topicId,
     partitions: indexes,
     assignmentEpochs: indexes.map((index) => partitions.get(topicId)?.get(index) as number),
@@ -39,14 +39,14 @@ export function toRecord(partitions: PartitionEpochs): Recorded[] {
 }
 
 /** Converts the partitions to the format of protocol messages. */
-export function topicPartitions(partitions: Partitions): { topicId: string; partitions: number[] }[] {
+export function toTopicPartitionList(partitions: PartitionsByTopicId): { topicId: string; partitions: number[] }[] {
   return Array.from(partitions, ([topicId, indexes]) => ({
     topicId,
     partitions: [...indexes.keys()].sort((a, b) => a - b),
   }));
 }
 
-export function withEpoch(partitions: Partitions, epoch: number): PartitionEpochs {
+export function withAssignmentEpoch(partitions: PartitionsByTopicId, epoch: number): PartitionEpochs {
   return new Map(
     Array.from(partitions, ([topicId, epochs]) => [
       topicId,
@@ -55,7 +55,7 @@ export function withEpoch(partitions: Partitions, epoch: number): PartitionEpoch
   );
 }
 
-export function isEqual(a: PartitionEpochs, b: PartitionEpochs): boolean {
+export function isSamePartitionEpochs(a: PartitionEpochs, b: PartitionEpochs): boolean {
   return a === b || (a.size === b.size && Array.from(a).every(([topicId, epochs]) => isSame(epochs, b.get(topicId))));
 }
 
@@ -66,7 +66,7 @@ function isSame(a: ReadonlyMap<number, number>, b: ReadonlyMap<number, number> |
 }
 
 /** Whether all partitions of the list are among these. */
-export function includesAll(partitions: PartitionEpochs, owned: readonly TopicPartitions[]): boolean {
+export function includesAllPartitions(partitions: PartitionEpochs, owned: readonly TopicPartitions[]): boolean {
   return owned.every(({ topicId, partitions: indexes }) => {
     const epochs = partitions.get(topicId);
     return epochs !== undefined && indexes.every((index) => epochs.has(index));
@@ -74,7 +74,7 @@ export function includesAll(partitions: PartitionEpochs, owned: readonly TopicPa
 }
 
 /** Whether any partition of the list is among these. */
-export function includesAny(partitions: PartitionEpochs, owned: readonly TopicPartitions[]): boolean {
+export function includesAnyPartition(partitions: PartitionEpochs, owned: readonly TopicPartitions[]): boolean {
   return owned.some(({ topicId, partitions: indexes }) => {
     const epochs = partitions.get(topicId);
     return epochs !== undefined && indexes.some((index) => epochs.has(index));

@@ -34,7 +34,7 @@ const rotate = (value: bigint, bits: bigint): bigint => word(value << bits) | (v
 const secretAt = (at: number): bigint => secret.readBigUInt64LE(at);
 
 /** Returns the hash as a signed number, like Java's long. */
-export function xxh3(input: Buffer): bigint {
+export function xxh3Hash64(input: Buffer): bigint {
   assert(input.length >= bytesMin);
   return BigInt.asIntN(64, hash(input));
 }

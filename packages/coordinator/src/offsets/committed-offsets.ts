@@ -6,13 +6,13 @@
  */
 import type { OffsetCommitKey } from "@samsa/protocol/messages/offset-commit-key";
 import type { OffsetCommitValue } from "@samsa/protocol/messages/offset-commit-value";
-import type { Producer, ReplayContext } from "../runtime/coordinator-state.ts";
-import { OffsetTable } from "./offset-table.ts";
+import type { ProducerIdAndEpoch, ReplayContext } from "../runtime/coordinator-state.ts";
+import { CommittedOffsetTable } from "./offset-table.ts";
 
 export class CommittedOffsets {
-  readonly stable = new OffsetTable();
+  readonly stable = new CommittedOffsetTable();
   /** Producer id → the offsets of its open transaction. */
-  readonly #pending = new Map<number, OffsetTable>();
+  readonly #pending = new Map<number, CommittedOffsetTable>();
   /** Group id → the producers with open transactions for it. */
   readonly #producers = new Map<string, Set<number>>();
 
@@ -35,7 +35,7 @@ export class CommittedOffsets {
     });
   }
 
-  endTransaction({ producerId }: Producer, isCommitted: boolean): void {
+  endTransaction({ producerId }: ProducerIdAndEpoch, isCommitted: boolean): void {
     const pending = this.#pending.get(producerId);
     if (pending === undefined) return;
     this.#pending.delete(producerId);
@@ -59,12 +59,12 @@ export class CommittedOffsets {
   }
 
   /** Returns the offsets of each open transaction that commits offsets of the group. */
-  pendingOf(groupId: string): OffsetTable[] {
+  pendingOf(groupId: string): CommittedOffsetTable[] {
     const producers = this.#producers.get(groupId);
-    return producers === undefined ? [] : Array.from(producers, (id) => this.#pending.get(id) as OffsetTable);
+    return producers === undefined ? [] : Array.from(producers, (id) => this.#pending.get(id) as CommittedOffsetTable);
   }
 
-  #settle(groupId: string, pending: OffsetTable): void {
+  #settle(groupId: string, pending: CommittedOffsetTable): void {
     for (const [topic, partitions] of pending.ofGroup(groupId)) {
       for (const [partition, committed] of partitions) {
         const present = this.stable.get(groupId, topic, partition);
@@ -74,9 +74,9 @@ export class CommittedOffsets {
     }
   }
 
-  #begun(groupId: string, { producerId }: Producer): OffsetTable {
+  #begun(groupId: string, { producerId }: ProducerIdAndEpoch): CommittedOffsetTable {
     this.#producers.set(groupId, (this.#producers.get(groupId) ?? new Set<number>()).add(producerId));
-    const pending = this.#pending.get(producerId) ?? new OffsetTable();
+    const pending = this.#pending.get(producerId) ?? new CommittedOffsetTable();
     this.#pending.set(producerId, pending);
     return pending;
   }

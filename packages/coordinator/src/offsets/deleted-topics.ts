@@ -7,27 +7,27 @@
 
 import type { TopicsImage } from "@samsa/metadata/image";
 import { zeroUuid } from "@samsa/protocol";
-import type { GroupState } from "../group-coordinator/group-state.ts";
+import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
 import type { GroupRecord } from "../groups/group-record.ts";
 import type { CommittedOffset } from "./offset-table.ts";
-import { tombstone } from "./offset-tombstones.ts";
+import { offsetTombstone } from "./offset-tombstones.ts";
 
 /** Whether a topic may have been deleted, by its name. */
 type Candidate = (topic: string) => boolean;
 
 /** Topics may have been deleted while no coordinator was running. */
-export function deleteOffsetsAfterLoading(state: GroupState): void {
+export function deleteOffsetsAfterLoading(state: GroupCoordinatorState): void {
   deleteOffsets(state, state.services.image().topics, () => true);
 }
 
-export function deleteOffsetsOfDeletedTopics(state: GroupState, previous: TopicsImage): void {
+export function deleteOffsetsOfDeletedTopics(state: GroupCoordinatorState, previous: TopicsImage): void {
   const { topics } = state.services.image();
   if (topics !== previous)
     deleteOffsets(state, previous, (name) => previous.topic(name)?.id !== topics.topic(name)?.id);
 }
 
 /** `previous` has the topics that offsets without a topic id belong to. */
-function deleteOffsets(state: GroupState, previous: TopicsImage, isSuspect: Candidate): void {
+function deleteOffsets(state: GroupCoordinatorState, previous: TopicsImage, isSuspect: Candidate): void {
   // The records are rebuilt for each attempt, because groups may commit for the new topic meanwhile.
   state.services.perform(() => {
     const { topics } = state.services.image();
@@ -43,7 +43,7 @@ function deleteOffsets(state: GroupState, previous: TopicsImage, isSuspect: Cand
 }
 
 function staleOffsetTombstones(
-  { offsets }: GroupState,
+  { offsets }: GroupCoordinatorState,
   groupId: string,
   isSuspect: Candidate,
   isCurrent: (topic: string, committed: CommittedOffset) => boolean,
@@ -55,7 +55,7 @@ function staleOffsetTombstones(
     for (const index of partitions.keys()) {
       // A tombstone also deletes the offsets of open transactions, which may be for the new topic.
       const all = tables.flatMap((table) => table.get(groupId, topic, index) ?? []);
-      if (!all.some((committed) => isCurrent(topic, committed))) records.push(tombstone(groupId, topic, index));
+      if (!all.some((committed) => isCurrent(topic, committed))) records.push(offsetTombstone(groupId, topic, index));
     }
   }
   return records;

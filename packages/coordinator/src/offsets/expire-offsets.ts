@@ -4,22 +4,22 @@
  * Invariant: an offset does not expire while members of its group subscribe to the topic, or while an open transaction
  * may change it.
  */
-import type { GroupState } from "../group-coordinator/group-state.ts";
+import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
 import type { Group } from "../groups/group.ts";
 import type { GroupRecord } from "../groups/group-record.ts";
 import type { CommittedOffset } from "./offset-table.ts";
-import { tombstone } from "./offset-tombstones.ts";
-import { noExpiry } from "./topics-to-commit.ts";
+import { offsetTombstone } from "./offset-tombstones.ts";
+import { noExpiryTimestamp } from "./topics-to-commit.ts";
 
-export function scheduleExpiry(state: GroupState): void {
+export function scheduleOffsetExpiry(state: GroupCoordinatorState): void {
   state.services.schedule("expire-offsets", state.settings().offsetsRetentionCheckIntervalMs, () => {
-    scheduleExpiry(state);
+    scheduleOffsetExpiry(state);
     const records = Array.from(state.groups.values(), (group) => expiredOf(state, group)).flat();
     return { records, response: undefined, isDivisible: true };
   });
 }
 
-function expiredOf(state: GroupState, group: Group): GroupRecord[] {
+function expiredOf(state: GroupCoordinatorState, group: Group): GroupRecord[] {
   const { offsets } = state;
   const records: GroupRecord[] = [];
   let hasOffsetsLeft = offsets.hasOpenTransaction(group.id);
@@ -27,7 +27,7 @@ function expiredOf(state: GroupState, group: Group): GroupRecord[] {
     const isInUse = group.isSubscribedTo(topic);
     for (const [partition, committed] of partitions) {
       const isExpired = !isInUse && isOver(state, group, committed) && !offsets.isPending(group.id, topic, partition);
-      if (isExpired) records.push(tombstone(group.id, topic, partition));
+      if (isExpired) records.push(offsetTombstone(group.id, topic, partition));
       else hasOffsetsLeft = true;
     }
   }
@@ -36,9 +36,9 @@ function expiredOf(state: GroupState, group: Group): GroupRecord[] {
   return isLeftAlone ? [...records, ...group.deletionRecords()] : records;
 }
 
-function isOver({ services, settings }: GroupState, group: Group, committed: CommittedOffset): boolean {
+function isOver({ services, settings }: GroupCoordinatorState, group: Group, committed: CommittedOffset): boolean {
   const startMs = group.retentionStartMs(committed.commitTimestampMs);
   if (startMs === undefined) return false;
-  if (committed.expireTimestampMs !== noExpiry) return services.nowMs() >= committed.expireTimestampMs;
+  if (committed.expireTimestampMs !== noExpiryTimestamp) return services.nowMs() >= committed.expireTimestampMs;
   return services.nowMs() - startMs >= settings().offsetsRetentionMs;
 }

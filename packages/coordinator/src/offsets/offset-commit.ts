@@ -3,14 +3,14 @@
  * exist.
  */
 import { errorCode, type Int64 } from "@samsa/protocol";
-import { memberHasCommitted } from "../classic-groups/member-has-committed.ts";
-import type { GroupState } from "../group-coordinator/group-state.ts";
+import { renewSessionAfterCommit } from "../classic-groups/renew-session-after-commit.ts";
+import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
 import type { GroupRecord } from "../groups/group-record.ts";
 import type { CoordinatorOperation, RequestContext } from "../runtime/coordinator-operation.ts";
 import {
-  noExpiry,
-  recordsOf,
-  type TopicResponse,
+  buildOffsetCommitRecords,
+  noExpiryTimestamp,
+  type OffsetCommitTopicResponse,
   type TopicToCommit,
   topicErrorResponses,
 } from "./topics-to-commit.ts";
@@ -28,21 +28,30 @@ export interface OffsetsToCommit {
 /** From this version on, clients know the error code for a missing group. */
 const missingGroupVersion = 9;
 
-export const offsetCommit: CoordinatorOperation<GroupState, GroupRecord, OffsetsToCommit, TopicResponse[]> = {
+export const offsetCommit: CoordinatorOperation<
+  GroupCoordinatorState,
+  GroupRecord,
+  OffsetsToCommit,
+  OffsetCommitTopicResponse[]
+> = {
   handle(state, request, context) {
     const { groupId, topics, retentionTimeMs, memberId } = request;
     const error = checkCommit(state, request, context);
     if (error !== errorCode.NONE) return { records: [], response: topicErrorResponses(topics, error) };
-    memberHasCommitted(state, groupId, memberId);
+    renewSessionAfterCommit(state, groupId, memberId);
     const expireTimestampMs =
-      retentionTimeMs === noExpiry ? noExpiry : state.services.nowMs() + Number(retentionTimeMs);
-    const { records, topics: response } = recordsOf(state, groupId, topics, expireTimestampMs);
+      retentionTimeMs === noExpiryTimestamp ? noExpiryTimestamp : state.services.nowMs() + Number(retentionTimeMs);
+    const { records, topics: response } = buildOffsetCommitRecords(state, groupId, topics, expireTimestampMs);
     return { records, response, isDivisible: true };
   },
   refuse: ({ topics }, error) => topicErrorResponses(topics, error),
 };
 
-function checkCommit({ groups }: GroupState, request: OffsetsToCommit, { apiVersion }: RequestContext): number {
+function checkCommit(
+  { groups }: GroupCoordinatorState,
+  request: OffsetsToCommit,
+  { apiVersion }: RequestContext,
+): number {
   const { groupId, memberId, groupInstanceId, generationIdOrMemberEpoch: epoch, topics } = request;
   const group = groups.get(groupId);
   if (group !== undefined) {

@@ -1,10 +1,10 @@
 /** OffsetDelete: deletes committed offsets of a group, except for topics that its members subscribe to. */
 import { errorCode } from "@samsa/protocol";
-import type { GroupState } from "../group-coordinator/group-state.ts";
+import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
 import type { GroupRecord } from "../groups/group-record.ts";
 import type { CoordinatorOperation } from "../runtime/coordinator-operation.ts";
-import { tombstone } from "./offset-tombstones.ts";
-import type { TopicResponse } from "./topics-to-commit.ts";
+import { offsetTombstone } from "./offset-tombstones.ts";
+import type { OffsetCommitTopicResponse } from "./topics-to-commit.ts";
 
 export interface OffsetsToDelete {
   readonly groupId: string;
@@ -17,10 +17,10 @@ export interface OffsetsToDelete {
 
 export interface DeletedOffsets {
   readonly errorCode: number;
-  readonly topics: readonly TopicResponse[];
+  readonly topics: readonly OffsetCommitTopicResponse[];
 }
 
-export const offsetDelete: CoordinatorOperation<GroupState, GroupRecord, OffsetsToDelete, DeletedOffsets> = {
+export const offsetDelete: CoordinatorOperation<GroupCoordinatorState, GroupRecord, OffsetsToDelete, DeletedOffsets> = {
   handle({ groups, offsets }, { groupId, topics }) {
     const group = groups.get(groupId);
     const error = group?.checkOffsetDelete() ?? errorCode.GROUP_ID_NOT_FOUND;
@@ -34,7 +34,7 @@ export const offsetDelete: CoordinatorOperation<GroupState, GroupRecord, Offsets
         topicId,
         partitions: partitions.map(({ partitionIndex }) => {
           if (!isInUse && offsets.has(groupId, name, partitionIndex)) {
-            records.push(tombstone(groupId, name, partitionIndex));
+            records.push(offsetTombstone(groupId, name, partitionIndex));
           }
           return { partitionIndex, errorCode: partitionError };
         }),

@@ -4,7 +4,7 @@
  */
 import { errorCode, zeroUuid } from "@samsa/protocol";
 import type { OffsetFetchResponsePartitions } from "@samsa/protocol/messages/offset-fetch-response";
-import type { GroupState } from "../group-coordinator/group-state.ts";
+import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
 import type { GroupRecord } from "../groups/group-record.ts";
 import type { CoordinatorOperation, RequestContext } from "../runtime/coordinator-operation.ts";
 import type { CommittedOffset } from "./offset-table.ts";
@@ -35,7 +35,7 @@ export interface FetchedOffsets {
   }[];
 }
 
-export const offsetFetch: CoordinatorOperation<GroupState, GroupRecord, OffsetsToFetch, FetchedOffsets> = {
+export const offsetFetch: CoordinatorOperation<GroupCoordinatorState, GroupRecord, OffsetsToFetch, FetchedOffsets> = {
   handle(state, request, context) {
     const error = checkFetch(state, request, context);
     if (error !== errorCode.NONE) return { records: [], response: { errorCode: error, topics: [] } };
@@ -54,13 +54,17 @@ function asReported(error: number): number {
   return error === errorCode.COORDINATOR_NOT_AVAILABLE ? errorCode.NOT_COORDINATOR : error;
 }
 
-function checkFetch({ groups }: GroupState, request: OffsetsToFetch, { apiVersion }: RequestContext): number {
+function checkFetch(
+  { groups }: GroupCoordinatorState,
+  request: OffsetsToFetch,
+  { apiVersion }: RequestContext,
+): number {
   const { groupId, memberId, memberEpoch: epoch } = request;
   const claim = { memberId: memberId ?? "", instanceId: null, epoch, apiVersion, isTransactional: false };
   return groups.get(groupId)?.checkFetch(claim) ?? errorCode.NONE;
 }
 
-function allTopics({ offsets, services }: GroupState, groupId: string): TopicToFetch[] {
+function allTopics({ offsets, services }: GroupCoordinatorState, groupId: string): TopicToFetch[] {
   return Array.from(offsets.stable.ofGroup(groupId), ([name, partitions]) => ({
     name,
     topicId: services.image().topics.topic(name)?.id ?? zeroUuid,
@@ -69,7 +73,7 @@ function allTopics({ offsets, services }: GroupState, groupId: string): TopicToF
 }
 
 function fetched(
-  { offsets }: GroupState,
+  { offsets }: GroupCoordinatorState,
   { groupId, requireStable }: OffsetsToFetch,
   { name, topicId, index }: { readonly name: string; readonly topicId: string; readonly index: number },
 ): OffsetFetchResponsePartitions {

@@ -6,13 +6,13 @@ import { zeroUuid } from "@samsa/protocol";
 import type { OffsetCommitKey } from "@samsa/protocol/messages/offset-commit-key";
 import type { OffsetCommitValue } from "@samsa/protocol/messages/offset-commit-value";
 import { ClassicGroup } from "../classic-groups/classic-group.ts";
-import type { GroupState } from "../group-coordinator/group-state.ts";
-import type { GroupStateHandlers } from "../groups/group-state-part.ts";
+import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
+import type { GroupStateHandlers } from "../groups/group-state-handlers.ts";
 import type { ReplayContext } from "../runtime/coordinator-state.ts";
 import { deleteOffsetsAfterLoading, deleteOffsetsOfDeletedTopics } from "./deleted-topics.ts";
-import { scheduleExpiry } from "./expire-offsets.ts";
+import { scheduleOffsetExpiry } from "./expire-offsets.ts";
 
-export const offsetHandlers: GroupStateHandlers = {
+export const offsetStateHandlers: GroupStateHandlers = {
   replay: {
     OffsetCommit: (state, { key, value }, context) => replay(state, key, value, context),
     LegacyOffsetCommit: (state, { key, value }, context) =>
@@ -25,13 +25,13 @@ export const offsetHandlers: GroupStateHandlers = {
   },
   loaded(state) {
     deleteOffsetsAfterLoading(state);
-    scheduleExpiry(state);
+    scheduleOffsetExpiry(state);
   },
   metadataChanged: (state, previous) => deleteOffsetsOfDeletedTopics(state, previous.topics),
 };
 
 function replay(
-  state: GroupState,
+  state: GroupCoordinatorState,
   key: OffsetCommitKey,
   value: OffsetCommitValue | null,
   context: ReplayContext,

@@ -19,7 +19,7 @@ export type OffsetsByTopic = ReadonlyMap<string, OffsetsByPartition>;
 
 const none: OffsetsByTopic = new Map();
 
-export class OffsetTable {
+export class CommittedOffsetTable {
   readonly #groups = new Map<string, Map<string, Map<number, CommittedOffset>>>();
 
   get groupIds(): Iterable<string> {

@@ -3,7 +3,7 @@
  * partition.
  */
 import { errorCode, type Int64, zeroUuid } from "@samsa/protocol";
-import type { GroupState } from "../group-coordinator/group-state.ts";
+import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
 import type { GroupRecord } from "../groups/group-record.ts";
 
 /** An existing topic with its current id. */
@@ -20,21 +20,21 @@ interface PartitionToCommit {
   readonly committedMetadata: string | null;
 }
 
-export interface TopicResponse {
+export interface OffsetCommitTopicResponse {
   readonly name: string;
   readonly topicId: string;
   readonly partitions: readonly { readonly partitionIndex: number; readonly errorCode: number }[];
 }
 
 /** Offsets without an expiry timestamp expire by the broker's retention time. */
-export const noExpiry = -1;
+export const noExpiryTimestamp = -1;
 
-export function recordsOf(
-  { services, settings }: GroupState,
+export function buildOffsetCommitRecords(
+  { services, settings }: GroupCoordinatorState,
   group: string,
   topics: readonly TopicToCommit[],
-  expireTimestampMs = noExpiry,
-): { readonly records: GroupRecord[]; readonly topics: TopicResponse[] } {
+  expireTimestampMs = noExpiryTimestamp,
+): { readonly records: GroupRecord[]; readonly topics: OffsetCommitTopicResponse[] } {
   const { offsetMetadataBytesMax } = settings();
   const commitTimestamp = services.nowMs();
   const records: GroupRecord[] = [];
@@ -71,7 +71,7 @@ export function topicErrorResponses(
     readonly partitions: readonly { readonly partitionIndex: number }[];
   }[],
   error: number,
-): TopicResponse[] {
+): OffsetCommitTopicResponse[] {
   return topics.map(({ name, topicId = zeroUuid, partitions }) => ({
     name,
     topicId,

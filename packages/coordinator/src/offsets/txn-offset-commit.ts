@@ -3,12 +3,17 @@
  * committed.
  */
 import { errorCode, type Int64 } from "@samsa/protocol";
-import type { GroupState } from "../group-coordinator/group-state.ts";
+import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
 import type { GroupRecord } from "../groups/group-record.ts";
 import type { CoordinatorOperation, RequestContext } from "../runtime/coordinator-operation.ts";
-import { recordsOf, type TopicResponse, type TopicToCommit, topicErrorResponses } from "./topics-to-commit.ts";
+import {
+  buildOffsetCommitRecords,
+  type OffsetCommitTopicResponse,
+  type TopicToCommit,
+  topicErrorResponses,
+} from "./topics-to-commit.ts";
 
-export interface TransactionOffsets {
+export interface TransactionalOffsetsToCommit {
   readonly producerId: Int64;
   readonly producerEpoch: number;
   readonly groupId: string;
@@ -18,12 +23,17 @@ export interface TransactionOffsets {
   readonly topics: readonly TopicToCommit[];
 }
 
-export const txnOffsetCommit: CoordinatorOperation<GroupState, GroupRecord, TransactionOffsets, TopicResponse[]> = {
+export const txnOffsetCommit: CoordinatorOperation<
+  GroupCoordinatorState,
+  GroupRecord,
+  TransactionalOffsetsToCommit,
+  OffsetCommitTopicResponse[]
+> = {
   handle(state, request, context) {
     const { groupId, topics, producerId, producerEpoch } = request;
     const error = checkCommit(state, request, context);
     if (error !== errorCode.NONE) return { records: [], response: topicErrorResponses(topics, error) };
-    const { records, topics: response } = recordsOf(state, groupId, topics);
+    const { records, topics: response } = buildOffsetCommitRecords(state, groupId, topics);
     return { records, response, producer: { producerId: Number(producerId), producerEpoch }, isDivisible: true };
   },
   refuse: ({ topics }, error) => topicErrorResponses(topics, error),
@@ -32,7 +42,11 @@ export const txnOffsetCommit: CoordinatorOperation<GroupState, GroupRecord, Tran
 /** From this version on, producers know the error codes for missing groups and stale member epochs. */
 const knowsEpochsVersion = 6;
 
-function checkCommit({ groups }: GroupState, request: TransactionOffsets, { apiVersion }: RequestContext): number {
+function checkCommit(
+  { groups }: GroupCoordinatorState,
+  request: TransactionalOffsetsToCommit,
+  { apiVersion }: RequestContext,
+): number {
   const { groupId, memberId, groupInstanceId, generationIdOrMemberEpoch: epoch, topics } = request;
   const group = groups.get(groupId);
   const knowsEpochs = apiVersion >= knowsEpochsVersion;

@@ -26,10 +26,10 @@ export interface CoordinatorLog {
    */
   whenCommitted(endOffset: number): Promise<void>;
   /** Appends one batch. */
-  append(batch: Buffer, progress: AppendProgress): void;
+  append(batch: Buffer, progress: AppendProgressListener): void;
 }
 
-export interface AppendProgress {
+export interface AppendProgressListener {
   /** Called when the batch is in the leader's log, or with the error code if that failed. */
   written(error: number): void;
   /** Called after a successful `written`, when the batch is on as many replicas as the topic requires. */

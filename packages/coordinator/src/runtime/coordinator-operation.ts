@@ -3,7 +3,7 @@
  * `handle` does not change recorded state itself; replaying the records does. The response is sent when they and all
  * earlier ones are committed.
  */
-import type { Producer } from "./coordinator-state.ts";
+import type { ProducerIdAndEpoch } from "./coordinator-state.ts";
 
 export interface CoordinatorResult<Record, Response> {
   /** Appended as one atomic batch. */
@@ -11,7 +11,7 @@ export interface CoordinatorResult<Record, Response> {
   /** A promise if the response depends on others: members that must join first, or the leader's assignment. */
   readonly response: Response | Promise<Response>;
   /** The producer whose open transaction the records belong to. */
-  readonly producer?: Producer;
+  readonly producer?: ProducerIdAndEpoch;
   /** The records may be split over several batches, because each is valid without the others. */
   readonly isDivisible?: boolean;
   /** Called as soon as the records are appended, to update state that is not in the log. */

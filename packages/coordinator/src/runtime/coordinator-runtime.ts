@@ -11,10 +11,10 @@ import type { Compression } from "@samsa/protocol/records";
 import type { CoordinatorLog } from "./coordinator-log.ts";
 import type { CoordinatorOperation, RequestContext } from "./coordinator-operation.ts";
 import { CoordinatorShard } from "./coordinator-shard.ts";
-import type { CoordinatorServices, CoordinatorState, Producer } from "./coordinator-state.ts";
+import type { CoordinatorServices, CoordinatorState, ProducerIdAndEpoch } from "./coordinator-state.ts";
 import type { RecordSerde } from "./record-serde.ts";
 
-export interface RuntimeOptions<State, Record> {
+export interface CoordinatorRuntimeOptions<State, Record> {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -34,10 +34,10 @@ export interface RuntimeOptions<State, Record> {
 }
 
 export class CoordinatorRuntime<State extends CoordinatorState<Record>, Record> {
-  readonly #options: RuntimeOptions<State, Record>;
+  readonly #options: CoordinatorRuntimeOptions<State, Record>;
   readonly #shards = new Map<number, CoordinatorShard<State, Record>>();
 
-  constructor(options: RuntimeOptions<State, Record>) {
+  constructor(options: CoordinatorRuntimeOptions<State, Record>) {
     this.#options = options;
   }
 
@@ -93,7 +93,7 @@ export class CoordinatorRuntime<State extends CoordinatorState<Record>, Record> 
    * Called when a transaction marker was written to the partition. Returns a function to call when the marker is
    * committed.
    */
-  markerWritten(partition: number, producer: Producer, isCommitted: boolean): () => void {
+  markerWritten(partition: number, producer: ProducerIdAndEpoch, isCommitted: boolean): () => void {
     return this.#shards.get(partition)?.markerWritten(producer, isCommitted) ?? (() => {});
   }
 

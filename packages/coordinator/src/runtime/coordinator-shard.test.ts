@@ -6,7 +6,7 @@ import assert from "node:assert";
 import { mock, test } from "node:test";
 import { errorCode } from "@samsa/protocol";
 import type { CoordinatorOperation } from "./coordinator-operation.ts";
-import type { CoordinatorServices, CoordinatorState, Producer, ReplayContext } from "./coordinator-state.ts";
+import type { CoordinatorServices, CoordinatorState, ProducerIdAndEpoch, ReplayContext } from "./coordinator-state.ts";
 import type { RecordSerde } from "./record-serde.ts";
 import { CoordinatorTestBed } from "./test-bed.ts";
 
@@ -29,7 +29,7 @@ class Texts implements CoordinatorState<string> {
     else this.pending.set(producer.producerId, [...(this.pending.get(producer.producerId) ?? []), record]);
   }
 
-  endTransaction({ producerId }: Producer, isCommitted: boolean): void {
+  endTransaction({ producerId }: ProducerIdAndEpoch, isCommitted: boolean): void {
     if (isCommitted) this.all.push(...(this.pending.get(producerId) ?? []));
     this.pending.delete(producerId);
   }

@@ -12,11 +12,11 @@ import { errorCode } from "@samsa/protocol";
 import { buildRecordBatch, type Compression } from "@samsa/protocol/records";
 import type { CoordinatorLog } from "./coordinator-log.ts";
 import type { CoordinatorOperation, CoordinatorResult, RequestContext } from "./coordinator-operation.ts";
-import type { CoordinatorServices, CoordinatorState, Producer } from "./coordinator-state.ts";
-import { coordinatorErrorOf, loadLog } from "./load-log.ts";
+import type { CoordinatorServices, CoordinatorState, ProducerIdAndEpoch } from "./coordinator-state.ts";
+import { appendErrorToCoordinatorError, replayCoordinatorLog } from "./load-log.ts";
 import type { RecordSerde } from "./record-serde.ts";
 
-export interface ShardOptions<State, Record> {
+export interface CoordinatorShardOptions<State, Record> {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -26,7 +26,7 @@ export interface ShardOptions<State, Record> {
   readonly compression: () => Compression;
   /** The longest time that a response waits for records to be committed. */
   readonly commitTimeoutMs: () => number;
-  /** See `RuntimeOptions`. */
+  /** See `CoordinatorRuntimeOptions`. */
   readonly needsCommittedLog: boolean;
   readonly createState: (services: CoordinatorServices<Record>) => State;
 }
@@ -83,14 +83,14 @@ interface Life<State> {
 }
 
 export class CoordinatorShard<State extends CoordinatorState<Record>, Record> {
-  readonly #options: ShardOptions<State, Record>;
+  readonly #options: CoordinatorShardOptions<State, Record>;
   #life: Life<State> | undefined;
   #retry: Timer | undefined;
   #isClosed = false;
   #refusedWorks = 0;
   #tooLargeLoggedMs = Number.NEGATIVE_INFINITY;
 
-  constructor(options: ShardOptions<State, Record>) {
+  constructor(options: CoordinatorShardOptions<State, Record>) {
     this.#options = options;
     this.#begin();
   }
@@ -140,7 +140,7 @@ export class CoordinatorShard<State extends CoordinatorState<Record>, Record> {
    * Called when a transaction marker was written to this partition. Returns a function to call when the marker is
    * committed; responses that depend on it wait for that.
    */
-  markerWritten(producer: Producer, isCommitted: boolean): () => void {
+  markerWritten(producer: ProducerIdAndEpoch, isCommitted: boolean): () => void {
     const life = this.#life;
     // The load in progress will read the marker.
     if (!life?.isLoaded) return () => {};
@@ -189,7 +189,7 @@ export class CoordinatorShard<State extends CoordinatorState<Record>, Record> {
       loaded();
       return undefined;
     };
-    loadLog(log, life.state, { serde, isOver })
+    replayCoordinatorLog(log, life.state, { serde, isOver })
       .then(replayed)
       .catch((error: unknown) => {
         if (isOver()) return;
@@ -212,7 +212,7 @@ export class CoordinatorShard<State extends CoordinatorState<Record>, Record> {
   /** Loads the state again from the log, which may lack records that were replayed. */
   #startOver(error: number): void {
     this.#options.logger.warn("A coordinator's write failed; loading its partition again", { error });
-    this.#end(coordinatorErrorOf(error));
+    this.#end(appendErrorToCoordinatorError(error));
     this.#begin();
   }
 
@@ -225,7 +225,7 @@ export class CoordinatorShard<State extends CoordinatorState<Record>, Record> {
       const batches = isRefused ? undefined : this.#batchesOf(records, producer, result.isDivisible === true);
       if (batches === undefined) {
         // The client sent no batch itself, so the log's size limit would mean nothing to it.
-        const error = isRefused ? coordinatorErrorOf(refusal) : tooLarge;
+        const error = isRefused ? appendErrorToCoordinatorError(refusal) : tooLarge;
         result.refused?.(error);
         return error;
       }
@@ -298,7 +298,11 @@ export class CoordinatorShard<State extends CoordinatorState<Record>, Record> {
   }
 
   /** Returns undefined if the records do not fit. */
-  #batchesOf(records: readonly Record[], producer: Producer | undefined, isDivisible: boolean): Buffer[] | undefined {
+  #batchesOf(
+    records: readonly Record[],
+    producer: ProducerIdAndEpoch | undefined,
+    isDivisible: boolean,
+  ): Buffer[] | undefined {
     const batch = this.#batchOf(records, producer);
     if (batch.length <= this.#options.log.batchBytesMax) return [batch];
     if (!isDivisible || records.length < 2) {
@@ -322,7 +326,7 @@ export class CoordinatorShard<State extends CoordinatorState<Record>, Record> {
     );
   }
 
-  #batchOf(records: readonly Record[], producer: Producer | undefined): Buffer {
+  #batchOf(records: readonly Record[], producer: ProducerIdAndEpoch | undefined): Buffer {
     const { clock, serde, compression } = this.#options;
     const timestamp = clock.nowMs();
     return buildRecordBatch({

@@ -8,7 +8,7 @@ import type { Logger, Random } from "@samsa/env";
 import type { MetadataImage } from "@samsa/metadata/image";
 import type { CoordinatorResult } from "./coordinator-operation.ts";
 
-export interface Producer {
+export interface ProducerIdAndEpoch {
   readonly producerId: number;
   readonly producerEpoch: number;
 }
@@ -17,13 +17,13 @@ export interface ReplayContext {
   /** The record's offset in the log; always increases. */
   readonly offset: number;
   /** The producer whose open transaction the record belongs to; undefined if it is not transactional. */
-  readonly producer: Producer | undefined;
+  readonly producer: ProducerIdAndEpoch | undefined;
 }
 
 export interface CoordinatorState<Record> {
   replay(record: Record, context: ReplayContext): void;
   /** Called for each transaction marker in the log. */
-  endTransaction(producer: Producer, isCommitted: boolean): void;
+  endTransaction(producer: ProducerIdAndEpoch, isCommitted: boolean): void;
   /** Called when everything is replayed, before requests are accepted; timers are set here. */
   loaded(): void;
   /** Called when topics, brokers or settings have changed, but only after `loaded`. */

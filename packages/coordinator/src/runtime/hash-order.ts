@@ -12,12 +12,12 @@ const loadFactor = 0.75;
 /**
  * A table that is filled one by one has just enough room for its entries; a copy of a collection has room for one more.
  */
-export type HashTable = "filled" | "copied";
+export type JavaHashTableSizing = "filled" | "copied";
 
-export function inHashOrder<Value>(
+export function sortInJavaHashOrder<Value>(
   values: Iterable<Value>,
   hash: (value: Value) => number,
-  table: HashTable = "filled",
+  table: JavaHashTableSizing = "filled",
   /** The number of entries that the table was created for. */
   bucketsNeeded = bucketsMin,
 ): Value[] {
@@ -33,7 +33,7 @@ function spread(hash: number): number {
   return hash ^ (hash >>> 16);
 }
 
-export function uuidHash(uuid: string): number {
+export function javaUuidHashCode(uuid: string): number {
   const bytes = uuidToBytes(uuid);
   return bytes.readInt32BE(0) ^ bytes.readInt32BE(4) ^ bytes.readInt32BE(8) ^ bytes.readInt32BE(12);
 }

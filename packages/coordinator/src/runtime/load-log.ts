@@ -3,7 +3,7 @@
  * markers.
  */
 import { errorCode } from "@samsa/protocol";
-import { decodeControlRecord, endOfBatch, forEachRecord, recordBatch } from "@samsa/protocol/records";
+import { decodeControlRecord, findBatchEndPosition, forEachRecord, recordBatch } from "@samsa/protocol/records";
 import type { CoordinatorLog } from "./coordinator-log.ts";
 import type { CoordinatorState } from "./coordinator-state.ts";
 import type { RecordSerde } from "./record-serde.ts";
@@ -18,7 +18,7 @@ const inflatedBytesMax = 64 * 1024 * 1024;
  * Resolves to the log's end offset, or to undefined if `isOver` returns true in the meantime. Rejects if the log cannot
  * be read.
  */
-export async function loadLog<Record>(
+export async function replayCoordinatorLog<Record>(
   log: CoordinatorLog,
   state: CoordinatorState<Record>,
   options: { readonly serde: RecordSerde<Record>; readonly isOver: () => boolean },
@@ -31,7 +31,7 @@ export async function loadLog<Record>(
     const { endOffset } = log;
     const batches = await log.read(offset);
     if (options.isOver()) return undefined;
-    for (let at = 0; at < batches.length; at = endOfBatch(batches, at)) {
+    for (let at = 0; at < batches.length; at = findBatchEndPosition(batches, at)) {
       replayBatch(batches, at, state, options.serde);
       offset = recordBatch.lastOffset(batches, at) + 1;
     }
@@ -73,7 +73,7 @@ function copied(bytes: Buffer | null): Buffer | null {
  * Returns the error that clients get when the log refused or lost an append. It makes them look for the coordinator
  * again.
  */
-export function coordinatorErrorOf(error: number): number {
+export function appendErrorToCoordinatorError(error: number): number {
   switch (error) {
     case errorCode.NOT_LEADER_OR_FOLLOWER:
     case errorCode.KAFKA_STORAGE_ERROR:

@@ -2,10 +2,10 @@
  * Returns the partition of an internal topic whose leader coordinates a group or transactional id: by Java's hash of
  * the text, as in Kafka.
  */
-import { javaHash } from "./java-hash.ts";
+import { javaStringHashCode } from "./java-hash.ts";
 
-export function partitionFor(key: string, partitionCount: number): number {
-  const hash = javaHash(key);
+export function coordinatorPartitionFor(key: string, partitionCount: number): number {
+  const hash = javaStringHashCode(key);
   // Java's abs returns the lowest integer unchanged; Kafka uses 0 for it.
   return (hash === -(2 ** 31) ? 0 : Math.abs(hash)) % partitionCount;
 }

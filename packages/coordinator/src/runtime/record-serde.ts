@@ -4,15 +4,15 @@
  */
 import { decodeMessage, encodeMessage, type MessageCodec, ProtocolError } from "@samsa/protocol";
 
-export interface RecordKind<Key, Value> {
+export interface CoordinatorRecordSchema<Key, Value> {
   readonly key: MessageCodec<Key>;
   readonly value: MessageCodec<Value>;
   /** The version in which values are written, or a function that returns it for a value. All versions can be read. */
   readonly valueVersion: number | ((value: Value) => number);
 }
 
-export type RecordOf<Kinds> = {
-  [Type in keyof Kinds]: Kinds[Type] extends RecordKind<infer Key, infer Value>
+export type CoordinatorRecordOf<Kinds> = {
+  [Type in keyof Kinds]: Kinds[Type] extends CoordinatorRecordSchema<infer Key, infer Value>
     ? { readonly type: Type; readonly key: Key; readonly value: Value | null }
     : never;
 }[keyof Kinds];
@@ -29,13 +29,13 @@ const keyVersion = 0;
 
 export function createRecordSerde<Kinds extends { readonly [type: string]: unknown }>(
   kinds: Kinds,
-): RecordSerde<RecordOf<Kinds>> {
-  const byType = kinds as unknown as { readonly [type: string]: RecordKind<object, object> };
+): RecordSerde<CoordinatorRecordOf<Kinds>> {
+  const byType = kinds as unknown as { readonly [type: string]: CoordinatorRecordSchema<object, object> };
   const byNumber = new Map(Object.entries(byType).map(([type, kind]) => [kind.key.apiKey, { type, kind }]));
   return {
     encode(record) {
       const { type, key, value } = record as unknown as { type: string; key: object; value: object | null };
-      const kind = byType[type] as RecordKind<object, object>;
+      const kind = byType[type] as CoordinatorRecordSchema<object, object>;
       const keyBytes = numbered(kind.key.apiKey, encodeMessage(kind.key, keyVersion, key));
       if (value === null) return { key: keyBytes, value: null };
       const version = typeof kind.valueVersion === "number" ? kind.valueVersion : kind.valueVersion(value);
@@ -54,7 +54,7 @@ export function createRecordSerde<Kinds extends { readonly [type: string]: unkno
           value === null
             ? null
             : decodeMessage(kind.value, numberOf(value, `${type}.value`), value.subarray(numberBytes)),
-      } as unknown as RecordOf<Kinds>;
+      } as unknown as CoordinatorRecordOf<Kinds>;
     },
   };
 }

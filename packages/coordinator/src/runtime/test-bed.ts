@@ -15,13 +15,13 @@
 import assert from "node:assert";
 import type { Logger } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
-import { emptyImage, MetadataDelta, type MetadataImage } from "@samsa/metadata/image";
+import { emptyMetadataImage, MetadataDelta, type MetadataImage } from "@samsa/metadata/image";
 import { decodeMessage, encodeMessage, errorByCode, errorCode, type MessageCodec } from "@samsa/protocol";
 import { buildControlBatch, compression, forEachRecord, recordBatch } from "@samsa/protocol/records";
-import type { AppendProgress, CoordinatorLog } from "./coordinator-log.ts";
+import type { AppendProgressListener, CoordinatorLog } from "./coordinator-log.ts";
 import type { CoordinatorOperation, RequestContext } from "./coordinator-operation.ts";
 import { CoordinatorRuntime } from "./coordinator-runtime.ts";
-import type { CoordinatorServices, CoordinatorState, Producer } from "./coordinator-state.ts";
+import type { CoordinatorServices, CoordinatorState, ProducerIdAndEpoch } from "./coordinator-state.ts";
 import type { RecordSerde } from "./record-serde.ts";
 
 const partition = 0;
@@ -74,7 +74,7 @@ export class MemoryCoordinatorLog implements CoordinatorLog {
     return this.isAlone ? new Promise(() => {}) : Promise.resolve();
   }
 
-  append(batch: Buffer, progress: AppendProgress): void {
+  append(batch: Buffer, progress: AppendProgressListener): void {
     const error = this.failing ?? errorCode.NONE;
     this.#later(() => {
       // Appends after a failed write must fail too, so the error is only cleared now.
@@ -143,7 +143,7 @@ export class CoordinatorTestBed<State extends CoordinatorState<Record>, Record> 
       random,
       logger: { ...logger, error },
       serde: options.serde,
-      image: () => this.#image ?? options.image?.() ?? emptyImage,
+      image: () => this.#image ?? options.image?.() ?? emptyMetadataImage,
       compression: () => compression.NONE,
       commitTimeoutMs: () => 5000,
       needsCommittedLog: options.needsCommittedLog ?? false,
@@ -172,7 +172,7 @@ export class CoordinatorTestBed<State extends CoordinatorState<Record>, Record> 
 
   /** Replaces all topics; the values are the numbers of partitions. A topic's id is its name, padded with A's. */
   setTopics(topics: Readonly<{ [name: string]: number }>): void {
-    const base = this.#options.image?.() ?? emptyImage;
+    const base = this.#options.image?.() ?? emptyMetadataImage;
     const delta = new MetadataDelta(base);
     for (const [name, partitionCount] of Object.entries(topics)) {
       const topicId = name.padEnd(topicIdLength, "A");
@@ -214,7 +214,7 @@ export class CoordinatorTestBed<State extends CoordinatorState<Record>, Record> 
     await this.pass();
   }
 
-  #marker({ isCommitted, ...producer }: Producer & { isCommitted: boolean }): void {
+  #marker({ isCommitted, ...producer }: ProducerIdAndEpoch & { isCommitted: boolean }): void {
     const type = isCommitted ? "COMMIT" : "ABORT";
     const records = [{ type, message: { coordinatorEpoch: 0 } }] as const;
     this.log.add(buildControlBatch({ records, timestamp: 0, isTransactional: true, ...producer }));

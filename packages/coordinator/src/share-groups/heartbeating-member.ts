@@ -1,13 +1,13 @@
 /** Finds or creates the group and the member of a heartbeat. */
 import { errorCode } from "@samsa/protocol";
 import type { ShareGroupHeartbeatRequest } from "@samsa/protocol/messages/share-group-heartbeat-request";
-import type { GroupState } from "../group-coordinator/group-state.ts";
-import { type ApiError, isError } from "../groups/api-error.ts";
-import { groupFullError, groupNotFoundError, memberOrError } from "../groups/group-lookup.ts";
-import { memberEpoch } from "../groups/members/member-epoch.ts";
+import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
+import { type ApiError, isApiError } from "../groups/api-error.ts";
+import { findMemberOrError, groupFullError, groupNotFoundError } from "../groups/group-lookup.ts";
+import { specialMemberEpoch } from "../groups/members/member-epoch.ts";
 import type { RequestContext } from "../runtime/coordinator-operation.ts";
 import { ShareGroup } from "./share-group.ts";
-import { newMember, type ShareMember } from "./share-member.ts";
+import { newShareMember, type ShareMember } from "./share-member.ts";
 
 /** Validates the parts of the request that do not depend on the group. */
 export function validateHeartbeat(request: ShareGroupHeartbeatRequest): ApiError | undefined {
@@ -15,9 +15,9 @@ export function validateHeartbeat(request: ShareGroupHeartbeatRequest): ApiError
   if (request.memberId.trim() === "") return invalid("MemberId can't be empty.");
   if (request.groupId.trim() === "") return invalid("GroupId can't be empty.");
   if (request.rackId?.trim() === "") return invalid("RackId can't be empty.");
-  const isNameless = epoch === memberEpoch.joining && (names === null || names.length === 0);
+  const isNameless = epoch === specialMemberEpoch.joining && (names === null || names.length === 0);
   if (isNameless) return invalid("SubscribedTopicNames must be set in first request.");
-  return epoch < memberEpoch.leaving ? invalid("MemberEpoch is invalid.") : undefined;
+  return epoch < specialMemberEpoch.leaving ? invalid("MemberEpoch is invalid.") : undefined;
 }
 
 function invalid(message: string): ApiError {
@@ -25,21 +25,24 @@ function invalid(message: string): ApiError {
 }
 
 /** A share group never replaces a group of another type, even if that is empty. */
-export function findGroup(state: GroupState, request: ShareGroupHeartbeatRequest): ShareGroup | ApiError {
+export function groupForHeartbeat(
+  state: GroupCoordinatorState,
+  request: ShareGroupHeartbeatRequest,
+): ShareGroup | ApiError {
   const { groupId, memberId, memberEpoch: epoch } = request;
   const present = state.groups.get(groupId);
-  if (present === undefined && epoch === memberEpoch.joining) return new ShareGroup(groupId);
+  if (present === undefined && epoch === specialMemberEpoch.joining) return new ShareGroup(groupId);
   if (!(present instanceof ShareGroup)) return groupNotFoundError(groupId, present, "share", "Share group");
   return groupFullError(present, state.settings().shareMembersMax, memberId) ?? present;
 }
 
-export function findMember(
+export function memberForHeartbeat(
   group: ShareGroup,
   { memberId, memberEpoch: epoch }: ShareGroupHeartbeatRequest,
 ): ShareMember | ApiError {
-  if (epoch === memberEpoch.joining) return group.members.get(memberId) ?? newMember(memberId);
-  const member = memberOrError(group, memberId);
-  return isError(member) ? member : (epochError(member, epoch) ?? member);
+  if (epoch === specialMemberEpoch.joining) return group.members.get(memberId) ?? newShareMember(memberId);
+  const member = findMemberOrError(group, memberId);
+  return isApiError(member) ? member : (epochError(member, epoch) ?? member);
 }
 
 /** A member may be one epoch behind if it has missed a response. */

@@ -7,13 +7,13 @@ import assert from "node:assert";
 import { test } from "node:test";
 import { errorCode } from "@samsa/protocol";
 import fc from "fast-check";
-import { GroupState } from "../group-coordinator/group-state.ts";
+import { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
 import { ShareGroupRequests } from "../group-coordinator/share-group-requests.ts";
 import { type GroupRecord, groupRecordSerde } from "../groups/group-record.ts";
 import type { GroupSettings } from "../groups/group-settings.ts";
 import { CoordinatorTestBed } from "../runtime/test-bed.ts";
+import { MemoryShareStateStore } from "./memory-share-state-store.ts";
 import { ShareGroup } from "./share-group.ts";
-import { MemoryShareStates } from "./share-state-bed.ts";
 
 const groupId = "g";
 /** Longer than a random run, in which a member may never get through. */
@@ -30,13 +30,13 @@ const settings = {
 } as unknown as GroupSettings;
 
 class World {
-  #state: GroupState | undefined;
+  #state: GroupCoordinatorState | undefined;
   #partitions = 0;
-  readonly states = new MemoryShareStates();
-  readonly bed = new CoordinatorTestBed<GroupState, GroupRecord>({
+  readonly states = new MemoryShareStateStore();
+  readonly bed = new CoordinatorTestBed<GroupCoordinatorState, GroupRecord>({
     serde: groupRecordSerde,
     createState: (services) => {
-      this.#state = new GroupState(services, () => settings);
+      this.#state = new GroupCoordinatorState(services, () => settings);
       return this.#state;
     },
     operations: {},

@@ -1,13 +1,13 @@
 /** Share groups in the state of a partition. */
-import type { GroupState } from "../group-coordinator/group-state.ts";
-import type { GroupStateHandlers } from "../groups/group-state-part.ts";
+import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
+import type { GroupStateHandlers } from "../groups/group-state-handlers.ts";
 import { setSessionTimeout } from "./member-sessions.ts";
 import { ShareGroup } from "./share-group.ts";
 import type { ShareGroupRecord } from "./share-group-records.ts";
-import { forgetDeletedTopics } from "./states/deleted-topics.ts";
+import { removeStatesOfDeletedTopics } from "./states/deleted-topics.ts";
 
 /** Creates the group with its first record, of whatever type: a compacted log may have them in any order. */
-function replay({ groups, services }: GroupState, record: ShareGroupRecord): void {
+function replay({ groups, services }: GroupCoordinatorState, record: ShareGroupRecord): void {
   const { groupId } = record.key;
   const present = groups.get(groupId);
   const isPresent = present instanceof ShareGroup;
@@ -32,9 +32,9 @@ export const shareGroupHandlers: GroupStateHandlers = {
       if (!(group instanceof ShareGroup)) continue;
       for (const memberId of group.members.keys()) setSessionTimeout(state, group.id, memberId);
     }
-    forgetDeletedTopics(state);
+    removeStatesOfDeletedTopics(state);
   },
   metadataChanged(state, previous) {
-    if (state.services.image().topics !== previous.topics) forgetDeletedTopics(state);
+    if (state.services.image().topics !== previous.topics) removeStatesOfDeletedTopics(state);
   },
 };

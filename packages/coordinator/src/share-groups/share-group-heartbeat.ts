@@ -2,23 +2,28 @@
 import { errorCode } from "@samsa/protocol";
 import type { ShareGroupHeartbeatRequest } from "@samsa/protocol/messages/share-group-heartbeat-request";
 import type { ShareGroupHeartbeatResponse } from "@samsa/protocol/messages/share-group-heartbeat-response";
-import type { GroupState } from "../group-coordinator/group-state.ts";
-import { type ApiError, isError } from "../groups/api-error.ts";
+import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
+import { type ApiError, isApiError } from "../groups/api-error.ts";
 import { isSameAssignment } from "../groups/assignment.ts";
-import { GroupChange } from "../groups/group-change.ts";
-import { groupOrError, memberOrError } from "../groups/group-lookup.ts";
+import { PendingGroupChange } from "../groups/group-change.ts";
+import { findGroupOrError, findMemberOrError } from "../groups/group-lookup.ts";
 import type { GroupRecord } from "../groups/group-record.ts";
-import { memberEpoch } from "../groups/members/member-epoch.ts";
-import { topicPartitions } from "../groups/partition-epochs.ts";
+import { specialMemberEpoch } from "../groups/members/member-epoch.ts";
+import { toTopicPartitionList } from "../groups/partition-epochs.ts";
 import type { CoordinatorOperation, RequestContext } from "../runtime/coordinator-operation.ts";
-import { findGroup, findMember, memberAfterHeartbeat, validateHeartbeat } from "./heartbeating-member.ts";
-import { removeMember, setSessionTimeout } from "./member-sessions.ts";
+import {
+  groupForHeartbeat,
+  memberAfterHeartbeat,
+  memberForHeartbeat,
+  validateHeartbeat,
+} from "./heartbeating-member.ts";
+import { removeShareMember, setSessionTimeout } from "./member-sessions.ts";
 import { ShareGroup } from "./share-group.ts";
 import {
   initializeMissingShareStates,
   type SharePartitionToInitialize,
 } from "./states/initialize-missing-share-states.ts";
-import { updateMember } from "./update-member.ts";
+import { updateShareMember } from "./update-member.ts";
 
 export interface ShareHeartbeatResponse {
   readonly response: ShareGroupHeartbeatResponse;
@@ -27,48 +32,48 @@ export interface ShareHeartbeatResponse {
 }
 
 export const shareGroupHeartbeat: CoordinatorOperation<
-  GroupState,
+  GroupCoordinatorState,
   GroupRecord,
   ShareGroupHeartbeatRequest,
   ShareHeartbeatResponse
 > = {
   handle(state, request, context) {
-    const change = new GroupChange();
-    const isLeaving = request.memberEpoch === memberEpoch.leaving;
+    const change = new PendingGroupChange();
+    const isLeaving = request.memberEpoch === specialMemberEpoch.leaving;
     const response =
       validateHeartbeat(request) ??
       (isLeaving ? leave(state, request, change) : heartbeat(state, request, context, change));
-    return isError(response) ? { records: [], response: refused(response) } : change.result(response);
+    return isApiError(response) ? { records: [], response: refused(response) } : change.result(response);
   },
   refuse: (request, code) => refused(validateHeartbeat(request) ?? { code, message: null }),
 };
 
 function leave(
-  state: GroupState,
+  state: GroupCoordinatorState,
   { groupId, memberId, memberEpoch: epoch }: ShareGroupHeartbeatRequest,
-  change: GroupChange,
+  change: PendingGroupChange,
 ): ShareHeartbeatResponse | ApiError {
-  const group = groupOrError(state, groupId, ShareGroup, "share");
-  if (isError(group)) return group;
-  const member = memberOrError(group, memberId);
-  if (isError(member)) return member;
-  removeMember(state, group, member, change);
+  const group = findGroupOrError(state, groupId, ShareGroup, "share");
+  if (isApiError(group)) return group;
+  const member = findMemberOrError(group, memberId);
+  if (isApiError(member)) return member;
+  removeShareMember(state, group, member, change);
   return { response: { ...nothing, memberId, memberEpoch: epoch }, newStates: [] };
 }
 
 function heartbeat(
-  state: GroupState,
+  state: GroupCoordinatorState,
   request: ShareGroupHeartbeatRequest,
   context: RequestContext,
-  change: GroupChange,
+  change: PendingGroupChange,
 ): ShareHeartbeatResponse | ApiError {
-  const group = findGroup(state, request);
-  if (isError(group)) return group;
-  const before = findMember(group, request);
-  if (isError(before)) return before;
+  const group = groupForHeartbeat(state, request);
+  if (isApiError(group)) return group;
+  const before = memberForHeartbeat(group, request);
+  if (isApiError(before)) return before;
   const member = memberAfterHeartbeat(before, request, context);
   const topicNames = group.topicNamesWith(member);
-  const updated = updateMember({ state, group, before, member, topicNames }, change);
+  const updated = updateShareMember({ state, group, before, member, topicNames }, change);
   const newStates = initializeMissingShareStates(state, group, { epoch: updated.groupEpoch, topicNames }, change);
   change.whenAppended(() => setSessionTimeout(state, group.id, member.id));
   const { assigned } = updated.member;
@@ -80,7 +85,7 @@ function heartbeat(
       memberId: member.id,
       memberEpoch: updated.member.epoch,
       heartbeatIntervalMs: state.settings().shareGroup(group.id).heartbeatIntervalMs,
-      assignment: sendsAssignment ? { topicPartitions: topicPartitions(assigned) } : null,
+      assignment: sendsAssignment ? { topicPartitions: toTopicPartitionList(assigned) } : null,
     },
     newStates,
   };

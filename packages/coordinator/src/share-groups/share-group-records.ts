@@ -2,7 +2,7 @@
 import type { Int64 } from "@samsa/protocol";
 import type { Assignment } from "../groups/assignment.ts";
 import type { GroupRecord } from "../groups/group-record.ts";
-import { topicPartitions } from "../groups/partition-epochs.ts";
+import { toTopicPartitionList } from "../groups/partition-epochs.ts";
 import type { ShareMember } from "./share-member.ts";
 
 export type ShareGroupRecord = Extract<GroupRecord, { type: `ShareGroup${string}` }>;
@@ -10,22 +10,22 @@ export type ShareGroupRecord = Extract<GroupRecord, { type: `ShareGroup${string}
 /** The only member state in share groups, since no member waits for others to release partitions. */
 const stable = 0;
 
-export function memberRecord(groupId: string, member: ShareMember): ShareGroupRecord {
+export function shareMemberRecord(groupId: string, member: ShareMember): ShareGroupRecord {
   const { id: memberId, rackId, clientId, clientHost, topicNames } = member;
   const value = { rackId, clientId, clientHost, subscribedTopicNames: [...topicNames].sort() };
   return { type: "ShareGroupMemberMetadata", key: { groupId, memberId }, value };
 }
 
-export function epochRecord(groupId: string, epoch: number, metadataHash: Int64): ShareGroupRecord {
+export function shareGroupEpochRecord(groupId: string, epoch: number, metadataHash: Int64): ShareGroupRecord {
   return { type: "ShareGroupMetadata", key: { groupId }, value: { epoch, metadataHash } };
 }
 
 export function targetAssignmentRecord(groupId: string, memberId: string, target: Assignment): ShareGroupRecord {
-  const value = { topicPartitions: topicPartitions(target) };
+  const value = { topicPartitions: toTopicPartitionList(target) };
   return { type: "ShareGroupTargetAssignmentMember", key: { groupId, memberId }, value };
 }
 
-export function targetEpochRecord(
+export function targetAssignmentEpochRecord(
   groupId: string,
   assignmentEpoch: number,
   assignmentTimestamp: number,
@@ -42,7 +42,7 @@ export function currentAssignmentRecord(groupId: string, member: ShareMember): S
       memberEpoch: member.epoch,
       previousMemberEpoch: member.previousEpoch,
       state: stable,
-      assignedPartitions: topicPartitions(member.assigned),
+      assignedPartitions: toTopicPartitionList(member.assigned),
     },
   };
 }

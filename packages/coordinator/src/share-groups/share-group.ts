@@ -9,21 +9,27 @@
  */
 import type { TopicsImage } from "@samsa/metadata/image";
 import { errorCode, type Int64 } from "@samsa/protocol";
-import { type Assignment, isSameSet, noAssignment } from "../groups/assignment.ts";
+import { type Assignment, emptyAssignment, isSameSet } from "../groups/assignment.ts";
 import type { Group } from "../groups/group.ts";
-import { memberEpoch } from "../groups/members/member-epoch.ts";
-import { emptyTargetAssignment, firstEpoch } from "../groups/modern-group.ts";
+import { specialMemberEpoch } from "../groups/members/member-epoch.ts";
+import { emptyTargetAssignment, initialGroupEpoch } from "../groups/modern-group.ts";
 import { groupTombstones, memberTombstones, type ShareGroupRecord } from "./share-group-records.ts";
-import { assignmentOf, newMember, type ShareMember, withAssignment, withMetadata } from "./share-member.ts";
-import { fromRecord, type StatePartitionMetadata } from "./states/state-topics.ts";
+import {
+  assignmentFromRecord,
+  newShareMember,
+  type ShareMember,
+  withCurrentAssignment,
+  withMemberMetadata,
+} from "./share-member.ts";
+import { type StatePartitionMetadata, statePartitionMetadataFromRecord } from "./states/state-topics.ts";
 
 export class ShareGroup implements Group {
   readonly type = "share";
   readonly protocolType = "share";
   readonly id: string;
-  epoch: number = firstEpoch;
+  epoch: number = initialGroupEpoch;
   metadataHash: Int64 = 0;
-  target: { readonly epoch: number; readonly timestampMs: number } = { epoch: firstEpoch, timestampMs: 0 };
+  target: { readonly epoch: number; readonly timestampMs: number } = { epoch: initialGroupEpoch, timestampMs: 0 };
   readonly members = new Map<string, ShareMember>();
   readonly targets = new Map<string, Assignment>();
   /** Undefined if nothing was initialized yet, or everything is deleted. */
@@ -84,10 +90,10 @@ export class ShareGroup implements Group {
       }
       case "ShareGroupTargetAssignmentMember":
         if (record.value === null) this.targets.delete(record.key.memberId);
-        else this.targets.set(record.key.memberId, assignmentOf(record.value.topicPartitions));
+        else this.targets.set(record.key.memberId, assignmentFromRecord(record.value.topicPartitions));
         return;
       case "ShareGroupStatePartitionMetadata":
-        this.states = record.value === null ? undefined : fromRecord(record.value, nowMs);
+        this.states = record.value === null ? undefined : statePartitionMetadataFromRecord(record.value, nowMs);
         return;
       case "ShareGroupMemberMetadata":
       case "ShareGroupCurrentMemberAssignment":
@@ -133,17 +139,18 @@ export class ShareGroup implements Group {
     this.#topicNames = undefined;
     if (record.value === null) {
       if (present === undefined) return;
-      const { leaving } = memberEpoch;
+      const { leaving } = specialMemberEpoch;
       if (record.type === "ShareGroupMemberMetadata") this.members.delete(memberId);
-      else this.members.set(memberId, { ...present, epoch: leaving, previousEpoch: leaving, assigned: noAssignment });
+      else
+        this.members.set(memberId, { ...present, epoch: leaving, previousEpoch: leaving, assigned: emptyAssignment });
       return;
     }
-    const before = present ?? newMember(memberId);
+    const before = present ?? newShareMember(memberId);
     this.members.set(
       memberId,
       record.type === "ShareGroupMemberMetadata"
-        ? withMetadata(before, record.value)
-        : withAssignment(before, record.value),
+        ? withMemberMetadata(before, record.value)
+        : withCurrentAssignment(before, record.value),
     );
   }
 

@@ -19,7 +19,7 @@ import {
 import { shareGroupHeartbeatRequest } from "@samsa/protocol/messages/share-group-heartbeat-request";
 import { joinGroup } from "../classic-protocol/join-group.ts";
 import { consumerGroupHeartbeat } from "../consumer-groups/consumer-group-heartbeat.ts";
-import { GroupState } from "../group-coordinator/group-state.ts";
+import { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
 import { listGroups } from "../group-coordinator/list-groups.ts";
 import { ShareGroupRequests } from "../group-coordinator/share-group-requests.ts";
 import { type GroupRecord, groupRecordSerde } from "../groups/group-record.ts";
@@ -27,13 +27,13 @@ import type { GroupSettings } from "../groups/group-settings.ts";
 import { offsetCommit } from "../offsets/offset-commit.ts";
 import type { CoordinatorOperation, RequestContext } from "../runtime/coordinator-operation.ts";
 import { CoordinatorTestBed, type TranscriptOperation, type TranscriptRequest } from "../runtime/test-bed.ts";
+import { MemoryShareStateStore } from "./memory-share-state-store.ts";
 import { shareGroupDescribe } from "./share-group-describe.ts";
-import { MemoryShareStates } from "./share-state-bed.ts";
 
-type Operation<Request> = CoordinatorOperation<GroupState, GroupRecord, Request, unknown>;
+type Operation<Request> = CoordinatorOperation<GroupCoordinatorState, GroupRecord, Request, unknown>;
 
 function transcript<Request>(request: MessageCodec<Request>, operation: Operation<Request>) {
-  return { operation, request } as unknown as TranscriptOperation<GroupState, GroupRecord>;
+  return { operation, request } as unknown as TranscriptOperation<GroupCoordinatorState, GroupRecord>;
 }
 
 function requestOperation<Request>(
@@ -60,17 +60,17 @@ const settings = {
   shareGroup: () => ({ sessionTimeoutMs: 45_000, heartbeatIntervalMs: 5000, assignmentIntervalMs: 1000 }),
 } as unknown as GroupSettings;
 
-function bed(): CoordinatorTestBed<GroupState, GroupRecord> {
-  const states = new MemoryShareStates();
+function bed(): CoordinatorTestBed<GroupCoordinatorState, GroupRecord> {
+  const states = new MemoryShareStateStore();
   const groups = new ShareGroupRequests(
     { run: (_groupId, operation, request, context) => made.run(operation, request, context) },
     states,
   );
   const deleteFirst = ({ groupsNames: [groupId = ""] }: DeleteGroupsRequest, context: RequestContext) =>
     groups.deleteGroup(groupId, context).then((error) => ({ errorCode: error }));
-  const made = new CoordinatorTestBed<GroupState, GroupRecord>({
+  const made = new CoordinatorTestBed<GroupCoordinatorState, GroupRecord>({
     serde: groupRecordSerde,
-    createState: (services) => new GroupState(services, () => settings),
+    createState: (services) => new GroupCoordinatorState(services, () => settings),
     operations: {
       JoinGroup: transcript(joinGroupRequest, joinGroup),
       ConsumerGroupHeartbeat: transcript(consumerGroupHeartbeatRequest, consumerGroupHeartbeat),

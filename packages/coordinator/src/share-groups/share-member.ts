@@ -1,8 +1,8 @@
 /** A member of a share group: its subscription and its partitions. Immutable. */
 import type { ShareGroupCurrentMemberAssignmentValue } from "@samsa/protocol/messages/share-group-current-member-assignment-value";
 import type { ShareGroupMemberMetadataValue } from "@samsa/protocol/messages/share-group-member-metadata-value";
-import { type Assignment, isSameSet, noAssignment } from "../groups/assignment.ts";
-import { memberEpoch } from "../groups/members/member-epoch.ts";
+import { type Assignment, emptyAssignment, isSameSet } from "../groups/assignment.ts";
+import { specialMemberEpoch } from "../groups/members/member-epoch.ts";
 
 export interface ShareMember {
   readonly id: string;
@@ -16,41 +16,41 @@ export interface ShareMember {
   readonly assigned: Assignment;
 }
 
-export function newMember(id: string): ShareMember {
+export function newShareMember(id: string): ShareMember {
   return {
     id,
     rackId: null,
     clientId: "",
     clientHost: "",
     topicNames: new Set(),
-    epoch: memberEpoch.joining,
+    epoch: specialMemberEpoch.joining,
     previousEpoch: -1,
-    assigned: noAssignment,
+    assigned: emptyAssignment,
   };
 }
 
-export function withMetadata(member: ShareMember, value: ShareGroupMemberMetadataValue): ShareMember {
+export function withMemberMetadata(member: ShareMember, value: ShareGroupMemberMetadataValue): ShareMember {
   const { subscribedTopicNames, ...others } = value;
   return { ...member, ...others, topicNames: new Set(subscribedTopicNames) };
 }
 
-export function withAssignment(member: ShareMember, value: ShareGroupCurrentMemberAssignmentValue): ShareMember {
+export function withCurrentAssignment(member: ShareMember, value: ShareGroupCurrentMemberAssignmentValue): ShareMember {
   return {
     ...member,
     epoch: value.memberEpoch,
     previousEpoch: value.previousMemberEpoch,
-    assigned: assignmentOf(value.assignedPartitions),
+    assigned: assignmentFromRecord(value.assignedPartitions),
   };
 }
 
-export function assignmentOf(
+export function assignmentFromRecord(
   recorded: readonly { readonly topicId: string; readonly partitions: readonly number[] }[],
 ): Assignment {
   return new Map(recorded.map(({ topicId, partitions }) => [topicId, new Set(partitions)]));
 }
 
 /** Whether the subscriptions and client details are equal. */
-export function isSameMetadata(a: ShareMember, b: ShareMember): boolean {
+export function isSameMemberMetadata(a: ShareMember, b: ShareMember): boolean {
   return (
     a.rackId === b.rackId &&
     a.clientId === b.clientId &&

@@ -1,24 +1,24 @@
 /** The target assignment of a share group. */
-import type { GroupState } from "../group-coordinator/group-state.ts";
-import { type Assignment, isSameAssignment, isSameSet, noAssignment } from "../groups/assignment.ts";
-import type { GroupChange } from "../groups/group-change.ts";
+import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
+import { type Assignment, emptyAssignment, isSameAssignment, isSameSet } from "../groups/assignment.ts";
+import type { PendingGroupChange } from "../groups/group-change.ts";
 import { isAssignmentDue, recordTargetAssignment, type TargetAssignmentFormat } from "../groups/group-target.ts";
-import { inHashOrder } from "../runtime/hash-order.ts";
-import { javaHash } from "../runtime/java-hash.ts";
-import { simpleAssignment } from "./assignor/simple-assignor.ts";
+import { sortInJavaHashOrder } from "../runtime/hash-order.ts";
+import { javaStringHashCode } from "../runtime/java-hash.ts";
+import { assignWithSimpleAssignor } from "./assignor/simple-assignor.ts";
 import type { ShareGroup } from "./share-group.ts";
-import { targetAssignmentRecord, targetEpochRecord } from "./share-group-records.ts";
+import { targetAssignmentEpochRecord, targetAssignmentRecord } from "./share-group-records.ts";
 import type { ShareMember } from "./share-member.ts";
 
 const form: TargetAssignmentFormat<Assignment> = {
-  nothing: noAssignment,
+  nothing: emptyAssignment,
   isSame: isSameAssignment,
   ofMember: targetAssignmentRecord,
-  ofGroup: targetEpochRecord,
+  ofGroup: targetAssignmentEpochRecord,
 };
 
 export interface MemberInGroup {
-  readonly state: GroupState;
+  readonly state: GroupCoordinatorState;
   readonly group: ShareGroup;
   /** The member after the update. */
   readonly member: ShareMember;
@@ -30,26 +30,30 @@ export interface TargetAssignment {
 }
 
 /** Returns the member's target assignment, which is recomputed for a new group epoch. */
-export function targetAssignmentFor(where: MemberInGroup, groupEpoch: number, change: GroupChange): TargetAssignment {
+export function targetAssignmentFor(
+  where: MemberInGroup,
+  groupEpoch: number,
+  change: PendingGroupChange,
+): TargetAssignment {
   const { state, group, member } = where;
   const { epoch } = group.target;
   const { assignmentIntervalMs } = state.settings().shareGroup(group.id);
   if (epoch >= groupEpoch || !isAssignmentDue(state, group, assignmentIntervalMs))
-    return { epoch, assignment: group.targets.get(member.id) ?? noAssignment };
+    return { epoch, assignment: group.targets.get(member.id) ?? emptyAssignment };
   const members = [...[...group.members.values()].filter(({ id }) => id !== member.id), member];
   const assignment = assign(where, members);
   recordTargetAssignment(state, group, { epoch: groupEpoch, members, assignment }, form, change);
-  return { epoch: groupEpoch, assignment: assignment.get(member.id) ?? noAssignment };
+  return { epoch: groupEpoch, assignment: assignment.get(member.id) ?? emptyAssignment };
 }
 
 function assign({ state, group }: MemberInGroup, members: readonly ShareMember[]): ReadonlyMap<string, Assignment> {
   const { topics } = state.services.image();
   const [first] = members;
-  return simpleAssignment({
+  return assignWithSimpleAssignor({
     members: members.map(({ id, topicNames }) => {
-      const inOrder = inHashOrder(topicNames, javaHash, "copied");
+      const inOrder = sortInJavaHashOrder(topicNames, javaStringHashCode, "copied");
       const topicIds = new Set(inOrder.flatMap((name) => topics.topic(name)?.id ?? []));
-      return { id, topicIds, assigned: group.targets.get(id) ?? noAssignment };
+      return { id, topicIds, assigned: group.targets.get(id) ?? emptyAssignment };
     }),
     isUniform: members.every(({ topicNames }) => isSameSet(topicNames, first?.topicNames ?? topicNames)),
     assignablePartitions: (topicId) => {

@@ -3,10 +3,10 @@
  * epoch gets a new target assignment, and the member takes it over.
  */
 import { type Assignment, isSameAssignment, isSameSet } from "../groups/assignment.ts";
-import type { GroupChange } from "../groups/group-change.ts";
+import type { PendingGroupChange } from "../groups/group-change.ts";
 import { updateGroupEpoch } from "../groups/group-epoch.ts";
-import { currentAssignmentRecord, epochRecord, memberRecord } from "./share-group-records.ts";
-import { isSameMetadata, type ShareMember } from "./share-member.ts";
+import { currentAssignmentRecord, shareGroupEpochRecord, shareMemberRecord } from "./share-group-records.ts";
+import { isSameMemberMetadata, type ShareMember } from "./share-member.ts";
 import { type MemberInGroup, targetAssignmentFor } from "./target-assignment.ts";
 
 export interface MemberUpdate extends MemberInGroup {
@@ -20,9 +20,9 @@ export interface UpdatedMember {
   readonly groupEpoch: number;
 }
 
-export function updateMember(update: MemberUpdate, change: GroupChange): UpdatedMember {
+export function updateShareMember(update: MemberUpdate, change: PendingGroupChange): UpdatedMember {
   const { group, before, member } = update;
-  if (!isSameMetadata(before, member)) change.records.push(memberRecord(group.id, member));
+  if (!isSameMemberMetadata(before, member)) change.records.push(shareMemberRecord(group.id, member));
   const groupEpoch = updateEpoch(update, change);
   const target = targetAssignmentFor(update, groupEpoch, change);
   const isAtTarget = member.epoch === target.epoch;
@@ -35,10 +35,16 @@ export function updateMember(update: MemberUpdate, change: GroupChange): Updated
   return { member: next, groupEpoch };
 }
 
-function updateEpoch({ state, group, before, member, topicNames }: MemberUpdate, change: GroupChange): number {
+function updateEpoch({ state, group, before, member, topicNames }: MemberUpdate, change: PendingGroupChange): number {
   const isUpToDate = group.target.epoch >= group.epoch;
   const hasChanged = !isSameSet(before.topicNames, member.topicNames) || (isUpToDate && group.hasUnassigned);
-  return updateGroupEpoch(state, group, { hasChanged: hasChanged, topicNames: () => topicNames }, epochRecord, change);
+  return updateGroupEpoch(
+    state,
+    group,
+    { hasChanged: hasChanged, topicNames: () => topicNames },
+    shareGroupEpochRecord,
+    change,
+  );
 }
 
 /** Omits unsubscribed topics: the target may be older than the member's newest subscription. */

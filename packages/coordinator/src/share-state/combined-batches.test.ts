@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
-import { combinedBatches } from "./combined-batches.ts";
+import { mergeShareStateBatches } from "./combined-batches.ts";
 import type { ShareStateBatch } from "./share-state-store.ts";
 
 const offsets = 30;
@@ -42,7 +42,7 @@ test("combining share state batches in any order keeps the latest state of each 
         }
       startOffset += random.integer(6);
       for (const offset of [...model.keys()]) if (offset < startOffset) model.delete(offset);
-      known = combinedBatches(known, changes, startOffset);
+      known = mergeShareStateBatches(known, changes, startOffset);
       assert.deepEqual(known, batchesOf(model), `seed ${seed}, round ${round}`);
     }
   }
@@ -51,5 +51,5 @@ test("combining share state batches in any order keeps the latest state of each 
 test("a share state batch whose last offset is below its first is ignored", () => {
   const backwards = { first: 9, last: 3, state: 2, deliveries: 1 };
   const valid = { first: 4, last: 5, state: 2, deliveries: 1 };
-  assert.deepEqual(combinedBatches([], [backwards, valid], -1), [valid]);
+  assert.deepEqual(mergeShareStateBatches([], [backwards, valid], -1), [valid]);
 });

@@ -10,7 +10,7 @@ import type { ShareStateBatch } from "./share-state-store.ts";
  * `known`: a result of this function; `changes`: batches as received. The result is sorted and does not overlap, equal
  * neighbours are merged, and nothing is before `startOffset`.
  */
-export function combinedBatches(
+export function mergeShareStateBatches(
   known: readonly ShareStateBatch[],
   changes: readonly ShareStateBatch[],
   startOffset: number,

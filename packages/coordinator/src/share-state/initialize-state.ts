@@ -4,8 +4,8 @@
  */
 import { errorCode } from "@samsa/protocol";
 import type { CoordinatorOperation } from "../runtime/coordinator-operation.ts";
-import { snapshotOf } from "./share-partition-state.ts";
-import type { ShareState } from "./share-state.ts";
+import { nextShareSnapshotRecord } from "./share-partition-state.ts";
+import type { ShareCoordinatorState } from "./share-state.ts";
 import type { ShareStateRecord } from "./share-state-record.ts";
 import type { SharePartitionKey } from "./share-state-store.ts";
 
@@ -15,7 +15,7 @@ export interface ShareStateInitialization extends SharePartitionKey {
   readonly startOffset: number;
 }
 
-type Operation = CoordinatorOperation<ShareState, ShareStateRecord, ShareStateInitialization, number>;
+type Operation = CoordinatorOperation<ShareCoordinatorState, ShareStateRecord, ShareStateInitialization, number>;
 
 /** The response is an error code. */
 export const initializeShareState: Operation = {
@@ -27,7 +27,7 @@ export const initializeShareState: Operation = {
       return { records: [], response: errorCode.FENCED_STATE_EPOCH };
     if (!state.isKnown(request)) return { records: [], response: errorCode.UNKNOWN_TOPIC_OR_PARTITION };
     const nowMs = state.services.nowMs();
-    const record = snapshotOf({
+    const record = nextShareSnapshotRecord({
       key: request,
       snapshotEpoch: before?.snapshotEpoch ?? -1,
       stateEpoch,

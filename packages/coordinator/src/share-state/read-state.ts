@@ -1,16 +1,16 @@
 /** ReadShareGroupState: a new leader reads the state of a share partition. Older leaders are fenced from then on. */
 import { errorCode } from "@samsa/protocol";
 import type { CoordinatorOperation } from "../runtime/coordinator-operation.ts";
-import type { ShareState } from "./share-state.ts";
+import type { ShareCoordinatorState } from "./share-state.ts";
 import type { ShareStateRecord } from "./share-state-record.ts";
 import type { SharePartitionKey, StoredShareState } from "./share-state-store.ts";
-import { leaderEpochError, stateChangeRecord } from "./write-state.ts";
+import { leaderEpochError, shareStateChangeRecord } from "./write-state.ts";
 
-export interface ShareStateRead extends SharePartitionKey {
+export interface ShareStateReadRequest extends SharePartitionKey {
   readonly leaderEpoch: number;
 }
 
-type Operation = CoordinatorOperation<ShareState, ShareStateRecord, ShareStateRead, StoredShareState>;
+type Operation = CoordinatorOperation<ShareCoordinatorState, ShareStateRecord, ShareStateReadRequest, StoredShareState>;
 
 export const readShareState: Operation = {
   handle(state, request) {
@@ -22,7 +22,7 @@ export const readShareState: Operation = {
     const isNewLeader = leaderEpoch !== found.highestLeaderEpoch;
     const taken = { leaderEpoch, startOffset, finishedCount, batches: [] };
     return {
-      records: isNewLeader ? [stateChangeRecord(state, found, taken)] : [],
+      records: isNewLeader ? [shareStateChangeRecord(state, found, taken)] : [],
       response: { errorCode: errorCode.NONE, stateEpoch, startOffset, batches },
     };
   },

@@ -1,11 +1,11 @@
 /** ReadShareGroupStateSummary: a group's progress in a partition, for its offsets and lag. */
 import { errorCode } from "@samsa/protocol";
 import type { CoordinatorOperation } from "../runtime/coordinator-operation.ts";
-import type { ShareState } from "./share-state.ts";
+import type { ShareCoordinatorState } from "./share-state.ts";
 import type { ShareStateRecord } from "./share-state-record.ts";
 import type { SharePartitionKey, ShareStateSummary } from "./share-state-store.ts";
 
-type Operation = CoordinatorOperation<ShareState, ShareStateRecord, SharePartitionKey, ShareStateSummary>;
+type Operation = CoordinatorOperation<ShareCoordinatorState, ShareStateRecord, SharePartitionKey, ShareStateSummary>;
 
 /** A partition without state is one that the group has not started to consume. */
 export const readShareStateSummary: Operation = {

@@ -1,8 +1,13 @@
 /** The state of one share partition, and its conversion from and to records. */
 import type { ShareSnapshotValue } from "@samsa/protocol/messages/share-snapshot-value";
 import type { ShareUpdateValue } from "@samsa/protocol/messages/share-update-value";
-import { combinedBatches } from "./combined-batches.ts";
-import { fromShareStateBatches, type ShareStateRecord, toOffset, toShareStateBatches } from "./share-state-record.ts";
+import { mergeShareStateBatches } from "./combined-batches.ts";
+import {
+  fromShareStateBatches,
+  type ShareStateRecord,
+  toSafeOffset,
+  toShareStateBatches,
+} from "./share-state-record.ts";
 import type { SharePartitionKey, ShareStateBatch } from "./share-state-store.ts";
 
 export interface SharePartitionState {
@@ -31,7 +36,7 @@ export interface SharePartitionState {
 /** The state as a partition leader or the group's coordinator sends it. */
 type WrittenState = Omit<SharePartitionState, "highestLeaderEpoch" | "snapshotOffset" | "updates">;
 
-export function withSnapshot(
+export function applyShareSnapshot(
   before: SharePartitionState | undefined,
   {
     key,
@@ -45,7 +50,7 @@ export function withSnapshot(
     stateEpoch: value.stateEpoch,
     leaderEpoch: value.leaderEpoch,
     highestLeaderEpoch: Math.max(value.leaderEpoch, before?.highestLeaderEpoch ?? value.leaderEpoch),
-    startOffset: toOffset(value.startOffset),
+    startOffset: toSafeOffset(value.startOffset),
     finishedCount: value.deliveryCompleteCount,
     batches: toShareStateBatches(value.stateBatches),
     createdMs: Number(value.createTimestamp),
@@ -55,8 +60,8 @@ export function withSnapshot(
   };
 }
 
-export function withUpdate(before: SharePartitionState, value: ShareUpdateValue): SharePartitionState {
-  const startOffset = maxStartOffset(before, toOffset(value.startOffset));
+export function applyShareUpdate(before: SharePartitionState, value: ShareUpdateValue): SharePartitionState {
+  const startOffset = startOffsetAfterUpdate(before, toSafeOffset(value.startOffset));
   const leaderEpoch = value.leaderEpoch === unchanged ? before.leaderEpoch : value.leaderEpoch;
   return {
     ...before,
@@ -64,19 +69,19 @@ export function withUpdate(before: SharePartitionState, value: ShareUpdateValue)
     highestLeaderEpoch: Math.max(leaderEpoch, before.highestLeaderEpoch),
     startOffset,
     finishedCount: value.deliveryCompleteCount,
-    batches: combinedBatches(before.batches, toShareStateBatches(value.stateBatches), startOffset),
+    batches: mergeShareStateBatches(before.batches, toShareStateBatches(value.stateBatches), startOffset),
     updates: before.updates + 1,
   };
 }
 
 const unchanged = -1;
 
-export function maxStartOffset(before: SharePartitionState, startOffset: number): number {
+export function startOffsetAfterUpdate(before: SharePartitionState, startOffset: number): number {
   return startOffset === unchanged ? before.startOffset : startOffset;
 }
 
 /** Returns the snapshot that follows `state.snapshotEpoch`. */
-export function snapshotOf(state: WrittenState): ShareStateRecord {
+export function nextShareSnapshotRecord(state: WrittenState): ShareStateRecord {
   const { groupId, topicId, partition } = state.key;
   return {
     type: "ShareSnapshot",

@@ -10,7 +10,7 @@ import { deleteShareState } from "./delete-state.ts";
 import { initializeShareState } from "./initialize-state.ts";
 import { readShareState } from "./read-state.ts";
 import { readShareStateSummary } from "./read-summary.ts";
-import { ShareState } from "./share-state.ts";
+import { ShareCoordinatorState } from "./share-state.ts";
 import { type ShareStateRecord, shareStateRecordSerde } from "./share-state-record.ts";
 import { writeShareState } from "./write-state.ts";
 
@@ -26,12 +26,12 @@ const request: MessageCodec<unknown> = {
   decode: (reader) => ({ ...defaults, ...JSON.parse(reader.string("request")) }),
 };
 
-type Operation<Request, Response> = CoordinatorOperation<ShareState, ShareStateRecord, Request, Response>;
+type Operation<Request, Response> = CoordinatorOperation<ShareCoordinatorState, ShareStateRecord, Request, Response>;
 
 /** Shows error codes as names. */
 function transcript<Request, Response>(
   operation: Operation<Request, Response>,
-): TranscriptOperation<ShareState, ShareStateRecord> {
+): TranscriptOperation<ShareCoordinatorState, ShareStateRecord> {
   const formatted = (response: unknown) => (typeof response === "number" ? { errorCode: response } : response);
   const whole: Operation<Request, unknown> = {
     handle(state, given, context) {
@@ -51,12 +51,12 @@ const operations = {
   delete: transcript(deleteShareState),
 };
 
-function bed(): CoordinatorTestBed<ShareState, ShareStateRecord> {
-  const coordinator = new CoordinatorTestBed<ShareState, ShareStateRecord>({
+function bed(): CoordinatorTestBed<ShareCoordinatorState, ShareStateRecord> {
+  const coordinator = new CoordinatorTestBed<ShareCoordinatorState, ShareStateRecord>({
     serde: shareStateRecordSerde,
     needsCommittedLog: true,
     createState: (services) =>
-      new ShareState(services, {
+      new ShareCoordinatorState(services, {
         settings: () => ({ updatesPerSnapshot: 2, coldSnapshotIntervalMs: 300_000, pruneIntervalMs: 300_000 }),
         deleteRecordsBefore: (offset) => coordinator.note(`records before ${offset} are deleted`),
       }),

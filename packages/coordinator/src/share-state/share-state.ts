@@ -8,7 +8,12 @@
 import type { TopicsImage } from "@samsa/metadata/image";
 import type { CoordinatorResult } from "../runtime/coordinator-operation.ts";
 import type { CoordinatorServices, CoordinatorState, ReplayContext } from "../runtime/coordinator-state.ts";
-import { type SharePartitionState, snapshotOf, withSnapshot, withUpdate } from "./share-partition-state.ts";
+import {
+  applyShareSnapshot,
+  applyShareUpdate,
+  nextShareSnapshotRecord,
+  type SharePartitionState,
+} from "./share-partition-state.ts";
 import type { ShareStateRecord } from "./share-state-record.ts";
 import type { SharePartitionKey } from "./share-state-store.ts";
 
@@ -30,7 +35,7 @@ export interface ShareStateServices {
 
 type Result = CoordinatorResult<ShareStateRecord, void>;
 
-export class ShareState implements CoordinatorState<ShareStateRecord> {
+export class ShareCoordinatorState implements CoordinatorState<ShareStateRecord> {
   readonly services: CoordinatorServices<ShareStateRecord>;
   readonly outside: ShareStateServices;
   readonly #partitions = new Map<string, SharePartitionState>();
@@ -59,10 +64,10 @@ export class ShareState implements CoordinatorState<ShareStateRecord> {
     this.#lastOffset = offset;
     if (record.type === "ShareSnapshot") {
       if (record.value === null) this.#partitions.delete(key);
-      else this.#partitions.set(key, withSnapshot(before, { ...record, value: record.value, offset }));
+      else this.#partitions.set(key, applyShareSnapshot(before, { ...record, value: record.value, offset }));
     } else if (before !== undefined && record.value !== null) {
       // If the snapshot is missing, it was already deleted because a tombstone follows.
-      this.#partitions.set(key, withUpdate(before, record.value));
+      this.#partitions.set(key, applyShareUpdate(before, record.value));
     }
   }
 
@@ -84,7 +89,7 @@ export class ShareState implements CoordinatorState<ShareStateRecord> {
     this.#topics = topics;
     const deleted = [...this.#partitions.values()].filter(({ key }) => topics.topicById(key.topicId) === undefined);
     if (deleted.length === 0) return;
-    const records = deleted.map(({ key }) => tombstoneOf(key));
+    const records = deleted.map(({ key }) => shareStateTombstone(key));
     this.services.perform(() => ({ records, response: undefined, isDivisible: true }));
   }
 
@@ -98,7 +103,7 @@ export class ShareState implements CoordinatorState<ShareStateRecord> {
     const nowMs = this.services.nowMs();
     const { coldSnapshotIntervalMs } = this.outside.settings();
     const cold = isAtRest ? [] : all.filter(({ writtenMs }) => nowMs - writtenMs >= coldSnapshotIntervalMs);
-    const records = cold.map((state) => snapshotOf({ ...state, writtenMs: nowMs }));
+    const records = cold.map((state) => nextShareSnapshotRecord({ ...state, writtenMs: nowMs }));
     return { records, response: undefined, isDivisible: true };
   }
 
@@ -121,6 +126,6 @@ export function shareCoordinatorKey({ groupId, topicId, partition }: SharePartit
   return `${groupId}:${topicId}:${partition}`;
 }
 
-export function tombstoneOf({ groupId, topicId, partition }: SharePartitionKey): ShareStateRecord {
+export function shareStateTombstone({ groupId, topicId, partition }: SharePartitionKey): ShareStateRecord {
   return { type: "ShareSnapshot", key: { groupId, topicId, partition }, value: null };
 }

@@ -1,30 +1,35 @@
 /** WriteShareGroupState: a partition's leader stores what its group has consumed. */
 import { errorCode } from "@samsa/protocol";
 import type { CoordinatorOperation } from "../runtime/coordinator-operation.ts";
-import { combinedBatches } from "./combined-batches.ts";
-import { maxStartOffset, type SharePartitionState, snapshotOf } from "./share-partition-state.ts";
-import type { ShareState } from "./share-state.ts";
+import { mergeShareStateBatches } from "./combined-batches.ts";
+import { nextShareSnapshotRecord, type SharePartitionState, startOffsetAfterUpdate } from "./share-partition-state.ts";
+import type { ShareCoordinatorState } from "./share-state.ts";
 import { fromShareStateBatches, type ShareStateRecord } from "./share-state-record.ts";
 import type { SharePartitionKey, ShareStateUpdate } from "./share-state-store.ts";
 
-export interface ShareStateWrite extends SharePartitionKey, ShareStateUpdate {}
+export interface ShareStateWriteRequest extends SharePartitionKey, ShareStateUpdate {}
 
 /** The response is an error code. */
-export const writeShareState: CoordinatorOperation<ShareState, ShareStateRecord, ShareStateWrite, number> = {
+export const writeShareState: CoordinatorOperation<
+  ShareCoordinatorState,
+  ShareStateRecord,
+  ShareStateWriteRequest,
+  number
+> = {
   handle(state, request) {
     const before = state.get(request);
     const error = leaderEpochError(state, request, request.stateEpoch);
     if (error !== errorCode.NONE || before === undefined) return { records: [], response: error };
     // The leader epoch only changes when a leader reads the state.
     const { leaderEpoch } = before;
-    return { records: [stateChangeRecord(state, before, { ...request, leaderEpoch })], response: errorCode.NONE };
+    return { records: [shareStateChangeRecord(state, before, { ...request, leaderEpoch })], response: errorCode.NONE };
   },
   refuse: (_request, error) => error,
 };
 
 /** Returns the error code for a fenced leader or an invalid request. An epoch of -1 is not checked. */
 export function leaderEpochError(
-  state: ShareState,
+  state: ShareCoordinatorState,
   request: SharePartitionKey & { readonly leaderEpoch: number },
   stateEpoch = -1,
 ): number {
@@ -37,18 +42,18 @@ export function leaderEpochError(
 }
 
 /** Returns an update, or a snapshot if there have been enough updates. */
-export function stateChangeRecord(
-  { services, outside }: ShareState,
+export function shareStateChangeRecord(
+  { services, outside }: ShareCoordinatorState,
   before: SharePartitionState,
   { startOffset, finishedCount, leaderEpoch, batches }: Omit<ShareStateUpdate, "stateEpoch">,
 ): ShareStateRecord {
   if (before.updates >= outside.settings().updatesPerSnapshot) {
-    const start = maxStartOffset(before, startOffset);
+    const start = startOffsetAfterUpdate(before, startOffset);
     const nowMs = services.nowMs();
-    return snapshotOf({
+    return nextShareSnapshotRecord({
       ...before,
       ...{ leaderEpoch, finishedCount, startOffset: start, createdMs: nowMs, writtenMs: nowMs },
-      batches: combinedBatches(before.batches, batches, start),
+      batches: mergeShareStateBatches(before.batches, batches, start),
     });
   }
   const { groupId, topicId, partition } = before.key;
@@ -60,7 +65,7 @@ export function stateChangeRecord(
       leaderEpoch,
       startOffset,
       deliveryCompleteCount: finishedCount,
-      stateBatches: fromShareStateBatches(combinedBatches([], batches, startOffset)),
+      stateBatches: fromShareStateBatches(mergeShareStateBatches([], batches, startOffset)),
     },
   };
 }

@@ -3,11 +3,11 @@ import type { TopicsImage } from "@samsa/metadata/image";
 import type { StreamsGroupHeartbeatResponseEndpointToPartitions as EndpointPartitions } from "@samsa/protocol/messages/streams-group-heartbeat-response";
 import type { PartitionEpochs } from "../groups/partition-epochs.ts";
 import type { StreamsMember } from "./members/streams-member.ts";
-import { taskIds } from "./tasks.ts";
+import { toTaskIdList } from "./tasks.ts";
 import { sourceTopicsOf, type Topology } from "./topology/topology.ts";
 
 /** Members without an endpoint cannot be queried. */
-export function endpointPartitions(
+export function listPartitionsByEndpoint(
   members: Iterable<StreamsMember>,
   topology: Topology,
   topics: TopicsImage,
@@ -15,7 +15,7 @@ export function endpointPartitions(
   const sources = new Map(topology.subtopologies.map((each) => [each.subtopologyId, sourceTopicsOf(each)]));
   // The number of tasks is that of the topic with the most partitions, so other topics may have fewer.
   const partitionsOf = (tasks: PartitionEpochs) =>
-    taskIds(tasks).flatMap(({ subtopologyId, partitions }) =>
+    toTaskIdList(tasks).flatMap(({ subtopologyId, partitions }) =>
       (sources.get(subtopologyId) ?? []).map((topic) => {
         const count = topics.topic(topic)?.partitions.size ?? 0;
         return { topic, partitions: partitions.filter((partition) => partition < count) };

@@ -7,12 +7,12 @@ import assert from "node:assert";
 import { test } from "node:test";
 import { errorCode } from "@samsa/protocol";
 import fc from "fast-check";
-import { GroupState } from "../group-coordinator/group-state.ts";
+import { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
 import { type GroupRecord, groupRecordSerde } from "../groups/group-record.ts";
 import type { GroupSettings } from "../groups/group-settings.ts";
 import { CoordinatorTestBed } from "../runtime/test-bed.ts";
 import { streamsGroupHeartbeat } from "./streams-group-heartbeat.ts";
-import { noTasks, type TaskSet, type Tasks, tasksFromLists, tasksToLists } from "./tasks.ts";
+import { noTasks, type TaskSet, type TasksByKind, tasksFromLists, tasksToLists } from "./tasks.ts";
 
 const groupId = "g";
 const timeoutMs = 1_000_000;
@@ -41,9 +41,9 @@ const topology = { epoch: 0, subtopologies };
 
 class World {
   standbyReplicas = 0;
-  readonly bed = new CoordinatorTestBed<GroupState, GroupRecord>({
+  readonly bed = new CoordinatorTestBed<GroupCoordinatorState, GroupRecord>({
     serde: groupRecordSerde,
-    createState: (services) => new GroupState(services, () => this.#settings()),
+    createState: (services) => new GroupCoordinatorState(services, () => this.#settings()),
     operations: {},
   });
   readonly members: readonly Member[] = processes.map((processId, index) => new Member(this, `m${index}`, processId));
@@ -90,7 +90,7 @@ function namesOf(tasks: TaskSet): string[] {
 
 class Member {
   readonly processId: string;
-  owned: Tasks = noTasks;
+  owned: TasksByKind = noTasks;
   readonly #world: World;
   readonly #id: string;
   #epoch = 0;

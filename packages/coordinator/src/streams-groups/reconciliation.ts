@@ -3,46 +3,54 @@
  * released.
  */
 
-import { type AssignmentChanges, assignmentChanges } from "../groups/assignment-changes.ts";
+import { type AssignmentChanges, computeAssignmentChanges } from "../groups/assignment-changes.ts";
 import { mergePartitionEpochs } from "../groups/partition-epochs.ts";
-import { memberState, type StreamsMember } from "./members/streams-member.ts";
+import { type StreamsMember, streamsMemberState } from "./members/streams-member.ts";
 import type { TaskOwners } from "./task-owners.ts";
-import { includesAny, isEmpty, noOwnedTasks, type OwnedTasks, type TaskKind, type Tasks, taskKinds } from "./tasks.ts";
+import {
+  hasNoTasks,
+  includesAnyTask,
+  noOwnedTasks,
+  type OwnedTasks,
+  type TaskKind,
+  type TasksByKind,
+  taskKinds,
+} from "./tasks.ts";
 
 export interface TargetAssignment {
   readonly epoch: number;
-  readonly tasks: Tasks;
+  readonly tasks: TasksByKind;
 }
 
-export interface Reconciliation {
+export interface ReconciliationInput {
   readonly target: TargetAssignment;
   /** The tasks that the member reports; null if the request does not include them. */
-  readonly owned: Tasks | null;
+  readonly owned: TasksByKind | null;
   readonly owners: TaskOwners;
 }
 
 /** Returns undefined if the member's state is unknown and it does not report an empty assignment. */
-export function reconcileMember(member: StreamsMember, options: Reconciliation): StreamsMember | undefined {
+export function reconcileMember(member: StreamsMember, options: ReconciliationInput): StreamsMember | undefined {
   const { target, owned } = options;
   switch (member.state) {
-    case memberState.stable:
+    case streamsMemberState.stable:
       return member.epoch === target.epoch ? member : next(member, member.epoch, options);
-    case memberState.unrevoked:
+    case streamsMemberState.unrevoked:
       return holdsAny(member.revoking, owned) ? member : next(member, member.epoch + 1, options);
-    case memberState.unreleased:
+    case streamsMemberState.unreleased:
       return next(member, member.epoch, options);
     default:
-      return owned !== null && isEmpty(owned) ? next(member, target.epoch, options) : undefined;
+      return owned !== null && hasNoTasks(owned) ? next(member, target.epoch, options) : undefined;
   }
 }
 
 /** If the member does not report its tasks, it may still have them. */
-function holdsAny(tasks: OwnedTasks, owned: Tasks | null): boolean {
-  return owned === null || includesAny(owned, tasks);
+function holdsAny(tasks: OwnedTasks, owned: TasksByKind | null): boolean {
+  return owned === null || includesAnyTask(owned, tasks);
 }
 
 /** `epoch`: the member's epoch while it still has tasks to revoke. */
-function next(member: StreamsMember, epoch: number, options: Reconciliation): StreamsMember {
+function next(member: StreamsMember, epoch: number, options: ReconciliationInput): StreamsMember {
   const { target, owned } = options;
   const changes = {
     active: changesOf("active", member, options),
@@ -55,8 +63,8 @@ function next(member: StreamsMember, epoch: number, options: Reconciliation): St
     warmup: changes.warmup[part],
   });
   const revoked = each("revoked");
-  if (!isEmpty(revoked) && holdsAny(revoked, owned)) {
-    const { unrevoked: state } = memberState;
+  if (!hasNoTasks(revoked) && holdsAny(revoked, owned)) {
+    const { unrevoked: state } = streamsMemberState;
     return { ...member, epoch, previousEpoch: member.epoch, state, assigned: each("kept"), revoking: revoked };
   }
   const isWaiting = taskKinds.some((kind) => changes[kind].isWaiting);
@@ -64,14 +72,14 @@ function next(member: StreamsMember, epoch: number, options: Reconciliation): St
     ...member,
     epoch: target.epoch,
     previousEpoch: member.epoch,
-    state: isWaiting ? memberState.unreleased : memberState.stable,
+    state: isWaiting ? streamsMemberState.unreleased : streamsMemberState.stable,
     assigned: mergedTasks(each("kept"), each("gained")),
     revoking: noOwnedTasks,
   };
 }
 
-function changesOf(kind: TaskKind, member: StreamsMember, { target, owners }: Reconciliation): AssignmentChanges {
-  return assignmentChanges(member.assigned[kind], target.tasks[kind], {
+function changesOf(kind: TaskKind, member: StreamsMember, { target, owners }: ReconciliationInput): AssignmentChanges {
+  return computeAssignmentChanges(member.assigned[kind], target.tasks[kind], {
     epoch: kind === "active" ? target.epoch : 0,
     isFree: (subtopologyId, partition) => isFree(kind, member.processId, owners, subtopologyId, partition),
   });

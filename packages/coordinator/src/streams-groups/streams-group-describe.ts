@@ -4,7 +4,7 @@ import type {
   StreamsGroupDescribeResponseMember,
   StreamsGroupDescribeResponseTopology,
 } from "@samsa/protocol/messages/streams-group-describe-response";
-import type { GroupState } from "../group-coordinator/group-state.ts";
+import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
 import { describeGroupsOperation, type GroupDescription } from "../groups/group-description.ts";
 import type { GroupRecord } from "../groups/group-record.ts";
 import type { CoordinatorOperation } from "../runtime/coordinator-operation.ts";
@@ -16,7 +16,7 @@ import { type Subtopology, sortedSubtopologies, type Topology } from "./topology
 /** Topology descriptions need a plug-in (KIP-1331), which is not supported. */
 const noDescription = { topologyDescription: null, topologyDescriptionStatus: 0 };
 
-export const streamsGroupDescribe: CoordinatorOperation<GroupState, GroupRecord, string, DescribedGroup> =
+export const streamsGroupDescribe: CoordinatorOperation<GroupCoordinatorState, GroupRecord, string, DescribedGroup> =
   describeGroupsOperation(
     StreamsGroup,
     "streams",

@@ -1,14 +1,14 @@
 /** Streams groups in the state of a partition. */
-import type { GroupState } from "../group-coordinator/group-state.ts";
-import type { GroupStateHandlers } from "../groups/group-state-part.ts";
-import { cancelInitialDelay } from "./initial-delay.ts";
+import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
+import type { GroupStateHandlers } from "../groups/group-state-handlers.ts";
+import { cancelInitialRebalanceDelay } from "./initial-delay.ts";
 import { setRevocationDeadline, setSessionTimeout } from "./members/member-deadlines.ts";
-import { memberState } from "./members/streams-member.ts";
+import { streamsMemberState } from "./members/streams-member.ts";
 import { StreamsGroup } from "./streams-group.ts";
 import type { StreamsGroupRecord } from "./streams-group-records.ts";
 
 /** Creates the group with its first record, of whatever type: a compacted log may have them in any order. */
-function replay(state: GroupState, record: StreamsGroupRecord): void {
+function replay(state: GroupCoordinatorState, record: StreamsGroupRecord): void {
   const { groupId } = record.key;
   const present = state.groups.get(groupId);
   const isPresent = present instanceof StreamsGroup;
@@ -17,7 +17,7 @@ function replay(state: GroupState, record: StreamsGroupRecord): void {
   group.replay(record);
   if (record.type === "StreamsGroupMetadata" && record.value === null) {
     state.groups.delete(groupId);
-    cancelInitialDelay(state, groupId);
+    cancelInitialRebalanceDelay(state, groupId);
   } else state.groups.set(groupId, group);
 }
 
@@ -35,9 +35,9 @@ export const streamsGroupHandlers: GroupStateHandlers = {
   },
 };
 
-function setDeadlines(state: GroupState, group: StreamsGroup): void {
+function setDeadlines(state: GroupCoordinatorState, group: StreamsGroup): void {
   for (const member of group.members.values()) {
     setSessionTimeout(state, group.id, member.id);
-    if (member.state === memberState.unrevoked) setRevocationDeadline(state, group.id, member);
+    if (member.state === streamsMemberState.unrevoked) setRevocationDeadline(state, group.id, member);
   }
 }

@@ -6,22 +6,27 @@ import { errorCode } from "@samsa/protocol";
 import type { CreateTopicsRequestCreatableTopic } from "@samsa/protocol/messages/create-topics-request";
 import type { StreamsGroupHeartbeatRequest } from "@samsa/protocol/messages/streams-group-heartbeat-request";
 import type { StreamsGroupHeartbeatResponse } from "@samsa/protocol/messages/streams-group-heartbeat-response";
-import type { GroupState } from "../group-coordinator/group-state.ts";
-import { type ApiError, isError } from "../groups/api-error.ts";
-import { GroupChange } from "../groups/group-change.ts";
+import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
+import { type ApiError, isApiError } from "../groups/api-error.ts";
+import { PendingGroupChange } from "../groups/group-change.ts";
 import type { GroupRecord } from "../groups/group-record.ts";
-import { memberEpoch } from "../groups/members/member-epoch.ts";
+import { specialMemberEpoch } from "../groups/members/member-epoch.ts";
 import type { CoordinatorOperation, RequestContext } from "../runtime/coordinator-operation.ts";
-import { endpointPartitions } from "./endpoint-partitions.ts";
+import { listPartitionsByEndpoint } from "./endpoint-partitions.ts";
 import { leaveStreamsGroup } from "./leave-streams-group.ts";
-import { findGroup, findMember, memberAfterHeartbeat } from "./members/heartbeating-member.ts";
+import { groupForHeartbeat, memberAfterHeartbeat, memberForHeartbeat } from "./members/heartbeating-member.ts";
 import { setSessionTimeout } from "./members/member-deadlines.ts";
-import { isSameMetadata, type StreamsMember } from "./members/streams-member.ts";
-import { type MemberUpdate, reconcile, targetAssignmentFor, updateEpoch } from "./members/update-member.ts";
-import { type GroupStatus, statusCode } from "./statuses.ts";
+import { isSameMemberMetadata, type StreamsMember } from "./members/streams-member.ts";
+import {
+  type MemberUpdate,
+  reconcileAndRecordMember,
+  targetAssignmentFor,
+  updateStreamsGroupEpoch,
+} from "./members/update-member.ts";
+import { type StreamsGroupStatus, streamsStatusCode } from "./statuses.ts";
 import type { StreamsGroup } from "./streams-group.ts";
-import { memberRecord } from "./streams-group-records.ts";
-import { isSameOwnedTasks, isSameTasks, type Tasks, tasksFromLists, tasksToLists } from "./tasks.ts";
+import { streamsMemberRecord } from "./streams-group-records.ts";
+import { isSameOwnedTasks, isSameTasks, type TasksByKind, tasksFromLists, tasksToLists } from "./tasks.ts";
 import type { ConfiguredTopology } from "./topology/configured-topology.ts";
 import { updateTopology } from "./topology/update-topology.ts";
 import { validateHeartbeat } from "./validate-heartbeat.ts";
@@ -33,7 +38,7 @@ export interface StreamsHeartbeatResponse {
 }
 
 export const streamsGroupHeartbeat: CoordinatorOperation<
-  GroupState,
+  GroupCoordinatorState,
   GroupRecord,
   StreamsGroupHeartbeatRequest,
   StreamsHeartbeatResponse
@@ -41,18 +46,18 @@ export const streamsGroupHeartbeat: CoordinatorOperation<
   handle(state, request, context) {
     const error = validateHeartbeat(request);
     if (error !== undefined) return { records: [], response: refused(error) };
-    const change = new GroupChange();
-    const isLeaving = request.memberEpoch === memberEpoch.leaving;
+    const change = new PendingGroupChange();
+    const isLeaving = request.memberEpoch === specialMemberEpoch.leaving;
     const response = isLeaving ? leave(state, request, change) : heartbeat(state, request, context, change);
-    return isError(response) ? { records: [], response: refused(response) } : change.result(response);
+    return isApiError(response) ? { records: [], response: refused(response) } : change.result(response);
   },
   refuse: (request, code) => refused(validateHeartbeat(request) ?? { code, message: null }),
 };
 
 function leave(
-  state: GroupState,
+  state: GroupCoordinatorState,
   request: StreamsGroupHeartbeatRequest,
-  change: GroupChange,
+  change: PendingGroupChange,
 ): StreamsHeartbeatResponse | ApiError {
   const { memberId, memberEpoch: epoch } = request;
   const response = { ...nothing, memberId, memberEpoch: epoch };
@@ -60,31 +65,31 @@ function leave(
 }
 
 function heartbeat(
-  state: GroupState,
+  state: GroupCoordinatorState,
   request: StreamsGroupHeartbeatRequest,
   context: RequestContext,
-  change: GroupChange,
+  change: PendingGroupChange,
 ): StreamsHeartbeatResponse | ApiError {
-  const group = findGroup(state, request, change);
-  if (isError(group)) return group;
+  const group = groupForHeartbeat(state, request, change);
+  if (isApiError(group)) return group;
   const owned = ownedOf(request);
-  const before = findMember(group, request, owned);
-  if (isError(before)) return before;
+  const before = memberForHeartbeat(group, request, owned);
+  if (isApiError(before)) return before;
   const member = memberAfterHeartbeat(before, request, context);
-  const hasChanged = !group.members.has(member.id) || !isSameMetadata(before, member);
-  if (hasChanged) change.records.push(memberRecord(group.id, member));
+  const hasChanged = !group.members.has(member.id) || !isSameMemberMetadata(before, member);
+  if (hasChanged) change.records.push(streamsMemberRecord(group.id, member));
   const updated = updateTopology(state, group, request.topology, change);
-  if (isError(updated)) return updated;
+  if (isApiError(updated)) return updated;
   const error = unknownTask(updated.configured, owned);
   if (error !== undefined) return error;
   const update: MemberUpdate = { state, group, member, hasChanged: hasChanged, ...updated };
   const statuses = staleStatus(group, member);
-  const target = targetAssignmentFor(update, updateEpoch(update, change), statuses, change);
-  const next = reconcile(update, target, owned, change);
-  if (isError(next)) return next;
+  const target = targetAssignmentFor(update, updateStreamsGroupEpoch(update, change), statuses, change);
+  const next = reconcileAndRecordMember(update, target, owned, change);
+  if (isApiError(next)) return next;
   change.whenAppended(() => setSessionTimeout(state, group.id, member.id));
   const hasOtherTasks =
-    request.memberEpoch === memberEpoch.joining || !isSameOwnedTasks(before.assigned, next.assigned);
+    request.memberEpoch === specialMemberEpoch.joining || !isSameOwnedTasks(before.assigned, next.assigned);
   if (updated.configured.status !== undefined) statuses.push(updated.configured.status);
   statuses.push(...shutdownStatus(group, request, change));
   const settings = state.settings().streamsGroup(group.id);
@@ -105,7 +110,7 @@ function heartbeat(
 }
 
 /** Returns null if the request does not include the member's tasks. */
-function ownedOf({ activeTasks, standbyTasks, warmupTasks }: StreamsGroupHeartbeatRequest): Tasks | null {
+function ownedOf({ activeTasks, standbyTasks, warmupTasks }: StreamsGroupHeartbeatRequest): TasksByKind | null {
   if (activeTasks === null || standbyTasks === null || warmupTasks === null) return null;
   return tasksFromLists({ activeTasks, standbyTasks, warmupTasks });
 }
@@ -114,11 +119,11 @@ function ownedOf({ activeTasks, standbyTasks, warmupTasks }: StreamsGroupHeartbe
  * Whether the member reports other tasks than it was assigned, which happens after a lost response. Kafka 4.3 does not
  * send the tasks again, and removes the member after its rebalance timeout.
  */
-function hasMissedTasks({ assigned }: StreamsMember, owned: Tasks | null): boolean {
+function hasMissedTasks({ assigned }: StreamsMember, owned: TasksByKind | null): boolean {
   return owned !== null && !isSameTasks(owned, assigned);
 }
 
-function unknownTask({ status, taskCounts }: ConfiguredTopology, owned: Tasks | null): ApiError | undefined {
+function unknownTask({ status, taskCounts }: ConfiguredTopology, owned: TasksByKind | null): ApiError | undefined {
   if (status !== undefined || owned === null) return undefined;
   for (const [id, partitions] of [...owned.active, ...owned.standby]) {
     const count = taskCounts.get(id);
@@ -134,25 +139,25 @@ function invalid(message: string): ApiError {
   return { code: errorCode.INVALID_REQUEST, message };
 }
 
-function staleStatus({ topology }: StreamsGroup, { topologyEpoch }: StreamsMember): GroupStatus[] {
+function staleStatus({ topology }: StreamsGroup, { topologyEpoch }: StreamsMember): StreamsGroupStatus[] {
   if (topology === undefined || topologyEpoch >= topology.epoch) return [];
   const statusDetail = `The member's topology epoch ${topologyEpoch} is behind the group's topology epoch ${topology.epoch}.`;
-  return [{ statusCode: statusCode.STALE_TOPOLOGY, statusDetail }];
+  return [{ statusCode: streamsStatusCode.STALE_TOPOLOGY, statusDetail }];
 }
 
 /** Best effort, as in Kafka: the shutdown request is not recorded. */
 function shutdownStatus(
   group: StreamsGroup,
   { memberId, shutdownApplication }: StreamsGroupHeartbeatRequest,
-  change: GroupChange,
-): GroupStatus[] {
+  change: PendingGroupChange,
+): StreamsGroupStatus[] {
   const requester = group.shutdownMemberId ?? (shutdownApplication ? memberId : undefined);
   if (requester === undefined) return [];
   change.whenAppended(() => {
     group.shutdownMemberId = requester;
   });
   const statusDetail = `Streams group member ${requester} encountered a fatal error and requested a shutdown for the entire application.`;
-  return [{ statusCode: statusCode.SHUTDOWN_APPLICATION, statusDetail }];
+  return [{ statusCode: streamsStatusCode.SHUTDOWN_APPLICATION, statusDetail }];
 }
 
 /** Returns the endpoints if tasks have moved since the member last got them. */
@@ -160,7 +165,7 @@ function endpoints(
   { state, group, topology }: MemberUpdate,
   member: StreamsMember,
   { hasOtherTasks, knownEpoch }: { readonly hasOtherTasks: boolean; readonly knownEpoch: number },
-  change: GroupChange,
+  change: PendingGroupChange,
 ): Partial<StreamsGroupHeartbeatResponse> {
   const epoch = group.endpointEpoch + (hasOtherTasks && member.userEndpoint !== null ? 1 : 0);
   change.whenAppended(() => {
@@ -168,7 +173,7 @@ function endpoints(
   });
   const currentEndpoints = (): StreamsGroupHeartbeatResponse["partitionsByUserEndpoint"] => {
     const others = [...group.members.values()].filter(({ id }) => id !== member.id);
-    return endpointPartitions([...others, member], topology, state.services.image().topics);
+    return listPartitionsByEndpoint([...others, member], topology, state.services.image().topics);
   };
   return {
     // A new group is not stored yet, so neither is its epoch.

@@ -2,12 +2,12 @@
 import type { Int64 } from "@samsa/protocol";
 import type { GroupRecord } from "../groups/group-record.ts";
 import type { StreamsMember } from "./members/streams-member.ts";
-import { type OwnedTasks, type Tasks, taskIds, tasksToLists } from "./tasks.ts";
+import { type OwnedTasks, type TasksByKind, tasksToLists, toTaskIdList } from "./tasks.ts";
 import type { Topology } from "./topology/topology.ts";
 
 export type StreamsGroupRecord = Extract<GroupRecord, { type: `StreamsGroup${string}` }>;
 
-export function memberRecord(groupId: string, member: StreamsMember): StreamsGroupRecord {
+export function streamsMemberRecord(groupId: string, member: StreamsMember): StreamsGroupRecord {
   const { instanceId, rackId, clientId, clientHost, rebalanceTimeoutMs, topologyEpoch, processId, userEndpoint } =
     member;
   const fields = {
@@ -31,7 +31,7 @@ export function topologyRecord(groupId: string, topology: Topology): StreamsGrou
   return { type: "StreamsGroupTopology", key: { groupId }, value: topology };
 }
 
-export interface GroupEpoch {
+export interface StreamsGroupEpochState {
   readonly epoch: number;
   readonly metadataHash: Int64;
   /** The epoch of the topology if all its topics exist; otherwise -1. */
@@ -43,7 +43,7 @@ export interface GroupEpoch {
 /** Topology descriptions need a plug-in (KIP-1331), which is not supported. */
 const noDescription = { storedDescriptionTopologyEpoch: -1, failedDescriptionTopologyEpoch: -1 };
 
-export function epochRecord(groupId: string, groupEpoch: GroupEpoch): StreamsGroupRecord {
+export function streamsGroupEpochRecord(groupId: string, groupEpoch: StreamsGroupEpochState): StreamsGroupRecord {
   const { assignmentConfigs, ...value } = groupEpoch;
   return {
     type: "StreamsGroupMetadata",
@@ -52,11 +52,11 @@ export function epochRecord(groupId: string, groupEpoch: GroupEpoch): StreamsGro
   };
 }
 
-export function targetAssignmentRecord(groupId: string, memberId: string, target: Tasks): StreamsGroupRecord {
+export function targetAssignmentRecord(groupId: string, memberId: string, target: TasksByKind): StreamsGroupRecord {
   return { type: "StreamsGroupTargetAssignmentMember", key: { groupId, memberId }, value: tasksToLists(target) };
 }
 
-export function targetEpochRecord(
+export function targetAssignmentEpochRecord(
   groupId: string,
   assignmentEpoch: number,
   assignmentTimestamp: number,
@@ -87,9 +87,9 @@ export function currentAssignmentRecord(groupId: string, member: StreamsMember):
 /** Only active tasks are recorded with their assignment epochs. */
 function recorded({ active, standby, warmup }: OwnedTasks) {
   const withoutEpochs = (tasks: OwnedTasks["standby"]) =>
-    taskIds(tasks).map((ids) => ({ ...ids, assignmentEpochs: null }));
+    toTaskIdList(tasks).map((ids) => ({ ...ids, assignmentEpochs: null }));
   return {
-    active: taskIds(active).map(({ subtopologyId, partitions }) => ({
+    active: toTaskIdList(active).map(({ subtopologyId, partitions }) => ({
       subtopologyId,
       partitions,
       assignmentEpochs: partitions.map((partition) => active.get(subtopologyId)?.get(partition) as number),

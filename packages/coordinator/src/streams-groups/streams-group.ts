@@ -6,18 +6,18 @@ import type { TopicsImage } from "@samsa/metadata/image";
 import type { CommittedTopic } from "../groups/group.ts";
 import { ModernGroup } from "../groups/modern-group.ts";
 import {
-  isReconciled,
-  newMember,
+  clientTagsToMap,
+  isMemberReconciled,
+  newStreamsMember,
   type StreamsMember,
-  tagsOf,
-  withAssignment,
-  withMetadata,
+  withCurrentAssignment,
+  withMemberMetadata,
 } from "./members/streams-member.ts";
 import { groupTombstones, memberTombstones, type StreamsGroupRecord } from "./streams-group-records.ts";
 import { TaskOwners } from "./task-owners.ts";
-import { noOwnedTasks, type Tasks, tasksFromLists } from "./tasks.ts";
+import { noOwnedTasks, type TasksByKind, tasksFromLists } from "./tasks.ts";
 import type { ConfiguredTopology } from "./topology/configured-topology.ts";
-import { subtopologyBySource, type Topology } from "./topology/topology.ts";
+import { subtopologyIdsBySourceTopic, type Topology } from "./topology/topology.ts";
 
 export class StreamsGroup extends ModernGroup<StreamsMember> {
   readonly type = "streams";
@@ -25,7 +25,7 @@ export class StreamsGroup extends ModernGroup<StreamsMember> {
   /** The settings that the assignor last used, by name. */
   assignmentConfigs: ReadonlyMap<string, string> = new Map();
   topology: Topology | undefined;
-  readonly targets = new Map<string, Tasks>();
+  readonly targets = new Map<string, TasksByKind>();
   readonly owners = new TaskOwners();
   /** Not in the log: the topology configured for the existing topics. */
   configured: ConfiguredTopology | undefined;
@@ -50,11 +50,11 @@ export class StreamsGroup extends ModernGroup<StreamsMember> {
         this.epoch = record.value.epoch;
         this.metadataHash = record.value.metadataHash;
         this.validatedTopologyEpoch = record.value.validatedTopologyEpoch;
-        this.assignmentConfigs = tagsOf(record.value.lastAssignmentConfigs ?? []);
+        this.assignmentConfigs = clientTagsToMap(record.value.lastAssignmentConfigs ?? []);
         return;
       case "StreamsGroupTopology":
         this.topology = record.value ?? undefined;
-        this.#sources = record.value === null ? new Map() : subtopologyBySource(record.value);
+        this.#sources = record.value === null ? new Map() : subtopologyIdsBySourceTopic(record.value);
         return;
       case "StreamsGroupTargetAssignmentMetadata":
         this.replayTargetEpoch(record.value);
@@ -80,7 +80,7 @@ export class StreamsGroup extends ModernGroup<StreamsMember> {
   }
 
   protected override isReconciled(member: StreamsMember, targetEpoch: number): boolean {
-    return isReconciled(member, targetEpoch);
+    return isMemberReconciled(member, targetEpoch);
   }
 
   protected override hasSince(
@@ -106,11 +106,11 @@ export class StreamsGroup extends ModernGroup<StreamsMember> {
       this.replayWithdrawal(memberId, record.type === "StreamsGroupCurrentMemberAssignment");
       return;
     }
-    const before = this.members.get(memberId) ?? newMember(memberId);
+    const before = this.members.get(memberId) ?? newStreamsMember(memberId);
     this.put(
       record.type === "StreamsGroupMemberMetadata"
-        ? withMetadata(before, record.value)
-        : withAssignment(before, record.value),
+        ? withMemberMetadata(before, record.value)
+        : withCurrentAssignment(before, record.value),
     );
   }
 

@@ -16,7 +16,7 @@ import { streamsGroupHeartbeatRequest } from "@samsa/protocol/messages/streams-g
 import { joinGroup } from "../classic-protocol/join-group.ts";
 import { leaveGroup } from "../classic-protocol/leave-group.ts";
 import { consumerGroupHeartbeat } from "../consumer-groups/consumer-group-heartbeat.ts";
-import { GroupState } from "../group-coordinator/group-state.ts";
+import { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
 import { type GroupRecord, groupRecordSerde } from "../groups/group-record.ts";
 import type { GroupSettings, StreamsGroupSettings } from "../groups/group-settings.ts";
 import { offsetCommit } from "../offsets/offset-commit.ts";
@@ -25,10 +25,10 @@ import { CoordinatorTestBed, type TranscriptOperation } from "../runtime/test-be
 import { streamsGroupDescribe } from "./streams-group-describe.ts";
 import { streamsGroupHeartbeat } from "./streams-group-heartbeat.ts";
 
-type Operation<Request> = CoordinatorOperation<GroupState, GroupRecord, Request, unknown>;
+type Operation<Request> = CoordinatorOperation<GroupCoordinatorState, GroupRecord, Request, unknown>;
 
 function transcript<Request>(request: MessageCodec<Request>, operation: Operation<Request>) {
-  return { operation, request } as unknown as TranscriptOperation<GroupState, GroupRecord>;
+  return { operation, request } as unknown as TranscriptOperation<GroupCoordinatorState, GroupRecord>;
 }
 
 const describeFirst: Operation<StreamsGroupDescribeRequest> = {
@@ -55,7 +55,7 @@ const defaults: StreamsGroupSettings = {
   acceptableRecoveryLag: 10_000,
 };
 
-function bed(): CoordinatorTestBed<GroupState, GroupRecord> {
+function bed(): CoordinatorTestBed<GroupCoordinatorState, GroupRecord> {
   let group = defaults;
   const settings = {
     initialRebalanceDelayMs: 0,
@@ -67,9 +67,9 @@ function bed(): CoordinatorTestBed<GroupState, GroupRecord> {
     streamsMembersMax: 3,
     streamsGroup: () => group,
   } as unknown as GroupSettings;
-  return new CoordinatorTestBed<GroupState, GroupRecord>({
+  return new CoordinatorTestBed<GroupCoordinatorState, GroupRecord>({
     serde: groupRecordSerde,
-    createState: (services) => new GroupState(services, () => settings),
+    createState: (services) => new GroupCoordinatorState(services, () => settings),
     operations,
     commands: {
       settings: (changed: Partial<StreamsGroupSettings>) => {

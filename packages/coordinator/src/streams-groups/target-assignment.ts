@@ -1,22 +1,22 @@
 /** The target assignment of a streams group. */
-import type { GroupState } from "../group-coordinator/group-state.ts";
-import type { GroupChange } from "../groups/group-change.ts";
+import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
+import type { PendingGroupChange } from "../groups/group-change.ts";
 import { recordTargetAssignment, type TargetAssignmentFormat } from "../groups/group-target.ts";
-import { assignSticky } from "./assignor/sticky-assignor.ts";
+import { assignTasksSticky } from "./assignor/sticky-assignor.ts";
 import type { StreamsMember } from "./members/streams-member.ts";
 import type { StreamsGroup } from "./streams-group.ts";
-import { targetAssignmentRecord, targetEpochRecord } from "./streams-group-records.ts";
-import { isSameTasks, noTasks, type Tasks } from "./tasks.ts";
+import { targetAssignmentEpochRecord, targetAssignmentRecord } from "./streams-group-records.ts";
+import { isSameTasks, noTasks, type TasksByKind } from "./tasks.ts";
 import type { ConfiguredTopology } from "./topology/configured-topology.ts";
 
 /** The number of standby copies of each stateful task. */
-export const standbyReplicasConfig = "num.standby.replicas";
+export const standbyReplicasConfigKey = "num.standby.replicas";
 
-const form: TargetAssignmentFormat<Tasks> = {
+const form: TargetAssignmentFormat<TasksByKind> = {
   nothing: noTasks,
   isSame: isSameTasks,
   ofMember: targetAssignmentRecord,
-  ofGroup: targetEpochRecord,
+  ofGroup: targetAssignmentEpochRecord,
 };
 
 export interface TaskAssignmentInput {
@@ -29,11 +29,11 @@ export interface TaskAssignmentInput {
 
 /** Returns the tasks of each member, by member id. */
 export function assignTasks(
-  state: GroupState,
+  state: GroupCoordinatorState,
   group: StreamsGroup,
   toAssign: TaskAssignmentInput,
-  change: GroupChange,
-): ReadonlyMap<string, Tasks> {
+  change: PendingGroupChange,
+): ReadonlyMap<string, TasksByKind> {
   const assignment = assign(group, toAssign);
   recordTargetAssignment(state, group, { ...toAssign, assignment }, form, change);
   return assignment;
@@ -43,16 +43,16 @@ export function assignTasks(
 function assign(
   group: StreamsGroup,
   { members, configured, assignmentConfigs }: TaskAssignmentInput,
-): ReadonlyMap<string, Tasks> {
+): ReadonlyMap<string, TasksByKind> {
   const { status, topology, taskCounts } = configured;
   if (status !== undefined || topology === undefined) return new Map();
-  return assignSticky({
+  return assignTasksSticky({
     members: members.map(({ id, processId }) => ({ id, processId, tasks: group.targets.get(id) ?? noTasks })),
     subtopologies: topology.subtopologies.map(({ subtopologyId: id, stateChangelogTopics }) => ({
       id,
       taskCount: taskCounts.get(id) ?? 0,
       isStateful: stateChangelogTopics.length > 0,
     })),
-    standbyReplicas: Number(assignmentConfigs.get(standbyReplicasConfig) ?? 0),
+    standbyReplicas: Number(assignmentConfigs.get(standbyReplicasConfigKey) ?? 0),
   });
 }

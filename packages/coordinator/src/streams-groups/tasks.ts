@@ -4,7 +4,7 @@
  *
  * Invariants: no sub-topology has an empty set; immutable.
  */
-import { isEqual, type PartitionEpochs, type Partitions } from "../groups/partition-epochs.ts";
+import { isSamePartitionEpochs, type PartitionEpochs, type PartitionsByTopicId } from "../groups/partition-epochs.ts";
 
 export const taskKinds = ["active", "standby", "warmup"] as const;
 export type TaskKind = (typeof taskKinds)[number];
@@ -13,7 +13,7 @@ export type TaskKind = (typeof taskKinds)[number];
 export type TaskSet = ReadonlyMap<string, ReadonlySet<number>>;
 
 /** The target or reported tasks of a member. */
-export type Tasks = { readonly [Kind in TaskKind]: TaskSet };
+export type TasksByKind = { readonly [Kind in TaskKind]: TaskSet };
 
 /**
  * A member's tasks by sub-topology id and partition, with the member epoch in which active tasks were assigned; 0 for
@@ -21,7 +21,7 @@ export type Tasks = { readonly [Kind in TaskKind]: TaskSet };
  */
 export type OwnedTasks = { readonly [Kind in TaskKind]: PartitionEpochs };
 
-export const noTasks: Tasks = { active: new Map(), standby: new Map(), warmup: new Map() };
+export const noTasks: TasksByKind = { active: new Map(), standby: new Map(), warmup: new Map() };
 export const noOwnedTasks: OwnedTasks = { active: new Map(), standby: new Map(), warmup: new Map() };
 
 /** The tasks of one sub-topology, in the format of protocol messages. */
@@ -36,7 +36,7 @@ export interface TaskLists {
   readonly warmupTasks: readonly TaskIds[];
 }
 
-export function tasksFromLists({ activeTasks, standbyTasks, warmupTasks }: TaskLists): Tasks {
+export function tasksFromLists({ activeTasks, standbyTasks, warmupTasks }: TaskLists): TasksByKind {
   return { active: taskSet(activeTasks), standby: taskSet(standbyTasks), warmup: taskSet(warmupTasks) };
 }
 
@@ -49,37 +49,37 @@ function taskSet(lists: readonly TaskIds[]): TaskSet {
   return tasks;
 }
 
-export function tasksToLists(tasks: Tasks | OwnedTasks) {
+export function tasksToLists(tasks: TasksByKind | OwnedTasks) {
   return {
-    activeTasks: taskIds(tasks.active),
-    standbyTasks: taskIds(tasks.standby),
-    warmupTasks: taskIds(tasks.warmup),
+    activeTasks: toTaskIdList(tasks.active),
+    standbyTasks: toTaskIdList(tasks.standby),
+    warmupTasks: toTaskIdList(tasks.warmup),
   };
 }
 
-export function taskIds(tasks: Partitions): { subtopologyId: string; partitions: number[] }[] {
+export function toTaskIdList(tasks: PartitionsByTopicId): { subtopologyId: string; partitions: number[] }[] {
   return [...tasks.keys()].sort().map((subtopologyId) => ({
     subtopologyId,
     partitions: [...(tasks.get(subtopologyId)?.keys() ?? [])].sort((a, b) => a - b),
   }));
 }
 
-export function isSameTasks(a: Tasks | OwnedTasks, b: Tasks | OwnedTasks): boolean {
+export function isSameTasks(a: TasksByKind | OwnedTasks, b: TasksByKind | OwnedTasks): boolean {
   return taskKinds.every(
-    (kind) => a[kind].size === b[kind].size && includesAll(a[kind], b[kind]) && includesAll(b[kind], a[kind]),
+    (kind) => a[kind].size === b[kind].size && includesAllTasks(a[kind], b[kind]) && includesAllTasks(b[kind], a[kind]),
   );
 }
 
 export function isSameOwnedTasks(a: OwnedTasks, b: OwnedTasks): boolean {
-  return taskKinds.every((kind) => isEqual(a[kind], b[kind]));
+  return taskKinds.every((kind) => isSamePartitionEpochs(a[kind], b[kind]));
 }
 
-export function isEmpty(tasks: Tasks | OwnedTasks): boolean {
+export function hasNoTasks(tasks: TasksByKind | OwnedTasks): boolean {
   return taskKinds.every((kind) => tasks[kind].size === 0);
 }
 
 /** Whether all of `others` are among `tasks`. */
-export function includesAll(tasks: Partitions, others: Partitions): boolean {
+export function includesAllTasks(tasks: PartitionsByTopicId, others: PartitionsByTopicId): boolean {
   return [...others].every(([subtopologyId, partitions]) => {
     const own = tasks.get(subtopologyId);
     return own !== undefined && [...partitions.keys()].every((partition) => own.has(partition));
@@ -87,7 +87,7 @@ export function includesAll(tasks: Partitions, others: Partitions): boolean {
 }
 
 /** Whether any of `others` is among `tasks` as the same kind of task. */
-export function includesAny(tasks: Tasks, others: OwnedTasks): boolean {
+export function includesAnyTask(tasks: TasksByKind, others: OwnedTasks): boolean {
   return taskKinds.some((kind) =>
     [...others[kind]].some(([subtopologyId, partitions]) => {
       const own = tasks[kind].get(subtopologyId);

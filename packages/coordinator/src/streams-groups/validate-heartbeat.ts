@@ -2,7 +2,7 @@
 import { errorCode } from "@samsa/protocol";
 import type { StreamsGroupHeartbeatRequest } from "@samsa/protocol/messages/streams-group-heartbeat-request";
 import type { ApiError } from "../groups/api-error.ts";
-import { memberEpoch } from "../groups/members/member-epoch.ts";
+import { specialMemberEpoch } from "../groups/members/member-epoch.ts";
 
 /** Large applications have a few dozen. Computing the partition counts goes through all of them repeatedly. */
 const subtopologiesMax = 1000;
@@ -29,9 +29,9 @@ function blank({ memberId, groupId, rackId }: StreamsGroupHeartbeatRequest): Api
 
 function epochError(request: StreamsGroupHeartbeatRequest): ApiError | undefined {
   const { memberEpoch: epoch } = request;
-  if (epoch === memberEpoch.joining) return joinError(request);
-  if (epoch === memberEpoch.leavingTemporarily) return invalid("InstanceId can't be null.");
-  if (epoch > memberEpoch.leavingTemporarily) return undefined;
+  if (epoch === specialMemberEpoch.joining) return joinError(request);
+  if (epoch === specialMemberEpoch.leavingTemporarily) return invalid("InstanceId can't be null.");
+  if (epoch > specialMemberEpoch.leavingTemporarily) return undefined;
   return invalid(`MemberEpoch is ${epoch}, but must be greater than or equal to -2.`);
 }
 
@@ -70,7 +70,7 @@ function taskError(request: StreamsGroupHeartbeatRequest): ApiError | undefined 
   const lists = [request.activeTasks, request.standbyTasks, request.warmupTasks];
   const isPartial = lists.some((list) => list === null) && lists.some((list) => list !== null);
   if (isPartial) return invalid("If one task-type is non-null, all must be non-null.");
-  const isUnasked = request.memberEpoch !== memberEpoch.joining && request.topology !== null;
+  const isUnasked = request.memberEpoch !== specialMemberEpoch.joining && request.topology !== null;
   return isUnasked ? invalid("Topology can only be provided when (re-)joining.") : undefined;
 }
 

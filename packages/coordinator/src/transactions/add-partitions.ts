@@ -1,11 +1,11 @@
 /** AddPartitionsToTxn: adds partitions to a producer's transaction, which begins with the first of them. */
 import { errorCode } from "@samsa/protocol";
 import type { CoordinatorOperation } from "../runtime/coordinator-operation.ts";
-import { differenceOf, type PartitionSet } from "./partition-set.ts";
-import { clientErrorOf } from "./refusal.ts";
-import { isWritingMarkers, type Transaction, withPartitions } from "./transaction.ts";
+import { toClientErrorCode } from "./client-errors.ts";
+import { type PartitionSet, partitionSetDifference } from "./partition-set.ts";
+import { isWritingMarkers, type Transaction, withAddedPartitions } from "./transaction.ts";
 import type { TransactionRecord } from "./transaction-record.ts";
-import type { TransactionState } from "./transaction-state.ts";
+import type { TransactionCoordinatorState } from "./transaction-state.ts";
 
 export interface TransactionPartitions {
   readonly transactionalId: string;
@@ -17,18 +17,23 @@ export interface TransactionPartitions {
 }
 
 /** The response is an error code. */
-export const addPartitions: CoordinatorOperation<TransactionState, TransactionRecord, TransactionPartitions, number> = {
+export const addPartitionsToTransaction: CoordinatorOperation<
+  TransactionCoordinatorState,
+  TransactionRecord,
+  TransactionPartitions,
+  number
+> = {
   handle(state, request) {
     const transaction = state.get(request.transactionalId);
     const error = problem(transaction, request);
     if (error !== errorCode.NONE || transaction === undefined) return { records: [], response: error };
     const isKnown =
-      transaction.status === "Ongoing" && differenceOf(request.partitions, transaction.partitions).size === 0;
+      transaction.status === "Ongoing" && partitionSetDifference(request.partitions, transaction.partitions).size === 0;
     if (isKnown) return { records: [], response: errorCode.NONE };
     const options = { version: request.version, nowMs: state.services.nowMs() };
-    return state.change([withPartitions(transaction, request.partitions, options)], errorCode.NONE);
+    return state.change([withAddedPartitions(transaction, request.partitions, options)], errorCode.NONE);
   },
-  refuse: (_request, error) => clientErrorOf(error),
+  refuse: (_request, error) => toClientErrorCode(error),
 };
 
 function problem(transaction: Transaction | undefined, request: TransactionPartitions): number {

@@ -3,9 +3,14 @@ import { errorCode } from "@samsa/protocol";
 import type { DescribeTransactionsResponseTransactionState as Description } from "@samsa/protocol/messages/describe-transactions-response";
 import type { CoordinatorOperation } from "../runtime/coordinator-operation.ts";
 import type { TransactionRecord } from "./transaction-record.ts";
-import type { TransactionState } from "./transaction-state.ts";
+import type { TransactionCoordinatorState } from "./transaction-state.ts";
 
-export const describeTransaction: CoordinatorOperation<TransactionState, TransactionRecord, string, Description> = {
+export const describeTransaction: CoordinatorOperation<
+  TransactionCoordinatorState,
+  TransactionRecord,
+  string,
+  Description
+> = {
   isReport: true,
   handle(state, transactionalId) {
     const transaction = state.get(transactionalId);

@@ -10,18 +10,18 @@ import { type Encodable, errorCode } from "@samsa/protocol";
 import type { EndTxnRequest } from "@samsa/protocol/messages/end-txn-request";
 import type { EndTxnResponse } from "@samsa/protocol/messages/end-txn-response";
 import type { CoordinatorOperation, CoordinatorResult } from "../runtime/coordinator-operation.ts";
-import { clientErrorOf, fencedErrorFor } from "./refusal.ts";
+import { fencedErrorForVersion, toClientErrorCode } from "./client-errors.ts";
 import {
   completeTransaction,
-  epochBumpVersion,
-  isLastEpoch,
+  epochBumpTransactionVersion,
+  isProducerEpochExhausted,
   isWritingMarkers,
-  prepareEnd,
+  prepareCommitOrAbort,
   type Transaction,
-  unsetValue,
+  unsetTransactionField,
 } from "./transaction.ts";
 import type { TransactionRecord } from "./transaction-record.ts";
-import type { TransactionState } from "./transaction-state.ts";
+import type { TransactionCoordinatorState } from "./transaction-state.ts";
 
 type Response = Encodable<EndTxnResponse>;
 
@@ -31,7 +31,12 @@ const raisesEpochVersion = 5;
 /** `end`: the transaction can be ended. Otherwise the error code, or NONE if it has already ended that way. */
 type Decision = "end" | number;
 
-export const endTransaction: CoordinatorOperation<TransactionState, TransactionRecord, EndTxnRequest, Response> = {
+export const endTransaction: CoordinatorOperation<
+  TransactionCoordinatorState,
+  TransactionRecord,
+  EndTxnRequest,
+  Response
+> = {
   handle(state, request, { apiVersion }) {
     const isRaised = apiVersion >= raisesEpochVersion;
     const transaction = state.get(request.transactionalId);
@@ -39,34 +44,42 @@ export const endTransaction: CoordinatorOperation<TransactionState, TransactionR
     if (result === "end" && transaction !== undefined) return end(state, transaction, request, isRaised);
     const error = result === "end" ? errorCode.INVALID_PRODUCER_ID_MAPPING : result;
     if (error === errorCode.NONE && isRaised) return { records: [], response: response(transaction) };
-    return { records: [], response: failed(fencedErrorFor(error, { knowsFenced: apiVersion >= knowsFencedVersion })) };
+    return {
+      records: [],
+      response: failed(fencedErrorForVersion(error, { knowsFenced: apiVersion >= knowsFencedVersion })),
+    };
   },
-  refuse: (_request, error) => failed(clientErrorOf(error)),
+  refuse: (_request, error) => failed(toClientErrorCode(error)),
 };
 
 function end(
-  state: TransactionState,
+  state: TransactionCoordinatorState,
   transaction: Transaction,
   { committed: isCommit }: EndTxnRequest,
   isRaised: boolean,
 ): CoordinatorResult<TransactionRecord, Response> {
   const nowMs = state.services.nowMs();
   const nextProducerId =
-    isRaised && isLastEpoch(transaction.producerEpoch) ? state.outside.nextProducerId() : unsetValue;
+    isRaised && isProducerEpochExhausted(transaction.producerEpoch)
+      ? state.outside.nextProducerId()
+      : unsetTransactionField;
   if (nextProducerId === undefined) return { records: [], response: failed(errorCode.COORDINATOR_LOAD_IN_PROGRESS) };
-  const version = isRaised ? epochBumpVersion : 0;
-  const next = prepareEnd(transaction, { isCommit, version, nextProducerId, nowMs });
+  const version = isRaised ? epochBumpTransactionVersion : 0;
+  const next = prepareCommitOrAbort(transaction, { isCommit, version, nextProducerId, nowMs });
   return state.change([next], isRaised ? response(completeTransaction(next, nowMs)) : failed(errorCode.NONE));
 }
 
 /** The response has the producer id and epoch for the next transaction. */
 function response(transaction: Transaction | undefined): Response {
-  const { producerId, producerEpoch } = transaction ?? { producerId: unsetValue, producerEpoch: unsetValue };
+  const { producerId, producerEpoch } = transaction ?? {
+    producerId: unsetTransactionField,
+    producerEpoch: unsetTransactionField,
+  };
   return { errorCode: errorCode.NONE, producerId, producerEpoch };
 }
 
 function failed(error: number): Response {
-  return { errorCode: error, producerId: unsetValue, producerEpoch: unsetValue };
+  return { errorCode: error, producerId: unsetTransactionField, producerEpoch: unsetTransactionField };
 }
 
 function judge(transaction: Transaction | undefined, request: EndTxnRequest): Decision {
@@ -96,7 +109,7 @@ function judgeRaised(transaction: Transaction | undefined, request: EndTxnReques
  */
 function isLastOfProducerBefore(transaction: Transaction, { producerId, producerEpoch }: EndTxnRequest): boolean {
   const isFirstEpoch = transaction.producerEpoch === 0 && transaction.producerId !== producerId;
-  return isFirstEpoch && transaction.previousProducerId === producerId && isLastEpoch(producerEpoch);
+  return isFirstEpoch && transaction.previousProducerId === producerId && isProducerEpochExhausted(producerEpoch);
 }
 
 function hasEndedAs({ status }: Transaction, { committed }: EndTxnRequest): boolean {

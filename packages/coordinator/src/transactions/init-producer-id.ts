@@ -9,18 +9,18 @@ import { type Encodable, errorCode } from "@samsa/protocol";
 import type { InitProducerIdRequest } from "@samsa/protocol/messages/init-producer-id-request";
 import type { InitProducerIdResponse } from "@samsa/protocol/messages/init-producer-id-response";
 import type { CoordinatorOperation, CoordinatorResult } from "../runtime/coordinator-operation.ts";
-import { abortAndFence } from "./abort-and-fence.ts";
-import { clientErrorOf, fencedErrorFor } from "./refusal.ts";
+import { abortAndFenceProducer } from "./abort-and-fence.ts";
+import { fencedErrorForVersion, toClientErrorCode } from "./client-errors.ts";
 import {
-  isLastEpoch,
+  isProducerEpochExhausted,
   isWritingMarkers,
   newTransaction,
   type Transaction,
-  unsetValue,
+  unsetTransactionField,
   withNewProducer,
 } from "./transaction.ts";
 import type { TransactionRecord } from "./transaction-record.ts";
-import type { TransactionState } from "./transaction-state.ts";
+import type { TransactionCoordinatorState } from "./transaction-state.ts";
 
 type Response = Encodable<InitProducerIdResponse>;
 type Result = CoordinatorResult<TransactionRecord, Response>;
@@ -28,7 +28,7 @@ type Result = CoordinatorResult<TransactionRecord, Response>;
 const knowsFencedVersion = 4;
 
 export const initTransactionalProducerId: CoordinatorOperation<
-  TransactionState,
+  TransactionCoordinatorState,
   TransactionRecord,
   InitProducerIdRequest,
   Response
@@ -36,14 +36,14 @@ export const initTransactionalProducerId: CoordinatorOperation<
   handle(state, request, { apiVersion }) {
     const refused = (error: number): Result => ({
       records: [],
-      response: failed(fencedErrorFor(error, { knowsFenced: apiVersion >= knowsFencedVersion })),
+      response: failed(fencedErrorForVersion(error, { knowsFenced: apiVersion >= knowsFencedVersion })),
     });
     const transaction = knownOrNew(state, request.transactionalId ?? "");
     if (transaction === undefined) return refused(errorCode.COORDINATOR_LOAD_IN_PROGRESS);
     if (isWritingMarkers(transaction)) return refused(errorCode.CONCURRENT_TRANSACTIONS);
     if (!mayGoOn(transaction, request)) return refused(errorCode.PRODUCER_FENCED);
     if (transaction.status === "Ongoing") {
-      const aborted = abortAndFence(state, transaction);
+      const aborted = abortAndFenceProducer(state, transaction);
       if (aborted === undefined) return refused(errorCode.COORDINATOR_LOAD_IN_PROGRESS);
       return state.change([aborted], failed(errorCode.CONCURRENT_TRANSACTIONS));
     }
@@ -52,14 +52,14 @@ export const initTransactionalProducerId: CoordinatorOperation<
     const { producerId, producerEpoch } = next;
     return state.change([next], { errorCode: errorCode.NONE, producerId, producerEpoch });
   },
-  refuse: (_request, error) => failed(clientErrorOf(error)),
+  refuse: (_request, error) => failed(toClientErrorCode(error)),
 };
 
 function failed(error: number): Response {
-  return { errorCode: error, producerId: unsetValue, producerEpoch: unsetValue };
+  return { errorCode: error, producerId: unsetTransactionField, producerEpoch: unsetTransactionField };
 }
 
-function knownOrNew(state: TransactionState, transactionalId: string): Transaction | undefined {
+function knownOrNew(state: TransactionCoordinatorState, transactionalId: string): Transaction | undefined {
   const known = state.get(transactionalId);
   if (known !== undefined) return known;
   const producerId = state.outside.nextProducerId();
@@ -68,29 +68,33 @@ function knownOrNew(state: TransactionState, transactionalId: string): Transacti
 
 /** Whether the producer id and epoch in the request, if any, are those of the last producer. */
 function mayGoOn(transaction: Transaction, { producerId, producerEpoch }: InitProducerIdRequest): boolean {
-  if (producerId === unsetValue || transaction.producerEpoch === unsetValue || producerId === transaction.producerId)
+  if (
+    producerId === unsetTransactionField ||
+    transaction.producerEpoch === unsetTransactionField ||
+    producerId === transaction.producerId
+  )
     return true;
-  return producerId === transaction.previousProducerId && isLastEpoch(producerEpoch);
+  return producerId === transaction.previousProducerId && isProducerEpochExhausted(producerEpoch);
 }
 
 /** Returns the next state or an error code. */
 function nextProducer(
-  state: TransactionState,
+  state: TransactionCoordinatorState,
   transaction: Transaction,
   request: InitProducerIdRequest,
 ): Transaction | number {
   const { producerId, producerEpoch, lastProducerEpoch } = transaction;
   const { transactionTimeoutMs: timeoutMs, producerEpoch: claimedEpoch } = request;
-  const isNew = request.producerId === unsetValue;
+  const isNew = request.producerId === unsetTransactionField;
   const nowMs = state.services.nowMs();
-  const isCurrent = producerEpoch === unsetValue || claimedEpoch === producerEpoch;
+  const isCurrent = producerEpoch === unsetTransactionField || claimedEpoch === producerEpoch;
   if (!isNew && !isCurrent) {
     if (claimedEpoch !== lastProducerEpoch) return errorCode.PRODUCER_FENCED;
     // The request is a retry after a lost response.
     return withNewProducer(transaction, { producerId, producerEpoch, lastProducerEpoch, timeoutMs }, nowMs);
   }
-  const last = isNew ? unsetValue : producerEpoch;
-  if (!isLastEpoch(producerEpoch)) {
+  const last = isNew ? unsetTransactionField : producerEpoch;
+  if (!isProducerEpochExhausted(producerEpoch)) {
     const next = { producerId, producerEpoch: producerEpoch + 1, lastProducerEpoch: last, timeoutMs };
     return withNewProducer(transaction, next, nowMs);
   }

@@ -2,17 +2,17 @@
 import assert from "node:assert";
 import { test } from "node:test";
 import type { ListTransactionsRequest } from "@samsa/protocol/messages/list-transactions-request";
-import { transactionFilter, unknownStateFilters } from "./list-transactions.ts";
-import { partitionSet } from "./partition-set.ts";
-import { newTransaction, withPartitions } from "./transaction.ts";
+import { compileTransactionFilter, unknownStateFilters } from "./list-transactions.ts";
+import { toPartitionSet } from "./partition-set.ts";
+import { newTransaction, withAddedPartitions } from "./transaction.ts";
 
 const everything = { stateFilters: [], producerIdFilters: [], durationFilter: -1, transactionalIdPattern: null };
 const idle = newTransaction("idle-1", 1);
-const partitions = partitionSet([{ name: "t", partitions: [0] }]);
-const open = withPartitions(newTransaction("open-1", 2), partitions, { version: 2, nowMs: 1000 });
+const partitions = toPartitionSet([{ name: "t", partitions: [0] }]);
+const open = withAddedPartitions(newTransaction("open-1", 2), partitions, { version: 2, nowMs: 1000 });
 
 async function listed(request: Partial<ListTransactionsRequest>, nowMs = 2000): Promise<string[]> {
-  const filter = await transactionFilter({ ...everything, ...request });
+  const filter = await compileTransactionFilter({ ...everything, ...request });
   assert(filter !== undefined);
   return [idle, open].filter((each) => filter.matches(each, nowMs)).map(({ transactionalId }) => transactionalId);
 }
@@ -32,5 +32,5 @@ test("ListTransactions filters by state, producer id, duration and pattern, alon
 
 test("ListTransactions reports unknown states and an invalid pattern", async () => {
   assert.deepEqual(unknownStateFilters({ ...everything, stateFilters: ["Dead", "ongoing", "x"] }), ["ongoing", "x"]);
-  assert.equal(await transactionFilter({ ...everything, transactionalIdPattern: "(" }), undefined);
+  assert.equal(await compileTransactionFilter({ ...everything, transactionalIdPattern: "(" }), undefined);
 });

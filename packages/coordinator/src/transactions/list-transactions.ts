@@ -6,7 +6,7 @@ import type { RE2JS } from "re2js";
 import type { CoordinatorOperation } from "../runtime/coordinator-operation.ts";
 import { type Transaction, transactionStatuses } from "./transaction.ts";
 import type { TransactionRecord } from "./transaction-record.ts";
-import type { TransactionState } from "./transaction-state.ts";
+import type { TransactionCoordinatorState } from "./transaction-state.ts";
 
 /** Selects the transactions to list. */
 export interface TransactionFilter {
@@ -14,7 +14,7 @@ export interface TransactionFilter {
 }
 
 export const listTransactions: CoordinatorOperation<
-  TransactionState,
+  TransactionCoordinatorState,
   TransactionRecord,
   TransactionFilter,
   Pick<ListTransactionsResponse, "errorCode" | "transactionStates">
@@ -39,7 +39,9 @@ export function unknownStateFilters({ stateFilters }: ListTransactionsRequest): 
 }
 
 /** Returns undefined if the pattern is invalid. */
-export async function transactionFilter(request: ListTransactionsRequest): Promise<TransactionFilter | undefined> {
+export async function compileTransactionFilter(
+  request: ListTransactionsRequest,
+): Promise<TransactionFilter | undefined> {
   const pattern = await patternOf(request.transactionalIdPattern);
   if (pattern === "invalid") return undefined;
   const states = new Set(request.stateFilters);

@@ -6,7 +6,7 @@ import { backoffMs } from "@samsa/env";
 import { errorByCode, errorCode } from "@samsa/protocol";
 import type { CoordinatorResult } from "../runtime/coordinator-operation.ts";
 import type { CoordinatorServices } from "../runtime/coordinator-state.ts";
-import { eachPartition, type TopicPartition } from "./partition-set.ts";
+import { iteratePartitions, type TopicPartition } from "./partition-set.ts";
 import { completeTransaction, type Transaction } from "./transaction.ts";
 import type { TransactionRecord } from "./transaction-record.ts";
 import type { TransactionMarker, TransactionServices } from "./transaction-services.ts";
@@ -26,7 +26,7 @@ interface MarkerProgress {
 
 type Change = (transaction: Transaction) => CoordinatorResult<TransactionRecord, void>;
 
-export class MarkerWriter {
+export class TransactionMarkerWriter {
   readonly #services: CoordinatorServices<TransactionRecord>;
   readonly #outside: TransactionServices;
   readonly #change: Change;
@@ -38,7 +38,7 @@ export class MarkerWriter {
   }
 
   write(transaction: Transaction): void {
-    const partitions = [...eachPartition(transaction.partitions)];
+    const partitions = [...iteratePartitions(transaction.partitions)];
     const progress = { transaction, missing: new Set(partitions), failed: [], retries: 0 };
     this.#try(progress, partitions);
   }

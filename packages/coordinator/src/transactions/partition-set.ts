@@ -7,9 +7,9 @@ export interface TopicPartition {
   readonly partition: number;
 }
 
-export const noPartitions: PartitionSet = new Map();
+export const emptyPartitionSet: PartitionSet = new Map();
 
-export function partitionSet(
+export function toPartitionSet(
   topics: Iterable<{ readonly name: string; readonly partitions: readonly number[] }>,
 ): PartitionSet {
   const set = new Map<string, Set<number>>();
@@ -21,14 +21,14 @@ export function partitionSet(
   return set;
 }
 
-export function unionOf(left: PartitionSet, right: PartitionSet): PartitionSet {
-  return partitionSet(
+export function partitionSetUnion(left: PartitionSet, right: PartitionSet): PartitionSet {
+  return toPartitionSet(
     [left, right].flatMap((set) => Array.from(set, ([name, own]) => ({ name, partitions: [...own] }))),
   );
 }
 
 /** Returns the partitions that are in `of` but not in `without`. */
-export function differenceOf(of: PartitionSet, without: PartitionSet = noPartitions): PartitionSet {
+export function partitionSetDifference(of: PartitionSet, without: PartitionSet = emptyPartitionSet): PartitionSet {
   const left = new Map<string, Set<number>>();
   for (const [topic, partitions] of of) {
     const others = without.get(topic);
@@ -38,6 +38,6 @@ export function differenceOf(of: PartitionSet, without: PartitionSet = noPartiti
   return left;
 }
 
-export function* eachPartition(set: PartitionSet): IterableIterator<TopicPartition> {
+export function* iteratePartitions(set: PartitionSet): IterableIterator<TopicPartition> {
   for (const [topic, partitions] of set) for (const partition of partitions) yield { topic, partition };
 }

@@ -1,18 +1,18 @@
 /** Transaction records are compared with bytes that Apache Kafka 4.3.1 wrote. */
 import assert from "node:assert";
 import { test } from "node:test";
-import { partitionSet } from "./partition-set.ts";
-import { newTransaction, prepareEnd, withNewProducer, withPartitions } from "./transaction.ts";
-import { recordOf, transactionOf, transactionRecordSerde } from "./transaction-record.ts";
+import { toPartitionSet } from "./partition-set.ts";
+import { newTransaction, prepareCommitOrAbort, withAddedPartitions, withNewProducer } from "./transaction.ts";
+import { transactionFromRecord, transactionRecordSerde, transactionToRecord } from "./transaction-record.ts";
 
 const producer = { producerId: 0, producerEpoch: 4, lastProducerEpoch: -1, timeoutMs: 60_000 };
 const empty = withNewProducer(newTransaction("a", 0), producer, 1_797_758_621_195);
-const partitions = partitionSet([{ name: "t", partitions: [0] }]);
-const open = withPartitions(empty, partitions, { version: 2, nowMs: 1_797_758_625_052 });
+const partitions = toPartitionSet([{ name: "t", partitions: [0] }]);
+const open = withAddedPartitions(empty, partitions, { version: 2, nowMs: 1_797_758_625_052 });
 
 function bytesOf(transaction: typeof open, transactionVersion: number): string | undefined {
   return transactionRecordSerde(() => transactionVersion)
-    .encode(recordOf(transaction))
+    .encode(transactionToRecord(transaction))
     .value?.toString("hex");
 }
 
@@ -24,13 +24,18 @@ test("transaction log records have the expected bytes, with and without an open 
 });
 
 test("transaction.version 0 writes the old transaction log format, and both formats are read", () => {
-  const decided = prepareEnd(open, { isCommit: true, version: 0, nextProducerId: -1, nowMs: 1_797_758_625_052 });
+  const decided = prepareCommitOrAbort(open, {
+    isCommit: true,
+    version: 0,
+    nextProducerId: -1,
+    nowMs: 1_797_758_625_052,
+  });
   const value = bytesOf(decided, 0);
   assert.equal(value?.slice(0, 4), "0000");
   const serde = transactionRecordSerde(() => 2);
-  const { key } = serde.encode(recordOf(decided));
+  const { key } = serde.encode(transactionToRecord(decided));
   const record = serde.decode(key, Buffer.from(value ?? "", "hex"));
   assert(record?.value);
   // Fields that the old version lacks have their defaults.
-  assert.deepEqual(transactionOf("a", record.value), { ...decided, previousProducerId: -1 });
+  assert.deepEqual(transactionFromRecord("a", record.value), { ...decided, previousProducerId: -1 });
 });

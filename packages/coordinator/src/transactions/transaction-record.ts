@@ -2,19 +2,23 @@
 import { ProtocolError } from "@samsa/protocol";
 import { transactionLogKey } from "@samsa/protocol/messages/transaction-log-key";
 import { type TransactionLogValue, transactionLogValue } from "@samsa/protocol/messages/transaction-log-value";
-import { createRecordSerde, type RecordOf, type RecordSerde } from "../runtime/record-serde.ts";
-import { partitionSet } from "./partition-set.ts";
-import { type Transaction, transactionStatuses, unsetValue } from "./transaction.ts";
+import { type CoordinatorRecordOf, createRecordSerde, type RecordSerde } from "../runtime/record-serde.ts";
+import { toPartitionSet } from "./partition-set.ts";
+import { type Transaction, transactionStatuses, unsetTransactionField } from "./transaction.ts";
 
 const kinds = {
   TransactionLog: { key: transactionLogKey, value: transactionLogValue, valueVersion: 1 },
 } as const;
 
-export type TransactionRecord = RecordOf<typeof kinds>;
+export type TransactionRecord = CoordinatorRecordOf<typeof kinds>;
 
 const oldVersion = 0;
 /** Defaults for the fields that the old version of values lacks. */
-const notInOldVersion = { previousProducerId: unsetValue, nextProducerId: unsetValue, clientTransactionVersion: 0 };
+const notInOldVersion = {
+  previousProducerId: unsetTransactionField,
+  nextProducerId: unsetTransactionField,
+  clientTransactionVersion: 0,
+};
 
 /**
  * Brokers before `transaction.version` 1 can only read the old version of values, so that is written until the feature
@@ -33,7 +37,7 @@ export function transactionRecordSerde(transactionVersion: () => number): Record
   };
 }
 
-export function recordOf(transaction: Transaction): TransactionRecord {
+export function transactionToRecord(transaction: Transaction): TransactionRecord {
   const { transactionalId, status, partitions } = transaction;
   return {
     type: "TransactionLog",
@@ -43,7 +47,7 @@ export function recordOf(transaction: Transaction): TransactionRecord {
       previousProducerId: transaction.previousProducerId,
       nextProducerId: transaction.nextProducerId,
       producerEpoch: transaction.producerEpoch,
-      nextProducerEpoch: unsetValue,
+      nextProducerEpoch: unsetTransactionField,
       transactionTimeoutMs: transaction.timeoutMs,
       transactionStatus: transactionStatuses.indexOf(status),
       transactionPartitions:
@@ -57,11 +61,11 @@ export function recordOf(transaction: Transaction): TransactionRecord {
   };
 }
 
-export function tombstoneOf({ transactionalId }: Transaction): TransactionRecord {
+export function transactionTombstone({ transactionalId }: Transaction): TransactionRecord {
   return { type: "TransactionLog", key: { transactionalId }, value: null };
 }
 
-export function transactionOf(transactionalId: string, value: TransactionLogValue): Transaction {
+export function transactionFromRecord(transactionalId: string, value: TransactionLogValue): Transaction {
   const status = transactionStatuses[value.transactionStatus];
   if (status === undefined)
     throw new ProtocolError("transactionStatus", `unknown transaction status ${value.transactionStatus}`);
@@ -72,10 +76,10 @@ export function transactionOf(transactionalId: string, value: TransactionLogValu
     producerEpoch: value.producerEpoch,
     previousProducerId: Number(value.previousProducerId),
     nextProducerId: Number(value.nextProducerId),
-    lastProducerEpoch: unsetValue,
+    lastProducerEpoch: unsetTransactionField,
     timeoutMs: value.transactionTimeoutMs,
     status,
-    partitions: partitionSet(partitions.map(({ topic: name, partitionIds }) => ({ name, partitions: partitionIds }))),
+    partitions: toPartitionSet(partitions.map(({ topic: name, partitionIds }) => ({ name, partitions: partitionIds }))),
     startMs: Number(value.transactionStartTimestampMs),
     lastUpdateMs: Number(value.transactionLastUpdateTimestampMs),
     version: value.clientTransactionVersion,

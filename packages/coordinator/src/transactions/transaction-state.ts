@@ -6,24 +6,26 @@
  */
 import type { CoordinatorResult } from "../runtime/coordinator-operation.ts";
 import type { CoordinatorServices, CoordinatorState } from "../runtime/coordinator-state.ts";
-import { MarkerWriter } from "./marker-writer.ts";
-import { abortTimedOutTransactions, removeExpired } from "./overdue.ts";
+import { TransactionMarkerWriter } from "./marker-writer.ts";
 import { isWritingMarkers, type Transaction } from "./transaction.ts";
-import { recordOf, type TransactionRecord, transactionOf } from "./transaction-record.ts";
+import { abortTimedOutTransactions, removeExpiredTransactionalIds } from "./transaction-expiry.ts";
+import { type TransactionRecord, transactionFromRecord, transactionToRecord } from "./transaction-record.ts";
 import type { TransactionServices } from "./transaction-services.ts";
 
 const transactionVersionFeature = "transaction.version";
 
-export class TransactionState implements CoordinatorState<TransactionRecord> {
+export class TransactionCoordinatorState implements CoordinatorState<TransactionRecord> {
   readonly services: CoordinatorServices<TransactionRecord>;
   readonly outside: TransactionServices;
   readonly #transactions = new Map<string, Transaction>();
-  readonly #markers: MarkerWriter;
+  readonly #markers: TransactionMarkerWriter;
 
   constructor(services: CoordinatorServices<TransactionRecord>, outside: TransactionServices) {
     this.services = services;
     this.outside = outside;
-    this.#markers = new MarkerWriter(services, outside, (transaction) => this.change([transaction], undefined));
+    this.#markers = new TransactionMarkerWriter(services, outside, (transaction) =>
+      this.change([transaction], undefined),
+    );
   }
 
   get(transactionalId: string): Transaction | undefined {
@@ -42,7 +44,7 @@ export class TransactionState implements CoordinatorState<TransactionRecord> {
   /** Applies the next states of transactions, and starts writing markers for those that end. */
   change<Response>(next: readonly Transaction[], response: Response): CoordinatorResult<TransactionRecord, Response> {
     return {
-      records: next.map(recordOf),
+      records: next.map(transactionToRecord),
       response,
       isDivisible: true,
       // Restores fields that are not in the log.
@@ -57,7 +59,7 @@ export class TransactionState implements CoordinatorState<TransactionRecord> {
 
   replay({ key: { transactionalId }, value }: TransactionRecord): void {
     if (value === null) this.#transactions.delete(transactionalId);
-    else this.#transactions.set(transactionalId, transactionOf(transactionalId, value));
+    else this.#transactions.set(transactionalId, transactionFromRecord(transactionalId, value));
   }
 
   /** This topic has no transactional records. */
@@ -67,7 +69,7 @@ export class TransactionState implements CoordinatorState<TransactionRecord> {
     for (const transaction of this.all()) if (isWritingMarkers(transaction)) this.#markers.write(transaction);
     const { timeoutCheckIntervalMs, expirationCheckIntervalMs } = this.outside.settings();
     this.#every("timeouts", timeoutCheckIntervalMs, () => abortTimedOutTransactions(this));
-    this.#every("expiration", expirationCheckIntervalMs, () => removeExpired(this));
+    this.#every("expiration", expirationCheckIntervalMs, () => removeExpiredTransactionalIds(this));
   }
 
   metadataChanged(): void {}

@@ -5,7 +5,7 @@
  * From transaction version 2 on (KIP-890), ending a transaction increases the producer epoch, so that late requests of
  * one transaction cannot affect the next.
  */
-import { noPartitions, type PartitionSet, unionOf } from "./partition-set.ts";
+import { emptyPartitionSet, type PartitionSet, partitionSetUnion } from "./partition-set.ts";
 
 /** Transaction states as Kafka names them; the index is the number in the log. The last two are never written. */
 export const transactionStatuses = [
@@ -42,14 +42,14 @@ export interface Transaction {
   readonly version: number;
 }
 
-export const unsetValue = -1;
+export const unsetTransactionField = -1;
 /** From this version on, ending a transaction increases the epoch. */
-export const epochBumpVersion = 2;
+export const epochBumpTransactionVersion = 2;
 /** The highest possible epoch. Producers only get lower ones, so that the last one can still be fenced. */
 const highestEpoch = 32_767;
 
 /** Whether the epochs are exhausted, so that producers need a new id. */
-export function isLastEpoch(epoch: number): boolean {
+export function isProducerEpochExhausted(epoch: number): boolean {
   return epoch >= highestEpoch - 1;
 }
 
@@ -64,9 +64,19 @@ function changed(transaction: Transaction, nowMs: number, changes: Partial<Trans
 
 export function newTransaction(transactionalId: string, producerId: number): Transaction {
   return {
-    ...{ transactionalId, producerId, previousProducerId: unsetValue, nextProducerId: unsetValue },
-    ...{ producerEpoch: unsetValue, lastProducerEpoch: unsetValue, timeoutMs: 0, version: 0 },
-    ...{ status: "Empty", partitions: noPartitions, startMs: unsetValue, lastUpdateMs: unsetValue },
+    ...{
+      transactionalId,
+      producerId,
+      previousProducerId: unsetTransactionField,
+      nextProducerId: unsetTransactionField,
+    },
+    ...{ producerEpoch: unsetTransactionField, lastProducerEpoch: unsetTransactionField, timeoutMs: 0, version: 0 },
+    ...{
+      status: "Empty",
+      partitions: emptyPartitionSet,
+      startMs: unsetTransactionField,
+      lastUpdateMs: unsetTransactionField,
+    },
   };
 }
 
@@ -74,16 +84,21 @@ type ProducerOf = Pick<Transaction, "producerId" | "producerEpoch" | "lastProduc
 
 /** Returns the state with a new producer, which fences any with another epoch. */
 export function withNewProducer(transaction: Transaction, producer: ProducerOf, nowMs: number): Transaction {
-  return changed(transaction, nowMs, { ...producer, status: "Empty", partitions: noPartitions, startMs: unsetValue });
+  return changed(transaction, nowMs, {
+    ...producer,
+    status: "Empty",
+    partitions: emptyPartitionSet,
+    startMs: unsetTransactionField,
+  });
 }
 
-export function withPartitions(
+export function withAddedPartitions(
   transaction: Transaction,
   added: PartitionSet,
   { version, nowMs }: { readonly version: number; readonly nowMs: number },
 ): Transaction {
   const startMs = transaction.status === "Ongoing" ? transaction.startMs : nowMs;
-  const partitions = unionOf(transaction.partitions, added);
+  const partitions = partitionSetUnion(transaction.partitions, added);
   return changed(transaction, nowMs, { status: "Ongoing", partitions, startMs, version });
 }
 
@@ -96,12 +111,12 @@ export interface EndTransactionOptions {
 }
 
 /** Returns the state after the decision to commit or abort; the markers are still to be written. */
-export function prepareEnd(
+export function prepareCommitOrAbort(
   transaction: Transaction,
   { isCommit, version, nextProducerId, nowMs }: EndTransactionOptions,
 ): Transaction {
   const { producerEpoch, status } = transaction;
-  const isRaised = version >= epochBumpVersion;
+  const isRaised = version >= epochBumpTransactionVersion;
   return changed(transaction, nowMs, {
     status: isCommit ? "PrepareCommit" : "PrepareAbort",
     ...(isRaised ? { producerEpoch: epochAfter(producerEpoch), lastProducerEpoch: producerEpoch } : {}),
@@ -117,9 +132,13 @@ export function prepareAbortAndFence(
   transaction: Transaction,
   options: Omit<EndTransactionOptions, "isCommit">,
 ): Transaction {
-  const aborting = prepareEnd(transaction, { ...options, isCommit: false });
-  if (options.version >= epochBumpVersion) return aborting;
-  return { ...aborting, producerEpoch: epochAfter(transaction.producerEpoch), lastProducerEpoch: unsetValue };
+  const aborting = prepareCommitOrAbort(transaction, { ...options, isCommit: false });
+  if (options.version >= epochBumpTransactionVersion) return aborting;
+  return {
+    ...aborting,
+    producerEpoch: epochAfter(transaction.producerEpoch),
+    lastProducerEpoch: unsetTransactionField,
+  };
 }
 
 function epochAfter(epoch: number): number {
@@ -131,8 +150,8 @@ export function completeTransaction(transaction: Transaction, nowMs: number): Tr
   const { nextProducerId, status } = transaction;
   return changed(transaction, nowMs, {
     status: status === "PrepareCommit" ? "CompleteCommit" : "CompleteAbort",
-    partitions: noPartitions,
-    nextProducerId: unsetValue,
-    ...(nextProducerId === unsetValue ? {} : { producerId: nextProducerId, producerEpoch: 0 }),
+    partitions: emptyPartitionSet,
+    nextProducerId: unsetTransactionField,
+    ...(nextProducerId === unsetTransactionField ? {} : { producerId: nextProducerId, producerEpoch: 0 }),
   });
 }

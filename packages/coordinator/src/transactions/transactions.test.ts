@@ -3,7 +3,7 @@ import assert from "node:assert";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { emptyImage, MetadataDelta, type MetadataImage } from "@samsa/metadata/image";
+import { emptyMetadataImage, MetadataDelta, type MetadataImage } from "@samsa/metadata/image";
 import { errorByCode, errorCode, type MessageCodec } from "@samsa/protocol";
 import {
   type AddPartitionsToTxnRequest,
@@ -19,30 +19,37 @@ import type { TransactionLogValue } from "@samsa/protocol/messages/transaction-l
 import { buildRecordBatch } from "@samsa/protocol/records";
 import type { CoordinatorOperation } from "../runtime/coordinator-operation.ts";
 import { CoordinatorTestBed, type TranscriptOperation } from "../runtime/test-bed.ts";
-import { addPartitions, type TransactionPartitions } from "./add-partitions.ts";
+import { addPartitionsToTransaction, type TransactionPartitions } from "./add-partitions.ts";
 import { describeTransaction } from "./describe-transaction.ts";
 import { endTransaction } from "./end-transaction.ts";
 import { initTransactionalProducerId } from "./init-producer-id.ts";
-import { eachPartition, partitionSet } from "./partition-set.ts";
+import { iteratePartitions, toPartitionSet } from "./partition-set.ts";
 import { type TransactionRecord, transactionRecordSerde } from "./transaction-record.ts";
 import type { TransactionServices } from "./transaction-services.ts";
-import { TransactionState } from "./transaction-state.ts";
-import { type Verification, verifyPartitions } from "./verify-partitions.ts";
+import { TransactionCoordinatorState } from "./transaction-state.ts";
+import { type PartitionVerificationResult, verifyPartitionsInTransaction } from "./verify-partitions.ts";
 
-type Operation<Request, Response> = CoordinatorOperation<TransactionState, TransactionRecord, Request, Response>;
+type Operation<Request, Response> = CoordinatorOperation<
+  TransactionCoordinatorState,
+  TransactionRecord,
+  Request,
+  Response
+>;
 
 /** Formats a response for a transcript. */
 function formatted(response: unknown): unknown {
   if (typeof response === "number") return { errorCode: response };
-  const absent = (response as Partial<Verification>).absent;
-  return absent === undefined ? response : { ...(response as Verification), absent: [...eachPartition(absent)] };
+  const absent = (response as Partial<PartitionVerificationResult>).absent;
+  return absent === undefined
+    ? response
+    : { ...(response as PartitionVerificationResult), absent: [...iteratePartitions(absent)] };
 }
 
 function transcript<Request, Inner, Response>(
   request: MessageCodec<Request>,
   operation: Operation<Inner, Response>,
   inner: (request: Request) => Inner,
-): TranscriptOperation<TransactionState, TransactionRecord> {
+): TranscriptOperation<TransactionCoordinatorState, TransactionRecord> {
   const whole: Operation<Request, unknown> = {
     handle(state, given, context) {
       const result = operation.handle(state, inner(given), context);
@@ -50,7 +57,10 @@ function transcript<Request, Inner, Response>(
     },
     refuse: (given, error, context) => formatted(operation.refuse(inner(given), error, context)),
   };
-  return { operation: whole, request } as unknown as TranscriptOperation<TransactionState, TransactionRecord>;
+  return { operation: whole, request } as unknown as TranscriptOperation<
+    TransactionCoordinatorState,
+    TransactionRecord
+  >;
 }
 
 function partitionsOf(version: number): (request: AddPartitionsToTxnRequest) => TransactionPartitions {
@@ -61,7 +71,7 @@ function partitionsOf(version: number): (request: AddPartitionsToTxnRequest) => 
       transactionalId,
       producerId: Number(producerId),
       producerEpoch,
-      partitions: partitionSet(topics),
+      partitions: toPartitionSet(topics),
       version,
     };
   };
@@ -70,9 +80,9 @@ function partitionsOf(version: number): (request: AddPartitionsToTxnRequest) => 
 const same = <T>(request: T): T => request;
 const operations = {
   init: transcript(initProducerIdRequest, initTransactionalProducerId, same),
-  add: transcript(addPartitionsToTxnRequest, addPartitions, partitionsOf(2)),
-  "add-old": transcript(addPartitionsToTxnRequest, addPartitions, partitionsOf(0)),
-  verify: transcript(addPartitionsToTxnRequest, verifyPartitions, partitionsOf(0)),
+  add: transcript(addPartitionsToTxnRequest, addPartitionsToTransaction, partitionsOf(2)),
+  "add-old": transcript(addPartitionsToTxnRequest, addPartitionsToTransaction, partitionsOf(0)),
+  verify: transcript(addPartitionsToTxnRequest, verifyPartitionsInTransaction, partitionsOf(0)),
   end: transcript(endTxnRequest, endTransaction, same),
   describe: transcript(describeTransactionsRequest, describeTransaction, firstId),
 };
@@ -82,13 +92,13 @@ function firstId({ transactionalIds }: DescribeTransactionsRequest): string {
 }
 
 function withFeature(featureLevel: number): MetadataImage {
-  const delta = new MetadataDelta(emptyImage);
+  const delta = new MetadataDelta(emptyMetadataImage);
   delta.replay({ type: "FeatureLevelRecord", version: 0, message: { name: "transaction.version", featureLevel } });
-  return delta.apply(emptyImage.provenance);
+  return delta.apply(emptyMetadataImage.provenance);
 }
 
 /** A coordinator with the topic `t`, and services that a transcript can control. */
-function bed(): CoordinatorTestBed<TransactionState, TransactionRecord> {
+function bed(): CoordinatorTestBed<TransactionCoordinatorState, TransactionRecord> {
   let image = withFeature(2);
   let nextProducerId = 1000;
   let idsLeft = Number.POSITIVE_INFINITY;
@@ -113,9 +123,9 @@ function bed(): CoordinatorTestBed<TransactionState, TransactionRecord> {
     },
   };
   const serde = transactionRecordSerde(() => image.features.level("transaction.version"));
-  const coordinator = new CoordinatorTestBed<TransactionState, TransactionRecord>({
+  const coordinator = new CoordinatorTestBed<TransactionCoordinatorState, TransactionRecord>({
     serde,
-    createState: (services) => new TransactionState(services, outside),
+    createState: (services) => new TransactionCoordinatorState(services, outside),
     operations,
     image: () => image,
     commands: {

@@ -5,31 +5,34 @@
 import { errorCode } from "@samsa/protocol";
 import type { CoordinatorOperation } from "../runtime/coordinator-operation.ts";
 import type { TransactionPartitions } from "./add-partitions.ts";
-import { differenceOf, noPartitions, type PartitionSet } from "./partition-set.ts";
+import { emptyPartitionSet, type PartitionSet, partitionSetDifference } from "./partition-set.ts";
 import { isWritingMarkers, type Transaction } from "./transaction.ts";
 import type { TransactionRecord } from "./transaction-record.ts";
-import type { TransactionState } from "./transaction-state.ts";
+import type { TransactionCoordinatorState } from "./transaction-state.ts";
 
-export interface Verification {
+export interface PartitionVerificationResult {
   /** The error code for all partitions. */
   readonly errorCode: number;
   /** If there is no error: the partitions that are not in the transaction. */
   readonly absent: PartitionSet;
 }
 
-export const verifyPartitions: CoordinatorOperation<
-  TransactionState,
+export const verifyPartitionsInTransaction: CoordinatorOperation<
+  TransactionCoordinatorState,
   TransactionRecord,
   Omit<TransactionPartitions, "version">,
-  Verification
+  PartitionVerificationResult
 > = {
   handle(state, request) {
     const transaction = state.get(request.transactionalId);
     const error = problem(transaction, request);
-    const absent = error === errorCode.NONE ? differenceOf(request.partitions, transaction?.partitions) : noPartitions;
+    const absent =
+      error === errorCode.NONE
+        ? partitionSetDifference(request.partitions, transaction?.partitions)
+        : emptyPartitionSet;
     return { records: [], response: { errorCode: error, absent } };
   },
-  refuse: (_request, error) => ({ errorCode: error, absent: noPartitions }),
+  refuse: (_request, error) => ({ errorCode: error, absent: emptyPartitionSet }),
 };
 
 function problem(transaction: Transaction | undefined, request: Omit<TransactionPartitions, "version">): number {

@@ -2,21 +2,21 @@
 import { readableDuration } from "@samsa/env";
 import { lastBackupKey, unfinishedRestoreKey } from "@samsa/metadata/configuration";
 import type { ClusterState } from "../state/cluster-state.ts";
-import { type Finding, finding } from "./finding.ts";
-import { listed } from "./sentences.ts";
+import { createFinding, type HealthFinding } from "./finding.ts";
+import { formatNameList } from "./formatting.ts";
 
 /** A daily backup has failed twice by then. */
 const backupAgeMsMax = 2 * 86_400_000;
 
-export function checkBackup(state: ClusterState): Finding[] {
+export function checkLastBackup(state: ClusterState): HealthFinding[] {
   return [...oldBackup(state), ...unfinishedRestore(state)];
 }
 
-function oldBackup({ clusterConfigs, nowMs }: ClusterState): Finding[] {
+function oldBackup({ clusterConfigs, nowMs }: ClusterState): HealthFinding[] {
   const lastBackupMs = Number(clusterConfigs.get(lastBackupKey));
   if (!(lastBackupMs > 0) || nowMs - lastBackupMs <= backupAgeMsMax) return [];
   return [
-    finding("backup-old", "warning", {
+    createFinding("backup-old", "warning", {
       cause: `The last backup is ${readableDuration(nowMs - lastBackupMs)} old.`,
       advice: "Check the backup job, and back up to the same location:",
       command: "samsa backup LOCATION",
@@ -24,12 +24,12 @@ function oldBackup({ clusterConfigs, nowMs }: ClusterState): Finding[] {
   ];
 }
 
-function unfinishedRestore({ topicConfigs }: ClusterState): Finding[] {
+function unfinishedRestore({ topicConfigs }: ClusterState): HealthFinding[] {
   const topics = [...topicConfigs.keys()].filter((name) => topicConfigs.get(name)?.get(unfinishedRestoreKey));
   if (topics.length === 0) return [];
   return [
-    finding("restore-unfinished", "critical", {
-      cause: `The restore of ${listed(topics)} has not finished, so clients cannot use them.`,
+    createFinding("restore-unfinished", "critical", {
+      cause: `The restore of ${formatNameList(topics)} has not finished, so clients cannot use them.`,
       advice: "If the restore is no longer running, resume it from the same location:",
       command: "samsa restore LOCATION",
       topics,

@@ -1,13 +1,13 @@
 /** What Samsa's brokers report about themselves: certificates, remote storage and the processes of their servers. */
 import { readableDuration, readableSize } from "@samsa/env";
 import type { BrokerState, ClusterState } from "../state/cluster-state.ts";
-import { type Finding, finding } from "./finding.ts";
-import { listed } from "./sentences.ts";
+import { createFinding, type HealthFinding } from "./finding.ts";
+import { formatNameList } from "./formatting.ts";
 
 /** The same as for the warning in the node's log. */
 const certificateWarningMs = 14 * 86_400_000;
 
-export function checkBrokers({ brokers, nowMs }: ClusterState): Finding[] {
+export function checkBrokerHealthReports({ brokers, nowMs }: ClusterState): HealthFinding[] {
   return brokers.flatMap((broker) => [
     ...certificates(broker, nowMs),
     ...remoteStorage(broker),
@@ -16,7 +16,7 @@ export function checkBrokers({ brokers, nowMs }: ClusterState): Finding[] {
   ]);
 }
 
-function certificates({ id, health }: BrokerState, nowMs: number): Finding[] {
+function certificates({ id, health }: BrokerState, nowMs: number): HealthFinding[] {
   const expiring = (health?.certificates ?? []).filter(({ expiresMs }) => expiresMs - nowMs <= certificateWarningMs);
   return Array.from(
     Map.groupBy(expiring, ({ expiresMs }) => expiresMs),
@@ -26,11 +26,11 @@ function certificates({ id, health }: BrokerState, nowMs: number): Finding[] {
       const fields = { advice, command: "samsa security certificate node", nodes: [id] };
       const leftMs = expiresMs - nowMs;
       return leftMs > 0
-        ? finding("certificate-expiring", "warning", {
+        ? createFinding("certificate-expiring", "warning", {
             cause: `${subject} expires in ${readableDuration(leftMs)}.`,
             ...fields,
           })
-        : finding("certificate-expired", "critical", {
+        : createFinding("certificate-expired", "critical", {
             cause: `${subject} expired ${readableDuration(-leftMs)} ago, so new connections fail.`,
             ...fields,
           });
@@ -38,12 +38,12 @@ function certificates({ id, health }: BrokerState, nowMs: number): Finding[] {
   );
 }
 
-function remoteStorage({ id, health }: BrokerState): Finding[] {
+function remoteStorage({ id, health }: BrokerState): HealthFinding[] {
   const { problem = null, lagBytes = 0, laggingTopics = [] } = health?.remoteStorage ?? {};
   if (problem === null || laggingTopics.length === 0) return [];
   return [
-    finding("remote-storage-lagging", "warning", {
-      cause: `Node ${id} cannot copy ${readableSize(lagBytes)} of ${listed(laggingTopics)} to remote storage, so they stay on its disk: ${problem}`,
+    createFinding("remote-storage-lagging", "warning", {
+      cause: `Node ${id} cannot copy ${readableSize(lagBytes)} of ${formatNameList(laggingTopics)} to remote storage, so they stay on its disk: ${problem}`,
       advice: "Repair the store or the node's access to it. The node retries by itself.",
       nodes: [id],
       topics: laggingTopics,
@@ -51,10 +51,10 @@ function remoteStorage({ id, health }: BrokerState): Finding[] {
   ];
 }
 
-function journal({ id, health }: BrokerState): Finding[] {
+function journal({ id, health }: BrokerState): HealthFinding[] {
   if (health?.journalProblem === undefined) return [];
   return [
-    finding("journal-stalled", "critical", {
+    createFinding("journal-stalled", "critical", {
       cause: `Node ${id} is diskless and refuses records: ${health.journalProblem}`,
       advice: "Repair the store or the node's access to it. The node retries by itself.",
       nodes: [id],
@@ -62,13 +62,13 @@ function journal({ id, health }: BrokerState): Finding[] {
   ];
 }
 
-function servers({ id, servers: all = [] }: BrokerState): Finding[] {
+function servers({ id, servers: all = [] }: BrokerState): HealthFinding[] {
   // The console is optional: a second node on a machine finds its default port in use.
   return all
     .filter(({ name }) => name !== "console")
     .filter(({ state }) => state === "failed" || state === "restarting")
     .map(({ name, state }) =>
-      finding("server-failed", state === "failed" ? "critical" : "warning", {
+      createFinding("server-failed", state === "failed" ? "critical" : "warning", {
         cause: `The server ${name} of node ${id} ${state === "failed" ? "has failed" : "has crashed and is restarting"}.`,
         advice: `The log of node ${id} has the reason.${state === "failed" ? " Fix the cause, and restart the node." : ""}`,
         nodes: [id],

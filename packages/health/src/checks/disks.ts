@@ -1,14 +1,14 @@
 /** Log directories that have failed, are full, or will be full soon. */
 import type { DiskHealth } from "@samsa/client/connections";
 import { isDiskSpaceLow, readableDuration, readableSize } from "@samsa/env";
-import type { ClusterState, LogDirectory } from "../state/cluster-state.ts";
-import { type Finding, finding } from "./finding.ts";
-import { downBrokerIds, impactOn } from "./replicas.ts";
-import { topicsOf } from "./sentences.ts";
+import type { ClusterState, LogDirectoryDescription } from "../state/cluster-state.ts";
+import { createFinding, type HealthFinding } from "./finding.ts";
+import { topicNamesOfPartitions } from "./formatting.ts";
+import { describeReplicaLossImpact, downBrokerIds } from "./replicas.ts";
 
-type Replicas = NonNullable<LogDirectory["replicas"]>;
+type Replicas = NonNullable<LogDirectoryDescription["replicas"]>;
 
-export function checkDisks(state: ClusterState): Finding[] {
+export function checkDisks(state: ClusterState): HealthFinding[] {
   return state.brokers.flatMap(({ id, health }) => {
     const directories = state.logDirectories.get(id) ?? [];
     const failed = directories.filter(({ error }) => error !== undefined).map(({ path }) => path);
@@ -33,7 +33,12 @@ export function brokersWithFailedDisks({ brokers, logDirectories }: ClusterState
 }
 
 /** Apache Kafka has no reserve, and does not tell the time left. */
-function diskWithoutReport({ path, totalBytes = -1, usableBytes = -1, replicas = [] }: LogDirectory): DiskHealth[] {
+function diskWithoutReport({
+  path,
+  totalBytes = -1,
+  usableBytes = -1,
+  replicas = [],
+}: LogDirectoryDescription): DiskHealth[] {
   if (totalBytes < 0) return [];
   const space = { totalBytes, usableBytes, logBytes: sizeOf(replicas), secondsLeft: null };
   return [{ path, ...space, reserveBytes: 0, state: isDiskSpaceLow(space) ? "low" : "ok" }];
@@ -43,36 +48,36 @@ function sizeOf(replicas: Replicas): number {
   return replicas.reduce((sum, { sizeInBytes }) => sum + sizeInBytes, 0);
 }
 
-function offlineDirectories(state: ClusterState, id: number, paths: readonly string[]): Finding {
+function offlineDirectories(state: ClusterState, id: number, paths: readonly string[]): HealthFinding {
   const lost = state.partitions.filter(({ offlineReplicas }) => offlineReplicas.includes(id));
-  const { severity, sentences } = impactOn(lost, downBrokerIds(state));
-  return finding("log-directory-offline", severity, {
+  const { severity, sentences } = describeReplicaLossImpact(lost, downBrokerIds(state));
+  return createFinding("log-directory-offline", severity, {
     cause: `The log directory ${paths.join(" and ")} of node ${id} has failed.${sentences}`,
     advice: `Repair or replace the disk, and restart node ${id}. It copies missing replicas from their leaders.`,
     nodes: [id],
-    topics: topicsOf(lost),
+    topics: topicNamesOfPartitions(lost),
   });
 }
 
-function lowDisk(state: ClusterState, id: number, disk: DiskHealth, replicas: Replicas): Finding {
+function lowDisk(state: ClusterState, id: number, disk: DiskHealth, replicas: Replicas): HealthFinding {
   const { path, usableBytes, totalBytes, logBytes, secondsLeft } = disk;
   const space = `${readableSize(usableBytes)} of ${readableSize(totalBytes)} are free, and its logs have ${readableSize(logBytes)}`;
-  const fields = { ...freeingSpace(state, replicas), nodes: [id], topics: topicsOf(replicas) };
+  const fields = { ...freeingSpace(state, replicas), nodes: [id], topics: topicNamesOfPartitions(replicas) };
   const subject = `The disk of ${path} on node ${id}`;
   if (disk.state === "full")
-    return finding("disk-full", "critical", {
+    return createFinding("disk-full", "critical", {
       cause: `${subject} is full: ${space}. Producers are refused for partitions that no other broker can lead.`,
       ...fields,
     });
   const forecast = secondsLeft === null ? "is nearly full" : `is full in ${readableDuration(secondsLeft * 1000)}`;
-  return finding("disk-low", "warning", { cause: `${subject} ${forecast}: ${space}.`, ...fields });
+  return createFinding("disk-low", "warning", { cause: `${subject} ${forecast}: ${space}.`, ...fields });
 }
 
 /** Retention only deletes whole segments, and nothing of compacted topics. */
 function freeingSpace(
   { topicConfigs, logDirectories }: ClusterState,
   replicas: Replicas,
-): Pick<Finding, "advice" | "command"> {
+): Pick<HealthFinding, "advice" | "command"> {
   const general = "Enlarge the disk, add a node, or delete topics";
   const [largest] = Array.from(
     Map.groupBy(replicas, ({ topic }) => topic),

@@ -38,11 +38,11 @@ export type FindingCode = (typeof findingCodes)[number];
  * `critical`: clients or administrators get errors now. `warning`: they will, or will after one more failure. `notice`:
  * a risk that may be intended.
  */
-export type Severity = "critical" | "warning" | "notice";
+export type FindingSeverity = "critical" | "warning" | "notice";
 
-export interface Finding {
+export interface HealthFinding {
   readonly code: FindingCode;
-  readonly severity: Severity;
+  readonly severity: FindingSeverity;
   /** What is wrong and what follows from it, in whole sentences. */
   readonly cause: string;
   /** What to do, in whole sentences. The last one introduces the command, and says if it deletes data. */
@@ -58,15 +58,15 @@ export interface Finding {
   readonly topics: readonly string[];
 }
 
-export function needsAction({ severity }: Finding): boolean {
+export function isActionableFinding({ severity }: HealthFinding): boolean {
   return severity !== "notice";
 }
 
-export function finding(
+export function createFinding(
   code: FindingCode,
-  severity: Severity,
-  fields: Pick<Finding, "cause" | "advice"> & Partial<Pick<Finding, "command" | "nodes" | "topics">>,
-): Finding {
+  severity: FindingSeverity,
+  fields: Pick<HealthFinding, "cause" | "advice"> & Partial<Pick<HealthFinding, "command" | "nodes" | "topics">>,
+): HealthFinding {
   const { cause, advice, command = null, nodes = [], topics = [] } = fields;
   return { code, severity, cause, advice, command, nodes, topics };
 }

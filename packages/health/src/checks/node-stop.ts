@@ -4,8 +4,8 @@
  */
 import { KafkaError, type TopicPartition } from "@samsa/client";
 import type { PartitionState, ReplicationState } from "../state/cluster-state.ts";
+import { formatCount, formatNodeList, formatPartitionSummary } from "./formatting.ts";
 import { downBrokerIds, liveInSyncReplicas, quorumLagMs } from "./replicas.ts";
-import { counted, listedNodes, listedPartitions } from "./sentences.ts";
 
 /** Kafka's default of `controller.quorum.fetch.timeout.ms`. */
 const voterLagMsMax = 2000;
@@ -20,13 +20,13 @@ export interface NodeStopObstacle {
   readonly partitions: readonly TopicPartition[];
 }
 
-export interface NodeStopCheck {
+export interface NodeStopCheckResult {
   /** True if all obstacles are permanent: no later moment is better. A step that cannot be undone must check them, too. */
   readonly mayStop: boolean;
   readonly obstacles: readonly NodeStopObstacle[];
 }
 
-export function checkNodeStop(state: ReplicationState, nodeIds: readonly number[]): NodeStopCheck {
+export function checkNodeStop(state: ReplicationState, nodeIds: readonly number[]): NodeStopCheckResult {
   const obstacles = [...quorumObstacles(state, nodeIds), ...partitionObstacles(state, nodeIds)];
   return { mayStop: obstacles.every(({ isPermanent }) => isPermanent), obstacles };
 }
@@ -44,8 +44,8 @@ function quorumObstacles(state: ReplicationState, nodeIds: readonly number[]): N
   const majority = Math.floor(quorum.voters.length / 2) + 1;
   const remaining = others.length - behind.length;
   if (remaining >= majority) return [];
-  const cause = behind.length === 0 ? "" : ` Down or not caught up: ${listedNodes(behind.map(({ id }) => id))}.`;
-  const reason = `The quorum needs ${majority} of its ${counted(quorum.voters.length, "voter")}, and ${remaining} would remain.${cause}`;
+  const cause = behind.length === 0 ? "" : ` Down or not caught up: ${formatNodeList(behind.map(({ id }) => id))}.`;
+  const reason = `The quorum needs ${majority} of its ${formatCount(quorum.voters.length, "voter")}, and ${remaining} would remain.${cause}`;
   return [
     { kind: "quorum", isPermanent: behind.length === 0 && quorum.voters.length <= majority, reason, partitions: [] },
   ];
@@ -74,8 +74,8 @@ function partitionObstacles(state: ReplicationState, nodeIds: readonly number[])
     const { kind = "unknown", isPermanent = false } = group[0] ?? {};
     const partitions = group.map(({ partition: { topic, partition } }) => ({ topic, partition }));
     const missing = [...new Set(group.flatMap((each) => each.missing))].toSorted((a, b) => a - b);
-    const cause = missing.length === 0 ? "" : ` Not in sync: ${listedNodes(missing)}.`;
-    const reason = `${listedPartitions(partitions)} ${consequences[kind]}${isPermanent ? ", for lack of replicas" : ""}.${cause}`;
+    const cause = missing.length === 0 ? "" : ` Not in sync: ${formatNodeList(missing)}.`;
+    const reason = `${formatPartitionSummary(partitions)} ${consequences[kind]}${isPermanent ? ", for lack of replicas" : ""}.${cause}`;
     return { kind, isPermanent, reason, partitions };
   });
 }

@@ -1,16 +1,16 @@
 /** Nodes that are down, and the quorum of controllers. */
 import { KafkaError } from "@samsa/client";
 import { readableDuration } from "@samsa/env";
-import type { BrokerState, ClusterState, Quorum, QuorumReplica } from "../state/cluster-state.ts";
-import { type Finding, finding } from "./finding.ts";
-import { replacementObstacles } from "./replacement.ts";
-import { downBrokerIds, impactOn, quorumLagMs } from "./replicas.ts";
-import { listedNodes, topicsOf } from "./sentences.ts";
+import type { BrokerState, ClusterState, QuorumDescription, QuorumReplica } from "../state/cluster-state.ts";
+import { createFinding, type HealthFinding } from "./finding.ts";
+import { formatNodeList, topicNamesOfPartitions } from "./formatting.ts";
+import { brokerReplacementObstacles } from "./replacement.ts";
+import { describeReplicaLossImpact, downBrokerIds, quorumLagMs } from "./replicas.ts";
 
 /** Several fetch timeouts, so that a busy voter is no finding. */
 const voterLagMsMax = 10_000;
 
-export function checkNodes(state: ClusterState): Finding[] {
+export function checkNodesAndQuorum(state: ClusterState): HealthFinding[] {
   const { quorum } = state;
   const down = state.brokers.filter(({ status }) => status !== "up").map((broker) => nodeDown(state, broker));
   if (KafkaError.is(quorum)) return quorum.retriable ? [noQuorum(state), ...down] : down;
@@ -19,45 +19,45 @@ export function checkNodes(state: ClusterState): Finding[] {
   return [...down, ...behind.map((voter) => voterBehind(quorum, voter))];
 }
 
-function noQuorum(state: ClusterState): Finding {
+function noQuorum(state: ClusterState): HealthFinding {
   const nodes = downBrokerIds(state);
-  return finding("no-quorum", "critical", {
-    cause: `No active controller responds, so leaders cannot change and topics cannot be created.${nodes.length === 0 ? "" : ` Down: ${listedNodes(nodes)}.`}`,
+  return createFinding("no-quorum", "critical", {
+    cause: `No active controller responds, so leaders cannot change and topics cannot be created.${nodes.length === 0 ? "" : ` Down: ${formatNodeList(nodes)}.`}`,
     advice:
       "Start the controllers that are down, with their own directories. A majority of them must reach each other.",
     nodes,
   });
 }
 
-function nodeDown(state: ClusterState, { id, address, status }: BrokerState): Finding {
+function nodeDown(state: ClusterState, { id, address, status }: BrokerState): HealthFinding {
   const hosted = state.partitions.filter(({ replicas }) => replicas.includes(id));
   const down = downBrokerIds(state);
-  const { severity, sentences } = impactOn(hosted, down);
+  const { severity, sentences } = describeReplicaLossImpact(hosted, down);
   const isVoter = !KafkaError.is(state.quorum) && state.quorum.voters.some((voter) => voter.id === id);
   const condition = status === "fenced" ? "is down: the controller has fenced it" : "does not respond";
   const cause = `Node ${id}${address === undefined ? "" : ` (${address})`} ${condition}.${isVoter ? " The quorum lacks its vote." : ""}${sentences}`;
-  const fields = { cause, nodes: [id], topics: topicsOf(hosted) };
+  const fields = { cause, nodes: [id], topics: topicNamesOfPartitions(hosted) };
   const start = `Start node ${id}, or repair its network.`;
   // Replicas are copied from their leaders, and only a fenced node is known to be down for everybody.
   if (status !== "fenced" || KafkaError.is(state.quorum) || hosted.some(({ leader }) => leader < 0))
-    return finding("node-down", severity, { ...fields, advice: start });
-  const obstacles = replacementObstacles(state, id);
+    return createFinding("node-down", severity, { ...fields, advice: start });
+  const obstacles = brokerReplacementObstacles(state, id);
   const lost =
     obstacles.length === 0 ? "remove it" : `its replicas need a target first. ${obstacles.join(" ")} Then remove it`;
-  return finding("node-down", severity, {
+  return createFinding("node-down", severity, {
     ...fields,
     advice: `${start} If it is lost for good, ${lost}:`,
     command: `samsa cluster remove ${id}`,
   });
 }
 
-function voterBehind(quorum: Quorum, voter: QuorumReplica): Finding {
+function voterBehind(quorum: QuorumDescription, voter: QuorumReplica): HealthFinding {
   const { id } = voter;
   const successor = quorum.observers.find(
     (each) => each.id === id && each.directoryId !== voter.directoryId && quorumLagMs(quorum, each) <= voterLagMsMax,
   );
   if (successor !== undefined)
-    return finding("voter-replaced", "warning", {
+    return createFinding("voter-replaced", "warning", {
       cause: `Controller ${id} runs with a new disk, so it is only an observer. The quorum still counts on its old directory ${voter.directoryId}.`,
       advice: `Restart it with controller.quorum.auto.join.enable=true. Or remove the old voter, and run "samsa quorum add-controller" with the node's configuration file:`,
       command: `samsa quorum remove-controller ${id} --controller-directory-id=${voter.directoryId}`,
@@ -65,7 +65,7 @@ function voterBehind(quorum: Quorum, voter: QuorumReplica): Finding {
     });
   const lagMs = quorumLagMs(quorum, voter);
   const since = Number.isFinite(lagMs) ? `for ${readableDuration(lagMs)}` : "since the last election";
-  return finding("voter-lagging", "warning", {
+  return createFinding("voter-lagging", "warning", {
     cause: `Controller ${id} has not caught up with the metadata log ${since}, so the quorum lacks its vote.`,
     advice: `Start controller ${id}, or repair its network. If it is lost for good, remove it:`,
     command: `samsa cluster remove ${id}`,

@@ -1,18 +1,18 @@
 /** Partitions whose replicas are offline or out of sync on running brokers, and topics with too few replicas. */
 import type { ClusterState, PartitionState } from "../state/cluster-state.ts";
 import { brokersWithFailedDisks } from "./disks.ts";
-import { type Finding, finding } from "./finding.ts";
-import { downBrokerIds, impactOn } from "./replicas.ts";
-import { listed, listedPartitions, topicsOf } from "./sentences.ts";
+import { createFinding, type HealthFinding } from "./finding.ts";
+import { formatNameList, formatPartitionSummary, topicNamesOfPartitions } from "./formatting.ts";
+import { describeReplicaLossImpact, downBrokerIds } from "./replicas.ts";
 
 const recommendedReplicas = 3;
 
-export function checkPartitions(state: ClusterState): Finding[] {
+export function checkPartitions(state: ClusterState): HealthFinding[] {
   return [...offline(state), ...outOfSync(state), ...singleReplicas(state), ...minInSyncReplicas(state)];
 }
 
 /** If a replica is down, its return may bring all records back, and its own finding names the partition. */
-function offline(state: ClusterState): Finding[] {
+function offline(state: ClusterState): HealthFinding[] {
   const failed = [...downBrokerIds(state), ...brokersWithFailedDisks(state)];
   const partitions = state.partitions.filter(
     ({ leader, replicas }) => leader < 0 && !replicas.some((id) => failed.includes(id)),
@@ -20,8 +20,8 @@ function offline(state: ClusterState): Finding[] {
   return Array.from(
     Map.groupBy(partitions, ({ topic }) => topic),
     ([topic, ofTopic]) =>
-      finding("partitions-offline", "critical", {
-        cause: `Without a leader: ${listedPartitions(ofTopic)}. Their brokers run, but none is known to have all records.`,
+      createFinding("partitions-offline", "critical", {
+        cause: `Without a leader: ${formatPartitionSummary(ofTopic)}. Their brokers run, but none is known to have all records.`,
         advice: "Elect one of the replicas. Records that it has not copied are lost:",
         command: `samsa elect-leaders --election-type unclean --topic=${topic} --partition ${ofTopic.map(({ partition }) => partition).join()}`,
         topics: [topic],
@@ -29,7 +29,7 @@ function offline(state: ClusterState): Finding[] {
   );
 }
 
-function outOfSync(state: ClusterState): Finding[] {
+function outOfSync(state: ClusterState): HealthFinding[] {
   const down = downBrokerIds(state);
   const explained = [...down, ...brokersWithFailedDisks(state)];
   const adding = new Map(state.reassignments?.map((each) => [`${each.topic}-${each.partition}`, each.adding]));
@@ -41,24 +41,24 @@ function outOfSync(state: ClusterState): Finding[] {
   return state.brokers.flatMap(({ id }) => {
     const behind = explained.includes(id) ? [] : state.partitions.filter((each) => isBehind(id, each));
     if (behind.length === 0) return [];
-    const { severity, sentences } = impactOn(behind, down);
-    return finding("replicas-out-of-sync", severity, {
-      cause: `Node ${id} runs, but is not in sync with ${listedPartitions(behind)}.${sentences}`,
+    const { severity, sentences } = describeReplicaLossImpact(behind, down);
+    return createFinding("replicas-out-of-sync", severity, {
+      cause: `Node ${id} runs, but is not in sync with ${formatPartitionSummary(behind)}.${sentences}`,
       advice: `After a start it catches up by itself. Otherwise its log has the reason: check its network to the leaders, and its disk.`,
       nodes: [id],
-      topics: topicsOf(behind),
+      topics: topicNamesOfPartitions(behind),
     });
   });
 }
 
-function singleReplicas({ brokers, partitions }: ClusterState): Finding[] {
+function singleReplicas({ brokers, partitions }: ClusterState): HealthFinding[] {
   const up = brokers.filter(({ status }) => status === "up").length;
   const single = partitions.filter(({ replicas }) => replicas.length === 1);
   if (up < 2 || single.length === 0) return [];
-  const topics = topicsOf(single);
+  const topics = topicNamesOfPartitions(single);
   return [
-    finding("single-replicas", "warning", {
-      cause: `Only one replica: ${listedPartitions(single)}. They are unavailable while their node is down, and lost with its disk.`,
+    createFinding("single-replicas", "warning", {
+      cause: `Only one replica: ${formatPartitionSummary(single)}. They are unavailable while their node is down, and lost with its disk.`,
       advice: "Copy them to other brokers:",
       command: reassignCommand(topics, Math.min(up, recommendedReplicas)),
       topics,
@@ -70,19 +70,19 @@ function reassignCommand(topics: readonly string[], replicationFactor: number): 
   return `samsa reassign --topics=${topics.join()} --replication-factor ${replicationFactor} --internal`;
 }
 
-function minInSyncReplicas({ brokers, partitions, topicConfigs }: ClusterState): Finding[] {
-  const findings: Finding[] = [];
+function minInSyncReplicas({ brokers, partitions, topicConfigs }: ClusterState): HealthFinding[] {
+  const findings: HealthFinding[] = [];
   const strict = partitions.filter(
     ({ replicas, minInSyncReplicas: min }) => replicas.length > 1 && min === replicas.length,
   );
   for (const [count, group] of Map.groupBy(strict, ({ replicas }) => replicas.length)) {
-    const topics = topicsOf(group);
+    const topics = topicNamesOfPartitions(group);
     const needed = 1 + Math.max(...topics.map((name) => Number(topicConfigs.get(name)?.get("min.insync.replicas"))));
     const hasRoom = brokers.length >= needed;
     const lower = `samsa configs alter --topic=${topics[0]} min.insync.replicas=${count - 1}`;
     findings.push(
-      finding("no-spare-replica", brokers.length >= recommendedReplicas ? "warning" : "notice", {
-        cause: `min.insync.replicas requires all ${count} replicas of ${listedPartitions(group)}, so producers are refused whenever one of their nodes restarts.`,
+      createFinding("no-spare-replica", brokers.length >= recommendedReplicas ? "warning" : "notice", {
+        cause: `min.insync.replicas requires all ${count} replicas of ${formatPartitionSummary(group)}, so producers are refused whenever one of their nodes restarts.`,
         advice: hasRoom ? "Add replicas:" : "Add a node, or lower the minimum of each topic:",
         command: hasRoom ? reassignCommand(topics, needed) : lower,
         topics,
@@ -90,14 +90,14 @@ function minInSyncReplicas({ brokers, partitions, topicConfigs }: ClusterState):
     );
   }
   const lax = partitions.filter((each) => each.replicas.length >= recommendedReplicas && each.minInSyncReplicas === 1);
-  const topics = topicsOf(lax);
+  const topics = topicNamesOfPartitions(lax);
   if (topics.length === 0) return findings;
   // The default would also apply to topics with two replicas, which could then not lose one.
   const isForAll = topics.length > 1 && !partitions.some(({ replicas }) => replicas.length === 2);
   return [
     ...findings,
-    finding("min-insync-replicas-1", "notice", {
-      cause: `min.insync.replicas is 1 for ${listed(topics)}, so a record may be acknowledged that only its leader has.`,
+    createFinding("min-insync-replicas-1", "notice", {
+      cause: `min.insync.replicas is 1 for ${formatNameList(topics)}, so a record may be acknowledged that only its leader has.`,
       advice: `Require two replicas${isForAll ? " for topics without their own setting" : ", for each topic"}:`,
       command: `samsa configs alter ${isForAll ? "--broker-defaults" : `--topic=${topics[0]}`} min.insync.replicas=2`,
       topics,

@@ -2,9 +2,9 @@
 import { readableDuration } from "@samsa/env";
 import { balancerBatchKey } from "@samsa/metadata/balancing";
 import type { ClusterState, Reassignment } from "../state/cluster-state.ts";
-import { type Finding, finding } from "./finding.ts";
+import { createFinding, type HealthFinding } from "./finding.ts";
+import { formatNameList, formatNodeList, formatPartitionSummary, topicNamesOfPartitions } from "./formatting.ts";
 import { downBrokerIds } from "./replicas.ts";
-import { listed, listedNodes, listedPartitions, topicsOf } from "./sentences.ts";
 
 const followerRate = "follower.replication.throttled.rate";
 const rates = ["leader.replication.throttled.rate", followerRate];
@@ -12,7 +12,7 @@ const throttledReplicas = ["leader.replication.throttled.replicas", "follower.re
 /** A copy that needs longer than a week is slower than the default retention. */
 const copyMsMax = 7 * 86_400_000;
 
-export function checkReassignments(state: ClusterState): Finding[] {
+export function checkReassignments(state: ClusterState): HealthFinding[] {
   const { reassignments } = state;
   if (reassignments === undefined) return [];
   if (reassignments.length === 0) return forgottenThrottles(state);
@@ -25,12 +25,12 @@ export function checkReassignments(state: ClusterState): Finding[] {
     const bytes = incoming.reduce((sum, { topic, partition }) => sum + (sizes.get(`${topic}-${partition}`) ?? 0), 0);
     const reason = incoming.length === 0 ? undefined : stallReason(state, id, incoming, bytes);
     if (reason === undefined) return [];
-    return finding("reassignment-stalled", "warning", {
-      cause: `The reassignment of ${listedPartitions(incoming)} to node ${id} cannot finish, because ${reason}.`,
+    return createFinding("reassignment-stalled", "warning", {
+      cause: `The reassignment of ${formatPartitionSummary(incoming)} to node ${id} cannot finish, because ${reason}.`,
       advice: "Fix the cause, or cancel all reassignments:",
       command: "samsa reassign cancel",
       nodes: [id],
-      topics: topicsOf(incoming),
+      topics: topicNamesOfPartitions(incoming),
     });
   });
 }
@@ -57,7 +57,7 @@ function hasThrottledReplicas({ topicConfigs }: ClusterState, topic: string): bo
 }
 
 /** A throttle needs both a rate and replicas. It slows down every replica that has to catch up. */
-function forgottenThrottles(state: ClusterState): Finding[] {
+function forgottenThrottles(state: ClusterState): HealthFinding[] {
   // The balancer sets its throttles before its reassignments begin, and removes them itself.
   if (state.clusterConfigs.has(balancerBatchKey)) return [];
   const topics = [...state.topicConfigs.keys()].filter((topic) => hasThrottledReplicas(state, topic));
@@ -66,8 +66,8 @@ function forgottenThrottles(state: ClusterState): Finding[] {
   );
   if (topics.length === 0 || nodes.length === 0) return [];
   return [
-    finding("throttle-forgotten", "warning", {
-      cause: `No reassignment is in progress, but the replication of ${listed(topics)} is throttled on ${listedNodes(nodes)}, so replicas catch up slowly after a restart.`,
+    createFinding("throttle-forgotten", "warning", {
+      cause: `No reassignment is in progress, but the replication of ${formatNameList(topics)} is throttled on ${formatNodeList(nodes)}, so replicas catch up slowly after a restart.`,
       advice: "Remove the throttles:",
       command: "samsa reassign verify",
       nodes,

@@ -1,11 +1,11 @@
 /** What the cluster lacks to replace the replicas of a broker, according to the balancer's planner. */
 import { readableSize } from "@samsa/env";
-import { type BlockedMove, measureLoad, planBalance } from "@samsa/metadata/balancing";
+import { type BlockedMove, measureClusterLoad, planBalance } from "@samsa/metadata/balancing";
 import type { ClusterState } from "../state/cluster-state.ts";
-import { listedPartitions } from "./sentences.ts";
+import { formatPartitionSummary } from "./formatting.ts";
 
 /** Returns one sentence for each thing that is missing; none if all replicas can be copied elsewhere. */
-export function replacementObstacles(state: ClusterState, brokerId: number): string[] {
+export function brokerReplacementObstacles(state: ClusterState, brokerId: number): string[] {
   const { blocked } = planBalance(loadOf(state), { lostBrokers: [brokerId], isHealingOnly: true });
   return Array.from(
     Map.groupBy(blocked, ({ missing }) => missing),
@@ -14,7 +14,7 @@ export function replacementObstacles(state: ClusterState, brokerId: number): str
 }
 
 function sentenceOf(missing: BlockedMove["missing"], moves: readonly BlockedMove[]): string {
-  const partitions = listedPartitions(moves);
+  const partitions = formatPartitionSummary(moves);
   if (missing === "leader") return `No leader is left from which ${partitions} could be copied.`;
   if (missing === "broker") return `No other broker can take ${partitions}: add one with --join.`;
   const bytes = moves.reduce((sum, move) => sum + move.bytes, 0);
@@ -35,5 +35,5 @@ function loadOf({ brokers, partitions, logDirectories, brokerConfigs, topicConfi
     isTiered: topicConfigs.get(each.topic)?.get("remote.storage.enable") === "true",
     mobility: "movable" as const,
   }));
-  return measureLoad(reports, states);
+  return measureClusterLoad(reports, states);
 }

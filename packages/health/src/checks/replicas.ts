@@ -1,6 +1,6 @@
 /** Which replicas and voters are available, for several checks. */
-import type { PartitionState, Quorum, QuorumReplica, ReplicationState } from "../state/cluster-state.ts";
-import { listedPartitions } from "./sentences.ts";
+import type { PartitionState, QuorumDescription, QuorumReplica, ReplicationState } from "../state/cluster-state.ts";
+import { formatPartitionSummary } from "./formatting.ts";
 
 export function downBrokerIds({ brokers }: Pick<ReplicationState, "brokers">): number[] {
   return brokers.filter(({ status }) => status !== "up").map(({ id }) => id);
@@ -12,7 +12,7 @@ export function liveInSyncReplicas({ inSyncReplicas }: PartitionState, down: rea
 }
 
 /** How the loss of a replica affects these partitions. `sentences` begins with a space unless it is empty. */
-export function impactOn(
+export function describeReplicaLossImpact(
   partitions: readonly PartitionState[],
   down: readonly number[],
 ): { readonly severity: "critical" | "warning"; readonly sentences: string } {
@@ -21,7 +21,7 @@ export function impactOn(
   const below = partitions.filter((each) => inSync(each) > 0 && inSync(each) < (each.minInSyncReplicas ?? 1));
   const at = partitions.filter((each) => inSync(each) === (each.minInSyncReplicas ?? 1));
   const sentence = (title: string, affected: readonly PartitionState[]) =>
-    affected.length === 0 ? "" : ` ${title}: ${listedPartitions(affected)}.`;
+    affected.length === 0 ? "" : ` ${title}: ${formatPartitionSummary(affected)}.`;
   return {
     severity: offline.length + below.length > 0 ? "critical" : "warning",
     sentences:
@@ -32,7 +32,7 @@ export function impactOn(
 }
 
 /** How long ago the replica had the whole metadata log, by the leader's clock. Infinite if it never had under this leader. */
-export function quorumLagMs({ leaderId, voters }: Quorum, replica: QuorumReplica): number {
+export function quorumLagMs({ leaderId, voters }: QuorumDescription, replica: QuorumReplica): number {
   if (replica.id === leaderId) return 0;
   if (replica.lastCaughtUpTimestamp < 0) return Number.POSITIVE_INFINITY;
   const leaderNowMs = Math.max(

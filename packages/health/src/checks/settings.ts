@@ -1,16 +1,16 @@
 /** Defaults for topics that differ between brokers, so that a topic's behaviour depends on its leader. */
-import { topicDefaultsOf, topicSynonyms } from "@samsa/metadata/configuration";
+import { topicConfigDefaultsOf, topicConfigSynonyms } from "@samsa/metadata/configuration";
 import type { ClusterState, ConfigEntry } from "../state/cluster-state.ts";
-import { type Finding, finding } from "./finding.ts";
-import { listedNodes, shellArgument } from "./sentences.ts";
+import { createFinding, type HealthFinding } from "./finding.ts";
+import { formatNodeList, quoteShellArgument } from "./formatting.ts";
 
-const brokerKeys = new Set([...topicSynonyms.values()].flat().map(({ name }) => name));
+const brokerKeys = new Set([...topicConfigSynonyms.values()].flat().map(({ name }) => name));
 /** Static settings of coordinators and of the authorizer, which clients notice, too. */
 const staticKeys = ["offsets.retention.minutes", "auto.create.topics.enable", "authorizer.class.name"];
 
-export function checkSettings({ brokerConfigs }: ClusterState): Finding[] {
+export function checkBrokerSettingsMatch({ brokerConfigs }: ClusterState): HealthFinding[] {
   const brokers = Array.from(brokerConfigs, ([id, entries]) => ({ id, entries, values: valuesOf(entries) }));
-  return [...topicSynonyms.keys(), ...staticKeys].flatMap((key) => {
+  return [...topicConfigSynonyms.keys(), ...staticKeys].flatMap((key) => {
     const groups = Array.from(
       Map.groupBy(
         brokers.filter(({ values }) => values.has(key)),
@@ -26,12 +26,12 @@ export function checkSettings({ brokerConfigs }: ClusterState): Finding[] {
     );
     if (chosen === undefined || others.length === 0) return [];
     const nodes = others.flatMap(({ ids }) => ids);
-    const brokerKey = topicSynonyms.get(key)?.[0]?.name;
-    const values = groups.map(({ value, ids }) => `${value || "empty"} on ${listedNodes(ids)}`).join(", and ");
+    const brokerKey = topicConfigSynonyms.get(key)?.[0]?.name;
+    const values = groups.map(({ value, ids }) => `${value || "empty"} on ${formatNodeList(ids)}`).join(", and ");
     const cause = `${brokerKey ?? key} is ${values}. Clients notice the difference when leaders change.`;
     // Each cleanup policy deletes records that another one keeps.
     if (brokerKey === undefined || key === "cleanup.policy")
-      return finding("settings-differ", "warning", {
+      return createFinding("settings-differ", "warning", {
         cause,
         nodes,
         advice: "Give all nodes the same value, and restart those that change.",
@@ -44,9 +44,9 @@ export function checkSettings({ brokerConfigs }: ClusterState): Finding[] {
     );
     const value = chosen.value.includes(",") ? `[${chosen.value}]` : chosen.value;
     const target = own === undefined ? "--broker-defaults" : `--broker ${own.id}`;
-    return finding("settings-differ", "warning", {
+    return createFinding("settings-differ", "warning", {
       ...{ cause, nodes, advice: "Give all nodes the same value:" },
-      command: `samsa configs alter ${target} ${shellArgument(`${brokerKey}=${value}`)}`,
+      command: `samsa configs alter ${target} ${quoteShellArgument(`${brokerKey}=${value}`)}`,
     });
   });
 }
@@ -62,7 +62,7 @@ function valuesOf(entries: readonly ConfigEntry[]): Map<string, string> {
 /** Older releases of Kafka accept values that are invalid today. Such a broker's defaults are not compared. */
 function knownDefaultsOf(settings: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
   try {
-    return topicDefaultsOf(settings);
+    return topicConfigDefaultsOf(settings);
   } catch {
     return new Map();
   }

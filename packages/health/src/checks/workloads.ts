@@ -1,15 +1,15 @@
 /** Hanging transactions, and the connectors, queries and tables on the servers. */
 import { readableDuration } from "@samsa/env";
 import type { ClusterState, ServerWorkloads } from "../state/cluster-state.ts";
-import { type Finding, finding } from "./finding.ts";
-import { shellArgument } from "./sentences.ts";
+import { createFinding, type HealthFinding } from "./finding.ts";
+import { quoteShellArgument } from "./formatting.ts";
 
 const reasonLengthMax = 300;
 const tableLagRecordsMax = 10_000_000;
 
-export function checkTransactions({ hangingTransactions, nowMs }: ClusterState): Finding[] {
+export function checkHangingTransactions({ hangingTransactions, nowMs }: ClusterState): HealthFinding[] {
   return hangingTransactions.map(({ topic, partition, transactionStartOffset: offset, lastTimestamp }) =>
-    finding("transaction-hanging", "critical", {
+    createFinding("transaction-hanging", "critical", {
       cause: `A transaction in ${topic}-${partition} has been open for ${readableDuration(nowMs - lastTimestamp)}, and no coordinator knows it. Consumers with read_committed stop at offset ${offset}.`,
       advice: "Abort it. Its records are discarded:",
       command: `samsa transactions abort --topic=${topic} --partition ${partition} --start-offset ${offset}`,
@@ -22,25 +22,25 @@ export function checkServerWorkloads({
   failedConnectors = [],
   failedQueries = [],
   tables = [],
-}: ServerWorkloads): Finding[] {
+}: ServerWorkloads): HealthFinding[] {
   const connectors = failedConnectors.map(({ name, reason }) =>
-    finding("connector-failed", "critical", {
+    createFinding("connector-failed", "critical", {
       cause: `The connector ${name} has failed: ${firstLine(reason)}`,
       advice: "Fix the cause, and restart the connector:",
-      command: `samsa connect restart ${shellArgument(name)}`,
+      command: `samsa connect restart ${quoteShellArgument(name)}`,
     }),
   );
   const queries = failedQueries.map(({ id, reason }) =>
-    finding("query-failed", "critical", {
+    createFinding("query-failed", "critical", {
       cause: `The query ${id} has failed: ${firstLine(reason)}`,
       advice: "Fix the cause; the server restarts the query automatically. To see its statement and its errors:",
-      command: `samsa sql --execute ${shellArgument(`EXPLAIN ${id};`)}`,
+      command: `samsa sql --execute ${quoteShellArgument(`EXPLAIN ${id};`)}`,
     }),
   );
   const lagging = tables.flatMap(({ name, lag, problem, isRefused }) =>
     problem === null
       ? largeLag(name, lag ?? 0)
-      : finding("table-lagging", isRefused ? "critical" : "warning", {
+      : createFinding("table-lagging", isRefused ? "critical" : "warning", {
           cause: `The table ${name} is not written${lag === null ? "" : ` and lags by ${lag} records`}, so its topic's retention waits: ${firstLine(problem)}`,
           advice: isRefused ? "Fix the cause." : "Fix the cause; the server retries automatically.",
         }),
@@ -48,10 +48,12 @@ export function checkServerWorkloads({
   return [...connectors, ...queries, ...lagging];
 }
 
-function largeLag(table: string, lag: number): Finding[] {
+function largeLag(table: string, lag: number): HealthFinding[] {
   if (lag <= tableLagRecordsMax) return [];
   const cause = `The table ${table} lags by ${lag} records, and its topic's retention waits for it.`;
-  return [finding("table-lagging", "notice", { cause, advice: "Check that the lag falls:", command: "samsa tables" })];
+  return [
+    createFinding("table-lagging", "notice", { cause, advice: "Check that the lag falls:", command: "samsa tables" }),
+  ];
 }
 
 /** Java's workers send whole stack traces. */

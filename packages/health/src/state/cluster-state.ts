@@ -4,10 +4,10 @@ import type { BrokerHealth, ServerDescription } from "@samsa/client/connections"
 
 type Result<Call extends (...parameters: never[]) => unknown> = Awaited<ReturnType<Call>>;
 
-export type Quorum = Result<Admin["cluster"]["quorum"]>;
-export type QuorumReplica = Quorum["voters"][number];
+export type QuorumDescription = Result<Admin["cluster"]["quorum"]>;
+export type QuorumReplica = QuorumDescription["voters"][number];
 export type Reassignment = Result<Admin["partitions"]["reassignments"]>[number];
-export type LogDirectory = NonNullable<Result<Admin["logDirs"]["describe"]>[number]["directories"]>[number];
+export type LogDirectoryDescription = NonNullable<Result<Admin["logDirs"]["describe"]>[number]["directories"]>[number];
 export type ConfigEntry = NonNullable<Result<Admin["configs"]["describe"]>[number]["configs"]>[number];
 
 export interface BrokerState {
@@ -49,7 +49,7 @@ export interface ReplicationState {
   readonly brokers: readonly BrokerState[];
   readonly partitions: readonly PartitionState[];
   /** The error is retriable if no active controller has responded. */
-  readonly quorum: Quorum | KafkaError;
+  readonly quorum: QuorumDescription | KafkaError;
 }
 
 export interface HangingTransactionState extends TopicPartition {
@@ -64,7 +64,7 @@ export interface ClusterState extends ReplicationState {
   /** By broker. */
   readonly brokerConfigs: ReadonlyMap<number, readonly ConfigEntry[]>;
   /** By broker. */
-  readonly logDirectories: ReadonlyMap<number, readonly LogDirectory[]>;
+  readonly logDirectories: ReadonlyMap<number, readonly LogDirectoryDescription[]>;
   /** Undefined if they are unknown. */
   readonly reassignments: readonly Reassignment[] | undefined;
   readonly hangingTransactions: readonly HangingTransactionState[];

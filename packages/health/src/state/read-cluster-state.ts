@@ -12,9 +12,9 @@ import type {
   PartitionState,
   ReplicationState,
 } from "./cluster-state.ts";
-import { orError, readMetadata } from "./read-metadata.ts";
+import { readClusterMetadata, resultOrKafkaError } from "./read-metadata.ts";
 
-export interface ReadStateOptions {
+export interface ReadClusterStateOptions {
   /** How long a broker or the controller may take to respond before it counts as down; 5 s by default. */
   readonly nodeTimeoutMs?: number;
 }
@@ -28,7 +28,7 @@ const topicKeys = [
 const transactionAgeMsMax = 900_000;
 
 /** Rejects with the client's error if no broker responds. */
-export async function readClusterState(kafka: Kafka, options: ReadStateOptions = {}): Promise<ClusterState> {
+export async function readClusterState(kafka: Kafka, options: ReadClusterStateOptions = {}): Promise<ClusterState> {
   const reader = new StateReader(kafka, options);
   const { topicConfigs, ...replicas } = await reader.replicas();
   const up = replicas.brokers.filter(({ status }) => status === "up").map(({ id }) => id);
@@ -49,7 +49,10 @@ export async function readClusterState(kafka: Kafka, options: ReadStateOptions =
 }
 
 /** Requests only what `checkNodeStop` needs. Rejects with the client's error if no broker responds. */
-export async function readReplicationState(kafka: Kafka, options: ReadStateOptions = {}): Promise<ReplicationState> {
+export async function readReplicationState(
+  kafka: Kafka,
+  options: ReadClusterStateOptions = {},
+): Promise<ReplicationState> {
   const reader = new StateReader(kafka, options);
   const { clusterId, brokers, partitions } = await reader.replicas();
   return { clusterId, brokers, partitions, quorum: await reader.quorum() };
@@ -61,14 +64,14 @@ class StateReader {
   readonly #admin: Admin;
   readonly #nodeTimeoutMs: number;
 
-  constructor(kafka: Kafka, { nodeTimeoutMs = defaultNodeTimeoutMs }: ReadStateOptions) {
+  constructor(kafka: Kafka, { nodeTimeoutMs = defaultNodeTimeoutMs }: ReadClusterStateOptions) {
     this.#kafka = kafka;
     this.#admin = kafka.admin({ brokerTimeoutMs: nodeTimeoutMs });
     this.#nodeTimeoutMs = nodeTimeoutMs;
   }
 
   async replicas(): Promise<Pick<ClusterState, "clusterId" | "brokers" | "partitions" | "topicConfigs">> {
-    const { clusterId, brokers, topics } = await readMetadata(this.#kafka, this.#nodeTimeoutMs);
+    const { clusterId, brokers, topics } = await readClusterMetadata(this.#kafka, this.#nodeTimeoutMs);
     const topicConfigs = await this.#topicConfigs(topics.map(({ name }) => name));
     const partitions = topics.flatMap(({ name: topic, partitions: ofTopic }) => {
       const configured = topicConfigs.get(topic)?.get("min.insync.replicas");
@@ -129,7 +132,7 @@ class StateReader {
   }
 
   quorum(): Promise<ClusterState["quorum"]> {
-    return orError(this.#admin.cluster.quorum({ timeoutMs: this.#nodeTimeoutMs }));
+    return resultOrKafkaError(this.#admin.cluster.quorum({ timeoutMs: this.#nodeTimeoutMs }));
   }
 
   reassignments(): Promise<ClusterState["reassignments"]> {
@@ -137,7 +140,7 @@ class StateReader {
   }
 
   async #optional<Value>(subject: string, request: Promise<Value>): Promise<Value | undefined> {
-    const result = await orError(request);
+    const result = await resultOrKafkaError(request);
     if (!KafkaError.is(result)) return result;
     this.#successful(subject, [{ error: result }]);
     return undefined;

@@ -7,7 +7,7 @@
 import { type Admin, type Kafka, KafkaError } from "@samsa/client";
 import { describeServersRequest, describeServersResponse } from "@samsa/client/connections";
 import { Deadline } from "@samsa/client/internals";
-import { machineOf } from "@samsa/metadata/balancing";
+import { machineNameOfEndpoints } from "@samsa/metadata/balancing";
 import { metadataRequest } from "@samsa/protocol/messages/metadata-request";
 import { metadataResponse } from "@samsa/protocol/messages/metadata-response";
 import type { BrokerState, PartitionState } from "./cluster-state.ts";
@@ -28,7 +28,7 @@ const serversApi = { request: describeServersRequest, response: describeServersR
 const metadataApi = { request: metadataRequest, response: metadataResponse };
 
 /** Rejects with the client's error if no broker responds. */
-export async function readMetadata(
+export async function readClusterMetadata(
   kafka: Kafka,
   nodeTimeoutMs: number,
 ): Promise<{ readonly clusterId: string | null; readonly brokers: BrokerState[]; readonly topics: readonly Topic[] }> {
@@ -56,11 +56,11 @@ export async function readMetadata(
 async function probe({ cluster }: Kafka, broker: RegisteredBroker, timeoutMs: number): Promise<ProbedBroker> {
   const { id, host, port, rack } = broker;
   const address = `${host.includes(":") ? `[${host}]` : host}:${port}`;
-  const known = { id, address, rack, machine: machineOf([broker]) };
+  const known = { id, address, rack, machine: machineNameOfEndpoints([broker]) };
   if (broker.isFenced) return { ...known, status: "fenced" };
   const deadline = new Deadline(cluster.world.clock, timeoutMs);
   const message = () => ({ includeServers: true, includeHealth: true });
-  const response = await orError(cluster.send({ broker: id }, serversApi, message, { deadline }));
+  const response = await resultOrKafkaError(cluster.send({ broker: id }, serversApi, message, { deadline }));
   if (KafkaError.is(response))
     return { ...known, status: response.code === "UNSUPPORTED_VERSION" ? "up" : "unreachable" };
   const { health, servers } = response.ofBroker ?? {};
@@ -83,7 +83,7 @@ async function topicsOf({ cluster }: Kafka, broker: number, timeoutMs: number): 
 }
 
 /** Returns an error of the client instead of throwing it. */
-export function orError<Value>(request: Promise<Value>): Promise<Value | KafkaError> {
+export function resultOrKafkaError<Value>(request: Promise<Value>): Promise<Value | KafkaError> {
   return request.catch((error: unknown) => {
     if (KafkaError.is(error)) return error;
     throw error;

@@ -7,22 +7,27 @@ import { parseJson, printJson } from "@samsa/values";
 import { nestedFieldCount } from "../columns/nested-evolution.ts";
 import { LakeError } from "../lake-error.ts";
 import { lacksKeyColumn } from "../latest/required-columns.ts";
-import { currentManifests } from "../table/live-files.ts";
+import { readCurrentManifests } from "../table/live-files.ts";
 import {
-  branchProblems,
   hasReplacedColumns,
+  outdatedBranchProblems,
   outdatedFileProblem,
   rolledBackColumns,
 } from "../table/replaced-columns.ts";
 import { withRollbackRecorded } from "../table/rollbacks.ts";
-import { featureProblem } from "../table/supported-features.ts";
-import { currentSnapshot, isSameId, type TableMetadata, topicOf } from "../table/table-metadata.ts";
+import { unsupportedFeatureProblem } from "../table/supported-features.ts";
+import { currentSnapshot, isSameSnapshotId, type TableMetadata, topicOfTable } from "../table/table-metadata.ts";
 import type { TableVersion } from "../table/table-versions.ts";
-import { applyUpdates, type CommitRequirement, checkRequirements, type MetadataUpdate } from "../table/updates.ts";
+import {
+  applyMetadataUpdates,
+  type CommitRequirement,
+  checkCommitRequirements,
+  type MetadataUpdate,
+} from "../table/updates.ts";
 import type { Warehouse } from "../table/warehouse.ts";
 import type { CatalogPermissions } from "../topics/permissions.ts";
-import type { Tables } from "../topics/tables.ts";
-import { withoutMergeSnapshot } from "./merges-files.ts";
+import type { TableService } from "../topics/tables.ts";
+import { withoutMergeSnapshot } from "./merge-snapshots.ts";
 import { mayRemoveRows } from "./removes-rows.ts";
 
 export interface CatalogRequest {
@@ -63,11 +68,11 @@ const readsCurrentSnapshot = /^(?:Apache |Py)Iceberg/;
 /** Samsa's own properties record which records the table has. */
 const reservedPrefix = "samsa.";
 
-export class Catalog {
-  readonly #tables: Tables;
+export class IcebergRestCatalog {
+  readonly #tables: TableService;
   readonly #nowMs: () => number;
 
-  constructor(tables: Tables, nowMs: () => number) {
+  constructor(tables: TableService, nowMs: () => number) {
     this.#tables = tables;
     this.#nowMs = nowMs;
   }
@@ -128,7 +133,7 @@ export class Catalog {
     const assumed = this.#tables.topicOf(table);
     await require(assumed);
     return async ({ metadata }) => {
-      const owner = topicOf(metadata)?.topic;
+      const owner = topicOfTable(metadata)?.topic;
       if (owner !== assumed) await require(owner);
     };
   }
@@ -142,12 +147,12 @@ export class Catalog {
     const { versions } = this.#tables.writerOf(table);
     const version = await this.#tables.load(table);
     await checkOwner(version);
-    checkRequirements(version.metadata, requirements);
+    checkCommitRequirements(version.metadata, requirements);
     const nowMs = this.#nowMs();
     const changed = checkUpdates(version.metadata, updates, nowMs);
     const besidesMerge = await withoutMergeSnapshot(versions.warehouse, version.metadata, changed);
     if (mayRemoveRows(version.metadata, besidesMerge))
-      await permissions.require("DELETE", topicOf(version.metadata)?.topic);
+      await permissions.require("DELETE", topicOfTable(version.metadata)?.topic);
     if (currentSnapshot(changed) === undefined && changed.snapshots.length > 0)
       throw new LakeError("refused", "The table would have no current snapshot.");
     const dangling = danglingReferences(changed).find((name) => !danglingReferences(version.metadata).includes(name));
@@ -169,7 +174,7 @@ export class Catalog {
 function checkUpdates(metadata: TableMetadata, updates: readonly MetadataUpdate[], nowMs: number): TableMetadata {
   let changed: TableMetadata;
   try {
-    changed = applyUpdates(metadata, updates, nowMs);
+    changed = applyMetadataUpdates(metadata, updates, nowMs);
     // This throws for a nested type without its members.
     for (const { fields } of changed.schemas.slice(metadata.schemas.length)) nestedFieldCount(fields);
   } catch (error) {
@@ -190,8 +195,10 @@ function checkUpdates(metadata: TableMetadata, updates: readonly MetadataUpdate[
       "refused",
       "The column kafka_key cannot be dropped: the table needs it to find the latest row of each key.",
     );
-  const known = [featureProblem(metadata), ...branchProblems(metadata)];
-  const problem = [featureProblem(changed), ...branchProblems(changed)].find((each) => each && !known.includes(each));
+  const known = [unsupportedFeatureProblem(metadata), ...outdatedBranchProblems(metadata)];
+  const problem = [unsupportedFeatureProblem(changed), ...outdatedBranchProblems(changed)].find(
+    (each) => each && !known.includes(each),
+  );
   if (problem !== undefined) throw new LakeError("refused", problem);
   return changed;
 }
@@ -211,8 +218,10 @@ async function checkAddedFiles(
   for (const update of updates) {
     if (update.action !== "add-snapshot" || !hasReplacedColumns(changed)) continue;
     const id = update.snapshot["snapshot-id"];
-    const manifests = await currentManifests(warehouse, { ...changed, "current-snapshot-id": id });
-    const added = manifests.flatMap(({ entries }) => entries.filter((entry) => isSameId(entry.snapshot_id ?? -1, id)));
+    const manifests = await readCurrentManifests(warehouse, { ...changed, "current-snapshot-id": id });
+    const added = manifests.flatMap(({ entries }) =>
+      entries.filter((entry) => isSameSnapshotId(entry.snapshot_id ?? -1, id)),
+    );
     const problem = outdatedFileProblem(changed, added);
     if (problem !== undefined) throw new LakeError("refused", problem);
   }

@@ -1,8 +1,8 @@
 /** Updates cannot take back the numbers that a table has assigned. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { newMetadata } from "../table/table-metadata.ts";
-import { applyUpdates, type MetadataUpdate } from "../table/updates.ts";
+import { createTableMetadata } from "../table/table-metadata.ts";
+import { applyMetadataUpdates, type MetadataUpdate } from "../table/updates.ts";
 import { mayRemoveRows } from "./removes-rows.ts";
 
 const owner = { uuid: "u", topic: "orders", topicId: "1", nowMs: 1, location: "s3://lake/orders" };
@@ -13,15 +13,19 @@ const add = (id: number, sequenceNumber: number): MetadataUpdate => ({
     summary: { operation: "append" },
   },
 });
-const metadata = applyUpdates(newMetadata({ ...owner, columns: [], lastColumnId: 0 }), [add(1, 1), add(2, 2)], 2);
+const metadata = applyMetadataUpdates(
+  createTableMetadata({ ...owner, columns: [], lastColumnId: 0 }),
+  [add(1, 1), add(2, 2)],
+  2,
+);
 
 test("committing an Iceberg snapshot with an old sequence number or id is a conflict", () => {
   for (const update of [add(9, 0), add(9, 2), add(1, 3)])
-    assert.throws(() => applyUpdates(metadata, [update], 3), { problem: "conflict" });
+    assert.throws(() => applyMetadataUpdates(metadata, [update], 3), { problem: "conflict" });
 });
 
 test("adding and removing a snapshot in one commit needs DELETE permission, because it sets the sequence number", () => {
-  const after = applyUpdates(metadata, [add(9, 99), { action: "remove-snapshots", "snapshot-ids": [9] }], 3);
+  const after = applyMetadataUpdates(metadata, [add(9, 99), { action: "remove-snapshots", "snapshot-ids": [9] }], 3);
   assert.equal(mayRemoveRows(metadata, after), true);
 });
 
@@ -31,5 +35,8 @@ test("last-column-id includes the columns of a newly added schema", () => {
     "schema-id": 1,
     fields: [{ id: 9, name: "a", required: false, type: "int" }],
   } as const;
-  assert.equal(applyUpdates(metadata, [{ action: "add-schema", schema, "last-column-id": 1 }], 3)["last-column-id"], 9);
+  assert.equal(
+    applyMetadataUpdates(metadata, [{ action: "add-schema", schema, "last-column-id": 1 }], 3)["last-column-id"],
+    9,
+  );
 });

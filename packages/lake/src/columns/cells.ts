@@ -1,20 +1,20 @@
 /** Which values fit into which columns, and their cells there. The package `values` converts them. */
 import {
-  decoder,
-  fieldOf,
+  createDecoder,
+  getOwnField,
   isExactNumber,
   isMap,
-  isNested,
+  isNestedType,
   isPlainObject,
-  Misfit,
   type StructType,
   type Type,
+  UnconvertibleValue,
 } from "@samsa/values";
-import { lossyConversionCheck, timeTruncationCheck } from "./changed-values.ts";
+import { createLossyConversionCheck, createTimeTruncationCheck } from "./changed-values.ts";
 import type { Cell, ColumnType, PrimitiveType, StructColumnType } from "./column.ts";
 import { typeOfColumn } from "./column-types.ts";
-import { type DecodedValue, isUnchanged, JsonText, plainValueOf } from "./decoded-record.ts";
-import { formTest, isNumber } from "./value-forms.ts";
+import { type DecodedValue, isUnchangedPlaceholder, JsonText, plainValueOf } from "./decoded-record.ts";
+import { createValueShapeCheck, isNumericValue } from "./value-forms.ts";
 
 /** A value that is not in its cell, or not all of it. */
 export class UnfitCellValue {
@@ -33,20 +33,20 @@ export class UnfitCellValue {
 export type CellConverter = (value: unknown, record: DecodedValue) => Cell | UnfitCellValue;
 
 const anyJson: Type = { kind: "json", encoding: "inline" };
-const asLong = decoder({ kind: "int64" });
+const asLong = createDecoder({ kind: "int64" });
 
 /** The type of a new column for a value of JSON. Undefined if no column can hold it. */
-export function typeOfJson(value: unknown): PrimitiveType | undefined {
+export function columnTypeOfJson(value: unknown): PrimitiveType | undefined {
   if (typeof value === "boolean") return "boolean";
-  if (!isNumber(value)) return "string";
+  if (!isNumericValue(value)) return "string";
   const long = asLong(value);
   if (typeof long === "number") return "long";
   if (!isExactNumber(value) || !/^-?\d+$/.test(value.rawJSON)) return "double";
-  return long instanceof Misfit ? undefined : "long";
+  return long instanceof UnconvertibleValue ? undefined : "long";
 }
 
 /** `source` is undefined for a value with one of JSON's own types. */
-export function cellConverter(source: Type | undefined, column: ColumnType): CellConverter {
+export function createCellConverter(source: Type | undefined, column: ColumnType): CellConverter {
   if (source?.kind === "struct" && typeof column === "object" && column.type === "struct")
     return structConverter(source, column);
   const converter = wholeConverter(source, column);
@@ -59,21 +59,21 @@ export function cellConverter(source: Type | undefined, column: ColumnType): Cel
 
 function wholeConverter(source: Type | undefined, column: ColumnType): CellConverter {
   const target = typeOfColumn(column, source);
-  const decode = decoder(source ?? anyJson, target, { isStrict: true });
-  const accepts = formTest(source, target);
-  const isChanged = source && lossyConversionCheck(source, target);
-  const isCut = timeTruncationCheck(source ?? anyJson, target);
+  const decode = createDecoder(source ?? anyJson, target, { isStrict: true });
+  const accepts = createValueShapeCheck(source, target);
+  const isChanged = source && createLossyConversionCheck(source, target);
+  const isCut = createTimeTruncationCheck(source ?? anyJson, target);
   const keepsText = column === "string";
   return (value) => {
     if (keepsText && value instanceof JsonText) return value.text;
     // JSON text is not parsed for a flat column that refuses it.
-    const parsed = isNested(target) ? plainValueOf(value) : value;
+    const parsed = isNestedType(target) ? plainValueOf(value) : value;
     if (accepts?.(parsed) === false) return new UnfitCellValue(value);
     const plain = plainValueOf(parsed);
     const cell = decode(plain);
     // The original of a decimal in bytes is its text.
-    if (cell instanceof Misfit)
-      return new UnfitCellValue(source === undefined || isNested(source) ? value : cell.original);
+    if (cell instanceof UnconvertibleValue)
+      return new UnfitCellValue(source === undefined || isNestedType(source) ? value : cell.original);
     if (!isStorable(cell) || isChanged?.(plain) === true) return new UnfitCellValue(value);
     return isCut?.(plain) === true ? new UnfitCellValue(value, cell) : cell;
   };
@@ -92,7 +92,9 @@ function structConverter(source: StructType, column: StructColumnType): CellConv
   const sources = new Map(source.fields.map((field) => [field.name, field]));
   const members = column.fields.flatMap(({ name, type }, position) => {
     const field = sources.get(name);
-    return field ? [{ name, position, property: field.property ?? name, cellOf: cellConverter(field.type, type) }] : [];
+    return field
+      ? [{ name, position, property: field.property ?? name, cellOf: createCellConverter(field.type, type) }]
+      : [];
   });
   const properties = new Set(members.map(({ property }) => property));
   return (value, record) => {
@@ -101,9 +103,9 @@ function structConverter(source: StructType, column: StructColumnType): CellConv
     const cells = new Array<Cell>(column.fields.length).fill(null);
     const rest = new Map<string, unknown>();
     for (const { name, position, property, cellOf } of members) {
-      const member = fieldOf(plain, property) ?? null;
+      const member = getOwnField(plain, property) ?? null;
       if (member === null) continue;
-      const cell = isUnchanged(record, member) ? new UnfitCellValue(member) : cellOf(member, record);
+      const cell = isUnchangedPlaceholder(record, member) ? new UnfitCellValue(member) : cellOf(member, record);
       if (cell instanceof UnfitCellValue) rest.set(name, cell.original);
       cells[position] = cell instanceof UnfitCellValue ? cell.cell : cell;
     }

@@ -1,7 +1,7 @@
 /** A value that its column would change is in `kafka_unfit`. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { MemoryTable, memoryTopic } from "../testing/memory-table.ts";
+import { MemoryTable, memoryTableTopic } from "../testing/memory-table.ts";
 
 /** Returns the rows of the values with the second schema. */
 async function rowsAfterChange(
@@ -40,7 +40,7 @@ test("a field that changes between bytes and string is not converted through bas
 
 test("a string column keeps the base64 of a JSON field that the header declares as bytes", async () => {
   const table = new MemoryTable();
-  const headers = { "samsa.types": JSON.stringify({ topic: memoryTopic, value: "struct<v bytes>" }) };
+  const headers = { "samsa.types": JSON.stringify({ topic: memoryTableTopic, value: "struct<v bytes>" }) };
   await table.send('{"v":"AAAA"}');
   await table.send({ headers, value: '{"v":"AAAB"}' });
   assert.deepEqual(await table.rows(), [{ v: "AAAA" }, { v: "AAAB" }]);

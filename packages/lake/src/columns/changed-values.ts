@@ -1,16 +1,16 @@
 /** Finds the values that a conversion accepts, but that would not be equal in their columns. */
 import {
-  convert,
-  decoder,
-  isNested,
+  createConverter,
+  createDecoder,
+  createValuePrinter,
+  isNestedType,
   isPlainObject,
-  Misfit,
-  matchingFields,
+  matchFieldIndexes,
   type Type,
-  textPrinter,
+  UnconvertibleValue,
   type Value,
 } from "@samsa/values";
-import { fieldsOf } from "./column-types.ts";
+import { structOrUnionFieldsOf } from "./column-types.ts";
 
 type ValueTest = (value: Value) => boolean;
 export type ValuePredicate = (plain: unknown) => boolean;
@@ -21,35 +21,35 @@ const plainDecimal = /^-?(?:0|[1-9]\d*)(?:\.\d+)?$/;
  * After a field's type has changed, text such as "007" can meet a column of numbers, and bytes a column of text. Returns
  * undefined if the types have no such pair.
  */
-export function lossyConversionCheck(source: Type, target: Type): ValuePredicate | undefined {
+export function createLossyConversionCheck(source: Type, target: Type): ValuePredicate | undefined {
   const isChanged = valueTest(source, target);
   if (isChanged === undefined) return undefined;
   // Bytes in JSON are text, which a column of text keeps.
   if (source.kind === "bytes") return (plain) => typeof plain !== "string";
-  const decode = decoder(source);
+  const decode = createDecoder(source);
   return (plain) => {
     const value = decode(plain);
-    return value instanceof Misfit || isChanged(value);
+    return value instanceof UnconvertibleValue || isChanged(value);
   };
 }
 
 function valueTest(source: Type, target: Type): ValueTest | undefined {
   if (source === target) return undefined;
-  const test = isNested(source) ? nestedTest(source, target) : scalarTest(source, target);
+  const test = isNestedType(source) ? nestedTest(source, target) : scalarTest(source, target);
   return test && ((value) => value !== null && test(value));
 }
 
 function scalarTest(source: Type, target: Type): ValueTest | undefined {
   const { kind } = target;
   if (source.kind === "bytes") return kind === "string" ? () => true : undefined;
-  if (source.kind !== "string" || isNested(target) || kind === "string" || kind === "date" || "digits" in target)
+  if (source.kind !== "string" || isNestedType(target) || kind === "string" || kind === "date" || "digits" in target)
     return undefined;
   if (kind === "bytes") return () => true;
   if (kind === "decimal") return (text) => !plainDecimal.test(text as string);
-  const [conversion, print] = [convert(source, target), textPrinter(target)];
+  const [conversion, print] = [createConverter(source, target), createValuePrinter(target)];
   return (text) => {
     const cell = conversion(text);
-    return cell instanceof Misfit || print(cell) !== text;
+    return cell instanceof UnconvertibleValue || print(cell) !== text;
   };
 }
 
@@ -63,8 +63,8 @@ function nestedTest(source: Type, target: Type): ValueTest | undefined {
     if (ofKey === undefined && ofValue === undefined) return undefined;
     return (map) => [...(map as Map<Value, Value>)].some(([key, value]) => ofKey?.(key) || ofValue?.(value));
   }
-  const [members, fields] = [fieldsOf(source) ?? [], fieldsOf(target) ?? []];
-  const tests = matchingFields(fields, members).map((position, index) => {
+  const [members, fields] = [structOrUnionFieldsOf(source) ?? [], structOrUnionFieldsOf(target) ?? []];
+  const tests = matchFieldIndexes(fields, members).map((position, index) => {
     const type = fields[position]?.type ?? (source.kind === "union" ? target : undefined);
     return type && valueTest(members[index]?.type ?? type, type);
   });
@@ -80,7 +80,7 @@ function nestedTest(source: Type, target: Type): ValueTest | undefined {
  * A time in text can have more digits than its type. Returns undefined if the column has no times, or if the source has
  * nanoseconds, because `samsa tables` names such columns.
  */
-export function timeTruncationCheck(source: Type, target: Type): ValuePredicate | undefined {
+export function createTimeTruncationCheck(source: Type, target: Type): ValuePredicate | undefined {
   if (timeDigits(target).length === 0) return undefined;
   const declared = timeDigits(source, target);
   const digits = declared.length === 0 ? 6 : Math.min(...declared);
@@ -97,9 +97,9 @@ export function timeTruncationCheck(source: Type, target: Type): ValuePredicate 
 function timeDigits(type: Type, within: Type = type): readonly number[] {
   if (type.kind === "list") return within.kind === "list" ? timeDigits(type.items, within.items) : [];
   if (type.kind === "map") return within.kind === "map" ? timeDigits(type.values, within.values) : [];
-  if (!isNested(type)) return "digits" in type ? [type.digits] : [];
-  const others = new Map(fieldsOf(within)?.map((field) => [field.name, field.type]));
-  return (fieldsOf(type) ?? []).flatMap(({ name, type: member }) => {
+  if (!isNestedType(type)) return "digits" in type ? [type.digits] : [];
+  const others = new Map(structOrUnionFieldsOf(within)?.map((field) => [field.name, field.type]));
+  return (structOrUnionFieldsOf(type) ?? []).flatMap(({ name, type: member }) => {
     const other = others.get(name);
     return other === undefined ? [] : timeDigits(member, other);
   });

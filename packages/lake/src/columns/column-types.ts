@@ -1,5 +1,5 @@
 /** Maps the types of values to those of Iceberg's columns, and back. */
-import { isNested, type NestedType, type Type } from "@samsa/values";
+import { isNestedType, type NestedType, type Type } from "@samsa/values";
 import { type ColumnType, type PrimitiveType, parseDecimalType } from "./column.ts";
 
 const precisionMax = 38;
@@ -28,7 +28,7 @@ const primitiveTypes: Readonly<Record<Exclude<Type, NestedType>["kind"], Primiti
 
 /** Nested types and decimals with more than 38 digits are text. */
 export function primitiveTypeOf(type: Type): PrimitiveType {
-  if (isNested(type)) return "string";
+  if (isNestedType(type)) return "string";
   if (type.kind !== "decimal") return primitiveTypes[type.kind];
   return decimalType(Math.max(0, type.precision - type.scale), Math.max(0, type.scale)) ?? "string";
 }
@@ -67,13 +67,13 @@ export function typeOfColumn(column: ColumnType, source?: Type): Type {
     const values = typeOfColumn(column.value, source?.kind === "map" ? source.values : undefined);
     return { kind: "map", keys: typeOfColumn(column.key), values };
   }
-  const sources = new Map(fieldsOf(source)?.map(({ name, type }) => [name, type]));
+  const sources = new Map(structOrUnionFieldsOf(source)?.map(({ name, type }) => [name, type]));
   const fields = column.fields.map(({ name, type }) => ({ name, type: typeOfColumn(type, sources.get(name)) }));
   return { kind: "struct", fields };
 }
 
 /** A union is a struct with a field for each branch. */
-export function fieldsOf(
+export function structOrUnionFieldsOf(
   type: Type | undefined,
 ): readonly { readonly name: string; readonly type: Type }[] | undefined {
   return type?.kind === "struct" ? type.fields : type?.kind === "union" ? type.branches : undefined;

@@ -58,7 +58,7 @@ export interface Column {
 export type Cell = Value;
 
 /** Flat, because a struct costs more time and is awkward in SQL. Spark refuses columns named `_partition`. */
-export const recordColumns = [
+export const kafkaMetadataColumns = [
   { id: 1, name: "kafka_partition", required: false, type: "int" },
   { id: 2, name: "kafka_offset", required: false, type: "long" },
   { id: 3, name: "kafka_timestamp", required: false, type: "timestamptz" },
@@ -67,15 +67,15 @@ export const recordColumns = [
   { id: 6, name: "kafka_unfit", required: false, type: "string", doc: "JSON of what does not fit into the columns" },
 ] as const satisfies readonly Column[];
 
-const recordColumnIds: ReadonlySet<number> = new Set(recordColumns.map(({ id }) => id));
+const recordColumnIds: ReadonlySet<number> = new Set(kafkaMetadataColumns.map(({ id }) => id));
 
 /** Whether the column is one that every table has. */
-export function isRecordColumn({ id }: Column): boolean {
+export function isKafkaMetadataColumn({ id }: Column): boolean {
   return recordColumnIds.has(id);
 }
 
 /** The fields of a struct, the element of a list, or the key and the value of a map. */
-export function childrenOf(type: ColumnType): readonly Column[] {
+export function childColumnsOf(type: ColumnType): readonly Column[] {
   if (typeof type === "string") return [];
   if (type.type === "struct") return type.fields;
   if (type.type === "list")
@@ -87,22 +87,22 @@ export function childrenOf(type: ColumnType): readonly Column[] {
 }
 
 /** The columns, each followed by everything that is nested in it. */
-export function withNested(columns: readonly Column[]): readonly Column[] {
-  return columns.flatMap((column) => [column, ...withNested(childrenOf(column.type))]);
+export function flattenColumns(columns: readonly Column[]): readonly Column[] {
+  return columns.flatMap((column) => [column, ...flattenColumns(childColumnsOf(column.type))]);
 }
 
 /**
  * Other engines can add columns of any type, such as `fixed[16]` or a struct with required fields. Samsa's files do not
  * have those, and engines read them as null.
  */
-export function isSupported({ type }: Column): boolean {
+export function isSupportedColumn({ type }: Column): boolean {
   if (typeof type === "string") return supportedTypes.test(type);
-  const children = childrenOf(type);
-  return children.length > 0 && children.every((child) => !child.required && isSupported(child));
+  const children = childColumnsOf(type);
+  return children.length > 0 && children.every((child) => !child.required && isSupportedColumn(child));
 }
 
 /** Engines ignore the case of names. */
-export function nameKey(name: string): string {
+export function normalizeColumnName(name: string): string {
   return name.toLowerCase();
 }
 

@@ -37,12 +37,12 @@ export class TypedValue {
 }
 
 /** Plain values by name. */
-export type Fields = ReadonlyMap<string, unknown>;
+export type FieldValues = ReadonlyMap<string, unknown>;
 export type FieldTypes = ReadonlyMap<string, Type>;
 
 export interface DecodedValue {
   /** Undefined if the record's value is no object. */
-  readonly fields: Fields | undefined;
+  readonly fields: FieldValues | undefined;
   /** Records with the same types share this map. The other fields have JSON's own types. */
   readonly types?: FieldTypes | undefined;
   /** The types of new columns for fields that have JSON's own types. */
@@ -82,7 +82,7 @@ export function plainValueOf(value: unknown): unknown {
 const placeholderLengthMax = 2000;
 
 /** Whether the value of one of the record's fields stands for the key's previous value. */
-export function isUnchanged({ isPlaceholder }: DecodedValue, value: unknown): boolean {
+export function isUnchangedPlaceholder({ isPlaceholder }: DecodedValue, value: unknown): boolean {
   if (isPlaceholder === undefined) return false;
   if (!(value instanceof JsonText)) return isPlaceholder(value);
   return value.text.length <= placeholderLengthMax && isPlaceholder(JSON.parse(value.text));

@@ -2,18 +2,18 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parseType } from "@samsa/values";
-import { ParquetFile } from "../files/parquet-file.ts";
+import { ParquetFileWriter } from "../files/parquet-file.ts";
 import { readParquet } from "../files/read-parquet.ts";
-import { newMetadata } from "../table/table-metadata.ts";
-import { jsonValue } from "../values/json-values.ts";
-import { registryProperties, valueReaderFor } from "../values/registry-use.ts";
-import { jsonValues } from "../values/value-reader.ts";
+import { createTableMetadata } from "../table/table-metadata.ts";
+import { decodeJsonValue } from "../values/json-values.ts";
+import { registryUseProperties, valueReaderForTable } from "../values/registry-use.ts";
+import { jsonOnlyValueReader } from "../values/value-reader.ts";
 import type { DecodedRecord } from "./decoded-record.ts";
-import { columnsMax, evolveColumns, initialColumns } from "./schema-evolution.ts";
-import { tableRows } from "./table-rows.ts";
+import { evolveColumns, initialColumns, tableColumnsMax } from "./schema-evolution.ts";
+import { toTableRows } from "./table-rows.ts";
 
 const origin = { partition: 0, offset: 0, timestampMs: 0, key: null, headers: null };
-const ofJson = (text: string): DecodedRecord => ({ ...origin, ...jsonValue(Buffer.from(text)) });
+const ofJson = (text: string): DecodedRecord => ({ ...origin, ...decodeJsonValue(Buffer.from(text)) });
 const declared = (type: string, value: unknown): DecodedRecord => ({
   ...origin,
   fields: new Map([["value", value]]),
@@ -39,10 +39,10 @@ test("a value that its column cannot store is in kafka_unfit", () => {
     { ...ofJson("{}"), timestampMs: 2 ** 63 },
   ];
   for (const [index, record] of records.entries()) {
-    const { columns, rows } = tableRows(evolveColumns(initialColumns, [record]).columns, [record]);
+    const { columns, rows } = toTableRows(evolveColumns(initialColumns, [record]).columns, [record]);
     const [row] = rows;
     const cells = row?.cells.map((cell) => [cell]) ?? [];
-    const file = new ParquetFile(columns);
+    const file = new ParquetFileWriter(columns);
     file.add(cells);
     assert.deepEqual(readParquet(file.finish().bytes, columns), cells, `record ${index}`);
     assert.equal(row?.isUnfit, true, `record ${index}`);
@@ -50,15 +50,19 @@ test("a value that its column cannot store is in kafka_unfit", () => {
 });
 
 test("a record with many generated field names does not use up the table's column limit", () => {
-  const burst = Array.from({ length: 2 * columnsMax }, (_, n) => ofJson(`{"n":1,"user${n}":1}`));
+  const burst = Array.from({ length: 2 * tableColumnsMax }, (_, n) => ofJson(`{"n":1,"user${n}":1}`));
   assert.equal(evolveColumns(initialColumns, burst).columns.length, initialColumns.columns.length + 1);
 });
 
 test("the table writer waits for an unavailable registry only if the table has used one before", () => {
   const table = { uuid: "u", location: "", topic: "t", topicId: "1", columns: [], lastColumnId: 0, nowMs: 0 };
   const prepareAfter = (record: DecodedRecord) => () => {
-    const properties = registryProperties(newMetadata(table), { ...jsonValues, hasRegistry: true }, [record]);
-    return valueReaderFor("t", { ...newMetadata(table), properties }, jsonValues).load({
+    const properties = registryUseProperties(
+      createTableMetadata(table),
+      { ...jsonOnlyValueReader, hasRegistry: true },
+      [record],
+    );
+    return valueReaderForTable("t", { ...createTableMetadata(table), properties }, jsonOnlyValueReader).load({
       key: 1,
       rest: Buffer.of(2),
       data: undefined,

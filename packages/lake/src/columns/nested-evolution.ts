@@ -1,7 +1,7 @@
 /** Creates the types of columns, and extends them by what Iceberg allows without new files: nested fields and promotions. */
-import { isNested, limitTypeSize, type Type } from "@samsa/values";
-import { type Column, type ColumnType, childrenOf, nameKey } from "./column.ts";
-import { fieldsOf, primitiveTypeOf, promotedType } from "./column-types.ts";
+import { isNestedType, limitTypeSize, type Type } from "@samsa/values";
+import { type Column, type ColumnType, childColumnsOf, normalizeColumnName } from "./column.ts";
+import { primitiveTypeOf, promotedType, structOrUnionFieldsOf } from "./column-types.ts";
 
 /** The nested fields of all columns together. Both rows of PostgreSQL's widest table fit. */
 export const nestedFieldsMax = 4000;
@@ -11,16 +11,19 @@ const depthMax = 16;
 const nameLengthMax = 200;
 
 /** Engines cannot read a table whose metadata has a null character or half of a surrogate pair. */
-export function isColumnName(name: string): boolean {
+export function isValidColumnName(name: string): boolean {
   return name !== "" && name.length <= nameLengthMax && name.isWellFormed() && !name.includes("\0");
 }
 
 export function nestedFieldCount(columns: readonly Column[]): number {
-  return columns.reduce((sum, { type }) => sum + childrenOf(type).length + nestedFieldCount(childrenOf(type)), 0);
+  return columns.reduce(
+    (sum, { type }) => sum + childColumnsOf(type).length + nestedFieldCount(childColumnsOf(type)),
+    0,
+  );
 }
 
 /** What is beyond the limits becomes JSON text. */
-export class NestedEvolution {
+export class NestedSchemaEvolution {
   lastId: number;
   #room: number;
 
@@ -36,7 +39,7 @@ export class NestedEvolution {
   }
 
   #created(type: Type, depth: number): ColumnType {
-    if (!isNested(type) || depth >= depthMax) return primitiveTypeOf(type);
+    if (!isNestedType(type) || depth >= depthMax) return primitiveTypeOf(type);
     if (type.kind === "list" || type.kind === "map") {
       const members = type.kind === "list" ? [type.items] : [type.keys, type.values];
       if (!this.#take(members.length)) return "string";
@@ -57,7 +60,7 @@ export class NestedEvolution {
 
   #element(type: Type, depth: number): Pick<Column, "id" | "type"> {
     const id = ++this.lastId;
-    if ((fieldsOf(type)?.length ?? 0) > elementFieldsMax) return { id, type: "string" };
+    if ((structOrUnionFieldsOf(type)?.length ?? 0) > elementFieldsMax) return { id, type: "string" };
     return { id, type: this.#created(limitTypeSize(type, elementFieldsMax, depthMax), depth) };
   }
 
@@ -68,7 +71,7 @@ export class NestedEvolution {
       return type.kind === "list" ? { ...column, element: this.grown(column.element, type.items, depth + 1) } : column;
     if (column.type === "map")
       return type.kind === "map" ? { ...column, value: this.grown(column.value, type.values, depth + 1) } : column;
-    const types = new Map(fieldsOf(type)?.map((field) => [field.name, field.type]));
+    const types = new Map(structOrUnionFieldsOf(type)?.map((field) => [field.name, field.type]));
     const fields = column.fields.map((field) => {
       const other = types.get(field.name);
       return other === undefined ? field : { ...field, type: this.grown(field.type, other, depth + 1) };
@@ -87,8 +90,9 @@ export class NestedEvolution {
 
 /** The fields of the type whose names are valid and not taken. */
 function newFields(present: readonly Column[], type: Type): readonly { readonly name: string; readonly type: Type }[] {
-  const taken = new Set(present.map(({ name }) => nameKey(name)));
-  return (fieldsOf(type) ?? []).filter(
-    ({ name }) => isColumnName(name) && !taken.has(nameKey(name)) && taken.add(nameKey(name)),
+  const taken = new Set(present.map(({ name }) => normalizeColumnName(name)));
+  return (structOrUnionFieldsOf(type) ?? []).filter(
+    ({ name }) =>
+      isValidColumnName(name) && !taken.has(normalizeColumnName(name)) && taken.add(normalizeColumnName(name)),
   );
 }

@@ -3,14 +3,20 @@
  * decide about its type. Within one commit any wider type can still replace it.
  */
 import type { Type } from "@samsa/values";
-import { typeOfJson } from "./cells.ts";
-import { type Column, isRecordColumn, isSupported, nameKey, recordColumns } from "./column.ts";
+import { columnTypeOfJson } from "./cells.ts";
+import {
+  type Column,
+  isKafkaMetadataColumn,
+  isSupportedColumn,
+  kafkaMetadataColumns,
+  normalizeColumnName,
+} from "./column.ts";
 import { primitiveTypeOf, promotedType, typeOfColumn, widenedType } from "./column-types.ts";
 import { type DecodedRecord, type FieldTypes, TypedValue, UnfitValue } from "./decoded-record.ts";
-import { isColumnName, NestedEvolution } from "./nested-evolution.ts";
+import { isValidColumnName, NestedSchemaEvolution } from "./nested-evolution.ts";
 
 /** Records whose keys are data, such as user names, would otherwise create columns without end. */
-export const columnsMax = 500;
+export const tableColumnsMax = 500;
 /** If a commit has more new fields than there is room for, only those in this share of its records get columns. */
 const commonShare = 0.01;
 
@@ -20,9 +26,9 @@ export interface EvolvedColumns {
   readonly lastId: number;
 }
 
-export const initialColumns: EvolvedColumns = { columns: recordColumns, lastId: recordColumns.length };
+export const initialColumns: EvolvedColumns = { columns: kafkaMetadataColumns, lastId: kafkaMetadataColumns.length };
 
-export interface EvolutionOptions {
+export interface SchemaEvolutionOptions {
   /** The types of `--columns`. Those of records do not change such a column. */
   readonly listed?: FieldTypes;
   /** The other records of the commit, which have no new fields. */
@@ -39,23 +45,23 @@ interface NewField {
 export function evolveColumns(
   current: EvolvedColumns,
   records: readonly DecodedRecord[],
-  { listed = new Map(), scanned = 0 }: EvolutionOptions = {},
+  { listed = new Map(), scanned = 0 }: SchemaEvolutionOptions = {},
 ): EvolvedColumns {
-  const room = Math.max(0, columnsMax - current.columns.length);
-  const declared = declaredTypes(records);
+  const room = Math.max(0, tableColumnsMax - current.columns.length);
+  const declared = countRecordsByFieldTypes(records);
   const fields = room === 0 ? [] : newFields(current.columns, records, { listed, declared });
   // Generated keys must not take the room of the fields that come later.
   const recordsMin = fields.length <= room ? 0 : (records.length + scanned) * commonShare;
   const added = fields.filter((field) => field.records >= recordsMin).slice(0, room);
-  const growth = new NestedEvolution(current.columns, current.lastId);
+  const growth = new NestedSchemaEvolution(current.columns, current.lastId);
   const own = [
-    ...current.columns.filter((column) => !isRecordColumn(column)),
+    ...current.columns.filter((column) => !isKafkaMetadataColumn(column)),
     ...added.map(({ name, type }) => growth.column(name, type)),
   ].map((column) => {
     let { type } = column;
     for (const types of listed.has(column.name) ? [listed] : declared.keys()) {
       const other = types.get(column.name);
-      if (other !== undefined && isSupported(column)) type = growth.grown(type, other);
+      if (other !== undefined && isSupportedColumn(column)) type = growth.grown(type, other);
     }
     return { ...column, type };
   });
@@ -64,12 +70,12 @@ export function evolveColumns(
   const columns =
     added.length === 0
       ? current.columns.map((column) => byId.get(column.id) ?? column)
-      : [...own, ...current.columns.filter(isRecordColumn)];
+      : [...own, ...current.columns.filter(isKafkaMetadataColumn)];
   return { columns, lastId: growth.lastId };
 }
 
 /** The different types of these records, each with the number of its records. Tombstones add no columns. */
-export function declaredTypes(records: readonly DecodedRecord[]): ReadonlyMap<FieldTypes, number> {
+export function countRecordsByFieldTypes(records: readonly DecodedRecord[]): ReadonlyMap<FieldTypes, number> {
   const counts = new Map<FieldTypes, number>();
   for (const { types, isTombstone } of records)
     if (types !== undefined && isTombstone !== true) counts.set(types, (counts.get(types) ?? 0) + 1);
@@ -81,11 +87,11 @@ function newFields(
   records: readonly DecodedRecord[],
   { listed, declared }: { readonly listed: FieldTypes; readonly declared: ReadonlyMap<FieldTypes, number> },
 ): readonly NewField[] {
-  const known = new Set(columns.flatMap(({ name }) => [name, nameKey(name)]));
+  const known = new Set(columns.flatMap(({ name }) => [name, normalizeColumnName(name)]));
   const found = new Map<string, NewField>();
   const add = (name: string, type: Type, count: number): void => {
-    const key = nameKey(name);
-    if (known.has(key) || !isColumnName(name)) return;
+    const key = normalizeColumnName(name);
+    if (known.has(key) || !isValidColumnName(name)) return;
     const field = found.get(key) ?? { name, type, records: 0 };
     if (field.type !== type && !listed.has(field.name)) field.type = widerType(field.type, type);
     field.records += count;
@@ -99,7 +105,7 @@ function newFields(
       if (known.has(name)) continue;
       const value = fields?.get(name);
       if (value === null || value instanceof UnfitValue || types?.has(name) === true) continue;
-      const own = expected?.get(name) ?? typeOfJson(value);
+      const own = expected?.get(name) ?? columnTypeOfJson(value);
       if (own !== undefined) add(name, value instanceof TypedValue ? value.type : typeOfColumn(own), 1);
     }
   }

@@ -3,22 +3,22 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parseJson, printJson } from "@samsa/values";
 import fc from "fast-check";
-import { jsonValue } from "../values/json-values.ts";
+import { decodeJsonValue } from "../values/json-values.ts";
 import type { DecodedRecord } from "./decoded-record.ts";
-import { columnsMax, type EvolvedColumns, evolveColumns, initialColumns } from "./schema-evolution.ts";
-import { tableRows } from "./table-rows.ts";
+import { type EvolvedColumns, evolveColumns, initialColumns, tableColumnsMax } from "./schema-evolution.ts";
+import { toTableRows } from "./table-rows.ts";
 
 function recordsOf(values: readonly (string | Buffer | null)[]): DecodedRecord[] {
   return values.map((value, offset) => ({
     ...{ partition: 0, offset, timestampMs: 1000 + offset, key: null, headers: null },
-    ...jsonValue(value === null ? null : Buffer.from(value)),
+    ...decodeJsonValue(value === null ? null : Buffer.from(value)),
   }));
 }
 
 function written(values: readonly (string | Buffer | null)[], before: EvolvedColumns = initialColumns) {
   const records = recordsOf(values);
   const grown = evolveColumns(before, records);
-  const rows = [...tableRows(grown.columns, records).rows];
+  const rows = [...toTableRows(grown.columns, records).rows];
   const cells = grown.columns.map((_, index) => rows.map((row) => row.cells[index]));
   return { grown, rows: { columns: grown.columns, cells, unfitCount: rows.filter(({ isUnfit }) => isUnfit).length } };
 }
@@ -85,11 +85,11 @@ test("fields with conflicting or reserved names, or beyond the column limit, get
   assert.deepEqual(valuesIn(rows, "__proto__"), [2]);
   assert.deepEqual(valuesIn(rows, "kafka_unfit"), ['{"City":"Bergen","kafka_offset":7,"":1}']);
   const many = JSON.stringify(
-    Object.fromEntries(Array.from({ length: 2 * columnsMax }, (_, index) => [`k${index}`, 1])),
+    Object.fromEntries(Array.from({ length: 2 * tableColumnsMax }, (_, index) => [`k${index}`, 1])),
   );
   const { rows: wide } = written([many]);
-  assert.equal(wide.columns.length, columnsMax);
-  assert.equal(Object.keys(JSON.parse(String(valuesIn(wide, "kafka_unfit")?.[0]))).length, columnsMax + 6);
+  assert.equal(wide.columns.length, tableColumnsMax);
+  assert.equal(Object.keys(JSON.parse(String(valuesIn(wide, "kafka_unfit")?.[0]))).length, tableColumnsMax + 6);
 });
 
 test("a value that is nested too deeply to serialize is kept as text", () => {

@@ -4,9 +4,9 @@
  * Invariant: each record becomes one row. What does not fit into the columns is in the row's `kafka_unfit`.
  */
 import { multiplyAdd, printJson, type Type } from "@samsa/values";
-import { type CellConverter, cellConverter, UnfitCellValue } from "./cells.ts";
-import { type Cell, type Column, isRecordColumn, isSupported, recordColumns } from "./column.ts";
-import { type DecodedRecord, isUnchanged, TypedValue, UnfitValue } from "./decoded-record.ts";
+import { type CellConverter, createCellConverter, UnfitCellValue } from "./cells.ts";
+import { type Cell, type Column, isKafkaMetadataColumn, isSupportedColumn, kafkaMetadataColumns } from "./column.ts";
+import { type DecodedRecord, isUnchangedPlaceholder, TypedValue, UnfitValue } from "./decoded-record.ts";
 
 /** The last millisecond whose microseconds fit into 64 bits, rounded down to a value that a number has exactly. */
 const timestampMsMax = 9_223_372_036_854_774;
@@ -24,8 +24,8 @@ export interface TableRows {
   readonly rows: Iterable<TableRow>;
 }
 
-export function tableRows(columns: readonly Column[], records: readonly DecodedRecord[]): TableRows {
-  const maker = new RowMaker(columns.filter(isSupported));
+export function toTableRows(columns: readonly Column[], records: readonly DecodedRecord[]): TableRows {
+  const maker = new RowMaker(columns.filter(isSupportedColumn));
   function* rows(): Generator<TableRow> {
     for (const record of records) yield maker.rowOf(record);
   }
@@ -33,8 +33,8 @@ export function tableRows(columns: readonly Column[], records: readonly DecodedR
 }
 
 /** The positions of the columns that every table has, by their ids, because engines can rename them. -1 if dropped. */
-export function recordColumnIndexes(columns: readonly Column[]): readonly number[] {
-  return recordColumns.map(({ id }) => columns.findIndex((column) => column.id === id));
+export function kafkaMetadataColumnIndexes(columns: readonly Column[]): readonly number[] {
+  return kafkaMetadataColumns.map(({ id }) => columns.findIndex((column) => column.id === id));
 }
 
 export function timestampCell(timestampMs: number): Cell {
@@ -55,10 +55,10 @@ class RowMaker {
 
   constructor(columns: readonly Column[]) {
     this.#width = columns.length;
-    this.#recordIndexes = recordColumnIndexes(columns);
+    this.#recordIndexes = kafkaMetadataColumnIndexes(columns);
     this.#targets = new Map(
       columns.flatMap((column, index) =>
-        isRecordColumn(column) ? [] : [[column.name, { index, column, converters: new Map() }] as const],
+        isKafkaMetadataColumn(column) ? [] : [[column.name, { index, column, converters: new Map() }] as const],
       ),
     );
   }
@@ -108,10 +108,10 @@ class RowMaker {
 function cellIn(target: Target | undefined, record: DecodedRecord, value: unknown, type?: Type): Cell | UnfitCellValue {
   if (value instanceof TypedValue) return cellIn(target, record, value.plain, value.type);
   if (value instanceof UnfitValue) return new UnfitCellValue(value.value);
-  if (target === undefined || isUnchanged(record, value)) return new UnfitCellValue(value);
+  if (target === undefined || isUnchangedPlaceholder(record, value)) return new UnfitCellValue(value);
   let cellOf = target.converters.get(type);
   if (cellOf === undefined) {
-    cellOf = cellConverter(type, target.column.type);
+    cellOf = createCellConverter(type, target.column.type);
     target.converters.set(type, cellOf);
   }
   return cellOf(value, record);

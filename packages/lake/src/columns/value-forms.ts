@@ -1,27 +1,27 @@
 /** Decoders accept every exact form, but JSON's "12" is no number in a table, and a number without a unit is no time. */
 import {
-  fieldOf,
+  getOwnField,
   isExactNumber,
   isIntegerKind,
   isMap,
-  isNested,
+  isNestedType,
   isPlainObject,
   type NestedType,
   type Type,
 } from "@samsa/values";
 import type { ValuePredicate } from "./changed-values.ts";
 
-export const isNumber: ValuePredicate = (value) => typeof value === "number" || isExactNumber(value);
+export const isNumericValue: ValuePredicate = (value) => typeof value === "number" || isExactNumber(value);
 const isText: ValuePredicate = (value) => typeof value === "string";
 
 /** `declared` is undefined for a value with one of JSON's own types. Returns undefined if each form is accepted. */
-export function formTest(declared: Type | undefined, target: Type): ValuePredicate | undefined {
+export function createValueShapeCheck(declared: Type | undefined, target: Type): ValuePredicate | undefined {
   const source = declared?.kind === "json" && declared.encoding === "inline" ? undefined : declared;
-  if (isNested(target)) return nestedFormTest(source, target);
+  if (isNestedType(target)) return nestedFormTest(source, target);
   const { kind } = target;
   if (kind === "date" || kind.startsWith("time")) {
     const hasUnit =
-      source !== undefined && !isNested(source) && source.encoding !== "text" && !isIntegerKind(source.kind);
+      source !== undefined && !isNestedType(source) && source.encoding !== "text" && !isIntegerKind(source.kind);
     return hasUnit ? undefined : isText;
   }
   if (source !== undefined) return undefined;
@@ -30,7 +30,7 @@ export function formTest(declared: Type | undefined, target: Type): ValuePredica
   if (kind === "string") return isText;
   if (kind === "boolean") return (value) => typeof value === "boolean";
   if (!isIntegerKind(kind) && !kind.startsWith("float")) return undefined;
-  return (value) => isNumber(value) || typeof value === "bigint";
+  return (value) => isNumericValue(value) || typeof value === "bigint";
 }
 
 /** The decoder refuses a value that is no list, map or struct at all. */
@@ -52,11 +52,12 @@ function nestedFormTest(source: Type | undefined, target: NestedType): ValuePred
     return test ? [{ property: field?.property ?? name, test }] : [];
   });
   if (members.length === 0) return undefined;
-  return (struct) => !isPlainObject(struct) || members.every(({ property, test }) => test(fieldOf(struct, property)));
+  return (struct) =>
+    !isPlainObject(struct) || members.every(({ property, test }) => test(getOwnField(struct, property)));
 }
 
 function memberTest(source: Type | undefined, target: Type): ValuePredicate | undefined {
-  const test = formTest(source, target);
+  const test = createValueShapeCheck(source, target);
   return test && ((value) => (value ?? null) === null || test(value));
 }
 

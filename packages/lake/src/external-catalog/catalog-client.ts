@@ -3,9 +3,9 @@ import { describeTlsError } from "@samsa/client/internals";
 import { type Clock, type HttpRequest, type HttpResponse, ObjectStoreError } from "@samsa/env";
 import { printJson } from "@samsa/values";
 import { LakeError } from "../lake-error.ts";
-import { describeErrorResponse, errorMessageOf, jsonBodyOf } from "./catalog-response.ts";
-import { type CatalogSettings, catalogKeys, loginVariable } from "./catalog-settings.ts";
-import { type CatalogLogin, CatalogTokens, requestLimits } from "./catalog-tokens.ts";
+import { catalogErrorMessageOf, describeErrorResponse, parseJsonBody } from "./catalog-response.ts";
+import { type CatalogSettings, catalogLoginEnvVariable, catalogSettingNames } from "./catalog-settings.ts";
+import { type CatalogLogin, CatalogTokenProvider, catalogRequestLimits } from "./catalog-tokens.ts";
 
 export interface CatalogClientOptions {
   readonly settings: CatalogSettings;
@@ -23,7 +23,7 @@ export class CatalogClient {
   readonly namespace: readonly string[];
   readonly #options: CatalogClientOptions;
   readonly #base: string;
-  readonly #tokens: CatalogTokens;
+  readonly #tokens: CatalogTokenProvider;
   /** What comes before `namespaces` in all paths: the catalog decides. */
   #prefix: string | undefined;
   #hasResponded = false;
@@ -34,9 +34,9 @@ export class CatalogClient {
     this.namespace = settings.namespace.split(".");
     this.#base = settings.url.replace(/\/+$/, "").replace(/\/v1$/, "");
     const url = new URL(settings.tokenUrl ?? `${this.#base}/v1/oauth/tokens`);
-    const setting = settings.tokenUrl === undefined ? catalogKeys.url : catalogKeys.tokenUrl;
+    const setting = settings.tokenUrl === undefined ? catalogSettingNames.url : catalogSettingNames.tokenUrl;
     const send = (request: HttpRequest) => this.#send(request, setting);
-    this.#tokens = new CatalogTokens({ login, url, scope: settings.scope, clock, send });
+    this.#tokens = new CatalogTokenProvider({ login, url, scope: settings.scope, clock, send });
   }
 
   /** For messages. */
@@ -56,7 +56,7 @@ export class CatalogClient {
   async request(method: "GET" | "POST", path: string, body?: object): Promise<unknown> {
     this.#prefix ??= await this.#readPrefix();
     const response = await this.#authorizedRequest(method, `${this.#prefix}${path}`, body);
-    if (response.status < 300) return jsonBodyOf(response);
+    if (response.status < 300) return parseJsonBody(response);
     throw this.#failureOf(response);
   }
 
@@ -65,12 +65,12 @@ export class CatalogClient {
     const query = warehouse === undefined ? "" : `?warehouse=${encodeURIComponent(warehouse)}`;
     const response = await this.#authorizedRequest("GET", `config${query}`);
     const isUnknown = response.status === 400 || response.status === 404;
-    if (isUnknown && errorMessageOf(response) !== undefined) {
-      const setting = `${catalogKeys.warehouse}${warehouse === undefined ? " is not set" : `=${warehouse}`}`;
+    if (isUnknown && catalogErrorMessageOf(response) !== undefined) {
+      const setting = `${catalogSettingNames.warehouse}${warehouse === undefined ? " is not set" : `=${warehouse}`}`;
       throw new LakeError("refused", `${setting}: ${this.#describeResponse(response)}`);
     }
     if (response.status >= 300) throw this.#failureOf(response);
-    const { defaults, overrides } = (jsonBodyOf(response) ?? {}) as Readonly<
+    const { defaults, overrides } = (parseJsonBody(response) ?? {}) as Readonly<
       Record<string, Readonly<Record<string, unknown>> | undefined>
     >;
     if (defaults === undefined && overrides === undefined) throw this.#noCatalog(response);
@@ -91,7 +91,10 @@ export class CatalogClient {
       };
       const url = new URL(`${this.#base}/v1/${path}`);
       const text = body === undefined ? undefined : printJson(body);
-      const response = await this.#send({ method, url, headers, body: text, ...requestLimits }, catalogKeys.url);
+      const response = await this.#send(
+        { method, url, headers, body: text, ...catalogRequestLimits },
+        catalogSettingNames.url,
+      );
       if (!loginStatuses.has(response.status) || isRenewed || !this.#tokens.forget()) return response;
     }
   }
@@ -123,11 +126,14 @@ export class CatalogClient {
     if (loginStatuses.has(status))
       return new LakeError(
         "refused",
-        `${name ?? loginVariable} is ${name === undefined ? "not set" : "wrong"}: ${description}`,
+        `${name ?? catalogLoginEnvVariable} is ${name === undefined ? "not set" : "wrong"}: ${description}`,
       );
     if (status === 403)
-      return new LakeError("refused", `The login in ${name ?? loginVariable} has no permission: ${description}`);
-    if (errorMessageOf(response) === undefined) return this.#noCatalog(response);
+      return new LakeError(
+        "refused",
+        `The login in ${name ?? catalogLoginEnvVariable} has no permission: ${description}`,
+      );
+    if (catalogErrorMessageOf(response) === undefined) return this.#noCatalog(response);
     return new LakeError(status === 404 ? "missing" : status === 409 ? "conflict" : "refused", description);
   }
 
@@ -138,7 +144,7 @@ export class CatalogClient {
   #noCatalog({ status }: HttpResponse): LakeError {
     return new LakeError(
       "refused",
-      `${catalogKeys.url}: there is no Iceberg catalog at ${this.#base} (HTTP ${status})`,
+      `${catalogSettingNames.url}: there is no Iceberg catalog at ${this.#base} (HTTP ${status})`,
     );
   }
 }

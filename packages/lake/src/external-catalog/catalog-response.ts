@@ -5,7 +5,7 @@ import { parseJson } from "@samsa/values";
 const wordsMax = 1000;
 
 /** Returns undefined if the body is no JSON. */
-export function jsonBodyOf({ body }: HttpResponse): unknown {
+export function parseJsonBody({ body }: HttpResponse): unknown {
   try {
     return parseJson(body.toString());
   } catch {
@@ -14,16 +14,18 @@ export function jsonBodyOf({ body }: HttpResponse): unknown {
 }
 
 /** Returns the error message of Iceberg's protocol; undefined if the response is not from a catalog. */
-export function errorMessageOf(response: HttpResponse): string | undefined {
-  const { error } = (jsonBodyOf(response) ?? {}) as { readonly error?: { readonly message?: unknown } };
+export function catalogErrorMessageOf(response: HttpResponse): string | undefined {
+  const { error } = (parseJsonBody(response) ?? {}) as { readonly error?: { readonly message?: unknown } };
   return typeof error?.message === "string" ? shortened(error.message) : undefined;
 }
 
 /** Returns the status and the server's words, also those of an OAuth server. */
 export function describeErrorResponse(response: HttpResponse): string {
-  const { error, error_description: description } = (jsonBodyOf(response) ?? {}) as Readonly<Record<string, unknown>>;
+  const { error, error_description: description } = (parseJsonBody(response) ?? {}) as Readonly<
+    Record<string, unknown>
+  >;
   const ofOAuth = [error, description].filter((part) => typeof part === "string").join(": ");
-  const words = errorMessageOf(response) ?? shortened(ofOAuth);
+  const words = catalogErrorMessageOf(response) ?? shortened(ofOAuth);
   return `HTTP ${response.status}${words === "" ? "" : ` ${words}`}`;
 }
 

@@ -1,6 +1,6 @@
 /** The settings of another catalog that has the tables, with the names by which messages call them. */
 
-export const catalogKeys = {
+export const catalogSettingNames = {
   url: "samsa.tables.location",
   warehouse: "samsa.tables.catalog.warehouse",
   namespace: "samsa.tables.catalog.namespace",
@@ -9,7 +9,7 @@ export const catalogKeys = {
   scope: "samsa.tables.catalog.scope",
 } as const;
 /** The variable with the login, if there is no file. */
-export const loginVariable = "SAMSA_TABLES_LOGIN";
+export const catalogLoginEnvVariable = "SAMSA_TABLES_LOGIN";
 
 export interface CatalogSettings {
   /** The address without `/v1`. */

@@ -1,7 +1,7 @@
 /** The login at another catalog: a token, or OAuth's client credentials, for which a server issues tokens. */
 import type { Clock, HttpRequest, HttpResponse } from "@samsa/env";
 import { LakeError } from "../lake-error.ts";
-import { describeErrorResponse, jsonBodyOf } from "./catalog-response.ts";
+import { describeErrorResponse, parseJsonBody } from "./catalog-response.ts";
 
 export interface CatalogLogin {
   /** Where the user has set it, for messages. */
@@ -10,7 +10,7 @@ export interface CatalogLogin {
   read(): Promise<string>;
 }
 
-export interface CatalogTokensOptions {
+export interface CatalogTokenProviderOptions {
   readonly login: CatalogLogin | undefined;
   readonly url: URL;
   readonly scope: string;
@@ -24,18 +24,18 @@ interface Issued {
   readonly untilMs: number;
 }
 
-export const requestLimits: Pick<HttpRequest, "timeoutMs" | "responseBytesMax"> = {
+export const catalogRequestLimits: Pick<HttpRequest, "timeoutMs" | "responseBytesMax"> = {
   timeoutMs: 30_000,
   responseBytesMax: 16 * 1024 * 1024,
 };
 /** The token's lifetime if the server does not specify one. */
 const defaultLifetimeSeconds = 3600;
 
-export class CatalogTokens {
-  readonly #options: CatalogTokensOptions;
+export class CatalogTokenProvider {
+  readonly #options: CatalogTokenProviderOptions;
   #issued: Issued | undefined;
 
-  constructor(options: CatalogTokensOptions) {
+  constructor(options: CatalogTokenProviderOptions) {
     this.#options = options;
   }
 
@@ -67,9 +67,9 @@ export class CatalogTokens {
       scope,
     });
     const headers = { "content-type": "application/x-www-form-urlencoded", accept: "application/json" };
-    const request = { method: "POST", url, headers, body: form.toString(), ...requestLimits };
+    const request = { method: "POST", url, headers, body: form.toString(), ...catalogRequestLimits };
     const response = await send(request);
-    const { access_token: token, expires_in: seconds } = (jsonBodyOf(response) ?? {}) as {
+    const { access_token: token, expires_in: seconds } = (parseJsonBody(response) ?? {}) as {
       readonly access_token?: unknown;
       readonly expires_in?: unknown;
     };

@@ -5,36 +5,42 @@ import { ObjectStoreError } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
 import { printJson } from "@samsa/values";
 import { evolveColumns, initialColumns } from "../columns/schema-evolution.ts";
-import { tableRows } from "../columns/table-rows.ts";
+import { toTableRows } from "../columns/table-rows.ts";
 import { LakeError } from "../lake-error.ts";
-import { removeOrphans } from "../maintenance/remove-orphans.ts";
+import { removeOrphanFiles } from "../maintenance/remove-orphans.ts";
 import { appendRows } from "../table/append-rows.ts";
-import { currentSchema, currentSnapshot, newMetadata, offsetsOf, topicOf } from "../table/table-metadata.ts";
+import {
+  committedOffsetsOf,
+  createTableMetadata,
+  currentSchema,
+  currentSnapshot,
+  topicOfTable,
+} from "../table/table-metadata.ts";
 import type { TableVersion } from "../table/table-versions.ts";
 import { Warehouse } from "../table/warehouse.ts";
 import { FakeCatalog } from "../testing/fake-catalog.ts";
-import { MemoryStore } from "../testing/memory-store.ts";
+import { MemoryObjectStore } from "../testing/memory-store.ts";
 import { readSnapshotRows } from "../testing/rows-of.ts";
-import { jsonValue } from "../values/json-values.ts";
+import { decodeJsonValue } from "../values/json-values.ts";
 import { CatalogClient } from "./catalog-client.ts";
 import type { CatalogSettings } from "./catalog-settings.ts";
-import { CatalogVersions, type StoreConfig } from "./catalog-versions.ts";
+import { CatalogMetadataStore, type ObjectStoreConfig } from "./catalog-versions.ts";
 
 const { columns, lastId } = initialColumns;
-const empty = newMetadata({
+const empty = createTableMetadata({
   ...{ uuid: "u", topic: "orders", topicId: "1", nowMs: 1, location: "" },
   ...{ columns, lastColumnId: lastId },
 });
 const recordsMax = 60;
 
 class Lake {
-  readonly store = new MemoryStore();
+  readonly store = new MemoryObjectStore();
   readonly catalog = new FakeCatalog();
   readonly world = createSimulation({ seed: 1 }).world("writer");
   /** What the catalog has said about the store. */
-  config: StoreConfig = {};
+  config: ObjectStoreConfig = {};
 
-  versions(changes: Partial<CatalogSettings & { readonly login: string }> = {}): CatalogVersions {
+  versions(changes: Partial<CatalogSettings & { readonly login: string }> = {}): CatalogMetadataStore {
     const { login = "samsa:secret", ...settings } = changes;
     const catalog = new CatalogClient({
       settings: { url: "http://catalog/api/", warehouse: "shop", namespace: "eu.kafka", scope: "catalog", ...settings },
@@ -42,7 +48,7 @@ class Lake {
       clock: this.world.clock,
       request: this.catalog.request,
     });
-    return new CatalogVersions({
+    return new CatalogMetadataStore({
       catalog,
       table: "orders",
       openFiles: (_, config) => {
@@ -54,25 +60,29 @@ class Lake {
 }
 
 /** Adds a few of the missing records of a partition. Returns false if there are none. */
-async function writeSome({ world: { random } }: Lake, versions: CatalogVersions, partition: number): Promise<boolean> {
+async function writeSome(
+  { world: { random } }: Lake,
+  versions: CatalogMetadataStore,
+  partition: number,
+): Promise<boolean> {
   const version = (await versions.load()) ?? (await versions.create(empty));
-  const from = offsetsOf(version.metadata).get(partition) ?? 0;
+  const from = committedOffsetsOf(version.metadata).get(partition) ?? 0;
   if (from === recordsMax) return false;
   const count = 1 + random.integer(Math.min(9, recordsMax - from));
   const records = Array.from({ length: count }, (_, index) => ({
     ...{ partition, offset: from + index, timestampMs: 0, key: null, headers: null },
-    ...jsonValue(Buffer.from(JSON.stringify({ [`column${(from + index) >> 4}`]: from + index }))),
+    ...decodeJsonValue(Buffer.from(JSON.stringify({ [`column${(from + index) >> 4}`]: from + index }))),
   }));
   const { metadata } = version;
   const known = { columns: currentSchema(metadata).fields, lastId: metadata["last-column-id"] };
   const grown = evolveColumns(known, records);
   const offsets = new Map([[partition, from + count]]);
-  const rows = { ...tableRows(grown.columns, records), lastColumnId: grown.lastId, offsets };
+  const rows = { ...toTableRows(grown.columns, records), lastColumnId: grown.lastId, offsets };
   await appendRows({ warehouse: versions.warehouse, versions, random }, version, rows, 1);
   return true;
 }
 
-async function loaded(versions: CatalogVersions): Promise<TableVersion> {
+async function loaded(versions: CatalogMetadataStore): Promise<TableVersion> {
   const version = await versions.load();
   assert(version !== undefined);
   return version;
@@ -122,7 +132,7 @@ test("cleanup deletes unreferenced old files, but not the files of the external 
   const old = `orders-1/data/000000000001-${"0".repeat(20)}.parquet`;
   for (const key of [old, "orders-1/metadata/v1.metadata.json"]) lake.store.objects.set(key, Buffer.of());
   const before = lake.store.objects.size;
-  assert.equal(await removeOrphans(versions.warehouse, versions, 10 * 86_400_000), 1);
+  assert.equal(await removeOrphanFiles(versions.warehouse, versions, 10 * 86_400_000), 1);
   assert.equal(lake.store.objects.has(old), false);
   assert.equal(lake.store.objects.size, before - 1);
   assert.equal((await readSnapshotRows(versions.warehouse, metadata)).length, recordsMax);
@@ -155,7 +165,10 @@ test("a table in an external catalog can be reset to no rows and no offsets", as
   await versions.replace(await loaded(versions), { ...empty, properties });
   const { metadata } = await loaded(versions);
   assert.equal(currentSnapshot(metadata), undefined);
-  assert.deepEqual([metadata.snapshots, offsetsOf(metadata), topicOf(metadata)?.topicId], [[], new Map(), "2"]);
+  assert.deepEqual(
+    [metadata.snapshots, committedOffsetsOf(metadata), topicOfTable(metadata)?.topicId],
+    [[], new Map(), "2"],
+  );
   assert.deepEqual(currentSchema(metadata).fields, columns);
   while (await writeSome(lake, versions, 0));
   assert.equal((await readSnapshotRows(versions.warehouse, (await loaded(versions)).metadata)).length, recordsMax);
@@ -215,10 +228,10 @@ test("orphan removal leaves the files of another table in the same location, as 
   const tables = [renamed, await fill()];
   for (const table of tables) {
     lake.catalog.tables.set("orders", table);
-    assert.equal(await removeOrphans(versions.warehouse, versions, 10 * 86_400_000), 0);
+    assert.equal(await removeOrphanFiles(versions.warehouse, versions, 10 * 86_400_000), 0);
   }
   await versions.replace(await loaded(versions), empty);
-  assert((await removeOrphans(versions.warehouse, versions, 10 * 86_400_000)) > 0);
+  assert((await removeOrphanFiles(versions.warehouse, versions, 10 * 86_400_000)) > 0);
   lake.catalog.tables.set("orders", renamed);
   assert.equal((await readSnapshotRows(versions.warehouse, (await loaded(versions)).metadata)).length, recordsMax);
 });

@@ -7,23 +7,23 @@
 import { printJson } from "@samsa/values";
 import { LakeError } from "../lake-error.ts";
 import {
-  createdProperty,
+  createdMsProperty,
   currentSchema,
   currentSnapshot,
   type TableMetadata,
   type TableSchema,
 } from "../table/table-metadata.ts";
-import type { TableChange, TableVersion, TableVersions } from "../table/table-versions.ts";
+import type { TableChange, TableMetadataStore, TableVersion } from "../table/table-versions.ts";
 import type { CommitRequirement, MetadataUpdate } from "../table/updates.ts";
 import type { Warehouse } from "../table/warehouse.ts";
 import type { CatalogClient } from "./catalog-client.ts";
 
 /** The catalog's configuration for the object store, such as `s3.endpoint` and temporary credentials. */
-export type StoreConfig = Readonly<Record<string, string>>;
+export type ObjectStoreConfig = Readonly<Record<string, string>>;
 /** Opens a folder that has the location. `config` returns the newest. Throws if the location is not accessible. */
-export type TableStoreOpener = (location: string, config: () => StoreConfig) => Warehouse;
+export type TableStoreOpener = (location: string, config: () => ObjectStoreConfig) => Warehouse;
 
-export interface CatalogVersionsOptions {
+export interface CatalogMetadataStoreOptions {
   readonly catalog: CatalogClient;
   readonly table: string;
   readonly openFiles: TableStoreOpener;
@@ -32,8 +32,8 @@ export interface CatalogVersionsOptions {
 interface LoadedTable {
   readonly "metadata-location"?: string;
   readonly metadata?: Partial<TableMetadata>;
-  readonly config?: StoreConfig;
-  readonly "storage-credentials"?: readonly { readonly prefix: string; readonly config: StoreConfig }[];
+  readonly config?: ObjectStoreConfig;
+  readonly "storage-credentials"?: readonly { readonly prefix: string; readonly config: ObjectStoreConfig }[];
 }
 
 const ownPrefix = "samsa.";
@@ -44,15 +44,15 @@ const tableProperties = {
   "write.metadata.previous-versions-max": "100",
 };
 
-export class CatalogVersions implements TableVersions {
+export class CatalogMetadataStore implements TableMetadataStore {
   readonly mayShareLocation = true;
-  readonly #options: CatalogVersionsOptions;
+  readonly #options: CatalogMetadataStoreOptions;
   readonly #path: string;
   #last: TableVersion | undefined;
-  #config: StoreConfig = {};
+  #config: ObjectStoreConfig = {};
   #files: { readonly location: string; readonly warehouse: Warehouse } | undefined;
 
-  constructor(options: CatalogVersionsOptions) {
+  constructor(options: CatalogMetadataStoreOptions) {
     this.#options = options;
     this.#path = `${options.catalog.namespacePath}/tables/${encodeURIComponent(options.table)}`;
   }
@@ -91,7 +91,7 @@ export class CatalogVersions implements TableVersions {
     const properties = {
       ...tableProperties,
       ...metadata.properties,
-      [createdProperty]: String(metadata["last-updated-ms"]),
+      [createdMsProperty]: String(metadata["last-updated-ms"]),
     };
     const body = { name: table, schema: currentSchema(metadata), properties };
     const create = () => catalog.request("POST", `${catalog.namespacePath}/tables`, body);
@@ -135,7 +135,7 @@ export class CatalogVersions implements TableVersions {
     // Catalogs do not add a schema that is there.
     const known = metadata.schemas.find((each) => fieldsOf(each) === fieldsOf(schema));
     const removals = Object.keys(metadata.properties).filter(
-      (name) => name.startsWith(ownPrefix) && name !== createdProperty && next.properties[name] === undefined,
+      (name) => name.startsWith(ownPrefix) && name !== createdMsProperty && next.properties[name] === undefined,
     );
     const updates: readonly MetadataUpdate[] = [
       ...(main === undefined ? [] : [{ action: "remove-snapshot-ref", "ref-name": "main" } as const]),

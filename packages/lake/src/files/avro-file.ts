@@ -43,7 +43,7 @@ function plainLong(_: string, value: unknown): unknown {
   return isLong && !("name" in value) ? "long" : value;
 }
 
-export async function writeAvro(
+export async function writeAvroFile(
   schema: AvroSchema,
   items: readonly object[],
   properties: Readonly<Record<string, string>>,
@@ -65,7 +65,7 @@ export async function writeAvro(
 }
 
 /** Rejects if the file is corrupt. */
-export async function readAvro<Item>(bytes: Buffer): Promise<Item[]> {
+export async function readAvroFile<Item>(bytes: Buffer): Promise<Item[]> {
   const decoder = new avro.streams.BlockDecoder({ parseHook: typeOf } as never);
   const items = decoder.toArray() as Promise<Item[]>;
   decoder.end(bytes);

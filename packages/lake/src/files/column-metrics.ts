@@ -2,30 +2,30 @@
 import type { ColumnMetaData, RowGroup } from "hyparquet";
 import { unconvertMinMax } from "hyparquet-writer/src/unconvert.js";
 import type { ColumnType } from "../columns/column.ts";
-import type { SchemaNode } from "./parquet-schema.ts";
+import type { ParquetSchemaNode } from "./parquet-schema.ts";
 
 /** Avro's form of a map with numbers as keys. */
-export type ByFieldId<Value> = readonly { readonly key: number; readonly value: Value }[];
+export type EntriesByFieldId<Value> = readonly { readonly key: number; readonly value: Value }[];
 
 export interface ColumnMetrics {
   /** The bytes in the file. */
-  readonly column_sizes: ByFieldId<number>;
-  readonly value_counts: ByFieldId<number>;
-  readonly null_value_counts: ByFieldId<number>;
-  readonly lower_bounds: ByFieldId<Buffer>;
-  readonly upper_bounds: ByFieldId<Buffer>;
+  readonly column_sizes: EntriesByFieldId<number>;
+  readonly value_counts: EntriesByFieldId<number>;
+  readonly null_value_counts: EntriesByFieldId<number>;
+  readonly lower_bounds: EntriesByFieldId<Buffer>;
+  readonly upper_bounds: EntriesByFieldId<Buffer>;
 }
 
 /** Text is in UTF-8. */
 type Bound = number | bigint | Uint8Array;
 /** `none`: there are only nulls. `unknown`: the values have no valid bounds. */
-export type Bounds = readonly [lowest: Bound, highest: Bound] | "none" | "unknown";
+export type ColumnBounds = readonly [lowest: Bound, highest: Bound] | "none" | "unknown";
 
 /** An upper bound must not be truncated downwards, so longer text has none. */
-export const boundBytesMax = 32;
+export const columnBoundBytesMax = 32;
 
 /** `values`: a page in the encoding PLAIN, at the start of its memory. */
-export function boundsOfPage(type: ColumnType, values: Buffer): Bounds {
+export function columnBoundsOfPage(type: ColumnType, values: Buffer): ColumnBounds {
   if (values.length === 0) return "none";
   const { buffer, length } = values;
   switch (type) {
@@ -48,7 +48,7 @@ export function boundsOfPage(type: ColumnType, values: Buffer): Bounds {
   }
 }
 
-function boundsOfNumbers(numbers: Int32Array | Float32Array | Float64Array): Bounds {
+function boundsOfNumbers(numbers: Int32Array | Float32Array | Float64Array): ColumnBounds {
   let [lowest, highest] = [Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
   for (let index = 0; index < numbers.length; index++) {
     lowest = Math.min(lowest, numbers[index] as number);
@@ -57,7 +57,7 @@ function boundsOfNumbers(numbers: Int32Array | Float32Array | Float64Array): Bou
   return Number.isNaN(lowest) ? "unknown" : [lowest, highest];
 }
 
-function boundsOfLongs(values: Buffer): Bounds {
+function boundsOfLongs(values: Buffer): ColumnBounds {
   const halves = new Int32Array(values.buffer, 0, values.length / 4);
   const isBelow = (one: number, other: number): boolean =>
     halves[one + 1] === halves[other + 1]
@@ -71,7 +71,7 @@ function boundsOfLongs(values: Buffer): Bounds {
   return [values.readBigInt64LE(4 * lowest), values.readBigInt64LE(4 * highest)];
 }
 
-function boundsOfText(values: Buffer): Bounds {
+function boundsOfText(values: Buffer): ColumnBounds {
   const isBelow = (one: number, other: number): boolean => {
     const length = values[one] as number;
     const otherLength = values[other] as number;
@@ -83,7 +83,7 @@ function boundsOfText(values: Buffer): Bounds {
   };
   let [lowest, highest] = [0, 0];
   for (let at = 0; at < values.length; at += 4 + (values[at] as number)) {
-    if (values.readUInt32LE(at) > boundBytesMax) return "unknown";
+    if (values.readUInt32LE(at) > columnBoundBytesMax) return "unknown";
     if (isBelow(highest, at)) highest = at;
     else if (isBelow(at, lowest)) lowest = at;
   }
@@ -91,7 +91,7 @@ function boundsOfText(values: Buffer): Bounds {
   return [copy(lowest), copy(highest)];
 }
 
-export function joinBounds(one: Bounds, other: Bounds): Bounds {
+export function mergeColumnBounds(one: ColumnBounds, other: ColumnBounds): ColumnBounds {
   if (one === "none" || other === "unknown") return other;
   if (other === "none" || one === "unknown") return one;
   return [isLess(other[0], one[0]) ? other[0] : one[0], isLess(one[1], other[1]) ? other[1] : one[1]];
@@ -103,7 +103,7 @@ function isLess(one: Bound, other: Bound): boolean {
 }
 
 /** `leaves`: in the order of the row groups' columns. Parts of nested columns have only their sizes. */
-export function metricsOf(leaves: readonly SchemaNode[], groups: readonly RowGroup[]): ColumnMetrics {
+export function columnMetricsOf(leaves: readonly ParquetSchemaNode[], groups: readonly RowGroup[]): ColumnMetrics {
   const all = leaves.map((leaf, index) => ({
     ...leaf,
     chunks: groups.flatMap(({ columns }) => columns[index]?.meta_data ?? []),
@@ -116,10 +116,10 @@ export function metricsOf(leaves: readonly SchemaNode[], groups: readonly RowGro
     }));
   const bounds = (side: 0 | 1) =>
     flat.flatMap(({ column, element, chunks }) => {
-      const joined = chunks.map(boundsOfChunk).reduce(joinBounds, "none");
+      const joined = chunks.map(boundsOfChunk).reduce(mergeColumnBounds, "none");
       // For these types, Iceberg encodes a bound as Parquet does.
       const bytes =
-        typeof joined === "string" ? undefined : unconvertMinMax(joined[side], element, false, boundBytesMax);
+        typeof joined === "string" ? undefined : unconvertMinMax(joined[side], element, false, columnBoundBytesMax);
       return bytes === undefined ? [] : [{ key: column.id, value: Buffer.from(bytes) }];
     });
   return {
@@ -131,7 +131,7 @@ export function metricsOf(leaves: readonly SchemaNode[], groups: readonly RowGro
   };
 }
 
-function boundsOfChunk({ num_values: values, statistics }: ColumnMetaData): Bounds {
+function boundsOfChunk({ num_values: values, statistics }: ColumnMetaData): ColumnBounds {
   const { min_value: lowest, max_value: highest, null_count: nulls } = statistics ?? {};
   if (lowest !== undefined && highest !== undefined) return [lowest as Bound, highest as Bound];
   return nulls === values ? "none" : "unknown";

@@ -1,7 +1,13 @@
 /** Checks that the reader understands all of a file that another engine wrote, before its rows are written again. */
 import { type FileMetaData, parquetSchema, type SchemaElement, type SchemaTree } from "hyparquet";
-import { type Column, type ColumnType, childrenOf, type PrimitiveType, parseDecimalType } from "../columns/column.ts";
-import { isSupportedCodec, timeUnitOf } from "./leaf-reader.ts";
+import {
+  type Column,
+  type ColumnType,
+  childColumnsOf,
+  type PrimitiveType,
+  parseDecimalType,
+} from "../columns/column.ts";
+import { isSupportedCodec, parquetTimeUnitOf } from "./leaf-reader.ts";
 
 /** With the narrower types from which a column can be promoted. */
 const physicalTypes: Readonly<Record<string, readonly SchemaElement["type"][]>> = {
@@ -41,7 +47,7 @@ function matches(node: SchemaTree, type: ColumnType): boolean {
   const [first] = node.children;
   if (first === undefined) return false;
   if (type.type === "struct") return fieldsMatch(node, type.fields);
-  const members = childrenOf(type);
+  const members = childColumnsOf(type);
   return (
     first.element.repetition_type === "REPEATED" &&
     first.children.length === members.length &&
@@ -53,7 +59,7 @@ function leafMatches(element: SchemaElement, type: PrimitiveType): boolean {
   // The reader takes all integers for signed ones.
   const { logical_type: logical, converted_type: converted, scale = 0 } = element;
   if (converted?.startsWith("UINT") === true || (logical?.type === "INTEGER" && !logical.isSigned)) return false;
-  if (type.startsWith("time")) return element.type === "INT64" && timeUnitOf(element) === "MICROS";
+  if (type.startsWith("time")) return element.type === "INT64" && parquetTimeUnitOf(element) === "MICROS";
   const decimal = parseDecimalType(type);
   if (decimal === undefined) return physicalTypes[type]?.includes(element.type) === true;
   return logical?.type === "DECIMAL"

@@ -9,7 +9,7 @@ import { decompressPage, readDataPage, readDataPageV2 } from "hyparquet/src/data
 import { readPlain } from "hyparquet/src/plain.js";
 import { getMaxDefinitionLevel } from "hyparquet/src/schema.js";
 import type { Cell, ColumnType } from "../columns/column.ts";
-import { type ByteCount, cellBytes } from "./leaf-writer.ts";
+import { type ByteCount, cellOverheadBytes } from "./leaf-writer.ts";
 
 type Stored = boolean | number | bigint | Uint8Array;
 
@@ -27,12 +27,12 @@ export function isSupportedCodec(codec: string): boolean {
 }
 
 /** Iceberg's own unit is microseconds. */
-export function timeUnitOf({ logical_type: logical, converted_type: converted }: SchemaElement): string {
+export function parquetTimeUnitOf({ logical_type: logical, converted_type: converted }: SchemaElement): string {
   if (logical !== undefined && "unit" in logical) return logical.unit;
   return converted?.endsWith("_MILLIS") === true ? "MILLIS" : "MICROS";
 }
 
-export interface StoredLeaf {
+export interface StoredLeafColumn {
   readonly file: Buffer;
   /** From the root of the file's schema to the leaf. */
   readonly path: SchemaTree[];
@@ -41,8 +41,8 @@ export interface StoredLeaf {
 }
 
 /** All members throw if the file is corrupt, or if its compression is not supported. */
-export class LeafReader {
-  readonly #leaf: StoredLeaf;
+export class LeafColumnReader {
+  readonly #leaf: StoredLeafColumn;
   readonly #cellOf: (stored: Stored) => Cell;
   readonly #part: ByteCount;
   readonly #definitionMax: number;
@@ -61,7 +61,7 @@ export class LeafReader {
   #valueIndex = 0;
 
   /** `part` counts the size of the values that are taken. */
-  constructor(leaf: StoredLeaf, type: ColumnType, part: ByteCount) {
+  constructor(leaf: StoredLeafColumn, type: ColumnType, part: ByteCount) {
     this.#leaf = leaf;
     this.#cellOf = cellDecoder(type, (leaf.path.at(-1) as SchemaTree).element);
     this.#part = part;
@@ -83,7 +83,7 @@ export class LeafReader {
   take(): Cell {
     const isNull = this.definition < this.#definitionMax;
     this.#index++;
-    this.#part.bytes += cellBytes;
+    this.#part.bytes += cellOverheadBytes;
     if (isNull) return null;
     const stored = this.#values[this.#valueIndex++] as Stored;
     const cell = this.#isDictionary ? (this.#dictionary[stored as number] as Cell) : this.#cellOf(stored);
@@ -170,7 +170,7 @@ function timeDecoder(element: SchemaElement): (stored: Stored) => Cell {
       const [day, nanos] = [(stored as bigint) >> 64n, BigInt.asUintN(64, stored as bigint)];
       return integerOf((day - julianDayOfEpoch) * microsPerDay + nanos / 1000n);
     };
-  const unit = timeUnitOf(element);
+  const unit = parquetTimeUnitOf(element);
   if (unit === "MILLIS") return (stored) => integerOf(BigInt(stored as bigint) * 1000n);
   return unit === "NANOS" ? (stored) => integerOf((stored as bigint) / 1000n) : integerOf;
 }

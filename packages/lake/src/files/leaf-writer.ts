@@ -8,11 +8,11 @@ import { ByteWriter } from "hyparquet-writer";
 import { writePageHeader } from "hyparquet-writer/src/datapage.js";
 import { writeRleBitPackedHybrid } from "hyparquet-writer/src/encoding.js";
 import type { Cell } from "../columns/column.ts";
-import { type Bounds, boundsOfPage, joinBounds } from "./column-metrics.ts";
-import type { SchemaNode } from "./parquet-schema.ts";
+import { type ColumnBounds, columnBoundsOfPage, mergeColumnBounds } from "./column-metrics.ts";
+import type { ParquetSchemaNode } from "./parquet-schema.ts";
 
 /** What a cell takes in memory besides its text or bytes, also if it is null. */
-export const cellBytes = 8;
+export const cellOverheadBytes = 8;
 const pageBytes = 512 * 1024;
 const pageValues = 64 * 1024;
 /** Up to this length, a loop is faster than a call that copies. */
@@ -23,8 +23,8 @@ export interface ByteCount {
   bytes: number;
 }
 
-export class LeafWriter {
-  readonly node: SchemaNode;
+export class LeafColumnWriter {
+  readonly node: ParquetSchemaNode;
   readonly #group: ByteCount;
   readonly #definition: number;
   #values = Buffer.allocUnsafeSlow(64);
@@ -35,7 +35,7 @@ export class LeafWriter {
   #count = 0;
   #chunk = newChunk();
 
-  constructor(node: SchemaNode, group: ByteCount) {
+  constructor(node: ParquetSchemaNode, group: ByteCount) {
     this.node = node;
     this.#group = group;
     this.#definition = node.definition;
@@ -122,7 +122,7 @@ export class LeafWriter {
     this.#definitions[this.#count] = this.#definition;
     this.#repetitions[this.#count++] = repetition;
     this.#size = at + bytes;
-    this.#group.bytes += cellBytes + bytes;
+    this.#group.bytes += cellOverheadBytes + bytes;
     return at;
   }
 
@@ -145,7 +145,7 @@ export class LeafWriter {
     const chunk = this.#chunk;
     const values = this.#values.subarray(0, this.#size);
     if (chunk.bounds !== "unknown" && path.length === 1)
-      chunk.bounds = joinBounds(chunk.bounds, boundsOfPage(column.type, values));
+      chunk.bounds = mergeColumnBounds(chunk.bounds, columnBoundsOfPage(column.type, values));
     const page = Buffer.concat([
       ...encodedLevels(this.#repetitions.subarray(0, this.#count), repetition),
       ...encodedLevels(this.#definitions.subarray(0, this.#count), definition),
@@ -199,7 +199,7 @@ export class LeafWriter {
   }
 }
 
-function newChunk(): { parts: Uint8Array[]; values: number; nulls: number; bytes: number; bounds: Bounds } {
+function newChunk(): { parts: Uint8Array[]; values: number; nulls: number; bytes: number; bounds: ColumnBounds } {
   return { parts: [], values: 0, nulls: 0, bytes: 0, bounds: "none" };
 }
 

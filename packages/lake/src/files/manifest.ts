@@ -1,12 +1,12 @@
 /** Iceberg's manifests, which list data files, and the lists of manifests, one for each snapshot. */
-import { type AvroSchema, readAvro, writeAvro } from "./avro-file.ts";
+import { type AvroSchema, readAvroFile, writeAvroFile } from "./avro-file.ts";
 import type { ColumnMetrics } from "./column-metrics.ts";
 
-export type Long = number | bigint;
+export type AvroLong = number | bigint;
 
-export const entryStatus = { existing: 0, added: 1, deleted: 2 } as const;
+export const manifestEntryStatus = { existing: 0, added: 1, deleted: 2 } as const;
 /** The content of manifests. */
-export const manifestContent = { data: 0, deletes: 1 } as const;
+export const manifestContentTypes = { data: 0, deletes: 1 } as const;
 
 export interface DataFile extends Partial<ColumnMetrics> {
   /** 0 for data, others for deletes. */
@@ -21,7 +21,7 @@ export interface DataFile extends Partial<ColumnMetrics> {
 export interface ManifestEntry {
   readonly status: number;
   /** Null stands for the values of the manifest that adds the file. */
-  readonly snapshot_id: Long | null;
+  readonly snapshot_id: AvroLong | null;
   readonly sequence_number: number | null;
   readonly file_sequence_number: number | null;
   readonly data_file: DataFile;
@@ -34,7 +34,7 @@ export interface ManifestFile {
   readonly content: number;
   readonly sequence_number: number;
   readonly min_sequence_number: number;
-  readonly added_snapshot_id: Long;
+  readonly added_snapshot_id: AvroLong;
   readonly added_files_count: number;
   readonly existing_files_count: number;
   readonly deleted_files_count: number;
@@ -131,19 +131,19 @@ export function writeManifest(
     ...entry,
     data_file: { ...entry.data_file, column_sizes: entry.data_file.column_sizes ?? [] },
   }));
-  return writeAvro(entrySchema, withSizes, {
+  return writeAvroFile(entrySchema, withSizes, {
     schema,
     "schema-id": String(schemaId),
     "partition-spec": "[]",
     "partition-spec-id": "0",
     "format-version": "2",
-    content: content === manifestContent.data ? "data" : "deletes",
+    content: content === manifestContentTypes.data ? "data" : "deletes",
   });
 }
 
 export interface SnapshotIdentity {
-  readonly id: Long;
-  readonly parentId: Long | undefined;
+  readonly id: AvroLong;
+  readonly parentId: AvroLong | undefined;
   readonly sequenceNumber: number;
 }
 
@@ -151,7 +151,7 @@ export function writeManifestList(
   manifests: readonly ManifestFile[],
   { id, parentId, sequenceNumber }: SnapshotIdentity,
 ): Promise<Buffer> {
-  return writeAvro(listSchema, manifests, {
+  return writeAvroFile(listSchema, manifests, {
     "format-version": "2",
     "snapshot-id": String(id),
     "sequence-number": String(sequenceNumber),
@@ -160,14 +160,14 @@ export function writeManifestList(
 }
 
 export function readManifest(bytes: Buffer): Promise<ManifestEntry[]> {
-  return readAvro(bytes);
+  return readAvroFile(bytes);
 }
 
 /** Older releases of Iceberg's Java library have other names for the counts of files. */
 type OlderCounts = Readonly<Record<`${"added" | "existing" | "deleted"}_data_files_count`, number>>;
 
 export async function readManifestList(bytes: Buffer): Promise<ManifestFile[]> {
-  return (await readAvro<ManifestFile & OlderCounts>(bytes)).map((each) =>
+  return (await readAvroFile<ManifestFile & OlderCounts>(bytes)).map((each) =>
     each.added_files_count !== undefined
       ? each
       : {

@@ -8,11 +8,11 @@ import fc from "fast-check";
 import { parquetMetadata, parquetReadObjects } from "hyparquet";
 import { parquetWriteBuffer } from "hyparquet-writer";
 import type { Cell, Column } from "../columns/column.ts";
-import { NestedEvolution } from "../columns/nested-evolution.ts";
+import { NestedSchemaEvolution } from "../columns/nested-evolution.ts";
 import { readManifest, writeManifest } from "./manifest.ts";
-import { ParquetFile } from "./parquet-file.ts";
-import { parquetSchema } from "./parquet-schema.ts";
-import { partBytesMax, readFooter, readParquet, readParquetParts } from "./read-parquet.ts";
+import { ParquetFileWriter } from "./parquet-file.ts";
+import { toParquetSchema } from "./parquet-schema.ts";
+import { decodedPartBytesMax, readParquet, readParquetFooter, readParquetParts } from "./read-parquet.ts";
 
 const types = ["boolean", "int", "long", "double", "string", "binary", "date", "timestamptz", "decimal(9, 2)"] as const;
 const columns = types.map((type, index): Column => ({ id: index + 1, name: `c ${type}`, required: false, type }));
@@ -29,7 +29,7 @@ const cells: readonly (readonly Cell[])[] = [
 ];
 
 function written(of: readonly Column[], values: readonly (readonly Cell[])[]) {
-  const file = new ParquetFile(of);
+  const file = new ParquetFileWriter(of);
   file.add(values);
   return file.finish();
 }
@@ -79,7 +79,7 @@ test("a Parquet data file is read back, also with renamed, added and widened col
 test("a large Parquet file is read in batches with a limited number of rows", () => {
   const column = { id: 1, name: "id", required: false, type: "string" } as const;
   const ids = Array.from({ length: 130_000 }, (_, row) => (row % 500 === 7 ? null : `Tromsø ${row}`));
-  const file = new ParquetFile([column]);
+  const file = new ParquetFileWriter([column]);
   file.add([ids.slice(0, 120_000)]);
   file.add([ids.slice(120_000)]);
   const { bytes } = file.finish();
@@ -113,7 +113,7 @@ test("a string column has bounds in UTF-8 order, unless its values are long", ()
   assert.equal(written([column], [["a", null, "b"]]).metrics.upper_bounds[0]?.value.toString(), "b");
 });
 
-const columnOf = (type: string) => new NestedEvolution([], 0).column("c", parseType(type));
+const columnOf = (type: string) => new NestedSchemaEvolution([], 0).column("c", parseType(type));
 
 test("nested Parquet values with nulls and empty lists at each level round-trip", () => {
   const text =
@@ -130,7 +130,7 @@ test("nested Parquet values with nulls and empty lists at each level round-trip"
 test("dictionary-encoded nested columns from another Parquet writer are read by field id", () => {
   const column = columnOf("list<struct<dropped string,kept string>>");
   const data = [[{ dropped: "x", kept: "\ufeffa" }, null], [], null, ...Array(50).fill([{ dropped: null, kept: "b" }])];
-  const bytes = parquetWriteBuffer({ schema: parquetSchema([column]).elements, columnData: [{ name: "c", data }] });
+  const bytes = parquetWriteBuffer({ schema: toParquetSchema([column]).elements, columnData: [{ name: "c", data }] });
   const fields = [
     { id: 9, name: "added", required: false, type: "long" },
     { id: 4, name: "renamed", required: false, type: "string" },
@@ -149,10 +149,10 @@ test("a row group of large, highly compressed rows is read in batches of limited
   const column = columnOf("string");
   const data = Array.from({ length: 20 }, (_, row) => String(row).padEnd(2 ** 20));
   const compressors = { ZSTD: (part: Uint8Array) => zstdCompressSync(part) };
-  const schema = parquetSchema([column]).elements;
+  const schema = toParquetSchema([column]).elements;
   const bytes = parquetWriteBuffer({ schema, codec: "ZSTD", compressors, columnData: [{ name: "c", data }] });
   const rows = Array.from(readParquetParts(Buffer.from(bytes), [column]), ([values]) => values?.length);
-  assert.deepEqual(rows, [partBytesMax / 2 ** 20, partBytesMax / 2 ** 20, 4]);
+  assert.deepEqual(rows, [decodedPartBytesMax / 2 ** 20, decodedPartBytesMax / 2 ** 20, 4]);
 });
 
 test("large row groups are copied with their bounds, unless a column has another type", () => {
@@ -160,14 +160,14 @@ test("large row groups are copied with their bounds, unless a column has another
   const rows = Array.from({ length: 30_000 }, (_, row) => row);
   const values = [rows.map((row) => row - 5), rows.map((row) => (row === 7 ? null : `ø${row}`)), rows];
   const { bytes } = written(of, values);
-  const file = new ParquetFile(of.map((column) => ({ ...column, name: `new ${column.name}` })));
+  const file = new ParquetFileWriter(of.map((column) => ({ ...column, name: `new ${column.name}` })));
   const first = [[2n ** 60n], ["a"], [null]];
   file.add(first);
-  assert(file.copy(bytes, readFooter(bytes)));
+  assert(file.copy(bytes, readParquetFooter(bytes)));
   const all = values.map((column, index) => [...(first[index] ?? []), ...column]);
   const merged = file.finish();
   assert.deepEqual(readParquet(merged.bytes, of), all);
   assert.deepEqual({ ...merged.metrics, column_sizes: [] }, { ...written(of, all).metrics, column_sizes: [] });
   assert.equal(merged.metrics.lower_bounds[0]?.value.readBigInt64LE(), -5n);
-  assert(!new ParquetFile(of.slice(1)).copy(bytes, readFooter(bytes)));
+  assert(!new ParquetFileWriter(of.slice(1)).copy(bytes, readParquetFooter(bytes)));
 });

@@ -3,11 +3,11 @@ import type { ColumnMetaData, FileMetaData, RowGroup, SchemaElement } from "hypa
 import { ByteWriter } from "hyparquet-writer";
 import { writeMetadata } from "hyparquet-writer/src/metadata.js";
 import type { Cell, Column } from "../columns/column.ts";
-import { boundBytesMax, type ColumnMetrics, metricsOf } from "./column-metrics.ts";
-import { type ByteCount, LeafWriter } from "./leaf-writer.ts";
-import { parquetSchema, type SchemaNode } from "./parquet-schema.ts";
+import { type ColumnMetrics, columnBoundBytesMax, columnMetricsOf } from "./column-metrics.ts";
+import { type ByteCount, LeafColumnWriter } from "./leaf-writer.ts";
+import { type ParquetSchemaNode, toParquetSchema } from "./parquet-schema.ts";
 
-export const rowGroupRows = 100_000;
+export const rowsPerRowGroup = 100_000;
 /** Engines decode a row group at once. This limits its values before compression. */
 const rowGroupBytes = 32 * 1024 * 1024;
 /** Smaller row groups are decoded in a merge, so that they become larger ones. */
@@ -17,7 +17,7 @@ const magic = 0x31524150;
 /** The files of earlier releases have `samsa`, and other statistics. */
 const createdBy = "samsa version 2";
 
-export interface FinishedFile {
+export interface FinishedParquetFile {
   readonly bytes: Buffer;
   readonly rows: number;
   readonly metrics: ColumnMetrics;
@@ -25,9 +25,9 @@ export interface FinishedFile {
 
 type AddCell = (cell: Cell, repetition: number) => void;
 
-export class ParquetFile {
+export class ParquetFileWriter {
   readonly #elements: SchemaElement[];
-  readonly #leaves: LeafWriter[] = [];
+  readonly #leaves: LeafColumnWriter[] = [];
   readonly #adders: AddCell[] = [];
   /** Of each column. */
   readonly #firstLeaves: number[] = [];
@@ -42,7 +42,7 @@ export class ParquetFile {
 
   /** All columns must be supported. */
   constructor(columns: readonly Column[]) {
-    const { elements, nodes } = parquetSchema(columns);
+    const { elements, nodes } = toParquetSchema(columns);
     this.#elements = elements;
     this.#ids = columns.map(({ id }) => id);
     this.#nulls = new Uint8Array(columns.length);
@@ -78,18 +78,18 @@ export class ParquetFile {
 
   /** Like `addCell`, for a column of text. The bytes must be valid UTF-8. */
   addText(column: number, bytes: Uint8Array, start: number, end: number): void {
-    (this.#leaves[this.#firstLeaves[column] as number] as LeafWriter).addBytes(bytes, start, end);
+    (this.#leaves[this.#firstLeaves[column] as number] as LeafColumnWriter).addBytes(bytes, start, end);
   }
 
   endRow(): void {
     this.#rows++;
-    if (++this.#groupRows >= rowGroupRows || this.#group.bytes >= rowGroupBytes) this.#endGroup();
+    if (++this.#groupRows >= rowsPerRowGroup || this.#group.bytes >= rowGroupBytes) this.#endGroup();
   }
 
   /** Appends all rows of another file without decoding them. Returns false if it does not suit, and adds nothing then. */
   copy(bytes: Buffer, { created_by: writer, schema, row_groups: groups }: FileMetaData): boolean {
     const shares = groups.map((group) =>
-      Math.max(Number(group.num_rows) / rowGroupRows, Number(group.total_byte_size) / rowGroupBytes),
+      Math.max(Number(group.num_rows) / rowsPerRowGroup, Number(group.total_byte_size) / rowGroupBytes),
     );
     const isLarge = shares.reduce((sum, share) => sum + share, 0) >= groups.length * copiedShareMin;
     if (writer !== createdBy || !isLarge || layoutOf(schema) !== layoutOf(this.#elements)) return false;
@@ -107,14 +107,14 @@ export class ParquetFile {
     return true;
   }
 
-  finish(): FinishedFile {
+  finish(): FinishedParquetFile {
     this.#endGroup();
     const footer = { version: 1, created_by: createdBy, num_rows: BigInt(this.#rows), metadata_length: 0 };
-    writeMetadata(this.#bytes, { ...footer, schema: this.#elements, row_groups: this.#groups }, boundBytesMax);
+    writeMetadata(this.#bytes, { ...footer, schema: this.#elements, row_groups: this.#groups }, columnBoundBytesMax);
     this.#bytes.appendUint32(magic);
     const nodes = this.#leaves.map(({ node }) => node);
     const bytes = Buffer.from(this.#bytes.buffer, 0, this.#bytes.offset);
-    return { bytes, rows: this.#rows, metrics: metricsOf(nodes, this.#groups) };
+    return { bytes, rows: this.#rows, metrics: columnMetricsOf(nodes, this.#groups) };
   }
 
   #endGroup(): void {
@@ -135,10 +135,10 @@ export class ParquetFile {
   }
 
   /** Splits nested values into the values and levels of their leaves. */
-  #adderOf(node: SchemaNode): AddCell {
+  #adderOf(node: ParquetSchemaNode): AddCell {
     const { column, definition, repetition: depth } = node;
     if (typeof column.type === "string") {
-      const leaf = new LeafWriter(node, this.#group);
+      const leaf = new LeafColumnWriter(node, this.#group);
       this.#leaves.push(leaf);
       return (cell, repetition) =>
         cell === null ? leaf.addNull(definition - 1, repetition) : leaf.add(cell, repetition);

@@ -1,6 +1,6 @@
 /** The Parquet schema of a table's columns, with the field ids by which Iceberg finds them. */
 import type { SchemaElement } from "hyparquet";
-import { type Column, childrenOf, type PrimitiveType, parseDecimalType } from "../columns/column.ts";
+import { type Column, childColumnsOf, type PrimitiveType, parseDecimalType } from "../columns/column.ts";
 
 type Physical = Omit<SchemaElement, "name" | "repetition_type" | "field_id">;
 
@@ -32,7 +32,7 @@ const longPrecisionMax = 18;
 const largeDecimalBytes = 16;
 
 /** A column or a part of one. */
-export interface SchemaNode {
+export interface ParquetSchemaNode {
   readonly column: Column;
   readonly element: SchemaElement;
   readonly path: readonly string[];
@@ -40,29 +40,29 @@ export interface SchemaNode {
   readonly definition: number;
   /** The number of lists and maps around it. */
   readonly repetition: number;
-  readonly children: readonly SchemaNode[];
+  readonly children: readonly ParquetSchemaNode[];
 }
 
 export interface ParquetSchema {
   /** As in the footer. */
   readonly elements: SchemaElement[];
-  readonly nodes: readonly SchemaNode[];
+  readonly nodes: readonly ParquetSchemaNode[];
 }
 
-type Parent = Pick<SchemaNode, "path" | "definition" | "repetition">;
+type Parent = Pick<ParquetSchemaNode, "path" | "definition" | "repetition">;
 
 /** Everything is optional, except the keys of maps. */
-export function parquetSchema(columns: readonly Column[]): ParquetSchema {
+export function toParquetSchema(columns: readonly Column[]): ParquetSchema {
   const elements: SchemaElement[] = [{ name: "root", num_children: columns.length }];
 
-  function nodeOf(column: Column, parent: Parent, isRequired: boolean): SchemaNode {
+  function nodeOf(column: Column, parent: Parent, isRequired: boolean): ParquetSchemaNode {
     const { id, name, type } = column;
     const levels = { ...parent, path: [...parent.path, name], definition: parent.definition + (isRequired ? 0 : 1) };
     const element: SchemaElement = { name, repetition_type: isRequired ? "REQUIRED" : "OPTIONAL", field_id: id };
     elements.push(element);
     if (typeof type === "string")
       return { ...levels, column, element: Object.assign(element, physicalTypeOf(type)), children: [] };
-    const children = childrenOf(type);
+    const children = childColumnsOf(type);
     if (type.type === "struct") {
       element.num_children = children.length;
       return { ...levels, column, element, children: children.map((child) => nodeOf(child, levels, false)) };

@@ -4,20 +4,20 @@
  */
 import { type FileMetaData, parquetMetadata, parquetSchema, type SchemaTree } from "hyparquet";
 import { getMaxDefinitionLevel, getMaxRepetitionLevel } from "hyparquet/src/schema.js";
-import { type Cell, type Column, type ColumnType, childrenOf, isRecordColumn } from "../columns/column.ts";
-import { LeafReader } from "./leaf-reader.ts";
-import { type ByteCount, cellBytes } from "./leaf-writer.ts";
-import { rowGroupRows } from "./parquet-file.ts";
+import { type Cell, type Column, type ColumnType, childColumnsOf, isKafkaMetadataColumn } from "../columns/column.ts";
+import { LeafColumnReader } from "./leaf-reader.ts";
+import { type ByteCount, cellOverheadBytes } from "./leaf-writer.ts";
+import { rowsPerRowGroup } from "./parquet-file.ts";
 
 /** The limit of the decoded cells of one part. A part has at least one row. */
-export const partBytesMax = 8 * 1024 * 1024;
+export const decodedPartBytesMax = 8 * 1024 * 1024;
 
 const same = <Value>(value: Value): Value => value;
 /** Statistics keep the form in which they were written, instead of becoming dates and strings. */
 const parsers = { timestampFromMicroseconds: same, dateFromDays: same, stringFromBytes: same };
 
 /** Throws if the file is corrupt. */
-export function readFooter(bytes: Buffer): FileMetaData {
+export function readParquetFooter(bytes: Buffer): FileMetaData {
   return parquetMetadata(bytes, { parsers, geoparquet: false });
 }
 
@@ -30,12 +30,12 @@ export function* readParquetParts(
   columns: readonly Column[],
   mappedIds: ReadonlyMap<string, number> = new Map(),
 ): Generator<Cell[][]> {
-  const footer = readFooter(bytes);
+  const footer = readParquetFooter(bytes);
   const part: ByteCount = { bytes: 0 };
   const readers = new CellReaders(bytes, footer, part).of(columns, mappedIds);
   for (let remaining = Number(footer.num_rows); remaining > 0; part.bytes = 0) {
     const cells = columns.map((): Cell[] => []);
-    for (let rows = 0; remaining > 0 && rows < rowGroupRows && part.bytes < partBytesMax; rows++, remaining--)
+    for (let rows = 0; remaining > 0 && rows < rowsPerRowGroup && part.bytes < decodedPartBytesMax; rows++, remaining--)
       for (let index = 0; index < readers.length; index++) cells[index]?.push((readers[index] as ReadCell)());
     yield cells;
   }
@@ -55,7 +55,7 @@ class CellReaders {
   readonly #footer: FileMetaData;
   readonly #part: ByteCount;
   readonly #chunkIndexes: ReadonlyMap<object, number>;
-  readonly #leaves: LeafReader[] = [];
+  readonly #leaves: LeafColumnReader[] = [];
 
   constructor(file: Buffer, footer: FileMetaData, part: ByteCount) {
     this.#file = file;
@@ -74,10 +74,10 @@ class CellReaders {
       const { id, name, type } = column;
       const isMapped = ({ element }: SchemaTree) =>
         mappedIds.has(element.name) ? mappedIds.get(element.name) === id : element.name === name;
-      const node = byId.get(id) ?? (isRecordColumn(column) ? imported.find(isMapped) : undefined);
+      const node = byId.get(id) ?? (isKafkaMetadataColumn(column) ? imported.find(isMapped) : undefined);
       if (node !== undefined) return this.#reader([root, node], type);
       return () => {
-        this.#part.bytes += cellBytes;
+        this.#part.bytes += cellOverheadBytes;
         return null;
       };
     });
@@ -89,7 +89,7 @@ class CellReaders {
     const index = this.#chunkIndexes.get(node.element);
     if (index !== undefined) {
       const chunks = this.#footer.row_groups.flatMap(({ columns }) => columns[index]?.meta_data ?? []);
-      const leaf = new LeafReader({ file: this.#file, path, chunks }, type ?? "int", this.#part);
+      const leaf = new LeafColumnReader({ file: this.#file, path, chunks }, type ?? "int", this.#part);
       this.#leaves.push(leaf);
       return () => leaf.take();
     }
@@ -100,7 +100,7 @@ class CellReaders {
     const definition = getMaxDefinitionLevel(path);
     const isMap = typeof type === "object" && type.type === "map";
     return () => {
-      const level = (leaves[0] as LeafReader).definition;
+      const level = (leaves[0] as LeafColumnReader).definition;
       if (level >= (isRepeated ? definition + 1 : definition)) return read();
       for (const leaf of leaves) leaf.take();
       return level < definition ? null : isMap ? new Map() : [];
@@ -108,7 +108,7 @@ class CellReaders {
   }
 
   #structReader(path: SchemaTree[], type: ColumnType | undefined): ReadCell {
-    const fields = type === undefined ? [] : childrenOf(type);
+    const fields = type === undefined ? [] : childColumnsOf(type);
     const children = (path.at(-1) as SchemaTree).children.map((child) => {
       const position = fields.findIndex(({ id }) => id === child.element.field_id);
       return { position, read: this.#reader([...path, child], fields[position]?.type) };
@@ -127,7 +127,7 @@ class CellReaders {
   #repeatedReader(path: SchemaTree[], type: ColumnType | undefined): ReadCell {
     const repeated = path.at(-1)?.children[0] as SchemaTree;
     const inner = [...path, repeated];
-    const children = type === undefined ? [] : childrenOf(type);
+    const children = type === undefined ? [] : childColumnsOf(type);
     const firstLeaf = this.#leaves.length;
     const [first, second] = repeated.children.map((child, at) => this.#reader([...inner, child], children[at]?.type));
     const leaf = this.#leaves[firstLeaf];

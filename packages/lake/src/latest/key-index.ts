@@ -4,14 +4,20 @@
  * Invariant: the index is built from the table alone. It follows each new snapshot by reading the files that it does
  * not know, whoever wrote them. So it stays correct after conflicts, lost responses and changes by other engines.
  */
-import { recordColumns } from "../columns/column.ts";
+import { kafkaMetadataColumns } from "../columns/column.ts";
 import type { ManifestEntry } from "../files/manifest.ts";
 import { readParquetParts } from "../files/read-parquet.ts";
 import { LakeError } from "../lake-error.ts";
-import { currentManifests, isDeleteManifest, type ListedManifest } from "../table/live-files.ts";
-import { readDeletes } from "../table/row-deletes.ts";
-import { currentSnapshot, lineageOf, nameMappingIdsOf, type TableMetadata, topicOf } from "../table/table-metadata.ts";
-import type { TableVersions } from "../table/table-versions.ts";
+import { isDeleteManifest, type ListedManifest, readCurrentManifests } from "../table/live-files.ts";
+import { readPositionDeletes } from "../table/row-deletes.ts";
+import {
+  currentSnapshot,
+  nameMappingIdsOf,
+  snapshotAncestorsOf,
+  type TableMetadata,
+  topicOfTable,
+} from "../table/table-metadata.ts";
+import type { TableMetadataStore } from "../table/table-versions.ts";
 
 /** For all tables of a node together. A key takes about a hundred bytes. */
 export const keysInMemoryMax = 5_000_000;
@@ -39,12 +45,12 @@ interface IndexedFile {
 }
 
 const names: readonly string[] = ["kafka_partition", "kafka_timestamp", "kafka_key", "kafka_unfit"];
-const columns = recordColumns.filter(({ name }) => names.includes(name));
+const columns = kafkaMetadataColumns.filter(({ name }) => names.includes(name));
 /** A location is one number: that of the file, times this, plus the position. */
 const rowsPerFileMax = 2 ** 27;
 
 export class KeyIndex {
-  readonly #table: Pick<TableVersions, "warehouse">;
+  readonly #table: Pick<TableMetadataStore, "warehouse">;
   readonly #keysMax: () => number;
   /** Also has locations whose rows are deleted. */
   readonly #locations = new Map<string, number>();
@@ -61,7 +67,7 @@ export class KeyIndex {
   #refused = { snapshot: "", keys: 0 };
 
   /** `keysMax`: the keys for which there is room in memory now. */
-  constructor(table: Pick<TableVersions, "warehouse">, keysMax: () => number) {
+  constructor(table: Pick<TableMetadataStore, "warehouse">, keysMax: () => number) {
     this.#table = table;
     this.#keysMax = keysMax;
   }
@@ -81,7 +87,7 @@ export class KeyIndex {
     // After a rollback, deleted rows are in the table again. Later commits do not change that.
     if (!descendsFrom(metadata, this.#followed.snapshot)) this.#clear();
     this.#followed = { snapshot, isComplete: false };
-    const manifests = await currentManifests(this.#table.warehouse, metadata, this.#manifests);
+    const manifests = await readCurrentManifests(this.#table.warehouse, metadata, this.#manifests);
     const ofData = manifests.filter((each) => !isDeleteManifest(each));
     const partitioned = new Set(ofData.flatMap((each) => (each.manifest.partition_spec_id === 0 ? [] : each.entries)));
     // The newest row of a key is read last.
@@ -126,7 +132,7 @@ export class KeyIndex {
   async #followDeletes(entries: readonly ManifestEntry[]): Promise<void> {
     for (const { data_file } of entries) {
       if (this.#readDeletes.has(data_file.file_path)) continue;
-      await readDeletes(this.#table.warehouse, data_file, (path, position) => {
+      await readPositionDeletes(this.#table.warehouse, data_file, (path, position) => {
         const file = this.#files.get(path);
         if (file !== undefined) file.deleted[position] = 1;
       });
@@ -152,7 +158,7 @@ export class KeyIndex {
       for (let row = 0; row < keys.length; row++, position++) {
         const [key = null, time = null] = [keys[row], timestamps[row]];
         if (key === null) continue;
-        if (file.isPartitioned) throw partitionedError(metadata);
+        if (file.isPartitioned) throw partitionedTableError(metadata);
         hasKeys = true;
         read.partitions[position] = Number(partitions[row]);
         // Without the partition, timestamps must not overrule the order of offsets.
@@ -242,13 +248,13 @@ export class KeyIndex {
 
 /** Whether the current snapshot or one of its ancestors has the id. False if expired snapshots are between them. */
 function descendsFrom(metadata: TableMetadata, ancestor: string): boolean {
-  return lineageOf(metadata, metadata["current-snapshot-id"]).some((each) =>
+  return snapshotAncestorsOf(metadata, metadata["current-snapshot-id"]).some((each) =>
     [each["snapshot-id"], each["parent-snapshot-id"] ?? -1].map(String).includes(ancestor),
   );
 }
 
 /** A delete file applies only to the data files of its own partition, and Samsa's have none. */
-export function partitionedError({ location }: TableMetadata): LakeError {
+export function partitionedTableError({ location }: TableMetadata): LakeError {
   const table = location.slice(location.lastIndexOf("/") + 1);
   return new LakeError(
     "refused",
@@ -257,7 +263,7 @@ export function partitionedError({ location }: TableMetadata): LakeError {
 }
 
 function fullError(metadata: TableMetadata): LakeError {
-  const topic = topicOf(metadata)?.topic ?? "NAME";
+  const topic = topicOfTable(metadata)?.topic ?? "NAME";
   const table = metadata.location.slice(metadata.location.lastIndexOf("/") + 1);
   return new LakeError(
     "refused",

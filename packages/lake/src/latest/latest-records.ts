@@ -4,7 +4,7 @@ import type { DeletedRows } from "../table/row-deletes.ts";
 import type { TableMetadata } from "../table/table-metadata.ts";
 import type { KeyIndex } from "./key-index.ts";
 
-export interface LatestRecords {
+export interface LatestRecordsPerKey {
   readonly records: readonly DecodedRecord[];
   readonly deleted: DeletedRows;
   /** The deleted rows with something in `kafka_unfit`. */
@@ -15,11 +15,11 @@ export interface LatestRecords {
  * `records`: those of each partition in the order of their offsets. Records without a key are all kept. The index must have
  * followed the version. Throws `LakeError` if there are too many keys.
  */
-export function latestRecords(
+export function selectLatestRecordsPerKey(
   index: KeyIndex,
   metadata: TableMetadata,
   records: readonly DecodedRecord[],
-): LatestRecords {
+): LatestRecordsPerKey {
   const newest = new Map<string, DecodedRecord>();
   for (const record of records) {
     if (record.key === null) continue;

@@ -4,39 +4,45 @@ import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
 import type { DecodedRecord } from "../columns/decoded-record.ts";
 import { evolveColumns, initialColumns } from "../columns/schema-evolution.ts";
-import { tableRows } from "../columns/table-rows.ts";
+import { toTableRows } from "../columns/table-rows.ts";
 import { LakeError } from "../lake-error.ts";
-import { mergeFiles } from "../maintenance/merge-files.ts";
+import { mergeDataFiles } from "../maintenance/merge-files.ts";
 import { appendRows } from "../table/append-rows.ts";
-import { MetadataFileVersions } from "../table/stored-versions.ts";
-import { currentSchema, currentSnapshot, newMetadata, offsetsOf, unfitProperty } from "../table/table-metadata.ts";
-import { MemoryStore } from "../testing/memory-store.ts";
+import { FileMetadataStore } from "../table/file-metadata-store.ts";
+import {
+  committedOffsetsOf,
+  createTableMetadata,
+  currentSchema,
+  currentSnapshot,
+  unfitRowsProperty,
+} from "../table/table-metadata.ts";
+import { MemoryObjectStore } from "../testing/memory-store.ts";
 import { readTableRows } from "../testing/rows-of.ts";
-import { jsonValue } from "../values/json-values.ts";
+import { decodeJsonValue } from "../values/json-values.ts";
 import { KeyIndex } from "./key-index.ts";
-import { latestRecords } from "./latest-records.ts";
+import { selectLatestRecordsPerKey } from "./latest-records.ts";
 
 type Sent = readonly [key: string | null, value: string | null];
 
 function decoded(records: readonly Sent[], partition: number, timestampMs?: number): DecodedRecord[] {
   return records.map(([key, value], offset) => ({
     ...{ partition, offset, key, headers: null, timestampMs: timestampMs ?? 1000 + offset },
-    ...jsonValue(value === null ? null : Buffer.from(value)),
+    ...decodeJsonValue(value === null ? null : Buffer.from(value)),
   }));
 }
 
-async function openTable(store: MemoryStore): Promise<void> {
+async function openTable(store: MemoryObjectStore): Promise<void> {
   const { columns, lastId: lastColumnId } = initialColumns;
   const owner = { uuid: "u", topic: "customers", topicId: "1", location: "s3://lake/shop/customers", nowMs: 1 };
-  await new MetadataFileVersions(store.warehouse, "customers").create(
-    newMetadata({ ...owner, columns, lastColumnId, isLatest: true }),
+  await new FileMetadataStore(store.warehouse, "customers").create(
+    createTableMetadata({ ...owner, columns, lastColumnId, isLatest: true }),
   );
 }
 
-function openWriter(store: MemoryStore, seed: number, keysMax = 1000) {
+function openWriter(store: MemoryObjectStore, seed: number, keysMax = 1000) {
   const { random, clock } = createSimulation({ seed }).world("writer");
   const { warehouse } = store;
-  const versions = new MetadataFileVersions(warehouse, "customers");
+  const versions = new FileMetadataStore(warehouse, "customers");
   const index = new KeyIndex(versions, () => keysMax);
   return {
     index,
@@ -46,39 +52,39 @@ function openWriter(store: MemoryStore, seed: number, keysMax = 1000) {
       assert(version !== undefined);
       const { metadata } = version;
       await index.follow(metadata);
-      const offsets = offsetsOf(metadata);
+      const offsets = committedOffsetsOf(metadata);
       const parts = topic.map((all, partition) => {
         const from = offsets.get(partition) ?? 0;
         return all.slice(from, from + most);
       });
       if (parts.every((part) => part.length === 0)) return false;
-      const { records, deleted, unfitDeleted } = latestRecords(index, metadata, parts.flat());
+      const { records, deleted, unfitDeleted } = selectLatestRecordsPerKey(index, metadata, parts.flat());
       const grown = evolveColumns(
         { columns: currentSchema(metadata).fields, lastId: metadata["last-column-id"] },
         records,
       );
-      const rows = tableRows(grown.columns, records);
+      const rows = toTableRows(grown.columns, records);
       const next = new Map(parts.map((part, partition) => [partition, (offsets.get(partition) ?? 0) + part.length]));
       const change = { ...rows, unfitDeleted, deleted, lastColumnId: grown.lastId, offsets: next };
       await appendRows({ warehouse, versions, random }, version, change, 1);
       return true;
     },
     merge: (exclusively = <Result>(work: () => Promise<Result>) => work()) =>
-      mergeFiles({
+      mergeDataFiles({
         ...{ warehouse, versions, random, exclusively },
         clock: { ...clock, nowMs: () => 1, defer: (next) => next() },
       }),
   };
 }
 
-async function stateOf(store: MemoryStore): Promise<Record<string, unknown>> {
+async function stateOf(store: MemoryObjectStore): Promise<Record<string, unknown>> {
   const rows = await readTableRows(store.warehouse, "customers");
   const keys = rows.map(({ kafka_key }) => kafka_key);
   assert.equal(new Set(keys).size, keys.length, "a key has several rows");
-  const metadata = (await new MetadataFileVersions(store.warehouse, "customers").load())?.metadata;
+  const metadata = (await new FileMetadataStore(store.warehouse, "customers").load())?.metadata;
   const summary = (metadata && currentSnapshot(metadata)?.summary) ?? {};
   assert.equal(Number(summary["total-records"]) - Number(summary["total-position-deletes"]), rows.length);
-  assert.equal(Number(metadata?.properties[unfitProperty]), rows.filter(({ kafka_unfit }) => kafka_unfit).length);
+  assert.equal(Number(metadata?.properties[unfitRowsProperty]), rows.filter(({ kafka_unfit }) => kafka_unfit).length);
   return Object.fromEntries(
     rows.map((row) => [String(row.kafka_key), Number(row.n ?? JSON.parse(String(row.kafka_unfit)))]),
   );
@@ -96,7 +102,7 @@ function expectedOf(records: readonly Sent[]): Record<string, unknown> {
 test("a latest-row table has each key's latest row despite failures, two concurrent writers and file merges", async () => {
   const seen = { conflicts: 0, faults: 0, merged: 0 };
   for (let seed = 1; seed <= 2; seed++) {
-    const store = new MemoryStore();
+    const store = new MemoryObjectStore();
     const { random } = createSimulation({ seed }).world("faults");
     await openTable(store);
     const sent = [0, 1].map((partition) =>
@@ -140,7 +146,7 @@ test("a latest-row table has each key's latest row despite failures, two concurr
 });
 
 test("rows that are replaced during a file merge do not reappear", async () => {
-  const store = new MemoryStore();
+  const store = new MemoryObjectStore();
   await openTable(store);
   const writer = openWriter(store, 1);
   const sent = Array.from({ length: 24 }, (_, n): Sent => [`k${n % 20}`, n === 23 ? null : `{"n":${n}}`]);
@@ -160,12 +166,12 @@ test("rows that are replaced during a file merge do not reappear", async () => {
 });
 
 test("a latest-row table's key index recovers from a failed file read after that file is merged away", async () => {
-  const store = new MemoryStore();
+  const store = new MemoryObjectStore();
   await openTable(store);
   const writer = openWriter(store, 1);
   const sent = Array.from({ length: 16 }, (_, n): Sent => [`k${n}`, "{}"]);
   while (await writer.write([decoded(sent, 0)], 1));
-  const versions = new MetadataFileVersions(store.warehouse, "customers");
+  const versions = new FileMetadataStore(store.warehouse, "customers");
   const index = new KeyIndex(versions, () => 1000);
   const follow = async () => index.follow((await versions.load())?.metadata ?? assert.fail());
   const old = [...store.objects.keys()].filter((key) => key.includes("/data/"));
@@ -179,20 +185,20 @@ test("a latest-row table's key index recovers from a failed file read after that
 });
 
 test("merging a table whose keys are all deleted leaves no files", async () => {
-  const store = new MemoryStore();
+  const store = new MemoryObjectStore();
   await openTable(store);
   const writer = openWriter(store, 1);
   const sent = Array.from({ length: 40 }, (_, n): Sent => [`k${n % 20}`, n < 20 ? '{"n":1}' : null]);
   while (await writer.write([decoded(sent, 0)], 1));
   assert.equal(await writer.merge(), 20);
   assert.deepEqual(await stateOf(store), {});
-  const metadata = (await new MetadataFileVersions(store.warehouse, "customers").load())?.metadata;
+  const metadata = (await new FileMetadataStore(store.warehouse, "customers").load())?.metadata;
   assert.equal(metadata && currentSnapshot(metadata)?.summary["total-data-files"], "0");
   assert.equal(metadata && currentSnapshot(metadata)?.summary["total-delete-files"], "0");
 });
 
 test("a key that moves to another partition keeps the row with the later timestamp, and keyless records are all kept", async () => {
-  const store = new MemoryStore();
+  const store = new MemoryObjectStore();
   await openTable(store);
   const writer = openWriter(store, 1);
   const topic = [decoded([["a", '{"n":1}']], 0, 2000), decoded([["a", '{"n":2}']], 1, 1000)];
@@ -215,7 +221,7 @@ test("a key that moves to another partition keeps the row with the later timesta
 });
 
 test("a latest-row table above the key limit fails with a hint until keys are deleted", async () => {
-  const store = new MemoryStore();
+  const store = new MemoryObjectStore();
   await openTable(store);
   const writer = openWriter(store, 1, 3);
   const sent: Sent[] = [
@@ -237,8 +243,8 @@ test("a latest-row table above the key limit fails with a hint until keys are de
   assert.deepEqual(keys.sort(), ["b", "c", "d"]);
   // A node that has less room for the table leaves it to other tables.
   let keysMax = 2;
-  const index = new KeyIndex(new MetadataFileVersions(store.warehouse, "customers"), () => keysMax);
-  const metadata = (await new MetadataFileVersions(store.warehouse, "customers").load())?.metadata;
+  const index = new KeyIndex(new FileMetadataStore(store.warehouse, "customers"), () => keysMax);
+  const metadata = (await new FileMetadataStore(store.warehouse, "customers").load())?.metadata;
   assert(metadata !== undefined);
   for (let attempt = 0; attempt < 2; attempt++) await assert.rejects(index.follow(metadata), /too many keys/);
   assert.equal(index.size, 0);

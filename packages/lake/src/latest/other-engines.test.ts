@@ -5,33 +5,33 @@ import { printJson } from "@samsa/values";
 import type { SchemaElement } from "hyparquet";
 import { parquetWriteBuffer } from "hyparquet-writer";
 import type { StructColumnType } from "../columns/column.ts";
-import { writeAvro } from "../files/avro-file.ts";
+import { writeAvroFile } from "../files/avro-file.ts";
 import { type DataFile, readManifestList, writeManifestList } from "../files/manifest.ts";
-import { mergeFiles } from "../maintenance/merge-files.ts";
-import { removeOrphans } from "../maintenance/remove-orphans.ts";
+import { mergeDataFiles } from "../maintenance/merge-files.ts";
+import { removeOrphanFiles } from "../maintenance/remove-orphans.ts";
 import { addedManifestEntry } from "../table/data-files.ts";
-import { currentManifests, deletedRows } from "../table/live-files.ts";
+import { FileMetadataStore } from "../table/file-metadata-store.ts";
+import { readCurrentManifests, readDeletedRows } from "../table/live-files.ts";
 import { rolledBackColumns } from "../table/replaced-columns.ts";
-import { storeDeletes } from "../table/row-deletes.ts";
-import { snapshotChange } from "../table/snapshot-changes.ts";
-import { MetadataFileVersions } from "../table/stored-versions.ts";
+import { storePositionDeletes } from "../table/row-deletes.ts";
+import { prepareSnapshotCommit } from "../table/snapshot-changes.ts";
 import { currentSchema, currentSnapshot } from "../table/table-metadata.ts";
-import { applyUpdates } from "../table/updates.ts";
-import { MemoryTable, memoryTopic } from "../testing/memory-table.ts";
+import { applyMetadataUpdates } from "../table/updates.ts";
+import { MemoryTable, memoryTableTopic } from "../testing/memory-table.ts";
 import {
-  commit,
-  commitFiles,
-  commitInCatalog,
-  dropColumn,
-  engineWorld,
-  filePaths,
-  rollback,
-  schemaChange,
+  commitAsOtherEngine,
+  commitFilesAsOtherEngine,
+  commitThroughCatalog,
+  dropColumnUpdates,
+  listDataFilePaths,
+  otherEngineWorld,
+  rollbackUpdates,
+  schemaChangeUpdates,
 } from "../testing/other-engine.ts";
 import { tableWarningsOf } from "../topics/commit-warnings.ts";
 import { KeyIndex } from "./key-index.ts";
 
-const { random, clock } = engineWorld;
+const { random, clock } = otherEngineWorld;
 const record = (key: string, n: number, partition = 0) => ({ key, value: `{"n":${n}}`, partition });
 
 /** Like `add_files` of Spark and pyiceberg: the file has no field ids, and a property maps its names to them. */
@@ -45,9 +45,13 @@ async function importRow(table: MemoryTable, key: string): Promise<string> {
   const path = `${metadata.location}/data/imported.parquet`;
   await table.store.warehouse.write(path, bytes);
   const mapping = currentSchema(metadata).fields.map(({ id, name }) => ({ "field-id": id, names: [name] }));
-  await commit(table, [{ action: "set-properties", updates: { "schema.name-mapping.default": printJson(mapping) } }]);
+  await commitAsOtherEngine(table, [
+    { action: "set-properties", updates: { "schema.name-mapping.default": printJson(mapping) } },
+  ]);
   const file = { content: 0, file_path: path, file_format: "PARQUET", partition: {}, record_count: 1 };
-  await commitFiles(table, { entries: [addedManifestEntry({ ...file, file_size_in_bytes: bytes.length })] });
+  await commitFilesAsOtherEngine(table, {
+    entries: [addedManifestEntry({ ...file, file_size_in_bytes: bytes.length })],
+  });
   return path;
 }
 
@@ -56,7 +60,7 @@ test("file merges and type widening keep a struct's values after another engine 
   for (let n = 0; n < 4; n++) await table.send(`{"n":${n},"address":{"city":"Oslo"}}`);
   // Required elements are the default of pyiceberg's lists.
   const list = { type: "list", "element-id": 101, element: "string", "element-required": true } as const;
-  const updates = await schemaChange(table, (column) => {
+  const updates = await schemaChangeUpdates(table, (column) => {
     if (column.name !== "address") return column;
     const fields = [
       ...(column.type as StructColumnType).fields,
@@ -64,7 +68,7 @@ test("file merges and type widening keep a struct's values after another engine 
     ];
     return { ...column, type: { type: "struct", fields } };
   });
-  await commit(table, updates);
+  await commitAsOtherEngine(table, updates);
   for (const n of [4, 5, 6, 0.5]) await table.send(`{"n":${n}}`);
   const merged = await table.merge();
   const addresses = (await table.rows()).flatMap(({ address }) => (address ? [address] : []));
@@ -79,7 +83,7 @@ test("a key has one row after an engine rolls the table back and commits on top 
   await table.send(record("a", 2));
   await table.send(record("b", 1));
   const snapshot = { ...earlier, "snapshot-id": 7, "parent-snapshot-id": earlier["snapshot-id"], "sequence-number": 4 };
-  await commit(table, [
+  await commitAsOtherEngine(table, [
     { action: "add-snapshot", snapshot },
     { action: "set-snapshot-ref", "ref-name": "main", type: "branch", "snapshot-id": 7 },
   ]);
@@ -98,9 +102,9 @@ test("the key index reads each data file only once over consecutive commits", as
 test("a latest-row table refuses to drop kafka_key, and stops if the column is dropped in an external catalog", async () => {
   const table = new MemoryTable({ isLatest: true });
   await table.send(record("a", 1));
-  const updates = await dropColumn(table, "kafka_key");
-  await assert.rejects(commitInCatalog(table, updates), /kafka_key cannot be dropped/);
-  await commit(table, updates);
+  const updates = await dropColumnUpdates(table, "kafka_key");
+  await assert.rejects(commitThroughCatalog(table, updates), /kafka_key cannot be dropped/);
+  await commitAsOtherEngine(table, updates);
   await assert.rejects(table.send(record("a", 2)), /kafka_key.*samsa tables rebuild orders/);
   assert.deepEqual(await table.rows(), [{ n: 1 }]);
 });
@@ -110,7 +114,7 @@ for (const name of ["kafka_partition", "kafka_timestamp"])
     test(`a latest-row table of ${partition + 1} partitions without ${name} applies records in the order of offsets`, async () => {
       const table = new MemoryTable({ isLatest: true });
       await table.send(record("a", 1, partition));
-      await commitInCatalog(table, await dropColumn(table, name));
+      await commitThroughCatalog(table, await dropColumnUpdates(table, name));
       for (const n of [2, 3]) await table.send({ ...record("a", n, partition), timestamp: 1000 - n });
       assert.deepEqual(await table.rows(), [{ n: 3 }]);
       assert.equal(
@@ -133,7 +137,7 @@ test("file merges and type widening skip an imported Parquet file without field 
   const path = await importRow(table, "b");
   const merged = await table.merge();
   await table.send(record("a", 0.5));
-  assert.ok((await filePaths(table)).includes(path));
+  assert.ok((await listDataFilePaths(table)).includes(path));
   assert.equal(merged, 4);
 });
 
@@ -148,23 +152,23 @@ test("a record replaces the row of its key in an imported file without field ids
 test("a rollback past a column's type widening is rejected; in an external catalog it stops the table's commits", async () => {
   const table = new MemoryTable();
   await table.send('{"other":1}');
-  const withoutColumn = await rollback(table);
+  const withoutColumn = await rollbackUpdates(table);
   await table.send(record("a", 1));
-  const narrow = await rollback(table);
+  const narrow = await rollbackUpdates(table);
   await table.send(record("b", 0.5));
-  const wide = await rollback(table);
+  const wide = await rollbackUpdates(table);
   await table.send(record("c", 2));
-  await assert.rejects(commitInCatalog(table, narrow), /column n would be NULL/);
+  await assert.rejects(commitThroughCatalog(table, narrow), /column n would be NULL/);
   // Earlier releases have not recorded the rewrite.
   const metadata = await table.metadata();
-  assert.deepEqual(rolledBackColumns(applyUpdates({ ...metadata, properties: {} }, narrow, 1)), ["n"]);
+  assert.deepEqual(rolledBackColumns(applyMetadataUpdates({ ...metadata, properties: {} }, narrow, 1)), ["n"]);
   assert.deepEqual(rolledBackColumns({ ...metadata, properties: {} }), []);
-  await commitInCatalog(table, withoutColumn);
-  await commit(table, narrow);
-  await commitFiles(table, { entries: [] });
+  await commitThroughCatalog(table, withoutColumn);
+  await commitAsOtherEngine(table, narrow);
+  await commitFilesAsOtherEngine(table, { entries: [] });
   assert.match(tableWarningsOf(await table.metadata()).join(), /column n is NULL/);
   await assert.rejects(table.send(record("d", 3)), /column n is NULL/);
-  await commitInCatalog(table, wide);
+  await commitThroughCatalog(table, wide);
   await table.send();
   assert.deepEqual(await table.rows(), [{ other: 1 }, { n: 1 }, { n: 0.5 }, { n: 3 }]);
 });
@@ -172,15 +176,15 @@ test("a rollback past a column's type widening is rejected; in an external catal
 test("a merge keeps the rows that a rollback restores while it runs", async () => {
   const table = new MemoryTable();
   for (const n of [1, 2, 3, 4]) await table.send(record("a", n));
-  const undo = await rollback(table);
+  const undo = await rollbackUpdates(table);
   const { warehouse } = table.store;
-  const deleted = new Map([[(await filePaths(table))[0] ?? "", new Set([0])]]);
-  const deletes = [await storeDeletes({ warehouse, random }, await table.metadata(), deleted, 1)];
-  await commitFiles(table, { entries: [], deletes });
-  await mergeFiles({
-    ...{ warehouse, random, versions: new MetadataFileVersions(warehouse, memoryTopic) },
+  const deleted = new Map([[(await listDataFilePaths(table))[0] ?? "", new Set([0])]]);
+  const deletes = [await storePositionDeletes({ warehouse, random }, await table.metadata(), deleted, 1)];
+  await commitFilesAsOtherEngine(table, { entries: [], deletes });
+  await mergeDataFiles({
+    ...{ warehouse, random, versions: new FileMetadataStore(warehouse, memoryTableTopic) },
     clock: { ...clock, nowMs: () => 1, defer: (next) => next() },
-    exclusively: (work) => commit(table, undo).then(work),
+    exclusively: (work) => commitAsOtherEngine(table, undo).then(work),
   });
   assert.equal((await table.rows()).length, 4);
 });
@@ -204,17 +208,17 @@ async function foreignFile(table: MemoryTable, name: string, columns: readonly F
 test("file merges and type widening skip files whose rows rely on a column's default value", async () => {
   const table = new MemoryTable();
   for (const n of [1, 2, 3, 4]) await table.send(record("a", n));
-  const earlier = await filePaths(table);
+  const earlier = await listDataFilePaths(table);
   const added = { id: 100, name: "country", required: false, type: "string", "initial-default": "NO" } as const;
   const fields = [...currentSchema(await table.metadata()).fields, added];
-  await commitInCatalog(table, [
+  await commitThroughCatalog(table, [
     { action: "add-schema", schema: { type: "struct", "schema-id": -1, fields } },
     { action: "set-current-schema", "schema-id": -1 },
   ]);
   for (const n of [5, 6, 7, 0.5]) await table.send(record("a", n));
   assert.equal(await table.merge(), 4);
   assert.deepEqual(
-    (await filePaths(table)).filter((path) => earlier.includes(path)),
+    (await listDataFilePaths(table)).filter((path) => earlier.includes(path)),
     earlier,
   );
 });
@@ -230,34 +234,36 @@ for (const [fault, column, isMerged] of [
     const table = new MemoryTable();
     for (const n of [1, 2, 3, 4]) await table.send(record("a", n));
     const file = await foreignFile(table, "foreign", [column]);
-    await commitFiles(table, { entries: [addedManifestEntry(file)] });
+    await commitFilesAsOtherEngine(table, { entries: [addedManifestEntry(file)] });
     assert.equal(await table.merge(), isMerged ? 5 : 4);
     await table.send(record("a", 0.5));
-    assert.equal((await filePaths(table)).includes(file.file_path), !isMerged);
+    assert.equal((await listDataFilePaths(table)).includes(file.file_path), !isMerged);
   });
 
 test("a file merge leaves a position delete file in place if it has no Iceberg field ids", async () => {
   const table = new MemoryTable();
   for (const n of [1, 2, 3, 4]) await table.send(record("a", n));
   const file = await foreignFile(table, "deletes", [
-    { name: "file_path", type: "BYTE_ARRAY", value: (await filePaths(table))[0] },
+    { name: "file_path", type: "BYTE_ARRAY", value: (await listDataFilePaths(table))[0] },
     { name: "pos", type: "INT64", value: 0n },
   ]);
-  await commitFiles(table, { entries: [], deletes: [addedManifestEntry({ ...file, content: 1 })] });
+  await commitFilesAsOtherEngine(table, { entries: [], deletes: [addedManifestEntry({ ...file, content: 1 })] });
   await table.merge();
-  assert.ok((await filePaths(table)).includes(file.file_path));
+  assert.ok((await listDataFilePaths(table)).includes(file.file_path));
 });
 
 test("in a latest-row table, a record replaces all rows of its key after another engine has added one", async () => {
   const table = new MemoryTable({ isLatest: true });
   await table.send(record("a", 1));
   // After an upsert with an equality delete, the index also sees both rows.
-  await commitFiles(table, { entries: [addedManifestEntry(await foreignFile(table, "upsert", [keyColumn("a")]))] });
+  await commitFilesAsOtherEngine(table, {
+    entries: [addedManifestEntry(await foreignFile(table, "upsert", [keyColumn("a")]))],
+  });
   await table.send(record("a", 2));
   assert.deepEqual(await table.rows(), [{ n: 2 }]);
   await table.send(record("a", 3));
   const { warehouse } = table.store;
-  const deleted = await deletedRows(warehouse, await currentManifests(warehouse, await table.metadata()));
+  const deleted = await readDeletedRows(warehouse, await readCurrentManifests(warehouse, await table.metadata()));
   assert.equal(deleted?.size, 3);
 });
 
@@ -265,13 +271,13 @@ test("the key index reads an imported file with a renamed key column and times i
   const table = new MemoryTable({ isLatest: true });
   await table.send(record("a", 1));
   const mapping = printJson([{ "field-id": 4, names: ["kafka_key", "id"] }]);
-  await commit(table, [{ action: "set-properties", updates: { "schema.name-mapping.default": mapping } }]);
+  await commitAsOtherEngine(table, [{ action: "set-properties", updates: { "schema.name-mapping.default": mapping } }]);
   const file = await foreignFile(table, "imported", [
     { name: "id", type: "BYTE_ARRAY", value: "b" },
     { name: "kafka_partition", type: "INT32", value: 1 },
     { name: "kafka_timestamp", type: "INT64", converted_type: "TIMESTAMP_MILLIS", value: 5000n },
   ]);
-  await commitFiles(table, { entries: [addedManifestEntry(file)] });
+  await commitFilesAsOtherEngine(table, { entries: [addedManifestEntry(file)] });
   const index = new KeyIndex(table.store, () => 10);
   await index.follow(await table.metadata());
   assert.equal(index.find("b")?.timestampMs, 5000);
@@ -298,14 +304,17 @@ test("committing a snapshot to a table with Iceberg format version 3 is rejected
   const table = new MemoryTable();
   const metadata = { ...(await table.metadata()), "format-version": 3 };
   const snapshot = { operation: "append", entries: [], schema: currentSchema(metadata), nowMs: 1 } as const;
-  await assert.rejects(snapshotChange({ warehouse: table.store.warehouse, random }, metadata, snapshot), /version 3/);
+  await assert.rejects(
+    prepareSnapshotCommit({ warehouse: table.store.warehouse, random }, metadata, snapshot),
+    /version 3/,
+  );
 });
 
 test("a manifest list with the field names of older Iceberg releases is read with its file and row counts", async () => {
   const counts = { added_data_files_count: 1, existing_data_files_count: 2, deleted_data_files_count: 3 };
   const fields = Object.keys(counts).map((name) => ({ name, type: "int" }));
   const [read] = await readManifestList(
-    await writeAvro({ type: "record", name: "manifest_file", fields }, [counts], {}),
+    await writeAvroFile({ type: "record", name: "manifest_file", fields }, [counts], {}),
   );
   assert.deepEqual([read?.added_files_count, read?.existing_files_count, read?.deleted_files_count], [1, 2, 3]);
 });
@@ -314,10 +323,14 @@ test("no file is deleted while the table has gc.enabled=false", async () => {
   const table = new MemoryTable();
   await table.send(record("a", 1));
   const { warehouse } = table.store;
-  await storeDeletes({ warehouse, random }, await table.metadata(), new Map([["a", new Set([0])]]), 1);
+  await storePositionDeletes({ warehouse, random }, await table.metadata(), new Map([["a", new Set([0])]]), 1);
   for (const isEnabled of [false, true]) {
-    await commit(table, [{ action: "set-properties", updates: { "gc.enabled": String(isEnabled) } }]);
-    const removed = await removeOrphans(warehouse, new MetadataFileVersions(warehouse, memoryTopic), 2 * 86_400_000);
+    await commitAsOtherEngine(table, [{ action: "set-properties", updates: { "gc.enabled": String(isEnabled) } }]);
+    const removed = await removeOrphanFiles(
+      warehouse,
+      new FileMetadataStore(warehouse, memoryTableTopic),
+      2 * 86_400_000,
+    );
     assert.equal(removed > 0, isEnabled);
   }
 });

@@ -1,12 +1,12 @@
 /** The records of one row can be in several partitions: after a change of its primary key, or of the number of partitions. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { defaultPlaceholder } from "@samsa/values";
+import { defaultUnavailablePlaceholder } from "@samsa/values";
 import { MemoryTable, type SentRecord } from "../testing/memory-table.ts";
 
 const keyOf = (id: number) => `{"id":${id}}`;
 
-function row(partition: number, timestamp: number, id: number, text = defaultPlaceholder): SentRecord {
+function row(partition: number, timestamp: number, id: number, text = defaultUnavailablePlaceholder): SentRecord {
   return { partition, timestamp, key: keyOf(id), value: JSON.stringify({ text }) };
 }
 
@@ -25,7 +25,7 @@ async function textsOf(table: MemoryTable): Promise<Record<string, unknown>> {
   return Object.fromEntries(rows.map((each) => [JSON.parse(String(each.kafka_key)).id, each.text ?? each.kafka_unfit]));
 }
 
-const unknownText = JSON.stringify({ text: defaultPlaceholder });
+const unknownText = JSON.stringify({ text: defaultUnavailablePlaceholder });
 
 for (const [one, other] of [
   [0, 1],

@@ -1,16 +1,16 @@
 /** The columns by which a table with the latest rows finds the row that a record replaces. Engines can drop columns. */
-import { recordColumns } from "../columns/column.ts";
-import { currentSchema, keepsOnlyLatestRows, offsetsOf, type TableMetadata } from "../table/table-metadata.ts";
+import { kafkaMetadataColumns } from "../columns/column.ts";
+import { committedOffsetsOf, currentSchema, keepsOnlyLatestRows, type TableMetadata } from "../table/table-metadata.ts";
 
-const [partitionColumn, , timestampColumn, keyColumn] = recordColumns;
+const [partitionColumn, , timestampColumn, keyColumn] = kafkaMetadataColumns;
 
 export function lacksKeyColumn(metadata: TableMetadata): boolean {
   return keepsOnlyLatestRows(metadata) && !hasColumn(metadata, keyColumn.id);
 }
 
 /** Returns the original name of a dropped column that orders the records of different partitions. */
-export function missingOrderColumn(metadata: TableMetadata): string | undefined {
-  if (!keepsOnlyLatestRows(metadata) || ![...offsetsOf(metadata).keys()].some((partition) => partition > 0))
+export function findMissingOrderColumn(metadata: TableMetadata): string | undefined {
+  if (!keepsOnlyLatestRows(metadata) || ![...committedOffsetsOf(metadata).keys()].some((partition) => partition > 0))
     return undefined;
   return [partitionColumn, timestampColumn].find(({ id }) => !hasColumn(metadata, id))?.name;
 }

@@ -1,11 +1,21 @@
 /** In tables of earlier releases, the row of an envelope is JSON text in one column. Its placeholders are replaced there. */
-import { defaultPlaceholder, isPlainObject, type PlainObject, parseExactJson, printJson } from "@samsa/values";
+import {
+  defaultUnavailablePlaceholder,
+  isPlainObject,
+  type PlainObject,
+  parseExactJson,
+  printJson,
+} from "@samsa/values";
 import { type DecodedValue, JsonText } from "../columns/decoded-record.ts";
 
 /** The row is in `after`, or in `payload.after` if the JSON has its schema. */
 const depthMax = 2;
-const placeholderBytes = Buffer.from(defaultPlaceholder);
-const searched: readonly string[] = [defaultPlaceholder, placeholderBytes.toString("base64"), placeholderBytes.join()];
+const placeholderBytes = Buffer.from(defaultUnavailablePlaceholder);
+const searched: readonly string[] = [
+  defaultUnavailablePlaceholder,
+  placeholderBytes.toString("base64"),
+  placeholderBytes.join(),
+];
 
 /** Whether the field is a row without types that has a placeholder. */
 export function hasNestedPlaceholder(record: DecodedValue, name: string): boolean {

@@ -2,18 +2,18 @@
  * A truncate record deletes all earlier rows of a table with the latest rows. In its own partition the offsets say which
  * these are. In other partitions only the timestamps do, and a record of the same millisecond counts as later.
  */
-import { recordColumns } from "../columns/column.ts";
+import { kafkaMetadataColumns } from "../columns/column.ts";
 import type { DecodedRecord } from "../columns/decoded-record.ts";
 import { readParquetParts } from "../files/read-parquet.ts";
-import { currentManifests, deletedRows, isDeleteManifest } from "../table/live-files.ts";
+import { isDeleteManifest, readCurrentManifests, readDeletedRows } from "../table/live-files.ts";
 import { nameMappingIdsOf } from "../table/table-metadata.ts";
-import { partitionedError } from "./key-index.ts";
-import type { LatestRecords } from "./latest-records.ts";
+import { partitionedTableError } from "./key-index.ts";
+import type { LatestRecordsPerKey } from "./latest-records.ts";
 import type { LatestRowsTable } from "./unchanged-values.ts";
 
 type Origin = Pick<DecodedRecord, "partition" | "offset" | "timestampMs">;
 
-const columns = [recordColumns[0], recordColumns[2], recordColumns[5]];
+const columns = [kafkaMetadataColumns[0], kafkaMetadataColumns[2], kafkaMetadataColumns[5]];
 
 /** The last truncate record of each partition. */
 export function lastTruncateRecords(records: readonly DecodedRecord[]): readonly Origin[] {
@@ -21,21 +21,21 @@ export function lastTruncateRecords(records: readonly DecodedRecord[]): readonly
   return [...new Map(all.map((record) => [record.partition, record])).values()];
 }
 
-export function isTruncated(truncations: readonly Origin[], { partition, offset, timestampMs }: Origin): boolean {
+export function isRecordTruncated(truncations: readonly Origin[], { partition, offset, timestampMs }: Origin): boolean {
   return truncations.some((each) =>
     each.partition === partition ? offset <= each.offset : timestampMs < each.timestampMs,
   );
 }
 
 /** Adds the table's rows that the truncations delete. Rejects with `ObjectStoreError`, or with `LakeError`. */
-export async function withTruncatedRows(
+export async function withTruncatedRowsDeleted(
   { warehouse, metadata }: Omit<LatestRowsTable, "index">,
-  latest: LatestRecords,
+  latest: LatestRecordsPerKey,
   truncations: readonly Origin[],
-): Promise<LatestRecords> {
+): Promise<LatestRecordsPerKey> {
   if (truncations.length === 0) return latest;
-  const manifests = await currentManifests(warehouse, metadata);
-  const before = await deletedRows(warehouse, manifests);
+  const manifests = await readCurrentManifests(warehouse, metadata);
+  const before = await readDeletedRows(warehouse, manifests);
   const deleted = new Map(latest.deleted);
   let { unfitDeleted } = latest;
   for (const { data_file: file } of manifests
@@ -50,7 +50,8 @@ export async function withTruncatedRows(
     )) {
       for (let row = 0; row < partitions.length; row++, position++) {
         const origin = { partition: Number(partitions[row]), offset: -1, timestampMs: Number(times[row]) / 1000 };
-        if (gone?.has(position) === true || positions.has(position) || !isTruncated(truncations, origin)) continue;
+        if (gone?.has(position) === true || positions.has(position) || !isRecordTruncated(truncations, origin))
+          continue;
         positions.add(position);
         if (unfit[row] !== null) unfitDeleted++;
       }
@@ -58,6 +59,6 @@ export async function withTruncatedRows(
     if (positions.size > 0) deleted.set(file.file_path, positions);
   }
   const partitioned = manifests.flatMap((each) => (each.manifest.partition_spec_id === 0 ? [] : each.entries));
-  if (partitioned.some(({ data_file }) => deleted.has(data_file.file_path))) throw partitionedError(metadata);
+  if (partitioned.some(({ data_file }) => deleted.has(data_file.file_path))) throw partitionedTableError(metadata);
   return { records: latest.records, deleted, unfitDeleted };
 }

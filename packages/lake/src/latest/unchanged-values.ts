@@ -2,13 +2,13 @@
  * PostgreSQL leaves large values that an update has not changed out of its log, and change records have a placeholder for
  * them. A table with the latest rows takes these values from the key's previous record or row.
  */
-import { encoder, printJson } from "@samsa/values";
-import { isRecordColumn, isSupported, recordColumns } from "../columns/column.ts";
+import { createEncoder, printJson } from "@samsa/values";
+import { isKafkaMetadataColumn, isSupportedColumn, kafkaMetadataColumns } from "../columns/column.ts";
 import { typeOfColumn } from "../columns/column-types.ts";
 import {
   type DecodedRecord,
   type DecodedValue,
-  isUnchanged,
+  isUnchangedPlaceholder,
   JsonText,
   TypedValue,
   UnfitValue,
@@ -16,7 +16,7 @@ import {
 import { readParquetParts } from "../files/read-parquet.ts";
 import { currentSchema, type TableMetadata } from "../table/table-metadata.ts";
 import type { Warehouse } from "../table/warehouse.ts";
-import { jsonFields } from "../values/json-values.ts";
+import { parseJsonFields } from "../values/json-values.ts";
 import { inChangeOrder, oldKeyDeletions, oldKeyOf } from "./key-changes.ts";
 import type { KeyIndex } from "./key-index.ts";
 import { isNewer, type RecordPosition } from "./latest-records.ts";
@@ -34,13 +34,13 @@ type Previous = Pick<DecodedValue, "fields" | "types"> & RecordPosition;
 
 /** Small records can stand for large rows. This limits the previous values of one commit. */
 const unchangedBytesMax = 64 * 1024 * 1024;
-const unfitColumn = recordColumns[5];
+const unfitColumn = kafkaMetadataColumns[5];
 
 /**
  * Returns the records with the previous values, each partition in its order. A placeholder without one remains, and is a misfit. With `isLimited`,
  * resolves to undefined if the values are too large for one commit. Rejects with `ObjectStoreError`.
  */
-export async function withUnchangedValues(
+export async function fillUnchangedValues(
   table: LatestRowsTable,
   records: readonly DecodedRecord[],
   { isLimited }: { readonly isLimited: boolean },
@@ -93,7 +93,7 @@ function isDeletionEnvelope({ fields }: DecodedValue): boolean {
 
 function withPrevious(record: DecodedRecord, name: string, previous: Previous | undefined): unknown {
   const [value, before] = [record.fields?.get(name), previous?.fields?.get(name) ?? null];
-  if (!isUnchanged(record, value)) return fillNestedPlaceholders(record, value, innerValue(before));
+  if (!isUnchangedPlaceholder(record, value)) return fillNestedPlaceholders(record, value, innerValue(before));
   if (before === null) return value;
   const type = previous?.types?.get(name);
   return type === undefined || before instanceof TypedValue || before instanceof UnfitValue
@@ -109,7 +109,7 @@ function innerValue(value: unknown): unknown {
 export function unchangedFields(record: DecodedRecord): readonly string[] {
   const names: string[] = [];
   for (const [name, value] of (record.key !== null && record.fields) || [])
-    if (isUnchanged(record, value) || hasNestedPlaceholder(record, name)) names.push(name);
+    if (isUnchangedPlaceholder(record, value) || hasNestedPlaceholder(record, name)) names.push(name);
   return names;
 }
 
@@ -146,10 +146,10 @@ async function storedRows(
   { keys, names, bytesMax }: RowQuery,
 ): Promise<Map<string, Previous> | undefined> {
   const own = currentSchema(metadata).fields.filter(
-    (column) => names.has(column.name) && isSupported(column) && !isRecordColumn(column),
+    (column) => names.has(column.name) && isSupportedColumn(column) && !isKafkaMetadataColumn(column),
   );
   const types = new Map(own.map(({ name, type }) => [name, typeOfColumn(type)]));
-  const encoders = Array.from(types, ([name, type]) => ({ name, encode: encoder(type) }));
+  const encoders = Array.from(types, ([name, type]) => ({ name, encode: createEncoder(type) }));
   const found = [...keys].flatMap((key) => {
     const row = index.find(key);
     return row === undefined ? [] : [{ key, ...row }];
@@ -165,7 +165,7 @@ async function storedRows(
         const fields = new Map<string, unknown>(
           encoders.map(({ name, encode }, at) => [name, encode(cells[at]?.[row] ?? null)]),
         );
-        for (const [name, value] of jsonFields(Buffer.from(String(unfit[row]))) ?? [])
+        for (const [name, value] of parseJsonFields(Buffer.from(String(unfit[row]))) ?? [])
           if (names.has(name)) fields.set(name, new UnfitValue(value));
         for (const value of fields.values()) bytes += sizeOf(value);
         if (bytes > bytesMax) return undefined;

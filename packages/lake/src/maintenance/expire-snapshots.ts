@@ -3,8 +3,8 @@
  * one for each hour of five days. A reader can cause a commit each second, and each commit writes the list of all
  * snapshots, so it must stay short. Those that other engines have asked to keep stay, too.
  */
-import { currentManifests } from "../table/live-files.ts";
-import { lineageOf, type Snapshot, type TableMetadata } from "../table/table-metadata.ts";
+import { readCurrentManifests } from "../table/live-files.ts";
+import { type Snapshot, snapshotAncestorsOf, type TableMetadata } from "../table/table-metadata.ts";
 import type { MetadataUpdate } from "../table/updates.ts";
 import type { Warehouse } from "../table/warehouse.ts";
 
@@ -16,17 +16,19 @@ const newestKept = 100;
 const expiredMin = 50;
 
 /** Resolves to no update if there is little to do. Rejects with `ObjectStoreError`. */
-export async function expiredSnapshots(
+export async function planSnapshotExpiration(
   warehouse: Warehouse,
   metadata: TableMetadata,
   nowMs: number,
 ): Promise<readonly MetadataUpdate[]> {
   const thinned = expiredIds(metadata, nowMs, new Set()).length;
-  const lineage = new Set(lineageOf(metadata, metadata["current-snapshot-id"]).map((each) => each["snapshot-id"]));
+  const lineage = new Set(
+    snapshotAncestorsOf(metadata, metadata["current-snapshot-id"]).map((each) => each["snapshot-id"]),
+  );
   if (thinned < expiredMin && lineage.size === metadata.snapshots.length) return [];
   // The older snapshots have gaps between them. Iceberg's Java library before 1.10 takes those for rolled back, and
   // deletes the files that they added when it expires them. So none may stay whose files the table still has.
-  const manifests = await currentManifests(warehouse, metadata);
+  const manifests = await readCurrentManifests(warehouse, metadata);
   const withLiveFiles = new Set(manifests.flatMap(({ entries }) => entries.map((entry) => String(entry.snapshot_id))));
   const ids = expiredIds(metadata, nowMs, withLiveFiles);
   const isUrgent = ids.some((id) => withLiveFiles.has(String(id)) && !lineage.has(id));
@@ -65,7 +67,7 @@ function retainedIds(metadata: TableMetadata, nowMs: number): ReadonlySet<string
     const ageMs = reference["max-snapshot-age-ms"] ?? properties["history.expire.max-snapshot-age-ms"];
     const oldestMs =
       ageMs === undefined && name === "main" ? Number.POSITIVE_INFINITY : nowMs - Number(ageMs ?? keptMs);
-    const history = lineageOf(metadata, reference["snapshot-id"]);
+    const history = snapshotAncestorsOf(metadata, reference["snapshot-id"]);
     for (const kept of history.filter((each, index) => index < Number(count) || each["timestamp-ms"] >= oldestMs))
       ids.push(kept["snapshot-id"]);
   }

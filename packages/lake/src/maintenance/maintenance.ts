@@ -1,16 +1,16 @@
 /** Decides when the files of a table are merged, its snapshots expire, and the files that nobody needs are deleted. */
 import type { Clock, Logger, Random } from "@samsa/env";
 import { withRollbackRecorded } from "../table/rollbacks.ts";
-import type { TableVersions } from "../table/table-versions.ts";
+import type { TableMetadataStore } from "../table/table-versions.ts";
 import type { TaskLimiter } from "../topics/task-limiter.ts";
-import { expiredSnapshots } from "./expire-snapshots.ts";
-import { type MergeOptions, mergeFiles } from "./merge-files.ts";
-import { removeOrphans } from "./remove-orphans.ts";
+import { planSnapshotExpiration } from "./expire-snapshots.ts";
+import { type MergeFilesOptions, mergeDataFiles } from "./merge-files.ts";
+import { removeOrphanFiles } from "./remove-orphans.ts";
 
-export interface MaintenanceOptions extends Pick<MergeOptions, "exclusively"> {
+export interface TableMaintenanceOptions extends Pick<MergeFilesOptions, "exclusively"> {
   /** The name of the table. */
   readonly name: string;
-  readonly versions: TableVersions;
+  readonly versions: TableMetadataStore;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -23,15 +23,15 @@ const tidying = { snapshots: 16, quietMs: 10_000 };
 /** Files that nobody needs are deleted once a day, or after so many versions of the metadata. */
 const cleaning = { intervalMs: 86_400_000, versions: 2000 };
 
-export class Maintenance {
-  readonly #options: MaintenanceOptions;
+export class TableMaintenance {
+  readonly #options: TableMaintenanceOptions;
   /** The newest snapshot, and when it was seen first. */
   #newest = { sequenceNumber: 0, seenMs: 0 };
   /** The sequence number at the last run. */
   #tidied = 0;
   #cleaned = { atMs: Number.NEGATIVE_INFINITY, version: 0 };
 
-  constructor(options: MaintenanceOptions) {
+  constructor(options: TableMaintenanceOptions) {
     this.#options = options;
   }
 
@@ -61,7 +61,9 @@ export class Maintenance {
 
   async #merge(): Promise<void> {
     const { name, versions, logger, mergeSlots } = this.#options;
-    const merged = await mergeSlots.run(this, () => mergeFiles({ ...this.#options, warehouse: versions.warehouse }));
+    const merged = await mergeSlots.run(this, () =>
+      mergeDataFiles({ ...this.#options, warehouse: versions.warehouse }),
+    );
     if (merged > 0) logger.debug(`Merged files of the table ${name}`, { files: merged });
   }
 
@@ -70,7 +72,7 @@ export class Maintenance {
     return exclusively(async () => {
       const version = await versions.load();
       if (version === undefined) return;
-      const expired = await expiredSnapshots(versions.warehouse, version.metadata, clock.nowMs());
+      const expired = await planSnapshotExpiration(versions.warehouse, version.metadata, clock.nowMs());
       const updates = withRollbackRecorded(version.metadata, expired);
       if (updates.length > 0) await versions.commit(version, { updates, nowMs: clock.nowMs() });
     });
@@ -78,7 +80,7 @@ export class Maintenance {
 
   async #clean(): Promise<void> {
     const { name, versions, clock, logger, mergeSlots } = this.#options;
-    const removed = await mergeSlots.run(this, () => removeOrphans(versions.warehouse, versions, clock.nowMs()));
+    const removed = await mergeSlots.run(this, () => removeOrphanFiles(versions.warehouse, versions, clock.nowMs()));
     if (removed > 0) logger.info(`Deleted old files of the table ${name}`, { files: removed });
   }
 }

@@ -4,30 +4,36 @@ import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
 import type { Column } from "../columns/column.ts";
 import { evolveColumns, initialColumns } from "../columns/schema-evolution.ts";
-import { tableRows } from "../columns/table-rows.ts";
+import { toTableRows } from "../columns/table-rows.ts";
 import type { ManifestEntry } from "../files/manifest.ts";
 import { appendRows } from "../table/append-rows.ts";
-import { currentManifests, isRewritable } from "../table/live-files.ts";
-import { MetadataFileVersions } from "../table/stored-versions.ts";
-import { currentSchema, newMetadata, offsetsOf, type Snapshot, type TableMetadata } from "../table/table-metadata.ts";
-import { MemoryStore } from "../testing/memory-store.ts";
+import { FileMetadataStore } from "../table/file-metadata-store.ts";
+import { readCurrentManifests, rewritableFileFilter } from "../table/live-files.ts";
+import {
+  committedOffsetsOf,
+  createTableMetadata,
+  currentSchema,
+  type Snapshot,
+  type TableMetadata,
+} from "../table/table-metadata.ts";
+import { MemoryObjectStore } from "../testing/memory-store.ts";
 import { readTableRows } from "../testing/rows-of.ts";
-import { jsonValue } from "../values/json-values.ts";
-import { expiredSnapshots } from "./expire-snapshots.ts";
-import { filesToMerge, mergeFiles } from "./merge-files.ts";
-import { removeOrphans } from "./remove-orphans.ts";
+import { decodeJsonValue } from "../values/json-values.ts";
+import { planSnapshotExpiration } from "./expire-snapshots.ts";
+import { mergeDataFiles, selectFilesToMerge } from "./merge-files.ts";
+import { removeOrphanFiles } from "./remove-orphans.ts";
 
 const dayMs = 86_400_000;
 const startMs = 1_700_000_000_000;
 
 async function openTable() {
-  const store = new MemoryStore();
+  const store = new MemoryObjectStore();
   const { warehouse } = store;
-  const versions = new MetadataFileVersions(warehouse, "orders");
+  const versions = new FileMetadataStore(warehouse, "orders");
   const { random, clock } = createSimulation({ seed: 1 }).world("writer");
   const { columns, lastId } = initialColumns;
   const owner = { uuid: "u", topic: "orders", topicId: "1", location: warehouse.locationOf("orders") };
-  await versions.create(newMetadata({ ...owner, columns, lastColumnId: lastId, nowMs: startMs }));
+  await versions.create(createTableMetadata({ ...owner, columns, lastColumnId: lastId, nowMs: startMs }));
   let nowMs = startMs;
   return {
     ...{ store, warehouse, versions },
@@ -37,23 +43,23 @@ async function openTable() {
       const version = await versions.load();
       assert(version !== undefined);
       const { metadata } = version;
-      const offset = offsetsOf(metadata).get(0) ?? 0;
+      const offset = committedOffsetsOf(metadata).get(0) ?? 0;
       const record = {
         ...{ partition: 0, offset, timestampMs: nowMs, key: null, headers: null },
-        ...jsonValue(Buffer.from(JSON.stringify(value))),
+        ...decodeJsonValue(Buffer.from(JSON.stringify(value))),
       };
       const grown = evolveColumns({ columns: currentSchema(metadata).fields, lastId: metadata["last-column-id"] }, [
         record,
       ]);
       const rows = {
-        ...tableRows(grown.columns, [record]),
+        ...toTableRows(grown.columns, [record]),
         lastColumnId: grown.lastId,
         offsets: new Map([[0, offset + 1]]),
       };
       await appendRows({ warehouse, versions, random }, version, rows, nowMs);
     },
     merge: (exclusively = <Result>(work: () => Promise<Result>) => work()) =>
-      mergeFiles({
+      mergeDataFiles({
         ...{ warehouse, versions, random, exclusively },
         clock: {
           ...clock,
@@ -65,7 +71,7 @@ async function openTable() {
       }),
     async files(): Promise<readonly ManifestEntry[]> {
       const version = await versions.load();
-      const manifests = version === undefined ? [] : await currentManifests(warehouse, version.metadata);
+      const manifests = version === undefined ? [] : await readCurrentManifests(warehouse, version.metadata);
       return manifests.flatMap(({ entries }) => entries);
     },
   };
@@ -123,20 +129,20 @@ test("columns with types that only other engines write keep their values through
   const [own] = await files();
   assert(own !== undefined);
   const ofSpark = { ...own, data_file: { ...own.data_file, file_path: "s3://lake/shop/orders/data/00000-1.parquet" } };
-  assert.deepEqual([ofSpark].filter(isRewritable(metadata)), []);
-  assert.deepEqual([ofSpark].filter(isRewritable(version.metadata)), [ofSpark]);
+  assert.deepEqual([ofSpark].filter(rewritableFileFilter(metadata)), []);
+  assert.deepEqual([ofSpark].filter(rewritableFileFilter(version.metadata)), [ofSpark]);
 });
 
 test("a data file is merged only when the smaller files together reach its size", () => {
   const entry = (bytes: number, rows = 1) =>
     ({ data_file: { file_size_in_bytes: bytes, record_count: rows } }) as ManifestEntry;
   const small = Array.from({ length: 16 }, () => entry(1000));
-  assert.equal(filesToMerge([...small, entry(10_000_000)]).length, 16);
-  assert.equal(filesToMerge([...small.slice(13), entry(10_000_000)]).length, 0);
-  assert.equal(filesToMerge([1, 1, 1, 3, 13].map((megabytes) => entry(megabytes * 1e6))).length, 4);
-  assert.equal(filesToMerge(Array.from({ length: 50 }, () => entry(40_000_000))).length, 0);
-  assert.equal(filesToMerge(Array.from({ length: 50 }, () => entry(4_000_000, 2_000_000))).length, 0);
-  assert.equal(filesToMerge(Array.from({ length: 16 }, () => entry(12_000_000))).length, 5);
+  assert.equal(selectFilesToMerge([...small, entry(10_000_000)]).length, 16);
+  assert.equal(selectFilesToMerge([...small.slice(13), entry(10_000_000)]).length, 0);
+  assert.equal(selectFilesToMerge([1, 1, 1, 3, 13].map((megabytes) => entry(megabytes * 1e6))).length, 4);
+  assert.equal(selectFilesToMerge(Array.from({ length: 50 }, () => entry(40_000_000))).length, 0);
+  assert.equal(selectFilesToMerge(Array.from({ length: 50 }, () => entry(4_000_000, 2_000_000))).length, 0);
+  assert.equal(selectFilesToMerge(Array.from({ length: 16 }, () => entry(12_000_000))).length, 5);
 });
 
 test("a large data file is rewritten when most of its rows are deleted, unless it is too large to read", () => {
@@ -146,7 +152,7 @@ test("a large data file is rewritten when most of its rows are deleted, unless i
   const rows = (count: number) => new Set(Array.from({ length: count }, (_, row) => row));
   const files = [entry("a", 50_000_000), entry("b", 2_000_000), entry("c", 600_000_000)];
   const chosen = (deleted: readonly (readonly [string, number])[], of = files) =>
-    filesToMerge(of, new Map(deleted.map(([path, count]) => [path, rows(count)]))).map(
+    selectFilesToMerge(of, new Map(deleted.map(([path, count]) => [path, rows(count)]))).map(
       (each) => each.data_file.file_path,
     );
   assert.deepEqual(
@@ -184,14 +190,14 @@ test("snapshot expiry keeps the last 100 snapshots, and thins out older ones to 
   // One in each second of two hours, the newest last.
   const snapshots = Array.from({ length: 7200 }, (_, index) => snapshot(index, (7199 - index) * 1000));
   const metadata = { refs: { old: { type: "tag", "snapshot-id": 5 } }, snapshots } as unknown as TableMetadata;
-  const [update] = await expiredSnapshots(warehouse, metadata, nowMs);
+  const [update] = await planSnapshotExpiration(warehouse, metadata, nowMs);
   assert(update?.action === "remove-snapshots");
   const expired = new Set(update["snapshot-ids"]);
   const kept = snapshots.filter(({ "snapshot-id": id }) => !expired.has(id));
   assert(kept.length > 155 && kept.length < 170, String(kept.length));
   assert(kept.some((each) => each["snapshot-id"] === 5));
   assert.deepEqual(kept.slice(-100), snapshots.slice(-100));
-  assert.deepEqual(await expiredSnapshots(warehouse, { ...metadata, snapshots: kept }, nowMs), []);
+  assert.deepEqual(await planSnapshotExpiration(warehouse, { ...metadata, snapshots: kept }, nowMs), []);
 });
 
 test("orphan removal deletes files that no snapshot references, but never recent files", async () => {
@@ -206,12 +212,12 @@ test("orphan removal deletes files that no snapshot references, but never recent
   const ids = before.metadata.snapshots.slice(0, -1).map((each) => each["snapshot-id"]);
   await versions.commit(before, { updates: [{ action: "remove-snapshots", "snapshot-ids": ids }], nowMs });
   // Nothing is old enough, then everything is that no snapshot needs.
-  assert.equal(await removeOrphans(warehouse, versions, nowMs), 0);
+  assert.equal(await removeOrphanFiles(warehouse, versions, nowMs), 0);
   store.objects.set("shop/orders/data/of-another-engine.parquet", Buffer.of());
   const filesBefore = store.objects.size;
-  assert((await removeOrphans(warehouse, versions, nowMs + 2 * dayMs)) > 150);
+  assert((await removeOrphanFiles(warehouse, versions, nowMs + 2 * dayMs)) > 150);
   assert(store.objects.size < filesBefore - 150);
   assert(store.objects.has("shop/orders/data/of-another-engine.parquet"));
   assert.equal((await readTableRows(warehouse, "orders")).length, 64);
-  assert.equal((await new MetadataFileVersions(warehouse, "orders").load())?.number, (await versions.load())?.number);
+  assert.equal((await new FileMetadataStore(warehouse, "orders").load())?.number, (await versions.load())?.number);
 });

@@ -3,26 +3,26 @@
  * Deleted rows are left out, and the deletes of all other files become one file.
  */
 import type { World } from "@samsa/env";
-import { isSupported } from "../columns/column.ts";
-import { entryStatus, type ManifestEntry } from "../files/manifest.ts";
-import { ParquetFile } from "../files/parquet-file.ts";
-import { readFooter } from "../files/read-parquet.ts";
+import { isSupportedColumn } from "../columns/column.ts";
+import { type ManifestEntry, manifestEntryStatus } from "../files/manifest.ts";
+import { ParquetFileWriter } from "../files/parquet-file.ts";
+import { readParquetFooter } from "../files/read-parquet.ts";
 import { LakeError } from "../lake-error.ts";
-import type { TableAccess } from "../table/append-rows.ts";
+import type { TableStorage } from "../table/append-rows.ts";
 import { addedManifestEntry, storeDataFile } from "../table/data-files.ts";
 import {
-  currentManifests,
-  deletedRows,
-  filesWithLossyReads,
+  findFilesWithLossyReads,
   isDeleteManifest,
-  isRewritable,
   type ListedManifest,
-  liveRows,
+  readCurrentManifests,
+  readDeletedRows,
+  readLiveRows,
+  rewritableFileFilter,
 } from "../table/live-files.ts";
 import { outdatedFileProblem } from "../table/replaced-columns.ts";
-import { type DeletedRows, storeDeletes } from "../table/row-deletes.ts";
-import { snapshotChange } from "../table/snapshot-changes.ts";
-import { checkFeatures } from "../table/supported-features.ts";
+import { type DeletedRows, storePositionDeletes } from "../table/row-deletes.ts";
+import { prepareSnapshotCommit } from "../table/snapshot-changes.ts";
+import { checkTableFeatures } from "../table/supported-features.ts";
 import { currentSchema, type TableMetadata } from "../table/table-metadata.ts";
 
 /** Fewer files are not worth a commit. */
@@ -39,7 +39,7 @@ const mergedBytesMax = 2 * largeBytes;
 const manifestFilesMin = 1000;
 const conflictsMax = 20;
 
-export interface MergeOptions extends TableAccess {
+export interface MergeFilesOptions extends TableStorage {
   readonly clock: World["clock"];
   /** Runs work that no other change by this writer interrupts. */
   readonly exclusively: <Result>(work: () => Promise<Result>) => Promise<Result>;
@@ -49,13 +49,13 @@ export interface MergeOptions extends TableAccess {
  * Resolves to the number of files that were merged; 0 if there is nothing to do, or if they have changed meanwhile. Rejects
  * with `ObjectStoreError`, with a conflict, or with `LakeError` if a merge would change values.
  */
-export async function mergeFiles(options: MergeOptions): Promise<number> {
+export async function mergeDataFiles(options: MergeFilesOptions): Promise<number> {
   const { warehouse, versions } = options;
   const version = await versions.load();
   if (version === undefined) return 0;
-  checkFeatures(version.metadata);
-  const manifests = await currentManifests(warehouse, version.metadata);
-  const deleted = await deletedRows(warehouse, manifests);
+  checkTableFeatures(version.metadata);
+  const manifests = await readCurrentManifests(warehouse, version.metadata);
+  const deleted = await readDeletedRows(warehouse, manifests);
   if (deleted === undefined) return 0;
   const files = manifests.filter((each) => !isDeleteManifest(each)).flatMap(({ entries }) => entries);
   const problem = outdatedFileProblem(version.metadata, files);
@@ -79,15 +79,15 @@ export async function mergeFiles(options: MergeOptions): Promise<number> {
 
 /** Only the chosen files are read for their footers. */
 async function chooseFiles(
-  { warehouse }: MergeOptions,
+  { warehouse }: MergeFilesOptions,
   metadata: TableMetadata,
   files: readonly ManifestEntry[],
   deleted: DeletedRows,
 ): Promise<readonly ManifestEntry[]> {
-  const candidates = new Set(files.filter(isRewritable(metadata)));
+  const candidates = new Set(files.filter(rewritableFileFilter(metadata)));
   for (;;) {
-    const chosen = filesToMerge([...candidates], deleted);
-    const inexact = await filesWithLossyReads(warehouse, metadata, chosen);
+    const chosen = selectFilesToMerge([...candidates], deleted);
+    const inexact = await findFilesWithLossyReads(warehouse, metadata, chosen);
     if (inexact.length === 0) return chosen;
     for (const entry of inexact) candidates.delete(entry);
   }
@@ -101,13 +101,13 @@ interface MergedFiles {
 }
 
 async function writeMerged(
-  { warehouse, random, clock }: MergeOptions,
+  { warehouse, random, clock }: MergeFilesOptions,
   metadata: TableMetadata,
   chosen: readonly ManifestEntry[],
   deleted: DeletedRows,
 ): Promise<MergedFiles> {
-  const columns = currentSchema(metadata).fields.filter(isSupported);
-  const file = new ParquetFile(columns);
+  const columns = currentSchema(metadata).fields.filter(isSupportedColumn);
+  const file = new ParquetFileWriter(columns);
   const moved = new Map<string, Int32Array>();
   let rows = 0;
   for (const entry of chosen) {
@@ -116,8 +116,8 @@ async function writeMerged(
     for (let row = 0; row < count; row++) positions[row] = deleted.get(path)?.has(row) === true ? -1 : rows++;
     moved.set(path, positions);
     const bytes = await warehouse.read(path);
-    if (!deleted.has(path) && file.copy(bytes, readFooter(bytes))) continue;
-    for (const cells of liveRows(bytes, columns, deleted.get(path))) {
+    if (!deleted.has(path) && file.copy(bytes, readParquetFooter(bytes))) continue;
+    for (const cells of readLiveRows(bytes, columns, deleted.get(path))) {
       file.add(cells);
       // Readers of the catalog come first.
       await new Promise<void>((resolve) => clock.defer(resolve));
@@ -133,7 +133,7 @@ async function writeMerged(
  * Returns the smallest files, in the order in which they were added, and those of whose rows more than half are deleted.
  * No file is larger than the smaller ones together, so a row's file doubles with each merge.
  */
-export function filesToMerge(
+export function selectFilesToMerge(
   entries: readonly ManifestEntry[],
   deleted: DeletedRows = new Map(),
 ): readonly ManifestEntry[] {
@@ -169,14 +169,14 @@ function sizeOf({ data_file }: ManifestEntry): number {
 
 /** Resolves to false if the files are not all in the table any more, or have more rows again. */
 async function replaceFiles(
-  { warehouse, versions, random, clock }: MergeOptions,
+  { warehouse, versions, random, clock }: MergeFilesOptions,
   { moved, added }: MergedFiles,
 ): Promise<boolean> {
   const version = await versions.load();
   if (version === undefined) return false;
   const { metadata } = version;
-  const manifests = await currentManifests(warehouse, metadata);
-  const deleted = await deletedRows(warehouse, manifests);
+  const manifests = await readCurrentManifests(warehouse, metadata);
+  const deleted = await readDeletedRows(warehouse, manifests);
   const isGone = ({ data_file }: ManifestEntry) => moved.has(data_file.file_path);
   const ofData = manifests.filter((each) => !isDeleteManifest(each));
   const files = ofData.flatMap(({ entries }) => entries);
@@ -191,10 +191,10 @@ async function replaceFiles(
   const nowMs = clock.nowMs();
   const remaining = new Set(files.filter((entry) => !isGone(entry)).map(({ data_file }) => data_file.file_path));
   const needed = neededDeletes(deleted, remaining, { moved, added });
-  const change = await snapshotChange({ warehouse, random }, metadata, {
+  const change = await prepareSnapshotCommit({ warehouse, random }, metadata, {
     operation: "replace",
     entries: [...rewritten.flatMap((each) => movedEntries(each, isGone)), ...(added === undefined ? [] : [added])],
-    deletes: needed.size === 0 ? [] : [await storeDeletes({ warehouse, random }, metadata, needed, nowMs)],
+    deletes: needed.size === 0 ? [] : [await storePositionDeletes({ warehouse, random }, metadata, needed, nowMs)],
     replaced,
     schema: currentSchema(metadata),
     nowMs,
@@ -224,7 +224,7 @@ function neededDeletes(
 function movedEntries({ entries }: ListedManifest, isGone: (entry: ManifestEntry) => boolean): ManifestEntry[] {
   return entries.map((entry) =>
     isGone(entry)
-      ? { ...entry, status: entryStatus.deleted, snapshot_id: null }
-      : { ...entry, status: entryStatus.existing },
+      ? { ...entry, status: manifestEntryStatus.deleted, snapshot_id: null }
+      : { ...entry, status: manifestEntryStatus.existing },
   );
 }

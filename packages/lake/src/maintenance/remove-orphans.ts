@@ -6,15 +6,19 @@
  */
 import { readManifest, readManifestList } from "../files/manifest.ts";
 import { fileCreationMs, isFileOfOtherTable } from "../table/file-names.ts";
-import { createdProperty } from "../table/table-metadata.ts";
-import type { TableVersions } from "../table/table-versions.ts";
+import { createdMsProperty } from "../table/table-metadata.ts";
+import type { TableMetadataStore } from "../table/table-versions.ts";
 import type { Warehouse } from "../table/warehouse.ts";
 
 const youngMs = 24 * 3_600_000;
 const deletedAtOnce = 100;
 
 /** Resolves to the number of deleted files. Rejects with `ObjectStoreError`. */
-export async function removeOrphans(warehouse: Warehouse, versions: TableVersions, nowMs: number): Promise<number> {
+export async function removeOrphanFiles(
+  warehouse: Warehouse,
+  versions: TableMetadataStore,
+  nowMs: number,
+): Promise<number> {
   const version = await versions.load();
   if (version === undefined) return 0;
   const { location, snapshots, properties } = version.metadata;
@@ -32,7 +36,7 @@ export async function removeOrphans(warehouse: Warehouse, versions: TableVersion
     }
   }
   // For the files of an earlier table in this location whose names have no UUID.
-  const createdMs = Number(properties[createdProperty] ?? 0);
+  const createdMs = Number(properties[createdMsProperty] ?? 0);
   const isOrphan = (url: string) => {
     if (versions.mayShareLocation && isFileOfOtherTable(version.metadata, url)) return false;
     const writtenMs = fileCreationMs(url) ?? nowMs;

@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { currentSchema } from "../table/table-metadata.ts";
-import { MemoryTable, memoryTopic } from "../testing/memory-table.ts";
+import { MemoryTable, memoryTableTopic } from "../testing/memory-table.ts";
 
 const typed = (type: string, json: string) => ({
   value: `{"c":${json}}`,
-  headers: { "samsa.types": JSON.stringify({ topic: memoryTopic, value: `struct<c ${type}>` }) },
+  headers: { "samsa.types": JSON.stringify({ topic: memoryTableTopic, value: `struct<c ${type}>` }) },
 });
 
 test("a field named like a reserved kafka_ column does not change that column", async () => {

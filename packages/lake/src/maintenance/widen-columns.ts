@@ -5,26 +5,32 @@
  * A new column takes the name, and the rows are written again. Old snapshots keep the old column. Large tables stay as
  * they are: there the values that do not fit are in `kafka_unfit`.
  */
-import { convert, floatOfText, isExactNumber, Misfit } from "@samsa/values";
-import { type Cell, type Column, isRecordColumn, isSupported, type PrimitiveType } from "../columns/column.ts";
+import { createConverter, isExactNumber, parseFloatExactly, UnconvertibleValue } from "@samsa/values";
+import {
+  type Cell,
+  type Column,
+  isKafkaMetadataColumn,
+  isSupportedColumn,
+  type PrimitiveType,
+} from "../columns/column.ts";
 import { primitiveTypeOf, typeOfColumn, widenedType } from "../columns/column-types.ts";
 import type { DecodedRecord, FieldTypes } from "../columns/decoded-record.ts";
-import { declaredTypes } from "../columns/schema-evolution.ts";
-import { entryStatus } from "../files/manifest.ts";
-import { ParquetFile } from "../files/parquet-file.ts";
-import type { TableAccess } from "../table/append-rows.ts";
+import { countRecordsByFieldTypes } from "../columns/schema-evolution.ts";
+import { manifestEntryStatus } from "../files/manifest.ts";
+import { ParquetFileWriter } from "../files/parquet-file.ts";
+import type { TableStorage } from "../table/append-rows.ts";
 import { addedManifestEntry, storeDataFile } from "../table/data-files.ts";
 import {
-  currentManifests,
-  deletedRows,
-  filesWithLossyReads,
+  findFilesWithLossyReads,
   isDeleteManifest,
-  isRewritable,
-  liveRows,
+  readCurrentManifests,
+  readDeletedRows,
+  readLiveRows,
+  rewritableFileFilter,
 } from "../table/live-files.ts";
 import { outdatedFileProblem, replacedColumnProperties } from "../table/replaced-columns.ts";
-import { snapshotChange } from "../table/snapshot-changes.ts";
-import { isReplaceable } from "../table/supported-features.ts";
+import { prepareSnapshotCommit } from "../table/snapshot-changes.ts";
+import { replaceableColumnFilter } from "../table/supported-features.ts";
 import { currentSchema, currentSnapshot, nextSchemaId, type TypeMappingVersion } from "../table/table-metadata.ts";
 import type { TableVersion } from "../table/table-versions.ts";
 
@@ -33,7 +39,7 @@ const rowsMax = 500_000;
 const bytesMax = 256 * 1024 * 1024;
 
 /** Returns the wider types that the records need, by the names of the columns. Listed columns keep theirs. */
-export function widerTypes(
+export function findWiderColumnTypes(
   columns: readonly Column[],
   records: readonly DecodedRecord[],
   { mapping, listed }: { readonly mapping: TypeMappingVersion; readonly listed: FieldTypes },
@@ -41,11 +47,13 @@ export function widerTypes(
   const present = new Map(
     columns.flatMap((column) => {
       const { name, type } = column;
-      return typeof type === "string" && !isRecordColumn(column) && !listed.has(name) ? [[name, type] as const] : [];
+      return typeof type === "string" && !isKafkaMetadataColumn(column) && !listed.has(name)
+        ? [[name, type] as const]
+        : [];
     }),
   );
   const found = new Map<string, PrimitiveType>();
-  for (const types of mapping === 1 ? [] : declaredTypes(records).keys()) {
+  for (const types of mapping === 1 ? [] : countRecordsByFieldTypes(records).keys()) {
     for (const [name, type] of types) {
       const column = found.get(name) ?? present.get(name);
       const wider = column && widenedType(column, primitiveTypeOf(type));
@@ -61,7 +69,7 @@ export function widerTypes(
 }
 
 function isFraction(value: unknown): boolean {
-  const number = isExactNumber(value) ? floatOfText(value.rawJSON, "float64") : value;
+  const number = isExactNumber(value) ? parseFloatExactly(value.rawJSON, "float64") : value;
   return typeof number === "number" && !Number.isInteger(number);
 }
 
@@ -69,44 +77,44 @@ function isFraction(value: unknown): boolean {
  * Gives the columns these types, or changes none and returns those that must stay as they are. Rejects like `appendRows`.
  */
 export async function widenColumns(
-  { warehouse, versions, random }: TableAccess,
+  { warehouse, versions, random }: TableStorage,
   version: TableVersion,
   types: ReadonlyMap<string, PrimitiveType>,
   nowMs: number,
 ): Promise<ReadonlySet<string>> {
   const { metadata } = version;
-  const canReplace = isReplaceable(metadata);
+  const canReplace = replaceableColumnFilter(metadata);
   const kept = currentSchema(metadata).fields.filter((column) => types.has(column.name) && !canReplace(column));
   if (kept.length > 0) return new Set(kept.map(({ name }) => name));
   const snapshot = currentSnapshot(metadata);
-  const manifests = await currentManifests(warehouse, metadata);
-  const deleted = await deletedRows(warehouse, manifests);
+  const manifests = await readCurrentManifests(warehouse, metadata);
+  const deleted = await readDeletedRows(warehouse, manifests);
   const old = manifests.filter((each) => !isDeleteManifest(each)).flatMap(({ entries }) => entries);
   const bytes = old.reduce((sum, { data_file }) => sum + data_file.file_size_in_bytes, 0);
   const isLarge = Number(snapshot?.summary["total-records"] ?? 0) > rowsMax || bytes > bytesMax;
-  if (deleted === undefined || isLarge || !old.every(isRewritable(metadata))) return new Set(types.keys());
+  if (deleted === undefined || isLarge || !old.every(rewritableFileFilter(metadata))) return new Set(types.keys());
   if (outdatedFileProblem(metadata, old) !== undefined) return new Set(types.keys());
-  if ((await filesWithLossyReads(warehouse, metadata, old)).length > 0) return new Set(types.keys());
+  if ((await findFilesWithLossyReads(warehouse, metadata, old)).length > 0) return new Set(types.keys());
   let lastId = metadata["last-column-id"];
   const columns = currentSchema(metadata).fields.map((column): Column => {
     const type = types.get(column.name);
     return type === undefined ? column : { ...column, id: ++lastId, type };
   });
-  const fields = currentSchema(metadata).fields.filter(isSupported);
+  const fields = currentSchema(metadata).fields.filter(isSupportedColumn);
   const conversions = fields.map(({ name, type }) => {
     const wider = types.get(name);
-    return wider && convert(typeOfColumn(type), typeOfColumn(wider));
+    return wider && createConverter(typeOfColumn(type), typeOfColumn(wider));
   });
-  const file = new ParquetFile(columns.filter(isSupported));
+  const file = new ParquetFileWriter(columns.filter(isSupportedColumn));
   const unfit = new Set<string>();
   for (const {
     data_file: { file_path: path },
   } of old) {
-    for (const cells of liveRows(await warehouse.read(path), fields, deleted.get(path))) {
+    for (const cells of readLiveRows(await warehouse.read(path), fields, deleted.get(path))) {
       const converted = fields.map(({ name }, index) => {
         const conversion = conversions[index];
         const values = conversion ? cells[index]?.map((cell) => conversion(cell)) : cells[index];
-        if (conversion && values?.some((value) => value instanceof Misfit)) unfit.add(name);
+        if (conversion && values?.some((value) => value instanceof UnconvertibleValue)) unfit.add(name);
         return values as Cell[];
       });
       if (unfit.size === 0) file.add(converted);
@@ -115,10 +123,10 @@ export async function widenColumns(
   if (unfit.size > 0) return unfit;
   const stored = await storeDataFile({ warehouse, random }, metadata, file.finish(), nowMs);
   const schema = { ...currentSchema(metadata), "schema-id": nextSchemaId(metadata), fields: columns };
-  const change = await snapshotChange({ warehouse, random }, metadata, {
+  const change = await prepareSnapshotCommit({ warehouse, random }, metadata, {
     operation: "replace",
     entries: [
-      ...old.map((entry) => ({ ...entry, status: entryStatus.deleted, snapshot_id: null })),
+      ...old.map((entry) => ({ ...entry, status: manifestEntryStatus.deleted, snapshot_id: null })),
       addedManifestEntry(stored),
     ],
     replaced: new Set(manifests.map(({ manifest }) => manifest.manifest_path)),

@@ -3,43 +3,43 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
 import { evolveColumns, initialColumns } from "../columns/schema-evolution.ts";
-import { tableRows } from "../columns/table-rows.ts";
+import { toTableRows } from "../columns/table-rows.ts";
 import { LakeError } from "../lake-error.ts";
-import { MemoryStore } from "../testing/memory-store.ts";
+import { MemoryObjectStore } from "../testing/memory-store.ts";
 import { readTableRows } from "../testing/rows-of.ts";
-import { jsonValue } from "../values/json-values.ts";
+import { decodeJsonValue } from "../values/json-values.ts";
 import { appendRows } from "./append-rows.ts";
-import { MetadataFileVersions } from "./stored-versions.ts";
-import { currentSchema, newMetadata, offsetsOf } from "./table-metadata.ts";
+import { FileMetadataStore } from "./file-metadata-store.ts";
+import { committedOffsetsOf, createTableMetadata, currentSchema } from "./table-metadata.ts";
 import type { TableVersion } from "./table-versions.ts";
 
 const table = { uuid: "u", topic: "orders", topicId: "1", nowMs: 1, location: "s3://lake/shop/orders" };
 const recordsMax = 60;
 
-async function newTable(store: MemoryStore): Promise<TableVersion> {
+async function newTable(store: MemoryObjectStore): Promise<TableVersion> {
   const { columns, lastId } = initialColumns;
-  return new MetadataFileVersions(store.warehouse, "orders").create(
-    newMetadata({ ...table, columns, lastColumnId: lastId }),
+  return new FileMetadataStore(store.warehouse, "orders").create(
+    createTableMetadata({ ...table, columns, lastColumnId: lastId }),
   );
 }
 
 /** Writes a few of the missing records of a partition, as the real writer does. Returns false if there are none. */
-async function writeSome(store: MemoryStore, random: ReturnType<typeof worldOf>["random"], partition: number) {
-  const versions = new MetadataFileVersions(store.warehouse, "orders");
+async function writeSome(store: MemoryObjectStore, random: ReturnType<typeof worldOf>["random"], partition: number) {
+  const versions = new FileMetadataStore(store.warehouse, "orders");
   const version = await versions.load();
   assert(version !== undefined);
-  const from = offsetsOf(version.metadata).get(partition) ?? 0;
+  const from = committedOffsetsOf(version.metadata).get(partition) ?? 0;
   if (from === recordsMax) return false;
   const count = 1 + random.integer(Math.min(9, recordsMax - from));
   const records = Array.from({ length: count }, (_, index) => ({
     ...{ partition, offset: from + index, timestampMs: 0, key: null, headers: null },
-    ...jsonValue(Buffer.from(JSON.stringify({ n: from + index, [`column${(from + index) >> 4}`]: true }))),
+    ...decodeJsonValue(Buffer.from(JSON.stringify({ n: from + index, [`column${(from + index) >> 4}`]: true }))),
   }));
   const { metadata } = version;
   const current = { columns: currentSchema(metadata).fields, lastId: metadata["last-column-id"] };
   const grown = evolveColumns(current, records);
   const offsets = new Map([[partition, from + count]]);
-  const rows = { ...tableRows(grown.columns, records), lastColumnId: grown.lastId, offsets };
+  const rows = { ...toTableRows(grown.columns, records), lastColumnId: grown.lastId, offsets };
   await appendRows({ warehouse: store.warehouse, versions, random }, version, rows, 1);
   return true;
 }
@@ -51,7 +51,7 @@ function worldOf(seed: number) {
 test("each record becomes exactly one row despite failed requests and lost responses", async () => {
   const seen = { conflicts: 0, faults: 0 };
   for (let seed = 1; seed <= 5; seed++) {
-    const store = new MemoryStore();
+    const store = new MemoryObjectStore();
     const { random } = worldOf(seed);
     await newTable(store);
     store.fault = () => {
@@ -83,31 +83,31 @@ test("each record becomes exactly one row despite failed requests and lost respo
 });
 
 test("a stale, missing or wrong version hint does not hide the latest commit", async () => {
-  const store = new MemoryStore();
+  const store = new MemoryObjectStore();
   const { random } = worldOf(1);
   await newTable(store);
   while (await writeSome(store, random, 0));
   const hint = "shop/orders/metadata/version-hint.text";
-  const last = (await new MetadataFileVersions(store.warehouse, "orders").load())?.number;
+  const last = (await new FileMetadataStore(store.warehouse, "orders").load())?.number;
   assert(last !== undefined && last > 5);
   for (const text of ["2", "", "999", "no number"]) {
     store.objects.set(hint, Buffer.from(text));
-    assert.equal((await new MetadataFileVersions(store.warehouse, "orders").load())?.number, last, text);
+    assert.equal((await new FileMetadataStore(store.warehouse, "orders").load())?.number, last, text);
     assert.equal(store.objects.get(hint)?.toString(), String(last), text);
   }
   // Old versions are deleted.
   for (let version = 1; version < last; version++)
     store.objects.delete(`shop/orders/metadata/v${version}.metadata.json`);
   store.objects.set(hint, Buffer.from("2"));
-  assert.equal((await new MetadataFileVersions(store.warehouse, "orders").load())?.number, last);
+  assert.equal((await new FileMetadataStore(store.warehouse, "orders").load())?.number, last);
 });
 
 test("a table whose files were deleted no longer exists, even for a reader that has loaded it", async () => {
-  const store = new MemoryStore();
+  const store = new MemoryObjectStore();
   const { random } = worldOf(1);
   await newTable(store);
   await writeSome(store, random, 0);
-  const versions = new MetadataFileVersions(store.warehouse, "orders");
+  const versions = new FileMetadataStore(store.warehouse, "orders");
   const { number } = (await versions.load()) ?? {};
   store.objects.delete("shop/orders/metadata/version-hint.text");
   assert.equal((await versions.load())?.number, number);

@@ -4,24 +4,30 @@
  */
 import type { Random } from "@samsa/env";
 import { printJson } from "@samsa/values";
-import { type Column, isSupported } from "../columns/column.ts";
+import { type Column, isSupportedColumn } from "../columns/column.ts";
 import type { TableRows } from "../columns/table-rows.ts";
 import type { ManifestEntry } from "../files/manifest.ts";
-import { ParquetFile } from "../files/parquet-file.ts";
+import { ParquetFileWriter } from "../files/parquet-file.ts";
 import { addedManifestEntry, storeDataFile } from "./data-files.ts";
-import { schemaForFiles } from "./required-values.ts";
+import { schemaValidForFiles } from "./required-values.ts";
 import { rollbackProperties } from "./rollbacks.ts";
-import { type DeletedRows, storeDeletes } from "./row-deletes.ts";
-import { snapshotChange } from "./snapshot-changes.ts";
-import { currentSchema, nextSchemaId, offsetProperties, type TableSchema, unfitProperty } from "./table-metadata.ts";
-import type { TableVersion, TableVersions } from "./table-versions.ts";
+import { type DeletedRows, storePositionDeletes } from "./row-deletes.ts";
+import { prepareSnapshotCommit } from "./snapshot-changes.ts";
+import {
+  currentSchema,
+  nextSchemaId,
+  offsetProperties,
+  type TableSchema,
+  unfitRowsProperty,
+} from "./table-metadata.ts";
+import type { TableMetadataStore, TableVersion } from "./table-versions.ts";
 import type { MetadataUpdate } from "./updates.ts";
 import type { Warehouse } from "./warehouse.ts";
 
 export interface RowsToAppend extends TableRows {
   readonly lastColumnId: number;
   /** More rows, which are in a file already. It has the columns of the version. */
-  readonly scanned?: ParquetFile | undefined;
+  readonly scanned?: ParquetFileWriter | undefined;
   /** Rows of the version that newer ones replace. */
   readonly deleted?: DeletedRows;
   /** Those of them with something in `kafka_unfit`. */
@@ -32,9 +38,9 @@ export interface RowsToAppend extends TableRows {
   readonly properties?: Readonly<Record<string, string>>;
 }
 
-export interface TableAccess {
+export interface TableStorage {
   readonly warehouse: Warehouse;
-  readonly versions: TableVersions;
+  readonly versions: TableMetadataStore;
   readonly random: Random;
 }
 
@@ -43,7 +49,7 @@ export interface TableAccess {
  * error it is unknown whether the rows are in the table: the offsets of the next version tell. No error deletes a file.
  */
 export async function appendRows(
-  { warehouse, versions, random }: TableAccess,
+  { warehouse, versions, random }: TableStorage,
   version: TableVersion,
   rows: RowsToAppend,
   nowMs: number,
@@ -51,7 +57,7 @@ export async function appendRows(
   const { metadata } = version;
   const current = currentSchema(metadata);
   const { files, unfitCount } = dataFiles(rows, { hasNewSchema: !hasFields(current, rows.columns) });
-  const valid = schemaForFiles(metadata, { ...current, fields: rows.columns }, files);
+  const valid = schemaValidForFiles(metadata, { ...current, fields: rows.columns }, files);
   // Catalogs do not add a schema that they have, so a snapshot with a new id for it would have no schema.
   const known = [current, ...metadata.schemas].find((each) => isSameSchema(each, valid.schema));
   const schema = known ?? { ...valid.schema, "schema-id": nextSchemaId(metadata) };
@@ -66,20 +72,21 @@ export async function appendRows(
   for (const file of files)
     entries.push(addedManifestEntry(await storeDataFile({ warehouse, random }, metadata, file.finish(), nowMs)));
   const { deleted = new Map() } = rows;
-  const deletes = deleted.size === 0 ? [] : [await storeDeletes({ warehouse, random }, metadata, deleted, nowMs)];
+  const deletes =
+    deleted.size === 0 ? [] : [await storePositionDeletes({ warehouse, random }, metadata, deleted, nowMs)];
   const hasSnapshot = entries.length + deletes.length > 0;
   if (hasSnapshot) {
     const operation = deletes.length > 0 ? "overwrite" : "append";
     const snapshot = { operation, entries, deletes, schema, nowMs } as const;
-    updates.push(...(await snapshotChange({ warehouse, random }, metadata, snapshot)).updates);
+    updates.push(...(await prepareSnapshotCommit({ warehouse, random }, metadata, snapshot)).updates);
   }
-  const unfitBefore = Number(metadata.properties[unfitProperty] ?? 0);
+  const unfitBefore = Number(metadata.properties[unfitRowsProperty] ?? 0);
   const properties = {
     ...rows.properties,
     ...valid.properties,
     ...(hasSnapshot && rollbackProperties(metadata)),
     ...offsetProperties(rows.offsets),
-    [unfitProperty]: String(unfitBefore + unfitCount - (rows.unfitDeleted ?? 0)),
+    [unfitRowsProperty]: String(unfitBefore + unfitCount - (rows.unfitDeleted ?? 0)),
   };
   updates.push({ action: "set-properties", updates: properties });
   return versions.commit(version, { updates, nowMs });
@@ -89,8 +96,9 @@ export async function appendRows(
 function dataFiles(
   { columns, rows, scanned }: RowsToAppend,
   { hasNewSchema }: { readonly hasNewSchema: boolean },
-): { readonly files: readonly ParquetFile[]; readonly unfitCount: number } {
-  const file = scanned === undefined || hasNewSchema ? new ParquetFile(columns.filter(isSupported)) : scanned;
+): { readonly files: readonly ParquetFileWriter[]; readonly unfitCount: number } {
+  const file =
+    scanned === undefined || hasNewSchema ? new ParquetFileWriter(columns.filter(isSupportedColumn)) : scanned;
   let unfitCount = 0;
   for (const { cells, isUnfit } of rows) {
     for (let index = 0; index < cells.length; index++) file.addCell(index, cells[index] ?? null);

@@ -1,8 +1,8 @@
 /** Data files in the store, and their entries in manifests. */
 import type { Random } from "@samsa/env";
-import { type DataFile, entryStatus, type ManifestEntry } from "../files/manifest.ts";
-import type { FinishedFile } from "../files/parquet-file.ts";
-import { dataFileSuffix, fileId } from "./file-names.ts";
+import { type DataFile, type ManifestEntry, manifestEntryStatus } from "../files/manifest.ts";
+import type { FinishedParquetFile } from "../files/parquet-file.ts";
+import { createUniqueFileId, dataFileSuffix } from "./file-names.ts";
 import type { TableMetadata } from "./table-metadata.ts";
 import type { Warehouse } from "./warehouse.ts";
 
@@ -10,10 +10,10 @@ import type { Warehouse } from "./warehouse.ts";
 export async function storeDataFile(
   { warehouse, random }: { readonly warehouse: Warehouse; readonly random: Random },
   metadata: TableMetadata,
-  { bytes, rows, metrics }: FinishedFile,
+  { bytes, rows, metrics }: FinishedParquetFile,
   nowMs: number,
 ): Promise<DataFile> {
-  const path = `${metadata.location}/data/${fileId(metadata, random, nowMs)}${dataFileSuffix}`;
+  const path = `${metadata.location}/data/${createUniqueFileId(metadata, random, nowMs)}${dataFileSuffix}`;
   await warehouse.write(path, bytes);
   return {
     content: 0,
@@ -28,6 +28,6 @@ export async function storeDataFile(
 
 /** For a file that a commit adds: the snapshot's ids and numbers are valid. */
 export function addedManifestEntry(file: DataFile): ManifestEntry {
-  const { added: status } = entryStatus;
+  const { added: status } = manifestEntryStatus;
   return { status, snapshot_id: null, sequence_number: null, file_sequence_number: null, data_file: file };
 }

@@ -10,7 +10,7 @@ const ownName = /\/([0-9a-f]{12})-[0-9a-f]{20}(?:_(\w+))?(?:-\w+|\.v2)?\.(?:parq
 type Table = Pick<TableMetadata, "table-uuid">;
 
 /** Returns a name that nobody else uses. */
-export function fileId(table: Table, random: Random, nowMs: number): string {
+export function createUniqueFileId(table: Table, random: Random, nowMs: number): string {
   const time = Math.max(0, nowMs).toString(16).padStart(timeDigits, "0");
   return `${time}-${random.bytes(10).toString("hex")}_${uuidPartOf(table)}`;
 }

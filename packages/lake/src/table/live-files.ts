@@ -1,17 +1,17 @@
 /** The files of a snapshot. */
-import { type Cell, type Column, isSupported, withNested } from "../columns/column.ts";
+import { type Cell, type Column, flattenColumns, isSupportedColumn } from "../columns/column.ts";
 import { canReadLosslessly } from "../files/foreign-files.ts";
 import {
-  entryStatus,
   type ManifestEntry,
   type ManifestFile,
-  manifestContent,
+  manifestContentTypes,
+  manifestEntryStatus,
   readManifest,
   readManifestList,
 } from "../files/manifest.ts";
-import { readFooter, readParquetParts } from "../files/read-parquet.ts";
+import { readParquetFooter, readParquetParts } from "../files/read-parquet.ts";
 import { fileCreationMs } from "./file-names.ts";
-import { type DeletedRows, readDeletes } from "./row-deletes.ts";
+import { type DeletedRows, readPositionDeletes } from "./row-deletes.ts";
 import {
   currentSchema,
   currentSnapshot,
@@ -31,7 +31,7 @@ export interface ListedManifest {
  * Returns the manifests of the current snapshot. `known`: earlier ones, which are not read again, since manifests never
  * change. Rejects with `ObjectStoreError`.
  */
-export function currentManifests(
+export function readCurrentManifests(
   warehouse: Warehouse,
   metadata: TableMetadata,
   known: readonly ListedManifest[] = [],
@@ -56,7 +56,7 @@ async function manifestsOf(
 async function liveEntries(warehouse: Warehouse, manifest: ManifestFile): Promise<readonly ManifestEntry[]> {
   const entries = await readManifest(await warehouse.read(manifest.manifest_path));
   return entries
-    .filter(({ status }) => status !== entryStatus.deleted)
+    .filter(({ status }) => status !== manifestEntryStatus.deleted)
     .map((entry) => ({
       ...entry,
       snapshot_id: entry.snapshot_id ?? manifest.added_snapshot_id,
@@ -69,14 +69,14 @@ async function liveEntries(warehouse: Warehouse, manifest: ManifestFile): Promis
  * Resolves to undefined if rows are deleted in another way than by their positions, or if another engine has partitioned
  * the table. Rejects with `ObjectStoreError`.
  */
-export async function deletedRows(
+export async function readDeletedRows(
   warehouse: Warehouse,
   manifests: readonly ListedManifest[],
 ): Promise<DeletedRows | undefined> {
   if (manifests.some(({ manifest }) => manifest.partition_spec_id !== 0)) return undefined;
   const deleted = new Map<string, Set<number>>();
   for (const { data_file } of manifests.filter(isDeleteManifest).flatMap(({ entries }) => entries)) {
-    const isRead = await readDeletes(warehouse, data_file, (path, position) => {
+    const isRead = await readPositionDeletes(warehouse, data_file, (path, position) => {
       const rows = deleted.get(path);
       if (rows === undefined) deleted.set(path, new Set([position]));
       else rows.add(position);
@@ -87,14 +87,14 @@ export async function deletedRows(
 }
 
 export function isDeleteManifest({ manifest }: ListedManifest): boolean {
-  return manifest.content !== manifestContent.data;
+  return manifest.content !== manifestContentTypes.data;
 }
 
-/** Returns a test for data files whose rows can be written again without a loss. `filesWithLossyReads` must follow it. */
-export function isRewritable(metadata: TableMetadata): (entry: ManifestEntry) => boolean {
+/** Returns a test for data files whose rows can be written again without a loss. `findFilesWithLossyReads` must follow it. */
+export function rewritableFileFilter(metadata: TableMetadata): (entry: ManifestEntry) => boolean {
   const { fields } = currentSchema(metadata);
-  const unsupported = new Set(idsOf(fields.filter((column) => !isSupported(column))));
-  const neverNull = withNested(fields.filter(isSupported))
+  const unsupported = new Set(idsOf(fields.filter((column) => !isSupportedColumn(column))));
+  const neverNull = flattenColumns(fields.filter(isSupportedColumn))
     .filter((column) => column.required || (column["initial-default"] ?? null) !== null)
     .map((column) => idsOf([column]));
   // Imported files have no field ids, and can have other units of time.
@@ -109,7 +109,7 @@ export function isRewritable(metadata: TableMetadata): (entry: ManifestEntry) =>
 }
 
 /** Returns those files of other engines whose footers show that values would change. Rejects with `ObjectStoreError`. */
-export async function filesWithLossyReads(
+export async function findFilesWithLossyReads(
   warehouse: Warehouse,
   metadata: TableMetadata,
   entries: readonly ManifestEntry[],
@@ -118,17 +118,18 @@ export async function filesWithLossyReads(
   for (const entry of entries) {
     const { file_path: path } = entry.data_file;
     if (fileCreationMs(path) !== undefined) continue;
-    if (!canReadLosslessly(readFooter(await warehouse.read(path)), currentSchema(metadata).fields)) inexact.push(entry);
+    if (!canReadLosslessly(readParquetFooter(await warehouse.read(path)), currentSchema(metadata).fields))
+      inexact.push(entry);
   }
   return inexact;
 }
 
 function idsOf(columns: readonly Column[]): readonly number[] {
-  return withNested(columns).map(({ id }) => id);
+  return flattenColumns(columns).map(({ id }) => id);
 }
 
 /** Yields the rows of a data file, except those at the positions `gone`, in parts. Throws if the file is corrupt. */
-export function* liveRows(
+export function* readLiveRows(
   bytes: Buffer,
   columns: readonly Column[],
   gone: ReadonlySet<number> | undefined,

@@ -5,8 +5,8 @@
 import type { Column } from "../columns/column.ts";
 import type { ManifestEntry } from "../files/manifest.ts";
 import {
-  ancestorUpTo,
   currentSchema,
+  findAncestorAtSequence,
   otherBranchesOf,
   type TableMetadata,
   type TableSchema,
@@ -48,7 +48,7 @@ export function replacedColumnProperties(metadata: TableMetadata, columns: reado
 export function rolledBackColumns(metadata: TableMetadata): readonly string[] {
   const isRolledBack = (column: Column): boolean => {
     const [sequenceNumber, ...earlierIds] = replacementOf(metadata, column);
-    const ancestor = sequenceNumber === undefined ? undefined : ancestorUpTo(metadata, sequenceNumber);
+    const ancestor = sequenceNumber === undefined ? undefined : findAncestorAtSequence(metadata, sequenceNumber);
     const schema = ancestor && metadata.schemas.find((each) => each["schema-id"] === ancestor["schema-id"]);
     return schema?.fields.some(({ id }) => earlierIds.includes(id)) === true;
   };
@@ -65,7 +65,7 @@ export function rollbackProblem(metadata: TableMetadata): string | undefined {
 }
 
 /** Describes each other branch that has a column's values under an earlier id. Branches are read with the current schema. */
-export function branchProblems(metadata: TableMetadata): readonly string[] {
+export function outdatedBranchProblems(metadata: TableMetadata): readonly string[] {
   return otherBranchesOf(metadata).flatMap(([branch, { "snapshot-id": id }]) =>
     rolledBackColumns({ ...metadata, "current-snapshot-id": id }).map(
       (name) =>

@@ -2,8 +2,8 @@
  * Other engines can make a column required. Readers then skip its checks for NULL, and no record may stop a table. So the
  * commit with the first row that lacks a value makes the column optional again, and the table reports that.
  */
-import { withNested } from "../columns/column.ts";
-import type { ParquetFile } from "../files/parquet-file.ts";
+import { flattenColumns } from "../columns/column.ts";
+import type { ParquetFileWriter } from "../files/parquet-file.ts";
 import { currentSchema, type TableMetadata, type TableSchema } from "./table-metadata.ts";
 
 /** A JSON list of the ids of the columns that a commit has made optional. */
@@ -14,16 +14,16 @@ function optionalIdsOf({ properties }: TableMetadata): readonly number[] {
 }
 
 /** Returns a schema that is valid for the rows of the files, and the properties that their commit sets. */
-export function schemaForFiles(
+export function schemaValidForFiles(
   metadata: TableMetadata,
   schema: TableSchema,
-  files: readonly ParquetFile[],
+  files: readonly ParquetFileWriter[],
 ): { readonly schema: TableSchema; readonly properties: Readonly<Record<string, string>> } {
   const violated = schema.fields.filter(({ id, required }) => required && files.some((file) => file.hasNull(id)));
   if (violated.length === 0) return { schema, properties: {} };
   const fields = schema.fields.map((column) => (violated.includes(column) ? { ...column, required: false } : column));
   // Identifier fields must be required, and a part of them identifies no row.
-  const losesIdentifier = withNested(violated).some(({ id }) => schema["identifier-field-ids"]?.includes(id));
+  const losesIdentifier = flattenColumns(violated).some(({ id }) => schema["identifier-field-ids"]?.includes(id));
   const ids = new Set([...optionalIdsOf(metadata), ...violated.map(({ id }) => id)]);
   return {
     schema: { ...schema, fields, ...(losesIdentifier && { "identifier-field-ids": [] }) },

@@ -1,6 +1,6 @@
 /** A rollback removes rows, but leaves the offsets behind them. The table reports that until it is rebuilt. */
-import { ancestorUpTo, currentSnapshot, type TableMetadata } from "./table-metadata.ts";
-import { applyUpdates, type MetadataUpdate } from "./updates.ts";
+import { currentSnapshot, findAncestorAtSequence, type TableMetadata } from "./table-metadata.ts";
+import { applyMetadataUpdates, type MetadataUpdate } from "./updates.ts";
 
 /** The sequence number of the last snapshot that applied records. */
 const appendedProperty = "samsa.appended.sequence.number";
@@ -9,7 +9,7 @@ const rolledBackProperty = "samsa.rolled.back";
 function isRolledBack(metadata: TableMetadata): boolean {
   const { [appendedProperty]: appended, [rolledBackProperty]: rolledBack } = metadata.properties;
   if (rolledBack !== undefined || appended === undefined) return rolledBack !== undefined;
-  const ancestor = ancestorUpTo(metadata, Number(appended));
+  const ancestor = findAncestorAtSequence(metadata, Number(appended));
   return ancestor === undefined
     ? currentSnapshot(metadata) === undefined
     : ancestor["sequence-number"] < Number(appended);
@@ -29,7 +29,7 @@ export function withRollbackRecorded(
   updates: readonly MetadataUpdate[],
 ): readonly MetadataUpdate[] {
   const removals = updates.filter(({ action }) => action === "remove-snapshots");
-  if (!isRolledBack(metadata) || isRolledBack(applyUpdates(metadata, removals, 0))) return updates;
+  if (!isRolledBack(metadata) || isRolledBack(applyMetadataUpdates(metadata, removals, 0))) return updates;
   return [...updates, { action: "set-properties", updates: { [rolledBackProperty]: "true" } }];
 }
 

@@ -1,7 +1,7 @@
 /** Deleted rows. Iceberg lists them in files of their own, by data file and position. */
 import type { Random } from "@samsa/env";
 import type { DataFile, ManifestEntry } from "../files/manifest.ts";
-import { ParquetFile } from "../files/parquet-file.ts";
+import { ParquetFileWriter } from "../files/parquet-file.ts";
 import { readParquet } from "../files/read-parquet.ts";
 import { addedManifestEntry, storeDataFile } from "./data-files.ts";
 import type { TableMetadata } from "./table-metadata.ts";
@@ -21,7 +21,7 @@ const columns = [
  * Calls back for each row that the file deletes. Resolves to false if it deletes rows in another way than by their
  * positions. Rejects with `ObjectStoreError`, or if the file is corrupt.
  */
-export async function readDeletes(
+export async function readPositionDeletes(
   warehouse: Warehouse,
   { content, file_format, file_path }: DataFile,
   deleted: (path: string, position: number) => void,
@@ -35,13 +35,13 @@ export async function readDeletes(
 }
 
 /** Writes a file that deletes these rows, and returns its entry. Rejects with `ObjectStoreError`. */
-export async function storeDeletes(
+export async function storePositionDeletes(
   access: { readonly warehouse: Warehouse; readonly random: Random },
   metadata: TableMetadata,
   deleted: DeletedRows,
   nowMs: number,
 ): Promise<ManifestEntry> {
-  const file = new ParquetFile(columns);
+  const file = new ParquetFileWriter(columns);
   const paths: string[] = [];
   const rows: number[] = [];
   // Iceberg requires this order.

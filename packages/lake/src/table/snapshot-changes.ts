@@ -2,17 +2,17 @@
 import type { Random } from "@samsa/env";
 import { printJson } from "@samsa/values";
 import {
-  entryStatus,
-  type Long,
+  type AvroLong,
   type ManifestEntry,
   type ManifestFile,
-  manifestContent,
+  manifestContentTypes,
+  manifestEntryStatus,
   readManifestList,
   writeManifest,
   writeManifestList,
 } from "../files/manifest.ts";
-import { fileId } from "./file-names.ts";
-import { checkFeatures } from "./supported-features.ts";
+import { createUniqueFileId } from "./file-names.ts";
+import { checkTableFeatures } from "./supported-features.ts";
 import { currentSnapshot, type Snapshot, type TableMetadata, type TableSchema } from "./table-metadata.ts";
 import type { CommitRequirement, MetadataUpdate } from "./updates.ts";
 import type { Warehouse } from "./warehouse.ts";
@@ -29,18 +29,18 @@ export interface NewSnapshot {
   readonly nowMs: number;
 }
 
-export interface SnapshotChange {
+export interface SnapshotCommit {
   readonly requirements: readonly CommitRequirement[];
   readonly updates: readonly MetadataUpdate[];
 }
 
 /** Rejects with `ObjectStoreError`, or with `LakeError` if the table has a feature that Samsa does not support. */
-export async function snapshotChange(
+export async function prepareSnapshotCommit(
   { warehouse, random }: { readonly warehouse: Warehouse; readonly random: Random },
   metadata: TableMetadata,
   { operation, entries, deletes = [], schema, replaced = new Set(), nowMs }: NewSnapshot,
-): Promise<SnapshotChange> {
-  checkFeatures(metadata);
+): Promise<SnapshotCommit> {
+  checkTableFeatures(metadata);
   const id = random.bytes(8).readBigInt64BE() & (2n ** 63n - 1n);
   const parent = currentSnapshot(metadata);
   const parentId = parent?.["snapshot-id"];
@@ -50,12 +50,12 @@ export async function snapshotChange(
   const added: ManifestFile[] = [];
   for (const [content, files] of [entries, deletes].entries()) {
     if (files.length === 0) continue;
-    const path = `${folder}/${fileId(metadata, random, nowMs)}-m${content}.avro`;
+    const path = `${folder}/${createUniqueFileId(metadata, random, nowMs)}-m${content}.avro`;
     const bytes = await writeManifest(files, { schema: printJson(schema), schemaId: schema["schema-id"], content });
     await warehouse.write(path, bytes);
     added.push(manifestOf(files, { path, length: bytes.length, content, id, sequenceNumber }));
   }
-  const list = `${folder}/${fileId(metadata, random, nowMs)}-snap.avro`;
+  const list = `${folder}/${createUniqueFileId(metadata, random, nowMs)}-snap.avro`;
   const manifests = [...added, ...earlier.filter(({ manifest_path }) => !replaced.has(manifest_path))];
   await warehouse.write(list, await writeManifestList(manifests, { id, parentId, sequenceNumber }));
   const snapshot = {
@@ -83,7 +83,7 @@ interface WrittenManifest {
   readonly path: string;
   readonly length: number;
   readonly content: number;
-  readonly id: Long;
+  readonly id: AvroLong;
   readonly sequenceNumber: number;
 }
 
@@ -95,8 +95,12 @@ function manifestOf(
     const files = entries.filter((entry) => entry.status === status);
     return { files: files.length, rows: files.reduce((sum, { data_file }) => sum + data_file.record_count, 0) };
   };
-  const [existing, added, deleted] = [entryStatus.existing, entryStatus.added, entryStatus.deleted].map(counts);
-  const live = entries.filter(({ status }) => status !== entryStatus.deleted);
+  const [existing, added, deleted] = [
+    manifestEntryStatus.existing,
+    manifestEntryStatus.added,
+    manifestEntryStatus.deleted,
+  ].map(counts);
+  const live = entries.filter(({ status }) => status !== manifestEntryStatus.deleted);
   return {
     manifest_path: path,
     manifest_length: length,
@@ -132,8 +136,8 @@ function summaryOf(
       size: files.reduce((sum, file) => sum + file.file_size_in_bytes, 0),
     };
   };
-  const [added, deleted] = [sums(entryStatus.added), sums(entryStatus.deleted)];
-  const newDeletes = sums(entryStatus.added, deletes);
+  const [added, deleted] = [sums(manifestEntryStatus.added), sums(manifestEntryStatus.deleted)];
+  const newDeletes = sums(manifestEntryStatus.added, deletes);
   // Other engines do not always write the totals.
   const totals = (content: number) => {
     const listed = manifests.filter((manifest) => manifest.content === content);
@@ -142,7 +146,7 @@ function summaryOf(
       rows: listed.reduce((sum, each) => sum + each.added_rows_count + each.existing_rows_count, 0),
     };
   };
-  const [data, allDeletes] = [totals(manifestContent.data), totals(manifestContent.deletes)];
+  const [data, allDeletes] = [totals(manifestContentTypes.data), totals(manifestContentTypes.deletes)];
   // Files are only replaced in tables without equality deletes. Some engines ignore these if the summary has none.
   const equalityDeletes = operation === "replace" ? 0 : Number(before["total-equality-deletes"] ?? 0);
   return {

@@ -2,17 +2,17 @@
  * What Samsa understands of a table that other engines change, too.
  *
  * It understands Iceberg's format version 2 without encryption: optional and required columns of the types in
- * `isSupported`, Iceberg's promotions, unpartitioned Parquet files, position deletes, branches, tags and their retention.
+ * `isSupportedColumn`, Iceberg's promotions, unpartitioned Parquet files, position deletes, branches, tags and their retention.
  * Its commits keep all other members of metadata, schemas and manifests. A feature with which a commit would change
  * values is a problem: Samsa's catalog refuses it, and a table of another catalog stops. Any other one is a warning.
  */
 import {
   type Column,
   type ColumnType,
-  isSupported,
+  flattenColumns,
+  isSupportedColumn,
+  kafkaMetadataColumns,
   parseDecimalType,
-  recordColumns,
-  withNested,
 } from "../columns/column.ts";
 import { promotedType } from "../columns/column-types.ts";
 import { LakeError } from "../lake-error.ts";
@@ -20,17 +20,17 @@ import {
   currentSchema,
   currentSnapshot,
   keepsOnlyLatestRows,
-  lineageOf,
   otherBranchesOf,
+  snapshotAncestorsOf,
   type TableMetadata,
 } from "./table-metadata.ts";
 
-const [, , , keyColumn, , unfitColumn] = recordColumns;
+const [, , , keyColumn, , unfitColumn] = kafkaMetadataColumns;
 const plainMembers: ReadonlySet<string> = new Set(["id", "name", "required", "type", "doc"]);
 const defaultMembers: ReadonlySet<string> = new Set(["initial-default", "write-default"]);
 
 /** Returns undefined if Samsa can commit to the table. */
-export function featureProblem(metadata: TableMetadata): string | undefined {
+export function unsupportedFeatureProblem(metadata: TableMetadata): string | undefined {
   const { "format-version": version, "partition-specs": specs, properties } = metadata;
   const another = "samsa topics alter with --table-name starts another table.";
   // Version 3 needs row ids, and its readers ignore position deletes for a file that has a deletion vector.
@@ -43,19 +43,21 @@ export function featureProblem(metadata: TableMetadata): string | undefined {
 }
 
 /** Throws `LakeError` if Samsa cannot commit to the table. */
-export function checkFeatures(metadata: TableMetadata): void {
-  const problem = featureProblem(metadata);
+export function checkTableFeatures(metadata: TableMetadata): void {
+  const problem = unsupportedFeatureProblem(metadata);
   if (problem !== undefined) throw new LakeError("refused", problem);
 }
 
 /** Files are read with the current types, so another scale, for example, would change their values. */
 function typeChangeProblem(metadata: TableMetadata): string | undefined {
-  const current = new Map(withNested(currentSchema(metadata).fields).map((column) => [column.id, column]));
-  const written = new Set(lineageOf(metadata, metadata["current-snapshot-id"]).map((each) => each["schema-id"]));
+  const current = new Map(flattenColumns(currentSchema(metadata).fields).map((column) => [column.id, column]));
+  const written = new Set(
+    snapshotAncestorsOf(metadata, metadata["current-snapshot-id"]).map((each) => each["schema-id"]),
+  );
   written.delete(metadata["current-schema-id"]);
   const earlier = metadata.schemas.filter((schema) => written.has(schema["schema-id"])).map(({ fields }) => fields);
-  for (const fields of [recordColumns, ...earlier]) {
-    for (const { id, type } of withNested(fields)) {
+  for (const fields of [kafkaMetadataColumns, ...earlier]) {
+    for (const { id, type } of flattenColumns(fields)) {
       const column = current.get(id);
       if (column !== undefined && !isPromotion(type, column.type))
         return `The type of the column ${column.name} cannot change from ${kindOf(type)} to ${kindOf(column.type)}: its files would be read with other values. Keep the earlier type, or drop the column.`;
@@ -83,7 +85,7 @@ function otherMembersOf(column: Column): readonly string[] {
 }
 
 /** Returns a test for the columns that can get a new id, because nothing else in the table depends on them. */
-export function isReplaceable(metadata: TableMetadata): (column: Column) => boolean {
+export function replaceableColumnFilter(metadata: TableMetadata): (column: Column) => boolean {
   // Branches are read with the current schema, and so are staged snapshots when they are published.
   if (otherBranchesOf(metadata).length > 0 || metadata.snapshots.some(({ summary }) => summary?.["wap.id"]))
     return () => false;
@@ -96,18 +98,18 @@ export function isReplaceable(metadata: TableMetadata): (column: Column) => bool
 }
 
 /** What the table has, and Samsa's commits do not apply. */
-export function featureWarnings(metadata: TableMetadata): readonly string[] {
+export function ignoredFeatureWarnings(metadata: TableMetadata): readonly string[] {
   const { fields, "identifier-field-ids": identifiers } = currentSchema(metadata);
-  const all = withNested(fields);
+  const all = flattenColumns(fields);
   const about = (columns: readonly Column[], text: string) =>
     columns.length > 0 && `${text}: ${columns.map(({ name }) => name).join(", ")}.`;
   const isUnique = keepsOnlyLatestRows(metadata) && identifiers?.includes(keyColumn.id) === true;
   const spec = metadata["partition-specs"]?.find((each) => each["spec-id"] === metadata["default-spec-id"]);
   const order = metadata["sort-orders"]?.find((each) => each["order-id"] === metadata["default-sort-order-id"]);
   return [
-    featureProblem(metadata),
+    unsupportedFeatureProblem(metadata),
     about(
-      fields.filter((column) => !isSupported(column)),
+      fields.filter((column) => !isSupportedColumn(column)),
       "Samsa cannot write the types of these columns, so the values of new records are in kafka_unfit",
     ),
     about(

@@ -1,6 +1,6 @@
 /** Iceberg's metadata of a table, and Samsa's properties in it. */
 import type { Column } from "../columns/column.ts";
-import type { Long } from "../files/manifest.ts";
+import type { AvroLong } from "../files/manifest.ts";
 
 /** Other members are kept. */
 export interface TableSchema {
@@ -11,8 +11,8 @@ export interface TableSchema {
 }
 
 export interface Snapshot {
-  readonly "snapshot-id": Long;
-  readonly "parent-snapshot-id"?: Long;
+  readonly "snapshot-id": AvroLong;
+  readonly "parent-snapshot-id"?: AvroLong;
   readonly "sequence-number": number;
   readonly "timestamp-ms": number;
   readonly "manifest-list": string;
@@ -22,7 +22,7 @@ export interface Snapshot {
 
 export interface SnapshotReference {
   readonly type: string;
-  readonly "snapshot-id": Long;
+  readonly "snapshot-id": AvroLong;
   readonly "min-snapshots-to-keep"?: number;
   readonly "max-snapshot-age-ms"?: number;
 }
@@ -45,10 +45,10 @@ export interface TableMetadata {
   readonly "partition-specs"?: readonly (Transforms & { readonly "spec-id": number })[];
   readonly "sort-orders"?: readonly (Transforms & { readonly "order-id": number })[];
   readonly properties: Readonly<Record<string, string>>;
-  readonly "current-snapshot-id": Long;
+  readonly "current-snapshot-id": AvroLong;
   readonly refs: Readonly<Record<string, SnapshotReference>>;
   readonly snapshots: readonly Snapshot[];
-  readonly "snapshot-log": readonly { readonly "snapshot-id": Long; readonly "timestamp-ms": number }[];
+  readonly "snapshot-log": readonly { readonly "snapshot-id": AvroLong; readonly "timestamp-ms": number }[];
   readonly "metadata-log": readonly { readonly "metadata-file": string; readonly "timestamp-ms": number }[];
   readonly [other: string]: unknown;
 }
@@ -67,10 +67,10 @@ const latestProperty = "samsa.latest";
 /** `2` for a table with nested columns and the types of headers. Tables of earlier releases have none. */
 const mappingProperty = "samsa.columns";
 /** The number of rows with something in `kafka_unfit`. */
-export const unfitProperty = "samsa.unfit.rows";
+export const unfitRowsProperty = "samsa.unfit.rows";
 
 /** When a table of another catalog was created. Older files in its location belong to another table. */
-export const createdProperty = "samsa.created.ms";
+export const createdMsProperty = "samsa.created.ms";
 
 /** Engines set it when they import a file, which has no field ids. */
 export const nameMappingProperty = "schema.name-mapping.default";
@@ -90,7 +90,7 @@ export interface NewTable extends TableTopic {
   readonly nowMs: number;
 }
 
-export function newMetadata(table: NewTable): TableMetadata {
+export function createTableMetadata(table: NewTable): TableMetadata {
   const { uuid, location, columns, lastColumnId, isLatest = false, mapping = 2, nowMs, topic, topicId } = table;
   return {
     "format-version": 2,
@@ -138,17 +138,17 @@ export function nextSchemaId({ schemas }: TableMetadata): number {
   return Math.max(...schemas.map((each) => each["schema-id"])) + 1;
 }
 
-export function isSameId(one: Long | undefined, other: Long | undefined): boolean {
+export function isSameSnapshotId(one: AvroLong | undefined, other: AvroLong | undefined): boolean {
   return String(one) === String(other);
 }
 
 /** Undefined for a table without rows. */
 export function currentSnapshot(metadata: TableMetadata): Snapshot | undefined {
-  return metadata.snapshots.find((each) => isSameId(each["snapshot-id"], metadata["current-snapshot-id"]));
+  return metadata.snapshots.find((each) => isSameSnapshotId(each["snapshot-id"], metadata["current-snapshot-id"]));
 }
 
 /** Returns the snapshot with this id and its ancestors, until one has expired. */
-export function lineageOf({ snapshots }: TableMetadata, id: Long): readonly Snapshot[] {
+export function snapshotAncestorsOf({ snapshots }: TableMetadata, id: AvroLong): readonly Snapshot[] {
   const lineage: Snapshot[] = [];
   const byId = new Map(snapshots.map((each) => [String(each["snapshot-id"]), each]));
   for (let next = byId.get(String(id)); next !== undefined; next = byId.get(String(next["parent-snapshot-id"]))) {
@@ -160,8 +160,10 @@ export function lineageOf({ snapshots }: TableMetadata, id: Long): readonly Snap
 }
 
 /** The newest snapshot of the current lineage with at most this sequence number; undefined if it has expired. */
-export function ancestorUpTo(metadata: TableMetadata, sequenceNumber: number): Snapshot | undefined {
-  return lineageOf(metadata, metadata["current-snapshot-id"]).find((each) => each["sequence-number"] <= sequenceNumber);
+export function findAncestorAtSequence(metadata: TableMetadata, sequenceNumber: number): Snapshot | undefined {
+  return snapshotAncestorsOf(metadata, metadata["current-snapshot-id"]).find(
+    (each) => each["sequence-number"] <= sequenceNumber,
+  );
 }
 
 /** The branches besides `main`, with their names. */
@@ -170,7 +172,7 @@ export function otherBranchesOf({ refs }: TableMetadata): readonly (readonly [st
 }
 
 /** Undefined for a table that somebody else has created. */
-export function topicOf({ properties }: TableMetadata): TableTopic | undefined {
+export function topicOfTable({ properties }: TableMetadata): TableTopic | undefined {
   const [topic, topicId] = [properties[topicProperty], properties[topicIdProperty]];
   return topic === undefined || topicId === undefined ? undefined : { topic, topicId };
 }
@@ -185,7 +187,7 @@ export function typeMappingVersionOf({ properties }: TableMetadata): TypeMapping
 }
 
 /** The next offset of each partition that is not in the table yet. Partitions without rows are missing. */
-export function offsetsOf({ properties }: TableMetadata): ReadonlyMap<number, number> {
+export function committedOffsetsOf({ properties }: TableMetadata): ReadonlyMap<number, number> {
   return new Map(
     Object.entries(properties).flatMap(([name, value]) =>
       name.startsWith(offsetPrefix) ? [[Number(name.slice(offsetPrefix.length)), Number(value)] as const] : [],

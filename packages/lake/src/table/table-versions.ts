@@ -1,4 +1,4 @@
-/** Who has the metadata of a table: a folder or a bucket (`stored-versions.ts`), or another catalog (`external-catalog/`). */
+/** Who has the metadata of a table: a folder or a bucket (`file-metadata-store.ts`), or another catalog (`external-catalog/`). */
 import type { TableMetadata } from "./table-metadata.ts";
 import type { CommitRequirement, MetadataUpdate } from "./updates.ts";
 import type { Warehouse } from "./warehouse.ts";
@@ -18,7 +18,7 @@ export interface TableChange {
 }
 
 /** All functions reject with `ObjectStoreError` if the store or the catalog does not respond. */
-export interface TableVersions {
+export interface TableMetadataStore {
   /** The newest version that was seen. */
   readonly last: TableVersion | undefined;
   /** Where the table is or will be; for a catalog that chooses the location, its own address until the table exists. */

@@ -3,11 +3,11 @@
  * both lists of updates with requirements.
  */
 
-import { type Column, childrenOf } from "../columns/column.ts";
-import type { Long } from "../files/manifest.ts";
+import { type Column, childColumnsOf } from "../columns/column.ts";
+import type { AvroLong } from "../files/manifest.ts";
 import { LakeError } from "../lake-error.ts";
 import {
-  isSameId,
+  isSameSnapshotId,
   nextSchemaId,
   type Snapshot,
   type SnapshotReference,
@@ -19,7 +19,7 @@ export type CommitRequirement =
   | { readonly type: "assert-create" }
   | { readonly type: "assert-last-assigned-partition-id"; readonly "last-assigned-partition-id": number }
   | { readonly type: "assert-table-uuid"; readonly uuid: string }
-  | { readonly type: "assert-ref-snapshot-id"; readonly ref: string; readonly "snapshot-id": Long | null }
+  | { readonly type: "assert-ref-snapshot-id"; readonly ref: string; readonly "snapshot-id": AvroLong | null }
   | { readonly type: "assert-last-assigned-field-id"; readonly "last-assigned-field-id": number }
   | { readonly type: "assert-current-schema-id"; readonly "current-schema-id": number }
   | { readonly type: "assert-default-spec-id"; readonly "default-spec-id": number }
@@ -31,7 +31,7 @@ export type MetadataUpdate =
   | { readonly action: "add-snapshot"; readonly snapshot: Snapshot }
   | ({ readonly action: "set-snapshot-ref"; readonly "ref-name": string } & SnapshotReference)
   | { readonly action: "remove-snapshot-ref"; readonly "ref-name": string }
-  | { readonly action: "remove-snapshots"; readonly "snapshot-ids": readonly Long[] }
+  | { readonly action: "remove-snapshots"; readonly "snapshot-ids": readonly AvroLong[] }
   | { readonly action: "set-properties"; readonly updates: Readonly<Record<string, string>> }
   | { readonly action: "remove-properties"; readonly removals: readonly string[] };
 
@@ -47,7 +47,7 @@ const withoutEffect: ReadonlySet<string> = new Set([
 ]);
 
 /** Throws `LakeError` with a conflict if a requirement is not met. */
-export function checkRequirements(metadata: TableMetadata, requirements: readonly CommitRequirement[]): void {
+export function checkCommitRequirements(metadata: TableMetadata, requirements: readonly CommitRequirement[]): void {
   for (const requirement of requirements) {
     if (!isMet(metadata, requirement))
       throw new LakeError(
@@ -66,7 +66,7 @@ function isMet(metadata: TableMetadata, requirement: CommitRequirement): boolean
     case "assert-table-uuid":
       return requirement.uuid === metadata["table-uuid"];
     case "assert-ref-snapshot-id":
-      return isSameId(requirement["snapshot-id"] ?? undefined, metadata.refs[requirement.ref]?.["snapshot-id"]);
+      return isSameSnapshotId(requirement["snapshot-id"] ?? undefined, metadata.refs[requirement.ref]?.["snapshot-id"]);
     case "assert-last-assigned-field-id":
       return requirement["last-assigned-field-id"] === metadata["last-column-id"];
     case "assert-current-schema-id":
@@ -84,7 +84,7 @@ function isMet(metadata: TableMetadata, requirement: CommitRequirement): boolean
 }
 
 /** `nowMs`: the time of the change. Throws `LakeError` for an update that the catalog does not support. */
-export function applyUpdates(
+export function applyMetadataUpdates(
   metadata: TableMetadata,
   updates: readonly MetadataUpdate[],
   nowMs: number,
@@ -124,7 +124,7 @@ function changeOf(metadata: TableMetadata, update: MetadataUpdate, nowMs: number
     }
     case "remove-snapshots": {
       const gone = new Set(update["snapshot-ids"].map(String));
-      const isKept = (entry: { readonly "snapshot-id": Long }) => !gone.has(String(entry["snapshot-id"]));
+      const isKept = (entry: { readonly "snapshot-id": AvroLong }) => !gone.has(String(entry["snapshot-id"]));
       return {
         snapshots: metadata.snapshots.filter(isKept),
         "snapshot-log": metadata["snapshot-log"].filter(isKept),
@@ -148,7 +148,7 @@ function changeOf(metadata: TableMetadata, update: MetadataUpdate, nowMs: number
 
 /** Deletes apply to the files with lower sequence numbers, so these must never go back. */
 function checkIsNew(metadata: TableMetadata, { "snapshot-id": id, "sequence-number": number }: Snapshot): void {
-  const isKnown = metadata.snapshots.some((snapshot) => isSameId(snapshot["snapshot-id"], id));
+  const isKnown = metadata.snapshots.some((snapshot) => isSameSnapshotId(snapshot["snapshot-id"], id));
   if (isKnown || !Number.isSafeInteger(number) || number <= metadata["last-sequence-number"])
     throw new LakeError("conflict", "The table has changed: a snapshot needs a new id and a higher sequence number.");
 }
@@ -161,5 +161,5 @@ function addSchema(metadata: TableMetadata, schema: TableSchema, lastColumnId = 
 }
 
 function highestId(columns: readonly Column[]): number {
-  return columns.reduce((highest, { id, type }) => Math.max(highest, id, highestId(childrenOf(type))), 0);
+  return columns.reduce((highest, { id, type }) => Math.max(highest, id, highestId(childColumnsOf(type))), 0);
 }

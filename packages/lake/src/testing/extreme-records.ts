@@ -1,21 +1,21 @@
 /** Records with the extreme values of each type, in each format that has the type, and the cells that they must become. */
 import { typeOfSchema } from "@samsa/registry/types";
-import { Slab, type StoredSchema, schemaWriterOf } from "@samsa/registry/values";
+import { createSchemaWriter, SlabAllocator, type StoredSchema } from "@samsa/registry/values";
 import {
-  convert,
-  encoder,
-  type Misfit,
-  orThrow,
+  createConverter,
+  createEncoder,
   printJson,
   printTypesHeader,
   type StructType,
   type Type,
+  throwIfUnconvertible,
+  type UnconvertibleValue,
   type Value,
   withReadableEncodings,
 } from "@samsa/values";
-import { extremes } from "@samsa/values/testing";
+import { boundaryValueSets } from "@samsa/values/testing";
 import { typeOfColumn } from "../columns/column-types.ts";
-import { NestedEvolution } from "../columns/nested-evolution.ts";
+import { NestedSchemaEvolution } from "../columns/nested-evolution.ts";
 
 type Source = StoredSchema["source"];
 
@@ -70,9 +70,9 @@ const schemas = {
 };
 
 /** `header` is JSON with the header `samsa.types`. */
-export const formats = ["header", "AVRO", "PROTOBUF", "JSON"] as const;
+export const testedRecordFormats = ["header", "AVRO", "PROTOBUF", "JSON"] as const;
 
-export interface ExtremeRecord {
+export interface BoundaryValueRecord {
   /** Its only field. */
   readonly name: string;
   readonly value: Buffer;
@@ -80,17 +80,17 @@ export interface ExtremeRecord {
   /** The type of its column. */
   readonly type: Type;
   /** A misfit if the column's type does not have the value. */
-  readonly cell: Value | Misfit;
+  readonly cell: Value | UnconvertibleValue;
 }
 
 /** `register` returns the id of a schema. */
-export async function extremeRecords(
-  format: (typeof formats)[number],
+export async function createBoundaryValueRecords(
+  format: (typeof testedRecordFormats)[number],
   topic: string,
   register: (source: Source) => Promise<number>,
-): Promise<ExtremeRecord[]> {
-  const records: ExtremeRecord[] = [];
-  for (const { name, type, values } of extremes) {
+): Promise<BoundaryValueRecord[]> {
+  const records: BoundaryValueRecord[] = [];
+  for (const { name, type, values } of boundaryValueSets) {
     const struct: StructType = { kind: "struct", fields: [{ name, type }] };
     const schema = format === "header" ? "" : schemas[format](name);
     if (typeof schema !== "string") continue;
@@ -99,19 +99,26 @@ export async function extremeRecords(
     const source =
       format === "header" ? undefined : { schemaType: format, schema, references: [], dependencies: new Map() };
     const write = source ? writerOf(struct, source, await register(source)) : jsonWriterOf(struct);
-    const column = typeOfColumn(new NestedEvolution([], 0).column(name, type).type);
+    const column = typeOfColumn(new NestedSchemaEvolution([], 0).column(name, type).type);
     for (const value of values)
-      records.push({ name, headers, value: write([value]), type: column, cell: convert(type, column)(value) });
+      records.push({ name, headers, value: write([value]), type: column, cell: createConverter(type, column)(value) });
   }
   return records;
 }
 
 function jsonWriterOf(type: Type): (value: Value) => Buffer {
-  return (value) => Buffer.from(printJson(encoder(withReadableEncodings(type))(value)));
+  return (value) => Buffer.from(printJson(createEncoder(withReadableEncodings(type))(value)));
 }
 
 function writerOf(type: Type, source: Source, id: number): (value: Value) => Buffer {
   const own = typeOfSchema(source);
-  const { encoder: codec, prefix } = schemaWriterOf({ id, guid: undefined, source });
-  return (value) => Buffer.from(codec.encode(encoder(own)(orThrow(convert(type, own)(value))), prefix, new Slab()));
+  const { encoder: codec, prefix } = createSchemaWriter({ id, guid: undefined, source });
+  return (value) =>
+    Buffer.from(
+      codec.encode(
+        createEncoder(own)(throwIfUnconvertible(createConverter(type, own)(value))),
+        prefix,
+        new SlabAllocator(),
+      ),
+    );
 }

@@ -2,8 +2,13 @@
 import type { HttpRequest, HttpResponse } from "@samsa/env";
 import { parseJson, printJson } from "@samsa/values";
 import { LakeError } from "../lake-error.ts";
-import { newMetadata, type TableMetadata } from "../table/table-metadata.ts";
-import { applyUpdates, type CommitRequirement, checkRequirements, type MetadataUpdate } from "../table/updates.ts";
+import { createTableMetadata, type TableMetadata } from "../table/table-metadata.ts";
+import {
+  applyMetadataUpdates,
+  type CommitRequirement,
+  checkCommitRequirements,
+  type MetadataUpdate,
+} from "../table/updates.ts";
 import type { InjectedFault } from "./memory-store.ts";
 
 interface TableBody {
@@ -68,8 +73,8 @@ export class FakeCatalog {
     if (before === undefined) return failure(404, `No table ${name}`);
     if (body === undefined) return loaded(before);
     const metadata = parseJson(before) as TableMetadata;
-    checkRequirements(metadata, body.requirements);
-    const changed = printJson(applyUpdates(metadata, body.updates, metadata["last-updated-ms"] + 1));
+    checkCommitRequirements(metadata, body.requirements);
+    const changed = printJson(applyMetadataUpdates(metadata, body.updates, metadata["last-updated-ms"] + 1));
     this.tables.set(name ?? "", changed);
     return loaded(changed);
   }
@@ -78,7 +83,7 @@ export class FakeCatalog {
     if (this.tables.has(name)) return failure(409, `${name} exists`);
     const ids = schema.fields.map(({ id }) => id);
     const table = { uuid: name, location: `s3://lake/wh/${name}-1/`, topic: "", topicId: "", nowMs: 1 };
-    const metadata = newMetadata({ ...table, columns: schema.fields, lastColumnId: Math.max(...ids) });
+    const metadata = createTableMetadata({ ...table, columns: schema.fields, lastColumnId: Math.max(...ids) });
     this.tables.set(name, printJson({ ...metadata, properties }));
     return loaded(this.tables.get(name) ?? "");
   }

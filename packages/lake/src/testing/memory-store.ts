@@ -6,7 +6,7 @@ import { Warehouse } from "../table/warehouse.ts";
 
 export type InjectedFault = "refused" | "lost response";
 
-export class MemoryStore implements ObjectStore {
+export class MemoryObjectStore implements ObjectStore {
   readonly location = "memory";
   readonly objects = new Map<string, Buffer>();
   /** Called for each request. */
@@ -50,7 +50,7 @@ export class MemoryStore implements ObjectStore {
     for (const key of found.sort()) yield { key, sizeInBytes: this.objects.get(key)?.length ?? 0 };
   }
 
-  #carryOut<Result>(operation: Parameters<MemoryStore["fault"]>[0], key: string, work: () => Result): Result {
+  #carryOut<Result>(operation: Parameters<MemoryObjectStore["fault"]>[0], key: string, work: () => Result): Result {
     const fault = this.fault(operation, key);
     const failure = new ObjectStoreError("unavailable", `${operation} ${key}: ${fault}`);
     if (fault === "refused") throw failure;

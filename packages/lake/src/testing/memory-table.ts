@@ -2,20 +2,25 @@
 import type { RawRecord } from "@samsa/client/internals";
 import { silentLogger } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
-import { Slab, type StoredSchema, schemaWriterOf } from "@samsa/registry/values";
-import { type Cell, isRecordColumn } from "../columns/column.ts";
+import { createSchemaWriter, SlabAllocator, type StoredSchema } from "@samsa/registry/values";
+import { type Cell, isKafkaMetadataColumn } from "../columns/column.ts";
 import type { DecodedRecord } from "../columns/decoded-record.ts";
 import { initialColumns } from "../columns/schema-evolution.ts";
-import { mergeFiles } from "../maintenance/merge-files.ts";
-import { currentManifests, deletedRows, isDeleteManifest, liveRows } from "../table/live-files.ts";
-import { MetadataFileVersions } from "../table/stored-versions.ts";
-import { currentSchema, newMetadata, type TableMetadata, type TypeMappingVersion } from "../table/table-metadata.ts";
-import { positionsOf, progressOf } from "../topics/positions.ts";
+import { mergeDataFiles } from "../maintenance/merge-files.ts";
+import { FileMetadataStore } from "../table/file-metadata-store.ts";
+import { isDeleteManifest, readCurrentManifests, readDeletedRows, readLiveRows } from "../table/live-files.ts";
+import {
+  createTableMetadata,
+  currentSchema,
+  type TableMetadata,
+  type TypeMappingVersion,
+} from "../table/table-metadata.ts";
+import { partitionPositionsOf, tableProgressOf } from "../topics/positions.ts";
 import { RecordAppender } from "../topics/record-appender.ts";
-import { columnsOf } from "../topics/table-state.ts";
-import type { ReadOptions, ReadResult } from "../topics/topic-reader.ts";
-import { registryValues } from "../values/registry-values.ts";
-import { MemoryStore } from "./memory-store.ts";
+import { columnStatesOf } from "../topics/table-state.ts";
+import type { TopicReadOptions, TopicReadResult } from "../topics/topic-reader.ts";
+import { createRegistryValueReader } from "../values/registry-values.ts";
+import { MemoryObjectStore } from "./memory-store.ts";
 
 type Bytes = Buffer | string | null;
 
@@ -37,17 +42,17 @@ export interface MemoryTableOptions {
   readonly recordsMax?: number;
 }
 
-export const memoryTopic = "orders";
+export const memoryTableTopic = "orders";
 
 export class MemoryTable {
-  readonly store: MemoryStore = new MemoryStore();
+  readonly store: MemoryObjectStore = new MemoryObjectStore();
   /** The id of a schema is its index plus 1. */
   readonly schemas: StoredSchema["source"][] = [];
   /** The records whose rows were written without decoding. */
   scanned = 0;
   readonly #options: MemoryTableOptions;
   readonly #partitions: RawRecord[][] = [];
-  readonly #versions = new MetadataFileVersions(this.store.warehouse, memoryTopic);
+  readonly #versions = new FileMetadataStore(this.store.warehouse, memoryTableTopic);
   readonly #world = createSimulation({ seed: 1 }).world("writer");
   readonly #appender: RecordAppender;
 
@@ -59,14 +64,14 @@ export class MemoryTable {
       return { id: Number(id), guid: undefined, source };
     };
     this.#appender = new RecordAppender({
-      ...{ name: memoryTopic, topic: memoryTopic, listedColumns: options.listedColumns ?? "" },
+      ...{ name: memoryTableTopic, topic: memoryTableTopic, listedColumns: options.listedColumns ?? "" },
       ...{ versions: this.#versions, clock: this.#world.clock, random: this.#world.random, logger: silentLogger },
       reader: {
         read: (from, how) => this.#read(from, how),
         partitions: async () => [],
         deleteRetentionMs: async () => 0,
       },
-      values: registryValues({ get, load: () => undefined }),
+      values: createRegistryValueReader({ get, load: () => undefined }),
       keysMax: () => 1000,
     });
   }
@@ -75,8 +80,8 @@ export class MemoryTable {
   encoder(schemaType: StoredSchema["source"]["schemaType"], schema: string | object): (plain: unknown) => Buffer {
     const text = typeof schema === "string" ? schema : JSON.stringify(schema);
     const source = { schemaType, schema: text, references: [], dependencies: new Map() };
-    const { encoder, prefix } = schemaWriterOf({ id: this.schemas.push(source), guid: undefined, source });
-    return (plain) => Buffer.from(encoder.encode(plain, prefix, new Slab()));
+    const { encoder, prefix } = createSchemaWriter({ id: this.schemas.push(source), guid: undefined, source });
+    return (plain) => Buffer.from(encoder.encode(plain, prefix, new SlabAllocator()));
   }
 
   /** Adds the records to the topic, and commits everything that the table lacks. */
@@ -87,7 +92,7 @@ export class MemoryTable {
     );
     for (;;) {
       const version = (await this.#versions.load()) ?? (await this.#versions.create(this.#empty()));
-      const progress = progressOf(positionsOf(version.metadata), ranges, new Map());
+      const progress = tableProgressOf(partitionPositionsOf(version.metadata), ranges, new Map());
       if (progress.behind.size === 0) return;
       if ((await this.#appender.append(version, progress)) === undefined) throw new Error("a commit made no progress");
     }
@@ -106,8 +111,8 @@ export class MemoryTable {
 
   #empty(): TableMetadata {
     const { isLatest = false, mapping = 2 } = this.#options;
-    const owner = { uuid: "u", topic: memoryTopic, topicId: "1", location: this.#versions.location, nowMs: 0 };
-    return newMetadata({
+    const owner = { uuid: "u", topic: memoryTableTopic, topicId: "1", location: this.#versions.location, nowMs: 0 };
+    return createTableMetadata({
       ...owner,
       isLatest,
       mapping,
@@ -116,7 +121,7 @@ export class MemoryTable {
     });
   }
 
-  async #read(from: ReadonlyMap<number, { readonly offset: number }>, how: ReadOptions): Promise<ReadResult> {
+  async #read(from: ReadonlyMap<number, { readonly offset: number }>, how: TopicReadOptions): Promise<TopicReadResult> {
     const { scans = true, recordsMax = Number.POSITIVE_INFINITY } = this.#options;
     const records: DecodedRecord[] = [];
     const offsets = new Map<number, number>();
@@ -137,7 +142,7 @@ export class MemoryTable {
 
   /** The types of the records' fields, by name. */
   async columns(): Promise<Record<string, string>> {
-    const own = columnsOf(await this.metadata()).filter(({ name }) => !name.startsWith("kafka_"));
+    const own = columnStatesOf(await this.metadata()).filter(({ name }) => !name.startsWith("kafka_"));
     return Object.fromEntries(own.map(({ name, type }) => [name, type]));
   }
 
@@ -145,17 +150,19 @@ export class MemoryTable {
   async rows(...more: readonly string[]): Promise<Record<string, Cell>[]> {
     const [{ warehouse }, metadata] = [this.store, await this.metadata()];
     const columns = currentSchema(metadata).fields;
-    const manifests = await currentManifests(warehouse, metadata);
-    const deleted = await deletedRows(warehouse, manifests);
+    const manifests = await readCurrentManifests(warehouse, metadata);
+    const deleted = await readDeletedRows(warehouse, manifests);
     const rows: Record<string, Cell>[] = [];
     for (const { data_file: file } of manifests
       .filter((each) => !isDeleteManifest(each))
       .flatMap(({ entries }) => entries))
-      for (const cells of liveRows(await warehouse.read(file.file_path), columns, deleted?.get(file.file_path)))
+      for (const cells of readLiveRows(await warehouse.read(file.file_path), columns, deleted?.get(file.file_path)))
         for (const row of cells[0]?.keys() ?? [])
           rows.push(Object.fromEntries(columns.map(({ name }, index) => [name, cells[index]?.[row] ?? null])));
     const order = (row: Record<string, Cell>) => Number(row.kafka_partition) * 1e9 + Number(row.kafka_offset);
-    const shown = columns.filter((column) => !isRecordColumn(column) || ["kafka_unfit", ...more].includes(column.name));
+    const shown = columns.filter(
+      (column) => !isKafkaMetadataColumn(column) || ["kafka_unfit", ...more].includes(column.name),
+    );
     return rows
       .sort((one, other) => order(one) - order(other))
       .map((row) =>
@@ -166,7 +173,7 @@ export class MemoryTable {
   /** Resolves to the number of files that were merged. */
   merge(): Promise<number> {
     const { random, clock } = this.#world;
-    return mergeFiles({
+    return mergeDataFiles({
       ...{ warehouse: this.store.warehouse, versions: this.#versions, random },
       clock: { ...clock, nowMs: () => 1, defer: (next) => next() },
       exclusively: (work) => work(),

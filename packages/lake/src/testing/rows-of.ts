@@ -1,15 +1,15 @@
 /** Reads a whole table from its files, with another program's reader for Parquet. */
 import { zstdDecompressSync } from "node:zlib";
 import { parquetReadObjects } from "hyparquet";
-import { entryStatus, manifestContent, readManifest, readManifestList } from "../files/manifest.ts";
-import { MetadataFileVersions } from "../table/stored-versions.ts";
+import { manifestContentTypes, manifestEntryStatus, readManifest, readManifestList } from "../files/manifest.ts";
+import { FileMetadataStore } from "../table/file-metadata-store.ts";
 import { currentSnapshot, type TableMetadata } from "../table/table-metadata.ts";
 import type { Warehouse } from "../table/warehouse.ts";
 
 type Row = Record<string, unknown>;
 
 export async function readTableRows(warehouse: Warehouse, table: string): Promise<Row[]> {
-  const version = await new MetadataFileVersions(warehouse, table).load();
+  const version = await new FileMetadataStore(warehouse, table).load();
   return version === undefined ? [] : readSnapshotRows(warehouse, version.metadata);
 }
 
@@ -23,9 +23,9 @@ export async function readSnapshotRows(
   const deleted: string[] = [];
   for (const { manifest_path, content } of await readManifestList(await warehouse.read(snapshot["manifest-list"]))) {
     for (const { status, data_file } of await readManifest(await warehouse.read(manifest_path))) {
-      if (status === entryStatus.deleted) continue;
+      if (status === manifestEntryStatus.deleted) continue;
       const found = await readFile(warehouse, data_file.file_path);
-      if (content === manifestContent.data)
+      if (content === manifestContentTypes.data)
         for (const [position, row] of found.entries()) rows.set(`${data_file.file_path} ${position}`, row);
       else deleted.push(...found.map(({ file_path, pos }) => `${file_path} ${pos}`));
     }

@@ -1,13 +1,13 @@
 /** What a table's readers should know about its records. Commits store it in properties, and `samsa tables` shows it. */
-import { isNested, mapTypeMembers, type Type } from "@samsa/values";
+import { isNestedType, mapTypeMembers, type Type } from "@samsa/values";
 import type { DecodedRecord } from "../columns/decoded-record.ts";
-import { declaredTypes } from "../columns/schema-evolution.ts";
-import { missingOrderColumn } from "../latest/required-columns.ts";
-import { isTruncated, lastTruncateRecords } from "../latest/truncations.ts";
-import { branchProblems, rollbackProblem } from "../table/replaced-columns.ts";
+import { countRecordsByFieldTypes } from "../columns/schema-evolution.ts";
+import { findMissingOrderColumn } from "../latest/required-columns.ts";
+import { isRecordTruncated, lastTruncateRecords } from "../latest/truncations.ts";
+import { outdatedBranchProblems, rollbackProblem } from "../table/replaced-columns.ts";
 import { requiredValuesWarning } from "../table/required-values.ts";
 import { rollbackWarning } from "../table/rollbacks.ts";
-import { featureWarnings } from "../table/supported-features.ts";
+import { ignoredFeatureWarnings } from "../table/supported-features.ts";
 import type { TableMetadata } from "../table/table-metadata.ts";
 import { compactionWarning } from "./compacted-records.ts";
 
@@ -28,7 +28,7 @@ export function warningProperties(
   { names, partitions }: { readonly names: ReadonlySet<string>; readonly partitions: number },
 ): Record<string, string> {
   const cut = new Set<string>(JSON.parse(properties[cutProperty] ?? "[]"));
-  for (const types of declaredTypes(records).keys())
+  for (const types of countRecordsByFieldTypes(records).keys())
     for (const [name, type] of types) if (names.has(name) && hasNanoseconds(type)) cut.add(name);
   const unapplied = records.reduce((sum, { isUnapplied }) => sum + Number(isUnapplied === true), 0);
   const truncation = partitions > 1 ? records.findLast(({ isTruncation }) => isTruncation === true) : undefined;
@@ -46,14 +46,14 @@ function keyFormsAfter(stored: string, records: readonly DecodedRecord[]): strin
   const truncations = lastTruncateRecords(records);
   const forms = new Set<string>(truncations.length > 0 ? [] : JSON.parse(stored));
   // Partitions are read one after the other, and the earlier form must come first.
-  const keyed = records.filter((record) => record.keyForm !== undefined && !isTruncated(truncations, record));
+  const keyed = records.filter((record) => record.keyForm !== undefined && !isRecordTruncated(truncations, record));
   for (const { keyForm = "" } of keyed.sort((one, other) => one.timestampMs - other.timestampMs))
     if (forms.size < 2) forms.add(keyForm.slice(0, keyFormLengthMax));
   return JSON.stringify([...forms]);
 }
 
 function hasNanoseconds(type: Type, seen = new Set<Type>()): boolean {
-  if (!isNested(type)) return "digits" in type && type.digits === 9;
+  if (!isNestedType(type)) return "digits" in type && type.digits === 9;
   if (seen.has(type)) return false;
   seen.add(type);
   let found = false;
@@ -66,16 +66,16 @@ function hasNanoseconds(type: Type, seen = new Set<Type>()): boolean {
 
 export function tableWarningsOf(metadata: TableMetadata): readonly string[] {
   const { properties } = metadata;
-  const missing = missingOrderColumn(metadata);
+  const missing = findMissingOrderColumn(metadata);
   const { [cutProperty]: cut, [unappliedProperty]: unapplied, [truncationProperty]: truncatedMs } = properties;
   const [firstKey, laterKey] = JSON.parse(properties[keyFormsProperty] ?? "[]") as readonly string[];
   return [
     rollbackProblem(metadata),
     rollbackWarning(metadata),
     compactionWarning(metadata),
-    ...branchProblems(metadata),
+    ...outdatedBranchProblems(metadata),
     requiredValuesWarning(metadata),
-    ...featureWarnings(metadata),
+    ...ignoredFeatureWarnings(metadata),
     properties[ignoredTruncationProperty] &&
       "The source table was truncated. A table of an earlier release keeps the earlier rows: delete them in an engine, or replace the table with --replace-table.",
     missing &&

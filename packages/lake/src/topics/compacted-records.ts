@@ -3,7 +3,7 @@
  * has that table, and only on Samsa's brokers. Each offset has a record or a marker until compaction removes it, so a gap
  * shows that. Gaps are usual only among the records from before the table.
  */
-import { offsetsOf, type TableMetadata } from "../table/table-metadata.ts";
+import { committedOffsetsOf, type TableMetadata } from "../table/table-metadata.ts";
 
 /** The time of the table's first commit, and the end offset that each partition had then. */
 interface FirstRead {
@@ -35,7 +35,7 @@ export async function compactionProperties(
   // A table of an earlier release counts from its offsets on.
   const firstRead: FirstRead =
     stored === undefined
-      ? { startMs: check.nowMs, ends: Object.fromEntries([...check.ends, ...offsetsOf(metadata)]) }
+      ? { startMs: check.nowMs, ends: Object.fromEntries([...check.ends, ...committedOffsetsOf(metadata)]) }
       : JSON.parse(stored);
   return {
     ...(stored === undefined && { [firstReadProperty]: JSON.stringify(firstRead) }),

@@ -3,30 +3,30 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Column } from "../columns/column.ts";
 import { readManifestList, writeManifestList } from "../files/manifest.ts";
-import { expiredSnapshots } from "../maintenance/expire-snapshots.ts";
-import { removeOrphans } from "../maintenance/remove-orphans.ts";
+import { planSnapshotExpiration } from "../maintenance/expire-snapshots.ts";
+import { removeOrphanFiles } from "../maintenance/remove-orphans.ts";
 import { addedManifestEntry } from "../table/data-files.ts";
-import { currentManifests } from "../table/live-files.ts";
-import { storeDeletes } from "../table/row-deletes.ts";
-import { snapshotChange } from "../table/snapshot-changes.ts";
-import { MetadataFileVersions } from "../table/stored-versions.ts";
-import { featureProblem } from "../table/supported-features.ts";
-import { createdProperty, currentSchema, currentSnapshot, type TableSchema } from "../table/table-metadata.ts";
+import { FileMetadataStore } from "../table/file-metadata-store.ts";
+import { readCurrentManifests } from "../table/live-files.ts";
+import { storePositionDeletes } from "../table/row-deletes.ts";
+import { prepareSnapshotCommit } from "../table/snapshot-changes.ts";
+import { unsupportedFeatureProblem } from "../table/supported-features.ts";
+import { createdMsProperty, currentSchema, currentSnapshot, type TableSchema } from "../table/table-metadata.ts";
 import type { MetadataUpdate } from "../table/updates.ts";
-import { MemoryTable, type MemoryTableOptions, memoryTopic } from "../testing/memory-table.ts";
+import { MemoryTable, type MemoryTableOptions, memoryTableTopic } from "../testing/memory-table.ts";
 import {
-  commit,
-  commitFiles,
-  commitInCatalog,
-  dropColumn,
-  engineWorld,
-  rollback,
-  schemaChange,
+  commitAsOtherEngine,
+  commitFilesAsOtherEngine,
+  commitThroughCatalog,
+  dropColumnUpdates,
+  otherEngineWorld,
+  rollbackUpdates,
+  schemaChangeUpdates,
 } from "../testing/other-engine.ts";
 import { tableWarningsOf } from "./commit-warnings.ts";
 import { TableWriter } from "./table-writer.ts";
 
-const { random } = engineWorld;
+const { random } = otherEngineWorld;
 /** The id of the first column for a field. */
 const idOfN = 7;
 
@@ -40,18 +40,18 @@ const warnings = async (table: MemoryTable) => tableWarningsOf(await table.metad
 const schemaOf = async (table: MemoryTable) => currentSchema(await table.metadata());
 const snapshotOf = async (table: MemoryTable) => currentSnapshot(await table.metadata()) ?? assert.fail();
 const changeN = (table: MemoryTable, change: object, members?: Partial<TableSchema>) =>
-  schemaChange(table, (column): Column => (column.name === "n" ? { ...column, ...change } : column), members);
+  schemaChangeUpdates(table, (column): Column => (column.name === "n" ? { ...column, ...change } : column), members);
 const entriesOf = async (table: MemoryTable) =>
-  (await currentManifests(table.store.warehouse, await table.metadata())).flatMap(({ entries }) => entries);
+  (await readCurrentManifests(table.store.warehouse, await table.metadata())).flatMap(({ entries }) => entries);
 
 async function branch(table: MemoryTable): Promise<readonly MetadataUpdate[]> {
-  return (await rollback(table)).map((update) => ({ ...update, "ref-name": "audit" }));
+  return (await rollbackUpdates(table)).map((update) => ({ ...update, "ref-name": "audit" }));
 }
 
 for (const value of ["{}", '{"n":null}', '{"n":"text"}', "no JSON"])
   test(`a required column becomes optional, with a warning, in the commit of the record ${value}`, async () => {
     const table = await tableWithRow();
-    await commitInCatalog(table, await changeN(table, { required: true }, { "identifier-field-ids": [idOfN] }));
+    await commitThroughCatalog(table, await changeN(table, { required: true }, { "identifier-field-ids": [idOfN] }));
     await table.send('{"n":2}');
     assert.equal((await schemaOf(table)).fields[0]?.required, true);
     await table.send(value);
@@ -65,7 +65,7 @@ for (const value of ["{}", '{"n":null}', '{"n":"text"}', "no JSON"])
 test("a column that becomes optional again restores the earlier schema, as Iceberg's Java catalogs do", async () => {
   const table = await tableWithRow();
   const { "schema-id": id } = await schemaOf(table);
-  await commitInCatalog(table, await changeN(table, { required: true }));
+  await commitThroughCatalog(table, await changeN(table, { required: true }));
   await table.send("{}");
   assert.deepEqual([(await schemaOf(table))["schema-id"], (await snapshotOf(table))["schema-id"]], [id, id]);
 });
@@ -73,7 +73,7 @@ test("a column that becomes optional again restores the earlier schema, as Icebe
 test("text of plain JSON is in kafka_unfit after an engine has changed its column to binary", async () => {
   const table = new MemoryTable();
   await table.send('{"n":"abcd"}');
-  await commitInCatalog(table, await changeN(table, { type: "binary" }));
+  await commitThroughCatalog(table, await changeN(table, { type: "binary" }));
   await table.send('{"n":"abcd"}');
   assert.deepEqual((await table.rows())[1], { kafka_unfit: '{"n":"abcd"}' });
 });
@@ -81,7 +81,7 @@ test("text of plain JSON is in kafka_unfit after an engine has changed its colum
 test("new and widened columns keep the other members of the schema, and an identifier field keeps its id", async () => {
   const table = await tableWithRow();
   const members = { "identifier-field-ids": [idOfN], owner: "mia" };
-  await commitInCatalog(table, await changeN(table, { required: true }, members));
+  await commitThroughCatalog(table, await changeN(table, { required: true }, members));
   await table.send('{"n":2,"m":1}');
   await table.send('{"n":3,"m":0.5}');
   assert.partialDeepStrictEqual(await schemaOf(table), members);
@@ -98,7 +98,7 @@ for (const [feature, change, warning] of [
   test(`a column with ${feature} is reported, and commits keep it`, async () => {
     const table = await tableWithRow();
     assert.equal(await warnings(table), "");
-    await commitInCatalog(table, await changeN(table, change));
+    await commitThroughCatalog(table, await changeN(table, change));
     await table.send('{"n":0.5,"m":1}');
     assert.partialDeepStrictEqual((await schemaOf(table)).fields[0], change);
     assert.match(await warnings(table), warning);
@@ -107,13 +107,13 @@ for (const [feature, change, warning] of [
 test("a column type change that is not an Iceberg promotion is rejected; in an external catalog it stops commits and merges", async () => {
   const table = new MemoryTable({ listedColumns: "n decimal(10,2)" });
   for (let n = 0; n < 4; n++) await table.send('{"n":12.30}');
-  await commitInCatalog(table, await changeN(table, { type: "decimal(10,2)" }));
+  await commitThroughCatalog(table, await changeN(table, { type: "decimal(10,2)" }));
   const updates = await changeN(table, { type: "decimal(12, 4)" });
-  await assert.rejects(commitInCatalog(table, updates), /column n cannot change/);
-  await commit(table, updates);
+  await assert.rejects(commitThroughCatalog(table, updates), /column n cannot change/);
+  await commitAsOtherEngine(table, updates);
   await assert.rejects(table.merge(), /column n cannot change/);
   await assert.rejects(table.send('{"n":1}'), /column n cannot change/);
-  await commitInCatalog(table, await changeN(table, { type: "decimal(12, 2)" }));
+  await commitThroughCatalog(table, await changeN(table, { type: "decimal(12, 2)" }));
   await table.send();
   assert.equal(await table.merge(), 5);
 });
@@ -121,9 +121,12 @@ test("a column type change that is not an Iceberg promotion is rejected; in an e
 test("format version 1, encryption and a partitioned spec 0 block commits; other partition specs and sort orders only warn", async () => {
   const metadata = await (await tableWithRow()).metadata();
   const fields = [{ "source-id": idOfN }];
-  assert.match(featureProblem({ ...metadata, "format-version": 1 }) ?? "", /version 1/);
-  assert.match(featureProblem({ ...metadata, properties: { "encryption.key-id": "k" } }) ?? "", /encrypt/);
-  assert.match(featureProblem({ ...metadata, "partition-specs": [{ "spec-id": 0, fields }] }) ?? "", /spec 0/);
+  assert.match(unsupportedFeatureProblem({ ...metadata, "format-version": 1 }) ?? "", /version 1/);
+  assert.match(unsupportedFeatureProblem({ ...metadata, properties: { "encryption.key-id": "k" } }) ?? "", /encrypt/);
+  assert.match(
+    unsupportedFeatureProblem({ ...metadata, "partition-specs": [{ "spec-id": 0, fields }] }) ?? "",
+    /spec 0/,
+  );
   const specs = [...(metadata["partition-specs"] ?? []), { "spec-id": 1, fields }];
   const changed = {
     ...metadata,
@@ -131,19 +134,19 @@ test("format version 1, encryption and a partitioned spec 0 block commits; other
     "default-spec-id": 1,
     "sort-orders": [{ "order-id": 0, fields }],
   };
-  assert.equal(featureProblem(changed), undefined);
+  assert.equal(unsupportedFeatureProblem(changed), undefined);
   assert.match(tableWarningsOf(changed).join(), /not partitioned.*not sorted/);
 });
 
 test("a table without kafka_unfit reports that values are lost", async () => {
   const table = await tableWithRow();
-  await commitInCatalog(table, await dropColumn(table, "kafka_unfit"));
+  await commitThroughCatalog(table, await dropColumnUpdates(table, "kafka_unfit"));
   assert.match(await warnings(table), /kafka_unfit was dropped/);
 });
 
 test("a column is not widened while the table has another branch, and the wider value goes to kafka_unfit", async () => {
   const table = await tableWithRow();
-  await commitInCatalog(table, await branch(table));
+  await commitThroughCatalog(table, await branch(table));
   await table.send('{"n":0.5}');
   assert.deepEqual(await table.rows(), [{ n: 1 }, { kafka_unfit: '{"n":0.5}' }]);
 });
@@ -152,8 +155,8 @@ test("a branch from before a column was widened is rejected; in an external cata
   const table = await tableWithRow();
   const updates = await branch(table);
   await table.send('{"n":0.5}');
-  await assert.rejects(commitInCatalog(table, updates), /n is NULL in the branch audit/);
-  await commit(table, updates);
+  await assert.rejects(commitThroughCatalog(table, updates), /n is NULL in the branch audit/);
+  await commitAsOtherEngine(table, updates);
   assert.match(await warnings(table), /n is NULL in the branch audit/);
 });
 
@@ -162,29 +165,32 @@ test("a data file with the schema from before a column was widened is rejected; 
   const entries = (await entriesOf(table)).map(({ data_file }) => addedManifestEntry(data_file));
   await table.send('{"n":0.5}');
   const snapshot = { operation: "append", entries, schema: await schemaOf(table), nowMs: 1 } as const;
-  const { updates } = await snapshotChange(
+  const { updates } = await prepareSnapshotCommit(
     { warehouse: table.store.warehouse, random },
     await table.metadata(),
     snapshot,
   );
-  await assert.rejects(commitInCatalog(table, updates), /column n is NULL in the rows of/);
-  await commit(table, updates);
+  await assert.rejects(commitThroughCatalog(table, updates), /column n is NULL in the rows of/);
+  await commitAsOtherEngine(table, updates);
   await assert.rejects(table.merge(), /column n is NULL in the rows of/);
 });
 
 test("a rollback that removes records is reported, even after later commits; one that only undoes a file merge is not", async () => {
   const table = await tableWithRow();
-  const first = await rollback(table);
+  const first = await rollbackUpdates(table);
   for (const n of [2, 3, 4]) await table.send(`{"n":${n}}`);
-  const unmerged = await rollback(table);
+  const unmerged = await rollbackUpdates(table);
   await table.merge();
-  await commitInCatalog(table, unmerged);
+  await commitThroughCatalog(table, unmerged);
   assert.equal(await warnings(table), "");
-  await commitInCatalog(table, first);
+  await commitThroughCatalog(table, first);
   assert.match(await warnings(table), /rolled the table back/);
   await table.send('{"n":5}');
   assert.match(await warnings(table), /rolled the table back/);
-  await assert.rejects(commitInCatalog(table, [{ action: "remove-snapshot-ref", "ref-name": "main" }]), /no current/);
+  await assert.rejects(
+    commitThroughCatalog(table, [{ action: "remove-snapshot-ref", "ref-name": "main" }]),
+    /no current/,
+  );
 });
 
 test("commits keep the fields of other engines in manifests, manifest lists, summaries and the main branch", async () => {
@@ -192,7 +198,7 @@ test("commits keep the fields of other engines in manifests, manifest lists, sum
   const { warehouse } = table.store;
   const own = (await entriesOf(table))[0]?.data_file ?? assert.fail();
   const more = { nan_value_counts: [{ key: idOfN, value: 2 }], split_offsets: [4], sort_order_id: 1 };
-  await commitFiles(table, {
+  await commitFilesAsOtherEngine(table, {
     entries: [addedManifestEntry({ ...own, ...more, file_path: "other.orc", file_format: "ORC" })],
   });
   for (const n of [2, 3, 4]) await table.send(`{"n":${n}}`);
@@ -211,7 +217,7 @@ test("commits keep the fields of other engines in manifests, manifest lists, sum
     await writeManifestList(listed, { id: 1, parentId: 0, sequenceNumber: 1 }),
   );
   const snapshot = { ...parent, "snapshot-id": 7, "sequence-number": 99, summary: { "total-equality-deletes": "3" } };
-  await commit(table, [
+  await commitAsOtherEngine(table, [
     { action: "add-snapshot", snapshot },
     { action: "set-snapshot-ref", "ref-name": "main", type: "branch", "snapshot-id": 7, "min-snapshots-to-keep": 500 },
   ]);
@@ -238,7 +244,7 @@ test("snapshot expiry honors retention settings, keeps staged snapshots, and rem
   const main = { type: "branch", "snapshot-id": 200 };
   const expired = async (change: object) => {
     const all = { ...metadata, snapshots: [first, ...later], "current-snapshot-id": 200, refs: { main }, ...change };
-    const [update] = await expiredSnapshots(table.store.warehouse, all, nowMs);
+    const [update] = await planSnapshotExpiration(table.store.warehouse, all, nowMs);
     return update?.action === "remove-snapshots" ? update["snapshot-ids"] : [];
   };
   const ids = await expired({});
@@ -253,19 +259,22 @@ test("orphan removal keeps files older than the table, and files that a manifest
   const table = await tableWithRow();
   const { warehouse } = table.store;
   for (const ms of [99, 100])
-    await storeDeletes({ warehouse, random }, await table.metadata(), new Map([["a", new Set([0])]]), ms);
-  const { data_file: file } = await storeDeletes(
+    await storePositionDeletes({ warehouse, random }, await table.metadata(), new Map([["a", new Set([0])]]), ms);
+  const { data_file: file } = await storePositionDeletes(
     { warehouse, random },
     await table.metadata(),
     new Map([["a", new Set([0])]]),
     101,
   );
-  await commitFiles(table, {
+  await commitFilesAsOtherEngine(table, {
     entries: [],
     deletes: [addedManifestEntry({ ...file, file_path: file.file_path.replace(/:\/+/, "a:/") })],
   });
-  await commit(table, [{ action: "set-properties", updates: { [createdProperty]: "100" } }]);
-  assert.equal(await removeOrphans(warehouse, new MetadataFileVersions(warehouse, memoryTopic), 2 * 86_400_000), 1);
+  await commitAsOtherEngine(table, [{ action: "set-properties", updates: { [createdMsProperty]: "100" } }]);
+  assert.equal(
+    await removeOrphanFiles(warehouse, new FileMetadataStore(warehouse, memoryTableTopic), 2 * 86_400_000),
+    1,
+  );
 });
 
 test("a latest-row table of an earlier release reports a redefined key and a truncate record", async () => {
@@ -279,12 +288,12 @@ test("a latest-row table of an earlier release reports a redefined key and a tru
 
 test("a table still warns of a rollback after an engine has merged files and expired the earlier snapshots", async () => {
   const table = await tableWithRow();
-  const back = await rollback(table);
+  const back = await rollbackUpdates(table);
   await table.send('{"n":2}');
-  await commitInCatalog(table, back);
+  await commitThroughCatalog(table, back);
   const ids = (await table.metadata()).snapshots.map((each) => each["snapshot-id"]);
-  await commitFiles(table, { entries: [] });
-  await commitInCatalog(table, [{ action: "remove-snapshots", "snapshot-ids": ids }]);
+  await commitFilesAsOtherEngine(table, { entries: [] });
+  await commitThroughCatalog(table, [{ action: "remove-snapshots", "snapshot-ids": ids }]);
   assert.match(await warnings(table), /rolled the table back/);
 });
 
@@ -293,18 +302,24 @@ test("the catalog refuses a branch or a tag without its snapshot", async () => {
   const [audit, { "snapshot-id": id }] = [await branch(table), await snapshotOf(table)];
   const expiry = { action: "remove-snapshots", "snapshot-ids": [id] } as const;
   await table.send('{"n":2}');
-  await commitInCatalog(table, audit);
-  await assert.rejects(commitInCatalog(table, [expiry]), /audit would have no snapshot/);
-  await commitInCatalog(table, [expiry, { action: "remove-snapshot-ref", "ref-name": "audit" }]);
-  await assert.rejects(commitInCatalog(table, audit), /audit would have no snapshot/);
+  await commitThroughCatalog(table, audit);
+  await assert.rejects(commitThroughCatalog(table, [expiry]), /audit would have no snapshot/);
+  await commitThroughCatalog(table, [expiry, { action: "remove-snapshot-ref", "ref-name": "audit" }]);
+  await assert.rejects(commitThroughCatalog(table, audit), /audit would have no snapshot/);
 });
 
 test("rebuilding a table keeps gc.enabled and history.expire.*, and drops the other properties that engines have set", async () => {
   const table = await tableWithRow();
   const kept = { "gc.enabled": "false", "history.expire.min-snapshots-to-keep": "500" };
-  await commitInCatalog(table, [{ action: "set-properties", updates: { ...kept, comment: "old" } }]);
-  const versions = new MetadataFileVersions(table.store.warehouse, memoryTopic);
-  const options = { topic: memoryTopic, topicId: "1", kafka: { cluster: { world: engineWorld } }, versions, random };
+  await commitThroughCatalog(table, [{ action: "set-properties", updates: { ...kept, comment: "old" } }]);
+  const versions = new FileMetadataStore(table.store.warehouse, memoryTableTopic);
+  const options = {
+    topic: memoryTableTopic,
+    topicId: "1",
+    kafka: { cluster: { world: otherEngineWorld } },
+    versions,
+    random,
+  };
   await new TableWriter({ ...options, committed: () => {} } as never).replace({ upgrade: false });
   const properties = Object.entries((await table.metadata()).properties);
   assert.deepEqual(Object.fromEntries(properties.filter(([name]) => !name.startsWith("samsa."))), kept);

@@ -6,7 +6,7 @@
  * counts as missed.
  */
 import { LakeError } from "../lake-error.ts";
-import { offsetsOf, type TableMetadata } from "../table/table-metadata.ts";
+import { committedOffsetsOf, type TableMetadata } from "../table/table-metadata.ts";
 
 export interface PartitionPosition {
   readonly offset: number;
@@ -18,13 +18,13 @@ export interface PartitionPosition {
 export type PartitionPositions = ReadonlyMap<number, PartitionPosition>;
 
 /** What the leader of this epoch has: committed records from `start` up to `end` (exclusive). */
-export interface PartitionRange {
+export interface PartitionOffsetRange {
   readonly start: number;
   readonly end: number;
   readonly leaderEpoch: number;
 }
 
-export type OffsetRangesByPartition = ReadonlyMap<number, PartitionRange>;
+export type OffsetRangesByPartition = ReadonlyMap<number, PartitionOffsetRange>;
 
 /** Numbers of offsets. Not every offset has a record. */
 export interface LostOffsets {
@@ -52,9 +52,9 @@ const epochPrefix = "samsa.leader.epoch.";
 const missedProperty = "samsa.missed.records";
 const truncatedProperty = "samsa.truncated.records";
 
-export function positionsOf(metadata: TableMetadata): PartitionPositions {
+export function partitionPositionsOf(metadata: TableMetadata): PartitionPositions {
   return new Map(
-    Array.from(offsetsOf(metadata), ([partition, offset]) => {
+    Array.from(committedOffsetsOf(metadata), ([partition, offset]) => {
       const [epoch, ofOffset] = metadata.properties[`${epochPrefix}${partition}`]?.split("@") ?? [];
       return [partition, { offset, leaderEpoch: Number(ofOffset) === offset ? Number(epoch) : -1 }];
     }),
@@ -81,7 +81,7 @@ export function positionProperties(
 }
 
 /** `epochEnds`: where the epochs of those positions end in the log that are from earlier leaders. */
-export function progressOf(
+export function tableProgressOf(
   positions: PartitionPositions,
   ranges: OffsetRangesByPartition,
   epochEnds: ReadonlyMap<number, number>,

@@ -2,35 +2,35 @@
 import type { Clock, Logger, Random } from "@samsa/env";
 import type { DecodedRecord, FieldTypes } from "../columns/decoded-record.ts";
 import { evolveColumns } from "../columns/schema-evolution.ts";
-import { tableRows } from "../columns/table-rows.ts";
-import type { ParquetFile } from "../files/parquet-file.ts";
+import { toTableRows } from "../columns/table-rows.ts";
+import type { ParquetFileWriter } from "../files/parquet-file.ts";
 import { LakeError } from "../lake-error.ts";
 import { KeyIndex } from "../latest/key-index.ts";
-import { type LatestRecords, latestRecords } from "../latest/latest-records.ts";
+import { type LatestRecordsPerKey, selectLatestRecordsPerKey } from "../latest/latest-records.ts";
 import { PartitionOrder } from "../latest/partition-order.ts";
-import { lacksKeyColumn, missingOrderColumn } from "../latest/required-columns.ts";
-import { isTruncated, lastTruncateRecords, withTruncatedRows } from "../latest/truncations.ts";
-import { withUnchangedValues } from "../latest/unchanged-values.ts";
-import { widenColumns, widerTypes } from "../maintenance/widen-columns.ts";
+import { findMissingOrderColumn, lacksKeyColumn } from "../latest/required-columns.ts";
+import { isRecordTruncated, lastTruncateRecords, withTruncatedRowsDeleted } from "../latest/truncations.ts";
+import { fillUnchangedValues } from "../latest/unchanged-values.ts";
+import { findWiderColumnTypes, widenColumns } from "../maintenance/widen-columns.ts";
 import { appendRows } from "../table/append-rows.ts";
 import { rollbackProblem } from "../table/replaced-columns.ts";
-import { featureProblem } from "../table/supported-features.ts";
+import { unsupportedFeatureProblem } from "../table/supported-features.ts";
 import {
   currentSchema,
   keepsOnlyLatestRows,
   type TableMetadata,
   typeMappingVersionOf,
 } from "../table/table-metadata.ts";
-import type { TableVersion, TableVersions } from "../table/table-versions.ts";
+import type { TableMetadataStore, TableVersion } from "../table/table-versions.ts";
 import { RecordDecoder } from "../values/record-decoder.ts";
-import { registryProperties, valueReaderFor } from "../values/registry-use.ts";
-import { RowScanner } from "../values/row-scanner.ts";
+import { registryUseProperties, valueReaderForTable } from "../values/registry-use.ts";
+import { JsonToParquetScanner } from "../values/row-scanner.ts";
 import type { ValueReader } from "../values/value-reader.ts";
 import { warningProperties } from "./commit-warnings.ts";
 import { compactionProperties } from "./compacted-records.ts";
 import { parseDeclaredTypes } from "./declared-types.ts";
 import { positionProperties, type TableProgress } from "./positions.ts";
-import type { ReadResult, TopicReader } from "./topic-reader.ts";
+import type { TopicReader, TopicReadResult } from "./topic-reader.ts";
 
 export interface RecordAppenderOptions {
   /** The name of the table. */
@@ -38,7 +38,7 @@ export interface RecordAppenderOptions {
   readonly topic: string;
   /** The names and types of `--columns`; empty for none. */
   readonly listedColumns: string;
-  readonly versions: TableVersions;
+  readonly versions: TableMetadataStore;
   readonly reader: Pick<TopicReader, "read" | "partitions" | "deleteRetentionMs">;
   readonly values: ValueReader;
   readonly keysMax: () => number;
@@ -47,9 +47,9 @@ export interface RecordAppenderOptions {
   readonly logger: Logger;
 }
 
-interface NextRecords extends ReadResult {
+interface NextRecords extends TopicReadResult {
   /** The rows of the other records, which needed no decoding. */
-  readonly scanned?: ParquetFile;
+  readonly scanned?: ParquetFileWriter;
 }
 
 export class RecordAppender {
@@ -86,7 +86,7 @@ export class RecordAppender {
   async append(version: TableVersion, progress: TableProgress): Promise<TableVersion | undefined> {
     const { name, versions, reader, values, random, clock, logger, listedColumns } = this.#options;
     const { metadata } = version;
-    const problem = featureProblem(metadata) ?? rollbackProblem(metadata);
+    const problem = unsupportedFeatureProblem(metadata) ?? rollbackProblem(metadata);
     if (problem !== undefined) throw new LakeError("refused", problem);
     const listed = parseDeclaredTypes(typeMappingVersionOf(metadata) === 1 ? "" : listedColumns);
     const { records: all, offsets, gapEnds, scanned } = await this.#read(metadata, progress, listed);
@@ -109,13 +109,13 @@ export class RecordAppender {
       deleteRetentionMs: () => reader.deleteRetentionMs(),
     });
     const change = {
-      ...{ ...tableRows(columns, records), ...deletions, scanned },
+      ...{ ...toTableRows(columns, records), ...deletions, scanned },
       lastColumnId: lastId,
       offsets: new Map(Array.from(positions, ([partition, { offset }]) => [partition, offset])),
       properties: {
         ...positionProperties(metadata, positions, progress),
         ...compaction,
-        ...registryProperties(metadata, values, all, scanned?.rows),
+        ...registryUseProperties(metadata, values, all, scanned?.rows),
         ...warningProperties(metadata, all, { names, partitions: progress.ends.size }),
       },
     };
@@ -131,13 +131,13 @@ export class RecordAppender {
 
   async #read(metadata: TableMetadata, { behind, ends }: TableProgress, listed: FieldTypes): Promise<NextRecords> {
     const { name, topic, versions, reader } = this.#options;
-    const values = valueReaderFor(name, metadata, this.#options.values);
+    const values = valueReaderForTable(name, metadata, this.#options.values);
     const [mapping, isLatest] = [typeMappingVersionOf(metadata), keepsOnlyLatestRows(metadata)];
     const decoder = new RecordDecoder({ topic, values, mapping, isLatest, listed });
     if (behind.size === 0) return { records: [], offsets: new Map(), gapEnds: new Map() };
     if (!isLatest) {
       const isPlain = decoder.isPlain.bind(decoder);
-      const scanner = new RowScanner(currentSchema(metadata).fields, { mapping, listed, isPlain });
+      const scanner = new JsonToParquetScanner(currentSchema(metadata).fields, { mapping, listed, isPlain });
       return { ...(await reader.read(behind, { decoder, scan: scanner.add.bind(scanner) })), scanned: scanner.file };
     }
     if (lacksKeyColumn(metadata)) throw droppedColumnError(name, "kafka_key", "find the latest row of each key");
@@ -148,7 +148,7 @@ export class RecordAppender {
       const read = this.#order.cut(all, ends);
       if (read === undefined) continue;
       const table = { warehouse: versions.warehouse, metadata, index: this.#keys };
-      const records = await withUnchangedValues(table, read.records, { isLimited: all.records.length > from.size });
+      const records = await fillUnchangedValues(table, read.records, { isLimited: all.records.length > from.size });
       if (records !== undefined) {
         this.#rowsMax *= 2;
         return { ...all, ...read, records };
@@ -157,21 +157,21 @@ export class RecordAppender {
     }
   }
 
-  async #latest(metadata: TableMetadata, all: readonly DecodedRecord[]): Promise<LatestRecords> {
+  async #latest(metadata: TableMetadata, all: readonly DecodedRecord[]): Promise<LatestRecordsPerKey> {
     if (!keepsOnlyLatestRows(metadata)) return { records: all, deleted: new Map(), unfitDeleted: 0 };
     const truncations = lastTruncateRecords(all);
-    const missing = truncations.length === 0 ? undefined : missingOrderColumn(metadata);
+    const missing = truncations.length === 0 ? undefined : findMissingOrderColumn(metadata);
     if (missing !== undefined) throw droppedColumnError(this.#options.name, missing, "apply a truncate record");
-    const later = all.filter((record) => !isTruncated(truncations, record));
+    const later = all.filter((record) => !isRecordTruncated(truncations, record));
     const table = { warehouse: this.#options.versions.warehouse, metadata };
-    return withTruncatedRows(table, latestRecords(this.#keys, metadata, later), truncations);
+    return withTruncatedRowsDeleted(table, selectLatestRecordsPerKey(this.#keys, metadata, later), truncations);
   }
 
   /** Resolves to true if the records must be read again, because columns were replaced by wider ones. */
   async #widen(version: TableVersion, records: readonly DecodedRecord[], listed: FieldTypes): Promise<boolean> {
     const { versions, random, clock } = this.#options;
     const { metadata } = version;
-    const types = widerTypes(currentSchema(metadata).fields, records, {
+    const types = findWiderColumnTypes(currentSchema(metadata).fields, records, {
       mapping: typeMappingVersionOf(metadata),
       listed,
     });

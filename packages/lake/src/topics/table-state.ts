@@ -1,8 +1,8 @@
 /** What `samsa tables` and the console show of a table. */
 import { messageOf, ObjectStoreError } from "@samsa/env";
-import { type ColumnType, childrenOf } from "../columns/column.ts";
+import { type ColumnType, childColumnsOf } from "../columns/column.ts";
 import { nestedFieldCount, nestedFieldsMax } from "../columns/nested-evolution.ts";
-import { columnsMax, evolveColumns, initialColumns } from "../columns/schema-evolution.ts";
+import { evolveColumns, initialColumns, tableColumnsMax } from "../columns/schema-evolution.ts";
 import { LakeError } from "../lake-error.ts";
 import {
   currentSchema,
@@ -10,9 +10,9 @@ import {
   keepsOnlyLatestRows,
   type TableMetadata,
   type TableTopic,
-  topicOf,
+  topicOfTable,
   typeMappingVersionOf,
-  unfitProperty,
+  unfitRowsProperty,
 } from "../table/table-metadata.ts";
 import { tableWarningsOf } from "./commit-warnings.ts";
 import { parseDeclaredTypes } from "./declared-types.ts";
@@ -96,19 +96,19 @@ export async function tableStateOf({
   const unlisted = version === undefined ? [] : differentColumns(version.metadata, listedColumns);
   const listedWarning = `These columns do not have the types of --columns: ${unlisted.join(", ")}. samsa topics alter ${topic} --table${version && keepsOnlyLatestRows(version.metadata) ? " --latest" : ""}${name === topic ? "" : ` --table-name ${name}`} --replace-table fills the table again from the topic, with these types.`;
   // Whoever may read this topic sees its state, so that has no columns or keys of another topic's table.
-  const isOwn = version !== undefined && topicOf(version.metadata)?.topic === topic;
+  const isOwn = version !== undefined && topicOfTable(version.metadata)?.topic === topic;
   return {
     ...{ name, topic, topicId, lag, listedColumns },
     hasOutdatedColumns: version !== undefined && (typeMappingVersionOf(version.metadata) === 1 || unlisted.length > 0),
     location: writer.versions.location,
     uuid: version?.metadata["table-uuid"] ?? null,
     isLatest: version !== undefined && keepsOnlyLatestRows(version.metadata),
-    columns: isOwn ? columnsOf(version.metadata) : [],
+    columns: isOwn ? columnStatesOf(version.metadata) : [],
     // Deleted rows are in their files until these are merged.
     rows: count("total-records") - count("total-position-deletes"),
     files: count("total-data-files"),
     bytes: count("total-files-size"),
-    unfitRows: Number(version?.metadata.properties[unfitProperty] ?? 0),
+    unfitRows: Number(version?.metadata.properties[unfitRowsProperty] ?? 0),
     missedRecords: version === undefined ? 0 : lostOffsetsOf(version.metadata).missed,
     warnings: isOwn ? [...warningsOf(version.metadata), ...(unlisted.length > 0 ? [listedWarning] : [])] : [],
     problem: problem?.message ?? null,
@@ -127,9 +127,9 @@ function warningsOf(metadata: TableMetadata): readonly string[] {
     warnings.push(
       `The topic has lost up to ${truncated} records that the table has, for example in a recovery or an unclean election. Their rows remain, and new records have the same offsets.`,
     );
-  if (currentSchema(metadata).fields.length >= columnsMax)
+  if (currentSchema(metadata).fields.length >= tableColumnsMax)
     warnings.push(
-      `The table has reached the limit of ${columnsMax} columns, so new fields are in kafka_unfit. Columns that an engine drops make room.`,
+      `The table has reached the limit of ${tableColumnsMax} columns, so new fields are in kafka_unfit. Columns that an engine drops make room.`,
     );
   if (nestedFieldCount(currentSchema(metadata).fields) >= nestedFieldsMax)
     warnings.push(
@@ -159,12 +159,12 @@ function differentColumns(metadata: TableMetadata, listedColumns: string): reado
 
 function typeText(type: ColumnType): string {
   if (typeof type === "string") return type;
-  const members = childrenOf(type).map(
+  const members = childColumnsOf(type).map(
     (each) => `${type.type === "struct" ? `${each.name} ` : ""}${typeText(each.type)}`,
   );
   return `${type.type}<${members.join(", ")}>`;
 }
 
-export function columnsOf(metadata: TableMetadata): readonly ColumnState[] {
+export function columnStatesOf(metadata: TableMetadata): readonly ColumnState[] {
   return currentSchema(metadata).fields.map(({ name, type }) => ({ name, type: typeText(type) }));
 }

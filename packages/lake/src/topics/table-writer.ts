@@ -6,25 +6,25 @@ import { type Kafka, KafkaError } from "@samsa/client";
 import { type Clock, type Logger, type Random, sleep } from "@samsa/env";
 import { initialColumns } from "../columns/schema-evolution.ts";
 import { LakeError } from "../lake-error.ts";
-import { Maintenance } from "../maintenance/maintenance.ts";
+import { TableMaintenance } from "../maintenance/maintenance.ts";
 import {
-  newMetadata,
-  offsetsOf,
+  committedOffsetsOf,
+  createTableMetadata,
   type TableTopic,
   type TypeMappingVersion,
-  topicOf,
+  topicOfTable,
   typeMappingVersionOf,
 } from "../table/table-metadata.ts";
-import type { TableVersion, TableVersions } from "../table/table-versions.ts";
+import type { TableMetadataStore, TableVersion } from "../table/table-versions.ts";
 import type { ValueReader } from "../values/value-reader.ts";
 import {
   areOffsetRangesStale,
   checkNotAheadOfLog,
   type OffsetRangesByPartition,
   type PartitionPositions,
-  positionsOf,
-  progressOf,
+  partitionPositionsOf,
   type TableProgress,
+  tableProgressOf,
 } from "./positions.ts";
 import { randomUuid } from "./random-uuid.ts";
 import { RecordAppender } from "./record-appender.ts";
@@ -35,7 +35,7 @@ export interface TableWriterOptions extends TableTopic {
   /** The name of the table. */
   readonly name: string;
   readonly kafka: Kafka;
-  readonly versions: TableVersions;
+  readonly versions: TableMetadataStore;
   readonly random: Random;
   readonly logger: Logger;
   readonly values: ValueReader;
@@ -68,8 +68,8 @@ interface Run {
 }
 
 export class TableWriter {
-  readonly versions: TableVersions;
-  readonly maintenance: Maintenance;
+  readonly versions: TableMetadataStore;
+  readonly maintenance: TableMaintenance;
   readonly #options: TableWriterOptions;
   readonly #clock: Clock;
   readonly #reader: TopicReader;
@@ -87,7 +87,7 @@ export class TableWriter {
     this.versions = options.versions;
     this.#reader = new TopicReader(options.kafka, options);
     this.#appender = new RecordAppender({ ...options, clock, reader: this.#reader });
-    this.maintenance = new Maintenance({ ...options, clock, exclusively: (work) => this.#exclusively(work) });
+    this.maintenance = new TableMaintenance({ ...options, clock, exclusively: (work) => this.#exclusively(work) });
   }
 
   /** The number of keys in memory. */
@@ -105,7 +105,7 @@ export class TableWriter {
 
   #checkWritable({ metadata }: TableVersion): void {
     const { name, topic, topicId } = this.#options;
-    const owner = topicOf(metadata);
+    const owner = topicOfTable(metadata);
     if (owner?.topicId !== topicId) {
       const whose =
         owner?.topic === topic ? `a deleted topic of the same name` : owner ? `the topic ${owner.topic}` : "no topic";
@@ -135,7 +135,7 @@ export class TableWriter {
   #empty(mapping: TypeMappingVersion = 2) {
     const { topic, topicId, isLatest, random } = this.#options;
     const { columns, lastId } = initialColumns;
-    return newMetadata({
+    return createTableMetadata({
       ...{ topic, topicId, isLatest, mapping, columns, lastColumnId: lastId },
       uuid: randomUuid(random.bytes(16)),
       location: this.versions.location,
@@ -146,7 +146,7 @@ export class TableWriter {
   /** Returns the topic to which the table belongs; undefined if there is none. */
   async owner(): Promise<TableTopic | undefined> {
     const version = await this.versions.load();
-    return version && topicOf(version.metadata);
+    return version && topicOfTable(version.metadata);
   }
 
   /** Begins again with an empty table, which gets all records that the topic still has. */
@@ -154,7 +154,7 @@ export class TableWriter {
     return this.#exclusively(async () => {
       this.#appender.reset();
       const version = (await this.versions.load()) ?? (await this.#create());
-      const keepsMapping = !upgrade && topicOf(version.metadata)?.topicId === this.#options.topicId;
+      const keepsMapping = !upgrade && topicOfTable(version.metadata)?.topicId === this.#options.topicId;
       const empty = this.#empty(keepsMapping ? typeMappingVersionOf(version.metadata) : 2);
       const kept = Object.entries(version.metadata.properties).filter(([name]) => retentionProperty.test(name));
       await this.versions.replace(version, {
@@ -203,11 +203,11 @@ export class TableWriter {
   async #appendMissing(run: Run): Promise<boolean> {
     const { commitSlots, committed } = this.#options;
     const version = await this.open();
-    const positions = positionsOf(version.metadata);
+    const positions = partitionPositionsOf(version.metadata);
     // After a rebuild, the ranges of this run are older than the table.
     if (run.ranges === undefined || positions.size === 0 || areOffsetRangesStale(positions, run.ranges))
       run.ranges = await this.#ranges(positions);
-    const progress = progressOf(positions, run.ranges, await this.#reader.epochEnds(positions, run.ranges));
+    const progress = tableProgressOf(positions, run.ranges, await this.#reader.epochEnds(positions, run.ranges));
     committed(progress.offsets);
     if (progress.behind.size + progress.moved.size === 0) return true;
     const appended = await commitSlots.run(this, async () =>
@@ -218,7 +218,7 @@ export class TableWriter {
       return false;
     }
     run.emptyReads = 0;
-    if (appended !== version) committed(offsetsOf(appended.metadata));
+    if (appended !== version) committed(committedOffsetsOf(appended.metadata));
     return false;
   }
 
@@ -250,9 +250,9 @@ export class TableWriter {
    */
   async progress(version: TableVersion | undefined): Promise<TableProgress> {
     if (version !== undefined) this.#checkWritable(version);
-    const positions: PartitionPositions = version === undefined ? new Map() : positionsOf(version.metadata);
+    const positions: PartitionPositions = version === undefined ? new Map() : partitionPositionsOf(version.metadata);
     const ranges = await this.#ranges(positions);
-    return progressOf(positions, ranges, await this.#reader.epochEnds(positions, ranges));
+    return tableProgressOf(positions, ranges, await this.#reader.epochEnds(positions, ranges));
   }
 
   /** Changes by this writer follow one another, so that they have no conflicts among themselves. */

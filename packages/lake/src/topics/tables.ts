@@ -6,8 +6,8 @@ import type { Kafka } from "@samsa/client";
 import { DiskFullForecast, type Logger, type Timer, type World } from "@samsa/env";
 import { LakeError } from "../lake-error.ts";
 import { keysInMemoryMax } from "../latest/key-index.ts";
-import { type TableTopic, topicOf } from "../table/table-metadata.ts";
-import type { TableVersion, TableVersions } from "../table/table-versions.ts";
+import { type TableTopic, topicOfTable } from "../table/table-metadata.ts";
+import type { TableMetadataStore, TableVersion } from "../table/table-versions.ts";
 import type { ValueReader } from "../values/value-reader.ts";
 import type { CatalogPermissions } from "./permissions.ts";
 import { type TableProblem, type TableState, tableProblemOf, tableStateOf } from "./table-state.ts";
@@ -26,11 +26,11 @@ export interface TopicTable extends TableTopic {
   readonly listedColumns?: string;
 }
 
-export interface TablesOptions {
+export interface TableServiceOptions {
   readonly world: World;
   readonly kafka: Kafka;
   /** Called once for each topic that is a table, with the table's name. */
-  readonly versionsOf: (table: string) => TableVersions;
+  readonly versionsOf: (table: string) => TableMetadataStore;
   readonly values: ValueReader;
   readonly commitIntervalMs: number;
   /** The node's log directories, which fill while retention waits for a table. */
@@ -72,8 +72,8 @@ const pollsMax = 16;
 /** So many records are committed before the interval is over, so that no reader waits for more. */
 const lagMax = 50_000;
 
-export class Tables {
-  readonly #options: TablesOptions;
+export class TableService {
+  readonly #options: TableServiceOptions;
   readonly #logger: Logger;
   readonly #disks: DiskFullForecast;
   /** By topic: two topics can name the same table, which belongs to one of them. */
@@ -83,7 +83,7 @@ export class Tables {
   readonly #mergeSlots = new TaskLimiter(mergesMax);
   #isClosed = false;
 
-  constructor(options: TablesOptions) {
+  constructor(options: TableServiceOptions) {
     this.#options = options;
     this.#logger = options.world.logger.child("Tables");
     this.#disks = new DiskFullForecast({
@@ -212,7 +212,9 @@ export class Tables {
 
   #named(name: string): Kept | undefined {
     const all = [...this.#kept.values()].filter(({ table }) => table.name === name);
-    const owners = all.map(({ writer }) => writer.versions.last && topicOf(writer.versions.last.metadata)?.topicId);
+    const owners = all.map(
+      ({ writer }) => writer.versions.last && topicOfTable(writer.versions.last.metadata)?.topicId,
+    );
     return (
       all.find(({ table }) => owners.includes(table.topicId)) ??
       all.find(({ problem }) => problem?.isRefused !== true) ??

@@ -7,7 +7,7 @@ import type { TableTopic } from "../table/table-metadata.ts";
 import type { RecordDecoder } from "../values/record-decoder.ts";
 import type { OffsetRangesByPartition, PartitionPosition, PartitionPositions } from "./positions.ts";
 
-export interface ReadResult {
+export interface TopicReadResult {
   readonly records: readonly DecodedRecord[];
   /** The next offset of each partition that was read. */
   readonly offsets: ReadonlyMap<number, number>;
@@ -22,7 +22,7 @@ interface PartitionRead {
   readonly gapEnd: number | undefined;
 }
 
-export interface ReadOptions {
+export interface TopicReadOptions {
   readonly decoder: Pick<RecordDecoder, "prepare" | "decode">;
   /** Returns true if it has written the record's row. Then the record is not decoded. */
   readonly scan?: (partition: number, record: RawRecord) => boolean;
@@ -101,7 +101,7 @@ export class TopicReader {
   }
 
   /** Reads from the leaders of the positions' epochs. Rejects like `epochEnds`, or with the error of `decoder`. */
-  async read(from: PartitionPositions, { rows = rowsMax, ...options }: ReadOptions): Promise<ReadResult> {
+  async read(from: PartitionPositions, { rows = rowsMax, ...options }: TopicReadOptions): Promise<TopicReadResult> {
     const share = { rows: Math.ceil(Math.min(rows, rowsMax) / from.size), bytes: Math.ceil(bytesMax / from.size) };
     const parts = await Promise.all(
       Array.from(from, ([partition, position]) => this.#readPart(partition, position, share, options)),
@@ -117,7 +117,7 @@ export class TopicReader {
     partition: number,
     from: PartitionPosition,
     share: { readonly rows: number; readonly bytes: number },
-    { decoder, scan }: ReadOptions,
+    { decoder, scan }: TopicReadOptions,
   ): Promise<PartitionRead> {
     const { cluster } = this.#kafka;
     const { topic, topicId } = this.#topic;

@@ -1,6 +1,6 @@
 /** Records whose values are JSON, or whatever else a topic without schemas contains. */
 import type { RawRecord } from "@samsa/client/internals";
-import { floatOfText, isExactNumber, JsonScanner, parseExactJson, typesHeaderName } from "@samsa/values";
+import { isExactNumber, JsonScanner, parseExactJson, parseFloatExactly, typesHeaderName } from "@samsa/values";
 import { type DecodedValue, JsonText } from "../columns/decoded-record.ts";
 import type { TypeMappingVersion } from "../table/table-metadata.ts";
 
@@ -13,18 +13,18 @@ const recentNamesMax = 500;
 const recentNameLengthMax = 200;
 
 /** Text as it is; other bytes as `{ "base64": … }`. */
-export function textOrBytes(bytes: Buffer): string | { readonly base64: string } {
+export function toTextOrBase64(bytes: Buffer): string | { readonly base64: string } {
   const text = bytes.toString();
   return text.includes(replacement) && !Buffer.from(text).equals(bytes) ? { base64: bytes.toString("base64") } : text;
 }
 
-export function jsonValue(value: Buffer | null, mapping: TypeMappingVersion = 2): DecodedValue {
+export function decodeJsonValue(value: Buffer | null, mapping: TypeMappingVersion = 2): DecodedValue {
   if (value === null) return { fields: undefined, isTombstone: true, text: () => null };
-  return { fields: jsonFields(value, mapping), text: () => textOrBytes(value) };
+  return { fields: parseJsonFields(value, mapping), text: () => toTextOrBase64(value) };
 }
 
 /** Returns undefined if the bytes are no JSON object. No number is rounded. Of two equal names, the last one counts. */
-export function jsonFields(value: Buffer, mapping: TypeMappingVersion = 2): Map<string, unknown> | undefined {
+export function parseJsonFields(value: Buffer, mapping: TypeMappingVersion = 2): Map<string, unknown> | undefined {
   const openingBrace = 0x7b;
   // Most topics without JSON are recognized by their first byte.
   if (value[0] !== openingBrace && !/^\s/.test(value.toString("latin1", 0, 1))) return undefined;
@@ -57,26 +57,26 @@ function readName(position: number): string {
 function printedAgain(text: string): string {
   return JSON.stringify(parseExactJson(text), (_, value: unknown) =>
     isExactNumber(value) && !/^-?\d{2,}$/.test(value.rawJSON)
-      ? (floatOfText(value.rawJSON, "float64") ?? value)
+      ? (parseFloatExactly(value.rawJSON, "float64") ?? value)
       : value,
   );
 }
 
 /** Keys that are no text are in base64. */
-export function keyText(key: Buffer | null): string | null {
+export function keyToText(key: Buffer | null): string | null {
   if (key === null) return null;
-  const text = textOrBytes(key);
+  const text = toTextOrBase64(key);
   return typeof text === "string" ? text : text.base64;
 }
 
 /** A JSON object; a name that occurs several times has a list. */
-export function headersText({ headers }: RawRecord): string | null {
+export function headersToJson({ headers }: RawRecord): string | null {
   if (headers === undefined) return null;
   const byName = new Map<string, unknown[]>();
   for (const { key, value } of headers.headers) {
     if (key === typesHeaderName) continue;
     const values = byName.get(key) ?? [];
-    values.push(value === null ? null : textOrBytes(value));
+    values.push(value === null ? null : toTextOrBase64(value));
     byName.set(key, values);
   }
   if (byName.size === 0) return null;
@@ -86,6 +86,6 @@ export function headersText({ headers }: RawRecord): string | null {
 }
 
 /** The last header with this name. */
-export function headerOf({ headers }: RawRecord, name: string): Buffer | null | undefined {
+export function lastHeaderValue({ headers }: RawRecord, name: string): Buffer | null | undefined {
   return headers?.headers.findLast(({ key }) => key === name)?.value;
 }

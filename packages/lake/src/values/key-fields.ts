@@ -8,9 +8,9 @@ import {
   withDeclaredTypes,
 } from "@samsa/values";
 import { JsonText } from "../columns/decoded-record.ts";
-import { jsonFields, textOrBytes } from "./json-values.ts";
+import { parseJsonFields, toTextOrBase64 } from "./json-values.ts";
 import { structFieldsOf } from "./typed-fields.ts";
-import type { SchemaValue } from "./value-reader.ts";
+import type { SchemaDecodedValue } from "./value-reader.ts";
 
 const windowBound: Type = { kind: "timestamptz", digits: 3 };
 /** In the order of their bytes at the end of the key. */
@@ -18,14 +18,14 @@ const windowNames = { time: ["WINDOWSTART"], session: ["WINDOWEND", "WINDOWSTART
 const boundBytes = 8;
 
 /** The key without its window; null if it has no fields. */
-export function keyBytes(key: Buffer | null, header: RecordTypes | undefined): Buffer | null {
+export function keyWithoutWindow(key: Buffer | null, header: RecordTypes | undefined): Buffer | null {
   if (key === null || header?.key?.kind !== "struct") return null;
   const length = key.length - (header.window === undefined ? 0 : windowNames[header.window].length * boundBytes);
   return length < 0 ? null : key.subarray(0, length);
 }
 
 /** `schema`: the type of the key's schema in the registry. */
-export function keyType(header: RecordTypes, schema: Type | undefined): StructType {
+export function keyStructTypeOf(header: RecordTypes, schema: Type | undefined): StructType {
   const declared = header.key as StructType;
   const [only] = declared.fields;
   const unwrapped = schema && only && schema.kind !== "struct" ? [{ name: only.name, type: schema }] : undefined;
@@ -35,9 +35,13 @@ export function keyType(header: RecordTypes, schema: Type | undefined): StructTy
   return { kind: "struct", fields: [...fields, ...bounds.map((name) => ({ name, type: windowBound }))] };
 }
 
-/** Throws if the key does not match its types. `key` has fields according to `keyBytes`. */
-export function keyFields(key: Buffer, header: RecordTypes, value: SchemaValue | undefined): Map<string, unknown> {
-  const bytes = keyBytes(key, header) as Buffer;
+/** Throws if the key does not match its types. `key` has fields according to `keyWithoutWindow`. */
+export function decodeKeyFields(
+  key: Buffer,
+  header: RecordTypes,
+  value: SchemaDecodedValue | undefined,
+): Map<string, unknown> {
+  const bytes = keyWithoutWindow(key, header) as Buffer;
   const { fields: declared } = header.key as StructType;
   const [only] = declared;
   let fields: Map<string, unknown> | undefined;
@@ -66,7 +70,7 @@ export function describeKeyFormat(key: Buffer | null, header: RecordTypes | unde
   if (key === null) return "no key";
   const declared = header?.key?.kind === "struct" ? header.key.fields : undefined;
   const mayHaveSchema = key.includes('"payload"');
-  const fields = declared === undefined || mayHaveSchema ? jsonFields(key) : undefined;
+  const fields = declared === undefined || mayHaveSchema ? parseJsonFields(key) : undefined;
   const schema = mayHaveSchema && fields?.size === 2 ? fields.get("schema") : undefined;
   if (schema instanceof JsonText) return schema.text;
   const members =
@@ -82,7 +86,7 @@ function typeForm(type: Type): string {
 
 /** A single field may be written without an object around it, and Connect may put the fields into `payload`. */
 function ofJson(bytes: Buffer, names: readonly string[]): Map<string, unknown> | undefined {
-  const outer = jsonFields(bytes);
+  const outer = parseJsonFields(bytes);
   const hasPayload = outer?.size === 2 && outer.has("schema") && !names.includes("schema");
   const fields = hasPayload ? structFieldsOf(outer.get("payload"), undefined) : outer;
   const [only, second] = names;
@@ -99,7 +103,7 @@ function serialized(bytes: Buffer, { kind }: Type): unknown {
   if (kind === "int32" && bytes.length === 4) return bytes.readInt32BE();
   if (kind === "float64" && bytes.length === 8) return bytes.readDoubleBE();
   if ((kind === "int64" || kind.startsWith("timestamp")) && bytes.length === 8) return bytes.readBigInt64BE();
-  const text = kind === "string" ? textOrBytes(bytes) : undefined;
+  const text = kind === "string" ? toTextOrBase64(bytes) : undefined;
   if (typeof text !== "string") throw new Error(`the key is not of the type ${kind}`);
   return text;
 }

@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { gunzipSync } from "node:zlib";
-import { defaultPlaceholder } from "@samsa/values";
-import { MemoryTable, memoryTopic } from "../testing/memory-table.ts";
+import { defaultUnavailablePlaceholder } from "@samsa/values";
+import { MemoryTable, memoryTableTopic } from "../testing/memory-table.ts";
 
 /** The schemas and values of five records in all formats, and the files that the first release made of them. */
 const released: {
@@ -14,7 +14,7 @@ const released: {
 } = JSON.parse(gunzipSync(readFileSync(new URL("testdata/first-release.json.gz", import.meta.url))).toString());
 
 const headers = {
-  "samsa.types": JSON.stringify({ topic: memoryTopic, envelope: "debezium", value: "struct<id int64>" }),
+  "samsa.types": JSON.stringify({ topic: memoryTableTopic, envelope: "debezium", value: "struct<id int64>" }),
 };
 const records = released.values.map((value) => ({ value: Buffer.from(value, "base64"), headers }));
 
@@ -50,6 +50,6 @@ test("Debezium's placeholder for an unchanged value is filled from the previous 
     value: JSON.stringify({ after: { n, text }, source: {}, op: "u" }),
   });
   await table.send(change(1, "long"));
-  await table.send(change(2, defaultPlaceholder), change(3, defaultPlaceholder));
+  await table.send(change(2, defaultUnavailablePlaceholder), change(3, defaultUnavailablePlaceholder));
   assert.deepEqual(await table.rows(), [{ after: '{"n":3,"text":"long"}', source: "{}", op: "u" }]);
 });

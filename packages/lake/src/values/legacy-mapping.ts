@@ -1,12 +1,12 @@
 /** The columns of tables without the property `samsa.columns`, which earlier releases created. They are all flat. */
 import type { AnnotatedType } from "@samsa/registry/types";
-import { isNested, mapTypeMembers, printJson, type StructType, type Type } from "@samsa/values";
+import { isNestedType, mapTypeMembers, printJson, type StructType, type Type } from "@samsa/values";
 import type { PrimitiveType } from "../columns/column.ts";
 import { primitiveTypeOf } from "../columns/column-types.ts";
 import type { DecodedValue, FieldTypes } from "../columns/decoded-record.ts";
-import { jsonValue } from "./json-values.ts";
+import { decodeJsonValue } from "./json-values.ts";
 import { structFieldsOf } from "./typed-fields.ts";
-import type { SchemaValue } from "./value-reader.ts";
+import type { SchemaDecodedValue } from "./value-reader.ts";
 
 /** The JSON of the codec's plain value, with bytes in base64. */
 const printed: Type = { kind: "json", encoding: "inline" };
@@ -20,12 +20,12 @@ interface FlatSchema {
 
 const flatSchemas = new WeakMap<Type, FlatSchema | undefined>();
 
-export function legacyMappingValue(value: SchemaValue): DecodedValue {
+export function toLegacyTypeMapping(value: SchemaDecodedValue): DecodedValue {
   if (!flatSchemas.has(value.type)) flatSchemas.set(value.type, flatSchemaOf(value.type, "json" in value));
   const schema = flatSchemas.get(value.type);
-  if ("json" in value) return { ...jsonValue(value.json, 1), expected: schema?.expected, hasSchema: true };
+  if ("json" in value) return { ...decodeJsonValue(value.json, 1), expected: schema?.expected, hasSchema: true };
   const text = () => printJson(value.plain);
-  if (schema === undefined) return { ...jsonValue(Buffer.from(text()), 1), hasSchema: true };
+  if (schema === undefined) return { ...decodeJsonValue(Buffer.from(text()), 1), hasSchema: true };
   return { fields: structFieldsOf(value.plain, schema.struct), types: schema.types, hasSchema: true, text };
 }
 
@@ -43,7 +43,7 @@ function flatSchemaOf(type: AnnotatedType, isJson: boolean): FlatSchema | undefi
 
 function isOpen(type: Type, seen = new Set<Type>()): boolean {
   if (type.kind === "union" || (type.kind === "json" && type.encoding === "inline")) return true;
-  if (!isNested(type) || seen.has(type)) return false;
+  if (!isNestedType(type) || seen.has(type)) return false;
   seen.add(type);
   let hasOpenMember = false;
   mapTypeMembers(type, (member) => {
@@ -54,7 +54,7 @@ function isOpen(type: Type, seen = new Set<Type>()): boolean {
 }
 
 function flatType(type: Type): Type {
-  if (isNested(type) || type.encoding === "wrapper") return printed;
+  if (isNestedType(type) || type.encoding === "wrapper") return printed;
   switch (type.kind) {
     case "uint64":
     case "timestamp":

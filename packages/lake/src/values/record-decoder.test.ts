@@ -1,12 +1,12 @@
 /** The changes of a database's table and the results of SQL become typed rows. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { defaultPlaceholder as unchanged } from "@samsa/values";
-import { unfitProperty } from "../table/table-metadata.ts";
-import { MemoryTable, memoryTopic, type SentRecord } from "../testing/memory-table.ts";
+import { defaultUnavailablePlaceholder as unchanged } from "@samsa/values";
+import { unfitRowsProperty } from "../table/table-metadata.ts";
+import { MemoryTable, memoryTableTopic, type SentRecord } from "../testing/memory-table.ts";
 import { tableWarningsOf } from "../topics/commit-warnings.ts";
 
-const typesHeader = (types: object) => ({ "samsa.types": JSON.stringify({ topic: memoryTopic, ...types }) });
+const typesHeader = (types: object) => ({ "samsa.types": JSON.stringify({ topic: memoryTableTopic, ...types }) });
 const value = "struct<id int64,price decimal(10,2) as text,placed timestamptz(6) as text,notes list<string>>";
 const headers = typesHeader({ envelope: "debezium", key: "struct<id int64>", value });
 const placed = "1970-01-01T00:00:01Z";
@@ -130,7 +130,7 @@ test("a truncate record deletes the earlier rows, also those without a key and t
     (await table.rows()).map(({ id }) => id),
     [2, 6, 4],
   );
-  assert.equal((await table.metadata()).properties[unfitProperty], "1");
+  assert.equal((await table.metadata()).properties[unfitRowsProperty], "1");
   await table.send({ value: null, headers: { "__samsa.truncate": "" }, timestamp: 4000 });
   assert.deepEqual(await table.rows(), []);
   assert.match(tableWarningsOf(await table.metadata()).join(), /truncated at the timestamp 4000/);

@@ -6,9 +6,9 @@
 import type { RawRecord } from "@samsa/client/internals";
 import { messageOf } from "@samsa/env";
 import {
-  isOperation,
+  type ChangeOperation,
+  isChangeOperation,
   isPlainObject,
-  type Operation,
   placeholderPredicate,
   printJson,
   type RecordTypes,
@@ -21,25 +21,25 @@ import {
 import {
   type DecodedRecord,
   type DecodedValue,
-  type Fields,
   type FieldTypes,
+  type FieldValues,
   JsonText,
   plainValueOf,
   UnfitValue,
 } from "../columns/decoded-record.ts";
 import type { TypeMappingVersion } from "../table/table-metadata.ts";
-import { headerOf, headersText, jsonValue, keyText, textOrBytes } from "./json-values.ts";
-import { describeKeyFormat, keyBytes, keyFields, keyType } from "./key-fields.ts";
-import { legacyMappingValue } from "./legacy-mapping.ts";
+import { decodeJsonValue, headersToJson, keyToText, lastHeaderValue, toTextOrBase64 } from "./json-values.ts";
+import { decodeKeyFields, describeKeyFormat, keyStructTypeOf, keyWithoutWindow } from "./key-fields.ts";
+import { toLegacyTypeMapping } from "./legacy-mapping.ts";
 import {
+  asStructType,
   type RecordFieldTypes,
   resolveFieldTypes,
   structFieldsOf,
-  structOf,
   typeOfConnectSchema,
   withKnownEncodings,
 } from "./typed-fields.ts";
-import { type SchemaReference, type SchemaValue, schemaReferenceOf, type ValueReader } from "./value-reader.ts";
+import { type SchemaDecodedValue, type SchemaPrefix, schemaPrefixOf, type ValueReader } from "./value-reader.ts";
 
 export interface RecordDecoderOptions {
   readonly topic: string;
@@ -78,13 +78,13 @@ export class RecordDecoder {
   /** Whether nothing but its value's JSON and `--columns` determines the record's fields. */
   isPlain(record: RawRecord): boolean {
     if (record.headers === undefined) return true;
-    return this.#headerOf(record) === undefined && schemaReferenceOf(record, "value") === undefined;
+    return this.#headerOf(record) === undefined && schemaPrefixOf(record, "value") === undefined;
   }
 
   /** Returns a promise if something must be fetched before `decode`. Throws or rejects like `ValueReader.load`. */
   prepare(record: RawRecord): Promise<unknown> | undefined {
     const { values } = this.#options;
-    const value = schemaReferenceOf(record, "value");
+    const value = schemaPrefixOf(record, "value");
     const key = keyReferenceOf(record, this.#headerOf(record));
     const [ofValue, ofKey] = [value && values.load(value), key && values.load(key)];
     return ofValue && ofKey ? Promise.all([ofValue, ofKey]) : (ofValue ?? ofKey);
@@ -93,7 +93,7 @@ export class RecordDecoder {
   decode(partition: number, record: RawRecord): DecodedRecord {
     const { offset, timestamp: timestampMs } = record;
     try {
-      const [key, headers] = [keyText(record.key), headersText(record)];
+      const [key, headers] = [keyToText(record.key), headersToJson(record)];
       return { partition, offset, timestampMs, key, headers, ...this.#valueOf(record) };
     } catch (error) {
       // A compressed key or header can be longer than the longest string.
@@ -104,37 +104,37 @@ export class RecordDecoder {
 
   #headerOf(record: RawRecord): RecordTypes | undefined {
     const { mapping, topic } = this.#options;
-    return mapping === 1 ? undefined : this.#headers.read(headerOf(record, typesHeaderName), topic);
+    return mapping === 1 ? undefined : this.#headers.read(lastHeaderValue(record, typesHeaderName), topic);
   }
 
   #valueOf(record: RawRecord): DecodedValue {
     try {
-      const reference = schemaReferenceOf(record, "value");
+      const reference = schemaPrefixOf(record, "value");
       const value = reference && this.#options.values.decode(reference);
       const decoded = this.#mapped(record, value);
       return value?.hasReplacedText === true ? withOriginalBytes(decoded, record) : decoded;
     } catch (error) {
       // The schema does not exist, or the value does not match it.
       const reason = messageOf(error);
-      return { fields: undefined, text: () => ({ error: reason, value: textOrBytes(record.value ?? Buffer.of()) }) };
+      return { fields: undefined, text: () => ({ error: reason, value: toTextOrBase64(record.value ?? Buffer.of()) }) };
     }
   }
 
-  #mapped(record: RawRecord, value: SchemaValue | undefined): DecodedValue {
+  #mapped(record: RawRecord, value: SchemaDecodedValue | undefined): DecodedValue {
     const { mapping, isLatest } = this.#options;
     if (mapping === 2) return this.#withTypes(record, this.#read(record, value));
-    const decoded = value === undefined ? jsonValue(record.value, 1) : legacyMappingValue(value);
+    const decoded = value === undefined ? decodeJsonValue(record.value, 1) : toLegacyTypeMapping(value);
     if (!isLatest) return decoded;
     const read = value === undefined ? this.#payloadOf(decoded) : this.#read(record, value);
     return { ...decoded, isPlaceholder: isDefaultPlaceholder, ...legacyChangeOf(record, read) };
   }
 
-  #read(record: RawRecord, value: SchemaValue | undefined): ReadValue {
-    if (value === undefined) return this.#payloadOf(jsonValue(record.value));
-    if ("json" in value) return { ...jsonValue(value.json), schema: value.type, hasSchema: true };
-    const struct = structOf(value.type);
+  #read(record: RawRecord, value: SchemaDecodedValue | undefined): ReadValue {
+    if (value === undefined) return this.#payloadOf(decodeJsonValue(record.value));
+    if ("json" in value) return { ...decodeJsonValue(value.json), schema: value.type, hasSchema: true };
+    const struct = asStructType(value.type);
     const text = () => printJson(value.plain);
-    if (struct === undefined) return { ...jsonValue(Buffer.from(text())), hasSchema: true };
+    if (struct === undefined) return { ...decodeJsonValue(Buffer.from(text())), hasSchema: true };
     return { fields: structFieldsOf(value.plain, struct), schema: value.type, isDecoded: true, hasSchema: true, text };
   }
 
@@ -159,7 +159,7 @@ export class RecordDecoder {
     const keyForm = isRow || (isLatest && header !== undefined) ? keyFormOf(record, header, hasSchema) : undefined;
     if (isRow && operation === "d") return { fields: undefined, text, hasSchema, isTombstone: true, keyForm };
     const key = header?.envelope !== undefined && !isLatest ? undefined : this.#keyOf(record, header);
-    const declared = header ?? (operation && this.#ofSourceColumns(value.fields as Fields));
+    const declared = header ?? (operation && this.#ofSourceColumns(value.fields as FieldValues));
     const { struct, types } = this.#plans.get([schema, declared, key?.type, isRow], () =>
       resolveFieldTypes({ schema, declared, key: key?.type, isRow, isJson: !isDecoded }, listed),
     );
@@ -174,13 +174,13 @@ export class RecordDecoder {
   }
 
   /** A key that does not match its types is only in `kafka_key`. */
-  #keyOf(record: RawRecord, header: RecordTypes | undefined): { fields: Fields; type: StructType } | undefined {
-    if (header === undefined || record.key === null || keyBytes(record.key, header) === null) return undefined;
+  #keyOf(record: RawRecord, header: RecordTypes | undefined): { fields: FieldValues; type: StructType } | undefined {
+    if (header === undefined || record.key === null || keyWithoutWindow(record.key, header) === null) return undefined;
     try {
       const reference = keyReferenceOf(record, header);
       const value = reference && this.#options.values.decode(reference);
-      const type = this.#keyTypes.get([header, value?.type], () => keyType(header, value?.type));
-      const fields = keyFields(record.key, header, value);
+      const type = this.#keyTypes.get([header, value?.type], () => keyStructTypeOf(header, value?.type));
+      const fields = decodeKeyFields(record.key, header, value);
       return { fields: value?.hasReplacedText === true ? withUnfitText(fields) : fields, type };
     } catch {
       return undefined;
@@ -188,7 +188,7 @@ export class RecordDecoder {
   }
 
   /** For records of Samsa's connectors from before the header existed. */
-  #ofSourceColumns(envelope: Fields): Pick<RecordTypes, "envelope" | "value"> | undefined {
+  #ofSourceColumns(envelope: FieldValues): Pick<RecordTypes, "envelope" | "value"> | undefined {
     const source = plainValueOf(envelope.get("source"));
     if (!isPlainObject(source) || typeof source.columns !== "string") return undefined;
     const after = plainValueOf(envelope.get("after") ?? envelope.get("before"));
@@ -212,13 +212,15 @@ function withOriginalBytes(decoded: DecodedValue, { value }: RawRecord): Decoded
 }
 
 /** The decoders do not say which strings were invalid, so each field with U+FFFD is a misfit. */
-function withUnfitText(fields: Fields): Map<string, unknown> {
+function withUnfitText(fields: FieldValues): Map<string, unknown> {
   const isReplaced = (value: unknown) => !(value instanceof UnfitValue) && printJson(value).includes("\ufffd");
   return new Map(Array.from(fields, ([name, value]) => [name, isReplaced(value) ? new UnfitValue(value) : value]));
 }
 
-function keyReferenceOf(record: RawRecord, header: RecordTypes | undefined): SchemaReference | undefined {
-  return header?.keyFormat === "kafka" ? undefined : schemaReferenceOf(record, "key", keyBytes(record.key, header));
+function keyReferenceOf(record: RawRecord, header: RecordTypes | undefined): SchemaPrefix | undefined {
+  return header?.keyFormat === "kafka"
+    ? undefined
+    : schemaPrefixOf(record, "key", keyWithoutWindow(record.key, header));
 }
 
 /**
@@ -227,7 +229,7 @@ function keyReferenceOf(record: RawRecord, header: RecordTypes | undefined): Sch
  */
 function keyFormOf(record: RawRecord, header: RecordTypes | undefined, hasSchema: boolean): string | undefined {
   if (record.value === null || (record.key === null && header?.key !== undefined)) return undefined;
-  const reference = header?.key ? keyReferenceOf(record, header) : hasSchema && schemaReferenceOf(record, "key");
+  const reference = header?.key ? keyReferenceOf(record, header) : hasSchema && schemaPrefixOf(record, "key");
   return reference ? `schema ${reference.key}` : describeKeyFormat(record.key, header);
 }
 
@@ -239,18 +241,19 @@ function legacyChangeOf(
   const operation = fields && operationOf(fields, record);
   if (operation === "t" || isMarkedTruncation(record)) return { isIgnoredTruncation: true };
   // The key of a result of SQL can be null.
-  const isRow = operation !== undefined || (record.key !== null && headerOf(record, typesHeaderName) !== undefined);
+  const isRow =
+    operation !== undefined || (record.key !== null && lastHeaderValue(record, typesHeaderName) !== undefined);
   return isRow ? { keyForm: keyFormOf(record, undefined, hasSchema) } : {};
 }
 
 function isMarkedTruncation(record: RawRecord): boolean {
-  return record.key === null && record.value === null && headerOf(record, truncateHeader) !== undefined;
+  return record.key === null && record.value === null && lastHeaderValue(record, truncateHeader) !== undefined;
 }
 
 /** Returns undefined if the fields are not those of Debezium's envelope. */
-function operationOf(fields: Fields, { key }: RawRecord): Operation | undefined {
+function operationOf(fields: FieldValues, { key }: RawRecord): ChangeOperation | undefined {
   const operation = fields.get("op");
-  if (!isOperation(operation) || !isObject(fields.get("source"))) return undefined;
+  if (!isChangeOperation(operation) || !isObject(fields.get("source"))) return undefined;
   if (operation === "d") return fields.has("before") || fields.has("after") || fields.has("ts_ms") ? "d" : undefined;
   if (operation !== "t") return isObject(fields.get("after")) ? operation : undefined;
   // Connectors write a truncate record without a key. One that a transform has given a key still names its table.
@@ -261,7 +264,7 @@ function isObject(value: unknown): boolean {
   return value instanceof JsonText ? value.text.startsWith("{") : isPlainObject(value);
 }
 
-function withoutNulls(fields: Fields | undefined): Iterable<readonly [string, unknown]> {
+function withoutNulls(fields: FieldValues | undefined): Iterable<readonly [string, unknown]> {
   return [...(fields ?? [])].filter(([, value]) => value !== null);
 }
 

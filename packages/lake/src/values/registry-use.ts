@@ -11,7 +11,7 @@ import type { ValueReader } from "./value-reader.ts";
 const registryProperty = "samsa.registry";
 
 /** The properties that a commit of these records sets. `scanned`: the number of its other records. */
-export function registryProperties(
+export function registryUseProperties(
   { properties }: TableMetadata,
   values: ValueReader,
   records: readonly DecodedRecord[],
@@ -24,7 +24,7 @@ export function registryProperties(
 }
 
 /** Returns the reader for this table. Its `load` throws `LakeError` for a record that needs the missing registry. */
-export function valueReaderFor(table: string, { properties }: TableMetadata, values: ValueReader): ValueReader {
+export function valueReaderForTable(table: string, { properties }: TableMetadata, values: ValueReader): ValueReader {
   if (values.hasRegistry || (properties[registryProperty] ?? "unused") === "unused") return values;
   return {
     ...values,

@@ -1,12 +1,12 @@
 /** Records with schemas: their columns and types in all formats, new fields, and schemas that are too large for columns. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Misfit } from "@samsa/values";
+import { UnconvertibleValue } from "@samsa/values";
 import { nestedFieldCount, nestedFieldsMax } from "../columns/nested-evolution.ts";
-import { columnsMax } from "../columns/schema-evolution.ts";
+import { tableColumnsMax } from "../columns/schema-evolution.ts";
 import { currentSchema } from "../table/table-metadata.ts";
-import { extremeRecords, formats } from "../testing/extreme-records.ts";
-import { MemoryTable, memoryTopic } from "../testing/memory-table.ts";
+import { createBoundaryValueRecords, testedRecordFormats } from "../testing/extreme-records.ts";
+import { MemoryTable, memoryTableTopic } from "../testing/memory-table.ts";
 import { tableWarningsOf } from "../topics/commit-warnings.ts";
 
 const avroRecord = (name: string, fields: Readonly<Record<string, unknown>>) => ({
@@ -17,13 +17,17 @@ const avroRecord = (name: string, fields: Readonly<Record<string, unknown>>) => 
 /** The only values that Iceberg's types do not have. */
 const misfits = { header: ["c_numeric", "c_timestamp3"], AVRO: ["c_timestamp3"], PROTOBUF: [], JSON: [] };
 
-for (const format of formats)
+for (const format of testedRecordFormats)
   test(`extreme values of each type in ${format} are preserved in their column or in kafka_unfit, also after a merge`, async () => {
     const table = new MemoryTable();
-    const records = await extremeRecords(format, memoryTopic, async (source) => table.schemas.push(source));
+    const records = await createBoundaryValueRecords(format, memoryTableTopic, async (source) =>
+      table.schemas.push(source),
+    );
     for (const part of Map.groupBy(records, (_, index) => Math.floor((4 * index) / records.length)).values())
       await table.send(...part);
-    const expected = records.map(({ name, cell }) => (cell instanceof Misfit ? { unfit: [name] } : { [name]: cell }));
+    const expected = records.map(({ name, cell }) =>
+      cell instanceof UnconvertibleValue ? { unfit: [name] } : { [name]: cell },
+    );
     const found = async () =>
       (await table.rows()).map(({ kafka_unfit: unfit, ...row }) =>
         unfit === undefined ? row : { ...row, unfit: Object.keys(JSON.parse(String(unfit))) },
@@ -31,7 +35,7 @@ for (const format of formats)
     assert.deepEqual(await found(), expected);
     assert.equal(await table.merge(), 4);
     assert.deepEqual(await found(), expected);
-    const unfit = new Set(records.filter(({ cell }) => cell instanceof Misfit).map(({ name }) => name));
+    const unfit = new Set(records.filter(({ cell }) => cell instanceof UnconvertibleValue).map(({ name }) => name));
     assert.deepEqual([...unfit], misfits[format]);
   });
 
@@ -135,7 +139,7 @@ test("an Avro key with invalid UTF-8 is in kafka_unfit, and its bytes are in kaf
       avroRecord("K", { id: "string" }),
     )({ id: "X" })
     .fill(0xe9, 6);
-  const headers = { "samsa.types": JSON.stringify({ topic: memoryTopic, key: "struct<id string>" }) };
+  const headers = { "samsa.types": JSON.stringify({ topic: memoryTableTopic, key: "struct<id string>" }) };
   await table.send({ key, value: '{"n":1}', headers });
   const row = { n: 1, kafka_key: key.toString("base64"), kafka_unfit: '{"id":"\ufffd"}' };
   assert.deepEqual(await table.rows("kafka_key"), [row]);
@@ -168,6 +172,6 @@ test("with 10,000 fields, those beyond the column limit are in kafka_unfit, and 
   await table.send({ value: table.encoder("AVRO", wide)(value) });
   const [first, { kafka_unfit: unfit, ...second } = {}] = await table.rows();
   assert.deepEqual(first, { wide: JSON.stringify(value) });
-  assert.equal(currentSchema(await table.metadata()).fields.length, columnsMax);
+  assert.equal(currentSchema(await table.metadata()).fields.length, tableColumnsMax);
   assert.deepEqual({ ...second, ...JSON.parse(String(unfit)) }, value);
 });

@@ -3,21 +3,21 @@ import { BoundedMap } from "@samsa/env";
 import { typeOfSchema } from "@samsa/registry/types";
 import {
   avroDecoder,
-  decodeIndexes,
-  lastReplacedText,
+  decodeMessageIndexes,
+  lastInvalidUtf8Text,
   protobufDecoders,
   type SchemaStore,
 } from "@samsa/registry/values";
-import type { SchemaValue, ValueReader } from "./value-reader.ts";
+import type { SchemaDecodedValue, ValueReader } from "./value-reader.ts";
 
 /** After this time the table falls behind, and reports why. */
 const timeout = { forMs: 20_000 };
 const readersMax = 1000;
 
 /** Reads the values of one schema, without the bytes that name it. */
-type ReadValue = (bytes: Buffer) => SchemaValue;
+type ReadValue = (bytes: Buffer) => SchemaDecodedValue;
 
-export function registryValues(schemas: Pick<SchemaStore, "get" | "load">): ValueReader {
+export function createRegistryValueReader(schemas: Pick<SchemaStore, "get" | "load">): ValueReader {
   const readers = new BoundedMap<string, ReadValue>(readersMax);
 
   function readerOf(key: number | string, indexes: readonly number[]): ReadValue {
@@ -35,7 +35,7 @@ export function registryValues(schemas: Pick<SchemaStore, "get" | "load">): Valu
     const read: ReadValue = (bytes) => {
       if (codec === undefined) return { type, json: bytes };
       const plain = codec.decode(bytes, 0);
-      return { type, plain, hasReplacedText: lastReplacedText() !== undefined };
+      return { type, plain, hasReplacedText: lastInvalidUtf8Text() !== undefined };
     };
     readers.set(name, read);
     return read;
@@ -46,7 +46,7 @@ export function registryValues(schemas: Pick<SchemaStore, "get" | "load">): Valu
     load: ({ key }) => schemas.load(key, timeout),
     decode({ key, data, rest }) {
       const isProtobuf = schemas.get(key).source.schemaType === "PROTOBUF";
-      const { indexes, length } = isProtobuf ? decodeIndexes(rest) : { indexes: [0], length: 0 };
+      const { indexes, length } = isProtobuf ? decodeMessageIndexes(rest) : { indexes: [0], length: 0 };
       return readerOf(key, indexes)(data ?? rest.subarray(length));
     },
   };

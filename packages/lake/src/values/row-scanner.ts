@@ -2,20 +2,20 @@
  * Writes JSON records straight from their bytes into the pages of a data file, without strings or objects for their
  * fields. It expects the order of fields of the previous record.
  *
- * Invariant: a record that it accepts gets the same row as through `RecordDecoder` and `tableRows`. It declines each
+ * Invariant: a record that it accepts gets the same row as through `RecordDecoder` and `toTableRows`. It declines each
  * record that needs a new column or has something for `kafka_unfit`, and writes nothing then.
  */
 import type { RawRecord } from "@samsa/client/internals";
 import { JsonScanner } from "@samsa/values";
-import { type CellConverter, cellConverter, UnfitCellValue } from "../columns/cells.ts";
-import { type Cell, type Column, isRecordColumn, isSupported } from "../columns/column.ts";
+import { type CellConverter, createCellConverter, UnfitCellValue } from "../columns/cells.ts";
+import { type Cell, type Column, isKafkaMetadataColumn, isSupportedColumn } from "../columns/column.ts";
 import { type DecodedValue, type FieldTypes, JsonText } from "../columns/decoded-record.ts";
-import { recordColumnIndexes, timestampCell } from "../columns/table-rows.ts";
-import { ParquetFile } from "../files/parquet-file.ts";
+import { kafkaMetadataColumnIndexes, timestampCell } from "../columns/table-rows.ts";
+import { ParquetFileWriter } from "../files/parquet-file.ts";
 import type { TypeMappingVersion } from "../table/table-metadata.ts";
-import { headersText, keyText } from "./json-values.ts";
+import { headersToJson, keyToText } from "./json-values.ts";
 
-export interface RowScannerOptions {
+export interface JsonToParquetScannerOptions {
   readonly mapping: TypeMappingVersion;
   readonly listed: FieldTypes;
   /** See `RecordDecoder.isPlain`. */
@@ -46,10 +46,10 @@ const wrapperNames = [
   ["schema", "payload"],
 ];
 
-export class RowScanner {
+export class JsonToParquetScanner {
   /** It has the supported columns. */
-  readonly file: ParquetFile;
-  readonly #options: RowScannerOptions;
+  readonly file: ParquetFileWriter;
+  readonly #options: JsonToParquetScannerOptions;
   readonly #scanner = new JsonScanner();
   readonly #slots: readonly Slot[];
   readonly #byName: ReadonlyMap<string, Slot>;
@@ -60,20 +60,20 @@ export class RowScanner {
   /** The pairs of `wrapperNames` that are columns. */
   readonly #wrapperSlots: readonly (readonly Slot[])[];
 
-  constructor(all: readonly Column[], options: RowScannerOptions) {
-    const columns = all.filter(isSupported);
-    this.file = new ParquetFile(columns);
+  constructor(all: readonly Column[], options: JsonToParquetScannerOptions) {
+    const columns = all.filter(isSupportedColumn);
+    this.file = new ParquetFileWriter(columns);
     this.#options = options;
     this.#slots = columns.map((column) => {
       const listed = options.listed.get(column.name);
-      const cellOf = isRecordColumn(column) ? undefined : cellConverter(listed, column.type);
+      const cellOf = isKafkaMetadataColumn(column) ? undefined : createCellConverter(listed, column.type);
       const takesBytes = column.type === "string" && (listed === undefined || listed.kind === "string");
       return newSlot(column.name, cellOf, takesBytes);
     });
     this.#byName = new Map(
       columns.flatMap(({ name }, index) => (this.#slots[index]?.cellOf ? [[name, this.#slots[index]] as const] : [])),
     );
-    this.#recordSlots = recordColumnIndexes(columns).map(
+    this.#recordSlots = kafkaMetadataColumnIndexes(columns).map(
       (index) => this.#slots[index] ?? newSlot("", undefined, false),
     );
     this.#wrapperSlots = wrapperNames
@@ -166,8 +166,8 @@ export class RowScanner {
     if (key !== null && isAscii(key)) {
       slots[3].bytes = key;
       slots[3].end = key.length;
-    } else slots[3].cell = keyText(key);
-    slots[4].cell = headersText(record);
+    } else slots[3].cell = keyToText(key);
+    slots[4].cell = headersToJson(record);
   }
 }
 

@@ -1,8 +1,8 @@
 /** The fields of keys and values, and the types that schemas, headers and `--columns` give them. */
 import {
-  envelopeType,
-  fieldOf,
-  isNested,
+  debeziumEnvelopeType,
+  getOwnField,
+  isNestedType,
   isPlainObject,
   type PlainObject,
   type RecordTypes,
@@ -12,23 +12,23 @@ import {
   withDeclaredTypes,
 } from "@samsa/values";
 import { type FieldTypes, JsonText } from "../columns/decoded-record.ts";
-import { jsonFields } from "./json-values.ts";
+import { parseJsonFields } from "./json-values.ts";
 
 /** Returns undefined if the value is no object. `struct` is needed for the plain value of a codec. */
 export function structFieldsOf(value: unknown, struct: StructType | undefined): Map<string, unknown> | undefined {
-  if (value instanceof JsonText) return jsonFields(Buffer.from(value.text));
+  if (value instanceof JsonText) return parseJsonFields(Buffer.from(value.text));
   if (!isPlainObject(value)) return undefined;
   if (struct === undefined) return new Map(Object.entries(value));
   const fields = new Map<string, unknown>();
   for (const { name, property = name } of struct.fields) {
-    const field = fieldOf(value, property) ?? null;
+    const field = getOwnField(value, property) ?? null;
     if (field !== null) fields.set(name, field);
   }
   return fields;
 }
 
 /** A union of named branches, as in a topic with several types of events, has a field for each. */
-export function structOf(type: Type | undefined): StructType | undefined {
+export function asStructType(type: Type | undefined): StructType | undefined {
   if (type?.kind === "union" && type.encoding === "named") return { kind: "struct", fields: type.branches };
   return type?.kind === "struct" ? type : undefined;
 }
@@ -56,9 +56,10 @@ export function resolveFieldTypes(
   { schema, declared, key, isRow, isJson }: FieldTypeSources,
   listed: FieldTypes,
 ): RecordFieldTypes {
-  const value = declared?.value && (declared.envelope === undefined ? declared.value : envelopeType(declared.value));
-  const whole = structOf(schema && value ? withDeclaredTypes(schema, value) : (schema ?? value));
-  const struct = isRow ? structOf(whole?.fields.find(({ name }) => name === "after")?.type) : whole;
+  const value =
+    declared?.value && (declared.envelope === undefined ? declared.value : debeziumEnvelopeType(declared.value));
+  const whole = asStructType(schema && value ? withDeclaredTypes(schema, value) : (schema ?? value));
+  const struct = isRow ? asStructType(whole?.fields.find(({ name }) => name === "after")?.type) : whole;
   const types = new Map<string, Type>();
   for (const { name, type } of [...(key?.fields ?? []), ...(struct?.fields ?? [])]) {
     const isUntyped = isJson && type.kind === "json" && type.encoding === "inline";
@@ -104,7 +105,7 @@ export function typeOfConnectSchema(schema: unknown): Type {
 export function withKnownEncodings(row: StructType, values: PlainObject, isRow: boolean): StructType {
   const fields = row.fields.map(({ name, type }) => {
     const isText = typeof (values[name] ?? "") === "string";
-    const isUnknown = !isNested(type) && (type.encoding === "inline" || (type.encoding === "text" && !isText));
+    const isUnknown = !isNestedType(type) && (type.encoding === "inline" || (type.encoding === "text" && !isText));
     return { name, type: isUnknown ? (isRow ? anyJson : ({ kind: "string" } as const)) : type };
   });
   return { kind: "struct", fields };

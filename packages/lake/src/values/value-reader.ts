@@ -1,15 +1,15 @@
 /** Decodes keys and values whose schemas are in a registry. */
 import type { RawRecord } from "@samsa/client/internals";
 import type { AnnotatedType } from "@samsa/registry/types";
-import { hasSchema } from "@samsa/registry/value-text";
+import { hasSchemaId } from "@samsa/registry/value-text";
 import { readSchemaPrefix } from "@samsa/registry/values";
-import { headerOf } from "./json-values.ts";
+import { lastHeaderValue } from "./json-values.ts";
 
 /** Where the schema and the data are. */
-export type SchemaReference = ReturnType<typeof readSchemaPrefix>;
+export type SchemaPrefix = ReturnType<typeof readSchemaPrefix>;
 
 /** The data of a JSON Schema stays in its bytes. */
-export type SchemaValue = {
+export type SchemaDecodedValue = {
   readonly type: AnnotatedType;
   /** Whether invalid UTF-8 in a string of `plain` has become U+FFFD. */
   readonly hasReplacedText?: boolean;
@@ -19,25 +19,25 @@ export interface ValueReader {
   /** Whether it decodes records whose schemas are in a registry. */
   readonly hasRegistry: boolean;
   /** Returns a promise if something must be fetched before `decode`. */
-  load(reference: SchemaReference): Promise<void> | undefined;
+  load(reference: SchemaPrefix): Promise<void> | undefined;
   /** Returns undefined without a registry. Throws if the schema does not exist, or if the data does not match it. */
-  decode(reference: SchemaReference): SchemaValue | undefined;
+  decode(reference: SchemaPrefix): SchemaDecodedValue | undefined;
 }
 
 /** For nodes without a registry. */
-export const jsonValues: ValueReader = { hasRegistry: false, load: () => undefined, decode: () => undefined };
+export const jsonOnlyValueReader: ValueReader = { hasRegistry: false, load: () => undefined, decode: () => undefined };
 
 /** Registries respond to larger ids with other errors than for a missing schema. */
 const schemaIdMax = 2 ** 31 - 1;
 
 /** Returns undefined if this part of the record has no schema. `bytes`: the part, or its beginning. */
-export function schemaReferenceOf(
+export function schemaPrefixOf(
   record: RawRecord,
   part: "key" | "value",
   bytes: Buffer | null = record[part],
-): SchemaReference | undefined {
-  const origin = record.headers && { part, header: (name: string) => headerOf(record, name) ?? undefined };
-  if (bytes === null || !hasSchema(bytes, origin)) return undefined;
+): SchemaPrefix | undefined {
+  const origin = record.headers && { part, header: (name: string) => lastHeaderValue(record, name) ?? undefined };
+  if (bytes === null || !hasSchemaId(bytes, origin)) return undefined;
   const reference = readSchemaPrefix(bytes, origin);
   return typeof reference.key === "number" && reference.key > schemaIdMax ? undefined : reference;
 }

@@ -1,12 +1,12 @@
 /** The appends of a turn are written once, at its end, by the right writer. */
 import assert from "node:assert";
 import { test } from "node:test";
-import { frozenClock } from "../test-log.ts";
+import { createFrozenClock } from "../test-log.ts";
 import { AppendCoalescer, type CoalescedAppendWriter } from "./append-coalescer.ts";
 
 /** Writers that record their calls; `then` is called after the first one. */
 function fixture() {
-  const { clock, runTurns } = frozenClock();
+  const { clock, runTurns } = createFrozenClock();
   const turns = new AppendCoalescer<string>(clock);
   const written: string[] = [];
   const writer = (name: string, then: () => void = () => {}): CoalescedAppendWriter<string> => {

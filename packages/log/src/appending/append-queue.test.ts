@@ -6,12 +6,12 @@ import { test } from "node:test";
 import { errorCode } from "@samsa/protocol";
 import { recordBatch } from "@samsa/protocol/records";
 import type { AppendResult } from "../partition-log-api.ts";
-import { type Batch, batchOf, smallConfig, TestLog } from "../test-log.ts";
+import { buildTestBatch, smallTestLogConfig, type TestBatchOptions, TestLog } from "../test-log.ts";
 
 const logPath = "/data/t-0/00000000000000000000.log";
 
-function fromProducer(baseSequence: number, rest: Partial<Batch> = {}): Buffer {
-  return batchOf({ values: ["v", "w"], producerId: 7, producerEpoch: 0, baseSequence, ...rest });
+function fromProducer(baseSequence: number, rest: Partial<TestBatchOptions> = {}): Buffer {
+  return buildTestBatch({ values: ["v", "w"], producerId: 7, producerEpoch: 0, baseSequence, ...rest });
 }
 
 function fillDisk(t: TestLog) {
@@ -56,8 +56,8 @@ test("a producer that abandoned its first batch continues with a new epoch", asy
 });
 
 test("a new producer's later batches are rejected after a full queue rejected its first, also when sequences wrap", async () => {
-  const t = await TestLog.open({ config: { ...smallConfig, segmentBytes: 1 << 27 } });
-  const big = batchOf({ values: ["x".repeat(1_000_000)] });
+  const t = await TestLog.open({ config: { ...smallTestLogConfig, segmentBytes: 1 << 27 } });
+  const big = buildTestBatch({ values: ["x".repeat(1_000_000)] });
   const append = (records: Buffer): Promise<AppendResult> =>
     new Promise((resolve) => t.log.append({ records, owner: undefined, leaderEpoch: 0, origin: "client" }, resolve));
   const appends: Promise<AppendResult>[] = [];
@@ -83,10 +83,10 @@ test("a producer id above 2^53 is rejected, and the log stays usable", async () 
 
 test("a clean shutdown truncates the bytes that a failed write left after the log end", async () => {
   const t = await TestLog.open();
-  await t.append(batchOf({ values: ["kept"] }));
+  await t.append(buildTestBatch({ values: ["kept"] }));
   const sizeInBytes = t.log.sizeInBytes;
   const full = fillDisk(t);
-  assert.notStrictEqual((await t.append(batchOf({ values: ["lost".repeat(300)] }))).error, 0);
+  assert.notStrictEqual((await t.append(buildTestBatch({ values: ["lost".repeat(300)] }))).error, 0);
   full.remove();
   const file = t.world.files.openNow(logPath, "write");
   if (file.sizeNow() === sizeInBytes) file.writeNow([Buffer.from("left over")], sizeInBytes);
@@ -96,8 +96,10 @@ test("a clean shutdown truncates the bytes that a failed write left after the lo
 });
 
 test("a failed write rejects all batched appends, also if they are more than a function call can take as arguments", async () => {
-  const t = await TestLog.open({ config: { ...smallConfig, segmentBytes: 1 << 30, segmentIndexBytes: 1 << 26 } });
-  const one = batchOf({ values: ["x"] });
+  const t = await TestLog.open({
+    config: { ...smallTestLogConfig, segmentBytes: 1 << 30, segmentIndexBytes: 1 << 26 },
+  });
+  const one = buildTestBatch({ values: ["x"] });
   await t.append(Buffer.from(one));
   const full = fillDisk(t);
   const count = 150_000;
@@ -118,11 +120,11 @@ test("a failed write rejects all batched appends, also if they are more than a f
 });
 
 test("a batch is indexed with the log config that applied when it was queued", async () => {
-  const config = { ...smallConfig, segmentBytes: 1 << 20, segmentIndexBytes: 48, indexIntervalBytes: 4096 };
+  const config = { ...smallTestLogConfig, segmentBytes: 1 << 20, segmentIndexBytes: 48, indexIntervalBytes: 4096 };
   const t = await TestLog.open({ config, isSlow: true });
-  const batches = Array.from({ length: 20 }, (_, index) => batchOf({ values: ["v"], timestamp: 1000 + index }));
+  const batches = Array.from({ length: 20 }, (_, index) => buildTestBatch({ values: ["v"], timestamp: 1000 + index }));
   // After some slow writes, the others use the thread pool.
-  for (let index = 0; index < 8; index++) await t.append(batchOf({ values: ["first"] }));
+  for (let index = 0; index < 8; index++) await t.append(buildTestBatch({ values: ["first"] }));
   const appends = Promise.all(batches.map((batch) => t.start(batch)));
   // Waits for the turn in which their write starts.
   await t.settle(new Promise<void>((resolve) => t.world.clock.defer(resolve)));
@@ -138,7 +140,7 @@ test("an append made from an append callback completes after the appends that fa
   const reported: string[] = [];
   const append = (value: string, then: () => void = () => {}): Promise<void> =>
     new Promise((resolve) => {
-      t.log.append({ ...request, records: batchOf({ values: [value] }) }, ({ error, baseOffset }) => {
+      t.log.append({ ...request, records: buildTestBatch({ values: [value] }) }, ({ error, baseOffset }) => {
         reported.push(`${value[0]} ${error} ${baseOffset}`);
         then();
         resolve();
@@ -163,13 +165,13 @@ test("an append callback that throws does not block the callbacks of other appen
   const t = await TestLog.open();
   const request = { owner: undefined, leaderEpoch: 0, origin: "client" } as const;
   const others = [0, 1].map((index) => {
-    t.log.append({ ...request, records: batchOf({ values: [`bad ${index}`] }) }, () => {
+    t.log.append({ ...request, records: buildTestBatch({ values: [`bad ${index}`] }) }, () => {
       throw new Error("callback failed");
     });
     t.log.flush(() => {
       throw new Error("callback failed");
     });
-    return t.start(batchOf({ values: [`good ${index}`] }));
+    return t.start(buildTestBatch({ values: [`good ${index}`] }));
   });
   assert.deepStrictEqual(
     (await t.settle(Promise.all(others))).map((result) => result.baseOffset),
@@ -186,12 +188,14 @@ for (const isSlow of [false, true]) {
   test(`a new leader epoch starts after the batches that are still being written${isSlow ? " (slow disk)" : ""}`, async () => {
     const t = await TestLog.open({ isSlow });
     t.log.assignEpoch(2, 0);
-    await t.append(batchOf({ values: ["a"] }), { leaderEpoch: 2 });
+    await t.append(buildTestBatch({ values: ["a"] }), { leaderEpoch: 2 });
     t.log.assignEpoch(3, 1);
-    const inProgress = [0, 1, 2].map((index) => t.start(batchOf({ values: [`b ${index}`] }), { leaderEpoch: 3 }));
+    const inProgress = [0, 1, 2].map((index) =>
+      t.start(buildTestBatch({ values: [`b ${index}`] }), { leaderEpoch: 3 }),
+    );
     t.log.assignEpoch(5, t.log.logEndOffset);
-    const late = t.start(batchOf({ values: ["c"] }), { leaderEpoch: 3 });
-    const next = t.start(batchOf({ values: ["d"] }), { leaderEpoch: 5 });
+    const late = t.start(buildTestBatch({ values: ["c"] }), { leaderEpoch: 3 });
+    const next = t.start(buildTestBatch({ values: ["d"] }), { leaderEpoch: 5 });
     assert.deepStrictEqual(
       (await t.settle(Promise.all([...inProgress, late, next]))).map(({ error, baseOffset }) => [error, baseOffset]),
       [

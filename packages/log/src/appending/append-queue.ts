@@ -11,12 +11,12 @@ import assert from "node:assert";
 import type { FileSystemError, SharedBuffer } from "@samsa/env";
 import { errorCode, type Int64 } from "@samsa/protocol";
 import { recordBatch } from "@samsa/protocol/records";
-import { asFileSystemError, errorWithStack, isDiskFull } from "../files/storage-error.ts";
+import { asFileSystemError, formatErrorWithStack, isDiskFull } from "../files/storage-error.ts";
 import type { LogConfig } from "../log-config.ts";
-import { type AppendResult, refusedAppend } from "../partition-log-api.ts";
-import type { PartitionState } from "../partition-state.ts";
+import { type AppendResult, refusedAppendResult } from "../partition-log-api.ts";
+import type { PartitionLogState } from "../partition-state.ts";
 import type { ProducerChange } from "../producers/producer-entry.ts";
-import type { Flusher } from "../segments/flusher.ts";
+import type { LogFlusher } from "../segments/flusher.ts";
 import type { Segment } from "../segments/segment.ts";
 import type { AppendCoalescer, CoalescedAppendWriter } from "./append-coalescer.ts";
 
@@ -44,7 +44,7 @@ export interface QueuedAppend {
 }
 
 export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
-  readonly #state: PartitionState;
+  readonly #state: PartitionLogState;
   readonly #turns: AppendCoalescer<QueuedAppend>;
   /** The queue's slot in `AppendCoalescer`; -1 if it has none. */
   #slot = -1;
@@ -64,11 +64,11 @@ export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
   #cutNeeded = false;
   /** The last write failed because the disk is full; this is logged once. */
   #isOutOfRoom = false;
-  readonly #flusher: Flusher;
+  readonly #flusher: LogFlusher;
   /** The base offset of the active segment at the last write. All segments before it are flushed, or about to be. */
   #activeBaseOffset: number;
 
-  constructor(state: PartitionState, flusher: Flusher) {
+  constructor(state: PartitionLogState, flusher: LogFlusher) {
     this.#state = state;
     this.#turns = state.context.writeTurns;
     this.endOffset = state.logEndOffset;
@@ -334,7 +334,7 @@ export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
     for (const { completion } of appends) {
       if (completion === undefined) continue;
       const { done, result } = completion;
-      this.#callDone(done, result.error === 0 ? refusedAppend(errorCode.KAFKA_STORAGE_ERROR) : result);
+      this.#callDone(done, result.error === 0 ? refusedAppendResult(errorCode.KAFKA_STORAGE_ERROR) : result);
     }
   }
 
@@ -344,7 +344,7 @@ export class AppendQueue implements CoalescedAppendWriter<QueuedAppend> {
       done(result);
     } catch (error) {
       const { name, context } = this.#state;
-      context.world.logger.error("append callback failed", { partition: name, problem: errorWithStack(error) });
+      context.world.logger.error("append callback failed", { partition: name, problem: formatErrorWithStack(error) });
     }
   }
 

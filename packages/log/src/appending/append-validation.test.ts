@@ -11,12 +11,15 @@ import {
   recordBatchHeaderBytes,
 } from "@samsa/protocol/records";
 import { defaultLogConfig, type LogConfig } from "../log-config.ts";
-import { batchOf } from "../test-log.ts";
-import { type ValidationContext, validateAppend } from "./append-validation.ts";
+import { buildTestBatch } from "../test-log.ts";
+import { type AppendValidationContext, validateAppend } from "./append-validation.ts";
 
 const nowMs = 1_700_000_000_000;
 
-function context(config: Partial<LogConfig> = {}, rest: Partial<ValidationContext> = {}): ValidationContext {
+function context(
+  config: Partial<LogConfig> = {},
+  rest: Partial<AppendValidationContext> = {},
+): AppendValidationContext {
   const whole = { ...defaultLogConfig, ...config };
   return {
     topic: "t",
@@ -38,7 +41,7 @@ function errorOf(records: Buffer, config: Partial<LogConfig> = {}): number {
 }
 
 test("a valid batch gets its offsets and leader epoch in the request's buffer, without a copy", () => {
-  const batch = batchOf({ values: ["a", "b"], timestamp: nowMs });
+  const batch = buildTestBatch({ values: ["a", "b"], timestamp: nowMs });
   const result = validateAppend(batch, context());
   assert(result.valid);
   assert.strictEqual(result.bytes, batch);
@@ -49,7 +52,7 @@ test("a valid batch gets its offsets and leader epoch in the request's buffer, w
 });
 
 test("an append that is not a complete v2 batch is rejected with Kafka's error codes", () => {
-  const batch = batchOf({ values: ["a"] });
+  const batch = buildTestBatch({ values: ["a"] });
   const changed = (at: number, value: number) => {
     const copy = Buffer.from(batch);
     copy.writeInt8(value, at);
@@ -66,21 +69,21 @@ test("an append that is not a complete v2 batch is rejected with Kafka's error c
 });
 
 test("a batch over the topic's size limits is rejected", () => {
-  const batch = batchOf({ values: ["a".repeat(1000)] });
+  const batch = buildTestBatch({ values: ["a".repeat(1000)] });
   assert.strictEqual(errorOf(batch, { maxMessageBytes: 1000 }), errorCode.MESSAGE_TOO_LARGE);
   assert.strictEqual(errorOf(batch, { segmentBytes: 1000 }), errorCode.RECORD_LIST_TOO_LARGE);
 });
 
 test("control batches and negative sequences from a client are rejected", () => {
-  assert.strictEqual(errorOf(batchOf({ values: ["a"], isControl: true })), errorCode.INVALID_RECORD);
-  const noSequence = batchOf({ values: ["a"], producerId: 1, producerEpoch: 0, baseSequence: -1 });
+  assert.strictEqual(errorOf(buildTestBatch({ values: ["a"], isControl: true })), errorCode.INVALID_RECORD);
+  const noSequence = buildTestBatch({ values: ["a"], producerId: 1, producerEpoch: 0, baseSequence: -1 });
   assert.strictEqual(errorOf(noSequence), errorCode.INVALID_RECORD);
 });
 
 test("a batch whose record count or offset deltas do not match its records is rejected", () => {
   for (const codec of [compression.NONE, compression.GZIP]) {
     const patched = (patch: (b: Buffer) => void) => {
-      const batch = batchOf({ values: ["a", "b"], compression: codec });
+      const batch = buildTestBatch({ values: ["a", "b"], compression: codec });
       patch(batch);
       recordBatch.setCrc(batch, 0, recordBatch.computeCrc(batch, 0));
       return batch;
@@ -97,20 +100,23 @@ test("a batch whose record count or offset deltas do not match its records is re
 
 test("records with timestamps out of the allowed range are reported individually", () => {
   const config = { messageTimestampBeforeMaxMs: 1000, messageTimestampAfterMaxMs: 1000 };
-  assert.strictEqual(errorOf(batchOf({ values: ["a"], timestamp: nowMs + 1000 }), config), 0);
-  assert.strictEqual(errorOf(batchOf({ values: ["a"], timestamp: nowMs - 1000 }), config), 0);
-  const late = validateAppend(batchOf({ values: ["a", "b"], timestamp: nowMs + 1000 }), context(config));
+  assert.strictEqual(errorOf(buildTestBatch({ values: ["a"], timestamp: nowMs + 1000 }), config), 0);
+  assert.strictEqual(errorOf(buildTestBatch({ values: ["a"], timestamp: nowMs - 1000 }), config), 0);
+  const late = validateAppend(buildTestBatch({ values: ["a", "b"], timestamp: nowMs + 1000 }), context(config));
   assert(late.valid === false);
   assert.strictEqual(late.error, errorCode.INVALID_TIMESTAMP);
   assert.deepStrictEqual(
     late.recordErrors.map((error) => error.batchIndex),
     [1],
   );
-  assert.strictEqual(errorOf(batchOf({ values: ["a"], timestamp: nowMs - 1001 }), config), errorCode.INVALID_TIMESTAMP);
+  assert.strictEqual(
+    errorOf(buildTestBatch({ values: ["a"], timestamp: nowMs - 1001 }), config),
+    errorCode.INVALID_TIMESTAMP,
+  );
 });
 
 test("a compacted topic rejects records without a key", () => {
-  const batch = batchOf({ values: ["a", "b", "c"], keys: ["k", null, null], timestamp: nowMs });
+  const batch = buildTestBatch({ values: ["a", "b", "c"], keys: ["k", null, null], timestamp: nowMs });
   const result = validateAppend(batch, context({ cleanupCompact: true }));
   assert(result.valid === false);
   assert.strictEqual(result.error, errorCode.INVALID_RECORD);
@@ -142,7 +148,7 @@ test("an invalid timestamp takes precedence over a missing key, except within th
 });
 
 test("a wrong maximum timestamp in the batch header is corrected, and the CRC is updated", () => {
-  const batch = batchOf({ values: ["a", "b"], timestamp: nowMs });
+  const batch = buildTestBatch({ values: ["a", "b"], timestamp: nowMs });
   recordBatch.setMaxTimestamp(batch, 0, nowMs + 500);
   recordBatch.setCrc(batch, 0, recordBatch.computeCrc(batch, 0));
   const result = validateAppend(batch, context());
@@ -153,7 +159,7 @@ test("a wrong maximum timestamp in the batch header is corrected, and the CRC is
 
 test("a producer's batch that is marked LogAppendTime is rejected on a LogAppendTime topic", () => {
   const config = { messageTimestampType: "LogAppendTime" } as const;
-  assert.strictEqual(errorOf(batchOf({ values: ["a"], timestampType: 1 }), config), errorCode.INVALID_TIMESTAMP);
+  assert.strictEqual(errorOf(buildTestBatch({ values: ["a"], timestampType: 1 }), config), errorCode.INVALID_TIMESTAMP);
 });
 
 test("a batch is recompressed with the topic's compression.type, and its records are unchanged", () => {
@@ -161,7 +167,7 @@ test("a batch is recompressed with the topic's compression.type, and its records
   for (const [target, compressionType] of types.entries()) {
     for (const source of [0, 1, 2, 3, 4] as const) {
       const values = ["a".repeat(200), "b"];
-      const batch = batchOf({ values, compression: source, timestamp: nowMs });
+      const batch = buildTestBatch({ values, compression: source, timestamp: nowMs });
       const result = validateAppend(batch, context({ compressionType }));
       assert(result.valid);
       assert.strictEqual(result.isConverted, source !== target);
@@ -181,11 +187,11 @@ test("a batch is recompressed with the topic's compression.type, and its records
 
 test("at most 100 record errors are reported for a batch", () => {
   const values = Array.from({ length: 5000 }, () => "v");
-  const old = validateAppend(batchOf({ values, timestamp: 1 }), context({ messageTimestampBeforeMaxMs: 1000 }));
+  const old = validateAppend(buildTestBatch({ values, timestamp: 1 }), context({ messageTimestampBeforeMaxMs: 1000 }));
   assert(old.valid === false);
   assert.strictEqual(old.error, errorCode.INVALID_TIMESTAMP);
   assert.deepStrictEqual([old.recordErrors.length, old.recordErrors.at(-1)?.batchIndex], [100, 99]);
-  const withoutKeys = validateAppend(batchOf({ values, timestamp: nowMs }), context({ cleanupCompact: true }));
+  const withoutKeys = validateAppend(buildTestBatch({ values, timestamp: nowMs }), context({ cleanupCompact: true }));
   assert(withoutKeys.valid === false);
   assert.strictEqual(withoutKeys.error, errorCode.INVALID_RECORD);
   assert.strictEqual(withoutKeys.recordErrors.length, 100);
@@ -200,7 +206,7 @@ test("append validation counts decompressed bytes, and defers batches that decom
     return result.valid === false ? result.error : result.valid;
   };
   const batch = (sizeInBytes: number, codec: (typeof codecs)[number] = compression.ZSTD) =>
-    batchOf({ values: ["x".repeat(sizeInBytes)], timestamp: nowMs, compression: codec });
+    buildTestBatch({ values: ["x".repeat(sizeInBytes)], timestamp: nowMs, compression: codec });
   assert.strictEqual(judge(batch(60_000)), true);
   assert(spent.length === 1 && (spent[0] ?? 0) > 60_000);
   const unknown = batch(100);
@@ -216,14 +222,14 @@ test("append validation counts decompressed bytes, and defers batches that decom
   recordBatch.setCrc(twice, 0, recordBatch.computeCrc(twice, 0));
   assert.strictEqual(judge(twice), undefined, "the last member claims 60,000 bytes");
   const values = Array.from({ length: 40_000 }, () => "");
-  assert.strictEqual(judge(batchOf({ values, timestamp: nowMs })), undefined);
+  assert.strictEqual(judge(buildTestBatch({ values, timestamp: nowMs })), undefined);
 });
 
 const codecs = [compression.GZIP, compression.SNAPPY, compression.LZ4, compression.ZSTD] as const;
 
 test("append validation is deferred for a small batch whose records would block the event loop", () => {
   const stuffed = (codec: 1 | 4, stored: Buffer): Buffer => {
-    const empty = batchOf({ values: ["a"], compression: codec, timestamp: nowMs });
+    const empty = buildTestBatch({ values: ["a"], compression: codec, timestamp: nowMs });
     const batch = Buffer.concat([empty.subarray(0, recordBatchHeaderBytes), stored]);
     recordBatch.setSizeInBytes(batch, 0, batch.length);
     recordBatch.setCrc(batch, 0, recordBatch.computeCrc(batch, 0));
@@ -243,7 +249,7 @@ test("append validation is deferred for a small batch whose records would block 
 
 test("a record that decompresses to more than the topic's limit is rejected, however small the others are", () => {
   const errorAt = (values: readonly string[], codec: Compression) =>
-    errorOf(batchOf({ values, timestamp: nowMs, compression: codec }), { maxDecompressedMessageBytes: 1000 });
+    errorOf(buildTestBatch({ values, timestamp: nowMs, compression: codec }), { maxDecompressedMessageBytes: 1000 });
   // Each record has seven bytes in addition to its value.
   assert.strictEqual(errorAt(["a".repeat(993)], compression.GZIP), 0);
   assert.strictEqual(errorAt(["a".repeat(994)], compression.GZIP), errorCode.INVALID_RECORD);

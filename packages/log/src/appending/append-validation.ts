@@ -5,7 +5,7 @@
  * and CRC. A batch that would block the event loop is left to large-batch-validation.ts.
  *
  * Invariants: a rejected batch is unchanged; an append is exactly one batch, as Kafka requires since message format v2;
- * at most `syncBatchBytesMax` are decompressed here.
+ * at most `inlineBatchBytesMax` are decompressed here.
  */
 import { errorCode, type Int64, ProtocolError } from "@samsa/protocol";
 import {
@@ -20,14 +20,14 @@ import {
   recordBatchHeaderBytes,
   recordBatchOverheadBytes,
   timestampType,
-  walkRecords,
+  validateRecords,
 } from "@samsa/protocol/records";
 import {
-  isCompressed,
-  syncBatchBytesMax,
-  syncBatchRecordsMax,
+  inlineBatchBytesMax,
+  inlineBatchRecordsMax,
+  isCompressedBatch,
   wouldBlockEventLoop,
-} from "../batches/batch-inflation.ts";
+} from "../batches/batch-decompression.ts";
 import type { LogConfig } from "../log-config.ts";
 import type { AppendOrigin, RecordError } from "../partition-log-api.ts";
 
@@ -40,7 +40,7 @@ const magicAt = 16;
 /** The smallest valid size field of any format: Kafka treats anything smaller as corrupt. */
 const sizeFieldMin = 14;
 
-export interface ValidationContext {
+export interface AppendValidationContext {
   readonly topic: string;
   readonly partition: number;
   readonly config: LogConfig;
@@ -73,31 +73,37 @@ export interface InvalidBatch {
 }
 
 /** A batch with a valid frame and header whose records have not been validated yet. */
-export interface LargeBatch {
+export interface UnvalidatedLargeBatch {
   readonly valid: undefined;
   readonly framed: Buffer;
 }
 
-export function validateAppend(records: Buffer, context: ValidationContext): ValidBatch | InvalidBatch | LargeBatch {
+export function validateAppend(
+  records: Buffer,
+  context: AppendValidationContext,
+): ValidBatch | InvalidBatch | UnvalidatedLargeBatch {
   const framed = frameOf(records);
-  if (typeof framed !== "object") return invalidBatch(framed);
+  if (typeof framed !== "object") return invalidBatchResult(framed);
   const problem = headerProblem(framed, context);
-  if (problem !== 0) return invalidBatch(problem);
+  if (problem !== 0) return invalidBatchResult(problem);
   if (isLong(framed, context.config)) return { valid: undefined, framed };
-  const isInflated = isCompressed(framed);
-  const walk = walkRecords(framed, 0, { decompressedBytesMax: syncBatchBytesMax, requireKeys: requiresKeys(context) });
-  if (isInflated) spend(context, walk.error === undefined ? walk.recordsBytes : syncBatchBytesMax);
+  const isInflated = isCompressedBatch(framed);
+  const walk = validateRecords(framed, 0, {
+    decompressedBytesMax: inlineBatchBytesMax,
+    requireKeys: requiresRecordKeys(context),
+  });
+  if (isInflated) spend(context, walk.error === undefined ? walk.recordsBytes : inlineBatchBytesMax);
   if (walk.error === "too-large") return { valid: undefined, framed };
-  if (!walk.ok && walk.error !== "null-key") return invalidBatch(errorCode.INVALID_RECORD);
+  if (!walk.ok && walk.error !== "null-key") return invalidBatchResult(errorCode.INVALID_RECORD);
   if (mayHaveInvalidRecords(framed, walk, context)) {
-    const errors = new RecordErrors(framed, context);
+    const errors = new RecordErrorCollector(framed, context);
     if (isInflated) spend(context, walk.recordsBytes);
-    forEachRecord(framed, 0, { decompressedBytesMax: syncBatchBytesMax }, (record) => errors.visit(record));
+    forEachRecord(framed, 0, { decompressedBytesMax: inlineBatchBytesMax }, (record) => errors.visit(record));
     const rejection = errors.rejection();
     if (rejection !== undefined) return rejection;
   }
   const target = targetCompression(framed, context.config);
-  return acceptBatch(
+  return finishBatchValidation(
     framed,
     target === undefined ? undefined : converted(framed, target, context.config),
     walk,
@@ -106,17 +112,17 @@ export function validateAppend(records: Buffer, context: ValidationContext): Val
 }
 
 /** Estimates the time from the size: reading the clock for each batch would cost more than the smallest ones do. */
-function spend({ turns }: ValidationContext, inflatedBytes: number): void {
+function spend({ turns }: AppendValidationContext, inflatedBytes: number): void {
   turns.spend(inflatedBytes, inflatedBytes / shortBytesPerMs);
 }
 
 function isLong(b: Buffer, config: LogConfig): boolean {
-  if (isCompressed(b)) return wouldBlockEventLoop(b);
-  if (recordBatch.recordCount(b, 0) > syncBatchRecordsMax) return true;
-  return b.length > syncBatchBytesMax && targetCompression(b, config) !== undefined;
+  if (isCompressedBatch(b)) return wouldBlockEventLoop(b);
+  if (recordBatch.recordCount(b, 0) > inlineBatchRecordsMax) return true;
+  return b.length > inlineBatchBytesMax && targetCompression(b, config) !== undefined;
 }
 
-export function requiresKeys({ origin, config }: ValidationContext): boolean {
+export function requiresRecordKeys({ origin, config }: AppendValidationContext): boolean {
   return origin === "client" && config.cleanupCompact;
 }
 
@@ -144,7 +150,7 @@ function endOfFrame(b: Buffer, at: number): number {
 }
 
 /** Returns an error code; 0 if the header is valid. */
-function headerProblem(b: Buffer, { config, origin }: ValidationContext): number {
+function headerProblem(b: Buffer, { config, origin }: AppendValidationContext): number {
   const isClient = origin === "client";
   if (isClient && (b.readInt32BE(0) !== 0 || b.readInt32BE(4) !== 0)) return errorCode.INVALID_RECORD;
   if (b.length > config.maxMessageBytes) return errorCode.MESSAGE_TOO_LARGE;
@@ -153,13 +159,13 @@ function headerProblem(b: Buffer, { config, origin }: ValidationContext): number
     const count = recordBatch.recordCount(b, 0);
     if (count <= 0 || recordBatch.lastOffsetDelta(b, 0) !== count - 1) return errorCode.INVALID_RECORD;
     if (recordBatch.isControl(b, 0)) return errorCode.INVALID_RECORD;
-    if (isIdempotent(b) && recordBatch.baseSequence(b, 0) < 0) return errorCode.INVALID_RECORD;
+    if (isIdempotentBatch(b) && recordBatch.baseSequence(b, 0) < 0) return errorCode.INVALID_RECORD;
   }
   return hasSafeProducerId(b) ? 0 : errorCode.INVALID_RECORD;
 }
 
 /** Returns whether the batch has a producer id. */
-export function isIdempotent(b: Buffer): boolean {
+export function isIdempotentBatch(b: Buffer): boolean {
   return hasSafeProducerId(b) && recordBatch.producerId(b, 0) >= 0;
 }
 
@@ -178,10 +184,14 @@ function hasSafeProducerId(b: Buffer): boolean {
  * Returns whether single records may be invalid (missing keys on compacted topics, timestamps out of range). Only then
  * are the records checked one by one.
  */
-export function mayHaveInvalidRecords(b: Buffer, walk: RecordValidationResult, context: ValidationContext): boolean {
+export function mayHaveInvalidRecords(
+  b: Buffer,
+  walk: RecordValidationResult,
+  context: AppendValidationContext,
+): boolean {
   if (context.origin !== "client") return false;
   const { config, nowMs } = context;
-  if (isCompressed(b) && walk.recordsBytes > config.maxDecompressedMessageBytes) return true;
+  if (isCompressedBatch(b) && walk.recordsBytes > config.maxDecompressedMessageBytes) return true;
   const isCreateTime = config.messageTimestampType === "CreateTime";
   if (!isCreateTime) return !walk.ok || recordBatch.timestampType(b, 0) === timestampType.LOG_APPEND_TIME;
   const earliest = nowMs - config.messageTimestampBeforeMaxMs;
@@ -190,8 +200,8 @@ export function mayHaveInvalidRecords(b: Buffer, walk: RecordValidationResult, c
 }
 
 /** Collects the errors of individual records. */
-export class RecordErrors {
-  readonly #context: ValidationContext;
+export class RecordErrorCollector {
+  readonly #context: AppendValidationContext;
   readonly #earliest: number;
   readonly #latest: number;
   readonly #isCreateTime: boolean;
@@ -202,13 +212,13 @@ export class RecordErrors {
   /** A decompressed record exceeds the topic's limit. */
   #isTooLong = false;
 
-  constructor(b: Buffer, context: ValidationContext) {
+  constructor(b: Buffer, context: AppendValidationContext) {
     const { config, nowMs } = context;
     this.#context = context;
     this.#earliest = nowMs - config.messageTimestampBeforeMaxMs;
     this.#latest = nowMs + config.messageTimestampAfterMaxMs;
     this.#isCreateTime = config.messageTimestampType === "CreateTime";
-    this.#recordBytesMax = isCompressed(b) ? config.maxDecompressedMessageBytes : Number.POSITIVE_INFINITY;
+    this.#recordBytesMax = isCompressedBatch(b) ? config.maxDecompressedMessageBytes : Number.POSITIVE_INFINITY;
     this.#claimsAppendTime = recordBatch.timestampType(b, 0) === timestampType.LOG_APPEND_TIME;
   }
 
@@ -250,7 +260,7 @@ export class RecordErrors {
 
   /** Returns undefined if no record was rejected. */
   rejection(): InvalidBatch | undefined {
-    if (this.#isTooLong) return invalidBatch(errorCode.INVALID_RECORD);
+    if (this.#isTooLong) return invalidBatchResult(errorCode.INVALID_RECORD);
     if (this.#errors.length === 0) return undefined;
     const [error, errorMessage] = this.#hasWrongTimestamp
       ? [errorCode.INVALID_TIMESTAMP, "One or more records have been rejected due to invalid timestamp"]
@@ -280,19 +290,19 @@ function summaryOf(recordErrors: readonly RecordError[]): string {
 }
 
 /** `convertedBytes`: the batch in the topic's codec, if it had to be converted. */
-export function acceptBatch(
+export function finishBatchValidation(
   b: Buffer,
   convertedBytes: Buffer | undefined,
   walk: RecordValidationResult,
-  context: ValidationContext,
+  context: AppendValidationContext,
 ): ValidBatch | InvalidBatch {
   const { config, nowMs } = context;
   const isAppendTime = config.messageTimestampType === "LogAppendTime";
   const maxTimestamp = isAppendTime ? nowMs : walk.maxTimestamp;
   const isConverted = convertedBytes !== undefined;
   const bytes = convertedBytes ?? b;
-  if (isConverted && bytes.length > config.maxMessageBytes) return invalidBatch(errorCode.MESSAGE_TOO_LARGE);
-  if (bytes.length > config.segmentBytes) return invalidBatch(errorCode.RECORD_LIST_TOO_LARGE);
+  if (isConverted && bytes.length > config.maxMessageBytes) return invalidBatchResult(errorCode.MESSAGE_TOO_LARGE);
+  if (bytes.length > config.segmentBytes) return invalidBatchResult(errorCode.RECORD_LIST_TOO_LARGE);
   const type = isAppendTime ? timestampType.LOG_APPEND_TIME : timestampType.CREATE_TIME;
   const isStamped = recordBatch.timestampType(bytes, 0) !== type || recordBatch.maxTimestamp(bytes, 0) !== maxTimestamp;
   if (isStamped) {
@@ -325,18 +335,18 @@ export function targetCompression(b: Buffer, config: LogConfig): Compression | u
   if (config.compressionType === "producer") return undefined;
   const target = compressionOfType[config.compressionType];
   if (target === recordBatch.compressionCode(b, 0)) return undefined;
-  return recordBatch.isControl(b, 0) && !isCompressed(b) ? undefined : target;
+  return recordBatch.isControl(b, 0) && !isCompressedBatch(b) ? undefined : target;
 }
 
 function converted(b: Buffer, target: Compression, config: LogConfig): Buffer {
   const plain = decompress(recordBatch.compression(b, 0), b.subarray(recordBatchHeaderBytes), {
-    bytesMax: syncBatchBytesMax,
+    bytesMax: inlineBatchBytesMax,
   });
-  return withCompression(b, target, compress(target, compressionLevelOf(target, config), [plain]));
+  return rebuildBatchWithCodec(b, target, compress(target, compressionLevelOf(target, config), [plain]));
 }
 
 /** Returns the batch with `records` and that codec. The CRC is not set yet. */
-export function withCompression(b: Buffer, target: Compression, records: Buffer): Buffer {
+export function rebuildBatchWithCodec(b: Buffer, target: Compression, records: Buffer): Buffer {
   const bytes = Buffer.allocUnsafe(recordBatchHeaderBytes + records.length);
   b.copy(bytes, 0, 0, recordBatchHeaderBytes);
   records.copy(bytes, recordBatchHeaderBytes);
@@ -351,6 +361,6 @@ export function compressionLevelOf(target: Compression, config: LogConfig): numb
   return undefined;
 }
 
-export function invalidBatch(error: number): InvalidBatch {
+export function invalidBatchResult(error: number): InvalidBatch {
   return { valid: false, error, errorMessage: null, recordErrors: [] };
 }

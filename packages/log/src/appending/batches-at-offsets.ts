@@ -4,23 +4,28 @@
  * formats in a copied log only the frame is checked; readers check the rest.
  */
 import { errorCode, ProtocolError } from "@samsa/protocol";
-import { endOfBatch, recordBatch } from "@samsa/protocol/records";
-import { lastOffsetOf, leaderEpochOf, maxTimestampOf, oldMessageBytesMin } from "../batches/batch-header.ts";
-import { producerChangeOf } from "../producers/producer-state.ts";
+import { findBatchEndPosition, recordBatch } from "@samsa/protocol/records";
+import {
+  batchLastOffset,
+  batchLeaderEpoch,
+  batchMaxTimestamp,
+  legacyMessageBytesMin,
+} from "../batches/batch-header.ts";
+import { producerChangeOfBatch } from "../producers/producer-state.ts";
 import type { QueuedBatch } from "./append-queue.ts";
 
 type BatchAtOffset = Omit<QueuedBatch, "owner" | "appendedMs">;
 
 /** Returns the batches, or an error code if any of them is invalid. Their offsets must increase from `endOffset`. */
-export function batchesAtOffsets(records: Buffer, endOffset: number): BatchAtOffset[] | number {
+export function validateBatchesWithOffsets(records: Buffer, endOffset: number): BatchAtOffset[] | number {
   const batches: BatchAtOffset[] = [];
   let nextOffset = endOffset;
   try {
     for (let at = 0; at < records.length; ) {
-      const isOld = records.length - at >= oldMessageBytesMin && recordBatch.magic(records, at) < 2;
-      const end = isOld ? endOfOldMessage(records, at) : endOfBatch(records, at);
+      const isOld = records.length - at >= legacyMessageBytesMin && recordBatch.magic(records, at) < 2;
+      const end = isOld ? endOfOldMessage(records, at) : findBatchEndPosition(records, at);
       if (!isOld && !recordBatch.isCrcValid(records, at)) return errorCode.CORRUPT_MESSAGE;
-      const lastOffset = lastOffsetOf(records, at);
+      const lastOffset = batchLastOffset(records, at);
       // A message of an old format only contains its last offset.
       const baseOffset = isOld ? nextOffset : recordBatch.baseOffset(records, at);
       if (baseOffset < nextOffset || lastOffset < baseOffset) return errorCode.INVALID_RECORD;
@@ -29,10 +34,12 @@ export function batchesAtOffsets(records: Buffer, endOffset: number): BatchAtOff
         baseOffset,
         lastOffset,
         sizeInBytes: end - at,
-        maxTimestamp: maxTimestampOf(records, at),
-        leaderEpoch: leaderEpochOf(records, at),
+        maxTimestamp: batchMaxTimestamp(records, at),
+        leaderEpoch: batchLeaderEpoch(records, at),
         change:
-          !isOld && recordBatch.producerId(records, at) >= 0 ? producerChangeOf(records, at, baseOffset) : undefined,
+          !isOld && recordBatch.producerId(records, at) >= 0
+            ? producerChangeOfBatch(records, at, baseOffset)
+            : undefined,
       });
       nextOffset = lastOffset + 1;
       at = end;
@@ -46,7 +53,7 @@ export function batchesAtOffsets(records: Buffer, endOffset: number): BatchAtOff
 
 function endOfOldMessage(b: Buffer, at: number): number {
   const end = at + recordBatch.sizeInBytes(b, at);
-  if (recordBatch.magic(b, at) < 0 || end - at < oldMessageBytesMin || end > b.length) {
+  if (recordBatch.magic(b, at) < 0 || end - at < legacyMessageBytesMin || end > b.length) {
     throw new ProtocolError("length", `a legacy message of ${end - at} bytes is incomplete or invalid`);
   }
   return end;

@@ -8,16 +8,21 @@ import { createBufferPool } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
 import { buildRecordBatch, compression, recordBatch, recordBatchHeaderBytes } from "@samsa/protocol/records";
 import fc from "fast-check";
-import { WaitForMemory, WaitForThreadPool } from "../batches/long-batch.ts";
+import { WaitForMemory, WaitForThreadPool } from "../batches/large-batch.ts";
 import { defaultLogConfig, type LogConfig } from "../log-config.ts";
-import { batchOf } from "../test-log.ts";
-import { type InvalidBatch, type ValidationContext, type ValidBatch, validateAppend } from "./append-validation.ts";
+import { buildTestBatch } from "../test-log.ts";
+import {
+  type AppendValidationContext,
+  type InvalidBatch,
+  type ValidBatch,
+  validateAppend,
+} from "./append-validation.ts";
 import { LargeBatchValidation } from "./large-batch-validation.ts";
 
 const nowMs = 1_700_000_000_000;
 const pool = createBufferPool({ bytesMax: 16 * 1024 * 1024, poison: true });
 
-function context(config: Partial<LogConfig> = {}): ValidationContext {
+function context(config: Partial<LogConfig> = {}): AppendValidationContext {
   const whole = { ...defaultLogConfig, maxMessageBytes: 1 << 27, ...config };
   const turns = { spend: () => {} };
   return { topic: "t", partition: 0, config: whole, origin: "client", leaderEpoch: 5, baseOffset: 100, nowMs, turns };
@@ -38,7 +43,7 @@ interface End {
 const refused: InvalidBatch = { valid: false, error: -1, errorMessage: null, recordErrors: [] };
 
 /** Runs all steps without delays. */
-function runSteps(framed: Buffer, validation: ValidationContext, end?: End): Ran {
+function runSteps(framed: Buffer, validation: AppendValidationContext, end?: End): Ran {
   let reservedBytes = 0;
   let reservedBytesMax = 0;
   const run = new LargeBatchValidation(framed, {
@@ -103,7 +108,7 @@ const anyBatch = fc
     appendTime: fc.boolean(),
   })
   .map(({ values, keyless, codec, timestamp, appendTime }) =>
-    batchOf({
+    buildTestBatch({
       values,
       keys: values.map((_, index) => (keyless && index % 3 === 1 ? null : "k")),
       compression: codec,
@@ -136,7 +141,7 @@ test("large batches of every codec are accepted, validated in steps or on the th
   const values = Array.from({ length: 30_000 }, (_, index) => `{"number":${index},"text":"${(index * 7919) % 9973}"}`);
   for (const codec of [compression.NONE, ...codecs]) {
     for (const compressionType of types) {
-      const batch = batchOf({ values, compression: codec, timestamp: nowMs });
+      const batch = buildTestBatch({ values, compression: codec, timestamp: nowMs });
       const { outcome, pauses, reservedBytesMax } = runSteps(batch, context({ compressionType }));
       assert(outcome.valid, `${codec} to ${compressionType}`);
       assert.strictEqual(outcome.lastOffset, 100 + values.length - 1);
@@ -161,11 +166,15 @@ function batchCopy(b: Buffer): Buffer {
 test("a batch that decompresses beyond the limit is rejected, whatever size it declares", () => {
   const zeros = Buffer.alloc(16 * 1024 * 1024);
   const five = (bytes: Buffer) => Buffer.concat(new Array<Buffer>(5).fill(bytes));
-  const lz4 = batchOf({ values: ["x".repeat(65 * 1024 * 1024)], compression: compression.LZ4, timestamp: nowMs });
+  const lz4 = buildTestBatch({
+    values: ["x".repeat(65 * 1024 * 1024)],
+    compression: compression.LZ4,
+    timestamp: nowMs,
+  });
   const bombs = [
     batchAround(compression.GZIP, five(gzipSync(zeros))),
     batchAround(compression.ZSTD, five(zstdCompressSync(zeros))),
-    batchOf({ values: ["x".repeat(65 * 1024 * 1024)], compression: compression.SNAPPY, timestamp: nowMs }),
+    buildTestBatch({ values: ["x".repeat(65 * 1024 * 1024)], compression: compression.SNAPPY, timestamp: nowMs }),
     lz4,
   ];
   for (const bomb of bombs) {
@@ -178,7 +187,7 @@ test("a batch that decompresses beyond the limit is rejected, whatever size it d
 
 test("a batch of concatenated gzip members is accepted although the last trailer declares a small size", () => {
   const values = Array.from({ length: 3000 }, (_, index) => `value ${index}`);
-  const plain = batchOf({ values, timestamp: nowMs });
+  const plain = buildTestBatch({ values, timestamp: nowMs });
   const records = plain.subarray(recordBatchHeaderBytes);
   const stored = Buffer.concat([gzipSync(records.subarray(0, -10)), gzipSync(records.subarray(-10))]);
   const batch = seal(Buffer.concat([plain.subarray(0, recordBatchHeaderBytes), stored]));
@@ -193,7 +202,7 @@ test("a large batch's validation that is aborted between any two steps releases 
   for (const codec of codecs) {
     for (let index = 0; index < 24; index++) {
       const end = { atPause: index >> 1, hasCome: index % 2 === 1 };
-      const batch = batchOf({ values, compression: codec, timestamp: nowMs });
+      const batch = buildTestBatch({ values, compression: codec, timestamp: nowMs });
       runSteps(batch, context({ compressionType: "snappy" }), end);
     }
   }

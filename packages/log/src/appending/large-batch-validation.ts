@@ -1,39 +1,39 @@
 /**
  * Validates a batch that would block the event loop, because it is larger than 64 KiB when decompressed, has very many
- * records, or must be converted to another codec (long-batch.ts).
+ * records, or must be converted to another codec (large-batch.ts).
  *
  * Invariants: the result is the same as that of `validateAppend`; all memory is released when the work ends, even if it
  * is cancelled; the batch must not change until then.
  */
 import { errorCode, ProtocolError } from "@samsa/protocol";
-import { type Compression, compression, RecordWalker } from "@samsa/protocol/records";
-import { appendInflatedBytesMax, isCompressed } from "../batches/batch-inflation.ts";
+import { type Compression, compression, IncrementalRecordValidator } from "@samsa/protocol/records";
+import { appendDecompressedBytesMax, isCompressedBatch } from "../batches/batch-decompression.ts";
 import {
-  compressedInSteps,
+  compressIncrementally,
   type IncrementalWork,
   LargeBatchMemory,
+  largeBatchRecordsPerStep,
   type MemoryAllocator,
-  recordsPerStep,
-  visitInSteps,
+  visitRecordsIncrementally,
   yieldToEventLoop,
-} from "../batches/long-batch.ts";
+} from "../batches/large-batch.ts";
 import {
-  acceptBatch,
+  type AppendValidationContext,
   compressionLevelOf,
+  finishBatchValidation,
   type InvalidBatch,
-  invalidBatch,
+  invalidBatchResult,
   mayHaveInvalidRecords,
-  RecordErrors,
-  requiresKeys,
+  RecordErrorCollector,
+  rebuildBatchWithCodec,
+  requiresRecordKeys,
   targetCompression,
-  type ValidationContext,
   type ValidBatch,
-  withCompression,
 } from "./append-validation.ts";
 
 export interface LargeBatchContext extends MemoryAllocator {
   /** Returns the current validation context. */
-  context(): ValidationContext;
+  context(): AppendValidationContext;
 }
 
 export class LargeBatchValidation {
@@ -45,7 +45,7 @@ export class LargeBatchValidation {
   constructor(framed: Buffer, tools: LargeBatchContext) {
     this.#framed = framed;
     this.#tools = tools;
-    this.#memory = new LargeBatchMemory(tools, appendInflatedBytesMax);
+    this.#memory = new LargeBatchMemory(tools, appendDecompressedBytesMax);
   }
 
   /** Releases its memory at the end, also if it is cancelled by `return()`. */
@@ -53,7 +53,7 @@ export class LargeBatchValidation {
     try {
       return yield* this.#validate();
     } catch (error) {
-      if (error instanceof ProtocolError) return invalidBatch(errorCode.INVALID_RECORD);
+      if (error instanceof ProtocolError) return invalidBatchResult(errorCode.INVALID_RECORD);
       throw error;
     } finally {
       this.#memory.release();
@@ -65,40 +65,40 @@ export class LargeBatchValidation {
     yield yieldToEventLoop;
     const target = targetCompression(framed, this.#tools.context().config);
     const records = yield* this.#records(target !== undefined);
-    const walker = new RecordWalker();
-    walker.begin(framed, 0, records, 0, records.length, requiresKeys(this.#tools.context()));
-    while (!walker.step(recordsPerStep)) yield yieldToEventLoop;
+    const walker = new IncrementalRecordValidator();
+    walker.begin(framed, 0, records, 0, records.length, requiresRecordKeys(this.#tools.context()));
+    while (!walker.step(largeBatchRecordsPerStep)) yield yieldToEventLoop;
     const walk = walker.result;
-    if (!walk.ok && walk.error !== "null-key") return invalidBatch(errorCode.INVALID_RECORD);
+    if (!walk.ok && walk.error !== "null-key") return invalidBatchResult(errorCode.INVALID_RECORD);
     const context = this.#tools.context();
     if (mayHaveInvalidRecords(framed, walk, context)) {
-      const errors = new RecordErrors(framed, context);
-      yield* visitInSteps(framed, records, errors.visit.bind(errors), () => errors.areEnough);
+      const errors = new RecordErrorCollector(framed, context);
+      yield* visitRecordsIncrementally(framed, records, errors.visit.bind(errors), () => errors.areEnough);
       const rejection = errors.rejection();
       if (rejection !== undefined) return rejection;
     }
     const converted = target === undefined ? undefined : yield* this.#converted(target, records);
-    return acceptBatch(framed, converted, walk, this.#tools.context());
+    return finishBatchValidation(framed, converted, walk, this.#tools.context());
   }
 
   /** Returns the decompressed records. */
   *#records(isConverted: boolean): IncrementalWork<Buffer> {
     const records = yield* this.#memory.records(this.#framed, isConverted ? 2 : 1);
-    if (isConverted && !isCompressed(this.#framed)) yield* this.#memory.reserve(records.length);
+    if (isConverted && !isCompressedBatch(this.#framed)) yield* this.#memory.reserve(records.length);
     return records;
   }
 
   *#converted(target: Compression, records: Buffer): IncrementalWork<Buffer> {
     const { config } = this.#tools.context();
     if (target === compression.NONE) {
-      // One byte more than `max.message.bytes` is enough for `acceptBatch` to reject the batch.
+      // One byte more than `max.message.bytes` is enough for `finishBatchValidation` to reject the batch.
       const kept = records.subarray(0, Math.min(records.length, config.maxMessageBytes + 1));
-      return withCompression(this.#framed, target, kept);
+      return rebuildBatchWithCodec(this.#framed, target, kept);
     }
-    return withCompression(
+    return rebuildBatchWithCodec(
       this.#framed,
       target,
-      yield* compressedInSteps(target, compressionLevelOf(target, config), records),
+      yield* compressIncrementally(target, compressionLevelOf(target, config), records),
     );
   }
 }

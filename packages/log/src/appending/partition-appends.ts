@@ -5,39 +5,39 @@
  */
 import { errorCode } from "@samsa/protocol";
 import { recordBatch, recordBatchHeaderBytes } from "@samsa/protocol/records";
-import { memoryAllocatorOf } from "../batches/incremental-work-runner.ts";
+import { createMemoryAllocator } from "../batches/incremental-work-runner.ts";
 import {
   type AppendAtOffsetsRequest,
   type AppendRequest,
   type AppendResult,
-  refusedAppend,
+  refusedAppendResult,
 } from "../partition-log-api.ts";
-import type { PartitionState } from "../partition-state.ts";
+import type { PartitionLogState } from "../partition-state.ts";
 import type { ProducerBatch, ProducerChange } from "../producers/producer-entry.ts";
 import type { AppendQueue } from "./append-queue.ts";
 import {
+  type AppendValidationContext,
   type InvalidBatch,
-  isIdempotent,
-  type ValidationContext,
+  isIdempotentBatch,
   type ValidBatch,
   validateAppend,
 } from "./append-validation.ts";
-import { batchesAtOffsets } from "./batches-at-offsets.ts";
+import { validateBatchesWithOffsets } from "./batches-at-offsets.ts";
 import { LargeBatchValidation } from "./large-batch-validation.ts";
-import { mustDeferAppend, type UnfinishedAppend, WaitingAppends } from "./waiting-appends.ts";
+import { type DeferredAppend, DeferredAppendQueue, mustDeferAppend } from "./waiting-appends.ts";
 
 const diskFullResult: AppendResult = {
-  ...refusedAppend(errorCode.KAFKA_STORAGE_ERROR),
+  ...refusedAppendResult(errorCode.KAFKA_STORAGE_ERROR),
   errorMessage: "The broker's disk is full",
 };
 
-export class PartitionAppends {
-  readonly #state: PartitionState;
+export class PartitionLogAppender {
+  readonly #state: PartitionLogState;
   readonly #queue: AppendQueue;
   /** Appends that wait to be validated. Undefined until the first one has to wait. */
-  #waiting: WaitingAppends | undefined;
+  #waiting: DeferredAppendQueue | undefined;
 
-  constructor(state: PartitionState, queue: AppendQueue) {
+  constructor(state: PartitionLogState, queue: AppendQueue) {
     this.#state = state;
     this.#queue = queue;
   }
@@ -51,20 +51,20 @@ export class PartitionAppends {
     if (left !== undefined) this.#waitingAppends().begin(request, done, left);
   }
 
-  #waitingAppends(): WaitingAppends {
+  #waitingAppends(): DeferredAppendQueue {
     const { world, inflationBudget: turns } = this.#state.context;
-    this.#waiting ??= new WaitingAppends(
+    this.#waiting ??= new DeferredAppendQueue(
       { clock: world.clock, threads: world.threads, logger: world.logger, turns },
       {
         append: (request, done) => this.#append(request, done),
         noteRefused: (records) => this.noteRefused(records),
-        refuse: (done, error) => this.#queue.push(undefined, { result: refusedAppend(error), done }),
+        refuse: (done, error) => this.#queue.push(undefined, { result: refusedAppendResult(error), done }),
       },
     );
     return this.#waiting;
   }
 
-  #append(request: AppendRequest, done: (result: AppendResult) => void): UnfinishedAppend | undefined {
+  #append(request: AppendRequest, done: (result: AppendResult) => void): DeferredAppend | undefined {
     if (this.#refuses(request, done)) return undefined;
     const context = this.#validationContext(request);
     const valid = validateAppend(request.records, context);
@@ -73,7 +73,7 @@ export class PartitionAppends {
       return undefined;
     }
     const validation = new LargeBatchValidation(valid.framed, {
-      ...memoryAllocatorOf(this.#state.context),
+      ...createMemoryAllocator(this.#state.context),
       context: () => this.#validationContext(request),
     });
     const finish = (outcome: ValidBatch | InvalidBatch): void => {
@@ -101,11 +101,11 @@ export class PartitionAppends {
     if (refused === 0 && !isFull) return false;
     if (isFull) context.foundNoRoom(name, true);
     this.noteRefused(request.records);
-    this.#queue.push(undefined, { result: isFull ? diskFullResult : refusedAppend(refused), done });
+    this.#queue.push(undefined, { result: isFull ? diskFullResult : refusedAppendResult(refused), done });
     return true;
   }
 
-  #validationContext({ origin, leaderEpoch }: AppendRequest): ValidationContext {
+  #validationContext({ origin, leaderEpoch }: AppendRequest): AppendValidationContext {
     const { topic, partition, config, context } = this.#state;
     return {
       topic,
@@ -138,7 +138,7 @@ export class PartitionAppends {
         const result =
           decision.kind === "duplicate"
             ? duplicate(decision.batch, state.logStartOffset)
-            : refusedAppend(decision.rejection.error, state.logStartOffset);
+            : refusedAppendResult(decision.rejection.error, state.logStartOffset);
         this.#queue.push(undefined, { result, done });
         return;
       }
@@ -168,9 +168,9 @@ export class PartitionAppends {
   appendAtOffsets(request: AppendAtOffsetsRequest, done: (result: AppendResult) => void): void {
     this.#waiting?.refuseAll();
     const refused = this.#refusal();
-    const batches = refused === 0 ? batchesAtOffsets(request.records, this.#queue.endOffset) : refused;
+    const batches = refused === 0 ? validateBatchesWithOffsets(request.records, this.#queue.endOffset) : refused;
     if (typeof batches === "number") {
-      this.#queue.push(undefined, { result: refusedAppend(batches), done });
+      this.#queue.push(undefined, { result: refusedAppendResult(batches), done });
       return;
     }
     const first = batches[0]?.baseOffset ?? -1;
@@ -200,7 +200,7 @@ export class PartitionAppends {
    * The batch has not been validated yet.
    */
   noteRefused(records: Buffer): void {
-    if (records.length < recordBatchHeaderBytes || recordBatch.magic(records, 0) !== 2 || !isIdempotent(records))
+    if (records.length < recordBatchHeaderBytes || recordBatch.magic(records, 0) !== 2 || !isIdempotentBatch(records))
       return;
     const { producers } = this.#state;
     const epoch = recordBatch.producerEpoch(records, 0);
@@ -214,7 +214,7 @@ export class PartitionAppends {
       error === errorCode.MESSAGE_TOO_LARGE ||
       error === errorCode.RECORD_LIST_TOO_LARGE;
     const logStartOffset = isAboutBytes ? -1 : this.#state.logStartOffset;
-    return { ...refusedAppend(error, logStartOffset), errorMessage, recordErrors };
+    return { ...refusedAppendResult(error, logStartOffset), errorMessage, recordErrors };
   }
 }
 

@@ -7,11 +7,11 @@ import { compression, recordBatch, recordBatchHeaderBytes } from "@samsa/protoco
 import fc from "fast-check";
 import { DecompressionBudget } from "../long-work/decompression-budget.ts";
 import { MemoryBudget } from "../long-work/memory-budget.ts";
-import { batchOf, collectingLogger, frozenClock, smallConfig, TestLog } from "../test-log.ts";
+import { buildTestBatch, createCollectingLogger, createFrozenClock, smallTestLogConfig, TestLog } from "../test-log.ts";
 import { LargeBatchValidation } from "./large-batch-validation.ts";
-import { WaitingAppends } from "./waiting-appends.ts";
+import { DeferredAppendQueue } from "./waiting-appends.ts";
 
-const config = { ...smallConfig, segmentBytes: 1 << 26, maxMessageBytes: 1 << 23 };
+const config = { ...smallTestLogConfig, segmentBytes: 1 << 26, maxMessageBytes: 1 << 23 };
 
 const codecs = [compression.GZIP, compression.SNAPPY, compression.LZ4, compression.ZSTD] as const;
 
@@ -21,12 +21,12 @@ const text = Array.from({ length: 440_000 }, (_, index) => `record ${Math.imul(i
 
 /** Returns a batch that decompresses to 5 MB in several steps. */
 function bomb(name: string, codec: (typeof codecs)[number] = compression.LZ4): Buffer {
-  return batchOf({ values: [name + text], compression: codec });
+  return buildTestBatch({ values: [name + text], compression: codec });
 }
 
 /** Like `bomb`, but small enough to be written in the same turn in which it is validated. */
 function smallBomb(name: string): Buffer {
-  return batchOf({ values: [name + "x".repeat(5_000_000)], compression: compression.SNAPPY });
+  return buildTestBatch({ values: [name + "x".repeat(5_000_000)], compression: compression.SNAPPY });
 }
 
 test("appends keep their order when large ones take several event loop iterations", async () => {
@@ -39,7 +39,9 @@ test("appends keep their order when large ones take several event loop iteration
   const results: string[] = [];
   const appends = ["a", "b", "c", "d", "e"].flatMap((name) => [
     t.start(smallBomb(name)).then((result) => results.push(`${result.error} ${name} ${result.baseOffset}`)),
-    t.start(batchOf({ values: ["small"] })).then(({ baseOffset }) => results.push(`small ${baseOffset} in ${turns}`)),
+    t
+      .start(buildTestBatch({ values: ["small"] }))
+      .then(({ baseOffset }) => results.push(`small ${baseOffset} in ${turns}`)),
   ]);
   count();
   await t.settle(Promise.all(appends));
@@ -76,7 +78,7 @@ test("appends beyond the wait queue's limit are rejected in order, and a new pro
   const t = await TestLog.open({ config: { ...config, segmentBytes: 1 << 28 } });
   const noise = Buffer.alloc(1_000_000);
   for (let at = 0; at < noise.length; at++) noise[at] = (at * at * 31 + (at >> 7)) & 0x7f;
-  const plain = batchOf({ values: [noise.toString("latin1")] });
+  const plain = buildTestBatch({ values: [noise.toString("latin1")] });
   const order: number[] = [];
   const append = (records: Buffer, name: number): Promise<number> =>
     new Promise((resolve) =>
@@ -85,7 +87,8 @@ test("appends beyond the wait queue's limit are rejected in order, and a new pro
         resolve(result.error);
       }),
     );
-  const producer = (baseSequence: number) => batchOf({ values: ["p"], producerId: 7, producerEpoch: 0, baseSequence });
+  const producer = (baseSequence: number) =>
+    buildTestBatch({ values: ["p"], producerId: 7, producerEpoch: 0, baseSequence });
   const appends = [append(bomb("a"), 0), append(bomb("b"), 1), append(bomb("c"), 2)];
   for (let index = 3; index < 72; index++) appends.push(append(Buffer.from(plain), index));
   appends.push(append(producer(4), 72));
@@ -101,7 +104,7 @@ test("appends beyond the wait queue's limit are rejected in order, and a new pro
 });
 
 test("partitions share the time for decompression fairly", async () => {
-  const { clock, runTurns } = frozenClock();
+  const { clock, runTurns } = createFrozenClock();
   const turns = new DecompressionBudget(clock);
   const seen: string[] = [];
   const left = { a: 3, b: 3 };
@@ -129,7 +132,7 @@ test("appends of all sizes and codecs complete in order under any delays", async
       const t = await TestLog.open({ config, seed });
       const results: [number, number, number][] = [];
       const started = appends.map(async ({ codec, sizeInBytes, isDamaged }, index) => {
-        const batch = batchOf({ values: [`${index} `.padEnd(sizeInBytes, "x")], compression: codec });
+        const batch = buildTestBatch({ values: [`${index} `.padEnd(sizeInBytes, "x")], compression: codec });
         if (isDamaged) batch.fill(0xee, recordBatchHeaderBytes, recordBatchHeaderBytes + 9);
         recordBatch.setCrc(batch, 0, recordBatch.computeCrc(batch, 0));
         const { error, baseOffset } = await t.start(batch);
@@ -155,7 +158,13 @@ test("appends of all sizes and codecs complete in order under any delays", async
 function pipelined(codec: (typeof codecs)[number], damaged = -1): Buffer[] {
   return [0, 1, 2, 3, 4].map((sequence) => {
     const values = [`${sequence} `.padEnd(sequence % 2 === 0 ? 400_000 : 10, "x")];
-    const batch = batchOf({ values, compression: codec, producerId: 7, producerEpoch: 0, baseSequence: sequence });
+    const batch = buildTestBatch({
+      values,
+      compression: codec,
+      producerId: 7,
+      producerEpoch: 0,
+      baseSequence: sequence,
+    });
     if (sequence === damaged) batch.fill(0xee, batch.length - 30);
     recordBatch.setCrc(batch, 0, recordBatch.computeCrc(batch, 0));
     return batch;
@@ -189,15 +198,15 @@ test("after a batch fails to decompress, the producer's later batches are reject
 test("a truncation fails the appends that are being decompressed, and later appends succeed", async () => {
   for (const codec of codecs) {
     const t = await TestLog.open({ config });
-    await t.append(batchOf({ values: ["a"] }));
-    await t.append(batchOf({ values: ["b"] }));
-    const appends = [t.start(bomb("c", codec)), t.start(batchOf({ values: ["d"] }))];
+    await t.append(buildTestBatch({ values: ["a"] }));
+    await t.append(buildTestBatch({ values: ["b"] }));
+    const appends = [t.start(bomb("c", codec)), t.start(buildTestBatch({ values: ["d"] }))];
     const cut = t.log.truncateTo(1);
     const refused = (await t.settle(Promise.all(appends))).map(({ error }) => error);
     await t.settle(cut);
     assert.deepStrictEqual(refused, [errorCode.KAFKA_STORAGE_ERROR, errorCode.KAFKA_STORAGE_ERROR]);
     assert.strictEqual((await t.append(bomb("e", codec))).baseOffset, 1);
-    assert.strictEqual((await t.append(batchOf({ values: ["f"] }))).baseOffset, 2);
+    assert.strictEqual((await t.append(buildTestBatch({ values: ["f"] }))).baseOffset, 2);
     await t.settle(t.log.close());
     assert.strictEqual(t.pool.outstanding, 0);
   }
@@ -206,7 +215,7 @@ test("a truncation fails the appends that are being decompressed, and later appe
 test("batches that are recompressed with the topic's codec keep their order", async () => {
   const t = await TestLog.open({ config: { ...config, compressionType: "gzip" } });
   const appends = [...codecs, compression.NONE].flatMap((codec) =>
-    [300_000, 10].map((length) => t.start(batchOf({ values: ["x".repeat(length)], compression: codec }))),
+    [300_000, 10].map((length) => t.start(buildTestBatch({ values: ["x".repeat(length)], compression: codec }))),
   );
   const results = await t.settle(Promise.all(appends));
   assert.deepStrictEqual(
@@ -251,7 +260,7 @@ test("requests for decompression memory wait in order, and a sole request may ex
 
 for (const isGranted of [false, true]) {
   test(`an append that fails ${isGranted ? "after memory was granted" : "while waiting for memory"} leaks none`, async () => {
-    const { clock, runTurns } = frozenClock();
+    const { clock, runTurns } = createFrozenClock();
     const turns = new DecompressionBudget(clock);
     const { memory } = turns;
     const pool = createBufferPool({ bytesMax: 1 << 24 });
@@ -266,8 +275,8 @@ for (const isGranted of [false, true]) {
       nowMs: 0,
       turns,
     } as const;
-    const waiting = new WaitingAppends(
-      { clock, threads: { run: () => {} }, turns, logger: collectingLogger([]) },
+    const waiting = new DeferredAppendQueue(
+      { clock, threads: { run: () => {} }, turns, logger: createCollectingLogger([]) },
       {
         append: ({ records }) => {
           const validation = new LargeBatchValidation(records, {
@@ -299,8 +308,8 @@ for (const isGranted of [false, true]) {
 
 test("a new producer's later batches wait for a first batch that a truncation rejected", async () => {
   const t = await TestLog.open({ config });
-  await t.append(batchOf({ values: ["a"] }));
-  await t.append(batchOf({ values: ["b"] }));
+  await t.append(buildTestBatch({ values: ["a"] }));
+  await t.append(buildTestBatch({ values: ["b"] }));
   const batches = pipelined(compression.GZIP);
   const ahead = new Array<Buffer>(20).fill(bomb("c"));
   const appends = [...ahead, ...batches.slice(0, 2)].map((batch) => t.start(batch));
@@ -319,7 +328,7 @@ for (const isStillLeader of [true, false]) {
       const t = await TestLog.open({ config });
       t.log.assignEpoch(4, 0);
       const producer = { producerId: 7, producerEpoch: 0, baseSequence: 0 };
-      const long = batchOf({ values: [text], compression: codec, ...producer });
+      const long = buildTestBatch({ values: [text], compression: codec, ...producer });
       const batches = [long, ...pipelined(codec).slice(1)];
       const appends = batches.slice(0, 3).map((batch) => t.start(batch, { leaderEpoch: 4 }));
       if (isStillLeader) t.log.assignEpoch(5, 0);

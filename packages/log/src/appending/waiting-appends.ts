@@ -8,13 +8,13 @@
 import type { Logger } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
 import { recordBatchHeaderBytes } from "@samsa/protocol/records";
-import { isCompressed } from "../batches/batch-inflation.ts";
+import { isCompressedBatch } from "../batches/batch-decompression.ts";
 import { type IncrementalWorkContext, IncrementalWorkRunner } from "../batches/incremental-work-runner.ts";
-import type { IncrementalWork } from "../batches/long-batch.ts";
-import { errorWithStack } from "../files/storage-error.ts";
+import type { IncrementalWork } from "../batches/large-batch.ts";
+import { formatErrorWithStack } from "../files/storage-error.ts";
 import type { DecompressionBudget } from "../long-work/decompression-budget.ts";
 import type { AppendRequest, AppendResult } from "../partition-log-api.ts";
-import { type InvalidBatch, invalidBatch, type ValidBatch } from "./append-validation.ts";
+import { type InvalidBatch, invalidBatchResult, type ValidBatch } from "./append-validation.ts";
 
 /** The most bytes of a partition's batches that may wait. Beyond it, only the refusals are queued. */
 const waitingBytesMax = 64 * 1024 * 1024;
@@ -22,7 +22,7 @@ const waitingBytesMax = 64 * 1024 * 1024;
 type Outcome = ValidBatch | InvalidBatch;
 
 /** The rest of an append whose validation would block the event loop. */
-export interface UnfinishedAppend {
+export interface DeferredAppend {
   readonly work: IncrementalWork<Outcome>;
   /** Called once, unless the append was refused meanwhile. */
   finish(outcome: Outcome): void;
@@ -32,7 +32,7 @@ interface Tools extends IncrementalWorkContext {
   readonly logger: Logger;
 }
 
-const refused = invalidBatch(errorCode.KAFKA_STORAGE_ERROR);
+const refused = invalidBatchResult(errorCode.KAFKA_STORAGE_ERROR);
 
 type Done = (result: AppendResult) => void;
 
@@ -44,7 +44,7 @@ interface WaitingAppend {
 
 interface WaitingAppendsActions {
   /** Validates and queues a batch. Returns the remaining work if that would take too long; else undefined. */
-  append(request: AppendRequest, done: Done): UnfinishedAppend | undefined;
+  append(request: AppendRequest, done: Done): DeferredAppend | undefined;
   /** Called for each waiting batch that is refused, because its producer will retry it. */
   noteRefused(records: Buffer): void;
   /** Fails an append with an error. */
@@ -53,11 +53,11 @@ interface WaitingAppendsActions {
 
 /** Returns whether an append must wait for a later turn: it is compressed, and this turn has decompressed enough. */
 export function mustDeferAppend({ records }: AppendRequest, turns: DecompressionBudget): boolean {
-  return turns.isSpent && records.length >= recordBatchHeaderBytes && isCompressed(records);
+  return turns.isSpent && records.length >= recordBatchHeaderBytes && isCompressedBatch(records);
 }
 
 /** The waiting appends of one partition. Created when the first one has to wait. */
-export class WaitingAppends {
+export class DeferredAppendQueue {
   readonly #tools: Tools;
   readonly #actions: WaitingAppendsActions;
   #waiting: WaitingAppend[] = [];
@@ -85,7 +85,7 @@ export class WaitingAppends {
   }
 
   /** For an append that did not have to wait, but whose validation would take too long. */
-  begin(request: AppendRequest, done: Done, left: UnfinishedAppend): void {
+  begin(request: AppendRequest, done: Done, left: DeferredAppend): void {
     this.#wait(request, done);
     this.#step(left);
   }
@@ -119,7 +119,7 @@ export class WaitingAppends {
       this.#tools.turns.wait(this.#resume);
       return false;
     }
-    let left: UnfinishedAppend | undefined;
+    let left: DeferredAppend | undefined;
     if (request === undefined) this.#actions.refuse(done, errorCode.KAFKA_STORAGE_ERROR);
     else left = this.#actions.append(request, done);
     if (left === undefined) this.#leave();
@@ -128,7 +128,7 @@ export class WaitingAppends {
   }
 
   /** Continues the first append step by step. */
-  #step({ work, finish }: UnfinishedAppend): void {
+  #step({ work, finish }: DeferredAppend): void {
     const request = this.#waiting[0]?.request;
     // The work reads the batch until it ends, even if the append has been refused meanwhile.
     request?.owner?.retain();
@@ -153,8 +153,8 @@ export class WaitingAppends {
   }
 
   #failed(error: unknown): Outcome {
-    this.#tools.logger.error("an appended batch could not be validated", { problem: errorWithStack(error) });
-    return invalidBatch(errorCode.UNKNOWN_SERVER_ERROR);
+    this.#tools.logger.error("an appended batch could not be validated", { problem: formatErrorWithStack(error) });
+    return invalidBatchResult(errorCode.UNKNOWN_SERVER_ERROR);
   }
 
   /** Removes the first append. */

@@ -4,8 +4,8 @@
  */
 import { ProtocolError } from "@samsa/protocol";
 import { readMessageSet, recordBatch } from "@samsa/protocol/records";
-import { lastOffsetOf } from "./batch-header.ts";
-import { inflatedBytesMax } from "./batch-inflation.ts";
+import { decompressedBatchBytesMax } from "./batch-decompression.ts";
+import { batchLastOffset } from "./batch-header.ts";
 
 /** The largest distance between a segment's base offset and its last offset: indexes use four bytes for it. */
 export const relativeOffsetMax = 0x7fffffff;
@@ -27,7 +27,9 @@ export function batchValidationError(
 /** Throws ProtocolError if an old message set is invalid. */
 export function crcValidationError(b: Buffer, at: number): string | undefined {
   if (recordBatch.magic(b, at) === 2) return recordBatch.isCrcValid(b, at) ? undefined : "CRC does not match";
-  readMessageSet(b.subarray(at, at + recordBatch.sizeInBytes(b, at)), { decompressedBytesMax: inflatedBytesMax });
+  readMessageSet(b.subarray(at, at + recordBatch.sizeInBytes(b, at)), {
+    decompressedBytesMax: decompressedBatchBytesMax,
+  });
   return undefined;
 }
 
@@ -39,7 +41,7 @@ export function offsetValidationError(
 ): string | undefined {
   if (recordBatch.magic(b, at) === 2 && recordBatch.baseOffset(b, at) < nextOffset)
     return `base offset below ${nextOffset}`;
-  const lastOffset = lastOffsetOf(b, at);
+  const lastOffset = batchLastOffset(b, at);
   if (lastOffset < nextOffset) return `last offset ${lastOffset} below ${nextOffset}`;
   if (lastOffset - segmentBaseOffset > relativeOffsetMax)
     return `last offset ${lastOffset} is too far from the segment's base`;

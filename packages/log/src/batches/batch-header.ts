@@ -7,15 +7,15 @@ import { recordBatch } from "@samsa/protocol/records";
 
 const oldMessageTimestampAt = 18;
 /** The size of the smallest message in the oldest format. */
-export const oldMessageBytesMin = 26;
+export const legacyMessageBytesMin = 26;
 
-export function lastOffsetOf(b: Buffer, at: number): number {
+export function batchLastOffset(b: Buffer, at: number): number {
   // In old formats, this field of a message (or its compressed wrapper) is the last offset; in v2 it is the first.
   return recordBatch.magic(b, at) === 2 ? recordBatch.lastOffset(b, at) : recordBatch.baseOffset(b, at);
 }
 
 /** Returns -1 if there is none. */
-export function maxTimestampOf(b: Buffer, at: number): Int64 {
+export function batchMaxTimestamp(b: Buffer, at: number): Int64 {
   switch (recordBatch.magic(b, at)) {
     case 2:
       return recordBatch.maxTimestamp(b, at);
@@ -27,7 +27,7 @@ export function maxTimestampOf(b: Buffer, at: number): Int64 {
 }
 
 /** Returns -1 if there is none. */
-export function leaderEpochOf(b: Buffer, at: number): number {
+export function batchLeaderEpoch(b: Buffer, at: number): number {
   return recordBatch.magic(b, at) === 2 ? recordBatch.partitionLeaderEpoch(b, at) : -1;
 }
 

@@ -10,7 +10,7 @@ import { ProtocolError } from "@samsa/protocol";
 import { recordBatchHeaderBytes, recordBatchOverheadBytes } from "@samsa/protocol/records";
 import type { DiskLatencyGuard } from "../files/disk-latency-guard.ts";
 import type { CachedFile } from "../files/file-cache.ts";
-import { oldMessageBytesMin } from "./batch-header.ts";
+import { legacyMessageBytesMin } from "./batch-header.ts";
 
 const pieceBytes = 1024 * 1024;
 /** Longer scans yield to other work between their pieces. */
@@ -18,7 +18,7 @@ const quickBytesMax = 64 * 1024;
 /** The position of the magic byte in every format. */
 const magicAt = 16;
 
-export interface ScanResult {
+export interface BatchScanResult {
   /** The end of the last batch that was accepted, or the start of the one that was refused. */
   readonly position: number;
   /** Undefined if the scan reached the end of the range or the visitor stopped it. */
@@ -33,7 +33,7 @@ export interface ScanResult {
  */
 export type BatchVisitor = (b: Buffer, at: number, position: number) => string | undefined;
 
-export const stopScan = "stop";
+export const stopScanSignal = "stop";
 
 /**
  * Scans [from, to). A short range is read synchronously if `pace` is given and allows it. Rejects with
@@ -45,23 +45,23 @@ export async function scanBatches(
   range: { readonly from: number; readonly to: number },
   visit: BatchVisitor,
   pace?: DiskLatencyGuard,
-): Promise<ScanResult> {
+): Promise<BatchScanResult> {
   const file = cached.pin();
   try {
-    return await scanFile(pool, file, range, visit, range.to - range.from <= quickBytesMax ? pace : undefined);
+    return await scanBatchesInFile(pool, file, range, visit, range.to - range.from <= quickBytesMax ? pace : undefined);
   } finally {
     cached.unpin();
   }
 }
 
 /** Like `scanBatches`, for a file that the caller keeps open. `pace` applies to any length. */
-export async function scanFile(
+export async function scanBatchesInFile(
   pool: BufferPool,
   file: File,
   range: { readonly from: number; readonly to: number },
   visit: BatchVisitor,
   pace?: DiskLatencyGuard,
-): Promise<ScanResult> {
+): Promise<BatchScanResult> {
   let position = range.from;
   let readBytes = pieceBytes;
   while (position < range.to) {
@@ -71,11 +71,11 @@ export async function scanFile(
       const from = position;
       const read = pace?.isQuick(length)
         ? pace.timed(length, () => file.readNow(piece.bytes, from))
-        : await readChunk(file, piece, position);
+        : await readFileChunk(file, piece, position);
       const visited = visitPiece(piece.bytes.subarray(0, read), position, visit);
       position += visited.consumed;
       if (visited.stop !== undefined) {
-        return { position, problem: visited.stop === stopScan ? undefined : visited.stop, isCutOff: false };
+        return { position, problem: visited.stop === stopScanSignal ? undefined : visited.stop, isCutOff: false };
       }
       if (visited.consumed === 0 || read < length) {
         if (visited.needed <= length || read < length) return incomplete(range.to, position);
@@ -91,12 +91,12 @@ export async function scanFile(
   return { position, problem: undefined, isCutOff: false };
 }
 
-function incomplete(to: number, position: number): ScanResult {
+function incomplete(to: number, position: number): BatchScanResult {
   if (position >= to) return { position, problem: undefined, isCutOff: false };
   return { position, problem: `incomplete batch: ${to - position} bytes remain`, isCutOff: true };
 }
 
-export function readChunk(file: File, piece: SharedBuffer, position: number): Promise<number> {
+export function readFileChunk(file: File, piece: SharedBuffer, position: number): Promise<number> {
   return new Promise((resolve, reject) => {
     file.read(piece.bytes, position, (error, bytesRead) => {
       if (error === undefined) resolve(bytesRead);
@@ -139,7 +139,7 @@ function visitOne(b: Buffer, at: number, position: number, visit: BatchVisitor):
 
 function frameProblem(sizeInBytes: number, magic: number): string | undefined {
   if (magic < 0 || magic > 2) return `invalid magic ${magic}`;
-  const least = magic === 2 ? recordBatchHeaderBytes : oldMessageBytesMin;
+  const least = magic === 2 ? recordBatchHeaderBytes : legacyMessageBytesMin;
   if (sizeInBytes < least) return `batch size ${sizeInBytes} is less than the minimum ${least}`;
   return undefined;
 }

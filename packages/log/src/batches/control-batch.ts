@@ -23,7 +23,7 @@ const decompressedBytesMax = 64 * 1024;
  * Returns undefined if the batch is empty (after compaction) or contains other control records. Throws ProtocolError if
  * it is malformed.
  */
-export function endTransactionMarkerOf(b: Buffer, at: number): EndTransactionMarker | undefined {
+export function readEndTransactionMarker(b: Buffer, at: number): EndTransactionMarker | undefined {
   let marker: EndTransactionMarker | undefined;
   forEachRecord(b, at, { decompressedBytesMax }, (record) => {
     if (marker !== undefined || record.keyLength < controlKeyBytes || record.valueLength < markerValueBytes) return;

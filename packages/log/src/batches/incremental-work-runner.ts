@@ -8,16 +8,16 @@
 import type { Clock, ThreadPool } from "@samsa/env";
 import type { DecompressionBudget } from "../long-work/decompression-budget.ts";
 import type { StorageContext } from "../storage-context.ts";
-import { inflatedBytesMax } from "./batch-inflation.ts";
+import { decompressedBatchBytesMax } from "./batch-decompression.ts";
 import {
-  bytesPerStep,
   type IncrementalWork,
+  type IncrementalWorkPause,
   LargeBatchMemory,
+  largeBatchBytesPerStep,
   type MemoryAllocator,
-  type Suspension,
   WaitForMemory,
   WaitForThreadPool,
-} from "./long-batch.ts";
+} from "./large-batch.ts";
 
 export interface IncrementalWorkContext {
   readonly clock: Clock;
@@ -72,7 +72,7 @@ export class IncrementalWorkRunner<T> {
         continue;
       }
       const nowMs = clock.monotonicMs();
-      turns.spend(bytesPerStep, nowMs - atMs);
+      turns.spend(largeBatchBytesPerStep, nowMs - atMs);
       atMs = nowMs;
     }
   }
@@ -98,7 +98,7 @@ export class IncrementalWorkRunner<T> {
   }
 
   /** Returns undefined if the work has ended. */
-  #next(): Suspension | undefined {
+  #next(): IncrementalWorkPause | undefined {
     let outcome: T;
     try {
       const { value, done } =
@@ -114,7 +114,7 @@ export class IncrementalWorkRunner<T> {
 }
 
 /** Returns memory tools that respect the node's limits. */
-export function memoryAllocatorOf({ pool, inflationBudget }: StorageContext): MemoryAllocator {
+export function createMemoryAllocator({ pool, inflationBudget }: StorageContext): MemoryAllocator {
   return {
     takeMemory: (sizeInBytes) => pool.take(sizeInBytes),
     releaseReserved: (bytes) => inflationBudget.memory.release(bytes),
@@ -127,7 +127,7 @@ export function processLargeBatch<T>(
   work: (memory: LargeBatchMemory) => IncrementalWork<T>,
 ): Promise<T> {
   const { world, inflationBudget: turns } = context;
-  const memory = new LargeBatchMemory(memoryAllocatorOf(context), inflatedBytesMax);
+  const memory = new LargeBatchMemory(createMemoryAllocator(context), decompressedBatchBytesMax);
   function* withMemory(): IncrementalWork<T | Promise<T>> {
     try {
       return yield* work(memory);

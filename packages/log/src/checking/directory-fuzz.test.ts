@@ -13,12 +13,12 @@ import { LogDirectoryError } from "../files/meta-properties.ts";
 import type { PartitionLog } from "../partition-log.ts";
 import type { AppendOrigin, AppendResult, ReadResult } from "../partition-log-api.ts";
 import { LogStore } from "../store/log-store.ts";
-import { batchOf, collectingLogger, type LogLine, smallConfig } from "../test-log.ts";
+import { buildTestBatch, createCollectingLogger, type LoggedMessage, smallTestLogConfig } from "../test-log.ts";
 
 const topicId = "kiRzcid2TNO3JShn3dDf-A";
 const recoveryPoint = 20;
 const eventsMax = 200_000;
-const config = { ...smallConfig, segmentBytes: 1024 };
+const config = { ...smallTestLogConfig, segmentBytes: 1024 };
 
 interface Damage {
   readonly kind: "flip" | "cut" | "lengthen" | "zero" | "swap" | "remove";
@@ -47,12 +47,12 @@ const damage: fc.Arbitrary<Damage> = fc.record({
 
 class Directory {
   readonly simulation: Simulation;
-  readonly lines: LogLine[] = [];
+  readonly lines: LoggedMessage[] = [];
   world: World;
   pool = createBufferPool({ bytesMax: 1 << 24 });
 
   constructor(seed: number) {
-    this.simulation = createSimulation({ seed, logger: () => collectingLogger(this.lines) });
+    this.simulation = createSimulation({ seed, logger: () => createCollectingLogger(this.lines) });
     this.world = this.simulation.world("disk");
   }
 
@@ -85,7 +85,7 @@ class Directory {
       }
       await this.append(
         log,
-        batchOf({ values: [value, value], ...producer, isTransactional, timestamp: 1000 + index }),
+        buildTestBatch({ values: [value, value], ...producer, isTransactional, timestamp: 1000 + index }),
       );
     }
     const marker = { type: "ABORT" as const, message: { version: 0, coordinatorEpoch: 0 } };
@@ -185,7 +185,7 @@ for (const isClean of [false, true]) {
           });
           await t.settle(new Promise((resolve) => log.offsetForTimestamp(1005, resolve)));
           const before = log.logEndOffset;
-          const result = await t.append(log, batchOf({ values: ["after"] }));
+          const result = await t.append(log, buildTestBatch({ values: ["after"] }));
           if (result.error === 0) assert.strictEqual(result.baseOffset, before);
           await t.settle(store.close());
         },

@@ -10,12 +10,12 @@ import { recordBatch } from "@samsa/protocol/records";
 import type { PartitionLog } from "../partition-log.ts";
 import type { AppendResult, ReadResult } from "../partition-log-api.ts";
 import { LogStore } from "../store/log-store.ts";
-import { batchOf, collectingLogger, type LogLine, smallConfig } from "../test-log.ts";
+import { buildTestBatch, createCollectingLogger, type LoggedMessage, smallTestLogConfig } from "../test-log.ts";
 import type { DamagedBatch } from "./scrub-partition.ts";
 
 const topicId = "kiRzcid2TNO3JShn3dDf-A";
 const eventsMax = 500_000;
-const config = { ...smallConfig, segmentBytes: 1024, fileDeleteDelayMs: 100 };
+const config = { ...smallTestLogConfig, segmentBytes: 1024, fileDeleteDelayMs: 100 };
 const batches = 20;
 
 /** The number of batches per segment with this configuration; the scrub waits once for each segment. */
@@ -27,13 +27,13 @@ function segmentsOf(log: PartitionLog): number {
 class ScrubbedStore {
   readonly simulation: Simulation;
   readonly world: World;
-  readonly lines: LogLine[] = [];
+  readonly lines: LoggedMessage[] = [];
   readonly reported: DamagedBatch[] = [];
   readonly pool = createBufferPool({ bytesMax: 1 << 24, poison: true });
   #store: LogStore | undefined;
 
   constructor() {
-    this.simulation = createSimulation({ seed: 1, logger: () => collectingLogger(this.lines) });
+    this.simulation = createSimulation({ seed: 1, logger: () => createCollectingLogger(this.lines) });
     this.world = this.simulation.world("disk");
   }
 
@@ -71,7 +71,7 @@ class ScrubbedStore {
   }
 
   async append(log: PartitionLog): Promise<void> {
-    const records = batchOf({ values: ["v".repeat(100), "w"] });
+    const records = buildTestBatch({ values: ["v".repeat(100), "w"] });
     const result = await this.settle(
       new Promise<AppendResult>((resolve) =>
         log.append({ records, owner: undefined, leaderEpoch: 0, origin: "client" }, resolve),
@@ -105,7 +105,7 @@ class ScrubbedStore {
     return sizes;
   }
 
-  get errors(): LogLine[] {
+  get errors(): LoggedMessage[] {
     return this.lines.filter(({ level }) => level === "error");
   }
 }
@@ -123,7 +123,7 @@ test("the scrubber reports a flipped bit below the recovery point once per round
     partition: 0,
     ...location,
     offset: 8,
-    bytes: batchOf({ values: ["v".repeat(100), "w"] }).length,
+    bytes: buildTestBatch({ values: ["v".repeat(100), "w"] }).length,
     problem: "CRC does not match",
     isBelowRecoveryPoint: true,
   };
@@ -278,7 +278,7 @@ test("compaction during a scrub is not reported as corruption", async () => {
   log.updateConfig({ ...config, cleanupCompact: true, cleanupDelete: false, minCleanableDirtyRatio: 0.01 });
   const write = async (): Promise<void> => {
     for (let index = 0; index < 12; index++) {
-      const records = batchOf({ values: ["v".repeat(100), "w"], keys: [`k${index % 4}`, "same"] });
+      const records = buildTestBatch({ values: ["v".repeat(100), "w"], keys: [`k${index % 4}`, "same"] });
       await t.settle(
         new Promise((resolve) => log.append({ records, owner: undefined, leaderEpoch: 0, origin: "client" }, resolve)),
       );

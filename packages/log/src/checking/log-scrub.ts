@@ -28,7 +28,7 @@ const firstRoundAfterMs = 10 * 60 * 1000;
 /** The most corrupt batches that are kept per round; further ones are only counted and logged. */
 const damagedMax = 1000;
 
-export interface ScrubRound {
+export interface ScrubRoundStatistics {
   readonly partitions: number;
   readonly batches: number;
   readonly bytes: number;
@@ -37,9 +37,9 @@ export interface ScrubRound {
   readonly damaged: readonly DamagedBatch[];
 }
 
-const noRound: ScrubRound = { partitions: 0, batches: 0, bytes: 0, damagedBatches: 0, damaged: [] };
+const noRound: ScrubRoundStatistics = { partitions: 0, batches: 0, bytes: 0, damagedBatches: 0, damaged: [] };
 
-export class LogScrub {
+export class LogScrubber {
   readonly #world: World;
   readonly #directories: readonly LogDirectory[];
   readonly #config: ScrubConfig;
@@ -76,7 +76,7 @@ export class LogScrub {
   }
 
   /** The result of the last completed round. */
-  get lastRound(): ScrubRound {
+  get lastRound(): ScrubRoundStatistics {
     return this.#last;
   }
 

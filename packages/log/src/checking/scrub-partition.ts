@@ -8,10 +8,10 @@
 import { FileSystemError } from "@samsa/env";
 import { recordBatch } from "@samsa/protocol/records";
 import { batchValidationError, declaredBaseOffset } from "../batches/batch-check.ts";
-import { lastOffsetOf } from "../batches/batch-header.ts";
+import { batchLastOffset } from "../batches/batch-header.ts";
 import { scanBatches } from "../batches/batch-scanner.ts";
 import { isClosedFileError } from "../files/storage-error.ts";
-import type { PartitionState } from "../partition-state.ts";
+import type { PartitionLogState } from "../partition-state.ts";
 import type { Segment } from "../segments/segment.ts";
 
 const pieceBytes = 256 * 1024;
@@ -47,7 +47,7 @@ export interface ScrubContext {
 }
 
 /** Does not reject on disk errors; they take the log directory offline, as for any other read. */
-export async function scrubPartition(state: PartitionState, tools: ScrubContext): Promise<void> {
+export async function scrubPartition(state: PartitionLogState, tools: ScrubContext): Promise<void> {
   let segment: Segment | undefined = state.segments.first;
   for (let attempt = 1; segment !== undefined; ) {
     const { baseOffset }: Segment = segment;
@@ -64,12 +64,12 @@ export async function scrubPartition(state: PartitionState, tools: ScrubContext)
   }
 }
 
-function isOver(state: PartitionState, tools: ScrubContext): boolean {
+function isOver(state: PartitionLogState, tools: ScrubContext): boolean {
   return tools.isStopped() || state.isClosed || state.failure !== undefined;
 }
 
 class SegmentScrub {
-  readonly #state: PartitionState;
+  readonly #state: PartitionLogState;
   readonly #segment: Segment;
   readonly #tools: ScrubContext;
   readonly #truncations: number;
@@ -83,7 +83,7 @@ class SegmentScrub {
    */
   #damaged: DamagedBatch[] = [];
 
-  constructor(state: PartitionState, segment: Segment, tools: ScrubContext) {
+  constructor(state: PartitionLogState, segment: Segment, tools: ScrubContext) {
     this.#state = state;
     this.#segment = segment;
     this.#tools = tools;
@@ -145,7 +145,7 @@ class SegmentScrub {
     const expected = { segmentBaseOffset: this.#segment.baseOffset, nextOffset: this.#nextOffset };
     const problem = batchValidationError(b, at, expected);
     if (problem === undefined) {
-      this.#nextOffset = lastOffsetOf(b, at) + 1;
+      this.#nextOffset = batchLastOffset(b, at) + 1;
       return;
     }
     this.#position = position;

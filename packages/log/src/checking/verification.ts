@@ -4,7 +4,7 @@
  */
 import type { BufferPool, World } from "@samsa/env";
 
-export interface Finding {
+export interface VerificationFinding {
   readonly file: string;
   /** The byte position in the file; -1 for the file as a whole. */
   readonly position: number;
@@ -13,7 +13,7 @@ export interface Finding {
   readonly what: string;
 }
 
-export interface VerifyContext {
+export interface VerificationContext {
   readonly world: World;
   readonly pool: BufferPool;
 }
@@ -21,9 +21,9 @@ export interface VerifyContext {
 /** The most findings that are listed per partition or directory; further ones are only counted. */
 const findingsMax = 1000;
 
-export class Verification {
-  readonly problems: Finding[] = [];
-  readonly notes: Finding[] = [];
+export class VerificationReport {
+  readonly problems: VerificationFinding[] = [];
+  readonly notes: VerificationFinding[] = [];
   /** The number of problems that are not listed. */
   untold = 0;
   partitions = 0;
@@ -36,12 +36,12 @@ export class Verification {
   /** The number of producer snapshots, checkpoints and other small files. */
   smallFiles = 0;
 
-  problem(finding: Finding): void {
+  problem(finding: VerificationFinding): void {
     if (this.problems.length < findingsMax) this.problems.push(finding);
     else this.untold++;
   }
 
-  note(finding: Finding): void {
+  note(finding: VerificationFinding): void {
     if (this.notes.length < findingsMax) this.notes.push(finding);
   }
 
@@ -50,7 +50,7 @@ export class Verification {
     this.problem({ file, position: -1, offset: -1, what });
   }
 
-  add(other: Verification): void {
+  add(other: VerificationReport): void {
     for (const problem of other.problems) this.problem(problem);
     for (const note of other.notes) this.note(note);
     this.untold += other.untold;

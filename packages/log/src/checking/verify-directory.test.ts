@@ -11,13 +11,13 @@ import fc from "fast-check";
 import type { PartitionLog } from "../partition-log.ts";
 import type { AppendOrigin, AppendResult } from "../partition-log-api.ts";
 import { LogStore } from "../store/log-store.ts";
-import { batchOf, collectingLogger, smallConfig } from "../test-log.ts";
-import type { Finding } from "./verification.ts";
-import { type PathVerificationResult, verifyPath } from "./verify-directory.ts";
+import { buildTestBatch, createCollectingLogger, smallTestLogConfig } from "../test-log.ts";
+import type { VerificationFinding } from "./verification.ts";
+import { type PathVerificationResult, verifyLogFilesAtPath } from "./verify-directory.ts";
 
 const topicId = "kiRzcid2TNO3JShn3dDf-A";
 const eventsMax = 200_000;
-const config = { ...smallConfig, segmentBytes: 1024 };
+const config = { ...smallTestLogConfig, segmentBytes: 1024 };
 
 class Directory {
   readonly simulation: Simulation;
@@ -25,7 +25,7 @@ class Directory {
   store: LogStore | undefined;
 
   constructor() {
-    this.simulation = createSimulation({ seed: 1, logger: () => collectingLogger([]) });
+    this.simulation = createSimulation({ seed: 1, logger: () => createCollectingLogger([]) });
     this.world = this.simulation.world("disk");
   }
 
@@ -59,7 +59,7 @@ class Directory {
       const isTransactional = index % 2 === 0;
       const compression = index % 5 === 0 ? 2 : 0;
       const batch = { values: [value, value], ...producer, isTransactional, compression, timestamp: 1000 + index };
-      const { error } = await directory.append(log, batchOf({ ...batch, compression: compression as 0 | 2 }));
+      const { error } = await directory.append(log, buildTestBatch({ ...batch, compression: compression as 0 | 2 }));
       assert.strictEqual(error, 0);
     }
     const marker = { type: "ABORT" as const, message: { version: 0, coordinatorEpoch: 0 } };
@@ -81,13 +81,13 @@ class Directory {
 
   async verify(path = "/data"): Promise<PathVerificationResult> {
     const pool = createBufferPool({ bytesMax: 1 << 24 });
-    const result = await this.settle(verifyPath({ world: this.world, pool }, path));
+    const result = await this.settle(verifyLogFilesAtPath({ world: this.world, pool }, path));
     assert.strictEqual(pool.outstanding, 0);
     assert(result !== undefined);
     return result;
   }
 
-  async problems(path?: string): Promise<readonly Finding[]> {
+  async problems(path?: string): Promise<readonly VerificationFinding[]> {
     return (await this.verify(path)).found.problems;
   }
 
@@ -306,7 +306,7 @@ test("log verification tolerates a running broker that appends, rolls and delete
     isOver = true;
   });
   for (let index = 0; !isOver && index < 200; index++) {
-    await directory.append(log, batchOf({ values: ["w".repeat(120)], timestamp: 6000 + index }));
+    await directory.append(log, buildTestBatch({ values: ["w".repeat(120)], timestamp: 6000 + index }));
     if (index % 10 !== 9) continue;
     log.updateHighWatermark(log.logEndOffset);
     await directory.settle(log.incrementLogStartOffset(log.logEndOffset - 3));

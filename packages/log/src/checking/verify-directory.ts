@@ -7,35 +7,35 @@
  */
 import { CheckpointFormatError, parsePartitionOffsets } from "../files/checkpoint-file.ts";
 import {
-  bootstrapCheckpointName,
-  cleanerCheckpointName,
-  cleanShutdownName,
-  highWatermarkCheckpointName,
-  logStartOffsetCheckpointName,
+  bootstrapCheckpointFileName,
+  cleanerCheckpointFileName,
+  cleanShutdownFileName,
+  highWatermarkCheckpointFileName,
+  logStartOffsetCheckpointFileName,
   logSuffix,
   metadataLogDirectoryName,
-  metaPropertiesName,
+  metaPropertiesFileName,
   offsetIndexSuffix,
   offsetOfFileName,
-  parentOf,
+  parentDirectoryOf,
   parsePartitionDirectory,
-  recoveryPointCheckpointName,
+  recoveryPointCheckpointFileName,
   timeIndexSuffix,
   transactionIndexSuffix,
 } from "../files/file-names.ts";
 import { LogDirectoryError, readMetaProperties } from "../files/meta-properties.ts";
-import { Verification, type VerifyContext } from "./verification.ts";
+import { type VerificationContext, VerificationReport } from "./verification.ts";
 import { type PartitionToVerify, verifyMetadataFile, verifyPartition } from "./verify-partition.ts";
 
 const offsetCheckpoints = [
-  recoveryPointCheckpointName,
-  highWatermarkCheckpointName,
-  logStartOffsetCheckpointName,
-  cleanerCheckpointName,
+  recoveryPointCheckpointFileName,
+  highWatermarkCheckpointFileName,
+  logStartOffsetCheckpointFileName,
+  cleanerCheckpointFileName,
 ];
 
 export interface PathVerificationResult {
-  readonly found: Verification;
+  readonly found: VerificationReport;
   /** Whether the broker was shut down cleanly. */
   readonly isStopped: boolean;
 }
@@ -44,7 +44,10 @@ export interface PathVerificationResult {
  * Returns undefined if `path`, which must be absolute, contains nothing that can be checked. Rejects with
  * `FileSystemError`.
  */
-export async function verifyPath(tools: VerifyContext, path: string): Promise<PathVerificationResult | undefined> {
+export async function verifyLogFilesAtPath(
+  tools: VerificationContext,
+  path: string,
+): Promise<PathVerificationResult | undefined> {
   const { files } = tools.world;
   const status = await files.status(path);
   if (status === undefined) return undefined;
@@ -52,7 +55,7 @@ export async function verifyPath(tools: VerifyContext, path: string): Promise<Pa
   const names = await files.list(path);
   if (names.some((name) => offsetOfFileName(name, logSuffix) !== undefined)) return verifyOnePartition(tools, path);
   const isLogDirectory =
-    names.includes(metaPropertiesName) || names.some((name) => parsePartitionDirectory(name).kind === "partition");
+    names.includes(metaPropertiesFileName) || names.some((name) => parsePartitionDirectory(name).kind === "partition");
   return isLogDirectory ? verifyLogDirectory(tools, path, names) : undefined;
 }
 
@@ -68,9 +71,9 @@ class DirectoryFacts {
     this.isStopped = isStopped;
   }
 
-  static async read(tools: VerifyContext, path: string, found: Verification): Promise<DirectoryFacts> {
+  static async read(tools: VerificationContext, path: string, found: VerificationReport): Promise<DirectoryFacts> {
     const { files } = tools.world;
-    const facts = new DirectoryFacts(path, (await files.status(`${path}/${cleanShutdownName}`)) !== undefined);
+    const facts = new DirectoryFacts(path, (await files.status(`${path}/${cleanShutdownFileName}`)) !== undefined);
     for (const name of offsetCheckpoints) {
       const file = `${path}/${name}`;
       if ((await files.status(file)) === undefined) continue;
@@ -89,8 +92,8 @@ class DirectoryFacts {
   }
 
   #note(checkpoint: string, partition: string, offset: number): void {
-    if (checkpoint === recoveryPointCheckpointName) this.#recoveryPoints.set(partition, offset);
-    if (checkpoint === cleanerCheckpointName) this.#cleaned.add(partition);
+    if (checkpoint === recoveryPointCheckpointFileName) this.#recoveryPoints.set(partition, offset);
+    if (checkpoint === cleanerCheckpointFileName) this.#cleaned.add(partition);
   }
 
   partition(name: string): PartitionToVerify {
@@ -106,21 +109,21 @@ class DirectoryFacts {
 }
 
 async function verifyLogDirectory(
-  tools: VerifyContext,
+  tools: VerificationContext,
   path: string,
   names: readonly string[],
 ): Promise<PathVerificationResult> {
-  const found = new Verification();
+  const found = new VerificationReport();
   const facts = await DirectoryFacts.read(tools, path, found);
-  if (names.includes(metaPropertiesName)) {
+  if (names.includes(metaPropertiesFileName)) {
     found.smallFiles++;
     await readMetaProperties(tools.world, path).catch((error: unknown) => {
       if (!(error instanceof LogDirectoryError)) throw error;
-      found.wrongFile(`${path}/${metaPropertiesName}`, error.message);
+      found.wrongFile(`${path}/${metaPropertiesFileName}`, error.message);
     });
   }
-  if (names.includes(bootstrapCheckpointName))
-    await verifyMetadataFile(tools, `${path}/${bootstrapCheckpointName}`, found);
+  if (names.includes(bootstrapCheckpointFileName))
+    await verifyMetadataFile(tools, `${path}/${bootstrapCheckpointFileName}`, found);
   for (const name of names) {
     const { kind } = parsePartitionDirectory(name);
     // A directory marked as deleted is about to be removed.
@@ -131,29 +134,29 @@ async function verifyLogDirectory(
   return { found, isStopped: facts.isStopped };
 }
 
-async function verifyOnePartition(tools: VerifyContext, path: string): Promise<PathVerificationResult> {
+async function verifyOnePartition(tools: VerificationContext, path: string): Promise<PathVerificationResult> {
   const { parent, name } = split(path);
   // Problems in the log directory's checkpoints are not reported for a single partition.
-  const facts = await DirectoryFacts.read(tools, parent, new Verification());
+  const facts = await DirectoryFacts.read(tools, parent, new VerificationReport());
   return { found: await verifyPartition(tools, facts.partition(name)), isStopped: facts.isStopped };
 }
 
 /** Checks the segment of the file together with its indexes, whichever of them `path` is. */
-async function verifyFile(tools: VerifyContext, path: string): Promise<PathVerificationResult | undefined> {
+async function verifyFile(tools: VerificationContext, path: string): Promise<PathVerificationResult | undefined> {
   const { parent, name } = split(path);
   const suffixes = [logSuffix, offsetIndexSuffix, timeIndexSuffix, transactionIndexSuffix];
   const baseOffset = suffixes.map((suffix) => offsetOfFileName(name, suffix)).find((offset) => offset !== undefined);
   const directory = split(parent);
-  const facts = await DirectoryFacts.read(tools, directory.parent, new Verification());
+  const facts = await DirectoryFacts.read(tools, directory.parent, new VerificationReport());
   const { isStopped } = facts;
   if (baseOffset !== undefined) {
     const partition = { ...facts.partition(directory.name), directory: parent };
     return { found: await verifyPartition(tools, { ...partition, onlyBaseOffsets: new Set([baseOffset]) }), isStopped };
   }
-  const found = new Verification();
+  const found = new VerificationReport();
   return (await verifyMetadataFile(tools, path, found)) ? { found, isStopped } : undefined;
 }
 
 function split(path: string): { readonly parent: string; readonly name: string } {
-  return { parent: parentOf(path), name: path.slice(path.lastIndexOf("/") + 1) };
+  return { parent: parentDirectoryOf(path), name: path.slice(path.lastIndexOf("/") + 1) };
 }

@@ -14,7 +14,7 @@ import { timeIndexEntryBytes } from "../segments/time-index.ts";
 import { transactionIndexEntryBytes } from "../segments/transaction-index.ts";
 
 /** `position` is that of the entry in the index file. */
-export type ReportProblem = (position: number, offset: number, what: string) => void;
+export type IndexProblemReporter = (position: number, offset: number, what: string) => void;
 
 export interface ScannedBatch {
   readonly position: number;
@@ -24,7 +24,7 @@ export interface ScannedBatch {
 }
 
 /** Returns the number of entries before the zeros. Complains about a partial entry at the end. */
-function countEntries(content: Buffer, entryBytes: number, report: ReportProblem): number {
+function countEntries(content: Buffer, entryBytes: number, report: IndexProblemReporter): number {
   const whole = Math.floor(content.length / entryBytes);
   if (content.length % entryBytes !== 0) {
     report(whole * entryBytes, -1, `${content.length} bytes are not a multiple of the entry size ${entryBytes}`);
@@ -39,12 +39,12 @@ export class OffsetIndexCheck {
   readonly count: number;
   readonly #content: Buffer;
   readonly #baseOffset: number;
-  readonly #report: ReportProblem;
+  readonly #report: IndexProblemReporter;
   #index = 0;
   /** An entry whose offset is the last one of a batch that is yet to be scanned. */
   #pending: { readonly at: number; readonly offset: number } | undefined;
 
-  constructor(content: Buffer, baseOffset: number, report: ReportProblem) {
+  constructor(content: Buffer, baseOffset: number, report: IndexProblemReporter) {
     this.#content = content;
     this.#baseOffset = baseOffset;
     this.#report = report;
@@ -101,13 +101,13 @@ export class TimeIndexCheck {
   readonly count: number;
   readonly #content: Buffer;
   readonly #baseOffset: number;
-  readonly #report: ReportProblem;
+  readonly #report: IndexProblemReporter;
   #index = 0;
   #maxTimestamp: Int64 = -1;
   /** A batch was unreadable, so the largest timestamp is unknown from there on. */
   #isBlind = false;
 
-  constructor(content: Buffer, baseOffset: number, report: ReportProblem) {
+  constructor(content: Buffer, baseOffset: number, report: IndexProblemReporter) {
     this.#content = content;
     this.#baseOffset = baseOffset;
     this.#report = report;
@@ -144,10 +144,10 @@ export class TimeIndexCheck {
 export class TransactionIndexCheck {
   readonly count: number;
   readonly #content: Buffer;
-  readonly #report: ReportProblem;
+  readonly #report: IndexProblemReporter;
   #index = 0;
 
-  constructor(content: Buffer, baseOffset: number, report: ReportProblem) {
+  constructor(content: Buffer, baseOffset: number, report: IndexProblemReporter) {
     this.#content = content;
     this.#report = report;
     this.count = countEntries(content, transactionIndexEntryBytes, report);

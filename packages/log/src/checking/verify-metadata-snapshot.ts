@@ -4,18 +4,22 @@
 import { ProtocolError } from "@samsa/protocol";
 import { decodeControlRecord, forEachRecord, recordBatch } from "@samsa/protocol/records";
 import { batchValidationError } from "../batches/batch-check.ts";
-import { inflatedBytesMax } from "../batches/batch-inflation.ts";
-import { scanFile } from "../batches/batch-scanner.ts";
-import type { Verification, VerifyContext } from "./verification.ts";
+import { decompressedBatchBytesMax } from "../batches/batch-decompression.ts";
+import { scanBatchesInFile } from "../batches/batch-scanner.ts";
+import type { VerificationContext, VerificationReport } from "./verification.ts";
 
 /** Rejects with `FileSystemError`. */
-export async function verifyMetadataSnapshot(tools: VerifyContext, path: string, found: Verification): Promise<void> {
+export async function verifyMetadataSnapshot(
+  tools: VerificationContext,
+  path: string,
+  found: VerificationReport,
+): Promise<void> {
   const file = await tools.world.files.open(path, "read");
   let nextOffset = 0;
   let isFinished = false;
   try {
     const size = await file.size();
-    const scanned = await scanFile(tools.pool, file, { from: 0, to: size }, (b, at) => {
+    const scanned = await scanBatchesInFile(tools.pool, file, { from: 0, to: size }, (b, at) => {
       const problem = batchValidationError(b, at, { segmentBaseOffset: 0, nextOffset });
       if (problem !== undefined) return problem;
       if (isFinished) return "the snapshot continues after its footer";
@@ -33,12 +37,12 @@ export async function verifyMetadataSnapshot(tools: VerifyContext, path: string,
 }
 
 /** Returns whether the batch contains the footer. Throws ProtocolError, which the scan reports. */
-function walk(b: Buffer, at: number, found: Verification): boolean {
+function walk(b: Buffer, at: number, found: VerificationReport): boolean {
   if (recordBatch.magic(b, at) !== 2)
     throw new ProtocolError("magic", "a metadata snapshot may only contain batches with magic 2");
   const isControl = recordBatch.isControl(b, at);
   let isFinished = false;
-  forEachRecord(b, at, { decompressedBytesMax: inflatedBytesMax }, (record) => {
+  forEachRecord(b, at, { decompressedBytesMax: decompressedBatchBytesMax }, (record) => {
     found.records++;
     record.forEachHeader(() => {});
     if (isControl && decodeControlRecord(record.key, record.value)?.type === "SNAPSHOT_FOOTER") isFinished = true;

@@ -9,19 +9,19 @@
 import { FileSystemError } from "@samsa/env";
 import { CheckpointFormatError, parseEpochEntries } from "../files/checkpoint-file.ts";
 import {
-  leaderEpochCheckpointName,
+  leaderEpochCheckpointFileName,
   logSuffix,
   offsetIndexSuffix,
   offsetOfFileName,
-  partitionMetadataName,
-  quorumStateName,
+  partitionMetadataFileName,
+  quorumStateFileName,
   snapshotSuffix,
   timeIndexSuffix,
   transactionIndexSuffix,
 } from "../files/file-names.ts";
 import { parsePartitionMetadata } from "../files/partition-metadata.ts";
 import { decodeProducerSnapshot } from "../producers/producer-snapshot.ts";
-import { type Finding, Verification, type VerifyContext } from "./verification.ts";
+import { type VerificationContext, type VerificationFinding, VerificationReport } from "./verification.ts";
 import { verifyMetadataSnapshot } from "./verify-metadata-snapshot.ts";
 import { type SegmentVerificationResult, verifySegment } from "./verify-segment.ts";
 
@@ -40,7 +40,10 @@ export interface PartitionToVerify {
 }
 
 /** Rejects with `FileSystemError` if the directory cannot be read. */
-export async function verifyPartition(tools: VerifyContext, partition: PartitionToVerify): Promise<Verification> {
+export async function verifyPartition(
+  tools: VerificationContext,
+  partition: PartitionToVerify,
+): Promise<VerificationReport> {
   const first = await new PartitionCheck(tools, partition).run();
   if (partition.isStopped || first.problems.length === 0) return first;
   const second = await new PartitionCheck(tools, partition).run();
@@ -50,21 +53,21 @@ export async function verifyPartition(tools: VerifyContext, partition: Partition
   return second;
 }
 
-function textOf({ file, position, offset, what }: Finding): string {
+function textOf({ file, position, offset, what }: VerificationFinding): string {
   return `${file} ${position} ${offset} ${what}`;
 }
 
 class PartitionCheck {
-  readonly #tools: VerifyContext;
+  readonly #tools: VerificationContext;
   readonly #partition: PartitionToVerify;
-  readonly #found = new Verification();
+  readonly #found = new VerificationReport();
 
-  constructor(tools: VerifyContext, partition: PartitionToVerify) {
+  constructor(tools: VerificationContext, partition: PartitionToVerify) {
     this.#tools = tools;
     this.#partition = partition;
   }
 
-  async run(): Promise<Verification> {
+  async run(): Promise<VerificationReport> {
     const { directory, onlyBaseOffsets } = this.#partition;
     const names = await this.#tools.world.files.list(directory);
     const bases = offsetsOf(names, logSuffix);
@@ -158,7 +161,11 @@ function offsetsOf(names: readonly string[], suffix: string): number[] {
  * Checks producer snapshots, metadata snapshots, leader epochs, `partition.metadata` and `quorum-state`. Returns false
  * for any other file. Rejects with `FileSystemError`.
  */
-export async function verifyMetadataFile(tools: VerifyContext, path: string, found: Verification): Promise<boolean> {
+export async function verifyMetadataFile(
+  tools: VerificationContext,
+  path: string,
+  found: VerificationReport,
+): Promise<boolean> {
   const { files } = tools.world;
   const name = path.slice(path.lastIndexOf("/") + 1);
   if (/^(\d{20}-\d{10}|bootstrap)\.checkpoint$/.test(name)) {
@@ -178,10 +185,10 @@ function contentCheckOf(name: string): ((content: Buffer) => string | undefined)
   if (offsetOfFileName(name, snapshotSuffix) !== undefined)
     return (content) =>
       decodeProducerSnapshot(content) === undefined ? "the producer snapshot is corrupt" : undefined;
-  if (name === leaderEpochCheckpointName) return epochsProblem;
-  if (name === partitionMetadataName)
+  if (name === leaderEpochCheckpointFileName) return epochsProblem;
+  if (name === partitionMetadataFileName)
     return (content) => (parsePartitionMetadata(content.toString("utf8")) === undefined ? "not a topic id" : undefined);
-  if (name === quorumStateName) return quorumStateProblem;
+  if (name === quorumStateFileName) return quorumStateProblem;
   return undefined;
 }
 

@@ -15,9 +15,9 @@ import {
   hasOffsetGaps,
   offsetValidationError,
 } from "../batches/batch-check.ts";
-import { lastOffsetOf, maxTimestampOf } from "../batches/batch-header.ts";
-import { inflatedBytesMax } from "../batches/batch-inflation.ts";
-import { scanFile } from "../batches/batch-scanner.ts";
+import { decompressedBatchBytesMax } from "../batches/batch-decompression.ts";
+import { batchLastOffset, batchMaxTimestamp } from "../batches/batch-header.ts";
+import { scanBatchesInFile } from "../batches/batch-scanner.ts";
 import {
   logSuffix,
   offsetFileName,
@@ -25,10 +25,10 @@ import {
   timeIndexSuffix,
   transactionIndexSuffix,
 } from "../files/file-names.ts";
-import type { Verification, VerifyContext } from "./verification.ts";
+import type { VerificationContext, VerificationReport } from "./verification.ts";
 import {
+  type IndexProblemReporter,
   OffsetIndexCheck,
-  type ReportProblem,
   type ScannedBatch,
   TimeIndexCheck,
   TransactionIndexCheck,
@@ -63,17 +63,17 @@ export interface SegmentVerificationResult {
 }
 
 export function verifySegment(
-  tools: VerifyContext,
+  tools: VerificationContext,
   segment: SegmentToVerify,
-  found: Verification,
+  found: VerificationReport,
 ): Promise<SegmentVerificationResult> {
   return new SegmentCheck(tools, segment, found).run();
 }
 
 class SegmentCheck {
-  readonly #tools: VerifyContext;
+  readonly #tools: VerificationContext;
   readonly #segment: SegmentToVerify;
-  readonly #found: Verification;
+  readonly #found: VerificationReport;
   readonly #logPath: string;
   #offsetIndex: OffsetIndexCheck | undefined;
   #timeIndex: TimeIndexCheck | undefined;
@@ -81,7 +81,7 @@ class SegmentCheck {
   #nextOffset: number;
   #isCleaned = false;
 
-  constructor(tools: VerifyContext, segment: SegmentToVerify, found: Verification) {
+  constructor(tools: VerificationContext, segment: SegmentToVerify, found: VerificationReport) {
     this.#tools = tools;
     this.#segment = segment;
     this.#found = found;
@@ -141,7 +141,7 @@ class SegmentCheck {
     return files.readWhole(path);
   }
 
-  #problemsOf(suffix: string): ReportProblem {
+  #problemsOf(suffix: string): IndexProblemReporter {
     const file = this.#path(suffix);
     return (position, offset, what) => this.#found.problem({ file, position, offset, what });
   }
@@ -150,7 +150,7 @@ class SegmentCheck {
   async #scan(file: File): Promise<boolean> {
     const { pool } = this.#tools;
     const size = await file.size();
-    const scanned = await scanFile(pool, file, { from: 0, to: size }, (b, at, position) => {
+    const scanned = await scanBatchesInFile(pool, file, { from: 0, to: size }, (b, at, position) => {
       this.#visit(b, at, position);
       return undefined;
     });
@@ -204,7 +204,7 @@ class SegmentCheck {
     const { baseOffset: segmentBaseOffset, nextBaseOffset } = this.#segment;
     const problem = offsetValidationError(b, at, { segmentBaseOffset, nextOffset: this.#nextOffset });
     if (problem !== undefined) wrong(problem);
-    const lastOffset = lastOffsetOf(b, at);
+    const lastOffset = batchLastOffset(b, at);
     if (nextBaseOffset !== undefined && lastOffset >= nextBaseOffset)
       wrong(`last offset ${lastOffset} overlaps the next segment, which starts at ${nextBaseOffset}`);
     this.#isCleaned ||= hasOffsetGaps(b, at, this.#nextOffset);
@@ -213,7 +213,7 @@ class SegmentCheck {
       position,
       baseOffset: recordBatch.baseOffset(b, at),
       lastOffset,
-      maxTimestamp: maxTimestampOf(b, at),
+      maxTimestamp: batchMaxTimestamp(b, at),
     };
     this.#offsetIndex?.visit(batch, true);
     this.#timeIndex?.visit(batch, true);
@@ -226,7 +226,7 @@ class SegmentCheck {
   #walk(b: Buffer, at: number, lastOffset: number): void {
     let nextOffset = recordBatch.baseOffset(b, at);
     let count = 0;
-    forEachRecord(b, at, { decompressedBytesMax: inflatedBytesMax }, (record) => {
+    forEachRecord(b, at, { decompressedBytesMax: decompressedBatchBytesMax }, (record) => {
       if (record.offset < nextOffset || record.offset > lastOffset)
         throw new ProtocolError(`records[${record.index}]`, `offset ${record.offset} is out of order`);
       record.forEachHeader(nothing);
@@ -266,7 +266,7 @@ const nothing = (): void => {};
 
 function isAbort(b: Buffer, at: number): boolean {
   let type: string | undefined;
-  forEachRecord(b, at, { decompressedBytesMax: inflatedBytesMax }, ({ key, value }) => {
+  forEachRecord(b, at, { decompressedBytesMax: decompressedBatchBytesMax }, ({ key, value }) => {
     type = decodeControlRecord(key, value)?.type;
   });
   return type === "ABORT";

@@ -9,15 +9,21 @@
  * Invariants: batches must be passed in the order of the log; kept records keep their offsets; the batch with a
  * producer's last sequence and the last batch of the cleaned range are kept, even if they are empty.
  */
-import { compression, emptyBatchOf, type RecordView, RetainedRecords, recordBatch } from "@samsa/protocol/records";
 import {
-  compressedInSteps,
+  batchWithoutRecords,
+  compression,
+  type RecordView,
+  RetainedRecordsBuilder,
+  recordBatch,
+} from "@samsa/protocol/records";
+import {
+  compressIncrementally,
   type IncrementalWork,
   type LargeBatchMemory,
   tryVisitRecordsSync,
-  visitInSteps,
-} from "../batches/long-batch.ts";
-import type { CleanedTransactions } from "./cleaned-transactions.ts";
+  visitRecordsIncrementally,
+} from "../batches/large-batch.ts";
+import type { CleanerTransactionTracker } from "./cleaned-transactions.ts";
 import type { OffsetMap } from "./offset-map.ts";
 
 /** Identifies a producer's last batch: by its last offset, or by the marker's epoch if only a marker is known. */
@@ -29,7 +35,7 @@ export interface LastProducerBatch {
 
 export interface BatchCleanerOptions {
   readonly map: OffsetMap;
-  readonly transactions: CleanedTransactions;
+  readonly transactions: CleanerTransactionTracker;
   /** The last data offset and the epoch of each producer, by producer id. */
   readonly lastOfProducers: ReadonlyMap<number, LastProducerBatch>;
   readonly nowMs: number;
@@ -41,12 +47,12 @@ export interface BatchCleanerOptions {
 }
 
 /** The result for a batch that would block the event loop. */
-export const batchTooLargeForSyncCleaning = Symbol("takes long");
+export const batchTooLargeToCleanInline = Symbol("takes long");
 const anew = Symbol("written anew");
 
 export class BatchCleaner {
   readonly #options: BatchCleanerOptions;
-  readonly #retained = new RetainedRecords();
+  readonly #retained = new RetainedRecordsBuilder();
   #discardsRecords = false;
   /** The delete horizon of the current batch; undefined if it has none. */
   #horizonMs: number | undefined;
@@ -66,13 +72,13 @@ export class BatchCleaner {
 
   /**
    * Returns what remains of the batch at `at`: undefined if nothing does, a view of `b` if it is unchanged. The result
-   * is valid until the next call. After `batchTooLargeForSyncCleaning`, the next call must be `cleanInSteps` for the same batch. Throws
+   * is valid until the next call. After `batchTooLargeToCleanInline`, the next call must be `cleanInSteps` for the same batch. Throws
    * ProtocolError.
    */
-  clean(b: Buffer, at: number): Buffer | undefined | typeof batchTooLargeForSyncCleaning {
+  clean(b: Buffer, at: number): Buffer | undefined | typeof batchTooLargeToCleanInline {
     if (!this.#begin(b, at)) return undefined;
     this.#retained.begin();
-    if (!tryVisitRecordsSync(b, at, this.#inspect)) return batchTooLargeForSyncCleaning;
+    if (!tryVisitRecordsSync(b, at, this.#inspect)) return batchTooLargeToCleanInline;
     const kept = this.#kept(b, at);
     return kept === anew ? this.#retained.rebuild(b, at, this.#horizonMs) : kept;
   }
@@ -81,12 +87,12 @@ export class BatchCleaner {
   *cleanInSteps(batch: Buffer, memory: LargeBatchMemory): IncrementalWork<Buffer | undefined> {
     const retained = this.#retained;
     // Twice the memory, because the batch may be rewritten.
-    yield* visitInSteps(batch, yield* memory.records(batch, 2), this.#inspect);
+    yield* visitRecordsIncrementally(batch, yield* memory.records(batch, 2), this.#inspect);
     const kept = this.#kept(batch, 0);
     if (kept !== anew) return kept;
     const codec = recordBatch.compression(batch, 0);
     if (codec === compression.NONE) return retained.rebuild(batch, 0, this.#horizonMs);
-    const compressed = yield* compressedInSteps(codec, undefined, retained.plain(this.#horizonMs));
+    const compressed = yield* compressIncrementally(codec, undefined, retained.plain(this.#horizonMs));
     return retained.rebuildAround(compressed, batch, 0, this.#horizonMs);
   }
 
@@ -110,7 +116,7 @@ export class BatchCleaner {
   #kept(b: Buffer, at: number): Buffer | undefined | typeof anew {
     const { nowMs, deleteRetentionMs } = this.#options;
     const { count, hasTombstone, isAll } = this.#retained;
-    if (count === 0) return this.#staysEmpty ? emptyBatchOf(b, at) : undefined;
+    if (count === 0) return this.#staysEmpty ? batchWithoutRecords(b, at) : undefined;
     const needsHorizon = (hasTombstone || (this.#canDiscard && this.#isControl)) && this.#horizonMs === undefined;
     if (isAll && !needsHorizon) return b.subarray(at, at + recordBatch.sizeInBytes(b, at));
     if (needsHorizon) this.#horizonMs = nowMs + deleteRetentionMs;

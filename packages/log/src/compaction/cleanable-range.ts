@@ -4,7 +4,7 @@
  * Invariants: the range never contains the active segment, anything at or above the last stable offset, or anything
  * newer than `min.compaction.lag.ms`; it ends at the start of a segment.
  */
-import type { PartitionState } from "../partition-state.ts";
+import type { PartitionLogState } from "../partition-state.ts";
 import type { Segment } from "../segments/segment.ts";
 
 export interface CleanableRange {
@@ -19,7 +19,7 @@ export interface CleanableRange {
 }
 
 /** Returns undefined if there is nothing to clean. Throws `FileSystemError`. */
-export function cleanableRange(state: PartitionState, nowMs: number): CleanableRange | undefined {
+export function findCleanableRange(state: PartitionLogState, nowMs: number): CleanableRange | undefined {
   const { segments, config } = state;
   const firstDirtyOffset = firstDirty(state);
   const dirty = inactiveFrom(state, firstDirtyOffset);
@@ -27,7 +27,7 @@ export function cleanableRange(state: PartitionState, nowMs: number): CleanableR
   const firstUncleanableOffset = (inactiveFrom(state, limit)[0] ?? segments.active).baseOffset;
   const bytesBetween = (from: number, to: number): number => {
     let bytes = 0;
-    for (const segment of segmentsBetween(state, from, to)) bytes += segment.sizeInBytes;
+    for (const segment of segmentsInOffsetRange(state, from, to)) bytes += segment.sizeInBytes;
     return bytes;
   };
   const cleanBytes = bytesBetween(-1, firstDirtyOffset);
@@ -47,23 +47,23 @@ export function dirtyRatio({ cleanBytes, cleanableBytes }: CleanableRange): numb
 }
 
 /** The segments that overlap [from, to). */
-export function segmentsBetween({ segments }: PartitionState, from: number, to: number): Segment[] {
+export function segmentsInOffsetRange({ segments }: PartitionLogState, from: number, to: number): Segment[] {
   if (from >= to) return [];
   const first = Math.max(0, segments.floorIndex(from));
   return segments.all.slice(first).filter((segment) => segment.baseOffset < to);
 }
 
 /** Returns the end of the last cleaning, or the log start offset if that is outside the log. */
-function firstDirty({ cleanedUpTo, logStartOffset, logEndOffset }: PartitionState): number {
+function firstDirty({ cleanedUpTo, logStartOffset, logEndOffset }: PartitionLogState): number {
   const known = cleanedUpTo ?? logStartOffset;
   return known < logStartOffset || known > logEndOffset ? logStartOffset : known;
 }
 
-function inactiveFrom(state: PartitionState, from: number): Segment[] {
-  return segmentsBetween(state, from, state.segments.active.baseOffset);
+function inactiveFrom(state: PartitionLogState, from: number): Segment[] {
+  return segmentsInOffsetRange(state, from, state.segments.active.baseOffset);
 }
 
-function uncleanableFrom(state: PartitionState, dirty: readonly Segment[], nowMs: number): number {
+function uncleanableFrom(state: PartitionLogState, dirty: readonly Segment[], nowMs: number): number {
   const { config, segments, lastStableOffset } = state;
   const young =
     config.minCompactionLagMs <= 0

@@ -11,17 +11,17 @@ import type { CachedFile } from "../files/file-cache.ts";
 import { cleanedSuffix, swapSuffix } from "../files/file-names.ts";
 import { asFileSystemError } from "../files/storage-error.ts";
 import type { Throttle } from "../long-work/throttle.ts";
-import type { PartitionState } from "../partition-state.ts";
-import type { SegmentRemoval } from "../retention/segment-removal.ts";
+import type { PartitionLogState } from "../partition-state.ts";
+import type { SegmentRemover } from "../retention/segment-removal.ts";
 import { syncCachedFile } from "../segments/flusher.ts";
 import { Segment } from "../segments/segment.ts";
 import type { AbortedTransactionEntry } from "../segments/transaction-index.ts";
 
 /** The size of the buffer that collects kept batches; each cleaning has one. */
-export const cleanedBufferBytes = 512 * 1024;
+export const cleanerWriteBufferBytes = 512 * 1024;
 
-export class CleanedSegment {
-  readonly #state: PartitionState;
+export class CleanedSegmentWriter {
+  readonly #state: PartitionLogState;
   readonly #old: readonly Segment[];
   readonly #segment: Segment;
   readonly #buffer: Buffer;
@@ -31,9 +31,9 @@ export class CleanedSegment {
   #isSwapped = false;
 
   /**
-   * `buffer` must have `cleanedBufferBytes` and must not be used elsewhere until the segment is finished or discarded.
+   * `buffer` must have `cleanerWriteBufferBytes` and must not be used elsewhere until the segment is finished or discarded.
    */
-  constructor(state: PartitionState, old: readonly Segment[], buffer: Buffer) {
+  constructor(state: PartitionLogState, old: readonly Segment[], buffer: Buffer) {
     const [first] = old;
     const last = old.at(-1);
     if (first === undefined || last === undefined)
@@ -125,7 +125,7 @@ export class CleanedSegment {
    * Rejects with `FileSystemError`. If it fails after the first renames, the partition fails, even on a full disk: the
    * next cleaning would mistake the `.swap` files for its own. The next start completes the replacement.
    */
-  async replace(removal: SegmentRemoval): Promise<void> {
+  async replace(removal: SegmentRemover): Promise<void> {
     await this.#rename(cleanedSuffix, swapSuffix);
     this.#isSwapped = true;
     try {
@@ -136,7 +136,7 @@ export class CleanedSegment {
     }
   }
 
-  async #replaceOriginals(removal: SegmentRemoval): Promise<void> {
+  async #replaceOriginals(removal: SegmentRemover): Promise<void> {
     const state = this.#state;
     const { files } = state.context.world;
     await files.syncDirectory(state.directory);

@@ -6,7 +6,7 @@
  * index.
  */
 import { recordBatch } from "@samsa/protocol/records";
-import { endTransactionMarkerOf } from "../batches/control-batch.ts";
+import { readEndTransactionMarker } from "../batches/control-batch.ts";
 import type { AbortedTransactionEntry } from "../segments/transaction-index.ts";
 
 interface AbortedTransaction {
@@ -15,7 +15,7 @@ interface AbortedTransaction {
   hasBatch: boolean;
 }
 
-export class CleanedTransactions {
+export class CleanerTransactionTracker {
   /** The aborted transactions that start later, by first offset. */
   #ahead: AbortedTransactionEntry[] = [];
   readonly #ongoingAborted = new Map<number, AbortedTransaction>();
@@ -48,7 +48,7 @@ export class CleanedTransactions {
 
   #canDiscardMarker(b: Buffer, at: number): boolean {
     if (recordBatch.recordCount(b, at) === 0) return true;
-    const marker = endTransactionMarkerOf(b, at);
+    const marker = readEndTransactionMarker(b, at);
     if (marker === undefined) return false;
     const producerId = recordBatch.producerId(b, at);
     if (!marker.isAbort) return !this.#ongoingCommitted.delete(producerId);

@@ -11,10 +11,10 @@ import { buildControlBatch, buildRecordBatch, compression, readRecords, recordBa
 import fc from "fast-check";
 import type { LogConfig } from "../log-config.ts";
 import { Throttle } from "../long-work/throttle.ts";
-import { batchOf, smallConfig, TestLog } from "../test-log.ts";
+import { buildTestBatch, smallTestLogConfig, TestLog } from "../test-log.ts";
 
 const compacted: LogConfig = {
-  ...smallConfig,
+  ...smallTestLogConfig,
   segmentBytes: 1024,
   cleanupCompact: true,
   cleanupDelete: false,
@@ -83,7 +83,7 @@ async function committed(t: TestLog): Promise<SeenRecord[]> {
 }
 
 const keyed = (key: string, ...values: string[]) =>
-  batchOf({ values, keys: values.map(() => key), timestamp: 1_000_000 });
+  buildTestBatch({ values, keys: values.map(() => key), timestamp: 1_000_000 });
 
 test("compaction keeps the latest record of each key at its offset, also across restarts", async () => {
   const t = await opened();
@@ -123,7 +123,7 @@ for (const codec of Object.values(compression)) {
       });
       records.push(...rows);
       const columns = { keys: rows.map(({ key }) => key), values: rows.map(({ value }) => value) };
-      const { error } = await t.append(batchOf({ ...columns, compression: codec, timestamp: 1_000_000 }));
+      const { error } = await t.append(buildTestBatch({ ...columns, compression: codec, timestamp: 1_000_000 }));
       assert.strictEqual(error, 0);
     };
     // Half of the first batch's keys remain, and all but ten of the second's.
@@ -211,7 +211,9 @@ test("the cleanable range excludes the active segment, unstable offsets and reco
   const t = await opened({ minCompactionLagMs: 10_000 });
   const nowMs = t.world.clock.nowMs();
   for (let index = 0; index < 30; index++) {
-    await t.append(batchOf({ values: ["v".repeat(100)], keys: ["k"], timestamp: nowMs - 20_000 + index * 1000 }));
+    await t.append(
+      buildTestBatch({ values: ["v".repeat(100)], keys: ["k"], timestamp: nowMs - 20_000 + index * 1000 }),
+    );
   }
   t.log.updateHighWatermark(t.log.logEndOffset);
   const range = t.log.cleanableRange(nowMs);
@@ -221,14 +223,14 @@ test("the cleanable range excludes the active segment, unstable offsets and reco
   assert.strictEqual(t.log.cleanableRange(nowMs)?.isOverdue, true);
   t.log.updateConfig({ ...compacted, maxCompactionLagMs: 50_000 });
   assert.strictEqual(t.log.cleanableRange(nowMs)?.isOverdue, false);
-  t.log.updateConfig(smallConfig);
+  t.log.updateConfig(smallTestLogConfig);
   assert.strictEqual(t.log.cleanableRange(nowMs), undefined);
 });
 
 test("an idempotent producer continues after compaction has removed its records", async () => {
   const t = await opened();
   const send = (baseSequence: number, key: string) =>
-    t.append(batchOf({ values: ["x".repeat(100)], keys: [key], producerId: 9, producerEpoch: 1, baseSequence }));
+    t.append(buildTestBatch({ values: ["x".repeat(100)], keys: [key], producerId: 9, producerEpoch: 1, baseSequence }));
   for (let sequence = 0; sequence < 5; sequence++) assert.strictEqual((await send(sequence, "p")).error, 0);
   for (let index = 0; index < 20; index++) await t.append(keyed("p", "y".repeat(100)));
   assert(await compact(t));

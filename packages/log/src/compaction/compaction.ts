@@ -13,27 +13,27 @@
 
 import { type RecordView, recordBatch } from "@samsa/protocol/records";
 import { relativeOffsetMax } from "../batches/batch-check.ts";
-import { type VisitBatchesOptions, visitBatchesThrottled } from "../batches/batch-feed.ts";
 import { processLargeBatch } from "../batches/incremental-work-runner.ts";
 import {
-  batchAt,
   type IncrementalWork,
   type LargeBatchMemory,
+  sliceBatch,
   tryVisitRecordsSync,
-  visitInSteps,
-} from "../batches/long-batch.ts";
+  visitRecordsIncrementally,
+} from "../batches/large-batch.ts";
+import { type VisitBatchesOptions, visitBatchesThrottled } from "../batches/visit-batches-throttled.ts";
 import type { Throttle } from "../long-work/throttle.ts";
 import { TimeSlice } from "../long-work/time-slice.ts";
-import type { PartitionState } from "../partition-state.ts";
-import { collectAbortedBetween } from "../reading/aborted-transactions.ts";
-import type { SegmentRemoval } from "../retention/segment-removal.ts";
+import type { PartitionLogState } from "../partition-state.ts";
+import { abortedTransactionsInRange } from "../reading/aborted-transactions.ts";
+import type { SegmentRemover } from "../retention/segment-removal.ts";
 import { offsetIndexEntryBytes } from "../segments/offset-index.ts";
 import type { Segment } from "../segments/segment.ts";
 import { timeIndexEntryBytes } from "../segments/time-index.ts";
-import { BatchCleaner, batchTooLargeForSyncCleaning, type LastProducerBatch } from "./batch-cleaner.ts";
-import { type CleanableRange, segmentsBetween } from "./cleanable-range.ts";
-import { CleanedSegment, cleanedBufferBytes } from "./cleaned-segment.ts";
-import { CleanedTransactions } from "./cleaned-transactions.ts";
+import { BatchCleaner, batchTooLargeToCleanInline, type LastProducerBatch } from "./batch-cleaner.ts";
+import { type CleanableRange, segmentsInOffsetRange } from "./cleanable-range.ts";
+import { CleanedSegmentWriter, cleanerWriteBufferBytes } from "./cleaned-segment.ts";
+import { CleanerTransactionTracker } from "./cleaned-transactions.ts";
 import { OffsetMap } from "./offset-map.ts";
 
 export interface CompactionContext {
@@ -50,15 +50,15 @@ export class CompactionAborted extends Error {
 }
 
 export interface CompactionInput {
-  readonly state: PartitionState;
-  readonly removal: SegmentRemoval;
+  readonly state: PartitionLogState;
+  readonly removal: SegmentRemover;
   readonly range: CleanableRange;
   readonly tools: CompactionContext;
   /** Runs a change of the segments when no other one is in progress. */
   readonly exclusively: (change: () => Promise<void>) => Promise<void>;
 }
 
-export class Compaction {
+export class CompactionRun {
   readonly #parts: CompactionInput;
   readonly #feed: VisitBatchesOptions;
   #isAborted = false;
@@ -100,12 +100,12 @@ export class Compaction {
     });
     await this.#fill(map);
     const endOffset = map.latestOffset + 1;
-    const buffer = Buffer.allocUnsafeSlow(cleanedBufferBytes);
-    let cleaned: CleanedSegment | undefined;
-    const transactions = new CleanedTransactions((entry) => cleaned?.noteAborted(entry));
-    for (const group of groups(state, segmentsBetween(state, 0, endOffset), range.firstUncleanableOffset)) {
+    const buffer = Buffer.allocUnsafeSlow(cleanerWriteBufferBytes);
+    let cleaned: CleanedSegmentWriter | undefined;
+    const transactions = new CleanerTransactionTracker((entry) => cleaned?.noteAborted(entry));
+    for (const group of groups(state, segmentsInOffsetRange(state, 0, endOffset), range.firstUncleanableOffset)) {
       this.#checkAborted();
-      cleaned = new CleanedSegment(state, group, buffer);
+      cleaned = new CleanedSegmentWriter(state, group, buffer);
       try {
         const cleaner = new BatchCleaner({
           map,
@@ -131,16 +131,17 @@ export class Compaction {
   async #fill(map: OffsetMap): Promise<void> {
     const { state, range } = this.#parts;
     const { firstDirtyOffset: from, firstUncleanableOffset: to } = range;
-    const dirty = segmentsBetween(state, from, to);
-    const transactions = new CleanedTransactions();
-    transactions.add(collectAbortedBetween(state, from, to));
+    const dirty = segmentsInOffsetRange(state, from, to);
+    const transactions = new CleanerTransactionTracker();
+    transactions.add(abortedTransactionsInRange(state, from, to));
     for (const [index, segment] of dirty.entries()) {
       const position = segment.offsetIndex.lookup(from);
       const filling = new Filling(map, from);
       await visitBatchesThrottled(segment.log, { from: position, to: segment.sizeInBytes }, this.#feed, (b, at) => {
         if (transactions.canDiscard(b, at) || recordBatch.isControl(b, at)) return filling.pass(b, at);
         return (
-          filling.add(b, at) ?? processLargeBatch(state.context, (memory) => filling.addInSteps(batchAt(b, at), memory))
+          filling.add(b, at) ??
+          processLargeBatch(state.context, (memory) => filling.addInSteps(sliceBatch(b, at), memory))
         );
       });
       if (filling.isFull) return;
@@ -149,14 +150,14 @@ export class Compaction {
   }
 
   async #cleanInto(
-    cleaned: CleanedSegment,
+    cleaned: CleanedSegmentWriter,
     segment: Segment,
     cleaner: BatchCleaner,
-    transactions: CleanedTransactions,
+    transactions: CleanerTransactionTracker,
   ): Promise<void> {
     const { state, tools } = this.#parts;
     const next = state.segments.at(state.segments.floorIndex(segment.baseOffset) + 1);
-    transactions.add(collectAbortedBetween(state, segment.baseOffset, next?.baseOffset ?? state.logEndOffset));
+    transactions.add(abortedTransactionsInRange(state, segment.baseOffset, next?.baseOffset ?? state.logEndOffset));
     const keep = (kept: Buffer | undefined): boolean | Promise<boolean> => {
       if (kept === undefined) return true;
       cleaned.append(kept);
@@ -164,13 +165,13 @@ export class Compaction {
     };
     await visitBatchesThrottled(segment.log, { from: 0, to: segment.sizeInBytes }, this.#feed, (b, at) => {
       const kept = cleaner.clean(b, at);
-      if (kept !== batchTooLargeForSyncCleaning) return keep(kept);
-      return processLargeBatch(state.context, (memory) => cleaner.cleanInSteps(batchAt(b, at), memory)).then(keep);
+      if (kept !== batchTooLargeToCleanInline) return keep(kept);
+      return processLargeBatch(state.context, (memory) => cleaner.cleanInSteps(sliceBatch(b, at), memory)).then(keep);
     });
   }
 
   /** Replaces the old segments, which must still be part of the log. */
-  #swap(cleaned: CleanedSegment): Promise<void> {
+  #swap(cleaned: CleanedSegmentWriter): Promise<void> {
     const { exclusively, removal } = this.#parts;
     return exclusively(async () => {
       this.#checkAborted();
@@ -211,7 +212,7 @@ class Filling {
 
   *addInSteps(batch: Buffer, memory: LargeBatchMemory): IncrementalWork<boolean> {
     const records = yield* memory.records(batch);
-    yield* visitInSteps(batch, records, this.#visit, () => this.isFull);
+    yield* visitRecordsIncrementally(batch, records, this.#visit, () => this.isFull);
     return this.pass(batch, 0);
   }
 
@@ -224,7 +225,7 @@ class Filling {
   }
 }
 
-function lastOfProducers({ producers }: PartitionState): Map<number, LastProducerBatch> {
+function lastOfProducers({ producers }: PartitionLogState): Map<number, LastProducerBatch> {
   const last = new Map<number, LastProducerBatch>();
   for (const entry of producers.entries) {
     last.set(entry.producerId, { lastDataOffset: entry.lastBatch?.lastOffset ?? -1, epoch: entry.epoch });
@@ -233,7 +234,7 @@ function lastOfProducers({ producers }: PartitionState): Map<number, LastProduce
 }
 
 /** Groups adjacent segments that fit into one, judged by their sizes before the cleaning. */
-function groups(state: PartitionState, segments: readonly Segment[], firstUncleanableOffset: number): Segment[][] {
+function groups(state: PartitionLogState, segments: readonly Segment[], firstUncleanableOffset: number): Segment[][] {
   const { segmentBytes, segmentIndexBytes } = state.config;
   const grouped: Segment[][] = [];
   let total = noSizes;

@@ -7,7 +7,7 @@
  * exist.
  */
 import { recordBatchOverheadBytes } from "@samsa/protocol/records";
-import { lastOffsetOf } from "../batches/batch-header.ts";
+import { batchLastOffset } from "../batches/batch-header.ts";
 import { scanBatches } from "../batches/batch-scanner.ts";
 import {
   cleanedSuffix,
@@ -19,13 +19,13 @@ import {
   timeIndexSuffix,
   transactionIndexSuffix,
 } from "../files/file-names.ts";
-import { listWithLatencyGuard } from "../files/quick-files.ts";
+import { listWithLatencyGuard } from "../files/latency-guarded-files.ts";
 import type { StorageContext } from "../storage-context.ts";
 
 const segmentSuffixes = [logSuffix, offsetIndexSuffix, timeIndexSuffix, transactionIndexSuffix];
 
 /** Returns the names of the partition's remaining files. Rejects with `FileSystemError`. */
-export async function finishCompactions(context: StorageContext, directory: string): Promise<Set<string>> {
+export async function finishInterruptedCompactions(context: StorageContext, directory: string): Promise<Set<string>> {
   const { files } = context.world;
   const names = new Set(await listWithLatencyGuard(context, directory));
   if (![...names].some(isUnfinished)) return names;
@@ -86,7 +86,7 @@ async function removeReplaced(
   const range = { from: 0, to: cleaned.now().sizeNow() };
   if (range.to >= recordBatchOverheadBytes) {
     await scanBatches(pool, cleaned, range, (b, at) => {
-      endOffset = lastOffsetOf(b, at) + 1;
+      endOffset = batchLastOffset(b, at) + 1;
       return undefined;
     });
   }

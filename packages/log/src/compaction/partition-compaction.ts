@@ -5,21 +5,21 @@
 import assert from "node:assert";
 import { FileSystemError } from "@samsa/env";
 import { isClosedFileError } from "../files/storage-error.ts";
-import type { PartitionState } from "../partition-state.ts";
-import type { SegmentRemoval } from "../retention/segment-removal.ts";
-import type { SegmentChanges } from "../segments/segment-changes.ts";
-import { type CleanableRange, cleanableRange } from "./cleanable-range.ts";
-import { Compaction, CompactionAborted, type CompactionContext } from "./compaction.ts";
+import type { PartitionLogState } from "../partition-state.ts";
+import type { SegmentRemover } from "../retention/segment-removal.ts";
+import type { SegmentChangeQueue } from "../segments/segment-changes.ts";
+import { type CleanableRange, findCleanableRange } from "./cleanable-range.ts";
+import { CompactionAborted, type CompactionContext, CompactionRun } from "./compaction.ts";
 
 export class PartitionCompaction {
-  readonly #state: PartitionState;
-  readonly #changes: SegmentChanges;
-  readonly #removal: SegmentRemoval;
-  #inProgress: { readonly work: Compaction; readonly done: Promise<unknown> } | undefined;
+  readonly #state: PartitionLogState;
+  readonly #changes: SegmentChangeQueue;
+  readonly #removal: SegmentRemover;
+  #inProgress: { readonly work: CompactionRun; readonly done: Promise<unknown> } | undefined;
   /** The number of current holds; no cleaning runs while there are any. */
   #holds = 0;
 
-  constructor(state: PartitionState, changes: SegmentChanges, removal: SegmentRemoval) {
+  constructor(state: PartitionLogState, changes: SegmentChangeQueue, removal: SegmentRemover) {
     this.#state = state;
     this.#changes = changes;
     this.#removal = removal;
@@ -34,7 +34,7 @@ export class PartitionCompaction {
     // A tiered topic can get the policy from the broker's default. Its copies would keep what tombstones have deleted.
     const isCompacted = state.isConfigKnown && state.config.cleanupCompact && !state.isTiered;
     const isStill = state.isClosed || state.failure !== undefined || this.#holds > 0;
-    return isCompacted && !isStill ? cleanableRange(state, nowMs) : undefined;
+    return isCompacted && !isStill ? findCleanableRange(state, nowMs) : undefined;
   }
 
   /**
@@ -47,7 +47,7 @@ export class PartitionCompaction {
     const state = this.#state;
     if (this.#state.isClosed || this.#holds > 0) return false;
     const exclusively = (change: () => Promise<void>): Promise<void> => this.#changes.inTurn(change);
-    const work = new Compaction({ state, removal: this.#removal, range, tools, exclusively });
+    const work = new CompactionRun({ state, removal: this.#removal, range, tools, exclusively });
     const run = work.run();
     this.#inProgress = { work, done: run.catch(() => {}) };
     try {

@@ -17,7 +17,7 @@ const resumeFactor = 1.25;
 /** Other directories and programs may share the disk, so it is measured several times while a reserve is written. */
 const measurementsPerReserve = 8;
 
-export class DiskReserve {
+export class DiskSpaceReserve {
   /** 0 refuses nothing. */
   reserveBytes = 0;
   usableBytes = Number.POSITIVE_INFINITY;

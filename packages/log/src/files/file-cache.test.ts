@@ -2,16 +2,16 @@
 import assert from "node:assert";
 import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
-import { FileCache } from "./file-cache.ts";
+import { OpenFileCache } from "./file-cache.ts";
 
 function newCache() {
   const simulation = createSimulation({ seed: 1 });
   const { files } = simulation.world("disk");
   const settle = <T>(promise: Promise<T>): Promise<T> => simulation.settle(promise, { eventsMax: 1000 });
-  return { files, settle, cache: new FileCache(files, { openFilesMax: 2 }) };
+  return { files, settle, cache: new OpenFileCache(files, { openFilesMax: 2 }) };
 }
 
-test("FileCache reopens evicted files and does not evict pinned ones", () => {
+test("OpenFileCache reopens evicted files and does not evict pinned ones", () => {
   const { cache } = newCache();
   const pinned = cache.file("", "a");
   const open = pinned.pin();

@@ -10,7 +10,7 @@ import assert from "node:assert";
 import { type File, type FileSystem, FileSystemError } from "@samsa/env";
 import { asFileSystemError, closedFileError } from "./storage-error.ts";
 
-export class FileCache {
+export class OpenFileCache {
   readonly #files: FileSystem;
   readonly #openFilesMax: number;
   /** Ordered by the time of opening or of the last second chance; the first file is the next candidate for closing. */
@@ -97,13 +97,13 @@ export class CachedFile {
   #file: File | undefined;
   #usedLately = false;
   #isClosed = false;
-  readonly #cache: FileCache;
+  readonly #cache: OpenFileCache;
   #directory: string;
   #name: string;
   #pins = 0;
   #unpinned: (() => void)[] | undefined;
 
-  constructor(cache: FileCache, directory: string, name: string) {
+  constructor(cache: OpenFileCache, directory: string, name: string) {
     this.#cache = cache;
     this.#directory = directory;
     this.#name = name;
@@ -211,7 +211,7 @@ export class CachedFile {
     this.evict();
   }
 
-  /** For `FileCache`, which no longer lists the file. */
+  /** For `OpenFileCache`, which no longer lists the file. */
   evict(): void {
     assert(this.#pins === 0, "cannot close a pinned file");
     this.#file?.closeNow();

@@ -17,25 +17,25 @@ export const cleanedSuffix = ".cleaned";
 /** A complete and durable segment that compaction has written and that is replacing old ones. */
 export const swapSuffix = ".swap";
 
-export const partitionMetadataName = "partition.metadata";
-export const leaderEpochCheckpointName = "leader-epoch-checkpoint";
-export const recoveryPointCheckpointName = "recovery-point-offset-checkpoint";
-export const highWatermarkCheckpointName = "replication-offset-checkpoint";
-export const cleanerCheckpointName = "cleaner-offset-checkpoint";
-export const logStartOffsetCheckpointName = "log-start-offset-checkpoint";
-export const metaPropertiesName = "meta.properties";
-export const lockName = ".lock";
-export const cleanShutdownName = ".kafka_cleanshutdown";
+export const partitionMetadataFileName = "partition.metadata";
+export const leaderEpochCheckpointFileName = "leader-epoch-checkpoint";
+export const recoveryPointCheckpointFileName = "recovery-point-offset-checkpoint";
+export const highWatermarkCheckpointFileName = "replication-offset-checkpoint";
+export const cleanerCheckpointFileName = "cleaner-offset-checkpoint";
+export const logStartOffsetCheckpointFileName = "log-start-offset-checkpoint";
+export const metaPropertiesFileName = "meta.properties";
+export const lockFileName = ".lock";
+export const cleanShutdownFileName = ".kafka_cleanshutdown";
 /** Only Samsa has this file. */
 export const runningMarkerFileName = ".samsa_running";
 /** Created in a log directory when tiered storage is enabled, and never removed. */
-export const remoteIndexCacheName = "remote-log-index-cache";
+export const remoteIndexCacheDirectoryName = "remote-log-index-cache";
 /** The metadata log is in a log directory like any partition, but belongs to raft. */
 export const metadataLogDirectoryName = "__cluster_metadata-0";
 /** Written when a metadata directory is formatted; read by the controller at each start. */
-export const bootstrapCheckpointName = "bootstrap.checkpoint";
+export const bootstrapCheckpointFileName = "bootstrap.checkpoint";
 /** In the metadata log's directory; belongs to raft. */
-export const quorumStateName = "quorum-state";
+export const quorumStateFileName = "quorum-state";
 
 const directoryNameLengthMax = 255;
 /**
@@ -123,7 +123,7 @@ function parsePartition(name: string): { topic: string; partition: number } | un
 }
 
 /** Returns the parent directory; "/" for "/". */
-export function parentOf(path: string): string {
+export function parentDirectoryOf(path: string): string {
   const slash = path.lastIndexOf("/");
   return slash <= 0 ? "/" : path.slice(0, slash);
 }

@@ -4,14 +4,14 @@
  */
 import assert from "node:assert";
 import { test } from "node:test";
-import { batchOf, TestLog } from "../test-log.ts";
+import { buildTestBatch, TestLog } from "../test-log.ts";
 
 test("a leader epoch that cannot be written on a full disk is written by a later flush", async () => {
   const t = await TestLog.open();
   const full = t.simulation
     .files("disk")
     .fail({ operations: ["open"], code: "ENOSPC", under: "/data/t-0/leader-epoch" });
-  assert.strictEqual((await t.append(batchOf({ values: ["a"] }), { leaderEpoch: 7 })).error, 0);
+  assert.strictEqual((await t.append(buildTestBatch({ values: ["a"] }), { leaderEpoch: 7 })).error, 0);
   assert.match(String(await t.flush()), /ENOSPC/);
   assert.strictEqual(t.log.failure, undefined);
   full.remove();
@@ -23,13 +23,13 @@ test("a leader epoch that cannot be written on a full disk is written by a later
 
 test("bytes that a failed write left at the end of an index are removed when the segment is closed", async () => {
   const t = await TestLog.open();
-  for (let index = 0; index < 4; index++) await t.append(batchOf({ values: ["v".repeat(900)] }));
+  for (let index = 0; index < 4; index++) await t.append(buildTestBatch({ values: ["v".repeat(900)] }));
   const full = t.simulation
     .files("disk")
     .fail({ operations: ["write"], code: "ENOSPC", under: "/data/t-0/00000000000000000000.index" });
-  assert.notStrictEqual((await t.append(batchOf({ values: ["refused".repeat(300)] }))).error, 0);
+  assert.notStrictEqual((await t.append(buildTestBatch({ values: ["refused".repeat(300)] }))).error, 0);
   full.remove();
-  assert.strictEqual((await t.append(batchOf({ values: ["v".repeat(900)] }))).error, 0);
+  assert.strictEqual((await t.append(buildTestBatch({ values: ["v".repeat(900)] }))).error, 0);
   const index = await t.settle(t.world.files.readWhole("/data/t-0/00000000000000000000.index"));
   assert.strictEqual(index.length % 8, 0);
   assert.strictEqual(t.log.failure, undefined);

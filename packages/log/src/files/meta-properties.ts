@@ -3,7 +3,7 @@
  * they match. Also the directory's `.lock`, held by the broker that uses it.
  */
 import type { FileLock, World } from "@samsa/env";
-import { lockName, metaPropertiesName } from "./file-names.ts";
+import { lockFileName, metaPropertiesFileName } from "./file-names.ts";
 
 export interface MetaProperties {
   readonly clusterId: string;
@@ -21,7 +21,7 @@ export class LogDirectoryError extends Error {
 
 /** Returns undefined if the directory is not formatted. Throws `LogDirectoryError` if the file is invalid. */
 export async function readMetaProperties(world: World, directory: string): Promise<MetaProperties | undefined> {
-  const path = `${directory}/${metaPropertiesName}`;
+  const path = `${directory}/${metaPropertiesFileName}`;
   if ((await world.files.status(path)) === undefined) return undefined;
   const values = parseProperties((await world.files.readWhole(path)).toString("utf8"));
   const version = values.get("version");
@@ -43,7 +43,7 @@ export async function writeMetaProperties(world: World, directory: string, prope
   const lines = ["#", `#written by Samsa`, `node.id=${properties.nodeId}`];
   if (properties.directoryId !== undefined) lines.push(`directory.id=${properties.directoryId}`);
   lines.push("version=1", `cluster.id=${properties.clusterId}`, "");
-  await world.files.replace(`${directory}/${metaPropertiesName}`, lines.join("\n"));
+  await world.files.replace(`${directory}/${metaPropertiesFileName}`, lines.join("\n"));
 }
 
 /** Throws `LogDirectoryError` if the directory belongs to another cluster or node. */
@@ -54,22 +54,22 @@ export function checkMetaProperties(
 ): void {
   if (found.clusterId !== expected.clusterId) {
     throw new LogDirectoryError(
-      `Invalid cluster.id in: ${directory}/${metaPropertiesName}. Expected ${expected.clusterId}, but read ${found.clusterId}`,
+      `Invalid cluster.id in: ${directory}/${metaPropertiesFileName}. Expected ${expected.clusterId}, but read ${found.clusterId}`,
     );
   }
   if (found.nodeId !== expected.nodeId) {
     throw new LogDirectoryError(
-      `Invalid node.id in: ${directory}/${metaPropertiesName}. Expected ${expected.nodeId}, but read ${found.nodeId}`,
+      `Invalid node.id in: ${directory}/${metaPropertiesFileName}. Expected ${expected.nodeId}, but read ${found.nodeId}`,
     );
   }
 }
 
 /** Throws `LogDirectoryError` if another process has locked the directory. */
 export async function lockDirectory(world: World, directory: string): Promise<FileLock> {
-  const lock = await world.files.lock(`${directory}/${lockName}`);
+  const lock = await world.files.lock(`${directory}/${lockFileName}`);
   if (lock !== undefined) return lock;
   throw new LogDirectoryError(
-    `${directory}/${lockName} is locked: another Kafka or Samsa process is using this directory`,
+    `${directory}/${lockFileName} is locked: another Kafka or Samsa process is using this directory`,
   );
 }
 

@@ -4,16 +4,20 @@
  */
 
 import type { StorageContext } from "../storage-context.ts";
-import { partitionMetadataName } from "./file-names.ts";
-import { replaceWithLatencyGuard } from "./quick-files.ts";
+import { partitionMetadataFileName } from "./file-names.ts";
+import { replaceWithLatencyGuard } from "./latency-guarded-files.ts";
 
 /** Makes the file durable, and all other names in the directory with it. */
-export function writeTopicId(
+export function writePartitionMetadataFile(
   context: Pick<StorageContext, "world" | "pace">,
   directory: string,
   topicId: string,
 ): Promise<void> {
-  return replaceWithLatencyGuard(context, `${directory}/${partitionMetadataName}`, `version: 0\ntopic_id: ${topicId}`);
+  return replaceWithLatencyGuard(
+    context,
+    `${directory}/${partitionMetadataFileName}`,
+    `version: 0\ntopic_id: ${topicId}`,
+  );
 }
 
 /** Returns undefined if the text is invalid. */

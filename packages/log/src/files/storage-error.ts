@@ -28,7 +28,7 @@ export function isClosedFileError(error: FileSystemError): boolean {
 }
 
 /** Returns the error with its stack, for logging unexpected errors. */
-export function errorWithStack(error: unknown): string {
+export function formatErrorWithStack(error: unknown): string {
   return Error.isError(error) ? (error.stack ?? error.message) : String(error);
 }
 

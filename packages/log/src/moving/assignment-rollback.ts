@@ -7,9 +7,9 @@
  * report is in flight that could overtake the next one.
  */
 import type { World } from "@samsa/env";
-import { errorWithStack } from "../files/storage-error.ts";
+import { formatErrorWithStack } from "../files/storage-error.ts";
 import { InterruptibleWait } from "../long-work/interruptible-wait.ts";
-import type { AssignDirectory } from "./replica-move.ts";
+import type { DirectoryAssigner } from "./replica-move.ts";
 
 const retryMs = 1000;
 
@@ -19,7 +19,7 @@ export class DirectoryAssignmentRollback {
   #isStopped = false;
   readonly ended: Promise<void>;
 
-  constructor(world: World, assign: AssignDirectory, directoryId: string) {
+  constructor(world: World, assign: DirectoryAssigner, directoryId: string) {
     this.#world = world;
     this.#pauses = new InterruptibleWait(world.clock);
     this.ended = this.#run(assign, directoryId);
@@ -32,19 +32,19 @@ export class DirectoryAssignmentRollback {
     return this.ended;
   }
 
-  async #run(assign: AssignDirectory, directoryId: string): Promise<void> {
+  async #run(assign: DirectoryAssigner, directoryId: string): Promise<void> {
     while (!this.#isStopped) {
       if (await this.#isTaken(assign, directoryId)) return;
       if (!this.#isStopped) await this.#pauses.wait(retryMs);
     }
   }
 
-  async #isTaken(assign: AssignDirectory, directoryId: string): Promise<boolean> {
+  async #isTaken(assign: DirectoryAssigner, directoryId: string): Promise<boolean> {
     try {
       return await assign(directoryId);
     } catch (error) {
       this.#world.logger.warn("the controller could not be notified of a cancelled replica move", {
-        problem: errorWithStack(error),
+        problem: formatErrorWithStack(error),
       });
       return false;
     }

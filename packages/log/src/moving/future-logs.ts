@@ -10,7 +10,7 @@ import type { World } from "@samsa/env";
 import { zeroUuid } from "@samsa/protocol";
 import { LogDirectoryError } from "../files/meta-properties.ts";
 import type { PartitionLog } from "../partition-log.ts";
-import { markDeleted } from "../retention/partition-removal.ts";
+import { markLogDeleted } from "../retention/partition-removal.ts";
 import type { LogDirectory } from "../store/log-directory.ts";
 
 /** Rejects with `LogDirectoryError` if there are two copies but not the original, because an operator must choose. */
@@ -49,7 +49,7 @@ async function discard(world: World, future: PartitionLog): Promise<void> {
   await future.abandon();
   logger.warn("obsolete copy of a partition removed", { directory });
   try {
-    await files.removeTree(await markDeleted(world, future));
+    await files.removeTree(await markLogDeleted(world, future));
   } catch (problem) {
     logger.warn("the future log of a partition could not be removed", { directory, problem: String(problem) });
   }

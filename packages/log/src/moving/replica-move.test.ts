@@ -12,7 +12,13 @@ import type { PartitionLog } from "../partition-log.ts";
 import type { AppendResult, ReadResult } from "../partition-log-api.ts";
 import type { LogDirectory } from "../store/log-directory.ts";
 import { LogStore, type LogStoreOptions } from "../store/log-store.ts";
-import { type Batch, batchOf, collectingLogger, type LogLine, smallConfig } from "../test-log.ts";
+import {
+  buildTestBatch,
+  createCollectingLogger,
+  type LoggedMessage,
+  smallTestLogConfig,
+  type TestBatchOptions,
+} from "../test-log.ts";
 
 const clusterId = "vQ2leTyNSiq5v2Bf6-Ir4Q";
 const topicId = "kiRzcid2TNO3JShn3dDf-A";
@@ -21,7 +27,7 @@ const eventsMax = 400_000;
 /** A node's store with two log directories, and a controller that accepts everything. */
 class MovingStore {
   readonly simulation: Simulation;
-  readonly lines: LogLine[] = [];
+  readonly lines: LoggedMessage[] = [];
   readonly failed: string[] = [];
   /** The directories reported to the controller. */
   readonly assigned: string[] = [];
@@ -33,7 +39,7 @@ class MovingStore {
   #store: LogStore | undefined;
 
   constructor(seed = 1) {
-    this.simulation = createSimulation({ seed, logger: () => collectingLogger(this.lines) });
+    this.simulation = createSimulation({ seed, logger: () => createCollectingLogger(this.lines) });
     this.world = this.simulation.world("disk");
   }
 
@@ -66,7 +72,7 @@ class MovingStore {
       directories: ["/one", "/two"],
       clusterId,
       nodeId: 1,
-      configFor: () => smallConfig,
+      configFor: () => smallTestLogConfig,
       pool: this.pool,
       directoryFailed: (directory: LogDirectory, error: FileSystemError) => {
         this.failed.push(`${directory.path}: ${error.code}`);
@@ -75,7 +81,7 @@ class MovingStore {
     this.#store = await this.settle(LogStore.open(this.world, { ...fixed, ...options }));
   }
 
-  async create(config: LogConfig = smallConfig): Promise<PartitionLog> {
+  async create(config: LogConfig = smallTestLogConfig): Promise<PartitionLog> {
     const directoryId = this.directory("/one").id;
     return this.settle(this.store.create({ topic: "a", topicId, partition: 0, config, directoryId }));
   }
@@ -110,8 +116,8 @@ class MovingStore {
     assert.strictEqual(this.log.directory, `${at}/a-0`);
   }
 
-  start(value: string, batch: Partial<Batch> = {}): Promise<AppendResult> {
-    const records = batchOf({ values: [value], ...batch });
+  start(value: string, batch: Partial<TestBatchOptions> = {}): Promise<AppendResult> {
+    const records = buildTestBatch({ values: [value], ...batch });
     return new Promise((resolve) => {
       this.log.append(
         { records, owner: undefined, leaderEpoch: Math.max(0, this.log.latestEpoch), origin: "client" },
@@ -120,7 +126,7 @@ class MovingStore {
     });
   }
 
-  async append(value: string, batch: Partial<Batch> = {}): Promise<number> {
+  async append(value: string, batch: Partial<TestBatchOptions> = {}): Promise<number> {
     const { error, baseOffset } = await this.settle(this.start(value, batch));
     assert.strictEqual(error, 0);
     this.log.updateHighWatermark(this.log.logEndOffset);
@@ -327,7 +333,7 @@ test("truncation, deletion and retention during a replica move also apply to the
   await t.settle(t.log.truncateTo(17));
   for (let index = 17; index < 25; index++) await t.append(big(`w${index}`));
   await t.settle(t.log.incrementLogStartOffset(6));
-  t.log.updateConfig({ ...smallConfig, retentionBytes: 8000, retentionMs: Number.POSITIVE_INFINITY });
+  t.log.updateConfig({ ...smallTestLogConfig, retentionBytes: 8000, retentionMs: Number.POSITIVE_INFINITY });
   await t.settle(Promise.resolve(t.log.enforceRetention(t.world.clock.nowMs())));
   const start = t.log.logStartOffset;
   assert(start > 6);
@@ -368,7 +374,7 @@ test("a replica move keeps a log end offset that is beyond the last batch", asyn
 });
 
 test("compaction pauses during a replica move and resumes in the new log directory", async () => {
-  const config = { ...smallConfig, cleanupCompact: true, cleanupDelete: false, minCleanableDirtyRatio: 0 };
+  const config = { ...smallTestLogConfig, cleanupCompact: true, cleanupDelete: false, minCleanableDirtyRatio: 0 };
   const t = new MovingStore();
   await t.open({ limits: { cleaner: { ...defaultCleanerConfig, backoffMs: 10 } } });
   await t.create(config);
@@ -387,7 +393,7 @@ test("compaction pauses during a replica move and resumes in the new log directo
 });
 
 test("a log is not compacted while its interrupted move waits to resume", async () => {
-  const config = { ...smallConfig, cleanupCompact: true, cleanupDelete: false, minCleanableDirtyRatio: 0 };
+  const config = { ...smallTestLogConfig, cleanupCompact: true, cleanupDelete: false, minCleanableDirtyRatio: 0 };
   const options = { limits: { cleaner: { ...defaultCleanerConfig, backoffMs: 10 } }, configFor: () => config };
   const t = new MovingStore();
   await t.open(options);
@@ -551,7 +557,7 @@ test("a full disk when the future log is completed delays the move without a fai
   beforeExchange(t, async () => {
     const full = t.simulation.files("disk").fail({ operations: ["open"], code: "ENOSPC", under, times: 5 });
     hits = () => full.hits;
-    const records = batchOf({ values: ["v10"] });
+    const records = buildTestBatch({ values: ["v10"] });
     await new Promise((resolve) =>
       t.log.append({ records, owner: undefined, leaderEpoch: 5, origin: "client" }, resolve),
     );

@@ -12,12 +12,12 @@ import { FileSystemError, type World } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
 import { recordBatch } from "@samsa/protocol/records";
 import { DirectorySwapError } from "../directory-swap.ts";
-import { errorWithStack, isDiskFull } from "../files/storage-error.ts";
+import { formatErrorWithStack, isDiskFull } from "../files/storage-error.ts";
 import type { ConcurrencyLimit } from "../long-work/concurrency-limit.ts";
 import { InterruptibleWait } from "../long-work/interruptible-wait.ts";
 import type { PartitionLog } from "../partition-log.ts";
 import type { AppendResult, ReadResult } from "../partition-log-api.ts";
-import { deletedPath } from "../retention/partition-removal.ts";
+import { deletedPartitionPath } from "../retention/partition-removal.ts";
 import type { LogDirectory } from "../store/log-directory.ts";
 
 const pieceBytes = 256 * 1024;
@@ -34,15 +34,15 @@ const retryMs = 1000;
  * Reports the replica's current or future directory to the controller. Resolves to false if the controller did not
  * accept it.
  */
-export type AssignDirectory = (directoryId: string) => Promise<boolean>;
+export type DirectoryAssigner = (directoryId: string) => Promise<boolean>;
 
-export interface MoveOptions {
+export interface ReplicaMoveOptions {
   readonly world: World;
   readonly log: PartitionLog;
   readonly future: PartitionLog;
   readonly source: LogDirectory;
   readonly target: LogDirectory;
-  readonly assign: AssignDirectory;
+  readonly assign: DirectoryAssigner;
   readonly copyLimit: ConcurrencyLimit;
   /** Returns how long to wait before the next piece, after copying this many bytes. */
   readonly reserve: (bytes: number) => number;
@@ -50,7 +50,7 @@ export interface MoveOptions {
   readonly moved: () => void;
 }
 
-export type MoveOutcome =
+export type ReplicaMoveOutcome =
   | { readonly kind: "moved" /** The old files, to be removed. */; readonly removed: string }
   | {
       readonly kind: "stopped" | "failed";
@@ -69,7 +69,7 @@ class MoveFailure extends Error {
 }
 
 export class ReplicaMove {
-  readonly #options: MoveOptions;
+  readonly #options: ReplicaMoveOptions;
   /** `stops`: ends as soon as possible; `finishes`: completes the move without further delays. */
   #hurry: "none" | "stops" | "finishes" = "none";
   /** The request reached the controller, so it may have assigned the replica to the target, whatever it responded. */
@@ -79,16 +79,16 @@ export class ReplicaMove {
   /** Truncating the copy failed on a full disk, so it must be restarted from the beginning. */
   #isHalfCut = false;
   readonly #pauses: InterruptibleWait;
-  readonly ended: Promise<MoveOutcome>;
+  readonly ended: Promise<ReplicaMoveOutcome>;
 
-  constructor(options: MoveOptions) {
+  constructor(options: ReplicaMoveOptions) {
     this.#options = options;
     this.#pauses = new InterruptibleWait(options.world.clock);
     this.ended = this.#run();
   }
 
   /** Resolves when the move has ended. With `finishes`, a move that the controller has accepted is completed first. */
-  async stop(options: { readonly finishes?: boolean } = {}): Promise<MoveOutcome> {
+  async stop(options: { readonly finishes?: boolean } = {}): Promise<ReplicaMoveOutcome> {
     this.#hurry = options.finishes === true && this.#isAgreed ? "finishes" : "stops";
     this.hasten();
     return this.ended;
@@ -99,7 +99,7 @@ export class ReplicaMove {
     this.#pauses.wake();
   }
 
-  async #run(): Promise<MoveOutcome> {
+  async #run(): Promise<ReplicaMoveOutcome> {
     const { world, log, source, target } = this.#options;
     const partition = log.name;
     const startedMs = world.clock.monotonicMs();
@@ -194,7 +194,7 @@ export class ReplicaMove {
       if (copied <= handOverBytesMax) break;
     }
     await target.checkpointAll();
-    const removed = deletedPath(world, source.path, log);
+    const removed = deletedPartitionPath(world, source.path, log);
     const current = `${target.path}/${log.name}`;
     let isDone = false;
     const copyRest = async (): Promise<void> => {
@@ -210,7 +210,7 @@ export class ReplicaMove {
       if (!isDone) throw error;
       world.logger.warn("the old files of a moved replica could not be closed", {
         directory: removed,
-        problem: errorWithStack(error),
+        problem: formatErrorWithStack(error),
       });
     }
     return removed;

@@ -8,20 +8,20 @@
 import assert from "node:assert";
 import { FileSystemError, type World } from "@samsa/env";
 import { futureDirectoryName } from "../files/file-names.ts";
-import { errorWithStack } from "../files/storage-error.ts";
+import { formatErrorWithStack } from "../files/storage-error.ts";
 import { ConcurrencyLimit } from "../long-work/concurrency-limit.ts";
 import { Throttle } from "../long-work/throttle.ts";
 import { PartitionLog } from "../partition-log.ts";
-import { PartitionState } from "../partition-state.ts";
+import { PartitionLogState } from "../partition-state.ts";
 import { loadPartition } from "../recovery/load-partition.ts";
-import type { PartitionRemoval } from "../retention/partition-removal.ts";
+import type { PartitionRemover } from "../retention/partition-removal.ts";
 import type { LogDirectory } from "../store/log-directory.ts";
 import { DirectoryAssignmentRollback } from "./assignment-rollback.ts";
-import { type AssignDirectory, ReplicaMove } from "./replica-move.ts";
+import { type DirectoryAssigner, ReplicaMove } from "./replica-move.ts";
 
-export interface ReplicaMovesOptions {
+export interface ReplicaMoverOptions {
   readonly directories: readonly LogDirectory[];
-  readonly removal: PartitionRemoval;
+  readonly removal: PartitionRemover;
   /** Called when the log is in its new directory. */
   readonly moved: (log: PartitionLog, directory: LogDirectory) => void;
 }
@@ -40,9 +40,9 @@ interface LogAndCopy {
   readonly takeBack: () => void;
 }
 
-export class ReplicaMoves {
+export class ReplicaMover {
   readonly #world: World;
-  readonly #options: ReplicaMovesOptions;
+  readonly #options: ReplicaMoverOptions;
   readonly #copyLimit: ConcurrencyLimit;
   #throttle: Throttle;
   /** The moves by partition. `over` resolves when the cleanup is done, too. */
@@ -51,7 +51,7 @@ export class ReplicaMoves {
   readonly #rollbacks = new Map<string, DirectoryAssignmentRollback>();
   #isClosed = false;
 
-  constructor(world: World, options: ReplicaMovesOptions) {
+  constructor(world: World, options: ReplicaMoverOptions) {
     this.#world = world;
     this.#options = options;
     this.#copyLimit = new ConcurrencyLimit(Math.max(1, options.directories.length));
@@ -72,7 +72,7 @@ export class ReplicaMoves {
   }
 
   /** Resolves when the move has started. Rejects with `FileSystemError`. */
-  async begin(placed: LogInDirectory, target: LogDirectory, assign: AssignDirectory): Promise<void> {
+  async begin(placed: LogInDirectory, target: LogDirectory, assign: DirectoryAssigner): Promise<void> {
     const { name } = placed.log;
     assert(target !== placed.directory, "the replica is already in that log directory");
     if (!target.futures.has(name)) target.futures.set(name, await this.#create(placed.log, target));
@@ -92,7 +92,7 @@ export class ReplicaMoves {
     try {
       const found = { recoveryPoint: 0, logStartOffset: 0, highWatermark: 0, isClean: false };
       const loaded = await loadPartition(context, { directory, topic, topicId, partition, config, ...found });
-      return new PartitionLog(new PartitionState(context, loaded));
+      return new PartitionLog(new PartitionLogState(context, loaded));
     } catch (error) {
       // If this fails, the next start removes the directory.
       await files.removeTree(directory).catch(() => {});
@@ -102,7 +102,7 @@ export class ReplicaMoves {
   }
 
   /** Continues with an existing future log. Does nothing if there is none or its move is already running. */
-  resume(placed: LogInDirectory, assign: AssignDirectory): void {
+  resume(placed: LogInDirectory, assign: DirectoryAssigner): void {
     const { log, directory: source } = placed;
     const { name } = log;
     const target = this.targetOf(name);
@@ -164,7 +164,7 @@ export class ReplicaMoves {
     } catch (error) {
       this.#world.logger.warn("the future log of a partition could not be removed", {
         partition: name,
-        problem: errorWithStack(error),
+        problem: formatErrorWithStack(error),
       });
     }
   }
@@ -218,7 +218,7 @@ export class ReplicaMoves {
     const found = { recoveryPoint, logStartOffset, highWatermark, isClean: future.failure === undefined };
     const options = { directory: path, topic, topicId, partition, config, ...found };
     const log = new PartitionLog(
-      new PartitionState(directory.context, await loadPartition(directory.context, options)),
+      new PartitionLogState(directory.context, await loadPartition(directory.context, options)),
     );
     directory.partitions.set(name, log);
     logger.info("interrupted move of a replica completed", { partition: name, directory: directory.path });

@@ -1,13 +1,13 @@
 /** A producer that retries an earlier batch after a clean restart of its broker. */
 import assert from "node:assert";
 import { test } from "node:test";
-import { batchOf, TestLog } from "../test-log.ts";
+import { buildTestBatch, TestLog } from "../test-log.ts";
 
 test("duplicates of each of a producer's last five batches are detected after a restart", async () => {
   const test = await TestLog.open();
   const timestamp = test.world.clock.nowMs();
   const batch = (number: number) =>
-    batchOf({ values: [`${number}`], producerId: 7, producerEpoch: 0, baseSequence: number, timestamp });
+    buildTestBatch({ values: [`${number}`], producerId: 7, producerEpoch: 0, baseSequence: number, timestamp });
   for (let number = 0; number < 8; number++) assert.equal((await test.append(batch(number))).baseOffset, number);
   await test.restart();
   for (const number of [3, 7, 5]) {

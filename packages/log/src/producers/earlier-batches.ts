@@ -5,12 +5,12 @@
  * delivery timeout. (Kafka does not do this.)
  */
 import { recordBatch } from "@samsa/protocol/records";
-import { hasProducerId, lastOffsetOf } from "../batches/batch-header.ts";
-import { scanBatches, stopScan } from "../batches/batch-scanner.ts";
-import type { Segments } from "../segments/segments.ts";
+import { batchLastOffset, hasProducerId } from "../batches/batch-header.ts";
+import { scanBatches, stopScanSignal } from "../batches/batch-scanner.ts";
+import type { LogSegments } from "../segments/segments.ts";
 import type { StorageContext } from "../storage-context.ts";
 import type { ProducerChange, ProducerEntry } from "./producer-entry.ts";
-import { producerChangeOf } from "./producer-state.ts";
+import { producerChangeOfBatch } from "./producer-state.ts";
 
 /** Longer than the default `delivery.timeout.ms` of Kafka's producers. */
 const recentMs = 300_000;
@@ -21,7 +21,7 @@ const offsetsBack = 4096;
 
 /** `endOffset` must be that of the snapshot that contains the entries. Rejects with `FileSystemError`. */
 export async function restoreProducerBatchHistory(
-  { context, segments }: { readonly context: StorageContext; readonly segments: Segments },
+  { context, segments }: { readonly context: StorageContext; readonly segments: LogSegments },
   entries: readonly ProducerEntry[],
   endOffset: number,
 ): Promise<void> {
@@ -41,9 +41,9 @@ export async function restoreProducerBatchHistory(
   }
   const earlier = new Map<number, ProducerChange[]>();
   const visit = (b: Buffer, at: number): string | undefined => {
-    if (lastOffsetOf(b, at) >= endOffset) return stopScan;
+    if (batchLastOffset(b, at) >= endOffset) return stopScanSignal;
     const entry = hasProducerId(b, at) ? recent.get(recordBatch.producerId(b, at)) : undefined;
-    const change = entry === undefined ? undefined : producerChangeOf(b, at, recordBatch.baseOffset(b, at));
+    const change = entry === undefined ? undefined : producerChangeOfBatch(b, at, recordBatch.baseOffset(b, at));
     if (change?.kind !== "data" || change.epoch !== entry?.epoch) return undefined;
     earlier.set(change.producerId, [...(earlier.get(change.producerId) ?? []), change]);
     return undefined;

@@ -7,21 +7,21 @@
  * the offset are removed, and so are older ones that belong to no segment.
  */
 import { recordBatch } from "@samsa/protocol/records";
-import { hasProducerId, lastOffsetOf } from "../batches/batch-header.ts";
-import { scanBatches, stopScan } from "../batches/batch-scanner.ts";
+import { batchLastOffset, hasProducerId } from "../batches/batch-header.ts";
+import { scanBatches, stopScanSignal } from "../batches/batch-scanner.ts";
 import { offsetFileName, snapshotSuffix } from "../files/file-names.ts";
-import { readWithLatencyGuard } from "../files/quick-files.ts";
+import { readWithLatencyGuard } from "../files/latency-guarded-files.ts";
 import type { LogConfig } from "../log-config.ts";
-import type { Segments } from "../segments/segments.ts";
+import type { LogSegments } from "../segments/segments.ts";
 import type { StorageContext } from "../storage-context.ts";
 import { restoreProducerBatchHistory } from "./earlier-batches.ts";
 import { decodeProducerSnapshot } from "./producer-snapshot.ts";
-import { isExpired, type ProducerState, producerChangeOf } from "./producer-state.ts";
+import { isProducerExpired, type ProducerState, producerChangeOfBatch } from "./producer-state.ts";
 
 export interface ProducerStateLoadInput {
   readonly context: StorageContext;
   readonly options: { readonly directory: string; readonly config: LogConfig; readonly isClean: boolean };
-  readonly segments: Segments;
+  readonly segments: LogSegments;
   readonly snapshots: Set<number>;
   readonly producers: ProducerState;
 }
@@ -68,7 +68,7 @@ async function newestSnapshot(load: ProducerStateLoadInput): Promise<number | un
     const path = snapshotPath(options.directory, offset);
     const entries = decodeProducerSnapshot(await readWithLatencyGuard(context, path));
     if (entries !== undefined) {
-      const alive = entries.filter((entry) => !isExpired(entry, nowMs, context.producerIdExpirationMs));
+      const alive = entries.filter((entry) => !isProducerExpired(entry, nowMs, context.producerIdExpirationMs));
       await restoreProducerBatchHistory(load, alive, offset);
       producers.load(alive, offset);
       return offset;
@@ -89,10 +89,10 @@ async function replay(
     if (segment === undefined || segment.baseOffset >= endOffset) return;
     const position = from > segment.baseOffset ? segment.offsetIndex.lookup(from) : 0;
     const visit = (b: Buffer, at: number): string | undefined => {
-      if (lastOffsetOf(b, at) < from) return undefined;
+      if (batchLastOffset(b, at) < from) return undefined;
       const baseOffset = recordBatch.baseOffset(b, at);
-      if (baseOffset >= endOffset) return stopScan;
-      const change = hasProducerId(b, at) ? producerChangeOf(b, at, baseOffset) : undefined;
+      if (baseOffset >= endOffset) return stopScanSignal;
+      const change = hasProducerId(b, at) ? producerChangeOfBatch(b, at, baseOffset) : undefined;
       if (change !== undefined) producers.commit(change);
       return undefined;
     };

@@ -3,14 +3,14 @@ import { ProducerEntry } from "./producer-entry.ts";
 import { decodeProducerSnapshot, encodeProducerSnapshot } from "./producer-snapshot.ts";
 
 /** Returns no entries for a corrupt snapshot. */
-export function openTransactionsOf(snapshot: Buffer): ProducerEntry[] {
+export function openTransactionsInSnapshot(snapshot: Buffer): ProducerEntry[] {
   return (decodeProducerSnapshot(snapshot) ?? []).filter(({ transactionFirstOffset }) => transactionFirstOffset >= 0);
 }
 
 /** Returns a snapshot without epochs and sequence numbers, which would apply to other producers with the same ids. */
-export function withOnlyOpenTransactions(snapshot: Buffer): Buffer {
+export function snapshotOfOpenTransactions(snapshot: Buffer): Buffer {
   return encodeProducerSnapshot(
-    openTransactionsOf(snapshot).map(({ producerId, transactionFirstOffset, lastTimestamp }) =>
+    openTransactionsInSnapshot(snapshot).map(({ producerId, transactionFirstOffset, lastTimestamp }) =>
       Object.assign(new ProducerEntry(producerId), { epoch: 0, transactionFirstOffset, lastTimestamp }),
     ),
   );

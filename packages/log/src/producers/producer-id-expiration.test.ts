@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { sleep } from "@samsa/env";
 import { createBufferPool, createSimulation } from "@samsa/env/simulated";
 import { LogStore } from "../store/log-store.ts";
-import { batchOf, smallConfig } from "../test-log.ts";
+import { buildTestBatch, smallTestLogConfig } from "../test-log.ts";
 
 const topicId = "kiRzcid2TNO3JShn3dDf-A";
 
@@ -19,15 +19,15 @@ test("a change of producer.id.expiration.ms applies from the next check on, in a
       directories: ["/one", "/two"],
       clusterId: "vQ2leTyNSiq5v2Bf6-Ir4Q",
       nodeId: 1,
-      configFor: () => smallConfig,
+      configFor: () => smallTestLogConfig,
       pool: createBufferPool({ bytesMax: 1 << 24, poison: true }),
       limits: { producerIdExpirationMs: 60_000, producerIdExpirationCheckIntervalMs: 1000 },
     }),
   );
   const produce = async (topic: string) => {
-    const log = await settle(store.create({ topic, topicId, partition: 0, config: smallConfig }));
+    const log = await settle(store.create({ topic, topicId, partition: 0, config: smallTestLogConfig }));
     const producer = { producerId: 7, producerEpoch: 0, baseSequence: 0, timestamp: world.clock.nowMs() };
-    const records = batchOf({ values: ["a"], ...producer });
+    const records = buildTestBatch({ values: ["a"], ...producer });
     const append = { records, owner: undefined, leaderEpoch: 0, origin: "client" } as const;
     await settle(new Promise((resolve) => log.append(append, resolve)));
   };

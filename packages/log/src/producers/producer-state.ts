@@ -13,7 +13,7 @@
 import assert from "node:assert";
 import { errorCode } from "@samsa/protocol";
 import { recordBatch } from "@samsa/protocol/records";
-import { endTransactionMarkerOf } from "../batches/control-batch.ts";
+import { readEndTransactionMarker } from "../batches/control-batch.ts";
 import type { AppendRequest } from "../partition-log-api.ts";
 import type { AbortedTransactionEntry } from "../segments/transaction-index.ts";
 import {
@@ -121,7 +121,7 @@ export class ProducerState {
       const duplicate = entry.findDuplicate(epoch, recordBatch.baseSequence(b, at), recordBatch.lastSequence(b, at));
       if (duplicate !== undefined) return { kind: "duplicate", batch: duplicate };
     }
-    const change = producerChangeOf(b, at, offset);
+    const change = producerChangeOfBatch(b, at, offset);
     if (change === undefined) return { kind: "accepted", change };
     const firstSequence = recordBatch.baseSequence(b, at);
     const rejection =
@@ -291,24 +291,24 @@ export class ProducerState {
 
   removeExpired(nowMs: number, expirationMs: number): void {
     for (const [producerId, entry] of this.#committed) {
-      if (isExpired(entry, nowMs, expirationMs)) this.#committed.delete(producerId);
+      if (isProducerExpired(entry, nowMs, expirationMs)) this.#committed.delete(producerId);
     }
   }
 }
 
 /** A producer with an open transaction never expires. */
-export function isExpired(entry: ProducerEntry, nowMs: number, expirationMs: number): boolean {
+export function isProducerExpired(entry: ProducerEntry, nowMs: number, expirationMs: number): boolean {
   return entry.transactionFirstOffset < 0 && nowMs - Number(entry.lastTimestamp) >= expirationMs;
 }
 
 /**
  * Returns the change made by a batch with a producer id; undefined for a control batch that is empty after compaction.
  */
-export function producerChangeOf(b: Buffer, at: number, baseOffset: number): ProducerChange | undefined {
+export function producerChangeOfBatch(b: Buffer, at: number, baseOffset: number): ProducerChange | undefined {
   const producerId = recordBatch.producerId(b, at);
   const epoch = recordBatch.producerEpoch(b, at);
   if (recordBatch.isControl(b, at)) {
-    const marker = endTransactionMarkerOf(b, at);
+    const marker = readEndTransactionMarker(b, at);
     if (marker === undefined) return undefined;
     return { kind: "marker", producerId, epoch, ...marker, offset: baseOffset };
   }

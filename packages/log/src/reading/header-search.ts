@@ -4,11 +4,11 @@
  */
 import { ProtocolError } from "@samsa/protocol";
 import { recordBatch } from "@samsa/protocol/records";
-import { lastOffsetOf } from "../batches/batch-header.ts";
+import { batchLastOffset } from "../batches/batch-header.ts";
 import type { Segment } from "../segments/segment.ts";
 
 /** The fewest bytes that contain an entry's size, magic and last offset in every format. */
-export const headerBytesMin = 27;
+export const batchHeaderBytesMin = 27;
 
 export interface FoundBatch {
   readonly position: number;
@@ -28,9 +28,9 @@ export function findBatchInBlock(
 ): FoundBatch | number | ProtocolError {
   let at = 0;
   try {
-    while (block.length - at >= headerBytesMin) {
+    while (block.length - at >= batchHeaderBytesMin) {
       const sizeInBytes = plausibleSize(block, at, position + at, segment);
-      const lastOffset = lastOffsetOf(block, at);
+      const lastOffset = batchLastOffset(block, at);
       if (test(position + at, sizeInBytes, lastOffset)) return { position: position + at, sizeInBytes, lastOffset };
       at += sizeInBytes;
     }
@@ -49,7 +49,7 @@ function plausibleSize(b: Buffer, at: number, position: number, segment: Segment
   const sizeInBytes = recordBatch.sizeInBytes(b, at);
   if (magic < 0 || magic > 2)
     throw new ProtocolError(segment.log.path, `invalid magic ${magic} at position ${position}`);
-  if (sizeInBytes < headerBytesMin - 1 || position + sizeInBytes > segment.sizeInBytes) {
+  if (sizeInBytes < batchHeaderBytesMin - 1 || position + sizeInBytes > segment.sizeInBytes) {
     throw new ProtocolError(segment.log.path, `invalid batch size ${sizeInBytes} at position ${position}`);
   }
   return sizeInBytes;

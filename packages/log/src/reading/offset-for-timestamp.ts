@@ -1,23 +1,26 @@
 /** ListOffsets for a partition: by timestamp, or by one of the special timestamps. */
 import { errorCode, type Int64, ProtocolError } from "@samsa/protocol";
-import { asFileSystemError, errorWithStack, isClosedFileError } from "../files/storage-error.ts";
+import { asFileSystemError, formatErrorWithStack, isClosedFileError } from "../files/storage-error.ts";
 import type { OffsetForTimestampResult, SpecialTimestamp } from "../partition-log-api.ts";
-import type { PartitionState } from "../partition-state.ts";
-import { findMaxTimestamp, findOffsetByTimestamp, type TimestampedOffset } from "./timestamp-search.ts";
+import type { PartitionLogState } from "../partition-state.ts";
+import { findOffsetByTimestamp, findOffsetOfMaxTimestamp, type TimestampedOffset } from "./timestamp-search.ts";
 
 /** Never rejects; errors are returned as error codes. */
 export function offsetForTimestamp(
-  state: PartitionState,
+  state: PartitionLogState,
   timestamp: Int64 | SpecialTimestamp,
 ): Promise<OffsetForTimestampResult> {
   return search(state, timestamp).catch((error: unknown) => {
     const { name, context } = state;
-    context.world.logger.error("search by timestamp failed", { partition: name, problem: errorWithStack(error) });
+    context.world.logger.error("search by timestamp failed", { partition: name, problem: formatErrorWithStack(error) });
     return notFound(errorCode.UNKNOWN_SERVER_ERROR);
   });
 }
 
-async function search(state: PartitionState, timestamp: Int64 | SpecialTimestamp): Promise<OffsetForTimestampResult> {
+async function search(
+  state: PartitionLogState,
+  timestamp: Int64 | SpecialTimestamp,
+): Promise<OffsetForTimestampResult> {
   if (state.isClosed || state.failure !== undefined) return notFound(errorCode.KAFKA_STORAGE_ERROR);
   switch (timestamp) {
     case "earliest":
@@ -34,7 +37,8 @@ async function search(state: PartitionState, timestamp: Int64 | SpecialTimestamp
   }
   const { truncations } = state;
   try {
-    const match = timestamp === "maxTimestamp" ? findMaxTimestamp(state) : findOffsetByTimestamp(state, timestamp);
+    const match =
+      timestamp === "maxTimestamp" ? findOffsetOfMaxTimestamp(state) : findOffsetByTimestamp(state, timestamp);
     const result = found(await match);
     return state.isClosed ? notFound(errorCode.KAFKA_STORAGE_ERROR) : result;
   } catch (error) {

@@ -4,17 +4,17 @@
  */
 import { errorCode } from "@samsa/protocol";
 import { asFileSystemError } from "../files/storage-error.ts";
-import { emptyRead, type ReadRequest, type ReadResult } from "../partition-log-api.ts";
-import type { PartitionState } from "../partition-state.ts";
-import { collectAborted } from "./aborted-transactions.ts";
+import { emptyReadResult, type ReadRequest, type ReadResult } from "../partition-log-api.ts";
+import type { PartitionLogState } from "../partition-state.ts";
+import { abortedTransactionsOfRead } from "./aborted-transactions.ts";
 import { SegmentReader } from "./segment-reader.ts";
 
-export class PartitionReads {
-  readonly #state: PartitionState;
+export class PartitionLogReader {
+  readonly #state: PartitionLogState;
   readonly #reader: SegmentReader;
   #copyReader: SegmentReader | undefined;
 
-  constructor(state: PartitionState) {
+  constructor(state: PartitionLogState) {
     this.#state = state;
     this.#reader = new SegmentReader(state);
   }
@@ -45,21 +45,21 @@ export class PartitionReads {
   #readable(request: ReadRequest, done: (result: ReadResult) => void): ReadRequest | undefined {
     const state = this.#state;
     if (state.isClosed || state.failure !== undefined) {
-      done(emptyRead(errorCode.KAFKA_STORAGE_ERROR));
+      done(emptyReadResult(errorCode.KAFKA_STORAGE_ERROR));
       return undefined;
     }
     if (request.offset < state.logStartOffset || request.offset > state.logEndOffset) {
-      done(emptyRead(errorCode.OFFSET_OUT_OF_RANGE));
+      done(emptyReadResult(errorCode.OFFSET_OUT_OF_RANGE));
       return undefined;
     }
     if (state.isTiered && request.offset < state.localStartOffset) {
-      done(emptyRead(errorCode.OFFSET_MOVED_TO_TIERED_STORAGE));
+      done(emptyReadResult(errorCode.OFFSET_MOVED_TO_TIERED_STORAGE));
       return undefined;
     }
     const upTo = Math.min(request.upTo, state.logEndOffset);
     if (request.offset >= upTo) {
       state.tail.markInUse();
-      done(emptyRead(errorCode.NONE));
+      done(emptyReadResult(errorCode.NONE));
       return undefined;
     }
     return upTo === request.upTo ? request : { ...request, upTo };
@@ -70,12 +70,12 @@ export class PartitionReads {
     try {
       // The fields are copied one by one because the spread operator is slower.
       const { error, parts, range, sizeInBytes, cutShort, release } = result;
-      const abortedTransactions = collectAborted(this.#state, request.offset, result);
+      const abortedTransactions = abortedTransactionsOfRead(this.#state, request.offset, result);
       return { error, parts, range, sizeInBytes, cutShort, abortedTransactions, release };
     } catch (error) {
       this.#state.fail(asFileSystemError(error));
       result.release();
-      return emptyRead(errorCode.KAFKA_STORAGE_ERROR);
+      return emptyReadResult(errorCode.KAFKA_STORAGE_ERROR);
     }
   }
 }

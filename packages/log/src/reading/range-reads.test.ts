@@ -8,7 +8,7 @@ import fc from "fast-check";
 import type { LogConfig } from "../log-config.ts";
 import { Throttle } from "../long-work/throttle.ts";
 import type { ReadResult } from "../partition-log-api.ts";
-import { batchOf, smallConfig, TestLog } from "../test-log.ts";
+import { buildTestBatch, smallTestLogConfig, TestLog } from "../test-log.ts";
 
 function bytesOf({ range, parts }: ReadResult): Buffer {
   return range instanceof SimulatedFileRange ? range.take() : Buffer.concat(parts);
@@ -28,14 +28,16 @@ async function opened(config: LogConfig, options: { seed?: number; isSlow?: bool
 async function appendBatches(t: TestLog, sizes: readonly number[], letter = "v"): Promise<void> {
   for (const size of sizes) {
     const keys = [`${size % 7}`, `${size % 11}`];
-    assert.equal((await t.append(batchOf({ values: [letter.repeat(size), letter], keys }))).error, 0);
+    assert.equal((await t.append(buildTestBatch({ values: [letter.repeat(size), letter], keys }))).error, 0);
   }
   t.log.updateHighWatermark(t.log.logEndOffset);
 }
 
 async function appendAborted(t: TestLog, producerId: number): Promise<void> {
   const producer = { producerId, producerEpoch: 0 };
-  await t.append(batchOf({ values: ["aborted"], keys: ["a"], ...producer, baseSequence: 0, isTransactional: true }));
+  await t.append(
+    buildTestBatch({ values: ["aborted"], keys: ["a"], ...producer, baseSequence: 0, isTransactional: true }),
+  );
   const marker = buildControlBatch({
     ...producer,
     timestamp: 1000,
@@ -74,7 +76,7 @@ test("zero-copy reads keep the right bytes while segments are rolled, truncated,
   let ranges = 0;
   const setup = fc.record({ seed: fc.nat(), isSlow: fc.boolean(), interval: fc.constantFrom(0, 256, 4096, 1 << 20) });
   const property = fc.asyncProperty(setup, fc.array(step, { maxLength: 6 }), async ({ interval, ...world }, steps) => {
-    const config = { ...smallConfig, segmentBytes: 10_000, indexIntervalBytes: interval, cleanupCompact: true };
+    const config = { ...smallTestLogConfig, segmentBytes: 10_000, indexIntervalBytes: interval, cleanupCompact: true };
     const t = await opened(config, world);
     const offsetAt = (at: number) =>
       t.log.logStartOffset + Math.floor(at * (t.log.logEndOffset - t.log.logStartOffset));
@@ -108,9 +110,9 @@ test("zero-copy reads keep the right bytes while segments are rolled, truncated,
 });
 
 test("small reads, and reads that end above the high watermark, are copied into buffers instead of using sendfile", async () => {
-  const t = await opened(smallConfig);
+  const t = await opened(smallTestLogConfig);
   await appendBatches(t, [500, 500, 500, 500]);
-  await t.append(batchOf({ values: ["not replicated"] }));
+  await t.append(buildTestBatch({ values: ["not replicated"] }));
   const isRange = async (request: { upTo?: number; bytesMax?: number }) =>
     (await t.read({ offset: 0, rangeBytesMin: 1000, ...request })).range !== undefined;
   assert.equal(await isRange({ upTo: 8 }), true);
@@ -121,7 +123,7 @@ test("small reads, and reads that end above the high watermark, are copied into 
 
 test("a power failure during the truncation of batches sent with sendfile leaves at least the batches before them", async () => {
   for (let seed = 0; seed < 60; seed++) {
-    const t = await opened(smallConfig, { seed });
+    const t = await opened(smallTestLogConfig, { seed });
     await appendBatches(t, [500, 500, 500, 500]);
     await t.flush();
     const before = await t.values();
@@ -135,7 +137,7 @@ test("a power failure during the truncation of batches sent with sendfile leaves
 });
 
 test("a truncation of batches sent with sendfile that fails on a full disk leaves no copy, and succeeds after a restart", async () => {
-  const t = await opened(smallConfig);
+  const t = await opened(smallTestLogConfig);
   await appendBatches(t, Array(12).fill(1000));
   const before = await t.values();
   assert.notEqual((await t.read({ offset: 0, rangeBytesMin: 1 })).range, undefined);
@@ -164,7 +166,7 @@ const truncations: Record<string, (t: TestLog, damage: () => void) => Promise<vo
 
 for (const [name, truncate] of Object.entries(truncations)) {
   test(`batches that an earlier process has sent zero-copy are not changed by ${name}`, async () => {
-    const t = await opened(smallConfig);
+    const t = await opened(smallTestLogConfig);
     await appendBatches(t, [500, 500, 500, 500]);
     const sent = bytesOf(await t.read({ offset: 0, rangeBytesMin: 1 }));
     t.killOnly();
@@ -184,18 +186,18 @@ for (const [name, truncate] of Object.entries(truncations)) {
 }
 
 test("recovering a torn batch after batches that were sent zero-copy does not copy the segment", async () => {
-  const t = await opened(smallConfig);
+  const t = await opened(smallTestLogConfig);
   await appendBatches(t, [500, 500]);
   const { sizeInBytes } = await t.read({ offset: 0, rangeBytesMin: 1 });
   t.killOnly();
   const file = t.world.files.openNow(firstSegment, "write");
-  file.writeNow([batchOf({ values: ["torn"] }).subarray(0, 65)], sizeInBytes);
+  file.writeNow([buildTestBatch({ values: ["torn"] }).subarray(0, 65)], sizeInBytes);
   await t.reopen();
   assert.equal(file.sizeNow(), sizeInBytes);
 });
 
 test("a read_uncommitted read that outlasts a truncation returns nothing above the new high watermark", async (context) => {
-  const t = await opened(smallConfig, { isSlow: true });
+  const t = await opened(smallTestLogConfig, { isSlow: true });
   await appendBatches(t, [10, 10, 10, 10]);
   const file = t.world.files.openNow(firstSegment, "read");
   const delayed = context.mock.method(Object.getPrototypeOf(file) as typeof file, "read", () => {}, { times: 1 });
@@ -203,7 +205,7 @@ test("a read_uncommitted read that outlasts a truncation returns nothing above t
   const reading = new Promise<ReadResult>((resolve) => t.log.read(request, resolve));
   while (delayed.mock.callCount() === 0) await t.simulation.step();
   await t.settle(t.log.truncateTo(2));
-  await t.append(batchOf({ values: ["not replicated"] }));
+  await t.append(buildTestBatch({ values: ["not replicated"] }));
   const [call] = delayed.mock.calls;
   Reflect.apply(file.read, call?.this, call?.arguments ?? []);
   assert.deepEqual(bytesOf(await t.settle(reading)), bytesOf(await t.read({ offset: 0, upTo: 2 })));
@@ -211,10 +213,10 @@ test("a read_uncommitted read that outlasts a truncation returns nothing above t
 
 for (const isAborted of [false, true]) {
   test(`read_committed reads during a truncation never take an ${isAborted ? "aborted" : "open"} transaction as committed`, async () => {
-    const t = await opened(smallConfig, { isSlow: true });
+    const t = await opened(smallTestLogConfig, { isSlow: true });
     await appendBatches(t, [10]);
     const producer = { producerId: 1, producerEpoch: 0, isTransactional: true };
-    await t.append(batchOf({ values: ["uncommitted"], ...producer, baseSequence: 0 }));
+    await t.append(buildTestBatch({ values: ["uncommitted"], ...producer, baseSequence: 0 }));
     await appendBatches(t, Array(8).fill(1000));
     const records = [{ type: "ABORT", message: { coordinatorEpoch: 0 } } as const];
     if (isAborted)
@@ -243,7 +245,7 @@ for (const rangeBytesMin of [undefined, 1]) {
   test(`a read_committed read of ${path} whose segment is deleted meanwhile hides no aborted transaction`, async () => {
     const errors = new Set<number>();
     for (let events = 0; events < 12; events++) {
-      const t = await opened(smallConfig, { isSlow: true });
+      const t = await opened(smallTestLogConfig, { isSlow: true });
       await appendAborted(t, 1);
       await appendBatches(t, Array(8).fill(1000));
       const request = { offset: 0, upTo: 10, bytesMax: 10_000, minOneBatch: true, includeAborted: true, rangeBytesMin };

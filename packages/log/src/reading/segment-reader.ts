@@ -9,19 +9,19 @@
 import { type FileRange, FileSystemError } from "@samsa/env";
 import { errorCode, ProtocolError } from "@samsa/protocol";
 import { recordBatch, recordBatchHeaderBytes } from "@samsa/protocol/records";
-import { lastOffsetOf } from "../batches/batch-header.ts";
+import { batchLastOffset } from "../batches/batch-header.ts";
 import type { CachedFile } from "../files/file-cache.ts";
 import { asFileSystemError, isClosedFileError } from "../files/storage-error.ts";
-import { emptyRead, type ReadRequest, type ReadResult } from "../partition-log-api.ts";
-import type { LastReadPosition, PartitionState } from "../partition-state.ts";
+import { emptyReadResult, type ReadRequest, type ReadResult } from "../partition-log-api.ts";
+import type { LastReadPosition, PartitionLogState } from "../partition-state.ts";
 import type { OffsetIndex } from "../segments/offset-index.ts";
 import type { Segment } from "../segments/segment.ts";
 import {
   type BatchHeaderPredicate,
   BatchRangeEndFinder,
+  batchHeaderBytesMin,
   type FoundBatch,
   findBatchInBlock,
-  headerBytesMin,
 } from "./header-search.ts";
 
 /** The most bytes per read, unless the first batch alone is larger. */
@@ -40,12 +40,12 @@ type Done = (result: ReadResult) => void;
 type Found = (error: FileSystemError | ProtocolError | undefined, found: FoundBatch | undefined) => void;
 
 export class SegmentReader {
-  readonly #state: PartitionState;
+  readonly #state: PartitionLogState;
   /** For reads that are not urgent: always on the thread pool, and with a hint of their own. */
   readonly #isBackground: boolean;
   #backgroundHint: (LastReadPosition & { readonly truncations: number }) | undefined;
 
-  constructor(state: PartitionState, options: { readonly isBackground?: boolean } = {}) {
+  constructor(state: PartitionLogState, options: { readonly isBackground?: boolean } = {}) {
     this.#state = state;
     this.#isBackground = options.isBackground === true;
   }
@@ -75,7 +75,7 @@ export class SegmentReader {
   #readFrom(index: number, request: SegmentRead, done: Done): void {
     const segment = this.#state.segments.at(index);
     if (segment === undefined) {
-      done(emptyRead(errorCode.NONE));
+      done(emptyReadResult(errorCode.NONE));
       return;
     }
     const { truncations } = this.#state;
@@ -106,11 +106,12 @@ export class SegmentReader {
     let { upTo } = request;
     if (request.includeAborted === true) upTo = Math.min(upTo, this.#state.lastStableOffset);
     else if (request.isReplicatedOnly) upTo = Math.min(upTo, this.#state.highWatermark);
-    if (this.#state.isClosed) done(emptyRead(errorCode.KAFKA_STORAGE_ERROR));
-    else if (request.offset < this.#state.logStartOffset) done(emptyRead(errorCode.OFFSET_OUT_OF_RANGE));
-    else if (request.offset < this.#state.localStartOffset) done(emptyRead(errorCode.OFFSET_MOVED_TO_TIERED_STORAGE));
+    if (this.#state.isClosed) done(emptyReadResult(errorCode.KAFKA_STORAGE_ERROR));
+    else if (request.offset < this.#state.logStartOffset) done(emptyReadResult(errorCode.OFFSET_OUT_OF_RANGE));
+    else if (request.offset < this.#state.localStartOffset)
+      done(emptyReadResult(errorCode.OFFSET_MOVED_TO_TIERED_STORAGE));
     else if (request.offset < Math.min(upTo, this.#state.logEndOffset)) this.#read({ ...request, upTo }, done);
-    else done(emptyRead(errorCode.NONE));
+    else done(emptyReadResult(errorCode.NONE));
   }
 
   #failed(error: FileSystemError | ProtocolError, request: SegmentRead, done: Done): void {
@@ -118,10 +119,10 @@ export class SegmentReader {
       this.#again(request, done);
     } else if (error instanceof FileSystemError) {
       this.#state.fail(error);
-      done(emptyRead(errorCode.KAFKA_STORAGE_ERROR));
+      done(emptyReadResult(errorCode.KAFKA_STORAGE_ERROR));
     } else {
       this.#state.context.world.logger.error("log is corrupt", { partition: this.#state.name, problem: error.message });
-      done(emptyRead(errorCode.CORRUPT_MESSAGE));
+      done(emptyReadResult(errorCode.CORRUPT_MESSAGE));
     }
   }
 
@@ -167,7 +168,7 @@ export class SegmentReader {
   #search(segment: Segment, from: number, test: BatchHeaderPredicate, request: ReadRequest, done: Found): void {
     let position = from;
     for (;;) {
-      if (segment.sizeInBytes - position < headerBytesMin) {
+      if (segment.sizeInBytes - position < batchHeaderBytesMin) {
         done(undefined, undefined);
         return;
       }
@@ -194,7 +195,7 @@ export class SegmentReader {
 
   #readFound(segment: Segment, first: FoundBatch, request: SegmentRead, done: Done): void {
     if (first.sizeInBytes > request.bytesMax && !request.minOneBatch) {
-      done(emptyRead(errorCode.NONE, this.#cutShort(segment, first.position, request.offset, request.upTo)));
+      done(emptyReadResult(errorCode.NONE, this.#cutShort(segment, first.position, request.offset, request.upTo)));
       return;
     }
     const allowed = Math.max(first.sizeInBytes, Math.min(request.bytesMax, readBytesMax));
@@ -261,7 +262,7 @@ export class SegmentReader {
       const batches = wholeBatches(buffer.bytes.subarray(0, bytesRead), request.upTo);
       if (batches.sizeInBytes === 0) {
         buffer.release();
-        if (batches.problem === undefined) done(emptyRead(errorCode.NONE));
+        if (batches.problem === undefined) done(emptyReadResult(errorCode.NONE));
         else
           this.#failed(new ProtocolError(segment.log.path, `at ${first.position}: ${batches.problem}`), request, done);
         return;
@@ -328,15 +329,15 @@ interface WholeBatches {
 function wholeBatches(b: Buffer, upTo: number): WholeBatches {
   let at = 0;
   let nextOffset = -1;
-  while (b.length - at >= headerBytesMin) {
+  while (b.length - at >= batchHeaderBytesMin) {
     const sizeInBytes = recordBatch.sizeInBytes(b, at);
     const magic = recordBatch.magic(b, at);
-    if (magic < 0 || magic > 2 || sizeInBytes < headerBytesMin - 1)
+    if (magic < 0 || magic > 2 || sizeInBytes < batchHeaderBytesMin - 1)
       return { sizeInBytes: at, nextOffset, problem: "no batch" };
     if (magic === 2 && sizeInBytes < recordBatchHeaderBytes)
       return { sizeInBytes: at, nextOffset, problem: "no batch" };
     if (sizeInBytes > b.length - at) break;
-    const lastOffset = lastOffsetOf(b, at);
+    const lastOffset = batchLastOffset(b, at);
     if (lastOffset >= upTo) break;
     if (lastOffset < nextOffset)
       return {

@@ -5,21 +5,21 @@
 import assert from "node:assert";
 import { test } from "node:test";
 import { createBufferPool } from "@samsa/env/simulated";
-import { type PartitionTail, TailCache, type TailReadRequest } from "./tail-cache.ts";
+import { type PartitionTailCache, TailCache, type TailReadRequest } from "./tail-cache.ts";
 
 const everything = { upTo: Number.MAX_SAFE_INTEGER, bytesMax: Number.MAX_SAFE_INTEGER, minOneBatch: true };
 
 function cached(bytesMax = 1024 * 1024) {
   const pool = createBufferPool({ bytesMax: 1024 * 1024, poison: true });
   const cache = new TailCache(pool, { bytesMax });
-  const tailInUse = (): PartitionTail => {
+  const tailInUse = (): PartitionTailCache => {
     const partition = cache.partition();
     partition.markInUse();
     return partition;
   };
   const tail = tailInUse();
   /** A batch of two offsets whose bytes all equal `number`, in a request's buffer of `requestBytes`. */
-  const keep = (to: PartitionTail, number: number, sizeInBytes: number, requestBytes = sizeInBytes + 50): void => {
+  const keep = (to: PartitionTailCache, number: number, sizeInBytes: number, requestBytes = sizeInBytes + 50): void => {
     const owner = pool.take(requestBytes);
     const bytes = owner.bytes.subarray(0, sizeInBytes).fill(number);
     to.keep({ baseOffset: number * 2, lastOffset: number * 2 + 1, bytes }, owner);
@@ -27,7 +27,10 @@ function cached(bytesMax = 1024 * 1024) {
   return { pool, cache, tail, tailInUse, keep };
 }
 
-function numbersIn(tail: PartitionTail, request: Partial<TailReadRequest> & { offset: number }): number[] | undefined {
+function numbersIn(
+  tail: PartitionTailCache,
+  request: Partial<TailReadRequest> & { offset: number },
+): number[] | undefined {
   const result = tail.read({ ...everything, ...request });
   const numbers = result?.parts.flatMap((part) => [...part]);
   result?.release();

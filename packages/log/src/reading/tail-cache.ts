@@ -43,7 +43,7 @@ export interface TailReadRequest {
 
 /** Consecutive batches in one buffer. */
 class KeptBatches {
-  readonly partition: PartitionTail;
+  readonly partition: PartitionTailCache;
   readonly owner: SharedBuffer | undefined;
   readonly costBytes: number;
   /** Contains the batches one after another, from its start. */
@@ -64,7 +64,7 @@ class KeptBatches {
   newer: KeptBatches | undefined;
 
   constructor(
-    partition: PartitionTail,
+    partition: PartitionTailCache,
     memory: { readonly owner: SharedBuffer | undefined; readonly bytes: Buffer; readonly costBytes: number },
     options: { readonly firstOffset: number; readonly isOpen: boolean; readonly readsBefore: number },
   ) {
@@ -128,21 +128,21 @@ export class TailCache {
     return this.#bytes;
   }
 
-  partition(): PartitionTail {
-    return new PartitionTail(this);
+  partition(): PartitionTailCache {
+    return new PartitionTailCache(this);
   }
 
-  /** For `PartitionTail`. Returns a new slab; undefined if it exceeds the cache's limit. */
+  /** For `PartitionTailCache`. Returns a new slab; undefined if it exceeds the cache's limit. */
   takeSlab(sizeInBytes: number): SharedBuffer | undefined {
     return sizeInBytes > this.#bytesMax ? undefined : this.#pool.take(sizeInBytes);
   }
 
-  /** For `PartitionTail`. Returns whether this many bytes are within the cache's limit. */
+  /** For `PartitionTailCache`. Returns whether this many bytes are within the cache's limit. */
   mayKeep(costBytes: number): boolean {
     return costBytes <= this.#bytesMax;
   }
 
-  /** For `PartitionTail`. Adds its newest batches. */
+  /** For `PartitionTailCache`. Adds its newest batches. */
   add(kept: KeptBatches): void {
     kept.older = this.#newest;
     if (this.#newest === undefined) this.#oldest = kept;
@@ -152,7 +152,7 @@ export class TailCache {
     while (this.#bytes > this.#bytesMax && this.#oldest !== undefined) this.#oldest.partition.evictOldest();
   }
 
-  /** For `PartitionTail`. Removes the batches and releases their buffer. */
+  /** For `PartitionTailCache`. Removes the batches and releases their buffer. */
   drop(kept: KeptBatches): void {
     if (kept.older === undefined) this.#oldest = kept.newer;
     else kept.older.newer = kept.newer;
@@ -167,7 +167,7 @@ export class TailCache {
 }
 
 /** One partition's part of the tail cache. */
-export class PartitionTail {
+export class PartitionTailCache {
   readonly #cache: TailCache;
   /** Oldest first. Entries before the index `#first` are dropped. */
   #kept: KeptBatches[] = [];

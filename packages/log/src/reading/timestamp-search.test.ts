@@ -6,16 +6,16 @@ import { test } from "node:test";
 import { gzipSync } from "node:zlib";
 import { errorCode } from "@samsa/protocol";
 import { type Compression, compression, recordBatch, recordBatchHeaderBytes } from "@samsa/protocol/records";
-import { batchOf, smallConfig, TestLog } from "../test-log.ts";
+import { buildTestBatch, smallTestLogConfig, TestLog } from "../test-log.ts";
 
-const config = { ...smallConfig, segmentBytes: 1 << 26, maxMessageBytes: 1 << 24 };
+const config = { ...smallTestLogConfig, segmentBytes: 1 << 26, maxMessageBytes: 1 << 24 };
 const codecs = Object.values(compression);
 const perBatch = 40_000;
 
 /** Records of consecutive milliseconds, at least 4 MB in total. */
 function long(codec: Compression, timestamp: number): Buffer {
   const values = Array.from({ length: perBatch }, (_, index) => `${index} ${"value ".repeat(16)}`);
-  return batchOf({ values, timestamp, compression: codec });
+  return buildTestBatch({ values, timestamp, compression: codec });
 }
 
 async function found(t: TestLog, timestamp: Parameters<TestLog["offsetFor"]>[0]): Promise<number[]> {
@@ -43,7 +43,7 @@ test("a timestamp search continues after a large batch whose matches are below t
   const t = await TestLog.open({ config });
   await t.append(long(compression.ZSTD, 1_000_000));
   await t.append(long(compression.ZSTD, 1000));
-  await t.append(batchOf({ values: ["a"], timestamp: 1_000_000 }));
+  await t.append(buildTestBatch({ values: ["a"], timestamp: 1_000_000 }));
   t.log.updateHighWatermark(t.log.logEndOffset);
   assert.deepStrictEqual(await found(t, 1_000_000), [0, 1_000_000]);
   await t.settle(t.log.incrementLogStartOffset(perBatch - 1));
@@ -80,7 +80,7 @@ async function pausesOfSearch(batch: Buffer): Promise<number> {
 }
 
 test("a timestamp search in a large batch yields to the event loop", async () => {
-  const short = await pausesOfSearch(batchOf({ values: ["a"] }));
+  const short = await pausesOfSearch(buildTestBatch({ values: ["a"] }));
   for (const codec of codecs) {
     const pauses = await pausesOfSearch(long(codec, 1000));
     assert(pauses > short, `codec ${codec}: ${pauses} pauses, ${short} for a short one`);
@@ -90,7 +90,7 @@ test("a timestamp search in a large batch yields to the event loop", async () =>
 
 /** A large batch whose stream claims to contain ten bytes. */
 function inTwoMembers(): Buffer {
-  const one = batchOf({ values: ["x".repeat(4_000_000)], timestamp: 1000 });
+  const one = buildTestBatch({ values: ["x".repeat(4_000_000)], timestamp: 1000 });
   const stored = [one.subarray(recordBatchHeaderBytes, -10), one.subarray(-10)].map((part) => gzipSync(part));
   const batch = Buffer.concat([one.subarray(0, recordBatchHeaderBytes), ...stored]);
   recordBatch.setSizeInBytes(batch, 0, batch.length);
@@ -102,11 +102,11 @@ function inTwoMembers(): Buffer {
 test("a timestamp search fails at an unreadable batch that might contain the result", async () => {
   for (const values of [["a", "b", "c"], new Array<string>(perBatch).fill("value")]) {
     const t = await TestLog.open({ config });
-    const batch = batchOf({ values, timestamp: 1000, compression: compression.GZIP });
+    const batch = buildTestBatch({ values, timestamp: 1000, compression: compression.GZIP });
     batch.fill(0xff, batch.length - 20, batch.length - 12);
     recordBatch.setCrc(batch, 0, recordBatch.computeCrc(batch, 0));
     assert.strictEqual((await t.appendAtOffsets(batch)).error, 0);
-    await t.append(batchOf({ values: ["d"], timestamp: 1_000_000 }));
+    await t.append(buildTestBatch({ values: ["d"], timestamp: 1_000_000 }));
     assert.strictEqual((await t.offsetFor(1001)).error, errorCode.CORRUPT_MESSAGE);
     assert.strictEqual((await t.offsetFor(900_000)).offset, values.length);
   }

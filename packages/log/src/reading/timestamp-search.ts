@@ -3,17 +3,17 @@
  * timestamp, and the record with the largest timestamp.
  *
  * Invariants: results are the offset and timestamp of a single record, even in compressed batches; only written batches
- * are searched; large batches do not block the event loop (long-batch.ts), except in formats before v2.
+ * are searched; large batches do not block the event loop (large-batch.ts), except in formats before v2.
  */
 import type { BufferPool, SharedBuffer } from "@samsa/env";
 import { type Int64, ProtocolError } from "@samsa/protocol";
 import { readMessageSet, recordBatch } from "@samsa/protocol/records";
-import { leaderEpochOf, maxTimestampOf } from "../batches/batch-header.ts";
-import { inflatedBytesMax } from "../batches/batch-inflation.ts";
-import { scanBatches, stopScan } from "../batches/batch-scanner.ts";
+import { decompressedBatchBytesMax } from "../batches/batch-decompression.ts";
+import { batchLeaderEpoch, batchMaxTimestamp } from "../batches/batch-header.ts";
+import { scanBatches, stopScanSignal } from "../batches/batch-scanner.ts";
 import { processLargeBatch } from "../batches/incremental-work-runner.ts";
-import { batchAt, tryVisitRecordsSync, visitInSteps } from "../batches/long-batch.ts";
-import type { PartitionState } from "../partition-state.ts";
+import { sliceBatch, tryVisitRecordsSync, visitRecordsIncrementally } from "../batches/large-batch.ts";
+import type { PartitionLogState } from "../partition-state.ts";
 import type { Segment } from "../segments/segment.ts";
 import type { StorageContext } from "../storage-context.ts";
 
@@ -24,7 +24,7 @@ export interface TimestampedOffset {
 }
 
 /** Excludes segments below the log start offset, which remain if a full disk prevents their removal. */
-function servedSegments({ segments, logStartOffset }: PartitionState): readonly Segment[] {
+function servedSegments({ segments, logStartOffset }: PartitionLogState): readonly Segment[] {
   const first = segments.floorIndex(logStartOffset);
   return first > 0 ? segments.all.slice(first) : segments.all;
 }
@@ -33,7 +33,7 @@ function servedSegments({ segments, logStartOffset }: PartitionState): readonly 
  * Finds the first record at or above the log start offset with at least this timestamp. Rejects with `FileSystemError`.
  */
 export async function findOffsetByTimestamp(
-  state: PartitionState,
+  state: PartitionLogState,
   timestamp: Int64,
 ): Promise<TimestampedOffset | undefined> {
   const segment = servedSegments(state).find((candidate) => candidate.largestTimestamp >= timestamp);
@@ -42,7 +42,7 @@ export async function findOffsetByTimestamp(
   await Promise.all([loadIndex(state, segment, "timeIndex"), loadIndex(state, segment, "offsetIndex")]);
   const position = segment.offsetIndex.lookup(Math.max(segment.timeIndex.lookup(timestamp), fromOffset));
   return firstIn(state, segment, position, {
-    mayHold: (b, at) => maxTimestampOf(b, at) >= timestamp,
+    mayHold: (b, at) => batchMaxTimestamp(b, at) >= timestamp,
     matches: (offset, recordTimestamp) => recordTimestamp >= timestamp && offset >= fromOffset,
   });
 }
@@ -51,8 +51,8 @@ export async function findOffsetByTimestamp(
  * Finds the first record at or above the log start offset with at least this timestamp, in a batch that is not in the
  * log's files.
  */
-export async function findInBatch(
-  { context, logStartOffset }: PartitionState,
+export async function findTimestampInBatch(
+  { context, logStartOffset }: PartitionLogState,
   batch: Buffer,
   timestamp: Int64,
 ): Promise<TimestampedOffset | undefined> {
@@ -68,7 +68,7 @@ export async function findInBatch(
 }
 
 /** Finds the first record with the largest timestamp. Rejects with `FileSystemError`. */
-export async function findMaxTimestamp(state: PartitionState): Promise<TimestampedOffset | undefined> {
+export async function findOffsetOfMaxTimestamp(state: PartitionLogState): Promise<TimestampedOffset | undefined> {
   let segment = state.segments.active;
   for (const candidate of servedSegments(state).toReversed())
     if (candidate.maxTimestamp >= segment.maxTimestamp) segment = candidate;
@@ -77,12 +77,12 @@ export async function findMaxTimestamp(state: PartitionState): Promise<Timestamp
   await loadIndex(state, segment, "offsetIndex");
   const position = segment.offsetIndex.lookup(segment.offsetOfMaxTimestamp);
   return firstIn(state, segment, position, {
-    mayHold: (b, at) => maxTimestampOf(b, at) === maxTimestamp,
+    mayHold: (b, at) => batchMaxTimestamp(b, at) === maxTimestamp,
     matches: (_, recordTimestamp) => recordTimestamp === maxTimestamp,
   });
 }
 
-function loadIndex(state: PartitionState, segment: Segment, which: "offsetIndex" | "timeIndex"): Promise<void> {
+function loadIndex(state: PartitionLogState, segment: Segment, which: "offsetIndex" | "timeIndex"): Promise<void> {
   return new Promise((resolve, reject) => {
     segment[which].load((error) => {
       if (error !== undefined) {
@@ -106,7 +106,7 @@ interface SearchTarget {
  * searched in steps; then the scan continues after it.
  */
 async function firstIn(
-  state: PartitionState,
+  state: PartitionLogState,
   segment: Segment,
   position: number,
   target: SearchTarget,
@@ -119,13 +119,13 @@ async function firstIn(
       let found: TimestampedOffset | undefined;
       let long: SharedBuffer | undefined;
       const scan = await scanBatches(context.pool, segment.log, { from, to: segment.sizeInBytes }, (b, at) => {
-        if (state.isClosed) return stopScan;
+        if (state.isClosed) return stopScanSignal;
         if (!target.mayHold(b, at)) return undefined;
         const search = new Search(b, at, target);
         if (recordBatch.magic(b, at) !== 2) search.goThroughMessages(b, at);
-        else if (!tryVisitRecordsSync(b, at, search.visit)) long = copyOf(context.pool, batchAt(b, at));
+        else if (!tryVisitRecordsSync(b, at, search.visit)) long = copyOf(context.pool, sliceBatch(b, at));
         found = search.found;
-        return long === undefined && found === undefined ? undefined : stopScan;
+        return long === undefined && found === undefined ? undefined : stopScanSignal;
       });
       // An unreadable batch might contain the match.
       if (scan.problem !== undefined) throw new ProtocolError(segment.log.path, scan.problem);
@@ -154,7 +154,7 @@ async function firstOfLong(
     return await processLargeBatch(context, function* (memory) {
       const search = new Search(batch.bytes, 0, target);
       const records = yield* memory.records(batch.bytes);
-      yield* visitInSteps(batch.bytes, records, search.visit, () => search.found !== undefined);
+      yield* visitRecordsIncrementally(batch.bytes, records, search.visit, () => search.found !== undefined);
       return search.found;
     });
   } finally {
@@ -169,7 +169,7 @@ class Search {
   readonly #pendingRequests: SearchTarget;
 
   constructor(b: Buffer, at: number, target: SearchTarget) {
-    this.#leaderEpoch = leaderEpochOf(b, at);
+    this.#leaderEpoch = batchLeaderEpoch(b, at);
     this.#pendingRequests = target;
   }
 
@@ -180,7 +180,7 @@ class Search {
 
   /** Searches a batch of a format before v2. */
   goThroughMessages(b: Buffer, at: number): void {
-    for (const message of readMessageSet(batchAt(b, at), { decompressedBytesMax: inflatedBytesMax }))
+    for (const message of readMessageSet(sliceBatch(b, at), { decompressedBytesMax: decompressedBatchBytesMax }))
       this.visit(message);
   }
 }

@@ -5,7 +5,7 @@
  * Invariant: the file is removed as soon as it was read, so that a stop during loading counts as unclean.
  */
 import type { FileSystem } from "@samsa/env";
-import { cleanShutdownName } from "../files/file-names.ts";
+import { cleanShutdownFileName } from "../files/file-names.ts";
 
 export interface CleanShutdown {
   /** -1 if unknown. */
@@ -17,7 +17,7 @@ export async function consumeCleanShutdownFile(
   files: FileSystem,
   directory: string,
 ): Promise<CleanShutdown | undefined> {
-  const path = `${directory}/${cleanShutdownName}`;
+  const path = `${directory}/${cleanShutdownFileName}`;
   if ((await files.status(path)) === undefined) return undefined;
   const text = (await files.readWhole(path)).toString("utf8");
   await files.remove(path);
@@ -25,8 +25,8 @@ export async function consumeCleanShutdownFile(
   return { brokerEpoch: brokerEpochOf(text) };
 }
 
-export async function writeCleanShutdown(files: FileSystem, directory: string, brokerEpoch: number): Promise<void> {
-  await files.replace(`${directory}/${cleanShutdownName}`, JSON.stringify({ version: 0, brokerEpoch }));
+export async function writeCleanShutdownFile(files: FileSystem, directory: string, brokerEpoch: number): Promise<void> {
+  await files.replace(`${directory}/${cleanShutdownFileName}`, JSON.stringify({ version: 0, brokerEpoch }));
 }
 
 /** Older brokers write an empty file: a clean shutdown without an epoch. */

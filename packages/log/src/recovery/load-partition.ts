@@ -9,9 +9,9 @@
 import type { FileSystem } from "@samsa/env";
 import { zeroUuid } from "@samsa/protocol";
 import { recordBatch } from "@samsa/protocol/records";
-import { lastOffsetOf, maxTimestampOf } from "../batches/batch-header.ts";
+import { batchLastOffset, batchMaxTimestamp } from "../batches/batch-header.ts";
 import { scanBatches } from "../batches/batch-scanner.ts";
-import { finishCompactions } from "../compaction/interrupted-compaction.ts";
+import { finishInterruptedCompactions } from "../compaction/interrupted-compaction.ts";
 import {
   CheckpointFormatError,
   type EpochEntry,
@@ -19,32 +19,32 @@ import {
   parseEpochEntries,
 } from "../files/checkpoint-file.ts";
 import {
-  leaderEpochCheckpointName,
+  leaderEpochCheckpointFileName,
   logSuffix,
   offsetFileName,
   offsetIndexSuffix,
   offsetOfFileName,
-  partitionMetadataName,
+  partitionMetadataFileName,
   snapshotSuffix,
   timeIndexSuffix,
   transactionIndexSuffix,
 } from "../files/file-names.ts";
+import { readWithLatencyGuard, statWithLatencyGuard } from "../files/latency-guarded-files.ts";
 import { LogDirectoryError } from "../files/meta-properties.ts";
-import { parsePartitionMetadata, writeTopicId } from "../files/partition-metadata.ts";
-import { readWithLatencyGuard, statWithLatencyGuard } from "../files/quick-files.ts";
+import { parsePartitionMetadata, writePartitionMetadataFile } from "../files/partition-metadata.ts";
 import { LeaderEpochCache } from "../leader-epoch-cache.ts";
 import type { LogConfig } from "../log-config.ts";
-import { type LoadedPartition, newSegment, rollJitterMs, writeSnapshotNow } from "../partition-state.ts";
+import { type LoadedPartition, newSegment, rollJitterMs, writeProducerSnapshotSync } from "../partition-state.ts";
 import { loadProducerState } from "../producers/load-producer-state.ts";
 import { encodeProducerSnapshot } from "../producers/producer-snapshot.ts";
 import { ProducerState } from "../producers/producer-state.ts";
 import { Segment, segmentFileNames } from "../segments/segment.ts";
-import { Segments } from "../segments/segments.ts";
+import { LogSegments } from "../segments/segments.ts";
 import { truncateLogFile } from "../segments/truncate-log-file.ts";
 import type { StorageContext } from "../storage-context.ts";
 import { indexRecoveredBatch, recoverSegment } from "./recover-segment.ts";
 
-export interface LoadOptions {
+export interface LoadPartitionOptions {
   readonly directory: string;
   readonly topic: string;
   readonly partition: number;
@@ -65,10 +65,10 @@ export interface LoadOptions {
 }
 
 /** Rejects with `FileSystemError`, or with `LogDirectoryError` if existing files are invalid. */
-export async function loadPartition(context: StorageContext, options: LoadOptions): Promise<LoadedPartition> {
+export async function loadPartition(context: StorageContext, options: LoadPartitionOptions): Promise<LoadedPartition> {
   const { files, logger } = context.world;
   const { directory } = options;
-  const names = await finishCompactions(context, directory);
+  const names = await finishInterruptedCompactions(context, directory);
   const storedTopicId = await readTopicId(context, options, names);
   const epochs = new LeaderEpochCache(await readEpochs(context, directory, names));
   const segments = await openSegments(context, options, names);
@@ -142,8 +142,8 @@ export async function loadPartition(context: StorageContext, options: LoadOption
 /** The data shared by the steps of loading. */
 export interface PartitionLoadContext {
   readonly context: StorageContext;
-  readonly options: LoadOptions;
-  readonly segments: Segments;
+  readonly options: LoadPartitionOptions;
+  readonly segments: LogSegments;
   readonly snapshots: Set<number>;
   readonly producers: ProducerState;
   readonly epochs: LeaderEpochCache;
@@ -153,11 +153,11 @@ export interface PartitionLoadContext {
 /** Returns undefined if the directory has none yet. */
 async function readTopicId(
   context: StorageContext,
-  options: LoadOptions,
+  options: LoadPartitionOptions,
   names: Set<string>,
 ): Promise<string | undefined> {
-  if (!names.has(partitionMetadataName)) return undefined;
-  const path = `${options.directory}/${partitionMetadataName}`;
+  if (!names.has(partitionMetadataFileName)) return undefined;
+  const path = `${options.directory}/${partitionMetadataFileName}`;
   const topicId = parsePartitionMetadata((await readWithLatencyGuard(context, path)).toString("utf8"));
   if (topicId === undefined) throw new LogDirectoryError(`${path} is malformed`);
   if (options.topicId !== undefined && options.topicId !== topicId) {
@@ -170,18 +170,18 @@ async function readTopicId(
  * Makes the names of the first segment and of the topic id durable at the same time. If only a later segment's name
  * survived a power failure, the log would seem to start there.
  */
-async function makeDurable(context: StorageContext, { directory, topicId }: LoadOptions): Promise<string> {
+async function makeDurable(context: StorageContext, { directory, topicId }: LoadPartitionOptions): Promise<string> {
   if (topicId === undefined || topicId === zeroUuid) {
     await context.world.files.syncDirectory(directory);
     return zeroUuid;
   }
-  await writeTopicId(context, directory, topicId);
+  await writePartitionMetadataFile(context, directory, topicId);
   return topicId;
 }
 
 async function readEpochs(context: StorageContext, directory: string, names: Set<string>): Promise<EpochEntry[]> {
-  if (!names.has(leaderEpochCheckpointName)) return [];
-  const path = `${directory}/${leaderEpochCheckpointName}`;
+  if (!names.has(leaderEpochCheckpointFileName)) return [];
+  const path = `${directory}/${leaderEpochCheckpointFileName}`;
   try {
     return parseEpochEntries((await readWithLatencyGuard(context, path)).toString("utf8"));
   } catch (error) {
@@ -199,8 +199,12 @@ function snapshotsOf(names: Set<string>): Set<number> {
   return offsets;
 }
 
-async function openSegments(context: StorageContext, options: LoadOptions, names: Set<string>): Promise<Segments> {
-  const segments = new Segments();
+async function openSegments(
+  context: StorageContext,
+  options: LoadPartitionOptions,
+  names: Set<string>,
+): Promise<LogSegments> {
+  const segments = new LogSegments();
   for (const name of [...names].sort()) {
     const baseOffset = offsetOfFileName(name, logSuffix);
     if (baseOffset === undefined) continue;
@@ -226,7 +230,7 @@ async function removeOrphans(
   context: StorageContext,
   directory: string,
   names: Set<string>,
-  segments: Segments,
+  segments: LogSegments,
 ): Promise<void> {
   const bases = new Set(segments.all.map((segment) => segment.baseOffset));
   for (const name of names) {
@@ -309,7 +313,7 @@ async function removeSegmentsAfter(load: PartitionLoadContext, index: number, en
 /** Writes a snapshot, so that the next start or a truncation need not read the recovered segment again. */
 function keepSnapshot({ context, options, producers, snapshots }: PartitionLoadContext, endOffset: number): void {
   const content = encodeProducerSnapshot(producers.entries);
-  writeSnapshotNow(context, options.directory, { content, endOffset });
+  writeProducerSnapshotSync(context, options.directory, { content, endOffset });
   snapshots.add(endOffset);
 }
 
@@ -359,7 +363,7 @@ async function readLogEndOffset(load: PartitionLoadContext): Promise<number> {
     const active = segment as Segment;
     const range = { from, to: active.sizeInBytes };
     const visit = (b: Buffer, at: number): undefined => {
-      logEndOffset = lastOffsetOf(b, at) + 1;
+      logEndOffset = batchLastOffset(b, at) + 1;
     };
     return scanBatches(context.pool, active.log, range, visit, context.pace);
   }
@@ -388,8 +392,8 @@ async function rebuildIndexes(context: StorageContext, config: LogConfig, segmen
   const scanned = await scanBatches(context.pool, segment.log, { from: 0, to: sizeInBytes }, (b, at) => {
     segment.appended(config, {
       sizeInBytes: recordBatch.sizeInBytes(b, at),
-      lastOffset: lastOffsetOf(b, at),
-      maxTimestamp: maxTimestampOf(b, at),
+      lastOffset: batchLastOffset(b, at),
+      maxTimestamp: batchMaxTimestamp(b, at),
     });
     return undefined;
   });

@@ -1,9 +1,9 @@
 /** Checks every batch of a segment after an unclean shutdown, and rebuilds its indexes. */
 import { recordBatch } from "@samsa/protocol/records";
 import { batchValidationError } from "../batches/batch-check.ts";
-import { hasProducerId, lastOffsetOf, leaderEpochOf, maxTimestampOf } from "../batches/batch-header.ts";
+import { batchLastOffset, batchLeaderEpoch, batchMaxTimestamp, hasProducerId } from "../batches/batch-header.ts";
 import { scanBatches } from "../batches/batch-scanner.ts";
-import { producerChangeOf } from "../producers/producer-state.ts";
+import { producerChangeOfBatch } from "../producers/producer-state.ts";
 import type { Segment } from "../segments/segment.ts";
 import { truncateLogFile } from "../segments/truncate-log-file.ts";
 import type { PartitionLoadContext } from "./load-partition.ts";
@@ -25,7 +25,7 @@ export async function recoverSegment(
     const problem = batchValidationError(b, at, { segmentBaseOffset: segment.baseOffset, nextOffset });
     if (problem !== undefined) return problem;
     indexRecoveredBatch(load, segment, b, at);
-    nextOffset = lastOffsetOf(b, at) + 1;
+    nextOffset = batchLastOffset(b, at) + 1;
     return undefined;
   };
   const scanned = await scanBatches(context.pool, segment.log, { from: 0, to: sizeInBytes }, visit, context.pace);
@@ -50,13 +50,13 @@ export async function recoverSegment(
 export function indexRecoveredBatch(load: PartitionLoadContext, segment: Segment, b: Buffer, at: number): void {
   segment.appended(load.options.config, {
     sizeInBytes: recordBatch.sizeInBytes(b, at),
-    lastOffset: lastOffsetOf(b, at),
-    maxTimestamp: maxTimestampOf(b, at),
+    lastOffset: batchLastOffset(b, at),
+    maxTimestamp: batchMaxTimestamp(b, at),
   });
-  const epoch = leaderEpochOf(b, at);
+  const epoch = batchLeaderEpoch(b, at);
   if (epoch > load.epochs.latestEpoch) load.epochs.assign(epoch, recordBatch.baseOffset(b, at));
   if (!hasProducerId(b, at)) return;
-  const change = producerChangeOf(b, at, recordBatch.baseOffset(b, at));
+  const change = producerChangeOfBatch(b, at, recordBatch.baseOffset(b, at));
   const aborted = change === undefined ? undefined : load.producers.commit(change);
   if (aborted !== undefined) segment.transactionIndex.appendEntry(aborted);
 }

@@ -2,7 +2,7 @@
 import assert from "node:assert";
 import { test } from "node:test";
 import { buildControlBatch, recordBatch } from "@samsa/protocol/records";
-import { batchOf, smallConfig, TestLog } from "../test-log.ts";
+import { buildTestBatch, smallTestLogConfig, TestLog } from "../test-log.ts";
 
 const directory = "/data/t-0";
 
@@ -16,10 +16,10 @@ function warnings(t: TestLog): string[] {
 }
 
 async function openWithBatches(count: number, valueBytes = 900, seed = 1): Promise<TestLog> {
-  const t = await TestLog.open({ seed, config: smallConfig });
+  const t = await TestLog.open({ seed, config: smallTestLogConfig });
   for (let index = 0; index < count; index++) {
     const producer = { producerId: 7, producerEpoch: 0, baseSequence: index };
-    await t.append(batchOf({ values: [`${index}`.padEnd(valueBytes, ".")], ...producer }), { leaderEpoch: 3 });
+    await t.append(buildTestBatch({ values: [`${index}`.padEnd(valueBytes, ".")], ...producer }), { leaderEpoch: 3 });
   }
   return t;
 }
@@ -42,7 +42,7 @@ test("recovery of an intact log truncates nothing and logs nothing", async () =>
   assert.deepStrictEqual(warnings(t), []);
   assert.deepStrictEqual(await t.values(), before);
   const repeated = await t.append(
-    batchOf({ values: ["x".padEnd(900, ".")], producerId: 7, producerEpoch: 0, baseSequence: 9 }),
+    buildTestBatch({ values: ["x".padEnd(900, ".")], producerId: 7, producerEpoch: 0, baseSequence: 9 }),
   );
   assert.strictEqual(repeated.baseOffset, 9, "producers are known again");
 });
@@ -54,7 +54,7 @@ test("recovery truncates a torn tail after the last complete batch", async () =>
   await t.kill();
   assert.deepStrictEqual(warnings(t), [`segment truncated at its first invalid batch: ${name}, 963 bytes`]);
   assert.strictEqual(t.log.logEndOffset, 9);
-  assert.strictEqual((await t.append(batchOf({ values: ["again"] }))).baseOffset, 9);
+  assert.strictEqual((await t.append(buildTestBatch({ values: ["again"] }))).baseOffset, 9);
 });
 
 test("recovery truncates at a batch with a flipped bit and deletes all later segments", async () => {
@@ -91,7 +91,7 @@ test("recovery rebuilds missing and corrupt indexes and producer snapshots", asy
   await t.kill();
   assert.deepStrictEqual(await t.values(), values);
   assert.strictEqual((await t.offsetFor("maxTimestamp")).offset, 0);
-  const repeated = await t.append(batchOf({ values: ["x"], producerId: 7, producerEpoch: 0, baseSequence: 11 }));
+  const repeated = await t.append(buildTestBatch({ values: ["x"], producerId: 7, producerEpoch: 0, baseSequence: 11 }));
   assert.strictEqual(repeated.baseOffset, 11);
 });
 
@@ -105,7 +105,7 @@ test("recovery neither validates nor truncates below the recovery point", async 
 
 test("recovery restores from the batches the leader epochs that the checkpoint lacks", async () => {
   const t = await openWithBatches(2);
-  await t.append(batchOf({ values: ["n"] }), { leaderEpoch: 5 });
+  await t.append(buildTestBatch({ values: ["n"] }), { leaderEpoch: 5 });
   await t.flush();
   await t.settle(t.world.files.remove(`${directory}/leader-epoch-checkpoint`));
   await t.kill();
@@ -125,7 +125,7 @@ test("a leader epoch is checkpointed by the flush only if it has a batch", async
   t.log.assignEpoch(8, t.log.logEndOffset);
   await t.flush();
   assert.strictEqual(await stored(), before);
-  await t.append(batchOf({ values: ["n"] }), { leaderEpoch: 8 });
+  await t.append(buildTestBatch({ values: ["n"] }), { leaderEpoch: 8 });
   await t.flush();
   assert.match(await stored(), /^8 \d+$/m);
   assert.strictEqual((await stored()).split("\n").length, before.split("\n").length + 1);
@@ -137,14 +137,14 @@ test("after a power failure all flushed records are present and the log is valid
   for (let seed = 1; seed <= 20; seed++) {
     const t = await TestLog.open({ seed });
     for (let index = 0; index < 15; index++) {
-      await t.append(batchOf({ values: [`${index}`.padEnd(700, ".")] }));
+      await t.append(buildTestBatch({ values: [`${index}`.padEnd(700, ".")] }));
       if (index === 9) await t.flush();
     }
     await t.crash();
     const values = await t.values();
     assert(values.length >= 10, `seed ${seed}: ${values.length} of 10 flushed records are there`);
     for (const [index, value] of values.entries()) assert(value.startsWith(`${index}:${index}.`), `seed ${seed}`);
-    assert.strictEqual((await t.append(batchOf({ values: ["next"] }))).baseOffset, values.length);
+    assert.strictEqual((await t.append(buildTestBatch({ values: ["next"] }))).baseOffset, values.length);
   }
 });
 
@@ -153,7 +153,7 @@ test("truncated segments do not reappear after a power failure next to the recor
     const t = await openWithBatches(12, 900, seed);
     await t.flush();
     await t.settle(t.log.truncateTo(2));
-    for (const value of ["new", "newer"]) await t.append(batchOf({ values: [value, value, value] }));
+    for (const value of ["new", "newer"]) await t.append(buildTestBatch({ values: [value, value, value] }));
     const values = await t.values();
     assert.strictEqual(values.length, 8);
     await t.crash();
@@ -169,7 +169,7 @@ test("recovery ends the metadata log at a gap between segments, but not a compac
     const t = await openWithBatches(12);
     const values = await t.values();
     await t.settle(t.world.files.remove(`${directory}/00000000000000000004.log`));
-    await t.kill({ config: { ...smallConfig, cleanupCompact } });
+    await t.kill({ config: { ...smallTestLogConfig, cleanupCompact } });
     assert.deepStrictEqual(
       await t.values(),
       cleanupCompact ? [...values.slice(0, 4), ...values.slice(8)] : values.slice(0, 4),
@@ -180,7 +180,7 @@ test("recovery ends the metadata log at a gap between segments, but not a compac
 test("recovery drops a segment that overlaps the previous one", async () => {
   const t = await openWithBatches(3);
   const values = await t.values();
-  const stale = batchOf({ values: ["stale"] });
+  const stale = buildTestBatch({ values: ["stale"] });
   recordBatch.setBaseOffset(stale, 0, 1);
   const name = "00000000000000000001.log";
   t.world.files.openNow(`${directory}/${name}`, "create").writeNow([stale], 0);
@@ -189,7 +189,7 @@ test("recovery drops a segment that overlaps the previous one", async () => {
     `removed a segment that overlaps the previous segment: ${name}, ${stale.length} bytes`,
   ]);
   assert.deepStrictEqual(await t.values(), values);
-  assert.strictEqual((await t.append(batchOf({ values: ["next"] }))).baseOffset, 3);
+  assert.strictEqual((await t.append(buildTestBatch({ values: ["next"] }))).baseOffset, 3);
 });
 
 test("files that are marked for deletion are deleted at the next start", async () => {
@@ -207,7 +207,7 @@ test("files that are marked for deletion are deleted at the next start", async (
 
 test("a segment with an empty index is read by scanning its batches", async () => {
   const t = await openWithBatches(4, 10);
-  for (let index = 4; index < 40; index++) await t.append(batchOf({ values: ["v"] }));
+  for (let index = 4; index < 40; index++) await t.append(buildTestBatch({ values: ["v"] }));
   const values = await t.values();
   await t.restart({ recoveryPoint: Number.MAX_SAFE_INTEGER, tailCacheBytesMax: 0 });
   for (const name of await t.files()) if (name.endsWith(".index")) change(t, name, () => ({ size: 0 }));
@@ -217,7 +217,7 @@ test("a segment with an empty index is read by scanning its batches", async () =
 test("recovery rebuilds the indexes of a segment that was fully flushed but not yet closed", async () => {
   const t = await openWithBatches(4);
   await t.flush();
-  await t.append(batchOf({ values: ["v".repeat(900)], timestamp: 2000 }));
+  await t.append(buildTestBatch({ values: ["v".repeat(900)], timestamp: 2000 }));
   assert.strictEqual(t.log.recoveryPoint, 4);
   change(t, "00000000000000000000.timeindex", () => ({ size: 0 }));
   change(t, "00000000000000000000.index", () => ({ size: 3 }));
@@ -231,14 +231,14 @@ for (const damage of ["lost", "torn"] as const) {
   test(`recovery finds the aborted transactions of a fully flushed segment that was not yet closed (index ${damage})`, async () => {
     const t = await openWithBatches(3, 20);
     // The transaction starts in the segment before the one with its marker.
-    await t.append(batchOf({ values: ["a".repeat(3000)], ...transactional, baseSequence: 0 }));
-    await t.append(batchOf({ values: ["b".repeat(900)], ...transactional, baseSequence: 1 }));
+    await t.append(buildTestBatch({ values: ["a".repeat(3000)], ...transactional, baseSequence: 0 }));
+    await t.append(buildTestBatch({ values: ["b".repeat(900)], ...transactional, baseSequence: 1 }));
     const marker = { type: "ABORT" as const, message: { version: 0, coordinatorEpoch: 0 } };
     await t.append(buildControlBatch({ records: [marker], timestamp: 2000, ...transactional }), {
       origin: "coordinator",
     });
     await t.flush();
-    await t.append(batchOf({ values: ["v".repeat(3300)], ...transactional, baseSequence: 2 }));
+    await t.append(buildTestBatch({ values: ["v".repeat(3300)], ...transactional, baseSequence: 2 }));
     assert.strictEqual(t.log.recoveryPoint, 6);
     const names = (await t.files()).filter((name) => name.endsWith(".log"));
     assert.deepStrictEqual(
@@ -263,7 +263,7 @@ for (const damage of ["lost", "torn"] as const) {
 
 test("after recovery, completed transactions do not hold back the last stable offset", async () => {
   const t = await TestLog.open();
-  await t.append(batchOf({ values: ["a"], ...transactional, baseSequence: 0 }));
+  await t.append(buildTestBatch({ values: ["a"], ...transactional, baseSequence: 0 }));
   const marker = { type: "COMMIT" as const, message: { version: 0, coordinatorEpoch: 0 } };
   await t.append(buildControlBatch({ records: [marker], timestamp: 2000, ...transactional }), {
     origin: "coordinator",

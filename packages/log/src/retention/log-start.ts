@@ -6,26 +6,26 @@
  */
 import type { AppendQueue } from "../appending/append-queue.ts";
 import { asFileSystemError, isDiskFull } from "../files/storage-error.ts";
-import type { PartitionState } from "../partition-state.ts";
-import type { SegmentChanges } from "../segments/segment-changes.ts";
-import { expiredSegments } from "./retention.ts";
-import type { SegmentRemoval } from "./segment-removal.ts";
+import type { PartitionLogState } from "../partition-state.ts";
+import type { SegmentChangeQueue } from "../segments/segment-changes.ts";
+import { findExpiredSegments } from "./retention.ts";
+import type { SegmentRemover } from "./segment-removal.ts";
 
 interface LogStartTools {
   readonly queue: AppendQueue;
-  readonly changes: SegmentChanges;
-  readonly removal: SegmentRemoval;
+  readonly changes: SegmentChangeQueue;
+  readonly removal: SegmentRemover;
 }
 
-export class LogStart {
-  readonly #state: PartitionState;
+export class LogStartOffsetUpdater {
+  readonly #state: PartitionLogState;
   readonly #queue: AppendQueue;
-  readonly #changes: SegmentChanges;
-  readonly #removal: SegmentRemoval;
+  readonly #changes: SegmentChangeQueue;
+  readonly #removal: SegmentRemover;
   /** Where the log would start if it were loaded as a tiered one; undefined if that is unknown. */
   #checkpointed: number | undefined;
 
-  constructor(state: PartitionState, { queue, changes, removal }: LogStartTools) {
+  constructor(state: PartitionLogState, { queue, changes, removal }: LogStartTools) {
     this.#state = state;
     this.#queue = queue;
     this.#changes = changes;
@@ -117,7 +117,7 @@ export class LogStart {
     const state = this.#state;
     if (state.isClosed || state.failure !== undefined || !state.isConfigKnown) return undefined;
     try {
-      const { deletable, isAll } = expiredSegments(state, nowMs);
+      const { deletable, isAll } = findExpiredSegments(state, nowMs);
       if (deletable === 0 && !isAll) return undefined;
     } catch (error) {
       this.#retentionFailed(error);
@@ -137,7 +137,7 @@ export class LogStart {
   async #removeExpired(nowMs: number): Promise<void> {
     const state = this.#state;
     const { segments } = state;
-    const { isAll } = expiredSegments(state, nowMs);
+    const { isAll } = findExpiredSegments(state, nowMs);
     if (this.#state.isClosed) return;
     if (isAll) {
       this.#rollUnlessFull();
@@ -145,7 +145,7 @@ export class LogStart {
       await state.context.world.files.syncDirectory(state.directory);
     }
     // Settings and holds may have changed during the sync.
-    const removed = Math.min(expiredSegments(state, nowMs).deletable, segments.all.length - 1);
+    const removed = Math.min(findExpiredSegments(state, nowMs).deletable, segments.all.length - 1);
     if (removed === 0) return;
     const startOffset = segments.at(removed)?.baseOffset ?? state.logEndOffset;
     // Copied records are still in remote storage.

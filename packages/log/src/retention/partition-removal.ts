@@ -3,29 +3,29 @@
  * and its files are removed after `file.delete.delay.ms`. If the node stops before that, the next start removes them.
  */
 import type { Timer, World } from "@samsa/env";
-import { deletedDirectoryName, parentOf } from "../files/file-names.ts";
+import { deletedDirectoryName, parentDirectoryOf } from "../files/file-names.ts";
 import type { PartitionLog } from "../partition-log.ts";
 
 /** Returns the path to which a deleted partition's directory is renamed, in the log directory `parent`. */
-export function deletedPath({ random }: World, parent: string, { topic, partition }: PartitionLog): string {
+export function deletedPartitionPath({ random }: World, parent: string, { topic, partition }: PartitionLog): string {
   return `${parent}/${deletedDirectoryName(topic, partition, random.bytes(16).toString("hex"))}`;
 }
 
 /** Marks a closed log as deleted, durably. Resolves to its new path. Rejects with `FileSystemError`. */
-export async function markDeleted(world: World, log: PartitionLog): Promise<string> {
-  const removed = await renameDeleted(world, log);
-  await world.files.syncDirectory(parentOf(log.directory));
+export async function markLogDeleted(world: World, log: PartitionLog): Promise<string> {
+  const removed = await renameLogAsDeleted(world, log);
+  await world.files.syncDirectory(parentDirectoryOf(log.directory));
   return removed;
 }
 
-/** Like `markDeleted`, but durable only after the next `syncDirectory` of the log directory. */
-export async function renameDeleted(world: World, log: PartitionLog): Promise<string> {
-  const removed = deletedPath(world, parentOf(log.directory), log);
+/** Like `markLogDeleted`, but durable only after the next `syncDirectory` of the log directory. */
+export async function renameLogAsDeleted(world: World, log: PartitionLog): Promise<string> {
+  const removed = deletedPartitionPath(world, parentDirectoryOf(log.directory), log);
   await world.files.rename(log.directory, removed);
   return removed;
 }
 
-export class PartitionRemoval {
+export class PartitionRemover {
   readonly #world: World;
   readonly #timers = new Set<Timer>();
   /** Directories are removed one at a time, so that many of them do not occupy the whole thread pool. */
@@ -39,7 +39,7 @@ export class PartitionRemoval {
   /** Closes the log and marks it as deleted. Rejects with `FileSystemError`. */
   async remove(log: PartitionLog): Promise<void> {
     await log.abandon();
-    this.removeLater(await markDeleted(this.#world, log), log.config.fileDeleteDelayMs);
+    this.removeLater(await markLogDeleted(this.#world, log), log.config.fileDeleteDelayMs);
   }
 
   /** `directory` must already have its `-delete` name. */

@@ -7,7 +7,7 @@ import assert from "node:assert";
 import { test } from "node:test";
 import { sleep } from "@samsa/env";
 import type { LogConfig } from "../log-config.ts";
-import { batchOf, smallConfig, TestLog } from "../test-log.ts";
+import { buildTestBatch, smallTestLogConfig, TestLog } from "../test-log.ts";
 
 const value = "v".repeat(1000);
 
@@ -17,11 +17,11 @@ async function filled(
   config: Partial<LogConfig>,
   options: { isSlow?: boolean } = {},
 ): Promise<TestLog> {
-  const t = await TestLog.open({ config: smallConfig, ...options });
-  t.log.updateConfig({ ...smallConfig, retentionMs: Number.POSITIVE_INFINITY, ...config });
+  const t = await TestLog.open({ config: smallTestLogConfig, ...options });
+  t.log.updateConfig({ ...smallTestLogConfig, retentionMs: Number.POSITIVE_INFINITY, ...config });
   const nowMs = t.world.clock.nowMs();
   for (let index = 0; index < batches; index++) {
-    await t.append(batchOf({ values: [value], keys: ["k"], timestamp: nowMs - 1_000_000 + index * 1000 }));
+    await t.append(buildTestBatch({ values: [value], keys: ["k"], timestamp: nowMs - 1_000_000 + index * 1000 }));
   }
   t.log.updateHighWatermark(t.log.logEndOffset);
   return t;
@@ -60,7 +60,7 @@ test("when all records have expired, the active segment is rolled and offsets co
   assert.deepStrictEqual(await logs(t), ["5"]);
   await t.crash();
   assert.deepStrictEqual([t.log.logStartOffset, t.log.logEndOffset], [5, 5]);
-  assert.strictEqual((await t.append(batchOf({ values: ["next"] }))).baseOffset, 5);
+  assert.strictEqual((await t.append(buildTestBatch({ values: ["next"] }))).baseOffset, 5);
 });
 
 test("expired records are not deleted while retention is paused after a restore", async () => {
@@ -105,7 +105,7 @@ test("a segment that cannot be deleted on a full disk stays in the log, and is d
 test("the retention check skips partitions with nothing to delete without waiting", async () => {
   const t = await filled(10, { retentionMs: 10_000_000, retentionBytes: 1_000_000 });
   assert.strictEqual(t.log.enforceRetention(t.world.clock.nowMs()), undefined);
-  t.log.updateConfig({ ...smallConfig, retentionMs: 1000 });
+  t.log.updateConfig({ ...smallTestLogConfig, retentionMs: 1000 });
   const removal = t.log.enforceRetention(t.world.clock.nowMs());
   assert(removal !== undefined);
   await t.settle(removal);
@@ -116,7 +116,7 @@ test("a segment expires by its newest record, and a config change applies at the
   const t = await filled(10, { retentionMs: 10_000_000 });
   await enforce(t);
   assert.strictEqual(t.log.logStartOffset, 0);
-  t.log.updateConfig({ ...smallConfig, retentionMs: 995_000 });
+  t.log.updateConfig({ ...smallTestLogConfig, retentionMs: 995_000 });
   await enforce(t);
   // The segment with 3, 4 and 5 contains a record that is not older than 995 s.
   assert.strictEqual(t.log.logStartOffset, 3);
@@ -139,7 +139,7 @@ test("without cleanup.policy=delete, retention deletes only segments below the l
 
 test("retention deletes nothing before the topic's config is known", async () => {
   const t = await filled(5, {});
-  await t.restart({ config: { ...smallConfig, retentionMs: 1 } });
+  await t.restart({ config: { ...smallTestLogConfig, retentionMs: 1 } });
   t.log.updateHighWatermark(5);
   await enforce(t);
   assert.strictEqual(t.log.logStartOffset, 0);
@@ -147,7 +147,7 @@ test("retention deletes nothing before the topic's config is known", async () =>
 
 test("appends in progress go to the new segment when retention rolls the log", async () => {
   const t = await filled(3, { retentionMs: 1000 }, { isSlow: true });
-  const appends = Array.from({ length: 3 }, (_, index) => t.start(batchOf({ values: [`during ${index}`] })));
+  const appends = Array.from({ length: 3 }, (_, index) => t.start(buildTestBatch({ values: [`during ${index}`] })));
   await enforce(t);
   for (const append of appends) assert.strictEqual((await t.settle(append)).error, 0);
   t.log.updateHighWatermark(t.log.logEndOffset);
@@ -156,15 +156,15 @@ test("appends in progress go to the new segment when retention rolls the log", a
 });
 
 test("records without timestamps expire by the time of their write, also after a slow write", async () => {
-  const config = { ...smallConfig, retentionMs: 1000 };
+  const config = { ...smallTestLogConfig, retentionMs: 1000 };
   const t = await TestLog.open({ config, isSlow: true });
   t.log.updateConfig(config);
   const { conditions } = t.simulation.files("disk");
   // After some slow writes, the others use the thread pool.
-  for (let index = 0; index < 8; index++) await t.append(batchOf({ values: ["v"], timestamp: -1 }));
+  for (let index = 0; index < 8; index++) await t.append(buildTestBatch({ values: ["v"], timestamp: -1 }));
   conditions.slowProbability = 1;
   conditions.slowMs = { min: 5000, max: 5000 };
-  await t.append(batchOf({ values: ["v"], timestamp: -1 }));
+  await t.append(buildTestBatch({ values: ["v"], timestamp: -1 }));
   conditions.slowProbability = 0;
   t.log.updateHighWatermark(t.log.logEndOffset);
   await t.settle(t.log.enforceRetention(t.world.clock.nowMs()));

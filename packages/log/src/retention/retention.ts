@@ -5,7 +5,7 @@
  * Invariants: only the oldest segments are removed, in order, and none that reaches above the high watermark; an empty
  * active segment is kept.
  */
-import type { PartitionState } from "../partition-state.ts";
+import type { PartitionLogState } from "../partition-state.ts";
 
 export interface ExpiredSegments {
   /** How many segments, from the first, may be deleted now. */
@@ -15,7 +15,7 @@ export interface ExpiredSegments {
 }
 
 /** Must be cheap, because it is called for all partitions in a row. Throws `FileSystemError`. */
-export function expiredSegments(state: PartitionState, nowMs: number): ExpiredSegments {
+export function findExpiredSegments(state: PartitionLogState, nowMs: number): ExpiredSegments {
   const { config, holds, isCopied, logStartOffset, segments } = state;
   const { all } = segments;
   let count = 0;
@@ -39,7 +39,7 @@ export function expiredSegments(state: PartitionState, nowMs: number): ExpiredSe
 }
 
 /** Segments with a retention hold stay, unless they are below the log start offset. */
-function countBelowHolds({ holds, segments, logEndOffset }: PartitionState, expired: number): number {
+function countBelowHolds({ holds, segments, logEndOffset }: PartitionLogState, expired: number): number {
   const lowest = Math.min(...holds.values());
   let count = 0;
   while (count < expired && (segments.all[count + 1]?.baseOffset ?? logEndOffset) <= lowest) count++;
@@ -47,13 +47,13 @@ function countBelowHolds({ holds, segments, logEndOffset }: PartitionState, expi
 }
 
 /** Returns whether the segment contains records, all of them below the high watermark. */
-function isReplicated({ segments, highWatermark, logEndOffset }: PartitionState, index: number): boolean {
+function isReplicated({ segments, highWatermark, logEndOffset }: PartitionLogState, index: number): boolean {
   const next = segments.all[index + 1];
   if (next !== undefined) return highWatermark >= next.baseOffset;
   return highWatermark >= logEndOffset && (segments.all[index]?.sizeInBytes ?? 0) > 0;
 }
 
-function countOverSize(state: PartitionState, from: number, bytesMax: number): number {
+function countOverSize(state: PartitionLogState, from: number, bytesMax: number): number {
   const { all } = state.segments;
   let excess = -bytesMax;
   for (let index = from; index < all.length; index++) excess += all[index]?.sizeInBytes ?? 0;
@@ -65,7 +65,7 @@ function countOverSize(state: PartitionState, from: number, bytesMax: number): n
   return count;
 }
 
-function countOverAge(state: PartitionState, from: number, expiredMs: number): number {
+function countOverAge(state: PartitionLogState, from: number, expiredMs: number): number {
   const { all } = state.segments;
   let count = from;
   // Segments without timestamps are as old as their file.

@@ -5,7 +5,7 @@ import type { File, FileSystem } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
 import type { LogConfig } from "../log-config.ts";
 import { Throttle } from "../long-work/throttle.ts";
-import { batchOf, smallConfig, TestLog, type TestLogOptions } from "../test-log.ts";
+import { buildTestBatch, smallTestLogConfig, TestLog, type TestLogOptions } from "../test-log.ts";
 
 function watching(files: FileSystem, calls: Partial<FileSystem>): FileSystem {
   return new Proxy(files, { get: (target, name: keyof FileSystem) => calls[name] ?? target[name].bind(target) });
@@ -66,7 +66,7 @@ async function watched(config: LogConfig, options: TestLogOptions = {}): Promise
 
 async function fill(t: TestLog, batches: number): Promise<void> {
   for (let index = 0; index < batches; index++)
-    await t.append(batchOf({ values: ["v".repeat(300)], keys: [`k${index % 3}`] }));
+    await t.append(buildTestBatch({ values: ["v".repeat(300)], keys: [`k${index % 3}`] }));
   t.log.updateHighWatermark(t.log.logEndOffset);
 }
 
@@ -87,7 +87,7 @@ async function compact(t: TestLog): Promise<boolean> {
 }
 
 test("a deleted segment's files are closed before they are unlinked, and are not open during the delay", async () => {
-  const config = { ...smallConfig, segmentBytes: 1024, cleanupCompact: true, cleanupDelete: true };
+  const config = { ...smallTestLogConfig, segmentBytes: 1024, cleanupCompact: true, cleanupDelete: true };
   const [t, open] = await watched(config);
   // Twice, because the second replacement uses the names of the files that the first one has replaced.
   for (let round = 0; round < 2; round++) {
@@ -103,7 +103,7 @@ test("a deleted segment's files are closed before they are unlinked, and are not
     open.open.filter((path) => path.endsWith(".deleted")),
     [],
   );
-  await t.simulation.run({ eventsMax: 10_000, forMs: smallConfig.fileDeleteDelayMs + 1000 });
+  await t.simulation.run({ eventsMax: 10_000, forMs: smallTestLogConfig.fileDeleteDelayMs + 1000 });
   assert(!(await t.files()).some((name) => name.endsWith(".deleted")));
   assert.deepStrictEqual(open.lostNames, []);
   await t.settle(t.log.close());
@@ -112,7 +112,7 @@ test("a deleted segment's files are closed before they are unlinked, and are not
 
 test("a read in progress succeeds while its segment is renamed for deletion", async () => {
   for (let seed = 1; seed <= 20; seed++) {
-    const [t] = await watched({ ...smallConfig, segmentBytes: 1024 }, { isSlow: true, seed });
+    const [t] = await watched({ ...smallTestLogConfig, segmentBytes: 1024 }, { isSlow: true, seed });
     await fill(t, 20);
     // Closes all files and unloads the indexes of the first segment.
     await t.restart();
@@ -133,7 +133,7 @@ test("a read in progress succeeds while its segment is renamed for deletion", as
 });
 
 test("a flush succeeds if a segment is deleted while it is being synced", async () => {
-  const t = await TestLog.open({ config: { ...smallConfig, segmentBytes: 1024 } });
+  const t = await TestLog.open({ config: { ...smallTestLogConfig, segmentBytes: 1024 } });
   await fill(t, 30);
   // Everything must be synced, which takes half a second for each log.
   t.killOnly();
@@ -156,7 +156,7 @@ test("a flush succeeds if a segment is deleted while it is being synced", async 
 });
 
 test("a compaction whose segments are deleted is aborted, and the next one succeeds", async () => {
-  const config = { ...smallConfig, segmentBytes: 1024, cleanupCompact: true, cleanupDelete: true };
+  const config = { ...smallTestLogConfig, segmentBytes: 1024, cleanupCompact: true, cleanupDelete: true };
   const outcomes = new Set<unknown>();
   for (let seconds = 0; seconds < 40; seconds++) {
     const t = await TestLog.open({ config });

@@ -10,16 +10,16 @@ import type { Timer } from "@samsa/env";
 import type { CachedFile } from "../files/file-cache.ts";
 import { deletedSuffix, offsetFileName, snapshotSuffix } from "../files/file-names.ts";
 import { asFileSystemError } from "../files/storage-error.ts";
-import type { PartitionState } from "../partition-state.ts";
+import type { PartitionLogState } from "../partition-state.ts";
 import type { Segment } from "../segments/segment.ts";
 
-export class SegmentRemoval {
-  readonly #state: PartitionState;
+export class SegmentRemover {
+  readonly #state: PartitionLogState;
   /** The files that each timer will remove. */
   readonly #waiting = new Map<Timer, readonly CachedFile[]>();
   #removing: Promise<void> = Promise.resolve();
 
-  constructor(state: PartitionState) {
+  constructor(state: PartitionLogState) {
     this.#state = state;
   }
 

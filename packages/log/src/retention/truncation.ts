@@ -6,17 +6,17 @@
  */
 import assert from "node:assert";
 import { recordBatch } from "@samsa/protocol/records";
-import { lastOffsetOf, maxTimestampOf } from "../batches/batch-header.ts";
-import { scanBatches, stopScan } from "../batches/batch-scanner.ts";
+import { batchLastOffset, batchMaxTimestamp } from "../batches/batch-header.ts";
+import { scanBatches, stopScanSignal } from "../batches/batch-scanner.ts";
 import type { StateAfterRemoteLog } from "../partition-log-api.ts";
-import type { PartitionState } from "../partition-state.ts";
+import type { PartitionLogState } from "../partition-state.ts";
 import { loadProducerState } from "../producers/load-producer-state.ts";
 import type { Segment } from "../segments/segment.ts";
 import { truncateLogFile } from "../segments/truncate-log-file.ts";
-import type { SegmentRemoval } from "./segment-removal.ts";
+import type { SegmentRemover } from "./segment-removal.ts";
 
 /** Rejects with `FileSystemError`. */
-export async function truncateTo(state: PartitionState, removal: SegmentRemoval, offset: number): Promise<void> {
+export async function truncateTo(state: PartitionLogState, removal: SegmentRemover, offset: number): Promise<void> {
   if (offset >= state.logEndOffset) {
     // A leader may have recorded the start of its epoch without having appended.
     if (state.epochs.truncateFromEnd(state.logEndOffset)) state.epochsChanged();
@@ -33,7 +33,7 @@ export async function truncateTo(state: PartitionState, removal: SegmentRemoval,
   await whileTruncating(state, () => truncateWithin(state, removal, offset));
 }
 
-async function whileTruncating(state: PartitionState, truncate: () => Promise<void>): Promise<void> {
+async function whileTruncating(state: PartitionLogState, truncate: () => Promise<void>): Promise<void> {
   state.isTruncating = true;
   // After a failure the transactions stay incomplete, until a truncation succeeds or the log is loaded again.
   await truncate();
@@ -43,7 +43,7 @@ async function whileTruncating(state: PartitionState, truncate: () => Promise<vo
   state.onOtherChange();
 }
 
-async function truncateWithin(state: PartitionState, removal: SegmentRemoval, offset: number): Promise<void> {
+async function truncateWithin(state: PartitionLogState, removal: SegmentRemover, offset: number): Promise<void> {
   await startTruncation(state, offset);
   const index = state.segments.floorIndex(offset);
   await removeFrom(state, removal, index + 1);
@@ -61,14 +61,18 @@ async function truncateWithin(state: PartitionState, removal: SegmentRemoval, of
 }
 
 /** Rejects with `FileSystemError`. */
-export function truncateFullyAndStartAt(state: PartitionState, removal: SegmentRemoval, offset: number): Promise<void> {
+export function truncateFullyAndStartAt(
+  state: PartitionLogState,
+  removal: SegmentRemover,
+  offset: number,
+): Promise<void> {
   return restartAt(state, removal, { offset, logStartOffset: offset, leaderEpochs: [] });
 }
 
 /** The log continues behind what remote storage has of it. Rejects with `FileSystemError`. */
-export async function startAfterRemoteLog(
-  state: PartitionState,
-  removal: SegmentRemoval,
+export async function restartLogAfterRemoteSegments(
+  state: PartitionLogState,
+  removal: SegmentRemover,
   beginning: StateAfterRemoteLog,
 ): Promise<void> {
   assert(state.isTiered, "only a tiered log can start in remote storage");
@@ -76,13 +80,13 @@ export async function startAfterRemoteLog(
 }
 
 /** Removes all records from the files; the next append starts at `offset`. */
-function restartAt(state: PartitionState, removal: SegmentRemoval, beginning: StateAfterRemoteLog): Promise<void> {
+function restartAt(state: PartitionLogState, removal: SegmentRemover, beginning: StateAfterRemoteLog): Promise<void> {
   return whileTruncating(state, () => removeAll(state, removal, beginning));
 }
 
 async function removeAll(
-  state: PartitionState,
-  removal: SegmentRemoval,
+  state: PartitionLogState,
+  removal: SegmentRemover,
   beginning: StateAfterRemoteLog,
 ): Promise<void> {
   const { offset, logStartOffset, leaderEpochs, producerSnapshot } = beginning;
@@ -108,7 +112,7 @@ async function removeAll(
  * Removes the segments from the last one, so that an interruption leaves a shorter but valid log. Segments that cannot
  * be removed on a full disk stay in the list.
  */
-async function removeFrom(state: PartitionState, removal: SegmentRemoval, index: number): Promise<void> {
+async function removeFrom(state: PartitionLogState, removal: SegmentRemover, index: number): Promise<void> {
   const removed = state.segments.removeFrom(index);
   try {
     await removal.markDeleted([...removed].reverse());
@@ -122,7 +126,7 @@ async function removeFrom(state: PartitionState, removal: SegmentRemoval, index:
  * Lowers the recovery point first, because recovery does not check segments below it: neither one that a power failure
  * restores nor one that it removes would be noticed.
  */
-async function startTruncation(state: PartitionState, offset: number): Promise<void> {
+async function startTruncation(state: PartitionLogState, offset: number): Promise<void> {
   if (state.cleanedUpTo !== undefined) {
     state.cleanedUpTo = Math.min(state.cleanedUpTo, offset);
     // With the old checkpoint, the records that follow would count as compacted after a crash. Their tombstones would
@@ -143,21 +147,21 @@ async function startTruncation(state: PartitionState, offset: number): Promise<v
  * Invalidates what readers have cached about the files. Must be called before and after a truncation, because reads
  * continue meanwhile.
  */
-function forgetReads(state: PartitionState): void {
+function forgetReads(state: PartitionLogState): void {
   state.truncations++;
   state.readHint = undefined;
 }
 
 /** Returns the new end of the log: `offset`, or the start of the batch that contains it. */
-async function truncateSegment(state: PartitionState, segment: Segment, offset: number): Promise<number> {
+async function truncateSegment(state: PartitionLogState, segment: Segment, offset: number): Promise<number> {
   let cutAt = segment.sizeInBytes;
   let endOffset = offset;
   const from = segment.offsetIndex.lookup(offset);
   await scanBatches(state.context.pool, segment.log, { from, to: segment.sizeInBytes }, (b, at, position) => {
-    if (lastOffsetOf(b, at) < offset) return undefined;
+    if (batchLastOffset(b, at) < offset) return undefined;
     cutAt = position;
     endOffset = Math.min(offset, recordBatch.baseOffset(b, at));
-    return stopScan;
+    return stopScanSignal;
   });
   await truncateLogFile(state.context, segment, cutAt, () => {
     segment.truncateNow(offset, cutAt);
@@ -165,13 +169,13 @@ async function truncateSegment(state: PartitionState, segment: Segment, offset: 
   });
   const known = segment.offsetIndex.lookup(segment.timeIndex.lastOffset);
   await scanBatches(state.context.pool, segment.log, { from: known, to: cutAt }, (b, at) => {
-    segment.noteKept(maxTimestampOf(b, at), lastOffsetOf(b, at));
+    segment.noteKept(batchMaxTimestamp(b, at), batchLastOffset(b, at));
     return undefined;
   });
   return endOffset;
 }
 
-async function reloadProducers(state: PartitionState): Promise<void> {
+async function reloadProducers(state: PartitionLogState): Promise<void> {
   const { context, segments, snapshots, producers, directory, config } = state;
   producers.endOffset = -1;
   const load = { context, options: { directory, config, isClean: false }, segments, snapshots, producers };

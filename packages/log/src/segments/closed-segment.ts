@@ -8,10 +8,10 @@ import type { Int64 } from "@samsa/protocol";
 import { type EpochEntry, formatEpochEntries } from "../files/checkpoint-file.ts";
 import { offsetFileName, snapshotSuffix } from "../files/file-names.ts";
 import { asFileSystemError } from "../files/storage-error.ts";
-import type { PartitionState } from "../partition-state.ts";
-import { openTransactionsOf } from "../producers/open-transactions.ts";
+import type { PartitionLogState } from "../partition-state.ts";
+import { openTransactionsInSnapshot } from "../producers/open-transactions.ts";
 import { encodeProducerSnapshot } from "../producers/producer-snapshot.ts";
-import { collectAbortedBetween } from "../reading/aborted-transactions.ts";
+import { abortedTransactionsInRange } from "../reading/aborted-transactions.ts";
 import type { IndexFile } from "./index-file.ts";
 import type { Segment } from "./segment.ts";
 
@@ -49,7 +49,7 @@ export interface ClosedSegment {
  * Rejects with `FileSystemError`.
  */
 export async function openClosedSegment(
-  state: PartitionState,
+  state: PartitionLogState,
   { offset, upTo }: { readonly offset: number; readonly upTo: number },
 ): Promise<ClosedSegment | undefined> {
   const index = state.segments.floorIndex(offset);
@@ -63,7 +63,9 @@ export async function openClosedSegment(
     // Later segments and their indexes may be removed while the snapshot is read.
     const uncommitted = uncommittedAt(state, endOffset);
     const producerSnapshot = await readSnapshot(state, endOffset);
-    const open = openTransactionsOf(producerSnapshot).map(({ transactionFirstOffset }) => transactionFirstOffset);
+    const open = openTransactionsInSnapshot(producerSnapshot).map(
+      ({ transactionFirstOffset }) => transactionFirstOffset,
+    );
     return {
       baseOffset: segment.baseOffset,
       endOffset,
@@ -93,14 +95,18 @@ export async function openClosedSegment(
 }
 
 /** Returns the first offsets of the transactions that span `offset` and were aborted, and of those that are still open. */
-function uncommittedAt(state: PartitionState, offset: number): ReadonlySet<number> {
-  const aborted = collectAbortedBetween(state, offset, offset).map(({ firstOffset }) => firstOffset);
+function uncommittedAt(state: PartitionLogState, offset: number): ReadonlySet<number> {
+  const aborted = abortedTransactionsInRange(state, offset, offset).map(({ firstOffset }) => firstOffset);
   const open = Array.from(state.producers.entries, ({ transactionFirstOffset }) => transactionFirstOffset);
   return new Set([...aborted, ...open]);
 }
 
 /** Whether the segment is old enough, or has enough newer data behind it (`remote.copy.lag.*`). */
-function isDue({ config, context, segments }: PartitionState, { largestTimestamp }: Segment, index: number): boolean {
+function isDue(
+  { config, context, segments }: PartitionLogState,
+  { largestTimestamp }: Segment,
+  index: number,
+): boolean {
   const { remoteCopyLagMs, remoteCopyLagBytes } = config;
   if (remoteCopyLagMs === 0 || remoteCopyLagBytes === 0) return true;
   if (context.world.clock.nowMs() - Number(largestTimestamp) >= remoteCopyLagMs) return true;
@@ -134,7 +140,7 @@ function contentOf(index: IndexFile): Promise<Buffer> {
 }
 
 /** Without a snapshot the log had no producers when it was written by an older broker. */
-async function readSnapshot({ context, directory, snapshots }: PartitionState, endOffset: number): Promise<Buffer> {
+async function readSnapshot({ context, directory, snapshots }: PartitionLogState, endOffset: number): Promise<Buffer> {
   if (!snapshots.has(endOffset)) return encodeProducerSnapshot([]);
   return context.world.files.readWhole(`${directory}/${offsetFileName(endOffset, snapshotSuffix)}`);
 }

@@ -5,10 +5,10 @@
 
 import { TimeSlice } from "../long-work/time-slice.ts";
 import type { SegmentDescription } from "../partition-log-api.ts";
-import type { PartitionState } from "../partition-state.ts";
+import type { PartitionLogState } from "../partition-state.ts";
 
 /** Rejects with `FileSystemError`. */
-export async function describeSegments(state: PartitionState): Promise<SegmentDescription[]> {
+export async function describeSegments(state: PartitionLogState): Promise<SegmentDescription[]> {
   const slice = new TimeSlice(state.context.world.clock);
   const described: SegmentDescription[] = [];
   let segment = state.segments.at(0);

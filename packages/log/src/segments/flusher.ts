@@ -10,20 +10,20 @@
 import type { FileSystemError } from "@samsa/env";
 import type { CachedFile } from "../files/file-cache.ts";
 import { offsetFileName, snapshotSuffix } from "../files/file-names.ts";
-import { asFileSystemError, errorWithStack, isClosedFileError, isDiskFull } from "../files/storage-error.ts";
-import type { PartitionState } from "../partition-state.ts";
+import { asFileSystemError, formatErrorWithStack, isClosedFileError, isDiskFull } from "../files/storage-error.ts";
+import type { PartitionLogState } from "../partition-state.ts";
 import type { Segment } from "./segment.ts";
 
 type Done = (error: FileSystemError | undefined) => void;
 
-export class Flusher {
-  readonly #state: PartitionState;
+export class LogFlusher {
+  readonly #state: PartitionLogState;
   #waiting: Done[] = [];
   #running = false;
   #idle: (() => void)[] = [];
   lastFlushMs: number;
 
-  constructor(state: PartitionState) {
+  constructor(state: PartitionLogState) {
     this.#state = state;
     this.lastFlushMs = state.context.world.clock.nowMs();
   }
@@ -72,7 +72,7 @@ export class Flusher {
       done(failure);
     } catch (error) {
       const { name, context } = this.#state;
-      context.world.logger.error("flush callback failed", { partition: name, problem: errorWithStack(error) });
+      context.world.logger.error("flush callback failed", { partition: name, problem: formatErrorWithStack(error) });
     }
   }
 

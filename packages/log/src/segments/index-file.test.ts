@@ -3,12 +3,12 @@ import assert from "node:assert";
 import { test } from "node:test";
 import type { File, FileSystem } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
-import { FileCache } from "../files/file-cache.ts";
+import { OpenFileCache } from "../files/file-cache.ts";
 import { IndexFile } from "./index-file.ts";
 
 function open() {
   const simulation = createSimulation({ seed: 1 });
-  const cache = new FileCache(simulation.world("disk").files, { openFilesMax: 4 });
+  const cache = new OpenFileCache(simulation.world("disk").files, { openFilesMax: 4 });
   return { simulation, cache, index: new IndexFile(cache.file("", "index"), 4, 0) };
 }
 
@@ -73,7 +73,7 @@ test("an index read is discarded if the index was truncated and rewritten to the
       },
     },
   });
-  const index = new IndexFile(new FileCache(lateFiles, { openFilesMax: 4 }).file("", "index"), 4, 0);
+  const index = new IndexFile(new OpenFileCache(lateFiles, { openFilesMax: 4 }).file("", "index"), 4, 0);
   for (const value of numbers(0, 10)) add(index, value);
   index.persistNow();
   index.load(() => {});

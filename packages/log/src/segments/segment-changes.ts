@@ -5,19 +5,19 @@
  * Invariant: one change at a time; during `alone`, no append is being written.
  */
 import type { AppendQueue } from "../appending/append-queue.ts";
-import type { PartitionAppends } from "../appending/partition-appends.ts";
+import type { PartitionLogAppender } from "../appending/partition-appends.ts";
 import { asFileSystemError, closedFileError, isDiskFull } from "../files/storage-error.ts";
-import type { PartitionState } from "../partition-state.ts";
+import type { PartitionLogState } from "../partition-state.ts";
 
-export class SegmentChanges {
-  readonly #state: PartitionState;
-  readonly #appends: PartitionAppends;
+export class SegmentChangeQueue {
+  readonly #state: PartitionLogState;
+  readonly #appends: PartitionLogAppender;
   readonly #queue: AppendQueue;
   #last: Promise<unknown> = Promise.resolve();
   /** The partition's files are closed. Its directory may have been renamed, or belong to another log. */
   isClosed = false;
 
-  constructor(state: PartitionState, appends: PartitionAppends, queue: AppendQueue) {
+  constructor(state: PartitionLogState, appends: PartitionLogAppender, queue: AppendQueue) {
     this.#state = state;
     this.#appends = appends;
     this.#queue = queue;

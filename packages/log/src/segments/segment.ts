@@ -7,8 +7,8 @@
  */
 import type { Int64 } from "@samsa/protocol";
 import { relativeOffsetMax } from "../batches/batch-check.ts";
-import { maxTimestampOf } from "../batches/batch-header.ts";
-import type { CachedFile, FileCache } from "../files/file-cache.ts";
+import { batchMaxTimestamp } from "../batches/batch-header.ts";
+import type { CachedFile, OpenFileCache } from "../files/file-cache.ts";
 import {
   logSuffix,
   offsetFileName,
@@ -82,7 +82,7 @@ export class Segment {
   /** The largest timestamp of the first batch, at which rolling by time starts. */
   #firstTimestamp: Int64 | undefined;
 
-  constructor(cache: FileCache, options: SegmentOptions) {
+  constructor(cache: OpenFileCache, options: SegmentOptions) {
     const { directory, baseOffset, indexEntries, nameSuffix = "" } = options;
     const file = (suffix: string): CachedFile => cache.file(directory, offsetFileName(baseOffset, suffix + nameSuffix));
     this.baseOffset = baseOffset;
@@ -178,7 +178,7 @@ export class Segment {
   #readFirstTimestamp(): Int64 {
     const header = Buffer.alloc(timestampHeaderBytes);
     this.log.now().readNow(header, 0);
-    return maxTimestampOf(header, 0);
+    return batchMaxTimestamp(header, 0);
   }
 
   /**

@@ -6,7 +6,7 @@
 import assert from "node:assert";
 import type { Segment } from "./segment.ts";
 
-export class Segments {
+export class LogSegments {
   #all: Segment[] = [];
   /** The last segment, cached because each append needs it. */
   #active: Segment | undefined;

@@ -7,7 +7,7 @@
  * like that of a compaction.
  */
 import { type File, FileSystemError } from "@samsa/env";
-import { readChunk } from "../batches/batch-scanner.ts";
+import { readFileChunk } from "../batches/batch-scanner.ts";
 import { cleanedSuffix, logSuffix, offsetFileName } from "../files/file-names.ts";
 import { asFileSystemError } from "../files/storage-error.ts";
 import type { StorageContext } from "../storage-context.ts";
@@ -70,7 +70,7 @@ async function copyBytes(context: StorageContext, source: File, target: File, si
   for (let position = 0; position < sizeInBytes; position += pieceBytes) {
     const piece = context.pool.take(Math.min(pieceBytes, sizeInBytes - position));
     try {
-      if ((await readChunk(source, piece, position)) < piece.bytes.length)
+      if ((await readFileChunk(source, piece, position)) < piece.bytes.length)
         throw new FileSystemError({ code: "ENODATA", operation: "read", path: source.path });
       await new Promise<void>((resolve, reject) =>
         target.write([piece.bytes], position, (error) => (error === undefined ? resolve() : reject(error))),

@@ -22,7 +22,7 @@ interface Sample {
   readonly atMs: number;
   readonly usableBytes: number;
   readonly logBytes: number;
-  /** Of the directory's `DiskReserve`. */
+  /** Of the directory's `DiskSpaceReserve`. */
   readonly writtenBytes: number;
 }
 

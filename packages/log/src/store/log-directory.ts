@@ -14,15 +14,15 @@ import {
   parsePartitionOffsets,
 } from "../files/checkpoint-file.ts";
 import { DiskLatencyGuard, startupDiskLatencyLimits } from "../files/disk-latency-guard.ts";
-import { DiskReserve } from "../files/disk-reserve.ts";
+import { DiskSpaceReserve } from "../files/disk-reserve.ts";
 import {
-  cleanerCheckpointName,
-  highWatermarkCheckpointName,
-  logStartOffsetCheckpointName,
+  cleanerCheckpointFileName,
+  highWatermarkCheckpointFileName,
+  logStartOffsetCheckpointFileName,
   metadataLogDirectoryName,
   parsePartitionDirectory,
   partitionDirectoryName,
-  recoveryPointCheckpointName,
+  recoveryPointCheckpointFileName,
   strayDirectoryName,
 } from "../files/file-names.ts";
 import {
@@ -38,18 +38,18 @@ import { CoalescedTask } from "../long-work/coalesced-task.ts";
 import { forEachConcurrently } from "../long-work/for-each-concurrently.ts";
 import { TimeSlice } from "../long-work/time-slice.ts";
 import { PartitionLog } from "../partition-log.ts";
-import { PartitionState } from "../partition-state.ts";
+import { PartitionLogState } from "../partition-state.ts";
 import { TailCache } from "../reading/tail-cache.ts";
-import { consumeCleanShutdownFile, writeCleanShutdown } from "../recovery/clean-shutdown.ts";
+import { consumeCleanShutdownFile, writeCleanShutdownFile } from "../recovery/clean-shutdown.ts";
 import { loadPartition } from "../recovery/load-partition.ts";
-import { consumeRunningMarker, removeRunningMarker, writeRunningMarker } from "../recovery/running-mark.ts";
+import { consumeRunningMarker, removeRunningMarker, writeRunningMarker } from "../recovery/running-marker.ts";
 import type { StorageContext } from "../storage-context.ts";
 import { makeLogDirectory } from "./make-log-directory.ts";
 
 /** The most partitions of a directory that are loaded or closed at the same time. */
 const atOnceMax = 32;
 
-export type SharedContext = Omit<
+export type SharedStorageContext = Omit<
   StorageContext,
   | "checkpointRecoveryPoints"
   | "checkpointCleaner"
@@ -122,11 +122,11 @@ export class LogDirectory {
   isCordoned = false;
   #failure: FileSystemError | undefined;
   /** Each checkpoint is written once at a time, because the timer and the cleaner may request it concurrently. */
-  readonly #recoveryPoints = this.#checkpoint(recoveryPointCheckpointName, (log) => log.recoveryPoint);
-  readonly #highWatermarks = this.#checkpoint(highWatermarkCheckpointName, (log) => log.highWatermark);
-  readonly #cleaned = this.#checkpoint(cleanerCheckpointName, (log) => log.cleanedUpTo);
+  readonly #recoveryPoints = this.#checkpoint(recoveryPointCheckpointFileName, (log) => log.recoveryPoint);
+  readonly #highWatermarks = this.#checkpoint(highWatermarkCheckpointFileName, (log) => log.highWatermark);
+  readonly #cleaned = this.#checkpoint(cleanerCheckpointFileName, (log) => log.cleanedUpTo);
   /** The first segment's name says where a log starts, unless that is within the segment or in remote storage. */
-  readonly #logStartOffsets = this.#checkpoint(logStartOffsetCheckpointName, (log) =>
+  readonly #logStartOffsets = this.#checkpoint(logStartOffsetCheckpointFileName, (log) =>
     log.mayHaveCopies || log.logStartOffset > log.firstSegmentBaseOffset ? log.logStartOffset : undefined,
   );
   /** Undefined if the directory was offline from the start. */
@@ -137,7 +137,7 @@ export class LogDirectory {
   readonly #untouchedOffsets = new Map<string, PartitionOffset[]>();
   readonly #failed: OpenDirectoryOptions["failed"];
 
-  private constructor(shared: SharedContext, options: OpenDirectoryOptions, found: FoundDirectory) {
+  private constructor(shared: SharedStorageContext, options: OpenDirectoryOptions, found: FoundDirectory) {
     this.path = options.path;
     this.id = found.id;
     this.previousBrokerEpoch = found.previousBrokerEpoch;
@@ -148,7 +148,7 @@ export class LogDirectory {
     this.context = {
       ...shared,
       pace: new DiskLatencyGuard(shared.world.clock),
-      reserve: new DiskReserve(),
+      reserve: new DiskSpaceReserve(),
       names: new CoalescedTask(() => shared.world.files.syncDirectory(options.path)),
       checkpointRecoveryPoints: () => this.writeRecoveryPoints(),
       checkpointCleaner: () => this.#cleaned.run(),
@@ -187,7 +187,7 @@ export class LogDirectory {
    * it, the directory is offline. Rejects with `FileSystemError` otherwise, and with `LogDirectoryError` if it must not
    * be used.
    */
-  static async open(shared: SharedContext, options: OpenDirectoryOptions): Promise<LogDirectory> {
+  static async open(shared: SharedStorageContext, options: OpenDirectoryOptions): Promise<LogDirectory> {
     try {
       return await LogDirectory.#openOnline(shared, options);
     } catch (error) {
@@ -200,7 +200,7 @@ export class LogDirectory {
     }
   }
 
-  static async #openOnline(shared: SharedContext, options: OpenDirectoryOptions): Promise<LogDirectory> {
+  static async #openOnline(shared: SharedStorageContext, options: OpenDirectoryOptions): Promise<LogDirectory> {
     const { world } = shared;
     const { path } = options;
     await makeLogDirectory(world.files, path);
@@ -240,10 +240,10 @@ export class LogDirectory {
     try {
       const names = await this.#partitionNames(isUntouched);
       const checkpoints = {
-        recoveryPoints: await this.#readOffsets(recoveryPointCheckpointName),
-        highWatermarks: await this.#readOffsets(highWatermarkCheckpointName),
-        logStartOffsets: await this.#readOffsets(logStartOffsetCheckpointName),
-        cleanedUpTo: await this.#readOffsets(cleanerCheckpointName),
+        recoveryPoints: await this.#readOffsets(recoveryPointCheckpointFileName),
+        highWatermarks: await this.#readOffsets(highWatermarkCheckpointFileName),
+        logStartOffsets: await this.#readOffsets(logStartOffsetCheckpointFileName),
+        cleanedUpTo: await this.#readOffsets(cleanerCheckpointFileName),
       };
       const { clock } = this.context.world;
       const pace = new DiskLatencyGuard(clock, startupDiskLatencyLimits);
@@ -306,7 +306,7 @@ export class LogDirectory {
       },
     );
     if (loaded.isDamaged) this.intactSinceEpoch = -1;
-    const log = new PartitionLog(new PartitionState(context, loaded));
+    const log = new PartitionLog(new PartitionLogState(context, loaded));
     if (parsed.kind === "future") this.foundFutures.push(log);
     else this.partitions.set(name, log);
   }
@@ -343,7 +343,7 @@ export class LogDirectory {
       for (const entry of entries) offsets.set(`${entry.topic}-${entry.partition}`, entry.offset);
     } catch (error) {
       if (!(error instanceof CheckpointFormatError)) throw error;
-      if (name === logStartOffsetCheckpointName) throw new LogDirectoryError(`${path}: ${error.message}`);
+      if (name === logStartOffsetCheckpointFileName) throw new LogDirectoryError(`${path}: ${error.message}`);
       logger.warn("malformed checkpoint ignored", { file: path, problem: error.message });
     }
     return offsets;
@@ -423,7 +423,7 @@ export class LogDirectory {
     const isClean = this.#isClean || this.#untouched.size === 0;
     try {
       if (this.#failure === undefined && isClean)
-        await writeCleanShutdown(this.context.world.files, this.path, brokerEpoch);
+        await writeCleanShutdownFile(this.context.world.files, this.path, brokerEpoch);
     } catch (error) {
       // Without the file, the next start merely checks the logs.
       if (!(error instanceof FileSystemError)) throw error;

@@ -9,7 +9,13 @@ import { defaultCleanerConfig } from "../compaction/log-cleaner.ts";
 import { LogDirectoryError, readMetaProperties, writeMetaProperties } from "../files/meta-properties.ts";
 import type { PartitionLog } from "../partition-log.ts";
 import type { AppendResult, OffsetForTimestampResult, ReadResult } from "../partition-log-api.ts";
-import { type Batch, batchOf, collectingLogger, type LogLine, smallConfig } from "../test-log.ts";
+import {
+  buildTestBatch,
+  createCollectingLogger,
+  type LoggedMessage,
+  smallTestLogConfig,
+  type TestBatchOptions,
+} from "../test-log.ts";
 import type { LogDirectory } from "./log-directory.ts";
 import { LogStore, type LogStoreOptions } from "./log-store.ts";
 
@@ -18,14 +24,14 @@ const topicId = "kiRzcid2TNO3JShn3dDf-A";
 
 class TestStore {
   readonly simulation: Simulation;
-  readonly lines: LogLine[] = [];
+  readonly lines: LoggedMessage[] = [];
   readonly failed: string[] = [];
   world: World;
   readonly #directories: readonly string[];
   #store: LogStore | undefined;
 
   constructor(directories: readonly string[], seed = 1) {
-    this.simulation = createSimulation({ seed, logger: () => collectingLogger(this.lines) });
+    this.simulation = createSimulation({ seed, logger: () => createCollectingLogger(this.lines) });
     this.world = this.simulation.world("disk");
     this.#directories = directories;
   }
@@ -45,19 +51,19 @@ class TestStore {
       this.failed.push(`${directory.path}: ${error.code}`);
     };
     const directories = this.#directories;
-    const fixed = { directories, clusterId, nodeId: 1, configFor: () => smallConfig, pool, directoryFailed };
+    const fixed = { directories, clusterId, nodeId: 1, configFor: () => smallTestLogConfig, pool, directoryFailed };
     this.#store = await this.settle(LogStore.open(this.world, { ...fixed, ...options }));
     return this.#store;
   }
 
   create(topic: string, partition: number, directoryId?: string): Promise<PartitionLog> {
-    const options = { topic, topicId, partition, config: smallConfig };
+    const options = { topic, topicId, partition, config: smallTestLogConfig };
     return this.settle(this.store.create({ ...options, ...(directoryId !== undefined && { directoryId }) }));
   }
 
-  append(log: PartitionLog, value: string, producer: Partial<Batch> = {}): Promise<AppendResult> {
+  append(log: PartitionLog, value: string, producer: Partial<TestBatchOptions> = {}): Promise<AppendResult> {
     const request = {
-      records: batchOf({ values: [value], ...producer }),
+      records: buildTestBatch({ values: [value], ...producer }),
       owner: undefined,
       leaderEpoch: 0,
       origin: "client",
@@ -312,7 +318,7 @@ test("partitions are spread over the log directories, and only a failing directo
 test("partitions that are created concurrently are spread over the log directories", async () => {
   const t = new TestStore(["/one", "/two"]);
   const store = await t.open();
-  const options = { topic: "a", topicId, config: smallConfig };
+  const options = { topic: "a", topicId, config: smallTestLogConfig };
   const logs = await t.settle(Promise.all([0, 1, 2, 3].map((partition) => store.create({ ...options, partition }))));
   assert.deepStrictEqual(
     logs.map((log) => log.directory),
@@ -398,12 +404,12 @@ test("the log cleaner compacts automatically, checkpoints its progress and skips
   const t = new TestStore(["/data"]);
   const cleaner = { ...defaultCleanerConfig, backoffMs: 1000 };
   await t.open({ limits: { cleaner } });
-  const config = { ...smallConfig, segmentBytes: 1024, cleanupCompact: true, cleanupDelete: false };
+  const config = { ...smallTestLogConfig, segmentBytes: 1024, cleanupCompact: true, cleanupDelete: false };
   const logs: PartitionLog[] = [];
   for (const topic of ["good", "bad"]) {
     const log = await t.settle(t.store.create({ topic, topicId, partition: 0, config }));
     for (let index = 0; index < 50; index++) {
-      const records = batchOf({ values: [`v${index}`.padEnd(60, ".")], keys: [`k${index % 3}`] });
+      const records = buildTestBatch({ values: [`v${index}`.padEnd(60, ".")], keys: [`k${index % 3}`] });
       const append = { records, owner: undefined, leaderEpoch: 0, origin: "client" } as const;
       await t.settle(new Promise((resolve) => log.append(append, resolve)));
     }
@@ -458,7 +464,7 @@ test("a shutdown does not wait for a compaction that was about to start", async 
   const t = new TestStore(["/data"]);
   await t.open({ limits: { cleaner: { ...defaultCleanerConfig, backoffMs: 1000 } } });
   const log = await t.create("a", 0);
-  log.updateConfig({ ...smallConfig, cleanupCompact: true, cleanupDelete: false });
+  log.updateConfig({ ...smallTestLogConfig, cleanupCompact: true, cleanupDelete: false });
   for (let index = 0; index < 10; index++) await t.append(log, "x".repeat(900), { keys: ["k"] });
   log.updateHighWatermark(10);
   // The cleaner has selected the partition and makes its recovery point durable.
@@ -479,10 +485,10 @@ test("a change of the log cleaner's config ends its backoff", async () => {
   const t = new TestStore(["/data"]);
   const cleaner = { ...defaultCleanerConfig, backoffMs: 1_000_000 };
   await t.open({ limits: { cleaner } });
-  const config = { ...smallConfig, segmentBytes: 1024, cleanupCompact: true, cleanupDelete: false };
+  const config = { ...smallTestLogConfig, segmentBytes: 1024, cleanupCompact: true, cleanupDelete: false };
   const log = await t.settle(t.store.create({ topic: "good", topicId, partition: 0, config }));
   for (let index = 0; index < 50; index++) {
-    const records = batchOf({ values: [`v${index}`.padEnd(60, ".")], keys: [`k${index % 3}`] });
+    const records = buildTestBatch({ values: [`v${index}`.padEnd(60, ".")], keys: [`k${index % 3}`] });
     await t.settle(
       new Promise((resolve) => log.append({ records, owner: undefined, leaderEpoch: 0, origin: "client" }, resolve)),
     );
@@ -501,9 +507,9 @@ test("a change of the log cleaner's config ends its backoff", async () => {
 test("the log cleaner also enforces retention with cleanup.policy=compact,delete", async () => {
   const t = new TestStore(["/data"]);
   await t.open({ limits: { cleaner: { ...defaultCleanerConfig, backoffMs: 1000 } } });
-  const config = { ...smallConfig, cleanupCompact: true, cleanupDelete: true, retentionMs: 1000 };
+  const config = { ...smallTestLogConfig, cleanupCompact: true, cleanupDelete: true, retentionMs: 1000 };
   const log = await t.settle(t.store.create({ topic: "a", topicId, partition: 0, config }));
-  const records = batchOf({ values: ["old"], keys: ["k"], timestamp: 1 });
+  const records = buildTestBatch({ values: ["old"], keys: ["k"], timestamp: 1 });
   const append = { records, owner: undefined, leaderEpoch: 0, origin: "client" } as const;
   await t.settle(new Promise((resolve) => log.append(append, resolve)));
   log.updateHighWatermark(1);
@@ -591,7 +597,7 @@ test("a log without a topic id is assigned one once and keeps it", async () => {
 for (const isSlow of [false, true]) {
   test(`reads and timestamp searches complete while their partition is deleted${isSlow ? " (slow disk)" : ""}`, async () => {
     const t = new TestStore(["/data"]);
-    const config = { ...smallConfig, segmentBytes: 1 << 24, indexIntervalBytes: 1 << 24 };
+    const config = { ...smallTestLogConfig, segmentBytes: 1 << 24, indexIntervalBytes: 1 << 24 };
     // Nothing is cached in memory, so that reads use the disk.
     await t.open({ configFor: () => config, limits: { tailCacheBytesMax: 0 } });
     const log = await t.settle(t.store.create({ topic: "a", topicId, partition: 0, config }));

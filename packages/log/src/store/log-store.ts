@@ -7,29 +7,29 @@
 import assert from "node:assert";
 import { BoundedMap, type BufferPool, type FileSystemError, type Timer, type World } from "@samsa/env";
 import { AppendCoalescer } from "../appending/append-coalescer.ts";
-import { defaultScrubConfig, LogScrub, type ScrubConfig, type ScrubRound } from "../checking/log-scrub.ts";
+import { defaultScrubConfig, LogScrubber, type ScrubConfig, type ScrubRoundStatistics } from "../checking/log-scrub.ts";
 import type { DamagedBatch } from "../checking/scrub-partition.ts";
 import { type CleanerConfig, defaultCleanerConfig, LogCleaner } from "../compaction/log-cleaner.ts";
-import { FileCache } from "../files/file-cache.ts";
-import { partitionDirectoryName, remoteIndexCacheName, strayDirectoryName } from "../files/file-names.ts";
+import { OpenFileCache } from "../files/file-cache.ts";
+import { partitionDirectoryName, remoteIndexCacheDirectoryName, strayDirectoryName } from "../files/file-names.ts";
+import { statWithLatencyGuard } from "../files/latency-guarded-files.ts";
 import { LogDirectoryError } from "../files/meta-properties.ts";
-import { statWithLatencyGuard } from "../files/quick-files.ts";
 import type { LogConfig } from "../log-config.ts";
 import { DecompressionBudget } from "../long-work/decompression-budget.ts";
 import { forEachConcurrently } from "../long-work/for-each-concurrently.ts";
 import { TimeSlice } from "../long-work/time-slice.ts";
 import { recoverFutureLogs } from "../moving/future-logs.ts";
-import type { AssignDirectory } from "../moving/replica-move.ts";
-import { ReplicaMoves } from "../moving/replica-moves.ts";
+import type { DirectoryAssigner } from "../moving/replica-move.ts";
+import { ReplicaMover } from "../moving/replica-moves.ts";
 import { PartitionLog } from "../partition-log.ts";
-import { PartitionState } from "../partition-state.ts";
+import { PartitionLogState } from "../partition-state.ts";
 import { TailCache } from "../reading/tail-cache.ts";
 import { resolveDuplicateLogs } from "../recovery/duplicate-logs.ts";
 import { loadPartition } from "../recovery/load-partition.ts";
-import { PartitionRemoval, renameDeleted } from "../retention/partition-removal.ts";
+import { PartitionRemover, renameLogAsDeleted } from "../retention/partition-removal.ts";
 import { IndexCache } from "../segments/index-cache.ts";
 import { DiskMonitor, type DiskState } from "./disk-monitor.ts";
-import { LogDirectory, type SharedContext } from "./log-directory.ts";
+import { LogDirectory, type SharedStorageContext } from "./log-directory.ts";
 
 /** The most future partitions whose directory was chosen in advance; beyond it, the oldest is dropped. */
 const preferredMax = 10_000;
@@ -157,9 +157,9 @@ export class LogStore {
   readonly #timers = new Set<Timer>();
   readonly #background = new Set<Promise<void>>();
   readonly #cleaner: LogCleaner;
-  readonly #scrub: LogScrub;
-  readonly #removal: PartitionRemoval;
-  readonly #moves: ReplicaMoves;
+  readonly #scrub: LogScrubber;
+  readonly #removal: PartitionRemover;
+  readonly #moves: ReplicaMover;
   readonly #disks = new Map<LogDirectory, DiskMonitor>();
   /** The directory ids chosen in advance for partitions that do not exist yet, by name. */
   readonly #preferred = new BoundedMap<string, string>(preferredMax);
@@ -177,9 +177,9 @@ export class LogStore {
       for (const [name, log] of directory.partitions) this.#adopt(name, log, directory);
     }
     this.#cleaner = new LogCleaner(world, directories, limits.cleaner);
-    this.#scrub = new LogScrub(world, directories, limits.scrub, damageFound);
-    this.#removal = new PartitionRemoval(world);
-    this.#moves = new ReplicaMoves(world, {
+    this.#scrub = new LogScrubber(world, directories, limits.scrub, damageFound);
+    this.#removal = new PartitionRemover(world);
+    this.#moves = new ReplicaMover(world, {
       directories,
       removal: this.#removal,
       moved: (log, directory) => this.#partitions.set(log.name, { log, directory }),
@@ -207,10 +207,10 @@ export class LogStore {
    */
   static async open(world: World, options: LogStoreOptions): Promise<LogStore> {
     const limits = { ...defaultLogStoreLimits, ...options.limits };
-    const shared: SharedContext = {
+    const shared: SharedStorageContext = {
       world,
       pool: options.pool,
-      fileCache: new FileCache(world.files, limits),
+      fileCache: new OpenFileCache(world.files, limits),
       indexCache: new IndexCache({ bytesMax: limits.indexCacheBytesMax }),
       tailCache: new TailCache(options.pool, { bytesMax: limits.tailCacheBytesMax }),
       inflationBudget: new DecompressionBudget(world.clock),
@@ -263,7 +263,7 @@ export class LogStore {
   }
 
   /** The number of completed rounds of the scrub, and the result of the last one. */
-  get scrubbed(): { readonly rounds: number; readonly lastRound: ScrubRound } {
+  get scrubbed(): { readonly rounds: number; readonly lastRound: ScrubRoundStatistics } {
     return { rounds: this.#scrub.rounds, lastRound: this.#scrub.lastRound };
   }
 
@@ -334,7 +334,7 @@ export class LogStore {
       await files.makeDirectory(path);
       const found = { recoveryPoint: 0, logStartOffset: 0, highWatermark: 0, isClean: false };
       const loaded = await loadPartition(directory.context, { ...options, directory: path, ...found });
-      return new PartitionLog(new PartitionState(directory.context, loaded));
+      return new PartitionLog(new PartitionLogState(directory.context, loaded));
     } catch (error) {
       if (isNew) {
         await files.removeTree(path).catch((problem: unknown) => {
@@ -410,7 +410,7 @@ export class LogStore {
     this.#partitions.delete(name);
     directory.partitions.delete(name);
     await log.abandon();
-    return { log, directory, path: await renameDeleted(this.#world, log) };
+    return { log, directory, path: await renameLogAsDeleted(this.#world, log) };
   }
 
   /** The copies of partitions whose move is running or was interrupted. */
@@ -428,7 +428,7 @@ export class LogStore {
    * nothing else happens. Resolves when the move has started, or to false if the partition does not exist: it will then
    * be created there. Rejects with `FileSystemError`, or with `LogDirectoryError` while a directory is offline.
    */
-  move(topic: string, partition: number, target: LogDirectory, assign: AssignDirectory): Promise<boolean> {
+  move(topic: string, partition: number, target: LogDirectory, assign: DirectoryAssigner): Promise<boolean> {
     const name = partitionDirectoryName(topic, partition);
     return this.#change(name, async () => {
       if (this.#closed) return false;
@@ -459,7 +459,7 @@ export class LogStore {
   }
 
   /** Continues a move that a shutdown has interrupted. Does nothing if there is none. */
-  async resumeMove(topic: string, partition: number, assign: AssignDirectory): Promise<void> {
+  async resumeMove(topic: string, partition: number, assign: DirectoryAssigner): Promise<void> {
     const name = partitionDirectoryName(topic, partition);
     await this.#change(name, async () => {
       const placed = this.#partitions.get(name);
@@ -632,7 +632,7 @@ function sameEpoch([first = -1, ...others]: readonly number[]): number {
 async function markTiered({ files }: World, directories: readonly LogDirectory[]): Promise<void> {
   const first = directories.find(({ state }) => state === "online");
   if (first === undefined) return;
-  await files.makeDirectory(`${first.path}/${remoteIndexCacheName}`);
+  await files.makeDirectory(`${first.path}/${remoteIndexCacheDirectoryName}`);
   await files.syncDirectory(first.path);
 }
 
@@ -643,7 +643,7 @@ async function findTieredTopics(
   if (hasRemoteStorage === true && tieredTopics !== undefined) return tieredTopics();
   for (const path of directories) {
     if (tieredTopics === undefined) break;
-    const cache = await files.status(`${path}/${remoteIndexCacheName}`).catch(() => undefined);
+    const cache = await files.status(`${path}/${remoteIndexCacheDirectoryName}`).catch(() => undefined);
     if (cache !== undefined) return tieredTopics();
   }
   return () => false;

@@ -3,13 +3,13 @@
  * so would be everything in it.
  */
 import type { FileSystem } from "@samsa/env";
-import { parentOf } from "../files/file-names.ts";
+import { parentDirectoryOf } from "../files/file-names.ts";
 
 /** Does nothing if the directory exists. Rejects with `FileSystemError`. */
 export async function makeLogDirectory(files: FileSystem, path: string): Promise<void> {
   const parents: string[] = [];
-  for (let at = path; (await files.status(at)) === undefined; at = parentOf(at)) {
-    const parent = parentOf(at);
+  for (let at = path; (await files.status(at)) === undefined; at = parentDirectoryOf(at)) {
+    const parent = parentDirectoryOf(at);
     if (parent === at) break;
     parents.push(parent);
   }

@@ -5,21 +5,21 @@
 import {
   type AclOperation,
   type AclResourceType,
+  aclAllOperationsCode,
   aclOperation,
   aclPatternType,
   aclPermissionType,
   aclResourceType,
-  allOperations,
-  wildcard,
+  aclWildcard,
   wildcardPrincipal,
 } from "@samsa/protocol/acl-codes";
 import type { Acl, AclIndex } from "../image/acl-index.ts";
-import { isAddressRange, isInRange } from "./address-range.ts";
+import { isAddressInRange, isAddressRange } from "./address-range.ts";
 
 export interface AclRequest {
   /** For example `User:shop`. */
   readonly principal: string;
-  /** In the form that `hostAddress` returns. */
+  /** In the form that `normalizeHostAddress` returns. */
   readonly host: string;
   readonly operation: AclOperation;
   readonly resourceType: AclResourceType;
@@ -66,12 +66,12 @@ export function isAllowedOnAnyResource(index: AclIndex, question: AclRequest): b
   const namesOf = (patternType: number) =>
     new Set(own.filter((acl) => isDenied(acl) && acl.patternType === patternType).map((acl) => acl.resourceName));
   const [literal, prefixed] = [namesOf(aclPatternType.LITERAL), namesOf(aclPatternType.PREFIXED)];
-  if (literal.has(wildcard)) return false;
+  if (literal.has(aclWildcard)) return false;
   return own.some((acl) => {
     if (isDenied(acl)) return false;
     const { resourceName: name } = acl;
     const isLiteral = acl.patternType === aclPatternType.LITERAL;
-    if (isLiteral && name === wildcard) return true;
+    if (isLiteral && name === aclWildcard) return true;
     if (isLiteral && literal.has(name)) return false;
     return !hasPrefixIn(name, prefixed);
   });
@@ -84,11 +84,13 @@ function hasPrefixIn(name: string, prefixes: ReadonlySet<string>): boolean {
 
 function isFor(acl: Acl, { principal, host }: AclRequest): boolean {
   if (acl.principal !== principal && acl.principal !== wildcardPrincipal) return false;
-  return acl.host === wildcard || acl.host === host || (isAddressRange(acl.host) && isInRange(host, acl.host));
+  return (
+    acl.host === aclWildcard || acl.host === host || (isAddressRange(acl.host) && isAddressInRange(host, acl.host))
+  );
 }
 
 function names(acl: Acl, operation: number): boolean {
-  return acl.operation === operation || acl.operation === allOperations;
+  return acl.operation === operation || acl.operation === aclAllOperationsCode;
 }
 
 function implies(acl: Acl, operation: number): boolean {

@@ -1,8 +1,8 @@
 /** Matches ACLs against the filter of a DescribeAcls or DeleteAcls request. */
-import { aclAnyCode, aclPatternType, wildcard } from "@samsa/protocol/acl-codes";
+import { aclAnyCode, aclPatternType, aclWildcard } from "@samsa/protocol/acl-codes";
 import type { DeleteAclsRequestDeleteAclsFilter } from "@samsa/protocol/messages/delete-acls-request";
 import type { Acl } from "../image/acl-index.ts";
-import { hostAddress } from "./host-address.ts";
+import { normalizeHostAddress } from "./host-address.ts";
 
 /** Both requests have the same fields. */
 export type AclFilter = DeleteAclsRequestDeleteAclsFilter;
@@ -15,7 +15,7 @@ export function matchesAclFilter(filter: AclFilter, acl: Acl): boolean {
     matchesCode(filter.permissionType, acl.permissionType) &&
     (principal === null || principal === acl.principal) &&
     // Apache Kafka stores the host as it was written.
-    (host === null || host === acl.host || hostAddress(host) === acl.host) &&
+    (host === null || host === acl.host || normalizeHostAddress(host) === acl.host) &&
     matchesResource(filter, acl)
   );
 }
@@ -30,5 +30,5 @@ function matchesResource({ resourceNameFilter: name, patternTypeFilter: requeste
     return matchesCode(requested, patternType) && (name === null || name === resourceName);
   }
   if (name === null || name === resourceName) return true;
-  return patternType === aclPatternType.PREFIXED ? name.startsWith(resourceName) : resourceName === wildcard;
+  return patternType === aclPatternType.PREFIXED ? name.startsWith(resourceName) : resourceName === aclWildcard;
 }

@@ -3,27 +3,27 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { errorCode } from "@samsa/protocol";
 import {
+  aclAllOperationsCode,
   aclAnyCode,
   aclOperation,
   aclPatternType,
   aclPermissionType,
   aclResourceType,
-  allOperations,
 } from "@samsa/protocol/acl-codes";
-import { standardAuthorizer } from "../configuration/authorizer-settings.ts";
+import { standardAuthorizerClassName } from "../configuration/authorizer-settings.ts";
 import {
   bootstrapRecordsAtLevel,
+  type ControllerTestBed,
   committedImage,
-  createTestBed,
-  newRecords,
-  type TestBed,
+  createControllerTestBed,
+  trackAppendedRecords,
 } from "../controller/controller-test-bed.ts";
 import { MetadataDelta } from "../image/metadata-delta.ts";
-import { emptyImage, imageRecords } from "../image/metadata-image.ts";
+import { emptyMetadataImage, imageToRecords } from "../image/metadata-image.ts";
 import type { AclFilter } from "./acl-filter.ts";
 
 const context = { apiVersion: 3 };
-const withAuthorizer = { staticProperties: new Map([["authorizer.class.name", standardAuthorizer]]) };
+const withAuthorizer = { staticProperties: new Map([["authorizer.class.name", standardAuthorizerClassName]]) };
 
 const readOrders = {
   resourceType: aclResourceType.TOPIC as number,
@@ -46,14 +46,14 @@ const everything: AclFilter = {
   permissionType: aclAnyCode,
 };
 
-async function create(bed: TestBed, ...changes: readonly Partial<Creation>[]) {
+async function create(bed: ControllerTestBed, ...changes: readonly Partial<Creation>[]) {
   const creations = changes.map((each) => ({ ...readOrders, ...each }));
   const response = bed.controller.requests.createAcls({ creations }, context);
   bed.raft.commit();
   return (await response).results.map(({ errorCode: code, errorMessage }) => [code, errorMessage]);
 }
 
-async function remove(bed: TestBed, ...changes: readonly Partial<AclFilter>[]) {
+async function remove(bed: ControllerTestBed, ...changes: readonly Partial<AclFilter>[]) {
   const filters = changes.map((each) => ({ ...everything, ...each }));
   const response = bed.controller.requests.deleteAcls({ filters }, context);
   bed.raft.commit();
@@ -65,20 +65,20 @@ async function remove(bed: TestBed, ...changes: readonly Partial<AclFilter>[]) {
 const created = [errorCode.NONE, ""];
 
 test("CreateAcls records a repeated ACL once, and a snapshot restores it", async () => {
-  const bed = createTestBed(withAuthorizer);
-  const records = newRecords(bed);
+  const bed = createControllerTestBed(withAuthorizer);
+  const records = trackAppendedRecords(bed);
   assert.deepEqual(await create(bed, {}, {}, { host: "::1" }), [created, created, created]);
   assert.deepEqual(await create(bed, {}, { host: "0:0:0:0:0:0:0:1" }), [created, created]);
   assert.equal(records().length, 2);
   const image = committedImage(bed);
-  const delta = new MetadataDelta(emptyImage);
-  for (const record of imageRecords(image)) delta.replay(record);
+  const delta = new MetadataDelta(emptyMetadataImage);
+  for (const record of imageToRecords(image)) delta.replay(record);
   const again = delta.apply(image.provenance);
   assert.deepEqual([...again.security.accessControlEntries], [...image.security.accessControlEntries]);
 });
 
 test("CreateAcls rejects an invalid ACL with Kafka's message and creates the others", async () => {
-  const bed = createTestBed(withAuthorizer);
+  const bed = createControllerTestBed(withAuthorizer);
   const problems: readonly (readonly [Partial<Creation>, string])[] = [
     [{ resourceType: aclResourceType.CLUSTER }, "The only valid name for the CLUSTER resource is kafka-cluster"],
     [{ resourceName: "" }, "Invalid empty resource name"],
@@ -92,13 +92,13 @@ test("CreateAcls rejects an invalid ACL with Kafka's message and creates the oth
       "Could not parse principal from `shop` (no colon is present separating the principal type from the principal name)",
     ],
   ];
-  const responses = await create(bed, ...problems.map(([change]) => change), { operation: allOperations });
+  const responses = await create(bed, ...problems.map(([change]) => change), { operation: aclAllOperationsCode });
   assert.deepEqual(responses, [...problems.map(([, message]) => [errorCode.INVALID_REQUEST, message]), created]);
   assert.equal(committedImage(bed).security.accessControlEntries.size, 1);
 });
 
 test("DeleteAcls filters match by name, by pattern type and by MATCH", async () => {
-  const bed = createTestBed(withAuthorizer);
+  const bed = createControllerTestBed(withAuthorizer);
   const { LITERAL: literal, PREFIXED: prefixed, MATCH: match } = aclPatternType;
   const fill = () =>
     create(
@@ -132,7 +132,7 @@ test("DeleteAcls filters match by name, by pattern type and by MATCH", async () 
 });
 
 test("CreateAcls and DeleteAcls fail with SECURITY_DISABLED without an authorizer", async () => {
-  const bed = createTestBed();
+  const bed = createControllerTestBed();
   const disabled = "No Authorizer is configured.";
   assert.deepEqual(await create(bed, {}, {}), Array(2).fill([errorCode.SECURITY_DISABLED, disabled]));
   assert.deepEqual(await remove(bed, {}), [disabled]);
@@ -140,9 +140,12 @@ test("CreateAcls and DeleteAcls fail with SECURITY_DISABLED without an authorize
 
 test("an ACL's host may be a CIDR range from metadata.version 4.4-IV1 on", async () => {
   const range = { host: "10.0.0.0/8" };
-  const [[old] = []] = await create(createTestBed(withAuthorizer), range);
+  const [[old] = []] = await create(createControllerTestBed(withAuthorizer), range);
   assert.equal(old, errorCode.UNSUPPORTED_VERSION);
-  const bed = createTestBed({ ...withAuthorizer, bootstrapRecords: bootstrapRecordsAtLevel("metadata.version", 32) });
+  const bed = createControllerTestBed({
+    ...withAuthorizer,
+    bootstrapRecords: bootstrapRecordsAtLevel("metadata.version", 32),
+  });
   const [good, [bad] = []] = await create(bed, range, { host: "10.0.0.0/99" });
   assert.deepEqual([good, bad], [created, errorCode.INVALID_REQUEST]);
 });

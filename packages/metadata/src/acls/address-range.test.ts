@@ -1,7 +1,7 @@
 /** An address range contains the addresses with the same prefix, and none of the other address family. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { addressRangeProblem, isInRange } from "./address-range.ts";
+import { addressRangeError, isAddressInRange } from "./address-range.ts";
 
 test("an address is in a CIDR range if its prefix bits match", () => {
   const cases: readonly (readonly [range: string, inside: readonly string[], outside: readonly string[]])[] = [
@@ -12,16 +12,16 @@ test("an address is in a CIDR range if its prefix bits match", () => {
     ["2001:db8::/33", ["2001:db8:0:0:0:0:0:7"], ["2001:db8:8000:0:0:0:0:7", "10.0.0.7"]],
   ];
   for (const [range, inside, outside] of cases) {
-    assert.equal(addressRangeProblem(range), undefined, range);
-    for (const host of inside) assert(isInRange(host, range), `${host} in ${range}`);
-    for (const host of outside) assert(!isInRange(host, range), `${host} outside ${range}`);
+    assert.equal(addressRangeError(range), undefined, range);
+    for (const host of inside) assert(isAddressInRange(host, range), `${host} in ${range}`);
+    for (const host of outside) assert(!isAddressInRange(host, range), `${host} outside ${range}`);
   }
 });
 
 test("an invalid CIDR range is reported, and a single address is accepted", () => {
   for (const text of ["10.0.0.0/33", "10.0.0/8", "/8", "10.0.0.0/", "10.0.0.0/8/9", "10.0.0.0/-1", "::/129", "a/8"]) {
-    assert.match(addressRangeProblem(text) ?? "", /^Invalid CIDR notation '/, text);
-    assert(!isInRange("10.0.0.0", text));
+    assert.match(addressRangeError(text) ?? "", /^Invalid CIDR notation '/, text);
+    assert(!isAddressInRange("10.0.0.0", text));
   }
-  assert.equal(addressRangeProblem("10.0.0.7"), undefined);
+  assert.equal(addressRangeError("10.0.0.7"), undefined);
 });

@@ -1,43 +1,43 @@
 /** CreateAcls: adds ACLs. Those that exist already are left unchanged. */
 import { errorCode, randomUuid } from "@samsa/protocol";
 import {
+  aclAllOperationsCode,
   aclAnyCode,
+  aclClusterResourceName,
   aclOperation,
   aclPatternType,
   aclPermissionType,
   aclResourceType,
-  allOperations,
-  clusterName,
 } from "@samsa/protocol/acl-codes";
 import type { CreateAclsRequest, CreateAclsRequestAclCreation } from "@samsa/protocol/messages/create-acls-request";
 import type { CreateAclsResponse } from "@samsa/protocol/messages/create-acls-response";
-import { authorizerSettings } from "../configuration/authorizer-settings.ts";
+import { readAuthorizerSettings } from "../configuration/authorizer-settings.ts";
 import { cidrAclMetadataLevel } from "../features/feature-levels.ts";
 import type { Acl } from "../image/acl-index.ts";
 import { metadataVersionFeature } from "../image/features-image.ts";
 import {
   type ApiError,
-  type ControlOperation,
-  type ControlState,
+  type ControllerOperation,
+  type ControllerState,
   recordsPerRequestMax,
   recordsTooLargeError,
 } from "../operation/control-operation.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
-import { addressRangeProblem, isAddressRange } from "./address-range.ts";
-import { hostAddress } from "./host-address.ts";
+import { addressRangeError, isAddressRange } from "./address-range.ts";
+import { normalizeHostAddress } from "./host-address.ts";
 
-export const securityDisabled: ApiError = {
+export const securityDisabledError: ApiError = {
   code: errorCode.SECURITY_DISABLED,
   message: "No Authorizer is configured.",
 };
 
 const resourceTypes: ReadonlySet<number> = new Set(Object.values(aclResourceType));
-const operations: ReadonlySet<number> = new Set([allOperations, ...Object.values(aclOperation)]);
+const operations: ReadonlySet<number> = new Set([aclAllOperationsCode, ...Object.values(aclOperation)]);
 
-export const createAcls: ControlOperation<CreateAclsRequest, CreateAclsResponse> = {
+export const createAcls: ControllerOperation<CreateAclsRequest, CreateAclsResponse> = {
   handle(state, request) {
-    if (authorizerSettings(state.config.staticProperties) === undefined)
-      return { records: [], response: refuse(request, securityDisabled) };
+    if (readAuthorizerSettings(state.config.staticProperties) === undefined)
+      return { records: [], response: refuse(request, securityDisabledError) };
     const metadataVersion = state.image.features.level(metadataVersionFeature);
     const errors = request.creations.map((creation) => creationError(creation, metadataVersion));
     const requested = request.creations.filter((_, index) => errors[index] === undefined).map(aclOf);
@@ -61,10 +61,10 @@ function result(error: ApiError | undefined) {
 }
 
 function aclOf({ resourcePatternType, ...creation }: CreateAclsRequestAclCreation): Acl {
-  return { ...creation, patternType: resourcePatternType, host: hostAddress(creation.host) };
+  return { ...creation, patternType: resourcePatternType, host: normalizeHostAddress(creation.host) };
 }
 
-function aclRecord({ image, random }: ControlState, acl: Acl): MetadataRecord {
+function aclRecord({ image, random }: ControllerState, acl: Acl): MetadataRecord {
   let id = randomUuid(random.bytes(16));
   while (image.security.accessControlEntries.has(id)) id = randomUuid(random.bytes(16));
   return { type: "AccessControlEntryRecord", version: 0, message: { id, ...acl } };
@@ -78,14 +78,14 @@ function creationError(creation: CreateAclsRequestAclCreation, metadataVersion: 
     const reason = "CIDR-based ACL host patterns require metadata version 4.4-IV1 or higher.";
     return { code: errorCode.UNSUPPORTED_VERSION, message: reason };
   }
-  const message = problem ?? addressRangeProblem(creation.host);
+  const message = problem ?? addressRangeError(creation.host);
   return message === undefined ? undefined : { code: errorCode.INVALID_REQUEST, message };
 }
 
 function creationProblem(creation: CreateAclsRequestAclCreation): string | undefined {
   const { resourceType, resourceName, resourcePatternType: patternType, principal } = creation;
-  if (resourceType === aclResourceType.CLUSTER && resourceName !== clusterName)
-    return `The only valid name for the CLUSTER resource is ${clusterName}`;
+  if (resourceType === aclResourceType.CLUSTER && resourceName !== aclClusterResourceName)
+    return `The only valid name for the CLUSTER resource is ${aclClusterResourceName}`;
   if (resourceName === "") return "Invalid empty resource name";
   if (!resourceTypes.has(resourceType)) return `Invalid resourceType ${nameOf(resourceType)}`;
   if (patternType !== aclPatternType.LITERAL && patternType !== aclPatternType.PREFIXED)

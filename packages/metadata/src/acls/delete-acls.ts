@@ -1,27 +1,27 @@
 /** DeleteAcls: deletes every ACL that matches one of the filters. A filter that matches too many deletes none. */
 import { errorCode } from "@samsa/protocol";
 import {
+  aclAllOperationsCode,
   aclAnyCode,
   aclOperation,
   aclPatternType,
   aclPermissionType,
   aclResourceType,
-  allOperations,
 } from "@samsa/protocol/acl-codes";
 import type { DeleteAclsRequest } from "@samsa/protocol/messages/delete-acls-request";
 import type {
   DeleteAclsResponse,
   DeleteAclsResponseDeleteAclsFilterResult,
 } from "@samsa/protocol/messages/delete-acls-response";
-import { authorizerSettings } from "../configuration/authorizer-settings.ts";
-import { type ApiError, type ControlOperation, recordsPerRequestMax } from "../operation/control-operation.ts";
+import { readAuthorizerSettings } from "../configuration/authorizer-settings.ts";
+import { type ApiError, type ControllerOperation, recordsPerRequestMax } from "../operation/control-operation.ts";
 import { type AclFilter, matchesAclFilter } from "./acl-filter.ts";
-import { securityDisabled } from "./create-acls.ts";
+import { securityDisabledError } from "./create-acls.ts";
 
-export const deleteAcls: ControlOperation<DeleteAclsRequest, DeleteAclsResponse> = {
+export const deleteAcls: ControllerOperation<DeleteAclsRequest, DeleteAclsResponse> = {
   handle(state, request) {
-    if (authorizerSettings(state.config.staticProperties) === undefined)
-      return { records: [], response: refuse(request, securityDisabled) };
+    if (readAuthorizerSettings(state.config.staticProperties) === undefined)
+      return { records: [], response: refuse(request, securityDisabledError) };
     const acls = [...state.image.security.accessControlEntries.values()];
     const deleted = new Set<string>();
     const filterResults = request.filters.map((filter) => {
@@ -55,7 +55,11 @@ function refusal({ code, message }: ApiError): DeleteAclsResponseDeleteAclsFilte
 
 const knownResourceTypes: ReadonlySet<number> = new Set([aclAnyCode, ...Object.values(aclResourceType)]);
 const knownPatternTypes: ReadonlySet<number> = new Set([aclAnyCode, ...Object.values(aclPatternType)]);
-const knownOperations: ReadonlySet<number> = new Set([aclAnyCode, allOperations, ...Object.values(aclOperation)]);
+const knownOperations: ReadonlySet<number> = new Set([
+  aclAnyCode,
+  aclAllOperationsCode,
+  ...Object.values(aclOperation),
+]);
 const knownPermissions: ReadonlySet<number> = new Set([aclAnyCode, ...Object.values(aclPermissionType)]);
 
 /** Returns why the filter is invalid, or undefined if it is valid. */

@@ -1,10 +1,15 @@
 /**
  * Explains whether a user may perform an operation, and which ACL decides it. The result is the same as on the brokers.
  */
-import { type AclOperation, type AclResourceType, clusterName, wildcard } from "@samsa/protocol/acl-codes";
+import {
+  type AclOperation,
+  type AclResourceType,
+  aclClusterResourceName,
+  aclWildcard,
+} from "@samsa/protocol/acl-codes";
 import { AclIndex } from "../image/acl-index.ts";
 import { decideByAcls } from "./acl-decision.ts";
-import { hostAddress } from "./host-address.ts";
+import { normalizeHostAddress } from "./host-address.ts";
 import { type AclWithEnumNames, aclFromNames } from "./named-acl.ts";
 
 interface Resource {
@@ -33,11 +38,11 @@ export interface AccessExplanation extends AccessDecision {
 }
 
 /** Returns the resources whose ACLs `explainAccess` needs. */
-export function resourcesToCheck({ operation, resourceType, resourceName }: AccessQuery): readonly Resource[] {
+export function resourcesForAccessQuery({ operation, resourceType, resourceName }: AccessQuery): readonly Resource[] {
   const resource = { resourceType, resourceName };
   // CREATE on the cluster also allows creating any topic.
   return operation === "CREATE" && resourceType === "TOPIC"
-    ? [resource, { resourceType: "CLUSTER", resourceName: clusterName }]
+    ? [resource, { resourceType: "CLUSTER", resourceName: aclClusterResourceName }]
     : [resource];
 }
 
@@ -47,14 +52,14 @@ export function explainAccess(covering: readonly AclWithEnumNames[], question: A
   const byNumbers = new Map(covering.map((acl) => [aclFromNames(acl), acl]));
   const index = AclIndex.empty.withChanges({ added: byNumbers.keys() });
   const decide = (host: string): AccessDecision => {
-    const decisions = resourcesToCheck(question).map(({ resourceType, resourceName }) =>
+    const decisions = resourcesForAccessQuery(question).map(({ resourceType, resourceName }) =>
       decideByAcls(index, { principal, host, operation, resourceType }, resourceName),
     );
     const decision = decisions.find(({ isAllowed }) => isAllowed === true) ?? decisions[0];
     const rule = decision?.acl === undefined ? null : (byNumbers.get(decision.acl) ?? null);
     return { host, isAllowed: decision?.isAllowed ?? null, rule };
   };
-  const decision = decide(hostAddress(question.host ?? wildcard));
+  const decision = decide(normalizeHostAddress(question.host ?? aclWildcard));
   const others = question.host === undefined ? new Set(covering.map(({ host }) => host)) : [];
   return {
     ...decision,

@@ -1,7 +1,7 @@
 /** Addresses are formatted as Java does, since existing ACLs use that form. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { hostAddress } from "./host-address.ts";
+import { normalizeHostAddress } from "./host-address.ts";
 
 test("an IP address is normalized, and other text is unchanged", () => {
   const forms: Readonly<Record<string, string>> = {
@@ -15,7 +15,7 @@ test("an IP address is normalized, and other text is unchanged", () => {
     "2001:0DB8::7": "2001:db8:0:0:0:0:0:7",
     "fe80::1:2%eth0": "fe80:0:0:0:0:0:1:2",
   };
-  for (const [text, address] of Object.entries(forms)) assert.equal(hostAddress(text), address, text);
+  for (const [text, address] of Object.entries(forms)) assert.equal(normalizeHostAddress(text), address, text);
   for (const text of [
     "*",
     "",
@@ -28,5 +28,5 @@ test("an IP address is normalized, and other text is unchanged", () => {
     "12345::",
     "1:2:3:4:5:6:7::8:9",
   ])
-    assert.equal(hostAddress(text), text);
+    assert.equal(normalizeHostAddress(text), text);
 });

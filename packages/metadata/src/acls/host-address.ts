@@ -8,19 +8,19 @@ const v6Bytes = 16;
 const v4MappedPrefix = Buffer.from("00000000000000000000ffff", "hex");
 
 /** Returns text that is not an address unchanged, such as `*` or the name of a simulated host. */
-export function hostAddress(text: string): string {
-  const bytes = hostBytes(text);
-  return (bytes && hostAddressOf(bytes)) ?? text;
+export function normalizeHostAddress(text: string): string {
+  const bytes = hostAddressToBytes(text);
+  return (bytes && hostAddressFromBytes(bytes)) ?? text;
 }
 
 /** Returns the address as 4 or 16 bytes, or undefined if the text is not an address. */
-export function hostBytes(text: string): Buffer | undefined {
+export function hostAddressToBytes(text: string): Buffer | undefined {
   const bytes = v4BytesOf(text) ?? v6BytesOf(text);
   return bytes !== undefined && isV4Mapped(bytes) ? bytes.subarray(v4MappedPrefix.length) : bytes;
 }
 
 /** Returns undefined if the bytes are not an address. */
-export function hostAddressOf(bytes: Buffer): string | undefined {
+export function hostAddressFromBytes(bytes: Buffer): string | undefined {
   if (bytes.length === v4Bytes) return bytes.join(".");
   if (bytes.length !== v6Bytes) return undefined;
   if (isV4Mapped(bytes)) return bytes.subarray(v4MappedPrefix.length).join(".");

@@ -6,7 +6,7 @@ export {
   type AccessExplanation,
   type AccessQuery,
   explainAccess,
-  resourcesToCheck,
+  resourcesForAccessQuery,
 } from "./explain-access.ts";
-export { hostAddress, hostAddressOf, hostBytes } from "./host-address.ts";
+export { hostAddressFromBytes, hostAddressToBytes, normalizeHostAddress } from "./host-address.ts";
 export { type AclWithEnumNames, aclFromNames } from "./named-acl.ts";

@@ -2,11 +2,11 @@
 import {
   type AclOperation,
   type AclResourceType,
+  aclAllOperationsCode,
   aclOperation,
   aclPatternType,
   aclPermissionType,
   aclResourceType,
-  allOperations,
 } from "@samsa/protocol/acl-codes";
 import type { Acl } from "../image/acl-index.ts";
 
@@ -27,7 +27,7 @@ export function aclFromNames(acl: AclWithEnumNames): Acl {
     patternType: aclPatternType[acl.patternType],
     principal: acl.principal,
     host: acl.host,
-    operation: acl.operation === "ALL" ? allOperations : aclOperation[acl.operation],
+    operation: acl.operation === "ALL" ? aclAllOperationsCode : aclOperation[acl.operation],
     permissionType: aclPermissionType[acl.permissionType],
   };
 }

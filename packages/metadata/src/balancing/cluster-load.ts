@@ -8,7 +8,7 @@ export interface DiskSpace {
 export interface BrokerLoad {
   readonly id: number;
   readonly rack: string | null;
-  /** See `machineOf`. */
+  /** See `machineNameOfEndpoints`. */
   readonly machine: string;
   readonly isOnline: boolean;
   /** It gets no new replicas. */

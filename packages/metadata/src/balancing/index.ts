@@ -4,10 +4,10 @@ export {
   balancerBatchKey,
   balancerEnableKey,
   balancerKeys,
-  balancerSettings,
   isBalancerKey,
+  readBalancerSettings,
 } from "../configuration/keys/balancer-keys.ts";
-export { machineOf } from "../replicas/machine.ts";
+export { machineNameOfEndpoints } from "../replicas/machine.ts";
 export { type BalancerBatch, isMoveInProgress, parseBalancerBatch, type ThrottleSetting } from "./balancer-batch.ts";
 export {
   brokersPausingBalancer,
@@ -15,11 +15,11 @@ export {
   type PartitionLoad,
 } from "./cluster-load.ts";
 export {
-  type BrokerReport,
-  type DirectoryReport,
+  type BrokerLoadReport,
+  type DirectoryLoadReport,
   type MeasuredLoad,
-  measureLoad,
-  type PartitionState,
+  measureClusterLoad,
+  type UnmeasuredPartition,
 } from "./measure-load.ts";
 export { type BlockedMove, planBalance } from "./plan-balance.ts";
 export type { PartitionMove } from "./planned-cluster.ts";

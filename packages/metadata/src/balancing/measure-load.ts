@@ -6,18 +6,18 @@ interface Partition {
   readonly partition: number;
 }
 
-export interface DirectoryReport extends DiskSpace {
+export interface DirectoryLoadReport extends DiskSpace {
   readonly isCordoned: boolean;
   readonly replicas: readonly (Partition & { readonly sizeInBytes: number })[];
 }
 
-export interface BrokerReport
+export interface BrokerLoadReport
   extends Pick<BrokerLoad, "id" | "rack" | "machine" | "hasRemoteStorage" | "writesTables"> {
   /** The online directories; undefined if the broker is fenced or has not responded. */
-  readonly directories: readonly DirectoryReport[] | undefined;
+  readonly directories: readonly DirectoryLoadReport[] | undefined;
 }
 
-export type PartitionState = Omit<PartitionLoad, "bytes" | "peakBytes" | "bytesPerSecond">;
+export type UnmeasuredPartition = Omit<PartitionLoad, "bytes" | "peakBytes" | "bytesPerSecond">;
 
 export interface MeasuredLoad extends ClusterLoad {
   /** The bytes that the broker's replica has yet to copy. */
@@ -25,7 +25,10 @@ export interface MeasuredLoad extends ClusterLoad {
 }
 
 /** The result has no traffic, which needs two measurements. Space that replicas have yet to fill counts as used. */
-export function measureLoad(reports: readonly BrokerReport[], states: readonly PartitionState[]): MeasuredLoad {
+export function measureClusterLoad(
+  reports: readonly BrokerLoadReport[],
+  states: readonly UnmeasuredPartition[],
+): MeasuredLoad {
   const nameOf = ({ topic, partition }: Partition) => `${topic}-${partition}`;
   const sizes = new Map<string, Map<number, number>>();
   for (const { id, directories = [] } of reports)

@@ -6,8 +6,9 @@
  * partition into one rack or onto one machine, or a table's replica on a broker without tables; no move uses the
  * reserve of a disk.
  */
+
+import { balanceLoadDimension } from "./balance-load-dimension.ts";
 import type { BrokerLoad, ClusterLoad } from "./cluster-load.ts";
-import { levelLoad } from "./level-load.ts";
 import { type PartitionMove, PlannedCluster, type PlannedPartition } from "./planned-cluster.ts";
 
 export interface BalanceOptions {
@@ -158,7 +159,7 @@ function mayCopy(cluster: PlannedCluster, partition: PlannedPartition, from: num
 /** Large and small partitions are separate loads. Otherwise one large partition would displace all empty ones. */
 function levelReplicas(cluster: PlannedCluster, countTolerance: number): void {
   for (const isLarge of [true, false])
-    levelLoad(cluster, {
+    balanceLoadDimension(cluster, {
       partitions: cluster.partitions.filter((each) => cluster.isLarge(each) === isLarge),
       weightOf: ({ peakBytes }) => (isLarge ? peakBytes : 1),
       brokersOf: ({ planned }) => planned,
@@ -170,7 +171,7 @@ function levelReplicas(cluster: PlannedCluster, countTolerance: number): void {
 
 function levelLeaders(cluster: PlannedCluster, countTolerance: number): void {
   for (const isBusy of [true, false])
-    levelLoad(cluster, {
+    balanceLoadDimension(cluster, {
       partitions: cluster.partitions.filter(({ bytesPerSecond }) => bytesPerSecond >= busyBytesPerSecondMin === isBusy),
       weightOf: ({ bytesPerSecond }) => (isBusy ? bytesPerSecond : 1),
       brokersOf: ({ planned }) => planned.slice(0, 1),

@@ -3,16 +3,16 @@
  * partition changes that follow.
  */
 import type { BrokerRegistrationChangeRecord } from "@samsa/protocol/messages/broker-registration-change-record";
-import { type BrokerRegistration, registrationChange } from "../image/cluster-image.ts";
-import { directoryOf } from "../image/partition-image.ts";
-import type { ControlState } from "../operation/control-operation.ts";
+import { type BrokerRegistration, registrationChangeCode } from "../image/cluster-image.ts";
+import { directoryIdOfReplica } from "../image/partition-image.ts";
+import type { ControllerState } from "../operation/control-operation.ts";
 import { electionRecords, isInIsr, isLeaderless } from "../partitions/partition-elections.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
 
-export function fenceRecords(state: ControlState, broker: BrokerRegistration): MetadataRecord[] {
+export function brokerFencingRecords(state: ControllerState, broker: BrokerRegistration): MetadataRecord[] {
   return [
     ...electionRecords(state, { remove: broker.id }, isInIsr(broker.id)),
-    registrationRecord(broker, 0, { fenced: registrationChange.fence }),
+    registrationRecord(broker, 0, { fenced: registrationChangeCode.fence }),
   ];
 }
 
@@ -25,19 +25,19 @@ export function unchangedRegistrationRecord(broker: BrokerRegistration): Metadat
  * `offlineDirectories`: reported by the same heartbeat, so not in the image yet. The broker's replicas in them cannot
  * become leaders.
  */
-export function unfenceRecords(
-  state: ControlState,
+export function brokerUnfencingRecords(
+  state: ControllerState,
   broker: BrokerRegistration,
   offlineDirectories: readonly string[],
 ): MetadataRecord[] {
   return [
-    registrationRecord(broker, 0, { fenced: registrationChange.unfence }),
+    registrationRecord(broker, 0, { fenced: registrationChangeCode.unfence }),
     ...electionRecords(state, { add: broker.id, offlineDirectories }, isLeaderless),
   ];
 }
 
-export function controlledShutdownRecords(state: ControlState, broker: BrokerRegistration): MetadataRecord[] {
-  const begin = registrationRecord(broker, 1, { inControlledShutdown: registrationChange.inControlledShutdown });
+export function controlledShutdownRecords(state: ControllerState, broker: BrokerRegistration): MetadataRecord[] {
+  const begin = registrationRecord(broker, 1, { inControlledShutdown: registrationChangeCode.inControlledShutdown });
   return [
     ...(broker.inControlledShutdown ? [] : [begin]),
     ...electionRecords(state, { remove: broker.id }, isInIsr(broker.id)),
@@ -49,7 +49,7 @@ export function controlledShutdownRecords(state: ControlState, broker: BrokerReg
  * registration keeps the remaining directories.
  */
 export function offlineDirectoryRecords(
-  state: ControlState,
+  state: ControllerState,
   broker: BrokerRegistration,
   offline: readonly string[],
 ): MetadataRecord[] {
@@ -63,7 +63,7 @@ export function offlineDirectoryRecords(
     ...electionRecords(
       state,
       { remove: broker.id },
-      (partition) => isThere(partition) && newlyOffline.includes(directoryOf(partition, broker.id) ?? ""),
+      (partition) => isThere(partition) && newlyOffline.includes(directoryIdOfReplica(partition, broker.id) ?? ""),
     ),
     ...registration,
   ];
@@ -74,7 +74,7 @@ export function offlineDirectoryRecords(
  * include them.
  */
 export function cordonedDirectoryRecords(
-  state: ControlState,
+  state: ControllerState,
   broker: BrokerRegistration,
   cordoned: readonly string[] | null,
 ): MetadataRecord[] {
@@ -96,8 +96,8 @@ function registrationRecord(
     message: {
       brokerId: broker.id,
       brokerEpoch: broker.epoch,
-      fenced: registrationChange.none,
-      inControlledShutdown: registrationChange.none,
+      fenced: registrationChangeCode.none,
+      inControlledShutdown: registrationChangeCode.none,
       logDirs: [],
       cordonedLogDirs: null,
       ...change,

@@ -7,23 +7,23 @@ import { errorCode, type Int64 } from "@samsa/protocol";
 import type { BrokerHeartbeatRequest } from "@samsa/protocol/messages/broker-heartbeat-request";
 import type { BrokerHeartbeatResponse } from "@samsa/protocol/messages/broker-heartbeat-response";
 import type { BrokerRegistration } from "../image/cluster-image.ts";
-import { staleBrokerEpoch } from "../operation/broker-epoch.ts";
-import type { ApiError, ControlOperation, ControlState } from "../operation/control-operation.ts";
+import { staleBrokerEpochError } from "../operation/broker-epoch.ts";
+import type { ApiError, ControllerOperation, ControllerState } from "../operation/control-operation.ts";
 import { leadsAnyPartition } from "../partitions/partition-elections.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
 import {
+  brokerFencingRecords,
+  brokerUnfencingRecords,
   controlledShutdownRecords,
   cordonedDirectoryRecords,
-  fenceRecords,
   offlineDirectoryRecords,
-  unfenceRecords,
 } from "./broker-fencing.ts";
 import type { BrokerState } from "./broker-heartbeats.ts";
 
-export const brokerHeartbeat: ControlOperation<BrokerHeartbeatRequest, BrokerHeartbeatResponse> = {
+export const brokerHeartbeat: ControllerOperation<BrokerHeartbeatRequest, BrokerHeartbeatResponse> = {
   handle(state, request) {
     const { brokerId } = request;
-    const stale = staleBrokerEpoch(state.image.cluster, brokerId, request.brokerEpoch);
+    const stale = staleBrokerEpochError(state.image.cluster, brokerId, request.brokerEpoch);
     if (stale !== undefined) return { records: [], response: refuse(stale) };
     const broker = state.image.cluster.broker(brokerId);
     assert(broker !== undefined, "a broker with a valid epoch must be registered");
@@ -59,16 +59,16 @@ export const brokerHeartbeat: ControlOperation<BrokerHeartbeatRequest, BrokerHea
 };
 
 function transitionRecords(
-  state: ControlState,
+  state: ControllerState,
   broker: BrokerRegistration,
   { next, offlineDirectories }: { next: BrokerState; offlineDirectories: readonly string[] },
 ): MetadataRecord[] {
   switch (next) {
     case "fenced":
     case "shutdown-now":
-      return fenceRecords(state, broker);
+      return brokerFencingRecords(state, broker);
     case "unfenced":
-      return unfenceRecords(state, broker, offlineDirectories);
+      return brokerUnfencingRecords(state, broker, offlineDirectories);
     case "controlled-shutdown":
       return controlledShutdownRecords(state, broker);
   }

@@ -22,14 +22,14 @@ interface TrackedBroker {
 export type BrokerState = "fenced" | "unfenced" | "controlled-shutdown" | "shutdown-now";
 
 /** The fields of a heartbeat that determine the broker's next state. */
-export interface HeartbeatRequest {
+export interface BrokerHeartbeatFields {
   readonly brokerId: number;
   readonly currentMetadataOffset: number;
   readonly wantFence: boolean;
   readonly wantShutDown: boolean;
 }
 
-export class BrokerHeartbeats {
+export class BrokerHeartbeatTracker {
   readonly #brokers = new Map<number, TrackedBroker>();
   readonly #registrationOffsets = new Map<number, number>();
   readonly #sessionTimeoutMs: number;
@@ -169,7 +169,10 @@ export class BrokerHeartbeats {
   }
 
   /** The broker's state machine (KIP-631): its current state, and the next one for this heartbeat. */
-  nextState(request: HeartbeatRequest, hasLeaderships: () => boolean): { current: BrokerState; next: BrokerState } {
+  nextState(
+    request: BrokerHeartbeatFields,
+    hasLeaderships: () => boolean,
+  ): { current: BrokerState; next: BrokerState } {
     const broker = this.#tracked(request.brokerId);
     if (broker.controlledShutdownOffset !== undefined) {
       const mayGo = !hasLeaderships() && broker.controlledShutdownOffset <= this.#lowestActiveOffset();

@@ -18,8 +18,8 @@ import type { ControllerRegistrationResponse } from "@samsa/protocol/messages/co
 import { kraftVersionFeature } from "../features/feature-levels.ts";
 import { type BrokerRegistration, registerBrokerRecord, registerControllerRecord } from "../image/cluster-image.ts";
 import { metadataVersionFeature } from "../image/features-image.ts";
-import { lostDirectory, migratingDirectory, unassignedDirectory } from "../image/partition-image.ts";
-import type { ApiError, ControlOperation, ControlState } from "../operation/control-operation.ts";
+import { lostDirectoryId, migratingDirectoryId, unassignedDirectoryId } from "../image/partition-image.ts";
+import type { ApiError, ControllerOperation, ControllerState } from "../operation/control-operation.ts";
 import { electionRecords, isInIsr, isInIsrOrElr } from "../partitions/partition-elections.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
 
@@ -28,7 +28,7 @@ export interface BrokerRegistrationResult extends BrokerRegistrationResponse {
   readonly errorMessage?: string | null;
 }
 
-export const registerBroker: ControlOperation<BrokerRegistrationRequest, BrokerRegistrationResult> = {
+export const registerBroker: ControllerOperation<BrokerRegistrationRequest, BrokerRegistrationResult> = {
   handle(state, request, context) {
     const error =
       disklessError(state, request.brokerId) ??
@@ -64,7 +64,7 @@ export const registerBroker: ControlOperation<BrokerRegistrationRequest, BrokerR
   refuse: (_request, error) => refuse(error),
 };
 
-export const registerController: ControlOperation<ControllerRegistrationRequest, ControllerRegistrationResponse> = {
+export const registerController: ControllerOperation<ControllerRegistrationRequest, ControllerRegistrationResponse> = {
   handle(state, request) {
     const error = disklessError(state, request.controllerId);
     if (error !== undefined) return { records: [], response: registerController.refuse(request, error) };
@@ -83,18 +83,18 @@ export const registerController: ControlOperation<ControllerRegistrationRequest,
 /**
  * A new incarnation leads nothing yet. After an unclean shutdown it may have lost records, so it also leaves the ISR.
  */
-function newIncarnationRecords(state: ControlState, brokerId: number, clean: boolean): MetadataRecord[] {
+function newIncarnationRecords(state: ControllerState, brokerId: number, clean: boolean): MetadataRecord[] {
   return clean
     ? electionRecords(state, { remove: brokerId }, isInIsr(brokerId))
     : electionRecords(state, { uncleanShutdown: brokerId }, isInIsrOrElr(brokerId));
 }
 
-function disklessError({ config }: ControlState, nodeId: number): ApiError | undefined {
+function disklessError({ config }: ControllerState, nodeId: number): ApiError | undefined {
   if (config.isDiskless !== true || nodeId === config.nodeId) return undefined;
   return { code: errorCode.INVALID_REGISTRATION, message: "No other node can join the cluster of a diskless node." };
 }
 
-function identityError(state: ControlState, request: BrokerRegistrationRequest): ApiError | undefined {
+function identityError(state: ControllerState, request: BrokerRegistrationRequest): ApiError | undefined {
   if (request.clusterId !== state.config.clusterId) {
     return {
       code: errorCode.INCONSISTENT_CLUSTER_ID,
@@ -113,14 +113,14 @@ function identityError(state: ControlState, request: BrokerRegistrationRequest):
   };
 }
 
-function directoryError(state: ControlState, request: BrokerRegistrationRequest): ApiError | undefined {
+function directoryError(state: ControllerState, request: BrokerRegistrationRequest): ApiError | undefined {
   if (request.isMigratingZkBroker) {
     return {
       code: errorCode.BROKER_ID_NOT_REGISTERED,
       message: "Controller does not support registering ZK brokers.",
     };
   }
-  const reserved = [zeroUuid, migratingDirectory, unassignedDirectory, lostDirectory];
+  const reserved = [zeroUuid, migratingDirectoryId, unassignedDirectoryId, lostDirectoryId];
   const invalid = (message: string) => ({ code: errorCode.INVALID_REGISTRATION, message });
   if (request.logDirs.length === 0) return invalid("No directories specified in request");
   if (request.logDirs.some((each) => reserved.includes(each))) return invalid("Reserved directory ID in request");
@@ -134,7 +134,7 @@ function directoryError(state: ControlState, request: BrokerRegistrationRequest)
 }
 
 /** The broker must support every finalized level. A feature that it does not name is supported at level 0 only. */
-function featureError(state: ControlState, request: BrokerRegistrationRequest): ApiError | undefined {
+function featureError(state: ControllerState, request: BrokerRegistrationRequest): ApiError | undefined {
   if (!request.features.some((feature) => feature.name === metadataVersionFeature)) {
     return {
       code: errorCode.INVALID_REGISTRATION,

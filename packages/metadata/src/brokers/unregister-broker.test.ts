@@ -3,20 +3,20 @@ import assert from "node:assert";
 import test from "node:test";
 import { errorCode } from "@samsa/protocol";
 import {
-  createTestBed,
+  committedPartition,
+  createControllerTestBed,
   createTopic,
-  newRecords,
-  partitionOf,
   sendHeartbeat,
+  trackAppendedRecords,
 } from "../controller/controller-test-bed.ts";
 
 test("UnregisterBroker removes a live or dead broker, which may register again", async () => {
-  const bed = createTestBed();
+  const bed = createControllerTestBed();
   for (const id of [1, 2, 3]) await bed.addBroker(id);
   const topicId = await createTopic(bed, "t", [[1, 2]]);
   const unregister = (brokerId: number) =>
     bed.committed(bed.controller.requests.unregisterBroker({ brokerId }, { apiVersion: 0 }));
-  const records = newRecords(bed);
+  const records = trackAppendedRecords(bed);
   assert.deepStrictEqual(await unregister(1), { throttleTimeMs: 0, errorCode: errorCode.NONE, errorMessage: "" });
   assert.deepStrictEqual(records(), ["change v2 0: isr=[2] leader=2 elr=[null] last=[null]", "UnregisterBrokerRecord"]);
   assert.deepStrictEqual(await unregister(1), {
@@ -25,7 +25,7 @@ test("UnregisterBroker removes a live or dead broker, which may register again",
     errorMessage: "Broker ID 1 is not currently registered",
   });
   assert.strictEqual((await sendHeartbeat(bed, 1)).errorCode, errorCode.STALE_BROKER_EPOCH);
-  assert.deepStrictEqual(partitionOf(bed, topicId).replicas, [1, 2]);
+  assert.deepStrictEqual(committedPartition(bed, topicId).replicas, [1, 2]);
   await bed.addBroker(1);
   assert.strictEqual((await sendHeartbeat(bed, 1)).errorCode, errorCode.NONE);
 });

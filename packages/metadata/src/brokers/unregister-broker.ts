@@ -5,10 +5,10 @@
 import { errorCode } from "@samsa/protocol";
 import type { UnregisterBrokerRequest } from "@samsa/protocol/messages/unregister-broker-request";
 import type { UnregisterBrokerResponse } from "@samsa/protocol/messages/unregister-broker-response";
-import type { ApiError, ControlOperation } from "../operation/control-operation.ts";
+import type { ApiError, ControllerOperation } from "../operation/control-operation.ts";
 import { electionRecords, isInIsrOrElr } from "../partitions/partition-elections.ts";
 
-export const unregisterBroker: ControlOperation<UnregisterBrokerRequest, UnregisterBrokerResponse> = {
+export const unregisterBroker: ControllerOperation<UnregisterBrokerRequest, UnregisterBrokerResponse> = {
   handle(state, { brokerId }) {
     const broker = state.image.cluster.broker(brokerId);
     if (broker === undefined) {

@@ -2,10 +2,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { errorCode } from "@samsa/protocol";
-import { bootstrapRecordsAtLevel, committedImage, createTestBed } from "../controller/controller-test-bed.ts";
+import { bootstrapRecordsAtLevel, committedImage, createControllerTestBed } from "../controller/controller-test-bed.ts";
 
 async function unregister(metadataVersion: number, controllerId: number): Promise<readonly [number, boolean]> {
-  const bed = createTestBed({ bootstrapRecords: bootstrapRecordsAtLevel("metadata.version", metadataVersion) });
+  const bed = createControllerTestBed({
+    bootstrapRecords: bootstrapRecordsAtLevel("metadata.version", metadataVersion),
+  });
   const registration = { controllerId: 7, incarnationId: "AAAAAAAAAAAAAAAAAAAABw", zkMigrationReady: false };
   const { requests } = bed.controller;
   await bed.committed(requests.registerController({ ...registration, listeners: [], features: [] }, { apiVersion: 0 }));

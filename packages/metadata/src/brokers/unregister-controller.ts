@@ -9,12 +9,12 @@ import { unregisterControllerMetadataLevel } from "../features/feature-levels.ts
 import { metadataVersionFeature } from "../image/features-image.ts";
 import {
   type ApiError,
-  type ControlOperation,
-  type ControlState,
-  invalidRequest,
+  type ControllerOperation,
+  type ControllerState,
+  invalidRequestError,
 } from "../operation/control-operation.ts";
 
-export const unregisterController: ControlOperation<UnregisterControllerRequest, UnregisterControllerResponse> = {
+export const unregisterController: ControllerOperation<UnregisterControllerRequest, UnregisterControllerResponse> = {
   handle(state, { controllerId }) {
     const error = refusal(state, controllerId);
     if (error !== undefined) return { records: [], response: response(error) };
@@ -26,9 +26,9 @@ export const unregisterController: ControlOperation<UnregisterControllerRequest,
   refuse: (_request, error) => response(error),
 };
 
-function refusal({ config, image }: ControlState, controllerId: number): ApiError | undefined {
+function refusal({ config, image }: ControllerState, controllerId: number): ApiError | undefined {
   if (controllerId === config.nodeId) {
-    return invalidRequest("Controller cannot unregister itself while it is active.");
+    return invalidRequestError("Controller cannot unregister itself while it is active.");
   }
   if (image.features.level(metadataVersionFeature) < unregisterControllerMetadataLevel) {
     const message = "The current MetadataVersion is too old to support controller unregistration.";

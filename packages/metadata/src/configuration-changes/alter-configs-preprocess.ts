@@ -13,9 +13,14 @@ import { BrokerConfig } from "../configuration/broker-config.ts";
 import { dynamicBrokerConfigError } from "../configuration/dynamic-broker-config.ts";
 import type { ConfigurationsImage } from "../image/configurations-image.ts";
 import type { ApiError } from "../operation/control-operation.ts";
-import { duplicatesOf } from "../operation/duplicates.ts";
-import { nodeConfiguration } from "../operation/effective-configuration.ts";
-import { alterConfigOp, applyOperations, changedProperties, resourceResult } from "./configuration-operations.ts";
+import { findDuplicates } from "../operation/duplicates.ts";
+import { effectiveNodeConfig } from "../operation/effective-configuration.ts";
+import {
+  alterConfigOp,
+  alterConfigsResourceResponse,
+  applyAlterConfigOperations,
+  applyConfigChanges,
+} from "./configuration-operations.ts";
 
 type Resource = IncrementalAlterConfigsRequestAlterConfigsResource;
 
@@ -35,7 +40,7 @@ export function preprocessIncrementalAlterConfigs(
 ): PreprocessedAlterConfigs {
   const refused: { resource: Resource; error: ApiError }[] = [];
   let changed: BrokerConfig | undefined;
-  const again = duplicatesOf(request.resources.map(keyOf));
+  const again = findDuplicates(request.resources.map(keyOf));
   const resources = request.resources.filter((resource) => {
     const error =
       repetitionError(again, resource) ?? validationError(resource) ?? ownBrokerError(resource, configurations, node);
@@ -49,7 +54,10 @@ export function preprocessIncrementalAlterConfigs(
     changed,
     merge: (response) => ({
       ...response,
-      responses: [...response.responses, ...refused.map(({ resource, error }) => resourceResult(resource, error))],
+      responses: [
+        ...response.responses,
+        ...refused.map(({ resource, error }) => alterConfigsResourceResponse(resource, error)),
+      ],
     }),
   };
 }
@@ -60,10 +68,10 @@ function afterChange(
   node: { readonly nodeId: number; readonly staticProperties: ReadonlyMap<string, string> },
 ): BrokerConfig | undefined {
   const existing = configurations.properties(configResourceType.broker, resourceName);
-  const { changes, error } = applyOperations(configResourceType.broker, existing, configs);
+  const { changes, error } = applyAlterConfigOperations(configResourceType.broker, existing, configs);
   if (error !== undefined) return undefined;
-  const { layers } = nodeConfiguration(configurations, node);
-  return new BrokerConfig({ ...layers, perBroker: changedProperties(existing, changes) });
+  const { layers } = effectiveNodeConfig(configurations, node);
+  return new BrokerConfig({ ...layers, perBroker: applyConfigChanges(existing, changes) });
 }
 
 const invalid = (message: string): ApiError => ({ code: errorCode.INVALID_REQUEST, message });
@@ -103,12 +111,12 @@ function ownBrokerError(
     return invalid(`Unexpected broker id, expected ${node.nodeId}, but received ${name}`);
   }
   const existing = configurations.properties(configResourceType.broker, name);
-  const altered = applyOperations(configResourceType.broker, existing, resource.configs);
+  const altered = applyAlterConfigOperations(configResourceType.broker, existing, resource.configs);
   if (altered.error !== undefined) return altered.error;
   const message = dynamicBrokerConfigError(
-    changedProperties(existing, altered.changes),
+    applyConfigChanges(existing, altered.changes),
     name === "" ? "cluster-wide" : "per-broker",
-    nodeConfiguration(configurations, node).layers,
+    effectiveNodeConfig(configurations, node).layers,
   );
   return message === undefined ? undefined : invalid(message);
 }

@@ -9,11 +9,11 @@ import type {
 import type { AlterConfigsResponse } from "@samsa/protocol/messages/alter-configs-response";
 import type { IncrementalAlterConfigsRequestAlterConfigsResource } from "@samsa/protocol/messages/incremental-alter-configs-request";
 import type { ConfigurationsImage } from "../image/configurations-image.ts";
-import type { ControlOperation } from "../operation/control-operation.ts";
+import type { ControllerOperation } from "../operation/control-operation.ts";
 import { incrementalAlterConfigs } from "./configuration-control.ts";
-import { alterConfigOp, resourceResult } from "./configuration-operations.ts";
+import { alterConfigOp, alterConfigsResourceResponse } from "./configuration-operations.ts";
 
-export const alterConfigs: ControlOperation<AlterConfigsRequest, AlterConfigsResponse> = {
+export const alterConfigs: ControllerOperation<AlterConfigsRequest, AlterConfigsResponse> = {
   handle(state, request, context) {
     const { configurations } = state.image;
     const resources = request.resources.map((resource) => toIncrementalAlterConfigs(resource, configurations));
@@ -25,7 +25,7 @@ export const alterConfigs: ControlOperation<AlterConfigsRequest, AlterConfigsRes
   },
   refuse: ({ resources }, error) => ({
     throttleTimeMs: 0,
-    responses: resources.map((resource) => resourceResult(resource, error)),
+    responses: resources.map((resource) => alterConfigsResourceResponse(resource, error)),
   }),
 };
 

@@ -1,6 +1,6 @@
 /** Client metrics subscriptions (KIP-714): validates their keys and values. */
 import { errorCode } from "@samsa/protocol";
-import { configDefinition } from "../configuration/keys/config-definition.ts";
+import { configKeysOfScope } from "../configuration/keys/config-definition.ts";
 import type { ApiError } from "../operation/control-operation.ts";
 
 const intervalMsMin = 100;
@@ -17,7 +17,7 @@ const matchKeys = [
 ];
 
 export function clientMetricsConfigError(altered: ReadonlyMap<string, string>): ApiError | undefined {
-  const definition = configDefinition("client-metrics");
+  const definition = configKeysOfScope("client-metrics");
   const invalidRequest = (message: string) => ({ code: errorCode.INVALID_REQUEST, message });
   for (const [name, text] of altered) {
     const key = definition.get(name);

@@ -14,24 +14,29 @@ import { elrFeature } from "../features/feature-levels.ts";
 import { configRecord } from "../image/configurations-image.ts";
 import {
   type ApiError,
-  type ControlOperation,
-  type ControlState,
+  type ControllerOperation,
+  type ControllerState,
   type RequestContext,
   recordsPerRequestMax,
   recordsTooLargeError,
 } from "../operation/control-operation.ts";
-import { nodeConfiguration } from "../operation/effective-configuration.ts";
-import { invalidTopicName } from "../operation/topic-name.ts";
+import { effectiveNodeConfig } from "../operation/effective-configuration.ts";
+import { invalidTopicNameReason } from "../operation/topic-name.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
 import { clientMetricsConfigError } from "./client-metrics-config.ts";
-import { applyOperations, type ConfigChanges, changedProperties, resourceResult } from "./configuration-operations.ts";
+import {
+  alterConfigsResourceResponse,
+  applyAlterConfigOperations,
+  applyConfigChanges,
+  type ConfigChanges,
+} from "./configuration-operations.ts";
 import { cordonedDirectoriesError } from "./cordoned-directories.ts";
 import { groupConfigError } from "./group-config.ts";
 
 const valueLengthMax = 32_767;
 const minInSyncReplicasKey = "min.insync.replicas";
 
-export const incrementalAlterConfigs: ControlOperation<
+export const incrementalAlterConfigs: ControllerOperation<
   IncrementalAlterConfigsRequest,
   IncrementalAlterConfigsResponse
 > = {
@@ -41,7 +46,7 @@ export const incrementalAlterConfigs: ControlOperation<
       const altered = alterResource(state, resource, context);
       // Not `push(...records)`: a call cannot take a hundred thousand arguments.
       for (const record of altered.records ?? []) records.push(record);
-      return resourceResult(resource, altered.error);
+      return alterConfigsResourceResponse(resource, altered.error);
     });
     if (records.length > recordsPerRequestMax) {
       return { records: [], response: refuse(request, recordsTooLargeError) };
@@ -55,7 +60,10 @@ export const incrementalAlterConfigs: ControlOperation<
 };
 
 function refuse(request: IncrementalAlterConfigsRequest, error: ApiError): IncrementalAlterConfigsResponse {
-  return { throttleTimeMs: 0, responses: request.resources.map((resource) => resourceResult(resource, error)) };
+  return {
+    throttleTimeMs: 0,
+    responses: request.resources.map((resource) => alterConfigsResourceResponse(resource, error)),
+  };
 }
 
 type Altered =
@@ -63,7 +71,7 @@ type Altered =
   | { readonly records?: undefined; readonly error: ApiError };
 
 function alterResource(
-  state: ControlState,
+  state: ControllerState,
   resource: IncrementalAlterConfigsRequestAlterConfigsResource,
   context: RequestContext,
 ): Altered {
@@ -71,7 +79,7 @@ function alterResource(
   const nameError = resourceNameError(type, name);
   if (nameError !== undefined) return { error: nameError };
   const existing = state.image.configurations.properties(type, name);
-  const { changes, error: operationError } = applyOperations(type, existing, resource.configs);
+  const { changes, error: operationError } = applyAlterConfigOperations(type, existing, resource.configs);
   if (operationError !== undefined) return { error: operationError };
   const error =
     cordonedDirectoriesError(state.image.features, { type, existing, changes }, context) ??
@@ -81,7 +89,11 @@ function alterResource(
 }
 
 /** Returns the ConfigRecords of a new topic, or the error if its configuration is invalid (INVALID_CONFIG). */
-export function newTopicConfigs(state: ControlState, topicName: string, configs: ReadonlyMap<string, string>): Altered {
+export function newTopicConfigRecords(
+  state: ControllerState,
+  topicName: string,
+  configs: ReadonlyMap<string, string>,
+): Altered {
   const changes: ConfigChanges = new Map([...configs].sort(([a], [b]) => (a < b ? -1 : 1)));
   const change = { type: configResourceType.topic, name: topicName, existing: new Map<string, string>(), changes };
   const error = changesError(state, change);
@@ -99,7 +111,7 @@ function resourceNameError(type: number, name: string): ApiError | undefined {
   switch (type) {
     case configResourceType.topic: {
       if (name === "") return invalid("Default topic resources are not allowed.");
-      const message = invalidTopicName(name);
+      const message = invalidTopicNameReason(name);
       return message === undefined ? undefined : { code: errorCode.INVALID_TOPIC_EXCEPTION, message };
     }
     case configResourceType.broker:
@@ -122,7 +134,7 @@ interface ResourceChange {
   readonly changes: ConfigChanges;
 }
 
-function changesError(state: ControlState, change: ResourceChange): ApiError | undefined {
+function changesError(state: ControllerState, change: ResourceChange): ApiError | undefined {
   for (const value of change.changes.values()) {
     if (value === null || value.length <= valueLengthMax) continue;
     const message = `The configuration value cannot be added because it exceeds the maximum value size of ${valueLengthMax} bytes.`;
@@ -132,7 +144,7 @@ function changesError(state: ControlState, change: ResourceChange): ApiError | u
 }
 
 /** With eligible leader replicas (KIP-966) all brokers use the same value, which must always be in the log. */
-function minInSyncReplicasError(state: ControlState, { type, name, changes }: ResourceChange): ApiError | undefined {
+function minInSyncReplicasError(state: ControllerState, { type, name, changes }: ResourceChange): ApiError | undefined {
   if (type !== configResourceType.broker || !changes.has(minInSyncReplicasKey)) return undefined;
   if (state.image.features.level(elrFeature) === 0) return undefined;
   const invalid = (message: string) => ({ code: errorCode.INVALID_CONFIG, message });
@@ -141,10 +153,10 @@ function minInSyncReplicasError(state: ControlState, { type, name, changes }: Re
   return invalid("Cluster-level min.insync.replicas cannot be removed while ELR is enabled.");
 }
 
-function valuesError(state: ControlState, change: ResourceChange): ApiError | undefined {
+function valuesError(state: ControllerState, change: ResourceChange): ApiError | undefined {
   const { type, existing } = change;
-  const altered = changedProperties(existing, change.changes);
-  const own = nodeConfiguration(state.image.configurations, state.config);
+  const altered = applyConfigChanges(existing, change.changes);
+  const own = effectiveNodeConfig(state.image.configurations, state.config);
   switch (type) {
     case configResourceType.topic:
       return withCode(errorCode.INVALID_CONFIG, topicConfigsError(altered, existing, own));
@@ -164,7 +176,7 @@ function withCode(code: number, message: string | undefined): ApiError | undefin
   return message === undefined ? undefined : { code, message };
 }
 
-function existenceError(state: ControlState, type: number, name: string): ApiError | undefined {
+function existenceError(state: ControllerState, type: number, name: string): ApiError | undefined {
   if (type === configResourceType.topic && state.image.topics.topic(name) === undefined) {
     return { code: errorCode.UNKNOWN_TOPIC_OR_PARTITION, message: `The topic '${name}' does not exist.` };
   }
@@ -175,7 +187,7 @@ function existenceError(state: ControlState, type: number, name: string): ApiErr
 }
 
 /** A replica that was eligible to lead under the old minimum may not be under the new one. */
-function clearElrRecords(state: ControlState, records: readonly MetadataRecord[]): MetadataRecord[] {
+function clearElrRecords(state: ControllerState, records: readonly MetadataRecord[]): MetadataRecord[] {
   if (state.image.features.level(elrFeature) === 0) return [];
   const topics = new Set<string>();
   for (const record of records) {

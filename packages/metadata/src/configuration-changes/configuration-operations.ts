@@ -7,8 +7,8 @@ import type {
   IncrementalAlterConfigsRequestAlterableConfig,
   IncrementalAlterConfigsRequestAlterConfigsResource,
 } from "@samsa/protocol/messages/incremental-alter-configs-request";
-import { configDefinition } from "../configuration/keys/config-definition.ts";
-import { configScopes } from "../image/configurations-image.ts";
+import { configKeysOfScope } from "../configuration/keys/config-definition.ts";
+import { configScopeByResourceType } from "../image/configurations-image.ts";
 import type { ApiError } from "../operation/control-operation.ts";
 
 /** AlterConfigOp in the protocol. */
@@ -17,7 +17,7 @@ export const alterConfigOp = { set: 0, delete: 1, append: 2, subtract: 3 } as co
 /** Key → new value, or null if the key is removed; sorted by key. */
 export type ConfigChanges = ReadonlyMap<string, string | null>;
 
-export function applyOperations(
+export function applyAlterConfigOperations(
   type: number,
   existing: ReadonlyMap<string, string>,
   configs: readonly IncrementalAlterConfigsRequestAlterableConfig[],
@@ -44,8 +44,8 @@ function newValue(
     return { code: errorCode.INVALID_REQUEST, message: `Unknown operation type ${configOperation}` };
   }
   const appending = configOperation === alterConfigOp.append;
-  const scope = configScopes.get(type);
-  const key = scope && configDefinition(scope).get(name);
+  const scope = configScopeByResourceType.get(type);
+  const key = scope && configKeysOfScope(scope).get(name);
   if (key?.facts.type !== "LIST") {
     const verb = appending ? "APPEND" : "SUBTRACT";
     const message = `Can't ${verb} to key ${name} because its type is not LIST.`;
@@ -58,7 +58,7 @@ function newValue(
   return [...parts, ...[...operands].filter((operand) => !known.has(operand))].join(",");
 }
 
-export function changedProperties(existing: ReadonlyMap<string, string>, changes: ConfigChanges): Map<string, string> {
+export function applyConfigChanges(existing: ReadonlyMap<string, string>, changes: ConfigChanges): Map<string, string> {
   const altered = new Map(existing);
   for (const [key, value] of changes) {
     if (value === null) altered.delete(key);
@@ -67,7 +67,7 @@ export function changedProperties(existing: ReadonlyMap<string, string>, changes
   return altered;
 }
 
-export function resourceResult(
+export function alterConfigsResourceResponse(
   {
     resourceType,
     resourceName,

@@ -5,8 +5,13 @@
 import assert from "node:assert";
 import test from "node:test";
 import { errorCode } from "@samsa/protocol";
-import { createTestBed, directoryOfBroker, heartbeat, type TestBed } from "../controller/controller-test-bed.ts";
-import { unassignedDirectory } from "../image/partition-image.ts";
+import {
+  buildBrokerHeartbeat,
+  type ControllerTestBed,
+  createControllerTestBed,
+  testDirectoryIdOfBroker,
+} from "../controller/controller-test-bed.ts";
+import { unassignedDirectoryId } from "../image/partition-image.ts";
 
 const v = (apiVersion: number) => ({ apiVersion });
 const noneLeft = "All brokers are currently fenced, or have all their log directories cordoned.";
@@ -14,13 +19,20 @@ const notSubset =
   "When updating cordoned.log.dirs via controllers,  the new value must be a subset of the current configuration value.";
 const twoDirectories = ["firstdirectoryAAAAAAAA", "seconddirectoryAAAAAAA"];
 
-function cordon(bed: TestBed, broker: { id: number; epoch: number }, cordoned: string[] | null) {
+function cordon(bed: ControllerTestBed, broker: { id: number; epoch: number }, cordoned: string[] | null) {
   return bed.committed(
-    bed.controller.requests.brokerHeartbeat(heartbeat(broker.id, broker.epoch, 1_000_000, { cordoned }), v(2)),
+    bed.controller.requests.brokerHeartbeat(
+      buildBrokerHeartbeat(broker.id, broker.epoch, 1_000_000, { cordoned }),
+      v(2),
+    ),
   );
 }
 
-async function create(bed: TestBed, name: string, where: { replicationFactor?: number; brokerIds?: number[] }) {
+async function create(
+  bed: ControllerTestBed,
+  name: string,
+  where: { replicationFactor?: number; brokerIds?: number[] },
+) {
   const { replicationFactor = -1, brokerIds } = where;
   const assignments = brokerIds === undefined ? [] : [{ partitionIndex: 0, brokerIds }];
   const numPartitions = brokerIds === undefined ? 1 : -1;
@@ -31,7 +43,7 @@ async function create(bed: TestBed, name: string, where: { replicationFactor?: n
 }
 
 /** Replicas and directories of the partitions that the last request created. */
-function placed({ raft }: TestBed) {
+function placed({ raft }: ControllerTestBed) {
   const { records } = raft.batches.at(-1) ?? { records: [] };
   return records.flatMap((record) =>
     record.type === "PartitionRecord" ? [[record.message.replicas, record.message.directories]] : [],
@@ -39,13 +51,13 @@ function placed({ raft }: TestBed) {
 }
 
 test("a broker whose log directories are all cordoned gets replicas only by manual assignment", async () => {
-  const bed = createTestBed();
+  const bed = createControllerTestBed();
   const first = { id: 1, epoch: await bed.addBroker(1) };
   const second = { id: 2, epoch: await bed.addBroker(2) };
-  await cordon(bed, first, [directoryOfBroker(1)]);
+  await cordon(bed, first, [testDirectoryIdOfBroker(1)]);
   for (const name of ["a", "b", "c"]) {
     assert.deepStrictEqual(await create(bed, name, { replicationFactor: 1 }), [errorCode.NONE, null]);
-    assert.deepStrictEqual(placed(bed), [[[2], [directoryOfBroker(2)]]]);
+    assert.deepStrictEqual(placed(bed), [[[2], [testDirectoryIdOfBroker(2)]]]);
   }
   const tooFew =
     "The target replication factor of 2 cannot be reached because only 1 broker(s) are registered or some brokers have all their log directories cordoned.";
@@ -53,7 +65,7 @@ test("a broker whose log directories are all cordoned gets replicas only by manu
     errorCode.INVALID_REPLICATION_FACTOR,
     `Unable to replicate the partition 2 time(s): ${tooFew}`,
   ]);
-  await cordon(bed, second, [directoryOfBroker(2)]);
+  await cordon(bed, second, [testDirectoryIdOfBroker(2)]);
   assert.deepStrictEqual(await create(bed, "d", { replicationFactor: 1 }), [
     errorCode.INVALID_REPLICATION_FACTOR,
     `Unable to replicate the partition 1 time(s): ${noneLeft}`,
@@ -65,22 +77,22 @@ test("a broker whose log directories are all cordoned gets replicas only by manu
   const [{ errorCode: error, errorMessage } = { errorCode: 0, errorMessage: null }] = more.results;
   assert.deepStrictEqual([error, errorMessage], [errorCode.INVALID_REPLICATION_FACTOR, noneLeft]);
   assert.deepStrictEqual(await create(bed, "d", { brokerIds: [1] }), [errorCode.NONE, null]);
-  assert.deepStrictEqual(placed(bed), [[[1], [directoryOfBroker(1)]]]);
+  assert.deepStrictEqual(placed(bed), [[[1], [testDirectoryIdOfBroker(1)]]]);
   await cordon(bed, first, []);
   assert.deepStrictEqual(await create(bed, "e", { replicationFactor: 1 }), [errorCode.NONE, null]);
-  assert.deepStrictEqual(placed(bed), [[[1], [directoryOfBroker(1)]]]);
+  assert.deepStrictEqual(placed(bed), [[[1], [testDirectoryIdOfBroker(1)]]]);
 });
 
 test("a broker with an uncordoned log directory gets replicas and chooses their directory", async () => {
-  const bed = createTestBed();
+  const bed = createControllerTestBed();
   const broker = { id: 1, epoch: await bed.addBroker(1, { directories: twoDirectories }) };
   await cordon(bed, broker, twoDirectories.slice(0, 1));
   assert.deepStrictEqual(await create(bed, "a", { replicationFactor: 1 }), [errorCode.NONE, null]);
-  assert.deepStrictEqual(placed(bed), [[[1], [unassignedDirectory]]]);
+  assert.deepStrictEqual(placed(bed), [[[1], [unassignedDirectoryId]]]);
 });
 
 test("cordoned log directories are recorded only when the set changes, regardless of its order", async () => {
-  const bed = createTestBed();
+  const bed = createControllerTestBed();
   const broker = { id: 1, epoch: await bed.addBroker(1, { directories: twoDirectories }) };
   const recorded = async (cordoned: string[] | null) => {
     const before = bed.raft.records().length;
@@ -103,7 +115,7 @@ test("cordoned log directories are recorded only when the set changes, regardles
 const set = 0;
 const remove = 1;
 
-async function alter(bed: TestBed, value: string | null, isForwarded: boolean) {
+async function alter(bed: ControllerTestBed, value: string | null, isForwarded: boolean) {
   const configs = [{ name: "cordoned.log.dirs", configOperation: value === null ? remove : set, value }];
   const resources = [{ resourceType: 4, resourceName: "1", configs }];
   const request = { resources, validateOnly: false };
@@ -117,7 +129,7 @@ async function alter(bed: TestBed, value: string | null, isForwarded: boolean) {
 }
 
 test("a request to the controller listener can only remove directories from cordoned.log.dirs", async () => {
-  const bed = createTestBed();
+  const bed = createControllerTestBed();
   await bed.addBroker(1);
   const refused = [errorCode.INVALID_CONFIG, notSubset];
   const taken = [errorCode.NONE, null];

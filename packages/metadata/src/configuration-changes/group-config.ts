@@ -3,7 +3,7 @@
  * the broker sets for all groups.
  */
 import type { BrokerConfig } from "../configuration/broker-config.ts";
-import { configDefinition } from "../configuration/keys/config-definition.ts";
+import { configKeysOfScope } from "../configuration/keys/config-definition.ts";
 
 /** Group keys `<kind>.<key>` that the broker bounds with `group.<kind>.min.<key>` and `group.<kind>.max.<key>`. */
 const boundedKeys = [
@@ -18,7 +18,7 @@ const kinds = ["consumer", "share", "streams"];
 
 /** Returns Kafka's message for the first invalid key or value (INVALID_CONFIG), or undefined if all are valid. */
 export function groupConfigError(altered: ReadonlyMap<string, string>, broker: BrokerConfig): string | undefined {
-  const definition = configDefinition("group");
+  const definition = configKeysOfScope("group");
   for (const [name, text] of altered) {
     const key = definition.get(name);
     if (key === undefined) return `Unknown group config name: ${name}`;

@@ -5,13 +5,13 @@
 import { ConfigurationError } from "./configuration-error.ts";
 
 /** The only supported authorizer; the node does not start with any other name. */
-export const standardAuthorizer = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
+export const standardAuthorizerClassName = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
 
 /** The logger for authorization decisions. */
 export const auditLoggerName = "kafka.authorizer.logger";
 
 /** StandardAuthorizer reads these keys itself, so Kafka's configuration definitions do not list them. */
-export const authorizerKeys: ReadonlySet<string> = new Set(["super.users", "allow.everyone.if.no.acl.found"]);
+export const authorizerConfigKeys: ReadonlySet<string> = new Set(["super.users", "allow.everyone.if.no.acl.found"]);
 
 export interface AuthorizerSettings {
   /** Principals that are allowed everything, regardless of ACLs. */
@@ -21,7 +21,7 @@ export interface AuthorizerSettings {
 }
 
 /** Returns undefined if no authorizer is configured, so that everything is allowed. Throws `ConfigurationError`. */
-export function authorizerSettings(properties: ReadonlyMap<string, string>): AuthorizerSettings | undefined {
+export function readAuthorizerSettings(properties: ReadonlyMap<string, string>): AuthorizerSettings | undefined {
   if ((properties.get("authorizer.class.name") ?? "").trim() === "") return undefined;
   const superUsers = (properties.get("super.users") ?? "")
     .split(";")

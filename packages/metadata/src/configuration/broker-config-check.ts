@@ -3,13 +3,13 @@
  * startup and before a dynamic change is recorded.
  */
 import assert from "node:assert";
-import { authorizerSettings } from "./authorizer-settings.ts";
+import { readAuthorizerSettings } from "./authorizer-settings.ts";
 import { type BrokerConfig, withNodeIdSynonym } from "./broker-config.ts";
 import { ConfigurationError } from "./configuration-error.ts";
 import { groupLimitsError } from "./group-limits.ts";
-import { configDefinition } from "./keys/config-definition.ts";
+import { configKeysOfScope } from "./keys/config-definition.ts";
 import { parseQuorumVoters } from "./keys/quorum-addresses.ts";
-import { type BrokerListeners, parsePairs, readListeners } from "./listeners.ts";
+import { type BrokerListeners, parseKeyValuePairs, readListeners } from "./listeners.ts";
 import { validateSaslConfig } from "./logins/listener-logins.ts";
 
 /** Returns Kafka's message for the first error in a broker's configuration, or undefined if it is valid. */
@@ -23,10 +23,11 @@ export function brokerConfigError(config: BrokerConfig): string | undefined {
     requireQuorum(config, listeners);
     requireListeners(config, listeners);
     requireLimits(config);
-    authorizerSettings(config.texts);
+    readAuthorizerSettings(config.texts);
     validateSaslConfig(config, listeners);
     for (const { name } of listeners.listeners)
-      for (const key of ["max.connections", "max.connection.creation.rate"] as const) listenerLimit(config, name, key);
+      for (const key of ["max.connections", "max.connection.creation.rate"] as const)
+        listenerConnectionLimit(config, name, key);
     return groupLimitsError(config);
   } catch (error) {
     if (error instanceof ConfigurationError) return error.message;
@@ -155,7 +156,7 @@ function requireLimits(config: BrokerConfig): void {
 export function connectionsPerIpOverrides(config: BrokerConfig): ReadonlyMap<string, number> {
   const key = "max.connections.per.ip.overrides";
   const overrides = new Map<string, number>();
-  for (const [host, limit] of parsePairs(key, config.string(key))) {
+  for (const [host, limit] of parseKeyValuePairs(key, config.string(key))) {
     if (!/^\d+$/.test(limit))
       throw new ConfigurationError(`Error parsing configuration property '${key}': ${host}:${limit}`);
     if (!/^[0-9a-zA-Z\-%._:]*$/.test(host)) throw new ConfigurationError(`${key} contains invalid addresses : ${host}`);
@@ -168,14 +169,14 @@ export function connectionsPerIpOverrides(config: BrokerConfig): ReadonlyMap<str
  * Returns the limit of a single listener (`listener.name.<listener>.max.connections`), or undefined if it is not set.
  * The listener's name is not case-sensitive. Throws `ConfigurationError`.
  */
-export function listenerLimit(
+export function listenerConnectionLimit(
   config: BrokerConfig,
   listener: string,
   name: "max.connections" | "max.connection.creation.rate",
 ): number | undefined {
   const text = config.texts.get(`listener.name.${listener.toLowerCase()}.${name}`);
   if (text === undefined) return undefined;
-  const key = configDefinition("broker").get(name);
+  const key = configKeysOfScope("broker").get(name);
   assert(key !== undefined, "the key must be a broker config");
   const { value, error } = key.parse(text);
   if (error !== undefined) throw new ConfigurationError(error);
@@ -189,19 +190,19 @@ function requireCordonedDirectories(config: BrokerConfig): void {
     require(cordoned.length === 1, "When cordoned.log.dirs is set to *, it must not contain other values");
     return;
   }
-  const directories = logDirectories(config);
+  const directories = configuredLogDirectories(config);
   const missing = cordoned.filter((path) => !directories.includes(path));
   require(missing.length ===
     0, `All entries in cordoned.log.dirs must be present in log.dirs or log.dir. Missing entries : ${missing.join(", ")}`);
 }
 
-/** Returns `cordoned.log.dirs` as entries of `logDirectories`, with "*" expanded to all of them. */
+/** Returns `cordoned.log.dirs` as entries of `configuredLogDirectories`, with "*" expanded to all of them. */
 export function cordonedLogDirectories(config: BrokerConfig): readonly string[] {
   const cordoned = config.list("cordoned.log.dirs");
-  return cordoned.includes("*") ? logDirectories(config) : cordoned;
+  return cordoned.includes("*") ? configuredLogDirectories(config) : cordoned;
 }
 
 /** Returns `log.dirs`, or `log.dir` if that is not set. */
-export function logDirectories(config: BrokerConfig): readonly string[] {
+export function configuredLogDirectories(config: BrokerConfig): readonly string[] {
   return config.value("log.dirs") === null ? config.list("log.dir") : config.list("log.dirs");
 }

@@ -4,9 +4,9 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { BrokerConfig } from "./broker-config.ts";
-import { brokerConfigError, listenerLimit } from "./broker-config-check.ts";
+import { brokerConfigError, listenerConnectionLimit } from "./broker-config-check.ts";
 import { readListeners } from "./listeners.ts";
-import { unsupportedFeatures, unsupportedFeaturesOf } from "./unsupported-features.ts";
+import { findUnsupportedFeatures, unsupportedFeatures } from "./unsupported-features.ts";
 
 const oneNode = {
   "node.id": "1",
@@ -83,7 +83,7 @@ test("an unsupported feature is reported with its config key", () => {
     [{ "group.consumer.assignors": "uniform,org.example.Assignor" }, "group.consumer.assignors"],
   ] as const;
   for (const [settings, key] of enables) {
-    const [unsupported] = unsupportedFeaturesOf(configOf(settings as Record<string, string>));
+    const [unsupported] = findUnsupportedFeatures(configOf(settings as Record<string, string>));
     assert.equal(unsupported?.key, key);
     assert(unsupported.reason.startsWith(`${key}=`), unsupported.reason);
   }
@@ -92,8 +92,8 @@ test("an unsupported feature is reported with its config key", () => {
 test("config providers are only supported in the configuration file", () => {
   const fixed = new Map([["config.providers", "env"]]);
   const config = new BrokerConfig({ fixed, clusterWide: new Map(), perBroker: new Map() });
-  assert.deepEqual(unsupportedFeaturesOf(config), []);
-  const [unsupported] = unsupportedFeaturesOf(
+  assert.deepEqual(findUnsupportedFeatures(config), []);
+  const [unsupported] = findUnsupportedFeatures(
     new BrokerConfig({ ...config.layers, clusterWide: new Map([["config.providers", "file"]]) }),
   );
   assert.equal(unsupported?.key, "config.providers");
@@ -111,21 +111,21 @@ test("keys of unsupported features are accepted with their default values", () =
       "CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT,SASL_SSL:SASL_SSL",
     "remote.log.storage.system.enable": "false",
   };
-  assert.deepEqual(unsupportedFeaturesOf(configOf(defaults)), []);
+  assert.deepEqual(findUnsupportedFeatures(configOf(defaults)), []);
 });
 
 test("an unsupported feature is also rejected with a listener prefix, unless it has its default value", () => {
   const key = "listener.name.plaintext.ssl.engine.factory.class";
-  assert.deepEqual(unsupportedFeaturesOf(configOf({ [key]: "org.example.Factory" })), [
+  assert.deepEqual(findUnsupportedFeatures(configOf({ [key]: "org.example.Factory" })), [
     { key, reason: `${key}=org.example.Factory is not supported: Java plug-in classes cannot be loaded.` },
   ]);
   const defaults = { [key]: "", "listener.name.plaintext.ssl.client.auth": "none" };
-  assert.deepEqual(unsupportedFeaturesOf(configOf(defaults)), []);
+  assert.deepEqual(findUnsupportedFeatures(configOf(defaults)), []);
 });
 
 test("max.connections with a listener prefix is read, and validated for the configured listeners", () => {
   const connectionsMax = (name: string, text: string) =>
-    listenerLimit(configOf({ [name]: text }), "PLAINTEXT", "max.connections");
+    listenerConnectionLimit(configOf({ [name]: text }), "PLAINTEXT", "max.connections");
   const key = "listener.name.plaintext.max.connections";
   assert.equal(connectionsMax(key, "5"), 5);
   assert.equal(connectionsMax("max.connections", "5"), undefined);
@@ -139,7 +139,7 @@ test("max.connections with a listener prefix is read, and validated for the conf
 });
 
 test("all keys that enable unsupported features are reported, not only the first", () => {
-  const unsupported = unsupportedFeaturesOf(
+  const unsupported = findUnsupportedFeatures(
     configOf({
       "authorizer.class.name": "org.example.Authorizer",
       "ssl.engine.factory.class": "org.example.Factory",

@@ -6,9 +6,9 @@
  * Invariants: values are typed and valid once `firstError` has returned undefined; layers are never modified.
  */
 import assert from "node:assert";
-import { type ConfigKey, configDefinition } from "./keys/config-definition.ts";
+import { type ConfigKey, configKeysOfScope } from "./keys/config-definition.ts";
 import { type ConfigValue, formatConfigValue } from "./keys/config-value.ts";
-import { listenerKey, topicSynonyms, unitSynonyms } from "./synonyms.ts";
+import { stripListenerPrefix, timeUnitSynonyms, topicConfigSynonyms } from "./synonyms.ts";
 
 export interface BrokerConfigLayers {
   /** From the configuration file and the command line, as written. */
@@ -39,7 +39,7 @@ function effectiveTexts(layers: BrokerConfigLayers): Map<string, string> {
   const texts = new Map(withNodeIdSynonym(layers.fixed));
   for (const layer of [layers.clusterWide, layers.perBroker]) {
     for (const [name, text] of layer) {
-      for (const synonym of unitSynonyms(name)) texts.delete(synonym);
+      for (const synonym of timeUnitSynonyms(name)) texts.delete(synonym);
       texts.set(name, text);
     }
   }
@@ -64,7 +64,7 @@ export class BrokerConfig {
 
   /** Returns Kafka's message for the first invalid value or missing required key, or undefined if there is none. */
   firstError(): string | undefined {
-    for (const key of configDefinition("broker").values()) {
+    for (const key of configKeysOfScope("broker").values()) {
       if (dynamicOnlyKeys.has(key.name)) continue;
       const text = this.texts.get(key.name);
       if (text === undefined) {
@@ -87,7 +87,7 @@ export class BrokerConfig {
    * overrides.
    */
   isDefault(name: string): boolean {
-    const key = configDefinition("broker").get(listenerKey(name) ?? name);
+    const key = configKeysOfScope("broker").get(stripListenerPrefix(name) ?? name);
     const text = this.texts.get(name);
     if (key === undefined || text === undefined || key.defaultText === null) return false;
     const parsed = key.parse(text);
@@ -96,7 +96,7 @@ export class BrokerConfig {
 
   /** The value as it may be shown to users. Passwords are hidden, and so are unknown keys, which may hold one. */
   shown(name: string): string {
-    const key = configDefinition("broker").get(listenerKey(name) ?? name);
+    const key = configKeysOfScope("broker").get(stripListenerPrefix(name) ?? name);
     return key === undefined || key.sensitive ? "[hidden]" : (this.texts.get(name) ?? "");
   }
 
@@ -151,7 +151,7 @@ export class BrokerConfig {
 
   /** The default that this broker's configuration gives a topic key; undefined if no broker key corresponds to it. */
   topicDefault(topicKey: string): ConfigValue | undefined {
-    const synonyms = topicSynonyms.get(topicKey);
+    const synonyms = topicConfigSynonyms.get(topicKey);
     if (synonyms === undefined) return undefined;
     for (const { name, multiplier } of synonyms) {
       const value = this.value(name);
@@ -164,7 +164,7 @@ export class BrokerConfig {
 }
 
 function brokerKey(name: string): ConfigKey {
-  const key = configDefinition("broker").get(name);
+  const key = configKeysOfScope("broker").get(name);
   assert(key !== undefined, `${name} is not a broker key`);
   return key;
 }

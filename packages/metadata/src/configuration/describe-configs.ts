@@ -8,10 +8,10 @@
 import { BrokerConfig, dynamicOnlyKeys, withNodeIdSynonym } from "./broker-config.ts";
 import { isDynamicBrokerKey } from "./dynamic-broker-config.ts";
 import { lastBackupKey } from "./keys/backup-keys.ts";
-import { type ConfigKey, type ConfigScope, configDefinition } from "./keys/config-definition.ts";
+import { type ConfigKey, type ConfigScope, configKeysOfScope } from "./keys/config-definition.ts";
 import { type ConfigType, type ConfigValue, formatConfigValue } from "./keys/config-value.ts";
-import { brokerSynonyms, topicSynonyms } from "./synonyms.ts";
-import { effectiveTopicValue } from "./topic-config.ts";
+import { brokerConfigSynonyms, topicConfigSynonyms } from "./synonyms.ts";
+import { effectiveTopicConfigValue } from "./topic-config.ts";
 
 /** ConfigSource in DescribeConfigs. */
 export const configSource = {
@@ -59,12 +59,13 @@ export interface DescribedConfig {
 
 /** A topic's keys, sorted by name. `overrides`: the topic's ConfigRecords. */
 export function describeTopicConfigs(overrides: ReadonlyMap<string, string>, broker: BrokerConfig): DescribedConfig[] {
-  const definition = configDefinition("topic");
+  const definition = configKeysOfScope("topic");
   const names = new Set([...visibleNames(definition), ...overrides.keys()]);
   return [...names].sort().map((name) => {
     const key = definition.get(name);
-    const value = key === undefined ? null : formatConfigValue(key.type, effectiveTopicValue(name, overrides, broker));
-    const brokerName = topicSynonyms.get(name)?.[0]?.name;
+    const value =
+      key === undefined ? null : formatConfigValue(key.type, effectiveTopicConfigValue(name, overrides, broker));
+    const brokerName = topicConfigSynonyms.get(name)?.[0]?.name;
     const synonymChain = brokerName === undefined ? [] : brokerSynonymChain(brokerName, broker, false);
     const synonyms = overrides.has(name)
       ? [{ name, value, source: configSource.dynamicTopic }, ...synonymChain]
@@ -78,7 +79,7 @@ export function describeTopicConfigs(overrides: ReadonlyMap<string, string>, bro
  * the group's ConfigRecords.
  */
 export function describeGroupConfigs(overrides: ReadonlyMap<string, string>, broker: BrokerConfig): DescribedConfig[] {
-  const brokerKeys = configDefinition("broker");
+  const brokerKeys = configKeysOfScope("broker");
   return ownKeys("group", overrides, configSource.group, (key) => {
     // The broker has a list of assignors for all groups; its first entry is the default.
     const name = key.name === "streams.assignor.name" ? "group.streams.assignors" : `group.${key.name}`;
@@ -102,7 +103,7 @@ function ownKeys(
   source: ConfigSource,
   inherited: (key: ConfigKey) => { readonly value: ConfigValue; readonly synonyms: readonly DescribedSynonym[] },
 ): DescribedConfig[] {
-  const definition = configDefinition(scope);
+  const definition = configKeysOfScope(scope);
   return visibleNames(definition)
     .sort()
     .map((name) => {
@@ -117,7 +118,7 @@ function ownKeys(
 
 /** The keys of one broker, sorted by name. */
 export function describeBrokerConfigs(broker: BrokerConfig): DescribedConfig[] {
-  const definition = configDefinition("broker");
+  const definition = configKeysOfScope("broker");
   const names = new Set([
     ...visibleNames(definition).filter((name) => !dynamicOnlyKeys.has(name)),
     ...broker.texts.keys(),
@@ -127,7 +128,7 @@ export function describeBrokerConfigs(broker: BrokerConfig): DescribedConfig[] {
 
 function describeBrokerKey(name: string, broker: BrokerConfig): DescribedConfig {
   const key = keyBehind(name);
-  const exact = configDefinition("broker").get(name);
+  const exact = configKeysOfScope("broker").get(name);
   const plain = exact === undefined || exact.internal || exact.type === "STRING";
   const value =
     exact !== undefined && !plain
@@ -162,8 +163,8 @@ function visibleNames(definition: ReadonlyMap<string, ConfigKey>): string[] {
  * The key that defines the type of `name`: the key itself, or the one that `listener.name.<listener>.<key>` overrides.
  */
 function keyBehind(name: string): ConfigKey | undefined {
-  const definition = configDefinition("broker");
-  return [name, ...brokerSynonyms(name)].map((each) => definition.get(each)).find((key) => key !== undefined);
+  const definition = configKeysOfScope("broker");
+  return [name, ...brokerConfigSynonyms(name)].map((each) => definition.get(each)).find((key) => key !== undefined);
 }
 
 /** An unknown key may hold a secret. */
@@ -195,7 +196,7 @@ function described(
  * starts with the key's own name, and is empty if only a synonym in another unit is set.
  */
 function brokerSynonymChain(name: string, broker: BrokerConfig, sensitive: boolean): DescribedSynonym[] {
-  const names = brokerSynonyms(name);
+  const names = brokerConfigSynonyms(name);
   const synonymChain: DescribedSynonym[] = [];
   const { fixed, clusterWide, perBroker } = broker.layers;
   const levels = [
@@ -209,7 +210,7 @@ function brokerSynonymChain(name: string, broker: BrokerConfig, sensitive: boole
       if (value !== undefined) synonymChain.push({ name: synonym, value: sensitive ? null : value, source });
     }
   }
-  const definition = configDefinition("broker");
+  const definition = configKeysOfScope("broker");
   for (const synonym of names) {
     const value = dynamicOnlyKeys.has(synonym) ? null : (definition.get(synonym)?.defaultText ?? null);
     if (value !== null)
@@ -232,7 +233,7 @@ export function createdTopicConfigs(
   overrides: ReadonlyMap<string, string>,
   broker: BrokerConfig,
 ): CreatedTopicConfig[] {
-  const definition = configDefinition("topic");
+  const definition = configKeysOfScope("topic");
   return visibleNames(definition)
     .sort()
     .map((name) => {
@@ -255,21 +256,21 @@ function originOf(
     [fixed, configSource.staticBroker],
   ] as const;
   for (const [layer, source] of layers) {
-    for (const synonym of topicSynonyms.get(name) ?? []) {
+    for (const synonym of topicConfigSynonyms.get(name) ?? []) {
       const text = layer.get(synonym.name);
       if (text === undefined) continue;
       return { value: synonym.multiplier === 1 ? text : String(Number(text) * synonym.multiplier), source };
     }
   }
-  return { value: configDefinition("topic").get(name)?.defaultText ?? null, source: configSource.default };
+  return { value: configKeysOfScope("topic").get(name)?.defaultText ?? null, source: configSource.default };
 }
 
 /**
  * The defaults for topics of a broker, or of one with these settings. They have the topics' keys, so that the same time
  * in hours and in milliseconds is no difference.
  */
-export function topicDefaultsOf(broker: BrokerConfig | ReadonlyMap<string, string>): Map<string, string> {
+export function topicConfigDefaultsOf(broker: BrokerConfig | ReadonlyMap<string, string>): Map<string, string> {
   const config = broker instanceof BrokerConfig ? broker : BrokerConfig.ofFile(broker);
-  const described = describeTopicConfigs(new Map(), config).filter(({ name }) => topicSynonyms.has(name));
+  const described = describeTopicConfigs(new Map(), config).filter(({ name }) => topicConfigSynonyms.has(name));
   return new Map(described.map(({ name, value }) => [name, value ?? ""]));
 }

@@ -5,10 +5,10 @@
 import { BrokerConfig, type BrokerConfigLayers, dynamicOnlyKeys } from "./broker-config.ts";
 import { brokerConfigError } from "./broker-config-check.ts";
 import { balancerValueError, isBalancerKey } from "./keys/balancer-keys.ts";
-import { configDefinition } from "./keys/config-definition.ts";
-import { invalidValue } from "./keys/config-value.ts";
-import { listenerKey } from "./synonyms.ts";
-import { unsupportedFeaturesOf } from "./unsupported-features.ts";
+import { configKeysOfScope } from "./keys/config-definition.ts";
+import { invalidConfigValueMessage } from "./keys/config-value.ts";
+import { stripListenerPrefix } from "./synonyms.ts";
+import { findUnsupportedFeatures } from "./unsupported-features.ts";
 
 /** Listener keys that can also be set cluster-wide. */
 const clusterWideListenerKeys = ["max.connections", "max.connection.creation.rate", "num.network.threads"];
@@ -43,7 +43,7 @@ const threadKeys = [
 ];
 
 export function isDynamicBrokerKey(name: string): boolean {
-  return configDefinition("broker").get(name)?.facts.update !== undefined;
+  return configKeysOfScope("broker").get(name)?.facts.update !== undefined;
 }
 
 /**
@@ -84,14 +84,14 @@ export function dynamicKeyErrors(
  * changes.
  */
 function newlyUnsupported(before: BrokerConfig, after: BrokerConfig): string | undefined {
-  const known = new Set(unsupportedFeaturesOf(before).map(({ key }) => `${key}=${before.texts.get(key)}`));
-  return unsupportedFeaturesOf(after).find(({ key }) => !known.has(`${key}=${after.texts.get(key)}`))?.reason;
+  const known = new Set(findUnsupportedFeatures(before).map(({ key }) => `${key}=${before.texts.get(key)}`));
+  return findUnsupportedFeatures(after).find(({ key }) => !known.has(`${key}=${after.texts.get(key)}`))?.reason;
 }
 
 /** Checks only names, levels and types, which the controller can do without the broker's own configuration. */
 export function dynamicKeysError(changed: ReadonlyMap<string, string>, level: DynamicConfigScope): string | undefined {
   const names = [...changed.keys()];
-  const definition = configDefinition("broker");
+  const definition = configKeysOfScope("broker");
   const listed = (sentence: string, wrong: readonly string[]) =>
     wrong.length === 0 ? undefined : `${sentence}: [${wrong.join(", ")}]`;
   const fixed = names.filter((name) => definition.has(name) && !isDynamicBrokerKey(name));
@@ -108,14 +108,14 @@ export function dynamicKeysError(changed: ReadonlyMap<string, string>, level: Dy
     Array.from(changed, ([name, text]) => balancerValueError(name, text)).find((each) => each !== undefined);
   if (error !== undefined) return error;
   for (const [name, text] of changed) {
-    const key = definition.get(listenerKey(name) ?? name);
+    const key = definition.get(stripListenerPrefix(name) ?? name);
     if (key === undefined || !isDynamicBrokerKey(key.name)) continue;
     const valueError = key.parse(text).error;
     if (valueError !== undefined) return valueError;
   }
   if (level === "per-broker") return undefined;
   const ofOneBroker = (name: string) => {
-    const base = listenerKey(name);
+    const base = stripListenerPrefix(name);
     if (base !== undefined) return !clusterWideListenerKeys.includes(base);
     return definition.get(name)?.facts.update === "per-broker" && !dynamicOnlyKeys.has(name);
   };
@@ -155,10 +155,16 @@ function localRetentionError(config: BrokerConfig): string | undefined {
     const local = config.number(localName);
     if (whole <= -1 || local === -2) continue;
     if (local === -1)
-      return error(invalidValue(localName, "-1", `Value must not be -1 as ${name} value is set as ${whole}.`));
+      return error(
+        invalidConfigValueMessage(localName, "-1", `Value must not be -1 as ${name} value is set as ${whole}.`),
+      );
     if (local > whole)
       return error(
-        invalidValue(localName, String(local), `Value must not be more than ${name} property value: ${whole}`),
+        invalidConfigValueMessage(
+          localName,
+          String(local),
+          `Value must not be more than ${name} property value: ${whole}`,
+        ),
       );
   }
   return undefined;

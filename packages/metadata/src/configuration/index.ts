@@ -5,16 +5,16 @@
 export {
   type AuthorizerSettings,
   auditLoggerName,
-  authorizerKeys,
-  authorizerSettings,
+  authorizerConfigKeys,
+  readAuthorizerSettings,
 } from "./authorizer-settings.ts";
 export { BrokerConfig, type BrokerConfigLayers, dynamicOnlyKeys } from "./broker-config.ts";
 export {
   brokerConfigError,
+  configuredLogDirectories,
   connectionsPerIpOverrides,
   cordonedLogDirectories,
-  listenerLimit,
-  logDirectories,
+  listenerConnectionLimit,
 } from "./broker-config-check.ts";
 export { ConfigurationError } from "./configuration-error.ts";
 export {
@@ -29,14 +29,14 @@ export {
   describeClusterWideBrokerConfigs,
   describeGroupConfigs,
   describeTopicConfigs,
-  topicDefaultsOf,
+  topicConfigDefaultsOf,
 } from "./describe-configs.ts";
 export { configDocumentation } from "./documentation/config-documentation.ts";
 export { type DynamicConfigScope, dynamicBrokerConfigError, dynamicKeyErrors } from "./dynamic-broker-config.ts";
 export { lastBackupKey, retentionResumeKey, unfinishedRestoreKey } from "./keys/backup-keys.ts";
-export { type ConfigKey, type ConfigScope, configDefinition } from "./keys/config-definition.ts";
+export { type ConfigKey, type ConfigScope, configKeysOfScope } from "./keys/config-definition.ts";
 export type { ConfigType, ConfigValue } from "./keys/config-value.ts";
-export { durationMs } from "./keys/duration.ts";
+export { parseDurationMs } from "./keys/duration.ts";
 export {
   type HostAndPort,
   parseBootstrapServers,
@@ -44,12 +44,28 @@ export {
   type QuorumVoterAddress,
 } from "./keys/quorum-addresses.ts";
 export { type BrokerListeners, type ListenerEndpoint, readListeners, type SecurityProtocol } from "./listeners.ts";
-export { allowedLocationKeys } from "./logins/allowed-locations.ts";
+export { allowedUrlKeys } from "./logins/allowed-locations.ts";
 export { formatLoginModule, type LoginModule, parseJaasConfig, parseJaasFile } from "./logins/jaas.ts";
-export { type ListenerLogins, listenerLogins, type NodeLogin, nodeLogins, usesSasl } from "./logins/listener-logins.ts";
-export { loginModules, type SaslMechanism } from "./logins/listener-settings.ts";
-export type { JwksEndpoint, SignedTokenCheck, TokenCheck, UnsignedTokenCheck } from "./logins/token-check.ts";
-export { type TokenServer, type TokenSource, tokenSource, type UnsignedToken } from "./logins/token-source.ts";
-export { listenerKey, topicSynonyms, unitSynonyms } from "./synonyms.ts";
-export { isTiered, topicConfig, topicConfigsError } from "./topic-config.ts";
-export { remoteStorageManager, unsupportedFeaturesOf } from "./unsupported-features.ts";
+export {
+  type InterNodeLogin,
+  type ListenerSaslConfig,
+  readInterNodeLogins,
+  readListenerSaslConfig,
+  usesSasl,
+} from "./logins/listener-logins.ts";
+export { loginModuleClassNames, type SaslMechanism } from "./logins/listener-settings.ts";
+export type {
+  JwksEndpoint,
+  SignedTokenValidationConfig,
+  TokenValidationConfig,
+  UnsignedTokenValidationConfig,
+} from "./logins/token-check.ts";
+export {
+  readTokenSource,
+  type TokenEndpointConfig,
+  type TokenSource,
+  type UnsignedTokenConfig,
+} from "./logins/token-source.ts";
+export { stripListenerPrefix, timeUnitSynonyms, topicConfigSynonyms } from "./synonyms.ts";
+export { buildTopicLogConfig, isRemoteStorageEnabled, topicConfigsError } from "./topic-config.ts";
+export { findUnsupportedFeatures, remoteStorageManagerClassName } from "./unsupported-features.ts";

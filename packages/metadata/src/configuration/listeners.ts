@@ -76,7 +76,7 @@ function interBrokerListener(config: BrokerConfig, protocolOf: ReadonlyMap<strin
 function listenerProtocols(config: BrokerConfig): ReadonlyMap<string, SecurityProtocol> {
   const key = "listener.security.protocol.map";
   const protocolOf = new Map<string, SecurityProtocol>();
-  for (const [name, protocolName] of parsePairs(key, config.string(key))) {
+  for (const [name, protocolName] of parseKeyValuePairs(key, config.string(key))) {
     const protocol = protocols.find((each) => each === protocolName.toUpperCase());
     if (protocol === undefined)
       throw new ConfigurationError(`Invalid security protocol \`${protocolName}\` defined in ${key}`);
@@ -92,7 +92,7 @@ function listenerProtocols(config: BrokerConfig): ReadonlyMap<string, SecurityPr
 }
 
 /** Parses `a:b,c:d` into pairs. Throws `ConfigurationError` for an entry without a colon. */
-export function parsePairs(key: string, text: string): [string, string][] {
+export function parseKeyValuePairs(key: string, text: string): [string, string][] {
   const entries = text
     .trim()
     .split(/\s*,\s*/)

@@ -3,7 +3,7 @@
  * one that is set wins.
  */
 
-export interface BrokerSynonym {
+export interface BrokerConfigSynonym {
   readonly name: string;
   /** Converts from the broker key's unit to the topic key's. */
   readonly multiplier: number;
@@ -12,15 +12,15 @@ export interface BrokerSynonym {
 const minuteMs = 60_000;
 const hourMs = 3_600_000;
 
-const same = (name: string): BrokerSynonym => ({ name, multiplier: 1 });
-const log = (name: string): readonly BrokerSynonym[] => [same(`log.${name}`)];
-const cleaner = (name: string): readonly BrokerSynonym[] => [same(`log.cleaner.${name}`)];
+const same = (name: string): BrokerConfigSynonym => ({ name, multiplier: 1 });
+const log = (name: string): readonly BrokerConfigSynonym[] => [same(`log.${name}`)];
+const cleaner = (name: string): readonly BrokerConfigSynonym[] => [same(`log.cleaner.${name}`)];
 
 /**
  * Topic key → its broker keys, highest precedence first. Topic keys that are missing here have no default on the
  * broker.
  */
-export const topicSynonyms: ReadonlyMap<string, readonly BrokerSynonym[]> = new Map([
+export const topicConfigSynonyms: ReadonlyMap<string, readonly BrokerConfigSynonym[]> = new Map([
   ["segment.bytes", log("segment.bytes")],
   ["segment.ms", [same("log.roll.ms"), { name: "log.roll.hours", multiplier: hourMs }]],
   ["segment.jitter.ms", [same("log.roll.jitter.ms"), { name: "log.roll.jitter.hours", multiplier: hourMs }]],
@@ -85,20 +85,20 @@ const mechanismKeys = [
  * Returns the key that `listener.name.<listener>.<key>` or `listener.name.<listener>.<mechanism>.<key>` overrides, or
  * undefined if the name has another form.
  */
-export function listenerKey(name: string): string | undefined {
+export function stripListenerPrefix(name: string): string | undefined {
   const base = /^listener\.name\.[^.]*\.(.*)$/.exec(name)?.[1];
   const ofTokens = /^oauthbearer\.(sasl\..*)$/.exec(base ?? "")?.[1];
   return mechanismKeys.find((key) => base?.endsWith(`.${key}`)) ?? ofTokens ?? base;
 }
 
 /** Returns the broker keys with the same meaning, including `name`, highest precedence first. */
-export function unitSynonyms(name: string): readonly string[] {
+export function timeUnitSynonyms(name: string): readonly string[] {
   return equivalent.get(name) ?? [name];
 }
 
-/** Like `unitSynonyms`, but a key of one listener is followed by the key it overrides. */
-export function brokerSynonyms(name: string): readonly string[] {
-  const base = listenerKey(name);
-  if (base === undefined) return unitSynonyms(name);
+/** Like `timeUnitSynonyms`, but a key of one listener is followed by the key it overrides. */
+export function brokerConfigSynonyms(name: string): readonly string[] {
+  const base = stripListenerPrefix(name);
+  if (base === undefined) return timeUnitSynonyms(name);
   return [name, base];
 }

@@ -2,14 +2,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { BrokerConfig } from "./broker-config.ts";
-import { topicConfig, topicConfigsError } from "./topic-config.ts";
+import { buildTopicLogConfig, topicConfigsError } from "./topic-config.ts";
 
 const broker = (settings: Record<string, string> = {}) => BrokerConfig.ofFile(new Map(Object.entries(settings)));
 const errorOf = (overrides: Record<string, string>, existing: Record<string, string> = {}) =>
   topicConfigsError(new Map(Object.entries(overrides)), new Map(Object.entries(existing)), broker());
 
 test("the default topic config equals Kafka's", () => {
-  assert.deepEqual(topicConfig(new Map(), broker()), {
+  assert.deepEqual(buildTopicLogConfig(new Map(), broker()), {
     segmentBytes: 1073741824,
     segmentMs: 604800000,
     segmentJitterMs: 0,
@@ -50,24 +50,30 @@ test("the default topic config equals Kafka's", () => {
 
 test("broker configs are a topic's defaults after unit conversion, and topic configs override them", () => {
   const settings = { "log.retention.hours": "2", "log.roll.hours": "3", "log.flush.scheduler.interval.ms": "9000" };
-  const config = topicConfig(new Map([["segment.ms", " 77 "]]), broker(settings));
+  const config = buildTopicLogConfig(new Map([["segment.ms", " 77 "]]), broker(settings));
   assert.equal(config.retentionMs, 7_200_000);
   assert.equal(config.segmentMs, 77);
   assert.equal(config.flushMs, 9000);
-  assert.equal(topicConfig(new Map(), broker({ "log.retention.minutes": "-3" })).retentionMs, Number.POSITIVE_INFINITY);
+  assert.equal(
+    buildTopicLogConfig(new Map(), broker({ "log.retention.minutes": "-3" })).retentionMs,
+    Number.POSITIVE_INFINITY,
+  );
 });
 
 test("internal.segment.bytes overrides segment.bytes and its minimum", () => {
-  assert.equal(topicConfig(new Map([["internal.segment.bytes", "1000"]]), broker()).segmentBytes, 1000);
+  assert.equal(buildTopicLogConfig(new Map([["internal.segment.bytes", "1000"]]), broker()).segmentBytes, 1000);
 });
 
 test("a topic config from an older release that is now out of range is ignored", () => {
-  const config = topicConfig(new Map([["segment.bytes", "100000"]]), broker({ "log.segment.bytes": "2000000" }));
+  const config = buildTopicLogConfig(
+    new Map([["segment.bytes", "100000"]]),
+    broker({ "log.segment.bytes": "2000000" }),
+  );
   assert.equal(config.segmentBytes, 2_000_000);
 });
 
 test("an empty cleanup.policy neither deletes nor compacts", () => {
-  const config = topicConfig(new Map([["cleanup.policy", ""]]), broker());
+  const config = buildTopicLogConfig(new Map([["cleanup.policy", ""]]), broker());
   assert.deepEqual([config.cleanupCompact, config.cleanupDelete], [false, false]);
 });
 

@@ -6,19 +6,19 @@ import assert from "node:assert";
 import type { LogConfig } from "@samsa/protocol/log-config";
 import type { BrokerConfig } from "./broker-config.ts";
 import { retentionResumeKey, unfinishedRestoreKey } from "./keys/backup-keys.ts";
-import { configDefinition } from "./keys/config-definition.ts";
+import { configKeysOfScope } from "./keys/config-definition.ts";
 import type { ConfigValue } from "./keys/config-value.ts";
 
 /**
  * The effective value of a topic key: the override, else the broker's value, else Kafka's default. An override that an
  * older release accepted but that is invalid now (a `segment.bytes` below a megabyte) is ignored.
  */
-export function effectiveTopicValue(
+export function effectiveTopicConfigValue(
   name: string,
   overrides: ReadonlyMap<string, string>,
   broker: BrokerConfig,
 ): ConfigValue {
-  const key = configDefinition("topic").get(name);
+  const key = configKeysOfScope("topic").get(name);
   assert(key !== undefined, `${name} is not a topic key`);
   const text = overrides.get(name);
   const parsed = text === undefined ? undefined : key.parse(text);
@@ -31,8 +31,8 @@ export function effectiveTopicValue(
 const asTotal = -2;
 
 /** `overrides`: the topic's ConfigRecords. */
-export function topicConfig(overrides: ReadonlyMap<string, string>, broker: BrokerConfig): LogConfig {
-  const effective = (name: string) => effectiveTopicValue(name, overrides, broker);
+export function buildTopicLogConfig(overrides: ReadonlyMap<string, string>, broker: BrokerConfig): LogConfig {
+  const effective = (name: string) => effectiveTopicConfigValue(name, overrides, broker);
   const number = (name: string) => asNumber(name, effective(name));
   const unlimited = (name: string) => {
     const value = number(name);
@@ -113,7 +113,7 @@ export function topicConfigsError(
   existing: ReadonlyMap<string, string>,
   broker: BrokerConfig,
 ): string | undefined {
-  const definition = configDefinition("topic");
+  const definition = configKeysOfScope("topic");
   for (const name of overrides.keys()) if (!definition.has(name)) return `Unknown topic config name: ${name}`;
   for (const [name, text] of overrides) {
     const error = definition.get(name)?.parse(text).error;
@@ -133,8 +133,8 @@ function tableNameError(name = ""): string | undefined {
 }
 
 function compactionLagError(overrides: ReadonlyMap<string, string>, broker: BrokerConfig): string | undefined {
-  const lowest = effectiveTopicValue("min.compaction.lag.ms", overrides, broker) ?? 0;
-  const highest = effectiveTopicValue("max.compaction.lag.ms", overrides, broker) ?? 0;
+  const lowest = effectiveTopicConfigValue("min.compaction.lag.ms", overrides, broker) ?? 0;
+  const highest = effectiveTopicConfigValue("max.compaction.lag.ms", overrides, broker) ?? 0;
   return lowest > highest
     ? `conflict topic config setting min.compaction.lag.ms (${lowest}) > max.compaction.lag.ms (${highest})`
     : undefined;
@@ -148,10 +148,11 @@ function remoteStorageError(
   existing: ReadonlyMap<string, string>,
   broker: BrokerConfig,
 ): string | undefined {
-  if (!isTiered(overrides)) return isTiered(existing) ? switchOffError(overrides, broker) : undefined;
+  if (!isRemoteStorageEnabled(overrides))
+    return isRemoteStorageEnabled(existing) ? switchOffError(overrides, broker) : undefined;
   if (!broker.boolean("remote.log.storage.system.enable"))
     return "Tiered Storage functionality is disabled in the broker. Topic cannot be configured with remote log storage. Controllers need remote.log.storage.system.enable=true, too.";
-  const cleanupPolicy = effectiveTopicValue("cleanup.policy", overrides, broker);
+  const cleanupPolicy = effectiveTopicConfigValue("cleanup.policy", overrides, broker);
   if (Array.isArray(cleanupPolicy) && cleanupPolicy.includes("compact"))
     return "Remote log storage only supports topics with cleanup.policy=delete or cleanup.policy being an empty list.";
   return (
@@ -176,8 +177,8 @@ function localRetentionError(
   overrides: ReadonlyMap<string, string>,
   broker: BrokerConfig,
 ): string | undefined {
-  const local = asNumber(name, effectiveTopicValue(name, overrides, broker));
-  const limit = asNumber(total, effectiveTopicValue(total, overrides, broker));
+  const local = asNumber(name, effectiveTopicConfigValue(name, overrides, broker));
+  const limit = asNumber(total, effectiveTopicConfigValue(total, overrides, broker));
   if (limit < 0 || local === asTotal) return undefined;
   const invalid = (reason: string) => `Invalid value ${local} for configuration ${name}: ${reason}`;
   if (local < 0) return invalid(`Value must not be -1 as ${total} value is set as ${limit}.`);
@@ -190,7 +191,7 @@ function copyLagError(
   overrides: ReadonlyMap<string, string>,
   broker: BrokerConfig,
 ): string | undefined {
-  const number = (name: string): number => asNumber(name, effectiveTopicValue(name, overrides, broker));
+  const number = (name: string): number => asNumber(name, effectiveTopicConfigValue(name, overrides, broker));
   const name = `remote.copy.lag.${unit}`;
   const lag = number(name);
   const local = number(`local.retention.${unit}`);
@@ -201,6 +202,6 @@ function copyLagError(
 }
 
 /** Whether remote storage is enabled for the topic. */
-export function isTiered(overrides: ReadonlyMap<string, string>): boolean {
+export function isRemoteStorageEnabled(overrides: ReadonlyMap<string, string>): boolean {
   return isTrue(overrides.get("remote.storage.enable"));
 }

@@ -2,14 +2,14 @@
  * Keys that enable a feature that Samsa does not support yet. They stop the node from starting, with the reason. Keys
  * that only tune something that works differently here are accepted without effect. docs/gaps.md lists both.
  */
-import { standardAuthorizer } from "./authorizer-settings.ts";
+import { standardAuthorizerClassName } from "./authorizer-settings.ts";
 import type { BrokerConfig } from "./broker-config.ts";
-import { tokenCheckHandlers } from "./logins/token-check.ts";
-import { tokenLoginHandlers } from "./logins/token-source.ts";
-import { listenerKey } from "./synonyms.ts";
+import { tokenValidatorClassNames } from "./logins/token-check.ts";
+import { tokenLoginHandlerClassNames } from "./logins/token-source.ts";
+import { stripListenerPrefix } from "./synonyms.ts";
 
 /** Aiven's plug-in, whose layout of the object store and whose settings Samsa has. */
-export const remoteStorageManager = "io.aiven.kafka.tieredstorage.RemoteStorageManager";
+export const remoteStorageManagerClassName = "io.aiven.kafka.tieredstorage.RemoteStorageManager";
 
 export interface UnsupportedFeature {
   readonly key: string;
@@ -40,8 +40,8 @@ const entries = (text: string) =>
 export const unsupportedFeatures: readonly Refusal[] = [
   {
     keys: ["authorizer.class.name"],
-    enables: (text) => !["", standardAuthorizer].includes(text.trim()),
-    missing: `Java plug-in classes cannot be loaded; ${standardAuthorizer} is the name that passes`,
+    enables: (text) => !["", standardAuthorizerClassName].includes(text.trim()),
+    missing: `Java plug-in classes cannot be loaded; ${standardAuthorizerClassName} is the name that passes`,
   },
   {
     keys: [
@@ -56,13 +56,13 @@ export const unsupportedFeatures: readonly Refusal[] = [
   },
   {
     keys: ["sasl.server.callback.handler.class", "sasl.login.callback.handler.class"],
-    enables: (text) => !["", ...tokenCheckHandlers, ...tokenLoginHandlers].includes(text.trim()),
+    enables: (text) => !["", ...tokenValidatorClassNames, ...tokenLoginHandlerClassNames].includes(text.trim()),
     missing: "Java plug-in classes cannot be loaded; only the names of Kafka's OAUTHBEARER classes are accepted",
   },
   {
     keys: ["remote.log.storage.manager.class.name"],
-    enables: (text) => !["", remoteStorageManager].includes(text.trim()),
-    missing: `Java plug-in classes cannot be loaded; ${remoteStorageManager} is the name that passes`,
+    enables: (text) => !["", remoteStorageManagerClassName].includes(text.trim()),
+    missing: `Java plug-in classes cannot be loaded; ${remoteStorageManagerClassName} is the name that passes`,
   },
   {
     keys: [
@@ -125,7 +125,7 @@ export const unsupportedFeatures: readonly Refusal[] = [
  * Returns every key of the configuration that enables an unsupported feature. The keys must already be validated
  * (`BrokerConfig.firstError`).
  */
-export function unsupportedFeaturesOf(config: BrokerConfig): UnsupportedFeature[] {
+export function findUnsupportedFeatures(config: BrokerConfig): UnsupportedFeature[] {
   return unsupportedFeatures.flatMap(({ keys, enables, missing }) =>
     keys
       .flatMap((pattern) => matching(pattern, config))
@@ -143,5 +143,5 @@ export function unsupportedFeaturesOf(config: BrokerConfig): UnsupportedFeature[
 /** The keys that are set and match the pattern, for all listeners or for a single one. */
 function matching(pattern: string, config: BrokerConfig): string[] {
   const isMeant = (key: string) => (pattern.endsWith("*") ? key.startsWith(pattern.slice(0, -1)) : key === pattern);
-  return [...config.texts.keys()].filter((name) => isMeant(listenerKey(name) ?? name));
+  return [...config.texts.keys()].filter((name) => isMeant(stripListenerPrefix(name) ?? name));
 }

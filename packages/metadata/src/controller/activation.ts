@@ -2,9 +2,9 @@
  * The first records of a new active controller. In an empty log: the bootstrap records within one metadata transaction
  * (KIP-868). In any other log: only the end of a transaction that the last leader left open, if there is one.
  */
-import { elrSafetyRecords } from "../features/elr-safety.ts";
+import { elrEnablingRecords } from "../features/elr-safety.ts";
 import { elrFeature, initialFeatureLevels } from "../features/feature-levels.ts";
-import { emptyConfigurations } from "../image/configurations-image.ts";
+import { emptyConfigurationsImage } from "../image/configurations-image.ts";
 import { featureLevelRecord } from "../image/features-image.ts";
 import type { ControllerConfig } from "../operation/controller-config.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
@@ -21,7 +21,7 @@ export interface LoadedMetadataLogState {
   readonly openTransactionOffset: number | undefined;
 }
 
-export function activationRecords(log: LoadedMetadataLogState, config: ControllerConfig): MetadataRecord[] {
+export function controllerActivationRecords(log: LoadedMetadataLogState, config: ControllerConfig): MetadataRecord[] {
   const abort: MetadataRecord = {
     type: "AbortTransactionRecord",
     version: 0,
@@ -43,5 +43,5 @@ function safetyRecords(config: ControllerConfig): MetadataRecord[] {
     (record) =>
       record.type === "FeatureLevelRecord" && record.message.name === elrFeature && record.message.featureLevel > 0,
   );
-  return elrEnabled ? elrSafetyRecords(emptyConfigurations, config) : [];
+  return elrEnabled ? elrEnablingRecords(emptyConfigurationsImage, config) : [];
 }

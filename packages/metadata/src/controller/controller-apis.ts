@@ -63,7 +63,7 @@ import { unregisterController } from "../brokers/unregister-controller.ts";
 import { alterConfigs } from "../configuration-changes/alter-configs.ts";
 import { incrementalAlterConfigs } from "../configuration-changes/configuration-control.ts";
 import { updateFeatures } from "../features/update-features.ts";
-import type { ControlOperation, RequestContext } from "../operation/control-operation.ts";
+import type { ControllerOperation, RequestContext } from "../operation/control-operation.ts";
 import { alterPartition } from "../partitions/alter-partition.ts";
 import {
   alterPartitionReassignments,
@@ -90,17 +90,20 @@ export type ControllerApiCaller = "clients" | "brokers" | "heartbeats" | "in-syn
 export interface ControllerApi<Request, Response> {
   readonly request: MessageCodec<Request>;
   readonly response: MessageCodec<Response>;
-  readonly operation: ControlOperation<Request, Response>;
+  readonly operation: ControllerOperation<Request, Response>;
   readonly use: ControllerApiCaller;
 }
 
-export type SendRequest<Request, Response> = (request: Request, context: RequestContext) => Promise<Response>;
+export type ControllerRequestSender<Request, Response> = (
+  request: Request,
+  context: RequestContext,
+) => Promise<Response>;
 
 function api<Request, Response, OperationResponse extends Response>(
   use: ControllerApiCaller,
   request: MessageCodec<Request>,
   response: MessageCodec<Response>,
-  operation: ControlOperation<Request, OperationResponse>,
+  operation: ControllerOperation<Request, OperationResponse>,
 ) {
   // The operation's response may have fields that are not sent.
   return { use, request, response: response as MessageCodec<unknown> as MessageCodec<OperationResponse>, operation };
@@ -175,16 +178,16 @@ export type ControllerApiName = keyof Apis;
 /** The requests of brokers and clients to the active controller, either in this process or over the network. */
 export type ControllerRequests = {
   readonly [Name in ControllerApiName]: Apis[Name] extends ControllerApi<infer Request, infer Response>
-    ? SendRequest<Request, Response>
+    ? ControllerRequestSender<Request, Response>
     : never;
 };
 
 /** Creates one function for each API in the table. */
-export function controllerRequests(
+export function createControllerRequests(
   make: <Request extends object, Response>(
     api: ControllerApi<Request, Response>,
     name: ControllerApiName,
-  ) => SendRequest<Request, Response>,
+  ) => ControllerRequestSender<Request, Response>,
 ): ControllerRequests {
   const rows = Object.entries(controllerApis) as unknown as [ControllerApiName, ControllerApi<object, unknown>][];
   return Object.fromEntries(rows.map(([name, row]) => [name, make(row, name)])) as unknown as ControllerRequests;

@@ -10,17 +10,17 @@ import { silentLogger } from "@samsa/env";
 import { decodeMessage, encodeMessage } from "@samsa/protocol";
 import { preprocessIncrementalAlterConfigs } from "../configuration-changes/alter-configs-preprocess.ts";
 import { MetadataLoader } from "../loading/metadata-loader.ts";
-import { createTestBed, type TestBed, testConfig } from "./controller-test-bed.ts";
-import { type Scenario, type ScenarioStep, scenarioCodecs, withBuffersAsText } from "./scenario.ts";
+import { type ControllerTestBed, createControllerTestBed, testControllerConfig } from "./controller-test-bed.ts";
+import { type ControllerScenario, type ScenarioStep, scenarioCodecs, withBuffersAsText } from "./scenario.ts";
 
-const scenario: Scenario = JSON.parse(
+const scenario: ControllerScenario = JSON.parse(
   readFileSync(new URL("./testdata/controller-scenario.json", import.meta.url), "utf8"),
 );
 
 type Json = null | boolean | number | string | Json[] | { [key: string]: Json };
 
 test("a sequence of controller requests gets the same responses and metadata records as in Apache Kafka", async (t) => {
-  const bed = createTestBed();
+  const bed = createControllerTestBed();
   const loader = new MetadataLoader(silentLogger);
   bed.raft.register(loader);
   for (const batch of bed.raft.batches) loader.handleCommit(batch);
@@ -49,7 +49,7 @@ test("a sequence of controller requests gets the same responses and metadata rec
 /**
  * Encodes and decodes the messages at the requested version, so that fields which that version lacks are not compared.
  */
-async function send(bed: TestBed, loader: MetadataLoader, step: ScenarioStep): Promise<unknown> {
+async function send(bed: ControllerTestBed, loader: MetadataLoader, step: ScenarioStep): Promise<unknown> {
   const codecs = scenarioCodecs[step.api];
   const request = decodeMessage(
     codecs.request,
@@ -58,7 +58,11 @@ async function send(bed: TestBed, loader: MetadataLoader, step: ScenarioStep): P
   );
   const context = { apiVersion: step.version };
   if (step.api === "incrementalAlterConfigs") {
-    const preprocessed = preprocessIncrementalAlterConfigs(request as never, loader.image.configurations, testConfig);
+    const preprocessed = preprocessIncrementalAlterConfigs(
+      request as never,
+      loader.image.configurations,
+      testControllerConfig,
+    );
     const response = await bed.committed(
       bed.controller.requests.incrementalAlterConfigs(preprocessed.request, context),
     );

@@ -3,22 +3,22 @@ import assert from "node:assert";
 import test from "node:test";
 import { silentLogger } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
-import { imageRecords } from "../image/metadata-image.ts";
+import { imageToRecords } from "../image/metadata-image.ts";
 import { Controller } from "./controller.ts";
 import {
+  buildBrokerRegistration,
   committedImage,
-  createTestBed,
+  committedPartition,
+  createControllerTestBed,
   createTopic,
-  newRecords,
-  partitionOf,
-  registration,
   seededRandom,
   sendHeartbeat,
-  testConfig,
+  testControllerConfig,
+  trackAppendedRecords,
 } from "./controller-test-bed.ts";
 
 test("after each failover the new active controller continues from the state of the previous one", async () => {
-  const bed = createTestBed();
+  const bed = createControllerTestBed();
   await bed.addBroker(1);
   const first = bed.controller;
   bed.raft.lead(2, 2);
@@ -34,17 +34,20 @@ test("after each failover the new active controller continues from the state of 
   bed.raft.lead(3, 1);
   await bed.addBroker(2);
   await sendHeartbeat(bed, 1, { fence: true });
-  assert.deepStrictEqual(partitionOf(bed, topicId).leader, -1);
+  assert.deepStrictEqual(committedPartition(bed, topicId).leader, -1);
 });
 
 test("a controller's uncommitted records are discarded on failover, also when it becomes active again", async () => {
-  const bed = createTestBed();
+  const bed = createControllerTestBed();
   await bed.addBroker(1);
   await bed.addBroker(2);
   const first = bed.controller;
   const lost = [
     first.requests.unregisterBroker({ brokerId: 1 }, { apiVersion: 0 }),
-    first.requests.registerBroker({ ...registration(3), incarnationId: "anotherincarnation000A" }, { apiVersion: 4 }),
+    first.requests.registerBroker(
+      { ...buildBrokerRegistration(3), incarnationId: "anotherincarnation000A" },
+      { apiVersion: 4 },
+    ),
   ];
   bed.raft.truncateUncommitted();
   bed.raft.lead(2, 2);
@@ -63,9 +66,9 @@ test("a controller's uncommitted records are discarded on failover, also when it
 });
 
 test("broker sessions restart when a controller becomes active, and end when it resigns", async () => {
-  const bed = createTestBed();
+  const bed = createControllerTestBed();
   await bed.addBroker(1);
-  const records = newRecords(bed);
+  const records = trackAppendedRecords(bed);
   bed.clock.advance(8000);
   bed.raft.lead(2, 2);
   bed.clock.advance(8000);
@@ -75,8 +78,8 @@ test("broker sessions restart when a controller becomes active, and end when it 
 });
 
 test("a new active controller aborts a metadata transaction that its predecessor left open", () => {
-  const bed = createTestBed();
-  const records = newRecords(bed);
+  const bed = createControllerTestBed();
+  const records = trackAppendedRecords(bed);
   bed.raft.append(1, [{ type: "BeginTransactionRecord", version: 0, message: { name: "cut short" } }]);
   bed.raft.append(1, [{ type: "TopicRecord", version: 0, message: { name: "t", topicId: "A".repeat(22) } }]);
   bed.raft.lead(2, 2);
@@ -86,14 +89,14 @@ test("a new active controller aborts a metadata transaction that its predecessor
 });
 
 test("a controller that has just loaded a snapshot becomes active and unfences brokers that have caught up", async () => {
-  const bed = createTestBed();
+  const bed = createControllerTestBed();
   await bed.addBroker(1);
   await sendHeartbeat(bed, 1, { fence: true });
   const { image, clock } = { image: committedImage(bed), clock: bed.clock };
   const options = { clock, random: seededRandom(), logger: silentLogger, raft: bed.raft.member(3) };
-  const late = new Controller({ ...options, config: { ...testConfig, nodeId: 3 } });
+  const late = new Controller({ ...options, config: { ...testControllerConfig, nodeId: 3 } });
   const id = { offset: bed.raft.logEndOffset, epoch: 1 };
-  late.handleLoadSnapshot({ id, lastContainedLogTimestampMs: 5, batches: [[...imageRecords(image)]] });
+  late.handleLoadSnapshot({ id, lastContainedLogTimestampMs: 5, batches: [[...imageToRecords(image)]] });
   bed.raft.register(late);
   bed.raft.lead(2, 3);
   const send = async (currentMetadataOffset: number) => {

@@ -14,7 +14,7 @@ import { NotLeaderError } from "@samsa/raft";
 import { featureLevelRecord } from "../image/features-image.ts";
 import type { MetadataImage } from "../image/metadata-image.ts";
 import type { PartitionImage } from "../image/partition-image.ts";
-import { LogReplay } from "../loading/log-replay.ts";
+import { MetadataLogReplayer } from "../loading/log-replay.ts";
 import type { ControllerConfig } from "../operation/controller-config.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
 import { metadataRecordSerde } from "../records/metadata-record-serde.ts";
@@ -76,7 +76,7 @@ export function seededRandom(seed = 1): Random {
 }
 
 /** An in-memory log shared by all members of a quorum. Every record is encoded and decoded, as on disk. */
-export class RaftInMemory implements RaftClient<MetadataRecord> {
+export class InMemoryRaftLog implements RaftClient<MetadataRecord> {
   readonly voterEndpoints = [];
   readonly nodeId = 1;
   readonly leaderEndpoint = undefined;
@@ -198,7 +198,7 @@ export function bootstrapRecordsAtLevel(feature: string, level: number): Metadat
   );
 }
 
-export const testConfig: ControllerConfig = {
+export const testControllerConfig: ControllerConfig = {
   nodeId: 1,
   clusterId: "cluster-of-tests-000000",
   defaultPartitions: 2,
@@ -219,10 +219,10 @@ export const testConfig: ControllerConfig = {
   ]),
 };
 
-export interface TestBed {
+export interface ControllerTestBed {
   /** The active controller. */
   readonly controller: Controller;
-  readonly raft: RaftInMemory;
+  readonly raft: InMemoryRaftLog;
   readonly clock: ManualClock;
   /** Commits what the call appended, and returns its response. */
   committed<T>(response: Promise<T>): Promise<T>;
@@ -233,18 +233,18 @@ export interface TestBed {
 }
 
 /** An active controller with committed bootstrap records; the controller on node 2 follows it. */
-export function createTestBed(config: Partial<ControllerConfig> = {}): TestBed {
+export function createControllerTestBed(config: Partial<ControllerConfig> = {}): ControllerTestBed {
   const clock = new ManualClock();
-  const raft = new RaftInMemory();
+  const raft = new InMemoryRaftLog();
   const controllers = [1, 2].map((nodeId) => {
     const options = { clock, random: seededRandom(), logger: silentLogger, raft: raft.member(nodeId) };
-    return new Controller({ ...options, config: { ...testConfig, ...config, nodeId } });
+    return new Controller({ ...options, config: { ...testControllerConfig, ...config, nodeId } });
   });
   for (const controller of controllers) raft.register(controller);
   raft.lead(1);
   raft.commit();
   const epochs = new Map<number, number>();
-  const bed: TestBed = {
+  const bed: ControllerTestBed = {
     raft,
     clock,
     get controller() {
@@ -254,8 +254,8 @@ export function createTestBed(config: Partial<ControllerConfig> = {}): TestBed {
       raft.commit();
       return response;
     },
-    async addBroker(brokerId, { directories = [directoryOfBroker(brokerId)], rack = null } = {}) {
-      const request = registration(brokerId, directories, rack);
+    async addBroker(brokerId, { directories = [testDirectoryIdOfBroker(brokerId)], rack = null } = {}) {
+      const request = buildBrokerRegistration(brokerId, directories, rack);
       const response = await bed.committed(bed.controller.requests.registerBroker(request, { apiVersion: 4 }));
       assert.strictEqual(response.errorCode, 0);
       assert(typeof response.brokerEpoch === "number");
@@ -268,18 +268,18 @@ export function createTestBed(config: Partial<ControllerConfig> = {}): TestBed {
   return bed;
 }
 
-export function directoryOfBroker(brokerId: number): string {
+export function testDirectoryIdOfBroker(brokerId: number): string {
   return `directoryofbroker000${brokerId}A`.padEnd(22, "A").slice(0, 22);
 }
 
-export function registration(
+export function buildBrokerRegistration(
   brokerId: number,
-  directories = [directoryOfBroker(brokerId)],
+  directories = [testDirectoryIdOfBroker(brokerId)],
   rack: string | null = null,
 ) {
   return {
     brokerId,
-    clusterId: testConfig.clusterId,
+    clusterId: testControllerConfig.clusterId,
     incarnationId: `incarnationofbroker${brokerId}A`.padEnd(22, "A").slice(0, 22),
     listeners: [{ name: "PLAINTEXT", host: "127.0.0.1", port: 9092, securityProtocol: 0 }],
     features: [
@@ -298,7 +298,7 @@ export function registration(
   };
 }
 
-export function heartbeat(
+export function buildBrokerHeartbeat(
   brokerId: number,
   brokerEpoch: number,
   currentMetadataOffset: number,
@@ -340,7 +340,7 @@ export function recordSummaries(records: readonly MetadataRecord[]): string[] {
 }
 
 /** Returns a function that returns the records appended since its last call. */
-export function newRecords(bed: TestBed): () => string[] {
+export function trackAppendedRecords(bed: ControllerTestBed): () => string[] {
   let seen = bed.raft.records().length;
   return () => {
     const records = bed.raft.records().slice(seen);
@@ -351,7 +351,7 @@ export function newRecords(bed: TestBed): () => string[] {
 
 /** Creates a topic with these replicas for its partitions 0, 1 …; returns its id. */
 export async function createTopic(
-  bed: TestBed,
+  bed: ControllerTestBed,
   name: string,
   replicas: readonly (readonly number[])[],
 ): Promise<string> {
@@ -364,12 +364,12 @@ export async function createTopic(
 }
 
 /** The partition's committed state. */
-export function partitionOf(bed: TestBed, topicId: string, partitionIndex = 0): PartitionImage {
+export function committedPartition(bed: ControllerTestBed, topicId: string, partitionIndex = 0): PartitionImage {
   return committedImage(bed).topics.partition(topicId, partitionIndex) ?? assert.fail("the partition does not exist");
 }
 
-export function committedImage(bed: TestBed): MetadataImage {
-  const replay = new LogReplay();
+export function committedImage(bed: ControllerTestBed): MetadataImage {
+  const replay = new MetadataLogReplayer();
   for (const batch of bed.raft.batches) replay.replayBatch(batch);
   return replay.image;
 }
@@ -377,8 +377,8 @@ export function committedImage(bed: TestBed): MetadataImage {
 /**
  * Sends AlterPartition for this ISR from the partition's leader, with current epochs; returns the partition's result.
  */
-export async function alterIsr(bed: TestBed, topicId: string, isr: readonly number[], partitionIndex = 0) {
-  const { leader, leaderEpoch, partitionEpoch } = partitionOf(bed, topicId, partitionIndex);
+export async function alterIsr(bed: ControllerTestBed, topicId: string, isr: readonly number[], partitionIndex = 0) {
+  const { leader, leaderEpoch, partitionEpoch } = committedPartition(bed, topicId, partitionIndex);
   const epochOf = (brokerId: number) => bed.registered(brokerId);
   const newIsrWithEpochs = isr.map((brokerId) => ({ brokerId, brokerEpoch: epochOf(brokerId) }));
   const known = { partitionIndex, leaderEpoch, partitionEpoch, leaderRecoveryState: 0, newIsr: [] };
@@ -389,13 +389,22 @@ export async function alterIsr(bed: TestBed, topicId: string, isr: readonly numb
 }
 
 /** Sends the broker's next heartbeat, with all metadata replayed. */
-export function sendHeartbeat(bed: TestBed, brokerId: number, requested: { fence?: boolean; shutDown?: boolean } = {}) {
-  const request = heartbeat(brokerId, bed.registered(brokerId), bed.raft.logEndOffset - 1, requested);
+export function sendHeartbeat(
+  bed: ControllerTestBed,
+  brokerId: number,
+  requested: { fence?: boolean; shutDown?: boolean } = {},
+) {
+  const request = buildBrokerHeartbeat(brokerId, bed.registered(brokerId), bed.raft.logEndOffset - 1, requested);
   return bed.committed(bed.controller.requests.brokerHeartbeat(request, { apiVersion: 2 }));
 }
 
 /** Sets a key for the cluster or for a topic; null deletes it. */
-export async function configure(bed: TestBed, name: string, value: string | null, topic?: string): Promise<void> {
+export async function setTestConfig(
+  bed: ControllerTestBed,
+  name: string,
+  value: string | null,
+  topic?: string,
+): Promise<void> {
   const configs = [{ name, value, configOperation: value === null ? 1 : 0 }];
   const resource =
     topic === undefined ? { resourceType: 4, resourceName: "" } : { resourceType: 2, resourceName: topic };

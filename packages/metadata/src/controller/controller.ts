@@ -23,32 +23,36 @@ import {
   type RaftListener,
   RecordBatchTooLargeError,
 } from "@samsa/raft";
-import { fenceRecords } from "../brokers/broker-fencing.ts";
-import { BrokerHeartbeats } from "../brokers/broker-heartbeats.ts";
+import { brokerFencingRecords } from "../brokers/broker-fencing.ts";
+import { BrokerHeartbeatTracker } from "../brokers/broker-heartbeats.ts";
 import { featureLevelsError, kraftVersionFeature, UnsupportedFeatureLevelError } from "../features/feature-levels.ts";
-import { registrationChange } from "../image/cluster-image.ts";
-import { emptyConfigurations } from "../image/configurations-image.ts";
+import { registrationChangeCode } from "../image/cluster-image.ts";
+import { emptyConfigurationsImage } from "../image/configurations-image.ts";
 import { MetadataDelta } from "../image/metadata-delta.ts";
 import type { MetadataImage } from "../image/metadata-image.ts";
-import { LogReplay } from "../loading/log-replay.ts";
-import { staleBrokerEpoch } from "../operation/broker-epoch.ts";
+import { MetadataLogReplayer } from "../loading/log-replay.ts";
+import { staleBrokerEpochError } from "../operation/broker-epoch.ts";
 import {
   type ApiError,
-  type ControlOperation,
-  type ControlState,
+  type ControllerOperation,
+  type ControllerState,
   type RequestContext,
   recordsTooLargeError,
 } from "../operation/control-operation.ts";
 import type { ControllerConfig } from "../operation/controller-config.ts";
-import { nodeConfiguration } from "../operation/effective-configuration.ts";
-import { electionsPerRoundMax, preferredLeaderRecords, uncleanLeaderRecords } from "../partitions/leader-balance.ts";
-import { MutationQuotas } from "../quotas/mutation-quotas.ts";
+import { effectiveNodeConfig } from "../operation/effective-configuration.ts";
+import {
+  electionsPerRoundMax,
+  preferredElectionRecords,
+  uncleanElectionRecords,
+} from "../partitions/leader-balance.ts";
+import { ControllerMutationQuotas } from "../quotas/mutation-quotas.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
 import { expiredTokenRecords } from "../tokens/change-delegation-token.ts";
-import { tokenSecretKey } from "../tokens/token-hmac.ts";
-import { activationRecords } from "./activation.ts";
-import { type ControllerRequests, controllerApis, controllerRequests } from "./controller-apis.ts";
-import { fenceIfKilled, isUncleanElection } from "./early-fencing.ts";
+import { delegationTokenSecretKey } from "../tokens/token-hmac.ts";
+import { controllerActivationRecords } from "./activation.ts";
+import { type ControllerRequests, controllerApis, createControllerRequests } from "./controller-apis.ts";
+import { fenceBrokerIfKilled, isUncleanElection } from "./early-fencing.ts";
 import { PeriodicTask } from "./periodic-task.ts";
 
 /** The most responses that may wait for a commit at the same time. */
@@ -79,8 +83,8 @@ interface Append {
 /** State that exists only while this node leads. */
 interface Leadership {
   readonly epoch: number;
-  readonly heartbeats: BrokerHeartbeats;
-  readonly mutationQuotas: MutationQuotas;
+  readonly heartbeats: BrokerHeartbeatTracker;
+  readonly mutationQuotas: ControllerMutationQuotas;
   /** Includes everything appended, committed or not. */
   image: MetadataImage;
   readonly appends: Append[];
@@ -102,7 +106,7 @@ const notController: ApiError = {
 export class Controller implements RaftListener<MetadataRecord> {
   readonly #options: ControllerOptions;
   readonly #logger: Logger;
-  readonly #log = new LogReplay();
+  readonly #log = new MetadataLogReplayer();
   /** Broker id → offset of its committed registration. */
   readonly #registrationOffsets = new Map<number, number>();
   #leadership: Leadership | undefined;
@@ -112,7 +116,7 @@ export class Controller implements RaftListener<MetadataRecord> {
   uncleanElections = 0;
 
   readonly requests: ControllerRequests = {
-    ...controllerRequests(
+    ...createControllerRequests(
       ({ operation }) =>
         (request, context) =>
           this.#write(operation, request, context),
@@ -204,7 +208,7 @@ export class Controller implements RaftListener<MetadataRecord> {
     if (brokerId === raft.nodeId || !leadership.heartbeats.hasSession(brokerId)) return;
     const state = () => (this.#leadership === leadership ? this.#state(leadership) : undefined);
     const append = (records: readonly MetadataRecord[]) => this.#tryAppend(leadership, records, true) === undefined;
-    void fenceIfKilled({ clock, logger: this.#logger, state, append, refusesConnections }, brokerId);
+    void fenceBrokerIfKilled({ clock, logger: this.#logger, state, append, refusesConnections }, brokerId);
   }
 
   beginShutdown(): void {
@@ -218,13 +222,13 @@ export class Controller implements RaftListener<MetadataRecord> {
   #noteContact({ brokerId, brokerEpoch }: BrokerHeartbeatRequest): void {
     const leadership = this.#leadership;
     if (leadership === undefined) return;
-    if (staleBrokerEpoch(leadership.image.cluster, brokerId, brokerEpoch) !== undefined) return;
+    if (staleBrokerEpochError(leadership.image.cluster, brokerId, brokerEpoch) !== undefined) return;
     leadership.heartbeats.contacted(brokerId, this.#options.clock.monotonicMs());
   }
 
   #activate(epoch: number): void {
     const { clock, config } = this.#options;
-    const heartbeats = new BrokerHeartbeats(config.sessionTimeoutMs);
+    const heartbeats = new BrokerHeartbeatTracker(config.sessionTimeoutMs);
     const { image, openTransactionOffset } = this.#log;
     const isEmpty = image.features.levels.size === 0;
     const problem = featureLevelsError(isEmpty ? levelsOf(config.bootstrapRecords) : image.features.levels);
@@ -233,7 +237,7 @@ export class Controller implements RaftListener<MetadataRecord> {
     this.#leadership = {
       epoch,
       heartbeats,
-      mutationQuotas: new MutationQuotas(),
+      mutationQuotas: new ControllerMutationQuotas(),
       image,
       appends: [],
       waiting: 0,
@@ -246,7 +250,7 @@ export class Controller implements RaftListener<MetadataRecord> {
       const offset = this.#registrationOffsets.get(broker.id) ?? image.provenance.lastContainedOffset;
       heartbeats.registered(broker.id, offset, broker.fenced, clock.monotonicMs());
     }
-    const records = activationRecords({ isEmpty, openTransactionOffset }, config);
+    const records = controllerActivationRecords({ isEmpty, openTransactionOffset }, config);
     this.#logger.info("Becoming the active controller", { epoch, activationRecords: records.length });
     if (records.length > 0) this.#append(this.#leadership, records);
     this.#startTasks(this.#leadership);
@@ -264,7 +268,7 @@ export class Controller implements RaftListener<MetadataRecord> {
   }
 
   #write<Request, Response>(
-    operation: ControlOperation<Request, Response>,
+    operation: ControllerOperation<Request, Response>,
     request: Request,
     context: RequestContext,
   ): Promise<Response> {
@@ -288,7 +292,7 @@ export class Controller implements RaftListener<MetadataRecord> {
     });
   }
 
-  #state(leadership: Leadership): ControlState {
+  #state(leadership: Leadership): ControllerState {
     const { config, random, raft, clock } = this.#options;
     return {
       image: leadership.image,
@@ -345,7 +349,7 @@ export class Controller implements RaftListener<MetadataRecord> {
 
   #startTasks(leadership: Leadership): void {
     const { clock, config } = this.#options;
-    const own = nodeConfiguration(emptyConfigurations, config);
+    const own = effectiveNodeConfig(emptyConfigurationsImage, config);
     const start = (intervalMs: number, run: () => boolean) => {
       const task = new PeriodicTask(clock, { intervalMs, run });
       leadership.tasks.push(task);
@@ -360,12 +364,12 @@ export class Controller implements RaftListener<MetadataRecord> {
     }
     if (own.boolean("auto.leader.rebalance.enable")) {
       const intervalMs = own.number("leader.imbalance.check.interval.seconds") * 1000;
-      start(intervalMs, () => this.#balanceLeaders(leadership, preferredLeaderRecords));
+      start(intervalMs, () => this.#balanceLeaders(leadership, preferredElectionRecords));
     }
     leadership.uncleanElections = start(own.number("unclean.leader.election.interval.ms"), () =>
-      this.#balanceLeaders(leadership, uncleanLeaderRecords),
+      this.#balanceLeaders(leadership, uncleanElectionRecords),
     );
-    if (tokenSecretKey(own) !== undefined)
+    if (delegationTokenSecretKey(own) !== undefined)
       start(own.number("delegation.token.expiry.check.interval.ms"), () => this.#removeOverTokens(leadership));
   }
 
@@ -377,7 +381,7 @@ export class Controller implements RaftListener<MetadataRecord> {
   }
 
   /** Returns true if there may be more partitions to elect leaders for. */
-  #balanceLeaders(leadership: Leadership, recordsOf: (state: ControlState) => MetadataRecord[]): boolean {
+  #balanceLeaders(leadership: Leadership, recordsOf: (state: ControllerState) => MetadataRecord[]): boolean {
     const records = recordsOf(this.#state(leadership));
     if (records.length === 0) return false;
     this.#logger.info("Electing leaders", { partitions: records.length });
@@ -398,7 +402,7 @@ export class Controller implements RaftListener<MetadataRecord> {
       let error: ApiError | undefined;
       if (broker !== undefined) {
         this.#logger.warn("Fencing a broker whose session has expired", { broker: broker.id });
-        error = this.#tryAppend(leadership, fenceRecords(state, broker), true);
+        error = this.#tryAppend(leadership, brokerFencingRecords(state, broker), true);
       }
       this.#armSessionTimer(leadership, broker !== undefined && error === undefined ? 1 : fencingRetryMs);
     };
@@ -435,7 +439,7 @@ const overloaded: ApiError = {
 
 /** Updates the broker sessions from the records. */
 function trackSessions(
-  heartbeats: BrokerHeartbeats,
+  heartbeats: BrokerHeartbeatTracker,
   records: readonly MetadataRecord[],
   { baseOffset, nowMs }: { baseOffset: number; nowMs: number },
 ): void {
@@ -444,8 +448,11 @@ function trackSessions(
       heartbeats.registered(record.message.brokerId, baseOffset + index, record.message.fenced, nowMs);
     } else if (record.type === "UnregisterBrokerRecord") {
       heartbeats.remove(record.message.brokerId);
-    } else if (record.type === "BrokerRegistrationChangeRecord" && record.message.fenced !== registrationChange.none) {
-      heartbeats.fencingChanged(record.message.brokerId, record.message.fenced === registrationChange.fence, nowMs);
+    } else if (
+      record.type === "BrokerRegistrationChangeRecord" &&
+      record.message.fenced !== registrationChangeCode.none
+    ) {
+      heartbeats.fencingChanged(record.message.brokerId, record.message.fenced === registrationChangeCode.fence, nowMs);
     }
   }
 }

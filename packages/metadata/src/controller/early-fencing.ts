@@ -10,9 +10,9 @@
  * Invariants: any contact of the suspect ends the suspicion; early fencing never elects an unclean leader.
  */
 import { type Clock, type Logger, sleep } from "@samsa/env";
-import { fenceRecords, unchangedRegistrationRecord } from "../brokers/broker-fencing.ts";
+import { brokerFencingRecords, unchangedRegistrationRecord } from "../brokers/broker-fencing.ts";
 import { leaderRecoveryState } from "../image/partition-image.ts";
-import type { ControlState } from "../operation/control-operation.ts";
+import type { ControllerState } from "../operation/control-operation.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
 
 /** The delays before the probes: a process that is ending may close its listener after its connections. */
@@ -25,14 +25,14 @@ export interface EarlyFencingOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   /** Returns undefined when the leadership has ended. */
-  readonly state: () => ControlState | undefined;
+  readonly state: () => ControllerState | undefined;
   /** Returns whether the records were appended. */
   readonly append: (records: readonly MetadataRecord[]) => boolean;
   readonly refusesConnections: (nodeId: number) => Promise<boolean>;
 }
 
 /** Call it when the broker's connection has closed. Resolves when the suspicion has ended. */
-export async function fenceIfKilled(options: EarlyFencingOptions, brokerId: number): Promise<void> {
+export async function fenceBrokerIfKilled(options: EarlyFencingOptions, brokerId: number): Promise<void> {
   const { clock, logger, append } = options;
   const sinceMs = clock.monotonicMs();
   const pause = (delayMs: number) => sleep(clock, delayMs, { background: true });
@@ -53,7 +53,7 @@ export async function fenceIfKilled(options: EarlyFencingOptions, brokerId: numb
   for (let found = suspect(); found !== undefined; found = suspect()) {
     const { state, broker } = found;
     if (state.heartbeats.hasFailedAlone(brokerId, sinceMs)) {
-      const records = fenceRecords(state, broker);
+      const records = brokerFencingRecords(state, broker);
       if (!records.some(isUncleanElection) && append(records))
         logger.warn("Fencing a broker whose connection has closed and whose port refuses new ones", {
           broker: brokerId,

@@ -2,30 +2,30 @@
 import assert from "node:assert";
 import test from "node:test";
 import { configResourceType, errorCode } from "@samsa/protocol";
-import { BrokerHeartbeats } from "../brokers/broker-heartbeats.ts";
+import { BrokerHeartbeatTracker } from "../brokers/broker-heartbeats.ts";
 import { preprocessIncrementalAlterConfigs } from "../configuration-changes/alter-configs-preprocess.ts";
 import { registerBrokerRecord } from "../image/cluster-image.ts";
 import type { ConfigurationsImage } from "../image/configurations-image.ts";
 import { MetadataDelta } from "../image/metadata-delta.ts";
-import { emptyImage, type MetadataImage } from "../image/metadata-image.ts";
-import { lostDirectory } from "../image/partition-image.ts";
-import type { ControlState } from "../operation/control-operation.ts";
+import { emptyMetadataImage, type MetadataImage } from "../image/metadata-image.ts";
+import { lostDirectoryId } from "../image/partition-image.ts";
+import type { ControllerState } from "../operation/control-operation.ts";
 import { assignReplicasToDirs } from "../partitions/assign-replicas-to-dirs.ts";
-import { MutationQuotas } from "../quotas/mutation-quotas.ts";
+import { ControllerMutationQuotas } from "../quotas/mutation-quotas.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
 import { newPartitionRecord } from "../replicas/partition-assignment.ts";
 import { createPartitions } from "../topics/create-partitions.ts";
 import { deleteTopics } from "../topics/delete-topics.ts";
 import {
+  buildBrokerRegistration,
+  type ControllerTestBed,
   committedImage,
-  createTestBed,
+  createControllerTestBed,
   createTopic,
-  directoryOfBroker,
-  registration,
   seededRandom,
   sendHeartbeat,
-  type TestBed,
-  testConfig,
+  testControllerConfig,
+  testDirectoryIdOfBroker,
 } from "./controller-test-bed.ts";
 
 const elements = 1000;
@@ -33,8 +33,8 @@ const elements = 1000;
 const nothing = {
   image: { topics: { topic: () => undefined, topicById: () => undefined } },
   config: { deleteTopicEnable: true },
-  mutationQuotas: new MutationQuotas(),
-} as unknown as ControlState;
+  mutationQuotas: new ControllerMutationQuotas(),
+} as unknown as ControllerState;
 
 /** How often `handle` reads the name of each element, for a thousand elements. */
 function readsOfEach<T extends object>(rest: T, key: string, handle: (all: T[]) => void): number {
@@ -66,7 +66,7 @@ test("duplicate names in a controller request are found in linear time", () => {
 });
 
 test("CreatePartitions for too many topics is rejected before any record is built", async () => {
-  const bed = createTestBed();
+  const bed = createControllerTestBed();
   await bed.addBroker(1);
   const names = Array.from({ length: 2000 }, (_, index) => `t-${index}`);
   const made = names.map((name) => ({ name, numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }));
@@ -85,7 +85,7 @@ test("CreatePartitions for too many topics is rejected before any record is buil
 });
 
 test("a request with more config changes than the record limit is rejected", async () => {
-  const bed = createTestBed();
+  const bed = createControllerTestBed();
   const alter = async (count: number) => {
     const change = { configOperation: 0, value: "1" };
     const configs = Array.from({ length: count }, (_, index) => ({ ...change, name: `key-${index}` }));
@@ -106,8 +106,8 @@ test("a request with more config changes than the record limit is rejected", asy
  * Creates a topic on broker 1, which has two directories; returns a function that assigns its partitions to a
  * directory.
  */
-async function createAssignable(bed: TestBed, partitions: number) {
-  const brokerEpoch = await bed.addBroker(1, { directories: [directoryOfBroker(1), directoryOfBroker(3)] });
+async function createAssignable(bed: ControllerTestBed, partitions: number) {
+  const brokerEpoch = await bed.addBroker(1, { directories: [testDirectoryIdOfBroker(1), testDirectoryIdOfBroker(3)] });
   const topic = { name: "t", numPartitions: partitions, replicationFactor: 1, assignments: [], configs: [] };
   const request = { topics: [topic], timeoutMs: 1000, validateOnly: false };
   const { topics } = await bed.committed(bed.controller.requests.createTopics(request, { apiVersion: 7 }));
@@ -125,11 +125,11 @@ async function createAssignable(bed: TestBed, partitions: number) {
 }
 
 test("a replica repeated in AssignReplicasToDirs gets a response each time, and one record for its last directory", async () => {
-  const bed = createTestBed();
+  const bed = createControllerTestBed();
   const assign = await createAssignable(bed, 1);
   const before = bed.raft.records().length;
   const often = (id: string, length: number) => ({ id, indexes: Array.from({ length }, () => 0) });
-  const response = await assign(often(directoryOfBroker(7), 60_000), often(directoryOfBroker(3), 39_000));
+  const response = await assign(often(testDirectoryIdOfBroker(7), 60_000), often(testDirectoryIdOfBroker(3), 39_000));
   const codes = response.directories.map(({ topics }) => topics[0]?.partitions.map((each) => each.errorCode) ?? []);
   assert.deepStrictEqual(
     codes.map((each) => [each.length, new Set(each)]),
@@ -138,20 +138,20 @@ test("a replica repeated in AssignReplicasToDirs gets a response each time, and 
   const records = bed.raft.records().slice(before);
   assert.deepStrictEqual(
     records.map((record) => (record.type === "PartitionChangeRecord" ? record.message.directories : record.type)),
-    [[directoryOfBroker(3)]],
+    [[testDirectoryIdOfBroker(3)]],
   );
 });
 
 test("directory assignments that exceed the record limit of a request are all rejected", async () => {
-  const bed = createTestBed();
+  const bed = createControllerTestBed();
   const assign = await createAssignable(bed, 5001);
   const before = bed.raft.records().length;
   const indexes = Array.from({ length: 5001 }, (_, index) => index);
   // Two records for each partition: its directory, and that the replica is out of sync.
-  const refused = await assign({ id: directoryOfBroker(7), indexes });
+  const refused = await assign({ id: testDirectoryIdOfBroker(7), indexes });
   assert.deepStrictEqual([refused.errorCode, refused.directories], [errorCode.POLICY_VIOLATION, []]);
   assert.strictEqual(bed.raft.records().length, before);
-  assert.strictEqual((await assign({ id: directoryOfBroker(3), indexes })).errorCode, errorCode.NONE);
+  assert.strictEqual((await assign({ id: testDirectoryIdOfBroker(3), indexes })).errorCode, errorCode.NONE);
   assert.strictEqual(bed.raft.records().length, before + 5001);
 });
 
@@ -162,11 +162,11 @@ function replayed(image: MetadataImage, records: readonly MetadataRecord[]): Met
 }
 
 test("the replicas of an offline directory are handled in one pass over all partitions", () => {
-  const [topicId, epoch] = [directoryOfBroker(9), 5];
-  const { listeners: endPoints, ...registered } = registration(1);
+  const [topicId, epoch] = [testDirectoryIdOfBroker(9), 5];
+  const { listeners: endPoints, ...registered } = buildBrokerRegistration(1);
   const state = { id: 1, epoch, endPoints, fenced: false, inControlledShutdown: false, cordonedLogDirs: null };
-  const { cluster } = replayed(emptyImage, [registerBrokerRecord({ ...registered, ...state })]);
-  const image = replayed({ ...emptyImage, cluster }, [
+  const { cluster } = replayed(emptyMetadataImage, [registerBrokerRecord({ ...registered, ...state })]);
+  const image = replayed({ ...emptyMetadataImage, cluster }, [
     { type: "TopicRecord", version: 0, message: { name: "t", topicId } },
     ...Array.from({ length: elements }, (_, index) => newPartitionRecord(cluster, topicId, index, [1])),
   ]);
@@ -178,7 +178,7 @@ test("the replicas of an offline directory are handled in one pass over all part
     return values();
   };
   Object.assign(byName, { values: countedValues });
-  const heartbeats = new BrokerHeartbeats(9000);
+  const heartbeats = new BrokerHeartbeatTracker(9000);
   const rest = {
     random: seededRandom(),
     nextOffset: 1000,
@@ -186,20 +186,22 @@ test("the replicas of an offline directory are handled in one pass over all part
     wallClockMs: 0,
     kraftVersion: 0,
     heartbeats,
-    mutationQuotas: new MutationQuotas(),
+    mutationQuotas: new ControllerMutationQuotas(),
   };
   const partitions = Array.from({ length: elements }, (_, partitionIndex) => ({ partitionIndex }));
   const request = {
     brokerId: 1,
     brokerEpoch: epoch,
-    directories: [{ id: lostDirectory, topics: [{ topicId, partitions }] }],
+    directories: [{ id: lostDirectoryId, topics: [{ topicId, partitions }] }],
   };
-  const { records } = assignReplicasToDirs.handle({ image, config: testConfig, ...rest }, request, { apiVersion: 0 });
+  const { records } = assignReplicasToDirs.handle({ image, config: testControllerConfig, ...rest }, request, {
+    apiVersion: 0,
+  });
   assert.deepStrictEqual([records.length, walks], [2 * elements, 1]);
 });
 
 test("fencing a broker that is in more ISRs than fit into one batch writes several batches", async () => {
-  const bed = createTestBed();
+  const bed = createControllerTestBed();
   for (const id of [1, 2]) await bed.addBroker(id);
   const replicas = Array.from({ length: 9000 }, () => [1, 2]);
   for (const name of ["a", "b", "c"]) await createTopic(bed, name, replicas);

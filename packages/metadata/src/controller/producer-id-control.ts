@@ -2,15 +2,15 @@
 import { errorCode } from "@samsa/protocol";
 import type { AllocateProducerIdsRequest } from "@samsa/protocol/messages/allocate-producer-ids-request";
 import type { AllocateProducerIdsResponse } from "@samsa/protocol/messages/allocate-producer-ids-response";
-import { staleBrokerEpoch } from "../operation/broker-epoch.ts";
-import type { ApiError, ControlOperation } from "../operation/control-operation.ts";
+import { staleBrokerEpochError } from "../operation/broker-epoch.ts";
+import type { ApiError, ControllerOperation } from "../operation/control-operation.ts";
 
 const blockLength = 1000;
 const lastId = 2n ** 63n - 1n;
 
-export const allocateProducerIds: ControlOperation<AllocateProducerIdsRequest, AllocateProducerIdsResponse> = {
+export const allocateProducerIds: ControllerOperation<AllocateProducerIdsRequest, AllocateProducerIdsResponse> = {
   handle(state, request) {
-    const stale = staleBrokerEpoch(state.image.cluster, request.brokerId, request.brokerEpoch);
+    const stale = staleBrokerEpochError(state.image.cluster, request.brokerId, request.brokerEpoch);
     if (stale !== undefined) return { records: [], response: refuse(stale) };
     const start = state.image.nextProducerId ?? 0;
     const next = BigInt(start) + BigInt(blockLength);

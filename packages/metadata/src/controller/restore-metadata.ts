@@ -7,22 +7,22 @@
 import { errorCode } from "@samsa/protocol";
 import type { RestoreMetadataRequest } from "@samsa/protocol/messages/restore-metadata-request";
 import type { RestoreMetadataResponse } from "@samsa/protocol/messages/restore-metadata-response";
-import { type ApiError, type ControlOperation, invalidRequest } from "../operation/control-operation.ts";
+import { type ApiError, type ControllerOperation, invalidRequestError } from "../operation/control-operation.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
-import { scramHashes, scramIterations } from "../users/scram.ts";
+import { scramHashes, scramIterationRange } from "../users/scram.ts";
 
 /** Leaves most of the safe integers to later producers. */
 const reservedProducerIdMax = 2 ** 50;
 
-export const restoreMetadata: ControlOperation<RestoreMetadataRequest, RestoreMetadataResponse> = {
+export const restoreMetadata: ControllerOperation<RestoreMetadataRequest, RestoreMetadataResponse> = {
   handle({ image }, { nextProducerIdMin: nextProducerId, credentials }) {
-    const refused = (message: string) => ({ records: [], response: refuse(invalidRequest(message)) });
+    const refused = (message: string) => ({ records: [], response: refuse(invalidRequestError(message)) });
     const previousNextProducerId = image.nextProducerId ?? 0;
     if (nextProducerId > reservedProducerIdMax)
       return refused(`The producer id ${nextProducerId} is above the maximum of ${reservedProducerIdMax}.`);
     const records: MetadataRecord[] = [];
     for (const { name, mechanism, iterations, ...keys } of credentials) {
-      const hasValidIterations = iterations >= scramIterations.min && iterations <= scramIterations.max;
+      const hasValidIterations = iterations >= scramIterationRange.min && iterations <= scramIterationRange.max;
       if (name === "" || !scramHashes.has(mechanism) || !hasValidIterations)
         return refused(`The SCRAM credential of user ${name} has an invalid name, mechanism or iteration count.`);
       if (image.security.scramCredential(mechanism, name) !== undefined) continue;

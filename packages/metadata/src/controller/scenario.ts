@@ -24,7 +24,7 @@ export interface ScenarioStep {
   records?: unknown;
 }
 
-export interface Scenario {
+export interface ControllerScenario {
   readonly steps: ScenarioStep[];
 }
 

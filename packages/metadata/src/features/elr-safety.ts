@@ -4,18 +4,18 @@
  */
 
 import { configResourceType } from "@samsa/protocol";
-import { type ConfigurationsImage, configRecord, emptyConfigurations } from "../image/configurations-image.ts";
+import { type ConfigurationsImage, configRecord, emptyConfigurationsImage } from "../image/configurations-image.ts";
 import type { ControllerConfig } from "../operation/controller-config.ts";
-import { nodeConfiguration } from "../operation/effective-configuration.ts";
+import { effectiveNodeConfig } from "../operation/effective-configuration.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
 
 const key = "min.insync.replicas";
 
 /** The records to write when the feature is enabled. */
-export function elrSafetyRecords(configurations: ConfigurationsImage, config: ControllerConfig): MetadataRecord[] {
+export function elrEnablingRecords(configurations: ConfigurationsImage, config: ControllerConfig): MetadataRecord[] {
   const records: MetadataRecord[] = [];
   if (!configurations.properties(configResourceType.broker, "").has(key)) {
-    const value = String(nodeConfiguration(emptyConfigurations, config).number(key));
+    const value = String(effectiveNodeConfig(emptyConfigurationsImage, config).number(key));
     records.push(configRecord(configResourceType.broker, "", key, value));
   }
   for (const { resourceType: type, resourceName, properties } of configurations.resources()) {

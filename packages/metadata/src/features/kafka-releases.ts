@@ -11,7 +11,7 @@ const metadataVersions = [
   ...["4.4-IV0", "4.4-IV1", "4.4-IV2"],
 ];
 const firstLevel = 7;
-export const metadataFeature = "metadata.version";
+export const metadataVersionFeatureName = "metadata.version";
 
 /**
  * For each level of a feature, the `metadata.version` from which it is the default; before the first, the feature is
@@ -27,8 +27,8 @@ const others = [
   { name: "streams.version", level: 1, from: 29 },
 ] as const;
 
-export const featureNames: readonly string[] = [metadataFeature, ...new Set(others.map(({ name }) => name))];
-export const newestRelease = metadataVersions.at(-1) ?? "";
+export const featureNames: readonly string[] = [metadataVersionFeatureName, ...new Set(others.map(({ name }) => name))];
+export const newestKafkaRelease = metadataVersions.at(-1) ?? "";
 
 /**
  * Returns the feature levels of a release (`4.1`, which means its last version) or of a version between two releases
@@ -39,7 +39,7 @@ export function levelsOfRelease(release: string): ReadonlyMap<string, number> | 
   if (index < 0) return undefined;
   const metadataLevel = firstLevel + index;
   return new Map([
-    [metadataFeature, metadataLevel],
+    [metadataVersionFeatureName, metadataLevel],
     ...others.map(({ name }) => [name, levelAt(name, metadataLevel)] as const),
   ]);
 }
@@ -54,7 +54,7 @@ export function metadataVersionName(level: number): string | undefined {
 
 /** Returns the features that this one depends on, with their lowest levels. */
 export function featureDependencies(feature: string, level: number): ReadonlyMap<string, number> {
-  return new Map(feature === "eligible.leader.replicas.version" && level > 0 ? [[metadataFeature, 23]] : []);
+  return new Map(feature === "eligible.leader.replicas.version" && level > 0 ? [[metadataVersionFeatureName, 23]] : []);
 }
 
 export const kafkaReleases: readonly string[] = [

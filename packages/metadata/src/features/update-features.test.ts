@@ -3,18 +3,18 @@ import assert from "node:assert";
 import test from "node:test";
 import { errorCode } from "@samsa/protocol";
 import {
+  buildBrokerRegistration,
+  type ControllerTestBed,
   committedImage,
-  configure,
-  createTestBed,
-  newRecords,
-  registration,
-  type TestBed,
+  createControllerTestBed,
+  setTestConfig,
+  trackAppendedRecords,
 } from "../controller/controller-test-bed.ts";
 
 const [upgrade, safeDowngrade, unsafeDowngrade] = [1, 2, 3];
 
 async function update(
-  bed: TestBed,
+  bed: ControllerTestBed,
   updates: readonly (readonly [feature: string, maxVersionLevel: number, upgradeType: number])[],
   { validateOnly = false, apiVersion = 2 } = {},
 ) {
@@ -36,8 +36,8 @@ async function update(
 }
 
 test("UpdateFeatures downgrades and upgrades a feature, and writes nothing with validateOnly", async () => {
-  const bed = createTestBed();
-  const records = newRecords(bed);
+  const bed = createControllerTestBed();
+  const records = trackAppendedRecords(bed);
   const down = [["group.version", 0, safeDowngrade]] as const;
   const good = { throttleTimeMs: 0, errorCode: errorCode.NONE, errorMessage: null, results: [] };
   assert.deepStrictEqual(await update(bed, down, { validateOnly: true }), good);
@@ -50,16 +50,16 @@ test("UpdateFeatures downgrades and upgrades a feature, and writes nothing with 
 });
 
 test("one invalid feature update is reported by name and fails the whole request", async () => {
-  const bed = createTestBed();
+  const bed = createControllerTestBed();
   await bed.addBroker(1);
-  const { features, ...rest } = registration(2);
+  const { features, ...rest } = buildBrokerRegistration(2);
   const old = features.map((each) =>
     each.name === "transaction.version" ? { ...each, maxSupportedVersion: 2 } : each,
   );
   const without = old.filter(({ name }) => name !== "streams.version");
   await update(bed, [["streams.version", 0, unsafeDowngrade]]);
   await bed.committed(bed.controller.requests.registerBroker({ ...rest, features: without }, { apiVersion: 4 }));
-  const records = newRecords(bed);
+  const records = trackAppendedRecords(bed);
   const cases: readonly (readonly [string, number, number, RegExp])[] = [
     ["no.such.feature", 1, upgrade, /Local controller 1 does not support this feature\.$/],
     ["transaction.version", 9, upgrade, /Local controller 1 only supports versions 0-2$/],
@@ -81,7 +81,7 @@ test("one invalid feature update is reported by name and fails the whole request
 });
 
 test("metadata.version can be upgraded to Kafka 4.4's, and downgraded only without loss of metadata", async () => {
-  const bed = createTestBed();
+  const bed = createControllerTestBed();
   const to = async (level: number, type: number) => (await update(bed, [["metadata.version", level, type]])).errorCode;
   assert.equal(await to(31, upgrade), errorCode.NONE);
   assert.equal(await to(30, unsafeDowngrade), errorCode.INVALID_UPDATE_VERSION);
@@ -92,7 +92,7 @@ test("metadata.version can be upgraded to Kafka 4.4's, and downgraded only witho
 });
 
 test("UpdateFeatures changes kraft.version through Raft before the other features", async () => {
-  const bed = createTestBed();
+  const bed = createControllerTestBed();
   const updates = [
     ["kraft.version", 1, upgrade],
     ["group.version", 0, safeDowngrade],
@@ -108,7 +108,7 @@ test("UpdateFeatures changes kraft.version through Raft before the other feature
 });
 
 test("enabling eligible leader replicas again removes min.insync.replicas from individual brokers", async () => {
-  const bed = createTestBed();
+  const bed = createControllerTestBed();
   await bed.addBroker(1);
   await update(bed, [["eligible.leader.replicas.version", 0, safeDowngrade]]);
   const configs = [{ name: "min.insync.replicas", configOperation: 0, value: "3" }];
@@ -116,8 +116,8 @@ test("enabling eligible leader replicas again removes min.insync.replicas from i
   await bed.committed(
     bed.controller.requests.incrementalAlterConfigs({ resources, validateOnly: false }, { apiVersion: 1 }),
   );
-  await configure(bed, "min.insync.replicas", null);
-  const records = newRecords(bed);
+  await setTestConfig(bed, "min.insync.replicas", null);
+  const records = trackAppendedRecords(bed);
   await update(bed, [["eligible.leader.replicas.version", 1, upgrade]]);
   assert.deepStrictEqual(records(), [
     "eligible.leader.replicas.version=1",

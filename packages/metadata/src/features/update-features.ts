@@ -13,18 +13,18 @@ import type {
 import type { UpdateFeaturesResponse } from "@samsa/protocol/messages/update-features-response";
 import { parseQuorumVoters } from "../configuration/keys/quorum-addresses.ts";
 import type { FeatureRange } from "../image/cluster-image.ts";
-import { emptyConfigurations } from "../image/configurations-image.ts";
+import { emptyConfigurationsImage } from "../image/configurations-image.ts";
 import { featureLevelRecord, metadataVersionFeature } from "../image/features-image.ts";
-import type { ApiError, ControlOperation, ControlState } from "../operation/control-operation.ts";
-import { nodeConfiguration } from "../operation/effective-configuration.ts";
+import type { ApiError, ControllerOperation, ControllerState } from "../operation/control-operation.ts";
+import { effectiveNodeConfig } from "../operation/effective-configuration.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
-import { elrSafetyRecords } from "./elr-safety.ts";
+import { elrEnablingRecords } from "./elr-safety.ts";
 import { elrFeature, isDowngradeLossless, kraftVersionFeature, supportedFeatures } from "./feature-levels.ts";
 
 /** FeatureUpdate.UpgradeType in the protocol. */
 const upgradeType = { upgrade: 1, safeDowngrade: 2, unsafeDowngrade: 3 } as const;
 
-export const updateFeatures: ControlOperation<UpdateFeaturesRequest, UpdateFeaturesResponse> = {
+export const updateFeatures: ControllerOperation<UpdateFeaturesRequest, UpdateFeaturesResponse> = {
   handle(state, request, { apiVersion }) {
     const records: MetadataRecord[] = [];
     for (const update of request.featureUpdates) {
@@ -34,7 +34,7 @@ export const updateFeatures: ControlOperation<UpdateFeaturesRequest, UpdateFeatu
       if (feature !== kraftVersionFeature) records.push(featureLevelRecord(feature, level));
     }
     const usesElr = request.featureUpdates.some((each) => each.feature === elrFeature && each.maxVersionLevel > 0);
-    if (usesElr) records.push(...elrSafetyRecords(state.image.configurations, state.config));
+    if (usesElr) records.push(...elrEnablingRecords(state.image.configurations, state.config));
     const features = apiVersion <= 1 ? request.featureUpdates.map(({ feature }) => feature) : [];
     const results = features.map((feature) => ({ feature, errorCode: errorCode.NONE, errorMessage: "NONE" }));
     return {
@@ -56,7 +56,7 @@ function refuse({ code, message }: ApiError, introduction = ""): UpdateFeaturesR
   };
 }
 
-function updateError(state: ControlState, update: UpdateFeaturesRequestFeatureUpdateKey): ApiError | undefined {
+function updateError(state: ControllerState, update: UpdateFeaturesRequestFeatureUpdateKey): ApiError | undefined {
   const { feature, maxVersionLevel: level, upgradeType: type } = update;
   const current = feature === kraftVersionFeature ? state.kraftVersion : state.image.features.level(feature);
   const invalid = (reason: string) => ({
@@ -90,7 +90,7 @@ function updateError(state: ControlState, update: UpdateFeaturesRequestFeatureUp
 }
 
 /** Names the node that does not support the level: this controller, a broker (fenced or not), or another controller. */
-function unsupported(state: ControlState, feature: string, level: number): string | undefined {
+function unsupported(state: ControllerState, feature: string, level: number): string | undefined {
   const { cluster } = state.image;
   const { nodeId } = state.config;
   const others = [...cluster.controllers.values()].filter(({ id }) => id !== nodeId);
@@ -122,7 +122,7 @@ function unsupportedBy(who: string, range: FeatureRange | undefined, level: numb
   return `${who} only supports versions ${lowest === highest ? lowest : `${lowest}-${highest}`}`;
 }
 
-function staticVoterIds({ config }: ControlState): number[] {
-  const voters = nodeConfiguration(emptyConfigurations, config).list("controller.quorum.voters");
+function staticVoterIds({ config }: ControllerState): number[] {
+  const voters = effectiveNodeConfig(emptyConfigurationsImage, config).list("controller.quorum.voters");
   return parseQuorumVoters(voters).flatMap((voter) => (voter === undefined ? [] : [voter.nodeId]));
 }

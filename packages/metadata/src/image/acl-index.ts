@@ -3,7 +3,7 @@
  * thousand ACLs can be created one by one.
  */
 import { BoundedMap } from "@samsa/env";
-import { aclPatternType, wildcard } from "@samsa/protocol/acl-codes";
+import { aclPatternType, aclWildcard } from "@samsa/protocol/acl-codes";
 import type { AccessControlEntryRecord } from "@samsa/protocol/messages/access-control-entry-record";
 import { SortedMap } from "./sorted-map.ts";
 
@@ -79,7 +79,7 @@ export class AclIndex implements Iterable<Acl> {
 
   #find(resourceType: number, name: string): (readonly Acl[])[] {
     const found = [this.#byResource.get(resourceKey(resourceType, literal, name))];
-    if (name !== wildcard) found.push(this.#byResource.get(resourceKey(resourceType, literal, wildcard)));
+    if (name !== aclWildcard) found.push(this.#byResource.get(resourceKey(resourceType, literal, aclWildcard)));
     for (const length of this.#prefixLengths.keys()) {
       if (length > name.length) continue;
       found.push(this.#byResource.get(resourceKey(resourceType, prefixed, name.slice(0, length))));

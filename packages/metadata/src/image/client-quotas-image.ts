@@ -34,7 +34,7 @@ export class ClientQuotasImage {
   }
 }
 
-export const emptyClientQuotas = new ClientQuotasImage(SortedMap.empty());
+export const emptyClientQuotasImage = new ClientQuotasImage(SortedMap.empty());
 
 export class ClientQuotasDelta {
   readonly #base: ClientQuotasImage;
@@ -66,7 +66,7 @@ export class ClientQuotasDelta {
   }
 
   #entity(parts: readonly QuotaEntityPart[]) {
-    const key = entityKey(parts);
+    const key = quotaEntityKey(parts);
     let changed = this.#changed.get(key);
     if (changed === undefined) {
       const base = this.#base.entities.get(key);
@@ -77,7 +77,7 @@ export class ClientQuotasDelta {
   }
 }
 
-export function entityKey(parts: readonly QuotaEntityPart[]): string {
+export function quotaEntityKey(parts: readonly QuotaEntityPart[]): string {
   const sorted = [...parts].sort((a, b) => (a.entityType < b.entityType ? -1 : 1));
   return JSON.stringify(sorted.map(({ entityType, entityName }) => [entityType, entityName]));
 }

@@ -78,7 +78,7 @@ export class ClusterImage {
   }
 }
 
-export const emptyCluster = new ClusterImage(SortedMap.empty(), SortedMap.empty());
+export const emptyClusterImage = new ClusterImage(SortedMap.empty(), SortedMap.empty());
 
 export function registerBrokerRecord(broker: BrokerRegistration): MetadataRecord {
   return {
@@ -115,7 +115,7 @@ export function registerControllerRecord(controller: ControllerRegistration): Me
 }
 
 /** Values of `fenced` and `inControlledShutdown` in BrokerRegistrationChangeRecord. */
-export const registrationChange = { unfence: -1, none: 0, fence: 1, inControlledShutdown: 1 } as const;
+export const registrationChangeCode = { unfence: -1, none: 0, fence: 1, inControlledShutdown: 1 } as const;
 
 export class ClusterDelta {
   readonly #base: ClusterImage;
@@ -157,9 +157,10 @@ export class ClusterDelta {
     const broker = this.#registration(record.brokerId, record.brokerEpoch);
     this.#brokers.set(record.brokerId, {
       ...broker,
-      fenced: record.fenced === registrationChange.none ? broker.fenced : record.fenced === registrationChange.fence,
+      fenced:
+        record.fenced === registrationChangeCode.none ? broker.fenced : record.fenced === registrationChangeCode.fence,
       inControlledShutdown:
-        record.inControlledShutdown === registrationChange.none ? broker.inControlledShutdown : true,
+        record.inControlledShutdown === registrationChangeCode.none ? broker.inControlledShutdown : true,
       logDirs: record.logDirs.length === 0 ? broker.logDirs : record.logDirs,
       cordonedLogDirs: record.cordonedLogDirs ?? broker.cordonedLogDirs,
     });

@@ -4,12 +4,12 @@
  */
 import { configResourceType } from "@samsa/protocol";
 import type { ConfigRecord } from "@samsa/protocol/messages/config-record";
-import { type ConfigScope, configDefinition } from "../configuration/keys/config-definition.ts";
+import { type ConfigScope, configKeysOfScope } from "../configuration/keys/config-definition.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
 import { SortedMap } from "./sorted-map.ts";
 
 /** The configuration keys of each resource type. */
-export const configScopes: ReadonlyMap<number, ConfigScope> = new Map([
+export const configScopeByResourceType: ReadonlyMap<number, ConfigScope> = new Map([
   [configResourceType.topic, "topic"],
   [configResourceType.broker, "broker"],
   [configResourceType.group, "group"],
@@ -52,7 +52,7 @@ export class ConfigurationsImage {
   }
 }
 
-export const emptyConfigurations = new ConfigurationsImage(SortedMap.empty());
+export const emptyConfigurationsImage = new ConfigurationsImage(SortedMap.empty());
 
 /** Null deletes the key. */
 export function configRecord(type: number, resource: string, name: string, value: string | null): MetadataRecord {
@@ -139,8 +139,8 @@ export class ConfigurationsDelta {
 
 /** Brokers accept unknown keys, since plug-ins may have their own. */
 function isSupported({ resourceType: type, name }: ConfigRecord): boolean {
-  const scope = configScopes.get(type);
-  return scope === "broker" || (scope !== undefined && configDefinition(scope).has(name));
+  const scope = configScopeByResourceType.get(type);
+  return scope === "broker" || (scope !== undefined && configKeysOfScope(scope).has(name));
 }
 
 interface ResourceDelta extends ConfigurationChange {

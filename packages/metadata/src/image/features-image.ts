@@ -44,7 +44,7 @@ export class FeaturesImage {
   }
 }
 
-export const emptyFeatures = new FeaturesImage(SortedMap.empty(), undefined);
+export const emptyFeaturesImage = new FeaturesImage(SortedMap.empty(), undefined);
 
 export function featureLevelRecord(name: string, featureLevel: number): MetadataRecord {
   return { type: "FeatureLevelRecord", version: 0, message: { name, featureLevel } };

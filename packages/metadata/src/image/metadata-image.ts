@@ -4,12 +4,12 @@
  */
 import type { Int64 } from "@samsa/protocol";
 import type { MetadataRecord } from "../records/metadata-record.ts";
-import { type ClientQuotasImage, emptyClientQuotas } from "./client-quotas-image.ts";
-import { type ClusterImage, emptyCluster } from "./cluster-image.ts";
-import { type ConfigurationsImage, emptyConfigurations } from "./configurations-image.ts";
-import { emptyFeatures, type FeaturesImage } from "./features-image.ts";
-import { emptySecurity, type SecurityImage } from "./security-image.ts";
-import { emptyTopics, type TopicsImage } from "./topics-image.ts";
+import { type ClientQuotasImage, emptyClientQuotasImage } from "./client-quotas-image.ts";
+import { type ClusterImage, emptyClusterImage } from "./cluster-image.ts";
+import { type ConfigurationsImage, emptyConfigurationsImage } from "./configurations-image.ts";
+import { emptyFeaturesImage, type FeaturesImage } from "./features-image.ts";
+import { emptySecurityImage, type SecurityImage } from "./security-image.ts";
+import { emptyTopicsImage, type TopicsImage } from "./topics-image.ts";
 
 /** The position in the log that an image corresponds to. */
 export interface MetadataProvenance {
@@ -32,19 +32,19 @@ export interface MetadataImage {
   readonly security: SecurityImage;
 }
 
-export const emptyImage: MetadataImage = {
+export const emptyMetadataImage: MetadataImage = {
   provenance: { lastContainedOffset: -1, lastContainedEpoch: -1, lastContainedLogTimestampMs: -1 },
-  features: emptyFeatures,
-  cluster: emptyCluster,
-  topics: emptyTopics,
-  configurations: emptyConfigurations,
-  clientQuotas: emptyClientQuotas,
+  features: emptyFeaturesImage,
+  cluster: emptyClusterImage,
+  topics: emptyTopicsImage,
+  configurations: emptyConfigurationsImage,
+  clientQuotas: emptyClientQuotasImage,
   nextProducerId: undefined,
-  security: emptySecurity,
+  security: emptySecurityImage,
 };
 
 /** The image as snapshot records, in Kafka's order. */
-export function* imageRecords(image: MetadataImage): IterableIterator<MetadataRecord> {
+export function* imageToRecords(image: MetadataImage): IterableIterator<MetadataRecord> {
   yield* image.features.records();
   yield* image.cluster.records();
   yield* image.topics.records();

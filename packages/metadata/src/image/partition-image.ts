@@ -1,7 +1,7 @@
 /**
  * The state of one partition in the metadata log, and how a change record is applied to it.
  *
- * Invariants: `directories` and `replicas` have the same length and order (`unassignedDirectory` if the log names
+ * Invariants: `directories` and `replicas` have the same length and order (`unassignedDirectoryId` if the log names
  * none); the partition epoch increases with every change, the leader epoch with every change record that names a
  * leader.
  */
@@ -16,9 +16,9 @@ export const noLeader = -1;
 export const noLeaderChange = -2;
 
 /** Reserved directory ids (KIP-858): unknown because the record is old, not chosen yet, and in a failed directory. */
-export const migratingDirectory = "AAAAAAAAAAAAAAAAAAAAAA";
-export const unassignedDirectory = "AAAAAAAAAAAAAAAAAAAAAQ";
-export const lostDirectory = "AAAAAAAAAAAAAAAAAAAAAg";
+export const migratingDirectoryId = "AAAAAAAAAAAAAAAAAAAAAA";
+export const unassignedDirectoryId = "AAAAAAAAAAAAAAAAAAAAAQ";
+export const lostDirectoryId = "AAAAAAAAAAAAAAAAAAAAAg";
 
 /** Values of LeaderRecoveryState in records. */
 export const leaderRecoveryState = { noChange: -1, recovered: 0, recovering: 1 } as const;
@@ -77,7 +77,7 @@ export function partitionFromRecord(record: PartitionRecord): PartitionImage {
   return sharedLists({
     replicas: record.replicas,
     directories:
-      record.directories.length === 0 ? record.replicas.map(() => migratingDirectory) : checkedDirectories(record),
+      record.directories.length === 0 ? record.replicas.map(() => migratingDirectoryId) : checkedDirectories(record),
     isr: record.isr,
     removingReplicas: record.removingReplicas,
     addingReplicas: record.addingReplicas,
@@ -96,7 +96,7 @@ function checkedDirectories(record: PartitionRecord): readonly string[] {
 }
 
 /** Returns the partition after `change`. */
-export function changePartition(partition: PartitionImage, change: PartitionChangeRecord): PartitionImage {
+export function applyPartitionChange(partition: PartitionImage, change: PartitionChangeRecord): PartitionImage {
   const replicas = change.replicas ?? partition.replicas;
   const leaderChanges = change.leader !== noLeaderChange;
   return sharedLists({
@@ -124,11 +124,11 @@ function changedDirectories(
 ): readonly string[] {
   if (change.directories !== null && change.directories.length > 0) return change.directories;
   if (change.replicas === null) return partition.directories;
-  return replicas.map((replica) => directoryOf(partition, replica) ?? unassignedDirectory);
+  return replicas.map((replica) => directoryIdOfReplica(partition, replica) ?? unassignedDirectoryId);
 }
 
 /** Returns the directory id of the broker's replica, or undefined if `brokerId` is not a replica. */
-export function directoryOf(partition: PartitionImage, brokerId: number): string | undefined {
+export function directoryIdOfReplica(partition: PartitionImage, brokerId: number): string | undefined {
   const index = partition.replicas.indexOf(brokerId);
   return index < 0 ? undefined : partition.directories[index];
 }

@@ -46,7 +46,7 @@ export class SecurityImage {
   }
 }
 
-export const emptySecurity = new SecurityImage({
+export const emptySecurityImage = new SecurityImage({
   accessControlEntries: SortedMap.empty(),
   acls: AclIndex.empty,
   scramCredentials: SortedMap.empty(),

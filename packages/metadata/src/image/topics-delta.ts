@@ -10,7 +10,7 @@ import type { PartitionChangeRecord } from "@samsa/protocol/messages/partition-c
 import type { PartitionRecord } from "@samsa/protocol/messages/partition-record";
 import type { RemoveTopicRecord } from "@samsa/protocol/messages/remove-topic-record";
 import type { TopicRecord } from "@samsa/protocol/messages/topic-record";
-import { changePartition, type PartitionImage, partitionFromRecord } from "./partition-image.ts";
+import { applyPartitionChange, type PartitionImage, partitionFromRecord } from "./partition-image.ts";
 import { SortedMap } from "./sorted-map.ts";
 import { type TopicImage, TopicsImage } from "./topics-image.ts";
 
@@ -88,7 +88,7 @@ export class TopicsDelta {
     const topic = this.#topicDelta(record.topicId);
     const partition = topic.partition(record.partitionId);
     assert(partition !== undefined, "the record changes a partition that does not exist");
-    topic.setPartition(record.partitionId, changePartition(partition, record));
+    topic.setPartition(record.partitionId, applyPartitionChange(partition, record));
   }
 
   /** Returns the topic's name, so that its configuration can be removed too. */

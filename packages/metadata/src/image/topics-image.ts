@@ -45,4 +45,4 @@ export class TopicsImage {
   }
 }
 
-export const emptyTopics = new TopicsImage(SortedMap.empty(), SortedMap.empty());
+export const emptyTopicsImage = new TopicsImage(SortedMap.empty(), SortedMap.empty());

@@ -5,10 +5,10 @@ import test from "node:test";
 import { readRecords, recordBatch } from "@samsa/protocol/records";
 import type { CommittedBatch } from "@samsa/raft";
 import { defaultBootstrapRecords } from "../controller/activation.ts";
-import { imageRecords, type MetadataImage } from "../image/metadata-image.ts";
+import { imageToRecords, type MetadataImage } from "../image/metadata-image.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
 import { metadataRecordSerde } from "../records/metadata-record-serde.ts";
-import { LogReplay } from "./log-replay.ts";
+import { MetadataLogReplayer } from "./log-replay.ts";
 
 const folder = new URL("./testdata/kafka-4.3.1/", import.meta.url);
 const logName = "00000000000000000000.log";
@@ -40,13 +40,13 @@ function batchesOf(name: string): Batch[] {
 }
 
 function replayed(batches: readonly Batch[]): MetadataImage {
-  const replay = new LogReplay();
+  const replay = new MetadataLogReplayer();
   for (const batch of batches) replay.replayBatch(batch);
   return replay.image;
 }
 
 function snapshotImage(batches: readonly (readonly MetadataRecord[])[]): MetadataImage {
-  return new LogReplay().replaySnapshot({ id: snapshotId, lastContainedLogTimestampMs: 0, batches }).image;
+  return new MetadataLogReplayer().replaySnapshot({ id: snapshotId, lastContainedLogTimestampMs: 0, batches }).image;
 }
 
 test("every record of a metadata log from Kafka is decoded and encoded to the same bytes", () => {
@@ -87,13 +87,13 @@ function comparable(records: Iterable<MetadataRecord>): unknown[] {
 test("replaying Kafka's metadata log up to its snapshot gives the image of that snapshot", () => {
   const image = replayed(batchesOf(logName).filter(({ lastOffset }) => lastOffset < snapshotId.offset));
   const theirs = batchesOf(snapshotName).flatMap(({ records }) => records);
-  assert.deepStrictEqual(comparable(imageRecords(image)), comparable(theirs));
+  assert.deepStrictEqual(comparable(imageToRecords(image)), comparable(theirs));
 });
 
 test("a metadata snapshot from Kafka is written back with the same records and loads to the same image", () => {
   const theirs = batchesOf(snapshotName).map(({ records }) => records);
   const image = snapshotImage(theirs);
-  const ours = [...imageRecords(image)];
+  const ours = [...imageToRecords(image)];
   const byText = (records: readonly MetadataRecord[]) => records.map((record) => JSON.stringify(record)).sort();
   assert.deepStrictEqual(byText(ours), byText(theirs.flat()));
   assert.deepStrictEqual(snapshotImage([ours]), image);
@@ -109,7 +109,7 @@ test("a metadata snapshot has its record types in Kafka's order", () => {
     return order;
   };
   const theirs = batchesOf(snapshotName).flatMap(({ records }) => records);
-  assert.deepStrictEqual(kinds(imageRecords(snapshotImage([theirs]))), kinds(theirs));
+  assert.deepStrictEqual(kinds(imageToRecords(snapshotImage([theirs]))), kinds(theirs));
 });
 
 test("replaying Kafka's whole metadata log gives the expected partitions, brokers and configs", () => {

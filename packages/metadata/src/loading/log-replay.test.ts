@@ -6,8 +6,8 @@ import { ManualClock } from "../controller/controller-test-bed.ts";
 import { featureLevelRecord } from "../image/features-image.ts";
 import type { MetadataDelta } from "../image/metadata-delta.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
-import { LogReplay } from "./log-replay.ts";
-import { MetadataLoader, type UpdateSource } from "./metadata-loader.ts";
+import { MetadataLogReplayer } from "./log-replay.ts";
+import { type ImageUpdateSource, MetadataLoader } from "./metadata-loader.ts";
 import { SnapshotGenerator } from "./snapshot-generator.ts";
 
 const begin: MetadataRecord = { type: "BeginTransactionRecord", version: 0, message: { name: null } };
@@ -20,10 +20,10 @@ function batch(baseOffset: number, records: readonly MetadataRecord[], sizeInByt
   return { baseOffset, lastOffset, epoch: 1, appendTimestampMs: 7, sizeInBytes, records };
 }
 
-const names = (replay: { image: LogReplay["image"] }) => [...replay.image.features.levels.keys()];
+const names = (replay: { image: MetadataLogReplayer["image"] }) => [...replay.image.features.levels.keys()];
 
 test("a metadata transaction over several batches is published when it ends", () => {
-  const replay = new LogReplay();
+  const replay = new MetadataLogReplayer();
   assert.strictEqual(replay.replayBatch(batch(0, [feature("a")])).length, 1);
   assert.strictEqual(replay.replayBatch(batch(1, [begin, feature("b")])).length, 0);
   assert.strictEqual(replay.openTransactionOffset, 1);
@@ -35,14 +35,14 @@ test("a metadata transaction over several batches is published when it ends", ()
 });
 
 test("an aborted metadata transaction leaves the image unchanged", () => {
-  const replay = new LogReplay();
+  const replay = new MetadataLogReplayer();
   replay.replayBatch(batch(0, [begin, feature("b")]));
   replay.replayBatch(batch(2, [abort, feature("c")]));
   assert.deepStrictEqual(names(replay), ["c"]);
 });
 
 test("a metadata transaction that begins inside a batch publishes the earlier records first, but allows no snapshot there", () => {
-  const updates = new LogReplay().replayBatch(batch(0, [feature("a"), begin, feature("b"), end]));
+  const updates = new MetadataLogReplayer().replayBatch(batch(0, [feature("a"), begin, feature("b"), end]));
   assert.deepStrictEqual(
     updates.map(({ image, batchAligned }) => [
       image.provenance.lastContainedOffset,
@@ -57,7 +57,7 @@ test("a metadata transaction that begins inside a batch publishes the earlier re
 });
 
 test("loading a snapshot replaces the image, and the delta lists what was removed", () => {
-  const replay = new LogReplay();
+  const replay = new MetadataLogReplayer();
   replay.replayBatch(batch(0, [feature("a"), feature("b")]));
   const { delta } = replay.replaySnapshot({
     id: { offset: 10, epoch: 2 },
@@ -74,7 +74,7 @@ test("metadata publishers are notified in order, and one added later first gets 
   const seen: string[] = [];
   const publisher = (name: string) => ({
     name,
-    onMetadataUpdate: (_delta: unknown, image: LogReplay["image"], source: UpdateSource) => {
+    onMetadataUpdate: (_delta: unknown, image: MetadataLogReplayer["image"], source: ImageUpdateSource) => {
       seen.push(`${name} ${source.kind} ${image.provenance.lastContainedOffset} ${source.sizeInBytes}`);
     },
   });
@@ -97,7 +97,11 @@ test("metadata publishers are not notified until the loader has reached the high
   const seen: string[] = [];
   const publisher = {
     name: "first",
-    onMetadataUpdate: (delta: MetadataDelta, image: LogReplay["image"], { kind, sizeInBytes }: UpdateSource) => {
+    onMetadataUpdate: (
+      delta: MetadataDelta,
+      image: MetadataLogReplayer["image"],
+      { kind, sizeInBytes }: ImageUpdateSource,
+    ) => {
       const changes = [...(delta.features?.changes.keys() ?? [])].join(",");
       seen.push(`${kind} ${image.provenance.lastContainedOffset} ${sizeInBytes}: ${changes}`);
     },

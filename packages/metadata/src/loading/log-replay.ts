@@ -8,7 +8,7 @@
 import assert from "node:assert";
 import type { CommittedBatch, LoadedSnapshot } from "@samsa/raft";
 import { MetadataDelta } from "../image/metadata-delta.ts";
-import { emptyImage, type MetadataImage, type MetadataProvenance } from "../image/metadata-image.ts";
+import { emptyMetadataImage, type MetadataImage, type MetadataProvenance } from "../image/metadata-image.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
 
 /** The change from one image to the next. */
@@ -19,9 +19,9 @@ export interface ImageUpdate {
   readonly batchAligned: boolean;
 }
 
-export class LogReplay {
-  image: MetadataImage = emptyImage;
-  #delta = new MetadataDelta(emptyImage);
+export class MetadataLogReplayer {
+  image: MetadataImage = emptyMetadataImage;
+  #delta = new MetadataDelta(emptyMetadataImage);
   #transactionStartOffset: number | undefined;
 
   /** The offset of a BeginTransactionRecord whose transaction is still open. */

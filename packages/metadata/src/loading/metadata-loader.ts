@@ -9,12 +9,12 @@
 import type { Logger } from "@samsa/env";
 import type { CommittedBatch, LeaderAndEpoch, LoadedSnapshot, RaftClient, RaftListener } from "@samsa/raft";
 import { MetadataDelta } from "../image/metadata-delta.ts";
-import { emptyImage, imageRecords, type MetadataImage } from "../image/metadata-image.ts";
+import { emptyMetadataImage, imageToRecords, type MetadataImage } from "../image/metadata-image.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
-import { type ImageUpdate, LogReplay } from "./log-replay.ts";
+import { type ImageUpdate, MetadataLogReplayer } from "./log-replay.ts";
 
 /** What led to an image. */
-export interface UpdateSource {
+export interface ImageUpdateSource {
   readonly kind: "log" | "snapshot";
   /** The size in the log of the batches since the last update; 0 for a snapshot. */
   readonly sizeInBytes: number;
@@ -24,14 +24,14 @@ export interface UpdateSource {
 
 export interface MetadataPublisher {
   readonly name: string;
-  onMetadataUpdate(delta: MetadataDelta, image: MetadataImage, source: UpdateSource): void;
+  onMetadataUpdate(delta: MetadataDelta, image: MetadataImage, source: ImageUpdateSource): void;
   /** Called when the leader of the metadata log changes. */
   onLeaderChange?(leader: LeaderAndEpoch): void;
 }
 
 export class MetadataLoader implements RaftListener<MetadataRecord> {
   readonly #logger: Logger;
-  readonly #replay = new LogReplay();
+  readonly #replay = new MetadataLogReplayer();
   readonly #publishers: MetadataPublisher[] = [];
   readonly #raft: Pick<RaftClient<MetadataRecord>, "highWatermark">;
   #unpublishedBytes = 0;
@@ -82,7 +82,7 @@ export class MetadataLoader implements RaftListener<MetadataRecord> {
   beginShutdown(): void {}
 
   /** `endOffset`: the offset after the last replayed record. */
-  #publish(update: ImageUpdate, kind: UpdateSource["kind"], endOffset: number): void {
+  #publish(update: ImageUpdate, kind: ImageUpdateSource["kind"], endOffset: number): void {
     const { highWatermark } = this.#raft;
     if (!this.#caughtUp && (highWatermark === undefined || endOffset < highWatermark)) return;
     const delta = this.#caughtUp ? update.delta : fromNothing(update.image);
@@ -94,7 +94,7 @@ export class MetadataLoader implements RaftListener<MetadataRecord> {
 }
 
 function fromNothing(image: MetadataImage): MetadataDelta {
-  const delta = new MetadataDelta(emptyImage);
-  for (const record of imageRecords(image)) delta.replay(record);
+  const delta = new MetadataDelta(emptyMetadataImage);
+  for (const record of imageToRecords(image)) delta.replay(record);
   return delta;
 }

@@ -4,22 +4,22 @@ import test from "node:test";
 import { silentLogger } from "@samsa/env";
 import fc from "fast-check";
 import {
-  createTestBed,
-  directoryOfBroker,
-  heartbeat,
-  registration,
-  type TestBed,
+  buildBrokerHeartbeat,
+  buildBrokerRegistration,
+  type ControllerTestBed,
+  createControllerTestBed,
+  testDirectoryIdOfBroker,
 } from "../controller/controller-test-bed.ts";
-import { emptyImage, imageRecords, type MetadataImage } from "../image/metadata-image.ts";
+import { emptyMetadataImage, imageToRecords, type MetadataImage } from "../image/metadata-image.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
-import { LogReplay } from "./log-replay.ts";
+import { MetadataLogReplayer } from "./log-replay.ts";
 import { MetadataLoader } from "./metadata-loader.ts";
 
 const v = (apiVersion: number) => ({ apiVersion });
 const name = fc.constantFrom("a", "b", "c", "d.e", "d_e");
 const brokerId = fc.constantFrom(1, 2, 3);
 
-type Command = (bed: TestBed) => unknown;
+type Command = (bed: ControllerTestBed) => unknown;
 
 const createTopic = fc
   .record({
@@ -70,7 +70,7 @@ const alterConfig = fc
   });
 
 /** Sends the request with the broker's current epoch, so that most requests are not stale. */
-function brokerCommand(command: (bed: TestBed, id: number, epoch: number) => unknown) {
+function brokerCommand(command: (bed: ControllerTestBed, id: number, epoch: number) => unknown) {
   return brokerId.map(
     (id): Command =>
       (bed) =>
@@ -80,8 +80,8 @@ function brokerCommand(command: (bed: TestBed, id: number, epoch: number) => unk
 
 const registerBroker = fc.tuple(brokerId, fc.boolean()).map(([id, again]): Command => {
   return ({ controller }) => {
-    const request = registration(id);
-    const { incarnationId } = registration(again ? id : id + 4);
+    const request = buildBrokerRegistration(id);
+    const { incarnationId } = buildBrokerRegistration(again ? id : id + 4);
     return controller.requests.registerBroker({ ...request, incarnationId }, v(4));
   };
 });
@@ -89,19 +89,22 @@ const registerBroker = fc.tuple(brokerId, fc.boolean()).map(([id, again]): Comma
 const caughtUp = 1_000_000_000;
 const brokerCommands = [
   brokerCommand(({ controller }, id, epoch) =>
-    controller.requests.brokerHeartbeat(heartbeat(id, epoch, caughtUp), v(2)),
+    controller.requests.brokerHeartbeat(buildBrokerHeartbeat(id, epoch, caughtUp), v(2)),
   ),
   brokerCommand(({ controller }, id, epoch) =>
-    controller.requests.brokerHeartbeat(heartbeat(id, epoch, caughtUp, { shutDown: true }), v(2)),
+    controller.requests.brokerHeartbeat(buildBrokerHeartbeat(id, epoch, caughtUp, { shutDown: true }), v(2)),
   ),
   brokerCommand(({ controller }, id, epoch) =>
-    controller.requests.brokerHeartbeat(heartbeat(id, epoch, caughtUp, { fence: true }), v(2)),
+    controller.requests.brokerHeartbeat(buildBrokerHeartbeat(id, epoch, caughtUp, { fence: true }), v(2)),
   ),
   brokerCommand(({ controller }, id, epoch) =>
-    controller.requests.brokerHeartbeat(heartbeat(id, epoch, caughtUp, { cordoned: [directoryOfBroker(id)] }), v(2)),
+    controller.requests.brokerHeartbeat(
+      buildBrokerHeartbeat(id, epoch, caughtUp, { cordoned: [testDirectoryIdOfBroker(id)] }),
+      v(2),
+    ),
   ),
   brokerCommand(({ controller }, id, epoch) =>
-    controller.requests.brokerHeartbeat(heartbeat(id, epoch, caughtUp, { cordoned: null }), v(2)),
+    controller.requests.brokerHeartbeat(buildBrokerHeartbeat(id, epoch, caughtUp, { cordoned: null }), v(2)),
   ),
   brokerCommand(({ controller }, id, epoch) =>
     controller.requests.allocateProducerIds({ brokerId: id, brokerEpoch: epoch }, v(0)),
@@ -134,17 +137,17 @@ const command = fc.oneof(
  */
 function contentOf(image: MetadataImage) {
   const brokers = [...image.cluster.brokers.values()];
-  return { provenance: image.provenance, brokers, records: [...imageRecords(image)] };
+  return { provenance: image.provenance, brokers, records: [...imageToRecords(image)] };
 }
 
 function snapshotOf(image: MetadataImage): MetadataRecord[] {
-  return [...imageRecords(image)];
+  return [...imageToRecords(image)];
 }
 
 test("the live metadata image equals a replay of the whole log, and a replay from a snapshot", async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(command, { maxLength: 60, size: "max" }), fc.nat(), async (commands, cut) => {
-      const bed = createTestBed({ idleIntervalMsMax: 3000 });
+      const bed = createControllerTestBed({ idleIntervalMsMax: 3000 });
       const loader = new MetadataLoader(silentLogger);
       for (const batch of bed.raft.batches) loader.handleCommit(batch);
       bed.raft.register(loader);
@@ -157,16 +160,16 @@ test("the live metadata image equals a replay of the whole log, and a replay fro
       assert.deepStrictEqual(contentOf(loader.image), live);
 
       const { batches } = bed.raft;
-      const fromEmpty = new LogReplay();
+      const fromEmpty = new MetadataLogReplayer();
       const at = cut % (batches.length + 1);
-      let middle: MetadataImage = emptyImage;
+      let middle: MetadataImage = emptyMetadataImage;
       for (const [index, batch] of batches.entries()) {
         if (index === at) middle = fromEmpty.image;
         fromEmpty.replayBatch(batch);
       }
       assert.deepStrictEqual(contentOf(fromEmpty.image), live);
 
-      const fromSnapshot = new LogReplay();
+      const fromSnapshot = new MetadataLogReplayer();
       const { lastContainedOffset, lastContainedEpoch, lastContainedLogTimestampMs } = middle.provenance;
       const id = { offset: lastContainedOffset + 1, epoch: lastContainedEpoch };
       fromSnapshot.replaySnapshot({ id, lastContainedLogTimestampMs, batches: [snapshotOf(middle)] });
@@ -180,7 +183,7 @@ test("the live metadata image equals a replay of the whole log, and a replay fro
 
 test("loading a snapshot over any image gives exactly the snapshot's image", () => {
   const image = (...records: MetadataRecord[]) => {
-    const replay = new LogReplay();
+    const replay = new MetadataLogReplayer();
     replay.replayBatch({ baseOffset: 0, lastOffset: 9, epoch: 1, appendTimestampMs: 1, sizeInBytes: 1, records });
     return replay;
   };

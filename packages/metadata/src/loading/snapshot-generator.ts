@@ -6,9 +6,9 @@
 import type { Clock, Logger } from "@samsa/env";
 import type { RaftClient } from "@samsa/raft";
 import type { MetadataDelta } from "../image/metadata-delta.ts";
-import { imageRecords, type MetadataImage } from "../image/metadata-image.ts";
+import { imageToRecords, type MetadataImage } from "../image/metadata-image.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
-import type { MetadataPublisher, UpdateSource } from "./metadata-loader.ts";
+import type { ImageUpdateSource, MetadataPublisher } from "./metadata-loader.ts";
 
 /** Records passed to raft at a time; each group becomes one batch. */
 const recordsPerBatch = 1024;
@@ -39,7 +39,7 @@ export class SnapshotGenerator implements MetadataPublisher {
     this.#lastSnapshotMs = options.clock.monotonicMs();
   }
 
-  onMetadataUpdate(_delta: MetadataDelta, image: MetadataImage, source: UpdateSource): void {
+  onMetadataUpdate(_delta: MetadataDelta, image: MetadataImage, source: ImageUpdateSource): void {
     if (source.kind === "snapshot") {
       this.#reset();
       return;
@@ -70,7 +70,7 @@ export class SnapshotGenerator implements MetadataPublisher {
     const id = { offset: lastContainedOffset + 1, epoch: lastContainedEpoch };
     this.#logger.info(`Creating a metadata snapshot because ${reason}`, id);
     this.#writing = true;
-    this.#options.raft.createSnapshot(id, lastContainedLogTimestampMs, inBatches(imageRecords(image))).then(
+    this.#options.raft.createSnapshot(id, lastContainedLogTimestampMs, inBatches(imageToRecords(image))).then(
       () => {
         this.#writing = false;
       },

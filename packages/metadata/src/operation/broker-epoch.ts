@@ -4,7 +4,7 @@ import type { ClusterImage } from "../image/cluster-image.ts";
 import type { ApiError } from "./control-operation.ts";
 
 /** Returns the error for a stale broker epoch, or undefined if the epoch is current. */
-export function staleBrokerEpoch(cluster: ClusterImage, brokerId: number, epoch: Int64): ApiError | undefined {
+export function staleBrokerEpochError(cluster: ClusterImage, brokerId: number, epoch: Int64): ApiError | undefined {
   const broker = cluster.broker(brokerId);
   if (broker === undefined) {
     return {

@@ -4,9 +4,9 @@
  */
 import type { Random } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
-import type { BrokerHeartbeats } from "../brokers/broker-heartbeats.ts";
+import type { BrokerHeartbeatTracker } from "../brokers/broker-heartbeats.ts";
 import type { MetadataImage } from "../image/metadata-image.ts";
-import type { MutationQuotas } from "../quotas/mutation-quotas.ts";
+import type { ControllerMutationQuotas } from "../quotas/mutation-quotas.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
 import type { ControllerConfig } from "./controller-config.ts";
 
@@ -16,11 +16,11 @@ export interface ApiError {
   readonly message: string | null;
 }
 
-export function invalidRequest(message: string): ApiError {
+export function invalidRequestError(message: string): ApiError {
   return { code: errorCode.INVALID_REQUEST, message };
 }
 
-export interface ControlResult<Response> {
+export interface ControllerResult<Response> {
   /** Appended as one atomic batch, unless `isDivisible`. */
   readonly records: readonly MetadataRecord[];
   /** The records may be split over several batches, because each is valid without the others. */
@@ -34,7 +34,7 @@ export interface ControlResult<Response> {
 }
 
 /** The state that an operation can read. */
-export interface ControlState {
+export interface ControllerState {
   /** Includes everything appended so far, committed or not. */
   readonly image: MetadataImage;
   readonly config: ControllerConfig;
@@ -47,8 +47,8 @@ export interface ControlState {
   readonly wallClockMs: number;
   /** The level of kraft.version, which raft stores itself. */
   readonly kraftVersion: number;
-  readonly heartbeats: BrokerHeartbeats;
-  readonly mutationQuotas: MutationQuotas;
+  readonly heartbeats: BrokerHeartbeatTracker;
+  readonly mutationQuotas: ControllerMutationQuotas;
 }
 
 export interface RequestContext {
@@ -75,8 +75,8 @@ export interface ForwardedClient {
   readonly remoteAddress: string;
 }
 
-export interface ControlOperation<Request, Response> {
-  handle(state: ControlState, request: Request, context: RequestContext): ControlResult<Response>;
+export interface ControllerOperation<Request, Response> {
+  handle(state: ControllerState, request: Request, context: RequestContext): ControllerResult<Response>;
   /** The response if the whole request is refused. */
   refuse(request: Request, error: ApiError): Response;
 }

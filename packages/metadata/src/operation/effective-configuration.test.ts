@@ -2,7 +2,7 @@
 import assert from "node:assert";
 import { test } from "node:test";
 import type { ConfigurationsImage } from "../image/configurations-image.ts";
-import { nodeConfiguration } from "./effective-configuration.ts";
+import { effectiveNodeConfig } from "./effective-configuration.ts";
 
 test("an out-of-range dynamic config is ignored, and the other dynamic configs apply", () => {
   const layers: Record<string, ReadonlyMap<string, string>> = {
@@ -14,7 +14,7 @@ test("an out-of-range dynamic config is ignored, and the other dynamic configs a
   };
   const configurations = { properties: (_type: number, name: string) => layers[name] ?? new Map() };
   const node = { nodeId: 1, staticProperties: new Map([["log.cleaner.threads", "3"]]) };
-  const broker = nodeConfiguration(configurations as unknown as ConfigurationsImage, node);
+  const broker = effectiveNodeConfig(configurations as unknown as ConfigurationsImage, node);
   assert.deepStrictEqual(
     [broker.number("log.segment.bytes"), broker.number("log.retention.ms"), broker.number("log.cleaner.threads")],
     [1_073_741_824, 5000, 3],

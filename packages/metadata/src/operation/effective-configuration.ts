@@ -3,10 +3,10 @@
 import { configResourceType } from "@samsa/protocol";
 import { BrokerConfig } from "../configuration/broker-config.ts";
 import { type DynamicConfigScope, dynamicKeyErrors } from "../configuration/dynamic-broker-config.ts";
-import { effectiveTopicValue } from "../configuration/topic-config.ts";
+import { effectiveTopicConfigValue } from "../configuration/topic-config.ts";
 import type { ConfigurationsImage } from "../image/configurations-image.ts";
 import type { TopicImage } from "../image/topics-image.ts";
-import type { ControlState } from "./control-operation.ts";
+import type { ControllerState } from "./control-operation.ts";
 
 /** Caches the results of `validKeys` for as long as the image has the layer. */
 const valid: Record<DynamicConfigScope, WeakMap<ReadonlyMap<string, string>, ReadonlyMap<string, string>>> = {
@@ -31,7 +31,7 @@ function validKeys(layer: ReadonlyMap<string, string>, level: DynamicConfigScope
  * The effective configuration of node `nodeId`: its file, overridden by the cluster-wide values, overridden by its own
  * dynamic values. Dynamic values that are invalid in this release are ignored.
  */
-export function nodeConfiguration(
+export function effectiveNodeConfig(
   configurations: ConfigurationsImage,
   node: { readonly nodeId: number; readonly staticProperties: ReadonlyMap<string, string> },
 ): BrokerConfig {
@@ -43,18 +43,18 @@ export function nodeConfiguration(
 }
 
 /** `min.insync.replicas` of the topic, limited to its replication factor. */
-export function minInSyncReplicas(state: ControlState, topic: TopicImage): number {
+export function minInSyncReplicas(state: ControllerState, topic: TopicImage): number {
   const configured = topicSetting(state, topic.name, "min.insync.replicas");
   const replicationFactor = topic.partitions.get(0)?.replicas.length ?? 1;
   return Math.min(typeof configured === "number" ? configured : 1, replicationFactor);
 }
 
-export function uncleanLeaderElectionEnabled(state: ControlState, topic: TopicImage): boolean {
+export function isUncleanElectionEnabled(state: ControllerState, topic: TopicImage): boolean {
   return topicSetting(state, topic.name, "unclean.leader.election.enable") === true;
 }
 
-function topicSetting(state: ControlState, topicName: string, key: string) {
+function topicSetting(state: ControllerState, topicName: string, key: string) {
   const { configurations } = state.image;
   const overrides = configurations.properties(configResourceType.topic, topicName);
-  return effectiveTopicValue(key, overrides, nodeConfiguration(configurations, state.config));
+  return effectiveTopicConfigValue(key, overrides, effectiveNodeConfig(configurations, state.config));
 }

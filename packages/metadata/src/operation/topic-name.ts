@@ -3,7 +3,7 @@
 const nameLengthMax = 249;
 
 /** Returns Kafka's message if the name is invalid, or undefined if it is valid. */
-export function invalidTopicName(name: string): string | undefined {
+export function invalidTopicNameReason(name: string): string | undefined {
   const reason = invalidReason(name);
   return reason === undefined ? undefined : `Topic name is invalid: ${reason}`;
 }
@@ -26,7 +26,7 @@ export function hasCollisionCharacters(name: string): boolean {
 }
 
 /** Names with the same key collide. */
-export function collisionKey(name: string): string {
+export function topicNameCollisionKey(name: string): string {
   return name.replaceAll(".", "_");
 }
 

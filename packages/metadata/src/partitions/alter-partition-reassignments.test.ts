@@ -7,22 +7,26 @@ import test from "node:test";
 import { errorCode } from "@samsa/protocol";
 import {
   alterIsr,
-  configure,
-  createTestBed,
+  type ControllerTestBed,
+  committedPartition,
+  createControllerTestBed,
   createTopic,
-  partitionOf,
   sendHeartbeat,
-  type TestBed,
+  setTestConfig,
 } from "../controller/controller-test-bed.ts";
 
-async function brokers(count: number): Promise<TestBed> {
-  const bed = createTestBed();
+async function brokers(count: number): Promise<ControllerTestBed> {
+  const bed = createControllerTestBed();
   for (let id = 1; id <= count; id++) await bed.addBroker(id);
   return bed;
 }
 
 /** Returns error codes and messages in order. */
-async function reassign(bed: TestBed, requested: readonly (number[] | null)[], allowReplicationFactorChange = true) {
+async function reassign(
+  bed: ControllerTestBed,
+  requested: readonly (number[] | null)[],
+  allowReplicationFactorChange = true,
+) {
   const partitions = requested.map((replicas, partitionIndex) => ({ partitionIndex, replicas }));
   const request = { timeoutMs: 1000, allowReplicationFactorChange, topics: [{ name: "t", partitions }] };
   const response = await bed.committed(bed.controller.requests.alterPartitionReassignments(request, { apiVersion: 1 }));
@@ -31,7 +35,10 @@ async function reassign(bed: TestBed, requested: readonly (number[] | null)[], a
   return response.responses.flatMap((topic) => topic.partitions.map((each) => [each.errorCode, each.errorMessage]));
 }
 
-async function inProgress(bed: TestBed, topics: { name: string; partitionIndexes: number[] }[] | null = null) {
+async function inProgress(
+  bed: ControllerTestBed,
+  topics: { name: string; partitionIndexes: number[] }[] | null = null,
+) {
   const request = { timeoutMs: 1000, topics };
   const response = await bed.committed(bed.controller.requests.listPartitionReassignments(request, { apiVersion: 0 }));
   assert.deepStrictEqual([response.errorCode, response.errorMessage], [errorCode.NONE, null]);
@@ -51,7 +58,7 @@ test("a reassignment adds the new replicas, and removes the old ones with a new 
   assert.deepStrictEqual(await inProgress(bed, [{ name: "u", partitionIndexes: [0] }]), []);
   const response = await alterIsr(bed, topicId, [1, 2, 3, 4]);
   assert.deepStrictEqual([response.isr, response.leaderId, response.leaderEpoch], [[1, 2, 4], 1, 1]);
-  const { directories, elr, partitionEpoch, ...after } = partitionOf(bed, topicId);
+  const { directories, elr, partitionEpoch, ...after } = committedPartition(bed, topicId);
   assert.deepStrictEqual(after, {
     replicas: [1, 2, 4],
     isr: [1, 2, 4],
@@ -72,7 +79,7 @@ test("a leader whose AlterPartition completes its own removal gets NEW_LEADER_EL
   await reassign(bed, [[3, 2]]);
   const response = await alterIsr(bed, topicId, [1, 2, 3]);
   assert.strictEqual(response.errorCode, errorCode.NEW_LEADER_ELECTED);
-  const { leader, leaderEpoch, isr } = partitionOf(bed, topicId);
+  const { leader, leaderEpoch, isr } = committedPartition(bed, topicId);
   assert.deepStrictEqual([leader, leaderEpoch, isr], [3, 1, [2, 3]]);
 });
 
@@ -80,12 +87,12 @@ test("a reassignment that reorders replicas completes at once, and one that remo
   const bed = await brokers(3);
   const topicId = await createTopic(bed, "t", [[1, 2, 3]]);
   await reassign(bed, [[3, 1, 2]]);
-  assert.deepStrictEqual(partitionOf(bed, topicId).replicas, [3, 1, 2]);
+  assert.deepStrictEqual(committedPartition(bed, topicId).replicas, [3, 1, 2]);
   await alterIsr(bed, topicId, [1, 3]);
   await reassign(bed, [[1, 2]]);
-  assert.deepStrictEqual(partitionOf(bed, topicId).removingReplicas, [3]);
+  assert.deepStrictEqual(committedPartition(bed, topicId).removingReplicas, [3]);
   await alterIsr(bed, topicId, [1, 2, 3]);
-  const { replicas, isr } = partitionOf(bed, topicId);
+  const { replicas, isr } = committedPartition(bed, topicId);
   assert.deepStrictEqual(
     [replicas, isr],
     [
@@ -102,21 +109,21 @@ test("a null replica list cancels a reassignment, whichever replicas are in sync
   await reassign(bed, [[3, 4]]);
   await alterIsr(bed, topicId, [1, 2, 3]);
   assert.deepStrictEqual(await reassign(bed, [null]), [good]);
-  const { replicas, isr, addingReplicas, removingReplicas, leader } = partitionOf(bed, topicId);
+  const { replicas, isr, addingReplicas, removingReplicas, leader } = committedPartition(bed, topicId);
   assert.deepStrictEqual([replicas, isr, addingReplicas, removingReplicas, leader], [[1, 2], [1, 2], [], [], 1]);
 });
 
 test("canceling a reassignment needs an unclean election if only new replicas are in sync", async () => {
   for (const allowed of ["false", "true"]) {
     const bed = await brokers(4);
-    await configure(bed, "unclean.leader.election.enable", allowed);
+    await setTestConfig(bed, "unclean.leader.election.enable", allowed);
     const topicId = await createTopic(bed, "t", [[1, 2]]);
     await reassign(bed, [[3, 4]]);
     await alterIsr(bed, topicId, [1, 3]);
     await sendHeartbeat(bed, 1, { fence: true });
-    assert.deepStrictEqual(partitionOf(bed, topicId).isr, [3]);
+    assert.deepStrictEqual(committedPartition(bed, topicId).isr, [3]);
     const [response] = await reassign(bed, [null]);
-    const { replicas, isr, leader, leaderRecoveryState } = partitionOf(bed, topicId);
+    const { replicas, isr, leader, leaderRecoveryState } = committedPartition(bed, topicId);
     if (allowed === "true") {
       assert.deepStrictEqual([response, replicas, isr, leader, leaderRecoveryState], [good, [1, 2], [2], 2, 1]);
     } else {
@@ -132,7 +139,7 @@ test("a new reassignment replaces the one in progress", async () => {
   const topicId = await createTopic(bed, "t", [[1, 2, 3]]);
   await reassign(bed, [[1, 2, 4]]);
   await reassign(bed, [[1, 4, 5]]);
-  const { replicas, addingReplicas, removingReplicas } = partitionOf(bed, topicId);
+  const { replicas, addingReplicas, removingReplicas } = committedPartition(bed, topicId);
   assert.deepStrictEqual(
     [replicas, addingReplicas, removingReplicas],
     [
@@ -142,7 +149,7 @@ test("a new reassignment replaces the one in progress", async () => {
     ],
   );
   await reassign(bed, [[1, 2, 3]]);
-  const back = partitionOf(bed, topicId);
+  const back = committedPartition(bed, topicId);
   assert.deepStrictEqual([back.replicas, back.addingReplicas, back.removingReplicas], [[1, 2, 3], [], []]);
 });
 
@@ -175,6 +182,6 @@ test("the last entry wins for a partition that is listed twice in a reassignment
   ].map((replicas) => ({ partitionIndex: 0, replicas }));
   const request = { timeoutMs: 1000, allowReplicationFactorChange: true, topics: [{ name: "t", partitions }] };
   await bed.committed(bed.controller.requests.alterPartitionReassignments(request, { apiVersion: 1 }));
-  const { replicas, addingReplicas, removingReplicas } = partitionOf(bed, topicId);
+  const { replicas, addingReplicas, removingReplicas } = committedPartition(bed, topicId);
   assert.deepStrictEqual([replicas, addingReplicas, removingReplicas], [[1, 3, 2, 4], [3], [2, 4]]);
 });

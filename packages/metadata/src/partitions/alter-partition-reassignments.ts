@@ -16,18 +16,18 @@ import type {
 import type { TopicImage } from "../image/topics-image.ts";
 import {
   type ApiError,
-  type ControlOperation,
-  type ControlState,
+  type ControllerOperation,
+  type ControllerState,
   recordsPerRequestMax,
   recordsTooLargeError,
 } from "../operation/control-operation.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
 import { manualAssignmentError } from "../replicas/partition-assignment.ts";
-import type { PartitionOfTopic, RequestedChange } from "./partition-elections.ts";
-import { isReassigning, replicationFactorOf, revertedReassignment, startReassignment } from "./reassignment.ts";
-import { RequestedChanges } from "./requested-changes.ts";
+import type { PartitionOfTopic, RequestedPartitionChange } from "./partition-elections.ts";
+import { isReassigning, revertReassignment, startReassignment, targetReplicationFactor } from "./reassignment.ts";
+import { PartitionChangeCollector } from "./requested-changes.ts";
 
-export const alterPartitionReassignments: ControlOperation<
+export const alterPartitionReassignments: ControllerOperation<
   AlterPartitionReassignmentsRequest,
   AlterPartitionReassignmentsResponse
 > = {
@@ -74,13 +74,13 @@ function results(
 
 /** The reassignments of one request. */
 class Reassignments {
-  readonly #changes: RequestedChanges;
-  readonly #state: ControlState;
+  readonly #changes: PartitionChangeCollector;
+  readonly #state: ControllerState;
   readonly #mayChangeReplicationFactor: boolean;
 
-  constructor(state: ControlState, mayChangeReplicationFactor: boolean) {
+  constructor(state: ControllerState, mayChangeReplicationFactor: boolean) {
     this.#state = state;
-    this.#changes = new RequestedChanges(state);
+    this.#changes = new PartitionChangeCollector(state);
     this.#mayChangeReplicationFactor = mayChangeReplicationFactor;
   }
 
@@ -104,10 +104,10 @@ class Reassignments {
     return undefined;
   }
 
-  #reassigned({ partition }: PartitionOfTopic, replicas: readonly number[]): RequestedChange | ApiError {
+  #reassigned({ partition }: PartitionOfTopic, replicas: readonly number[]): RequestedPartitionChange | ApiError {
     const error = manualAssignmentError(this.#state.image.cluster, replicas, undefined);
     if (error !== undefined) return error;
-    const replicationFactor = replicationFactorOf(partition);
+    const replicationFactor = targetReplicationFactor(partition);
     if (!this.#mayChangeReplicationFactor && replicas.length !== replicationFactor) {
       const message = `The replication factor is changed from ${replicationFactor} to ${replicas.length}`;
       return { code: errorCode.INVALID_REPLICATION_FACTOR, message };
@@ -115,9 +115,9 @@ class Reassignments {
     return { target: startReassignment(partition, replicas), election: "clean" };
   }
 
-  #cancelled({ topic, partitionIndex, partition }: PartitionOfTopic): RequestedChange | ApiError {
+  #cancelled({ topic, partitionIndex, partition }: PartitionOfTopic): RequestedPartitionChange | ApiError {
     if (!isReassigning(partition)) return { code: errorCode.NO_REASSIGNMENT_IN_PROGRESS, message: null };
-    const target = revertedReassignment(partition);
+    const target = revertReassignment(partition);
     if (target.isr.length === 0 && !this.#changes.elections.mayBeUnclean(topic)) {
       const what = `Unable to revert partition assignment for ${topic.name}:${partitionIndex}`;
       const message = `${what} because it would require an unclean leader election.`;
@@ -127,7 +127,7 @@ class Reassignments {
   }
 }
 
-export const listPartitionReassignments: ControlOperation<
+export const listPartitionReassignments: ControllerOperation<
   ListPartitionReassignmentsRequest,
   ListPartitionReassignmentsResponse
 > = {

@@ -7,16 +7,16 @@ import test from "node:test";
 import { errorCode } from "@samsa/protocol";
 import type { AlterPartitionRequestPartitionData } from "@samsa/protocol/messages/alter-partition-request";
 import {
-  createTestBed,
+  committedPartition,
+  createControllerTestBed,
   createTopic,
-  newRecords,
-  partitionOf,
   sendHeartbeat,
+  trackAppendedRecords,
 } from "../controller/controller-test-bed.ts";
 
 /** Three brokers and a partition with a replica on each. */
 async function threeReplicas() {
-  const bed = createTestBed();
+  const bed = createControllerTestBed();
   const epochs = [0, await bed.addBroker(1), await bed.addBroker(2), await bed.addBroker(3)];
   const topicId = await createTopic(bed, "t", [[1, 2, 3]]);
   const replicas = (ids: readonly number[]) =>
@@ -28,7 +28,7 @@ async function threeReplicas() {
     replicas,
     /** Sends the request from broker 1 with current epochs, unless `change` overrides them. */
     async alter(isr: readonly number[], change: Partial<AlterPartitionRequestPartitionData> = {}, brokerId = 1) {
-      const { leaderEpoch, partitionEpoch } = partitionOf(bed, topicId);
+      const { leaderEpoch, partitionEpoch } = committedPartition(bed, topicId);
       const known = { partitionIndex: 0, leaderEpoch, partitionEpoch, leaderRecoveryState: 0, newIsr: [] };
       const requested = { ...known, newIsrWithEpochs: replicas(isr), ...change };
       const topics = [{ topicId, partitions: [requested] }];
@@ -42,7 +42,7 @@ async function threeReplicas() {
 
 test("AlterPartition shrinks and expands the ISR, bumps the partition epoch and keeps the leader epoch", async () => {
   const { bed, alter } = await threeReplicas();
-  const records = newRecords(bed);
+  const records = trackAppendedRecords(bed);
   const shrunk = await alter([1, 3]);
   assert.deepStrictEqual(shrunk, {
     partitionIndex: 0,
@@ -65,7 +65,7 @@ test("AlterPartition shrinks and expands the ISR, bumps the partition epoch and 
 test("an invalid AlterPartition is rejected and writes no records", async () => {
   const { bed, alter, replicas } = await threeReplicas();
   await alter([1, 2]);
-  const records = newRecords(bed);
+  const records = trackAppendedRecords(bed);
   const cases: readonly [Partial<AlterPartitionRequestPartitionData>, number][] = [
     [{ partitionIndex: 1 }, errorCode.UNKNOWN_TOPIC_OR_PARTITION],
     [{ leaderEpoch: 1 }, errorCode.NOT_CONTROLLER],

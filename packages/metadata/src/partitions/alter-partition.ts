@@ -14,16 +14,16 @@ import type {
   AlterPartitionResponsePartitionData,
 } from "@samsa/protocol/messages/alter-partition-response";
 import { leaderRecoveryState, noLeaderChange, type PartitionImage } from "../image/partition-image.ts";
-import { staleBrokerEpoch } from "../operation/broker-epoch.ts";
-import type { ControlOperation, ControlState } from "../operation/control-operation.ts";
+import { staleBrokerEpochError } from "../operation/broker-epoch.ts";
+import type { ControllerOperation, ControllerState } from "../operation/control-operation.ts";
 import type { PartitionOfTopic } from "./partition-elections.ts";
-import { RequestedChanges } from "./requested-changes.ts";
+import { PartitionChangeCollector } from "./requested-changes.ts";
 
-export const alterPartition: ControlOperation<AlterPartitionRequest, AlterPartitionResponse> = {
+export const alterPartition: ControllerOperation<AlterPartitionRequest, AlterPartitionResponse> = {
   handle(state, request, { apiVersion }) {
-    const stale = staleBrokerEpoch(state.image.cluster, request.brokerId, request.brokerEpoch);
+    const stale = staleBrokerEpochError(state.image.cluster, request.brokerId, request.brokerEpoch);
     if (stale !== undefined) return { records: [], response: refuse(stale.code) };
-    const changes = new RequestedChanges(state);
+    const changes = new PartitionChangeCollector(state);
     const topics = request.topics.map(({ topicId, partitions }) => {
       const topic = state.image.topics.topicById(topicId);
       return {
@@ -78,7 +78,7 @@ interface Alteration {
 }
 
 function alterOne(
-  { state, changes }: { state: ControlState; changes: RequestedChanges },
+  { state, changes }: { state: ControllerState; changes: PartitionChangeCollector },
   partitionOfTopic: PartitionOfTopic,
   alteration: Alteration,
 ): AlterPartitionResponsePartitionData {
@@ -133,7 +133,7 @@ function isrError(partition: PartitionImage, { requested, isr }: Alteration): nu
   return isPossible ? undefined : errorCode.INVALID_REQUEST;
 }
 
-function eligibilityError({ image }: ControlState, { isr }: Alteration): number | undefined {
+function eligibilityError({ image }: ControllerState, { isr }: Alteration): number | undefined {
   const isEligible = ({ brokerId, brokerEpoch }: AlterPartitionRequestBrokerState) => {
     const broker = image.cluster.broker(brokerId);
     if (broker === undefined || broker.inControlledShutdown || broker.fenced) return false;

@@ -7,23 +7,23 @@ import { errorCode } from "@samsa/protocol";
 import type { AssignReplicasToDirsRequest } from "@samsa/protocol/messages/assign-replicas-to-dirs-request";
 import type { AssignReplicasToDirsResponse } from "@samsa/protocol/messages/assign-replicas-to-dirs-response";
 import type { PartitionImage } from "../image/partition-image.ts";
-import { staleBrokerEpoch } from "../operation/broker-epoch.ts";
+import { staleBrokerEpochError } from "../operation/broker-epoch.ts";
 import {
-  type ControlOperation,
-  type ControlState,
+  type ControllerOperation,
+  type ControllerState,
   recordsPerRequestMax,
   recordsTooLargeError,
 } from "../operation/control-operation.ts";
-import { lastPerKey } from "../operation/duplicates.ts";
+import { keepLastPerKey } from "../operation/duplicates.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
 import { isOnlineDirectory } from "../replicas/broker-availability.ts";
-import { noPartitionChange } from "./partition-change.ts";
-import { electionRecords, isInIsr, isInIsrOrElr, isLeaderless, PartitionElections } from "./partition-elections.ts";
+import { emptyPartitionChange } from "./partition-change.ts";
+import { electionRecords, isInIsr, isInIsrOrElr, isLeaderless, PartitionLeaderElector } from "./partition-elections.ts";
 
-export const assignReplicasToDirs: ControlOperation<AssignReplicasToDirsRequest, AssignReplicasToDirsResponse> = {
+export const assignReplicasToDirs: ControllerOperation<AssignReplicasToDirsRequest, AssignReplicasToDirsResponse> = {
   handle(state, request) {
     const { brokerId } = request;
-    const stale = staleBrokerEpoch(state.image.cluster, brokerId, request.brokerEpoch);
+    const stale = staleBrokerEpochError(state.image.cluster, brokerId, request.brokerEpoch);
     if (stale !== undefined) return { records: [], response: refuse(stale.code) };
     const assignments: Assignment[] = [];
     const directories = request.directories.map(({ id, topics }) => ({
@@ -37,7 +37,7 @@ export const assignReplicasToDirs: ControlOperation<AssignReplicasToDirsRequest,
         }),
       })),
     }));
-    const records = assignmentRecords(state, brokerId, lastPerKey(assignments, partitionKey));
+    const records = assignmentRecords(state, brokerId, keepLastPerKey(assignments, partitionKey));
     if (records.length > recordsPerRequestMax) return { records: [], response: refuse(recordsTooLargeError.code) };
     return { records, response: { throttleTimeMs: 0, errorCode: errorCode.NONE, directories } };
   },
@@ -65,7 +65,7 @@ const partitionKey = ({ topicId, partitionIndex }: Assignment) => `${topicId}-${
 
 /** Returns the broker's replica of that partition, or an error code. */
 function findReplica(
-  state: ControlState,
+  state: ControllerState,
   { brokerId, topicId, partitionIndex }: { brokerId: number; topicId: string; partitionIndex: number },
 ): Replica | number {
   const topic = state.image.topics.topicById(topicId);
@@ -81,7 +81,7 @@ function findReplica(
  * over all partitions.
  */
 function assignmentRecords(
-  state: ControlState,
+  state: ControllerState,
   brokerId: number,
   assignments: readonly Assignment[],
 ): MetadataRecord[] {
@@ -109,7 +109,7 @@ function directoriesWith({ partition, position, directory }: Assignment): string
 
 function directoryRecord(assignment: Assignment): MetadataRecord {
   const { topicId, partitionIndex } = assignment;
-  const message = { ...noPartitionChange(topicId, partitionIndex), directories: directoriesWith(assignment) };
+  const message = { ...emptyPartitionChange(topicId, partitionIndex), directories: directoriesWith(assignment) };
   return { type: "PartitionChangeRecord", version: 2, message };
 }
 
@@ -117,11 +117,11 @@ function directoryRecord(assignment: Assignment): MetadataRecord {
  * Elects leaders for partitions that had none and can have one now. Apache Kafka leaves that to its next periodic
  * check.
  */
-function returnRecords(state: ControlState, assignment: Assignment): MetadataRecord[] {
+function returnRecords(state: ControllerState, assignment: Assignment): MetadataRecord[] {
   const { topicId, partitionIndex } = assignment;
   const topic = state.image.topics.topicById(topicId);
   if (topic === undefined) return [];
   const partition = { ...assignment.partition, directories: directoriesWith(assignment) };
-  const message = new PartitionElections(state).change({ topic, partitionIndex, partition }, { target: {} });
+  const message = new PartitionLeaderElector(state).change({ topic, partitionIndex, partition }, { target: {} });
   return message === undefined ? [] : [{ type: "PartitionChangeRecord", version: 2, message }];
 }

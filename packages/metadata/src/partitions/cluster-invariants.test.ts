@@ -8,13 +8,13 @@ import { errorCode } from "@samsa/protocol";
 import fc from "fast-check";
 import {
   alterIsr,
+  buildBrokerRegistration,
+  type ControllerTestBed,
   committedImage,
-  configure,
-  createTestBed,
+  createControllerTestBed,
   createTopic,
-  registration,
   sendHeartbeat,
-  type TestBed,
+  setTestConfig,
 } from "../controller/controller-test-bed.ts";
 import type { MetadataImage } from "../image/metadata-image.ts";
 import { leaderRecoveryState, noLeader, type PartitionImage } from "../image/partition-image.ts";
@@ -26,7 +26,7 @@ const brokerIds = [1, 2, 3, 4];
  * have every acknowledged record.
  */
 class Cluster {
-  readonly bed: TestBed = createTestBed();
+  readonly bed: ControllerTestBed = createControllerTestBed();
   readonly #minInSyncReplicas: number;
   readonly #alive = new Set<number>();
   /** Broker → the previous epoch that it reports at its next start after a clean shutdown. */
@@ -43,7 +43,7 @@ class Cluster {
 
   async begin(): Promise<void> {
     for (const id of brokerIds) await this.start(id);
-    await configure(this.bed, "min.insync.replicas", String(this.#minInSyncReplicas));
+    await setTestConfig(this.bed, "min.insync.replicas", String(this.#minInSyncReplicas));
     await createTopic(this.bed, "a", [[1, 2, 3]]);
     await createTopic(this.bed, "b", [[4, 3]]);
     this.check();
@@ -52,7 +52,11 @@ class Cluster {
   async start(id: number): Promise<void> {
     if (this.#alive.has(id)) return;
     const incarnationId = `incarnation${++this.#incarnations}`.padEnd(22, "A");
-    const request = { ...registration(id), incarnationId, previousBrokerEpoch: this.#stoppedEpochs.get(id) ?? -1 };
+    const request = {
+      ...buildBrokerRegistration(id),
+      incarnationId,
+      previousBrokerEpoch: this.#stoppedEpochs.get(id) ?? -1,
+    };
     const { bed } = this;
     const response = await bed.committed(bed.controller.requests.registerBroker(request, { apiVersion: 4 }));
     // The session of its last incarnation may not have expired yet.

@@ -4,20 +4,20 @@ import test from "node:test";
 import { errorCode } from "@samsa/protocol";
 import {
   alterIsr,
+  type ControllerTestBed,
   committedImage,
-  configure,
-  createTestBed,
+  committedPartition,
+  createControllerTestBed,
   createTopic,
-  newRecords,
-  partitionOf,
   sendHeartbeat,
-  type TestBed,
+  setTestConfig,
+  trackAppendedRecords,
 } from "../controller/controller-test-bed.ts";
 
 const [preferred, unclean] = [0, 1];
 
 /** Returns the error codes by partition, for those in the response. */
-async function elect(bed: TestBed, electionType: number, partitions: number[] | null, topic = "t") {
+async function elect(bed: ControllerTestBed, electionType: number, partitions: number[] | null, topic = "t") {
   const topicPartitions = partitions === null ? null : [{ topic, partitions }];
   const request = { electionType, topicPartitions, timeoutMs: 1000 };
   const response = await bed.committed(bed.controller.requests.electLeaders(request, { apiVersion: 2 }));
@@ -27,7 +27,7 @@ async function elect(bed: TestBed, electionType: number, partitions: number[] | 
 
 /** Two brokers with replicas of the partitions 0 and 1. Broker 1 leads neither, as after its restart. */
 async function afterRestart(configuration: Record<string, string> = {}) {
-  const bed = createTestBed(configuration);
+  const bed = createControllerTestBed(configuration);
   await bed.addBroker(1);
   await bed.addBroker(2);
   const topicId = await createTopic(bed, "t", [
@@ -37,7 +37,7 @@ async function afterRestart(configuration: Record<string, string> = {}) {
   ]);
   await sendHeartbeat(bed, 1, { fence: true });
   await sendHeartbeat(bed, 1);
-  return { bed, topicId, leaders: () => [0, 1, 2].map((index) => partitionOf(bed, topicId, index).leader) };
+  return { bed, topicId, leaders: () => [0, 1, 2].map((index) => committedPartition(bed, topicId, index).leader) };
 }
 
 test("ElectLeaders elects the preferred replica if it is in sync", async () => {
@@ -63,8 +63,8 @@ async function leaderless() {
   const { bed, topicId } = await afterRestart();
   await alterIsr(bed, topicId, [2]);
   await sendHeartbeat(bed, 2, { fence: true });
-  assert.deepStrictEqual([partitionOf(bed, topicId).leader, partitionOf(bed, topicId).elr], [-1, [2]]);
-  return { bed, state: () => partitionOf(bed, topicId) };
+  assert.deepStrictEqual([committedPartition(bed, topicId).leader, committedPartition(bed, topicId).elr], [-1, [2]]);
+  return { bed, state: () => committedPartition(bed, topicId) };
 }
 
 test("an unclean election elects an out-of-sync replica, and only for a partition without a leader", async () => {
@@ -79,7 +79,7 @@ test("an unclean election elects an out-of-sync replica, and only for a partitio
 
 test("a leaderless partition gets a leader once unclean.leader.election.enable is set", async () => {
   const { bed, state } = await leaderless();
-  await configure(bed, "unclean.leader.election.enable", "true", "t");
+  await setTestConfig(bed, "unclean.leader.election.enable", "true", "t");
   assert.strictEqual(state().leader, -1);
   bed.clock.advance(10);
   bed.raft.commit();
@@ -92,24 +92,24 @@ test("preferred leaders are elected automatically unless auto.leader.rebalance.e
       ["auto.leader.rebalance.enable", enabled],
       ["leader.imbalance.check.interval.seconds", "5"],
     ]);
-    const bed = createTestBed({ staticProperties });
+    const bed = createControllerTestBed({ staticProperties });
     await bed.addBroker(1);
     await bed.addBroker(2);
     const topicId = await createTopic(bed, "t", [[1, 2]]);
     await sendHeartbeat(bed, 1, { fence: true });
     await sendHeartbeat(bed, 1);
     await alterIsr(bed, topicId, [2, 1]);
-    const records = newRecords(bed);
+    const records = trackAppendedRecords(bed);
     bed.clock.advance(5000);
     bed.raft.commit();
     const back = ["change v2 0: isr=[null] leader=1 elr=[null] last=[null]"];
     assert.deepStrictEqual(records(), enabled === "true" ? back : []);
-    assert.strictEqual(partitionOf(bed, topicId).leader, enabled === "true" ? 1 : 2);
+    assert.strictEqual(committedPartition(bed, topicId).leader, enabled === "true" ? 1 : 2);
   }
 });
 
 test("leader elections above the limit of one round are held in the following rounds", async () => {
-  const bed = createTestBed();
+  const bed = createControllerTestBed();
   await bed.addBroker(1);
   await bed.addBroker(2);
   const topicId = await createTopic(
@@ -124,7 +124,7 @@ test("leader elections above the limit of one round are held in the following ro
     const { partitions } = committedImage(bed).topics.topicById(topicId) ?? assert.fail("the topic is there");
     return [...partitions.values()].filter(({ leader }) => leader === 1).length;
   };
-  await configure(bed, "unclean.leader.election.enable", "true");
+  await setTestConfig(bed, "unclean.leader.election.enable", "true");
   for (const led of [1000, 1500, 1500]) {
     bed.clock.advance(10);
     bed.raft.commit();

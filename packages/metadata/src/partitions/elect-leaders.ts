@@ -11,12 +11,12 @@ import type {
 import { noLeader } from "../image/partition-image.ts";
 import {
   type ApiError,
-  type ControlOperation,
-  type ControlState,
+  type ControllerOperation,
+  type ControllerState,
   recordsPerRequestMax,
   recordsTooLargeError,
 } from "../operation/control-operation.ts";
-import { RequestedChanges } from "./requested-changes.ts";
+import { PartitionChangeCollector } from "./requested-changes.ts";
 
 /** ElectionType in the protocol. */
 const kinds = ["preferred", "unclean"] as const;
@@ -34,14 +34,14 @@ const notAvailable = {
   },
 };
 
-export const electLeaders: ControlOperation<ElectLeadersRequest, ElectLeadersResponse> = {
+export const electLeaders: ControllerOperation<ElectLeadersRequest, ElectLeadersResponse> = {
   handle(state, request) {
     const kind = kinds[request.electionType];
     if (kind === undefined) {
       const error = { code: errorCode.INVALID_REQUEST, message: `Unknown election type ${request.electionType}` };
       return { records: [], response: refuse(request, error) };
     }
-    const changes = new RequestedChanges(state);
+    const changes = new PartitionChangeCollector(state);
     const replicaElectionResults =
       request.topicPartitions === null
         ? electEverywhere(state, changes, kind)
@@ -77,8 +77,8 @@ function result(partitionId: number, error: ApiError | undefined): ElectLeadersR
 
 /** The response only contains partitions that needed an election. */
 function electEverywhere(
-  state: ControlState,
-  changes: RequestedChanges,
+  state: ControllerState,
+  changes: PartitionChangeCollector,
   kind: Kind,
 ): ElectLeadersResponse["replicaElectionResults"] {
   return [...state.image.topics.byName.values()].map(({ name, partitions }) => {
@@ -92,7 +92,7 @@ function electEverywhere(
 }
 
 function elect(
-  { state, changes, kind }: { state: ControlState; changes: RequestedChanges; kind: Kind },
+  { state, changes, kind }: { state: ControllerState; changes: PartitionChangeCollector; kind: Kind },
   topicName: string,
   partitionId: number,
 ): ApiError | undefined {

@@ -4,24 +4,24 @@
  * requests are not delayed.
  */
 import { noLeader } from "../image/partition-image.ts";
-import type { ControlState } from "../operation/control-operation.ts";
+import type { ControllerState } from "../operation/control-operation.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
-import { PartitionElections } from "./partition-elections.ts";
+import { PartitionLeaderElector } from "./partition-elections.ts";
 
 /** The limit of one round. If a round reaches it, there may be more to do. */
 export const electionsPerRoundMax = 1000;
 
-export function preferredLeaderRecords(state: ControlState): MetadataRecord[] {
+export function preferredElectionRecords(state: ControllerState): MetadataRecord[] {
   return electEach(state, "preferred");
 }
 
-export function uncleanLeaderRecords(state: ControlState): MetadataRecord[] {
+export function uncleanElectionRecords(state: ControllerState): MetadataRecord[] {
   return electEach(state, "unclean");
 }
 
-function electEach(state: ControlState, election: "preferred" | "unclean"): MetadataRecord[] {
+function electEach(state: ControllerState, election: "preferred" | "unclean"): MetadataRecord[] {
   const records: MetadataRecord[] = [];
-  const elections = new PartitionElections(state);
+  const elections = new PartitionLeaderElector(state);
   for (const topic of state.image.topics.byName.values()) {
     for (const [partitionIndex, partition] of topic.partitions) {
       if (records.length >= electionsPerRoundMax) return records;

@@ -2,8 +2,8 @@
 import assert from "node:assert";
 import test from "node:test";
 import fc from "fast-check";
-import { changePartition, noLeader, type PartitionImage } from "../image/partition-image.ts";
-import { partitionChange } from "./partition-change.ts";
+import { applyPartitionChange, noLeader, type PartitionImage } from "../image/partition-image.ts";
+import { buildPartitionChange } from "./partition-change.ts";
 
 function partition(parts: Partial<PartitionImage>): PartitionImage {
   return {
@@ -32,7 +32,7 @@ interface Scenario {
 
 /** Returns the partition after the change, or the same object if nothing changes. */
 function changed(before: PartitionImage, scenario: Scenario): PartitionImage {
-  const change = partitionChange({
+  const change = buildPartitionChange({
     topicId: "topic",
     partitionIndex: 0,
     partition: before,
@@ -43,7 +43,7 @@ function changed(before: PartitionImage, scenario: Scenario): PartitionImage {
     minInSyncReplicas: scenario.minInSyncReplicas ?? 1,
     newDirectory: (id) => `new-${id}`,
   });
-  return change === undefined ? before : changePartition(before, change);
+  return change === undefined ? before : applyPartitionChange(before, change);
 }
 
 test("removing a follower shrinks the ISR and keeps the leader", () => {

@@ -11,26 +11,26 @@
  */
 import type { PartitionChangeRecord } from "@samsa/protocol/messages/partition-change-record";
 import {
-  directoryOf,
+  directoryIdOfReplica,
   leaderRecoveryState,
   noLeader,
   noLeaderChange,
   type PartitionImage,
 } from "../image/partition-image.ts";
-import { type Assignment, completedReassignment } from "./reassignment.ts";
+import { completeReassignment, type ReplicaAssignment } from "./reassignment.ts";
 
 /** `preferred`: the first replica if it is eligible, otherwise as `clean`. */
-export type Election = "clean" | "preferred" | "unclean";
+export type ElectionType = "clean" | "preferred" | "unclean";
 
 export interface PartitionChangeInput {
   readonly topicId: string;
   readonly partitionIndex: number;
   readonly partition: PartitionImage;
   /** Omitted fields do not change. */
-  readonly target: Partial<Assignment> & { readonly leaderRecoveryState?: number };
+  readonly target: Partial<ReplicaAssignment> & { readonly leaderRecoveryState?: number };
   /** The broker is alive and not shutting down, and the replica's directory is online. */
   readonly isAcceptableLeader: (brokerId: number) => boolean;
-  readonly election: Election;
+  readonly election: ElectionType;
   /** Whether the feature `eligible.leader.replicas.version` is enabled. */
   readonly elrEnabled: boolean;
   /** `min.insync.replicas` of the topic, limited to its replication factor. */
@@ -42,9 +42,9 @@ export interface PartitionChangeInput {
 }
 
 /** Returns the change, or undefined if nothing changes. */
-export function partitionChange(input: PartitionChangeInput): PartitionChangeRecord | undefined {
+export function buildPartitionChange(input: PartitionChangeInput): PartitionChangeRecord | undefined {
   const { partition, target } = input;
-  const assignment = completedReassignment({
+  const assignment = completeReassignment({
     replicas: target.replicas ?? partition.replicas,
     addingReplicas: target.addingReplicas ?? partition.addingReplicas,
     removingReplicas: target.removingReplicas ?? partition.removingReplicas,
@@ -52,7 +52,7 @@ export function partitionChange(input: PartitionChangeInput): PartitionChangeRec
   });
   const elected = electedState(input, assignment);
   const change: PartitionChangeRecord = {
-    ...noPartitionChange(input.topicId, input.partitionIndex),
+    ...emptyPartitionChange(input.topicId, input.partitionIndex),
     ...assignmentChanges(input, assignment),
     isr: elected.isr.length > 0 || input.elrEnabled ? changedList(elected.isr, partition.isr) : null,
     leader: leaderChange(partition, assignment, elected.leader),
@@ -64,7 +64,7 @@ export function partitionChange(input: PartitionChangeInput): PartitionChangeRec
 }
 
 /** Returns a change record without any changes. */
-export function noPartitionChange(topicId: string, partitionId: number): PartitionChangeRecord {
+export function emptyPartitionChange(topicId: string, partitionId: number): PartitionChangeRecord {
   return {
     topicId,
     partitionId,
@@ -88,7 +88,7 @@ interface Elected {
 }
 
 /** Elects the leader, and returns it with the resulting ISR and ELR. */
-function electedState(input: PartitionChangeInput, assignment: Assignment): Elected {
+function electedState(input: PartitionChangeInput, assignment: ReplicaAssignment): Elected {
   const { isr } = assignment;
   const elr = targetElr(input, assignment);
   const { leader, unclean } = electLeader(input, assignment, elr);
@@ -103,7 +103,7 @@ function electedState(input: PartitionChangeInput, assignment: Assignment): Elec
  * When the ISR falls below `min.insync.replicas`, the replicas that leave it still have every acknowledged record, so
  * they stay eligible.
  */
-function targetElr(input: PartitionChangeInput, { isr, replicas }: Assignment): readonly number[] {
+function targetElr(input: PartitionChangeInput, { isr, replicas }: ReplicaAssignment): readonly number[] {
   const { partition } = input;
   if (!input.elrEnabled) return partition.elr;
   if (isr.length >= input.minInSyncReplicas) return [];
@@ -115,7 +115,7 @@ function targetElr(input: PartitionChangeInput, { isr, replicas }: Assignment): 
 
 function electLeader(
   { partition, election, elrEnabled, isAcceptableLeader }: PartitionChangeInput,
-  { isr, replicas }: Assignment,
+  { isr, replicas }: ReplicaAssignment,
   elr: readonly number[],
 ): { leader: number; unclean: boolean } {
   const mayLead = (replica: number) =>
@@ -140,7 +140,7 @@ function electLeader(
  * A record that names the current leader increases the leader epoch: removed replicas can then no longer fetch as
  * followers.
  */
-function leaderChange(partition: PartitionImage, { replicas }: Assignment, leader: number): number {
+function leaderChange(partition: PartitionImage, { replicas }: ReplicaAssignment, leader: number): number {
   if (leader !== partition.leader) return leader;
   return partition.replicas.every((replica) => replicas.includes(replica)) ? noLeaderChange : leader;
 }
@@ -153,10 +153,10 @@ function recoveryStateChange({ partition, target }: PartitionChangeInput, unclea
     : leaderRecoveryState.noChange;
 }
 
-function assignmentChanges({ partition, newDirectory }: PartitionChangeInput, assignment: Assignment) {
+function assignmentChanges({ partition, newDirectory }: PartitionChangeInput, assignment: ReplicaAssignment) {
   const { replicas, addingReplicas, removingReplicas } = assignment;
   if (replicas === partition.replicas && addingReplicas === partition.addingReplicas) return {};
-  const directories = replicas.map((replica) => directoryOf(partition, replica) ?? newDirectory(replica));
+  const directories = replicas.map((replica) => directoryIdOfReplica(partition, replica) ?? newDirectory(replica));
   return {
     directories: changedList(directories, partition.directories),
     replicas: changedList(replicas, partition.replicas),

@@ -1,13 +1,13 @@
 /** Computes the PartitionChangeRecords for all partitions affected when a broker joins, leaves or has lost data. */
 import type { PartitionChangeRecord } from "@samsa/protocol/messages/partition-change-record";
 import { elrFeature } from "../features/feature-levels.ts";
-import { directoryOf, noLeader, type PartitionImage } from "../image/partition-image.ts";
+import { directoryIdOfReplica, noLeader, type PartitionImage } from "../image/partition-image.ts";
 import type { TopicImage } from "../image/topics-image.ts";
-import type { ControlState } from "../operation/control-operation.ts";
-import { minInSyncReplicas, uncleanLeaderElectionEnabled } from "../operation/effective-configuration.ts";
+import type { ControllerState } from "../operation/control-operation.ts";
+import { isUncleanElectionEnabled, minInSyncReplicas } from "../operation/effective-configuration.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
-import { defaultDirectory, isActive, isOnlineDirectory } from "../replicas/broker-availability.ts";
-import { type Election, type PartitionChangeInput, partitionChange } from "./partition-change.ts";
+import { defaultDirectoryId, isActiveBroker, isOnlineDirectory } from "../replicas/broker-availability.ts";
+import { buildPartitionChange, type ElectionType, type PartitionChangeInput } from "./partition-change.ts";
 
 /** Exactly one of `remove`, `add` and `uncleanShutdown` is set. The image does not contain the change yet. */
 export interface BrokerStateChange {
@@ -23,12 +23,12 @@ export interface BrokerStateChange {
 
 /** Returns the records for every partition that `concerns` selects. */
 export function electionRecords(
-  state: ControlState,
+  state: ControllerState,
   change: BrokerStateChange,
   concerns: (partition: PartitionImage) => boolean,
 ): MetadataRecord[] {
   const records: MetadataRecord[] = [];
-  const elections = new PartitionElections(state);
+  const elections = new PartitionLeaderElector(state);
   const stays = (replica: number) => replica !== change.remove && replica !== change.uncleanShutdown;
   for (const topic of state.image.topics.byName.values()) {
     for (const [partitionIndex, partition] of topic.partitions) {
@@ -47,23 +47,23 @@ export interface PartitionOfTopic {
   readonly partition: PartitionImage;
 }
 
-export interface RequestedChange extends Pick<PartitionChangeInput, "target"> {
+export interface RequestedPartitionChange extends Pick<PartitionChangeInput, "target"> {
   /** If omitted, the topic's configuration determines whether an unclean election is allowed. */
-  readonly election?: Election;
+  readonly election?: ElectionType;
   /** If omitted, the brokers are in the state that the image shows. */
   readonly change?: BrokerStateChange;
 }
 
 /**
- * Calls `partitionChange` with the state of brokers, directories and topics; each topic's configuration is looked up
+ * Calls `buildPartitionChange` with the state of brokers, directories and topics; each topic's configuration is looked up
  * once.
  */
-export class PartitionElections {
-  readonly #state: ControlState;
+export class PartitionLeaderElector {
+  readonly #state: ControllerState;
   readonly #elrEnabled: boolean;
   readonly #policies = new Map<string, { uncleanElection: boolean; minInSyncReplicas: number }>();
 
-  constructor(state: ControlState) {
+  constructor(state: ControllerState) {
     this.#state = state;
     this.#elrEnabled = state.image.features.level(elrFeature) > 0;
   }
@@ -74,10 +74,10 @@ export class PartitionElections {
 
   change(
     { topic, partitionIndex, partition }: PartitionOfTopic,
-    { target, election, change = {} }: RequestedChange,
+    { target, election, change = {} }: RequestedPartitionChange,
   ): PartitionChangeRecord | undefined {
     const { uncleanElection, minInSyncReplicas } = this.#policy(topic);
-    return partitionChange({
+    return buildPartitionChange({
       topicId: topic.id,
       partitionIndex,
       partition,
@@ -87,7 +87,7 @@ export class PartitionElections {
       elrEnabled: this.#elrEnabled,
       minInSyncReplicas,
       uncleanShutdownReplica: change.uncleanShutdown,
-      newDirectory: (brokerId) => defaultDirectory(this.#state.image.cluster, brokerId),
+      newDirectory: (brokerId) => defaultDirectoryId(this.#state.image.cluster, brokerId),
     });
   }
 
@@ -95,7 +95,7 @@ export class PartitionElections {
     let policy = this.#policies.get(topic.id);
     if (policy === undefined) {
       policy = {
-        uncleanElection: uncleanLeaderElectionEnabled(this.#state, topic),
+        uncleanElection: isUncleanElectionEnabled(this.#state, topic),
         minInSyncReplicas: minInSyncReplicas(this.#state, topic),
       };
       this.#policies.set(topic.id, policy);
@@ -104,17 +104,22 @@ export class PartitionElections {
   }
 }
 
-function mayLead(state: ControlState, change: BrokerStateChange, brokerId: number, partition: PartitionImage): boolean {
+function mayLead(
+  state: ControllerState,
+  change: BrokerStateChange,
+  brokerId: number,
+  partition: PartitionImage,
+): boolean {
   if (brokerId === change.remove || brokerId === change.uncleanShutdown) return false;
   const broker = state.image.cluster.broker(brokerId);
   if (broker === undefined) return false;
-  const directory = directoryOf(partition, brokerId);
+  const directory = directoryIdOfReplica(partition, brokerId);
   if (directory === undefined || !isOnlineDirectory(broker, directory)) return false;
-  if (brokerId !== change.add) return isActive(broker);
+  if (brokerId !== change.add) return isActiveBroker(broker);
   return change.offlineDirectories?.includes(directory) !== true;
 }
 
-export function leadsAnyPartition(state: ControlState, brokerId: number): boolean {
+export function leadsAnyPartition(state: ControllerState, brokerId: number): boolean {
   for (const topic of state.image.topics.byName.values()) {
     for (const partition of topic.partitions.values()) if (partition.leader === brokerId) return true;
   }

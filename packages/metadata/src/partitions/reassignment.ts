@@ -4,9 +4,9 @@
  */
 import type { PartitionImage } from "../image/partition-image.ts";
 
-export type Assignment = Pick<PartitionImage, "replicas" | "addingReplicas" | "removingReplicas" | "isr">;
+export type ReplicaAssignment = Pick<PartitionImage, "replicas" | "addingReplicas" | "removingReplicas" | "isr">;
 
-export function isReassigning({ addingReplicas, removingReplicas }: Assignment): boolean {
+export function isReassigning({ addingReplicas, removingReplicas }: ReplicaAssignment): boolean {
   return addingReplicas.length > 0 || removingReplicas.length > 0;
 }
 
@@ -14,7 +14,7 @@ export function isReassigning({ addingReplicas, removingReplicas }: Assignment):
  * Returns the final replicas if all new ones are in sync. Otherwise, or without a reassignment, returns the assignment
  * unchanged.
  */
-export function completedReassignment(assignment: Assignment): Assignment {
+export function completeReassignment(assignment: ReplicaAssignment): ReplicaAssignment {
   if (!isReassigning(assignment)) return assignment;
   const { addingReplicas, removingReplicas } = assignment;
   const stays = (replica: number) => !removingReplicas.includes(replica);
@@ -33,7 +33,10 @@ export function completedReassignment(assignment: Assignment): Assignment {
  * others are in sync. Replicas that an earlier reassignment was adding are still being added if they are requested here
  * too.
  */
-export function startReassignment(partition: PartitionImage, requested: readonly number[]): Omit<Assignment, "isr"> {
+export function startReassignment(
+  partition: PartitionImage,
+  requested: readonly number[],
+): Omit<ReplicaAssignment, "isr"> {
   const { replicas, addingReplicas } = partition;
   const removing = replicas.filter((replica) => !requested.includes(replica)).sort(ascending);
   const adding = requested.filter((replica) => !replicas.includes(replica) || addingReplicas.includes(replica));
@@ -44,13 +47,13 @@ export function startReassignment(partition: PartitionImage, requested: readonly
  * Cancels a reassignment: replicas being added are removed, and those being removed stay. The ISR becomes empty if it
  * only had new replicas.
  */
-export function revertedReassignment({ replicas, addingReplicas, isr }: PartitionImage): Assignment {
+export function revertReassignment({ replicas, addingReplicas, isr }: PartitionImage): ReplicaAssignment {
   const isOld = (replica: number) => !addingReplicas.includes(replica);
   return { replicas: replicas.filter(isOld), isr: isr.filter(isOld), addingReplicas: [], removingReplicas: [] };
 }
 
 /** The number of replicas after the reassignment in progress. */
-export function replicationFactorOf({ replicas, removingReplicas }: PartitionImage): number {
+export function targetReplicationFactor({ replicas, removingReplicas }: PartitionImage): number {
   return replicas.filter((replica) => !removingReplicas.includes(replica)).length;
 }
 

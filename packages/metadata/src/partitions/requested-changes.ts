@@ -3,19 +3,19 @@
  * first.
  */
 import type { PartitionChangeRecord } from "@samsa/protocol/messages/partition-change-record";
-import { changePartition, type PartitionImage } from "../image/partition-image.ts";
+import { applyPartitionChange, type PartitionImage } from "../image/partition-image.ts";
 import type { TopicImage } from "../image/topics-image.ts";
-import type { ControlState } from "../operation/control-operation.ts";
+import type { ControllerState } from "../operation/control-operation.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
-import { PartitionElections, type PartitionOfTopic, type RequestedChange } from "./partition-elections.ts";
+import { PartitionLeaderElector, type PartitionOfTopic, type RequestedPartitionChange } from "./partition-elections.ts";
 
-export class RequestedChanges {
+export class PartitionChangeCollector {
   readonly records: MetadataRecord[] = [];
-  readonly elections: PartitionElections;
+  readonly elections: PartitionLeaderElector;
   readonly #changed = new Map<string, PartitionImage>();
 
-  constructor(state: ControlState) {
-    this.elections = new PartitionElections(state);
+  constructor(state: ControllerState) {
+    this.elections = new PartitionLeaderElector(state);
   }
 
   partition(topic: TopicImage, partitionIndex: number): PartitionOfTopic | undefined {
@@ -26,12 +26,12 @@ export class RequestedChanges {
   /** Records the change and returns it with the resulting partition, or undefined if nothing changes. */
   change(
     partitionOfTopic: PartitionOfTopic,
-    requested: RequestedChange,
+    requested: RequestedPartitionChange,
   ): { message: PartitionChangeRecord; partition: PartitionImage } | undefined {
     const message = this.elections.change(partitionOfTopic, requested);
     if (message === undefined) return undefined;
     this.records.push({ type: "PartitionChangeRecord", version: 2, message });
-    const partition = changePartition(partitionOfTopic.partition, message);
+    const partition = applyPartitionChange(partitionOfTopic.partition, message);
     this.#changed.set(`${partitionOfTopic.topic.id}-${partitionOfTopic.partitionIndex}`, partition);
     return { message, partition };
   }

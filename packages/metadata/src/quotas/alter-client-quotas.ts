@@ -8,29 +8,29 @@ import type {
   AlterClientQuotasRequestEntryData as Entry,
 } from "@samsa/protocol/messages/alter-client-quotas-request";
 import type { AlterClientQuotasResponse } from "@samsa/protocol/messages/alter-client-quotas-response";
-import { hostBytes } from "../acls/host-address.ts";
-import { type ClientQuotasImage, entityKey } from "../image/client-quotas-image.ts";
+import { hostAddressToBytes } from "../acls/host-address.ts";
+import { type ClientQuotasImage, quotaEntityKey } from "../image/client-quotas-image.ts";
 import {
   type ApiError,
-  type ControlOperation,
-  invalidRequest,
+  type ControllerOperation,
+  invalidRequestError,
   recordsPerRequestMax,
   recordsTooLargeError,
 } from "../operation/control-operation.ts";
-import { duplicatesOf } from "../operation/duplicates.ts";
+import { findDuplicates } from "../operation/duplicates.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
 import { addressQuotaKeys, clientQuotaKeys, quotaValueError } from "./quota-keys.ts";
 
 const entityTypes: ReadonlySet<string> = new Set(["user", "client-id", "ip"]);
 
-export const alterClientQuotas: ControlOperation<AlterClientQuotasRequest, AlterClientQuotasResponse> = {
+export const alterClientQuotas: ControllerOperation<AlterClientQuotasRequest, AlterClientQuotasResponse> = {
   handle({ image }, request) {
     const records: MetadataRecord[] = [];
     const outcomes = new Map<string, { readonly entry: Entry; readonly error: ApiError | undefined }>();
     for (const each of request.entries) {
       const entry = { ...each, entity: oncePerType(each.entity) };
-      const key = entityKey(entry.entity);
-      const isRepeated = outcomes.has(key) || duplicatesOf(entry.ops.map(({ key: name }) => name)).size > 0;
+      const key = quotaEntityKey(entry.entity);
+      const isRepeated = outcomes.has(key) || findDuplicates(entry.ops.map(({ key: name }) => name)).size > 0;
       const changed = isRepeated ? ignored(entry) : changeRecords(image.clientQuotas, entry);
       const isRefused = "code" in changed;
       // Not `push(...changed)`: a call cannot take a hundred thousand arguments.
@@ -61,14 +61,14 @@ function oncePerType(entity: Entry["entity"]): Entry["entity"] {
 
 function ignored({ entity }: Entry): ApiError {
   const parts = entity.map(({ entityType, entityName }) => `${entityType}=${entityName}`);
-  return invalidRequest(`Ignoring duplicate entity ClientQuotaEntity(entries={${parts.join(", ")}})`);
+  return invalidRequestError(`Ignoring duplicate entity ClientQuotaEntity(entries={${parts.join(", ")}})`);
 }
 
 function changeRecords(quotas: ClientQuotasImage, { entity, ops }: Entry): MetadataRecord[] | ApiError {
   const error = entityError(entity);
   if (error !== undefined) return error;
   const keys = entity.some(({ entityType }) => entityType === "ip") ? addressQuotaKeys : clientQuotaKeys;
-  const current = quotas.entities.get(entityKey(entity))?.quotas;
+  const current = quotas.entities.get(quotaEntityKey(entity))?.quotas;
   const records: MetadataRecord[] = [];
   for (const { key, value, remove } of ops) {
     const valueError = remove ? undefined : quotaValueError(keys, key, value);
@@ -82,16 +82,18 @@ function changeRecords(quotas: ClientQuotasImage, { entity, ops }: Entry): Metad
 }
 
 function entityError(entity: Entry["entity"]): ApiError | undefined {
-  if (entity.length === 0) return invalidRequest("Invalid empty client quota entity");
+  if (entity.length === 0) return invalidRequestError("Invalid empty client quota entity");
   for (const { entityType, entityName } of entity) {
-    if (!entityTypes.has(entityType)) return invalidRequest(`Unhandled client quota entity type: ${entityType}`);
-    if (entityName === "") return invalidRequest(`Empty ${entityType} not supported`);
+    if (!entityTypes.has(entityType)) return invalidRequestError(`Unhandled client quota entity type: ${entityType}`);
+    if (entityName === "") return invalidRequestError(`Empty ${entityType} not supported`);
   }
   const address = entity.find(({ entityType }) => entityType === "ip");
   if (address === undefined) return undefined;
   if (entity.length > 1)
-    return invalidRequest("Invalid quota entity combination, IP entity shouldnot be combined with User or ClientId");
+    return invalidRequestError(
+      "Invalid quota entity combination, IP entity shouldnot be combined with User or ClientId",
+    );
   const { entityName } = address;
-  if (entityName === null || hostBytes(entityName) !== undefined) return undefined;
-  return invalidRequest(`${entityName} is not a valid IP or resolvable host.`);
+  if (entityName === null || hostAddressToBytes(entityName) !== undefined) return undefined;
+  return invalidRequestError(`${entityName} is not a valid IP or resolvable host.`);
 }

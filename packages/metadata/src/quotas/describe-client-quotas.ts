@@ -6,7 +6,7 @@ import type {
 } from "@samsa/protocol/messages/describe-client-quotas-request";
 import type { DescribeClientQuotasResponse } from "@samsa/protocol/messages/describe-client-quotas-response";
 import type { ClientQuotasImage, QuotaEntityPart } from "../image/client-quotas-image.ts";
-import { type ApiError, invalidRequest } from "../operation/control-operation.ts";
+import { type ApiError, invalidRequestError } from "../operation/control-operation.ts";
 import { addressQuotaKeys, clientQuotaKeys } from "./quota-keys.ts";
 
 const keys = [...clientQuotaKeys.keys(), ...addressQuotaKeys.keys()];
@@ -43,9 +43,9 @@ function filterError(components: readonly Component[]): ApiError | undefined {
   const types = new Set<string>();
   for (const component of components) {
     const { entityType } = component;
-    if (entityType === "") return invalidRequest("Invalid empty entity type.");
+    if (entityType === "") return invalidRequestError("Invalid empty entity type.");
     if (types.has(entityType))
-      return invalidRequest(`Entity type ${entityType} cannot appear more than once in the filter.`);
+      return invalidRequestError(`Entity type ${entityType} cannot appear more than once in the filter.`);
     if (!entityTypes.has(entityType))
       return { code: errorCode.UNSUPPORTED_VERSION, message: `Unsupported entity type ${entityType}` };
     const error = matchError(component);
@@ -53,7 +53,7 @@ function filterError(components: readonly Component[]): ApiError | undefined {
     types.add(entityType);
   }
   if (!types.has("ip") || types.size === 1) return undefined;
-  return invalidRequest(
+  return invalidRequestError(
     "Invalid entity filter component combination. IP filter component should not be used with user or clientId filter component.",
   );
 }
@@ -62,16 +62,16 @@ function matchError({ matchType: type, match }: Component): ApiError | undefined
   switch (type) {
     case matchType.exact:
       return match === null
-        ? invalidRequest("Request specified MATCH_TYPE_EXACT, but set match string to null.")
+        ? invalidRequestError("Request specified MATCH_TYPE_EXACT, but set match string to null.")
         : undefined;
     case matchType.default:
     case matchType.specified: {
       const name = type === matchType.default ? "MATCH_TYPE_DEFAULT" : "MATCH_TYPE_SPECIFIED";
       return match === null
         ? undefined
-        : invalidRequest(`Request specified ${name}, but also specified a match string.`);
+        : invalidRequestError(`Request specified ${name}, but also specified a match string.`);
     }
     default:
-      return invalidRequest(`Unknown match type ${type}`);
+      return invalidRequestError(`Unknown match type ${type}`);
   }
 }

@@ -2,7 +2,7 @@
  * Finds the quota that applies to a client: the most specific one, from its user and client id to the default for all
  * client ids.
  */
-import { type ClientQuotasImage, entityKey } from "../image/client-quotas-image.ts";
+import { type ClientQuotasImage, quotaEntityKey } from "../image/client-quotas-image.ts";
 import type { QuotaKey } from "./quota-keys.ts";
 
 export interface QuotaClient {
@@ -25,7 +25,7 @@ export function effectiveQuota(
   const { user, clientId } = client;
   const limitOf = (entity: { readonly user?: string | null; readonly "client-id"?: string | null }) => {
     const parts = Object.entries(entity).map(([entityType, entityName]) => ({ entityType, entityName }));
-    return quotas.entities.get(entityKey(parts))?.quotas.get(key);
+    return quotas.entities.get(quotaEntityKey(parts))?.quotas.get(key);
   };
   const shared = (limit: number | undefined, ...names: readonly (string | null)[]) =>
     limit === undefined ? undefined : { limit, sharedBy: JSON.stringify(names) };

@@ -5,7 +5,7 @@
  * succeed, and they are throttled afterwards.
  */
 import { errorCode } from "@samsa/protocol";
-import type { ApiError, ControlState, RequestContext } from "../operation/control-operation.ts";
+import type { ApiError, ControllerState, RequestContext } from "../operation/control-operation.ts";
 import { ClientStateCache } from "./client-state-cache.ts";
 import { effectiveQuota, hasQuota } from "./effective-quota.ts";
 import { TokenBucket } from "./token-bucket.ts";
@@ -17,24 +17,24 @@ const exceeded: ApiError = {
 };
 
 /** The quota as it applies to one request. */
-export interface MutationQuota {
+export interface ControllerMutationQuota {
   /** Counts partitions to be created or deleted. Returns an error if the quota is exceeded. */
   take(partitions: number): ApiError | undefined;
   /** How long the client must wait before its next request. */
   readonly throttleTimeMs: number;
 }
 
-const unlimited: MutationQuota = { take: () => undefined, throttleTimeMs: 0 };
+const unlimited: ControllerMutationQuota = { take: () => undefined, throttleTimeMs: 0 };
 
-export class MutationQuotas {
+export class ControllerMutationQuotas {
   readonly #buckets = new ClientStateCache<TokenBucket>();
 
   /** `strictVersion`: the first version of the API with the error code for an exceeded quota. */
   ofRequest(
-    { image, nowMs }: Pick<ControlState, "image" | "nowMs">,
+    { image, nowMs }: Pick<ControllerState, "image" | "nowMs">,
     { client, clientId, apiVersion }: RequestContext,
     strictVersion: number,
-  ): MutationQuota {
+  ): ControllerMutationQuota {
     const { clientQuotas } = image;
     if (client === undefined || !hasQuota(clientQuotas, key)) return unlimited;
     const held = effectiveQuota(clientQuotas, key, { user: client.principal.name, clientId: clientId ?? "" });

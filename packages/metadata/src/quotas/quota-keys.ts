@@ -1,5 +1,5 @@
 /** The quota keys with Kafka's names, and their valid values. */
-import { type ApiError, invalidRequest } from "../operation/control-operation.ts";
+import { type ApiError, invalidRequestError } from "../operation/control-operation.ts";
 
 export type QuotaKey =
   | "producer_byte_rate"
@@ -37,10 +37,10 @@ export function quotaValueError(
   value: number,
 ): ApiError | undefined {
   const values = keys.get(key);
-  if (values === undefined) return invalidRequest(`Invalid configuration key ${key}`);
-  if (value <= 0) return invalidRequest(`Quota ${key} must be greater than 0`);
+  if (values === undefined) return invalidRequestError(`Invalid configuration key ${key}`);
+  if (value <= 0) return invalidRequestError(`Quota ${key} must be greater than 0`);
   const { largest, type } = values;
   if (largest === undefined) return undefined;
-  if (value > largest) return invalidRequest(`Proposed value for ${key} is too large for ${type}.`);
-  return value % 1 > roundingError ? invalidRequest(`${key} cannot be a fractional value.`) : undefined;
+  if (value > largest) return invalidRequestError(`Proposed value for ${key} is too large for ${type}.`);
+  return value % 1 > roundingError ? invalidRequestError(`${key} cannot be a fractional value.`) : undefined;
 }

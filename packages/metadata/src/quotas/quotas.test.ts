@@ -2,14 +2,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { errorCode } from "@samsa/protocol";
-import { committedImage, createTestBed, type TestBed } from "../controller/controller-test-bed.ts";
+import { type ControllerTestBed, committedImage, createControllerTestBed } from "../controller/controller-test-bed.ts";
 import { ClientStateCache, cachedClientsMax } from "./client-state-cache.ts";
 import { describeClientQuotas } from "./describe-client-quotas.ts";
-import { MutationQuotas } from "./mutation-quotas.ts";
+import { ControllerMutationQuotas } from "./mutation-quotas.ts";
 
 type Names = Readonly<Record<string, string | null>>;
 
-async function alter(bed: TestBed, names: Names, values: Readonly<Record<string, number | null>>) {
+async function alter(bed: ControllerTestBed, names: Names, values: Readonly<Record<string, number | null>>) {
   const entity = Object.entries(names).map(([entityType, entityName]) => ({ entityType, entityName }));
   const ops = Object.entries(values).map(([key, value]) => ({ key, value: value ?? 0, remove: value === null }));
   const request = { entries: [{ entity, ops }], validateOnly: false };
@@ -19,7 +19,7 @@ async function alter(bed: TestBed, names: Names, values: Readonly<Record<string,
 
 const done = [[errorCode.NONE, null]];
 
-function described(bed: TestBed, strict = false, ...components: { entityType: string; match: string }[]) {
+function described(bed: ControllerTestBed, strict = false, ...components: { entityType: string; match: string }[]) {
   const filter = components.map((component) => ({ ...component, matchType: 0 }));
   const { entries } = describeClientQuotas(committedImage(bed).clientQuotas, { components: filter, strict });
   return entries?.map(({ entity, values }) => [
@@ -29,7 +29,7 @@ function described(bed: TestBed, strict = false, ...components: { entityType: st
 }
 
 test("client quotas are set, changed, described and removed", async () => {
-  const bed = createTestBed();
+  const bed = createControllerTestBed();
   assert.deepEqual(await alter(bed, { user: "mia" }, { producer_byte_rate: 1000, request_percentage: 0.5 }), done);
   assert.deepEqual(await alter(bed, { "client-id": "shop", user: "mia" }, { consumer_byte_rate: 5 }), done);
   assert.deepEqual(await alter(bed, { ip: "10.0.0.1" }, { connection_creation_rate: 5 }), done);
@@ -45,7 +45,7 @@ test("client quotas are set, changed, described and removed", async () => {
 });
 
 test("AlterClientQuotas rejects an invalid entity", async () => {
-  const bed = createTestBed();
+  const bed = createControllerTestBed();
   const rate = { producer_byte_rate: 1 };
   for (const [names, values] of [
     [{}, rate],
@@ -65,10 +65,10 @@ test("AlterClientQuotas rejects an invalid entity", async () => {
 });
 
 test("the controller mutation quota allows a burst of eleven seconds' worth, which the last request may exceed", async () => {
-  const bed = createTestBed();
+  const bed = createControllerTestBed();
   await alter(bed, { user: null }, { controller_mutation_rate: 2 });
   const image = committedImage(bed);
-  const quotas = new MutationQuotas();
+  const quotas = new ControllerMutationQuotas();
   const client = { principal: { type: "User", name: "mia" }, remoteAddress: "10.0.0.1" };
   const at = (nowMs: number, apiVersion: number) => quotas.ofRequest({ image, nowMs }, { client, apiVersion }, 6);
   const first = at(0, 6);

@@ -1,15 +1,15 @@
 /** Whether a registered broker can lead, and which of its directories are online. */
 import type { BrokerRegistration, ClusterImage } from "../image/cluster-image.ts";
-import { lostDirectory, migratingDirectory, unassignedDirectory } from "../image/partition-image.ts";
+import { lostDirectoryId, migratingDirectoryId, unassignedDirectoryId } from "../image/partition-image.ts";
 
 /** Neither fenced nor in controlled shutdown. */
-export function isActive(broker: BrokerRegistration): boolean {
+export function isActiveBroker(broker: BrokerRegistration): boolean {
   return !broker.fenced && !broker.inControlledShutdown;
 }
 
 export function isLiveBroker(cluster: ClusterImage, id: number): boolean {
   const broker = cluster.broker(id);
-  return broker !== undefined && isActive(broker);
+  return broker !== undefined && isActiveBroker(broker);
 }
 
 /**
@@ -17,8 +17,8 @@ export function isLiveBroker(cluster: ClusterImage, id: number): boolean {
  * broker has not reported any.
  */
 export function isOnlineDirectory(broker: Pick<BrokerRegistration, "logDirs">, directory: string): boolean {
-  if (directory === lostDirectory) return false;
-  if (directory === unassignedDirectory || directory === migratingDirectory) return true;
+  if (directory === lostDirectoryId) return false;
+  if (directory === unassignedDirectoryId || directory === migratingDirectoryId) return true;
   return broker.logDirs.length === 0 || broker.logDirs.includes(directory);
 }
 
@@ -26,10 +26,10 @@ export function isOnlineDirectory(broker: Pick<BrokerRegistration, "logDirs">, d
  * A broker with one directory has no choice, even if that is cordoned. Otherwise the broker chooses and reports its
  * choice (AssignReplicasToDirs).
  */
-export function defaultDirectory(cluster: ClusterImage, brokerId: number): string {
+export function defaultDirectoryId(cluster: ClusterImage, brokerId: number): string {
   const broker = cluster.broker(brokerId);
-  if (broker === undefined) return unassignedDirectory;
+  if (broker === undefined) return unassignedDirectoryId;
   const [only, ...others] = broker.logDirs;
-  if (only === undefined) return migratingDirectory;
-  return others.length === 0 ? only : unassignedDirectory;
+  if (only === undefined) return migratingDirectoryId;
+  return others.length === 0 ? only : unassignedDirectoryId;
 }

@@ -3,7 +3,7 @@
 const loopbackNames: ReadonlySet<string> = new Set(["127.0.0.1", "::1", "localhost"]);
 
 /** Returns a name that is equal for brokers that advertise the same hosts. */
-export function machineOf(endpoints: readonly { readonly host: string }[]): string {
+export function machineNameOfEndpoints(endpoints: readonly { readonly host: string }[]): string {
   const hosts = endpoints.map(({ host }) => (loopbackNames.has(host) ? "localhost" : host.toLowerCase()));
   return [...new Set(hosts)].sort().join();
 }

@@ -2,22 +2,22 @@
 import { errorCode } from "@samsa/protocol";
 import type { BrokerRegistration, ClusterImage } from "../image/cluster-image.ts";
 import { leaderRecoveryState, type PartitionImage, partitionRecord } from "../image/partition-image.ts";
-import type { ApiError, ControlState } from "../operation/control-operation.ts";
+import type { ApiError, ControllerState } from "../operation/control-operation.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
-import { defaultDirectory, isLiveBroker } from "./broker-availability.ts";
-import { machineOf } from "./machine.ts";
+import { defaultDirectoryId, isLiveBroker } from "./broker-availability.ts";
+import { machineNameOfEndpoints } from "./machine.ts";
 import { placeReplicas, type UsableBroker } from "./replica-placement.ts";
 
 /** The replicas of each new partition, or the error if they cannot be placed. */
-export type Assignment =
+export type PartitionPlacement =
   | { readonly replicas: readonly (readonly number[])[]; readonly error?: undefined }
   | { readonly replicas?: undefined; readonly error: ApiError };
 
 /** Returns INVALID_REPLICATION_FACTOR if there are not enough brokers. */
 export function placePartitions(
-  state: ControlState,
+  state: ControllerState,
   requested: { partitions: number; replicationFactor: number },
-): Assignment {
+): PartitionPlacement {
   const placement = placeReplicas(usableBrokers(state), requested, state.random);
   const refused = (message: string) => ({ error: { code: errorCode.INVALID_REPLICATION_FACTOR, message } });
   if (placement.error !== undefined) return refused(placement.error);
@@ -27,16 +27,16 @@ export function placePartitions(
 }
 
 /** For topics created without a replication factor. */
-export function defaultReplicationFactor(state: ControlState): number {
+export function defaultReplicationFactor(state: ControllerState): number {
   const { defaultReplicationFactor: fixed, defaultReplicationFactorMax: most } = state.config;
   return Math.max(fixed, Math.min(most, usableBrokers(state).length));
 }
 
 /** Brokers that are not shutting down and have a directory for new replicas. */
-function usableBrokers(state: ControlState): UsableBroker[] {
+function usableBrokers(state: ControllerState): UsableBroker[] {
   return [...state.image.cluster.brokers.values()]
     .filter((broker) => !state.heartbeats.inControlledShutdown(broker.id) && takesReplicas(broker))
-    .map(({ id, rack, fenced, endPoints }) => ({ id, rack, fenced, machine: machineOf(endPoints) }));
+    .map(({ id, rack, fenced, endPoints }) => ({ id, rack, fenced, machine: machineNameOfEndpoints(endPoints) }));
 }
 
 /** Whether at least one directory is not cordoned (KIP-1066). Manual assignments ignore this. */
@@ -95,7 +95,7 @@ export function newPartitionRecord(
   const isr = replicas.filter((id) => isLiveBroker(cluster, id));
   const partition: PartitionImage = {
     replicas,
-    directories: replicas.map((id) => defaultDirectory(cluster, id)),
+    directories: replicas.map((id) => defaultDirectoryId(cluster, id)),
     isr,
     removingReplicas: [],
     addingReplicas: [],

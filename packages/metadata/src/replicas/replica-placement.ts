@@ -14,7 +14,7 @@ export interface UsableBroker {
   readonly id: number;
   readonly rack: string | null;
   readonly fenced: boolean;
-  /** See `machineOf`. */
+  /** See `machineNameOfEndpoints`. */
   readonly machine?: string;
 }
 

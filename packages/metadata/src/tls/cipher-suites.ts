@@ -32,6 +32,6 @@ const names: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Returns OpenSSL's name of the cipher suite, or undefined if it is unknown. */
-export function openSslCipher(name: string): string | undefined {
+export function openSslCipherName(name: string): string | undefined {
   return names.get(name);
 }

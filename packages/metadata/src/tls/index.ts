@@ -1,15 +1,15 @@
 /** Keys and certificates from the `ssl.*` settings, as in Kafka's brokers and clients. */
 import type { FileSystem, TlsOptions } from "@samsa/env";
-import { clientTls, tlsSettingsOf } from "./tls-options.ts";
+import { createTlsSettingLookup, loadClientTlsOptions } from "./tls-options.ts";
 
-export { certificatesOf } from "./store-content.ts";
+export { extractPemCertificates } from "./store-content.ts";
 export { keyStoreFiles } from "./tls-material.ts";
-export { clientTls, listenerTls, listenerTlsSettings } from "./tls-options.ts";
+export { listenerTlsSettings, loadClientTlsOptions, loadListenerTlsOptions } from "./tls-options.ts";
 
 /** For clients. Rejects with an error that says what is wrong, without any secret. */
 export function readClientTls(
   files: Pick<FileSystem, "readWhole">,
   textOf: (key: string) => string | undefined,
 ): Promise<TlsOptions> {
-  return clientTls(files, tlsSettingsOf(textOf));
+  return loadClientTlsOptions(files, createTlsSettingLookup(textOf));
 }

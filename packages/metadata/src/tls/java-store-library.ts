@@ -5,7 +5,7 @@
 import { createHash, pbkdf2Sync } from "node:crypto";
 import { toPem } from "jks-js";
 import forge from "node-forge";
-import { certificatesOf, type KeyStoreContent } from "./store-content.ts";
+import { extractPemCertificates, type KeyStoreContent } from "./store-content.ts";
 
 export { readJceks } from "./jceks-store.ts";
 
@@ -43,7 +43,7 @@ Reflect.set(
 
 export function readJks(bytes: Buffer, password: string, keyPassword: string | undefined): KeyStoreContent {
   const entries = Object.values(toPem(bytes, password, keyPassword));
-  const certificates = entries.flatMap(({ ca = "", cert = "" }) => certificatesOf(ca + cert));
+  const certificates = entries.flatMap(({ ca = "", cert = "" }) => extractPemCertificates(ca + cert));
   return { key: entries.find(({ key }) => key !== undefined)?.key, certificates };
 }
 

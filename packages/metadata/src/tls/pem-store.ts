@@ -1,11 +1,14 @@
 /** Keys and certificates in PEM, from a file or from the value of a setting (KIP-651). */
 import { createPrivateKey } from "node:crypto";
-import { certificatesOf, type KeyStoreContent, KeyStoreError, pemBlocksOf } from "./store-content.ts";
+import { extractPemBlocks, extractPemCertificates, type KeyStoreContent, KeyStoreError } from "./store-content.ts";
 
 /** `keyPassword`: the password of an encrypted private key. Throws `KeyStoreError`. */
 export function readPem(text: string, keyPassword: string | undefined): KeyStoreContent {
-  const [key] = pemBlocksOf(text, "[A-Z ]*PRIVATE KEY");
-  return { key: key === undefined ? undefined : plainKey(key, keyPassword), certificates: certificatesOf(text) };
+  const [key] = extractPemBlocks(text, "[A-Z ]*PRIVATE KEY");
+  return {
+    key: key === undefined ? undefined : plainKey(key, keyPassword),
+    certificates: extractPemCertificates(text),
+  };
 }
 
 function plainKey(key: string, passphrase: string | undefined): string {

@@ -13,15 +13,15 @@ export class KeyStoreError extends Error {
   override readonly name = "KeyStoreError";
 }
 
-export function certificatesOf(pem: string): string[] {
-  return pemBlocksOf(pem, "CERTIFICATE");
+export function extractPemCertificates(pem: string): string[] {
+  return extractPemBlocks(pem, "CERTIFICATE");
 }
 
 /**
  * Returns the PEM blocks with that label, which may be a regular expression. Restores line breaks, which settings,
  * shells and container variables turn into spaces, and which OpenSSL needs.
  */
-export function pemBlocksOf(pem: string, label: string): string[] {
+export function extractPemBlocks(pem: string, label: string): string[] {
   const blocks = pem.matchAll(new RegExp(`-----BEGIN (${label})-----([^-]*)-----END \\1-----`, "g"));
   return Array.from(
     blocks,

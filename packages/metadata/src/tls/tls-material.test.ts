@@ -4,15 +4,15 @@ import { createPrivateKey, X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { readTlsMaterial } from "./tls-material.ts";
-import { tlsSettingsOf } from "./tls-options.ts";
+import { readTlsKeysAndCertificates } from "./tls-material.ts";
+import { createTlsSettingLookup } from "./tls-options.ts";
 
 const stores = join(import.meta.dirname, "testdata");
 const files = { readWhole: async (path: string) => readFileSync(join(stores, path)) };
 const read = (settings: Record<string, string>) =>
-  readTlsMaterial(
+  readTlsKeysAndCertificates(
     files,
-    tlsSettingsOf((key) => settings[key]),
+    createTlsSettingLookup((key) => settings[key]),
   );
 const keystore = (location: string, more: Record<string, string> = {}) => ({
   "ssl.keystore.location": location,

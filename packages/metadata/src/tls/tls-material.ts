@@ -11,9 +11,9 @@ import { readPem } from "./pem-store.ts";
 import { type KeyStoreContent, KeyStoreError } from "./store-content.ts";
 
 /** Returns undefined if the setting is not set. */
-export type TlsSettings = (key: string) => string | undefined;
+export type TlsSettingLookup = (key: string) => string | undefined;
 
-export interface TlsMaterial {
+export interface TlsKeysAndCertificates {
   /** The own certificate chain and its private key, as PEM. */
   readonly own: { readonly key: string; readonly cert: string } | undefined;
   /** The trusted CA certificates; undefined for the platform's own. */
@@ -23,16 +23,19 @@ export interface TlsMaterial {
 type Files = Pick<FileSystem, "readWhole">;
 
 /** Throws `ConfigurationError`. */
-export async function readTlsMaterial(files: Files, settings: TlsSettings): Promise<TlsMaterial> {
+export async function readTlsKeysAndCertificates(
+  files: Files,
+  settings: TlsSettingLookup,
+): Promise<TlsKeysAndCertificates> {
   const [own, ca] = await Promise.all([ownCertificate(files, settings), trustedCertificates(files, settings)]);
   return { own, ca };
 }
 
-export function keyStoreFiles(settings: TlsSettings): readonly string[] {
+export function keyStoreFiles(settings: TlsSettingLookup): readonly string[] {
   return ["ssl.keystore.location", "ssl.truststore.location"].flatMap((key) => settings(key) ?? []);
 }
 
-async function ownCertificate(files: Files, settings: TlsSettings): Promise<TlsMaterial["own"]> {
+async function ownCertificate(files: Files, settings: TlsSettingLookup): Promise<TlsKeysAndCertificates["own"]> {
   const key = settings("ssl.keystore.key");
   const chain = settings("ssl.keystore.certificate.chain");
   if ((key === undefined) !== (chain === undefined))
@@ -49,7 +52,7 @@ async function ownCertificate(files: Files, settings: TlsSettings): Promise<TlsM
   return { key: content.key, cert };
 }
 
-async function trustedCertificates(files: Files, settings: TlsSettings): Promise<TlsMaterial["ca"]> {
+async function trustedCertificates(files: Files, settings: TlsSettingLookup): Promise<TlsKeysAndCertificates["ca"]> {
   const inline = settings("ssl.truststore.certificates");
   const setting = "ssl.truststore.certificates";
   const store = await readStore(files, settings, { name: "truststore", inline, setting });
@@ -68,7 +71,7 @@ interface StoreSettings {
 
 async function readStore(
   files: Files,
-  settings: TlsSettings,
+  settings: TlsSettingLookup,
   { name, inline, setting }: StoreSettings,
 ): Promise<{ readonly content: KeyStoreContent; readonly location: string } | undefined> {
   const location = settings(`ssl.${name}.location`);

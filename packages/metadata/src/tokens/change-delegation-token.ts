@@ -9,32 +9,37 @@ import type { ExpireDelegationTokenRequest } from "@samsa/protocol/messages/expi
 import type { ExpireDelegationTokenResponse } from "@samsa/protocol/messages/expire-delegation-token-response";
 import type { RenewDelegationTokenRequest } from "@samsa/protocol/messages/renew-delegation-token-request";
 import type { RenewDelegationTokenResponse } from "@samsa/protocol/messages/renew-delegation-token-response";
-import type { ControlOperation, ControlResult, ControlState, RequestContext } from "../operation/control-operation.ts";
-import { nodeConfiguration } from "../operation/effective-configuration.ts";
+import type {
+  ControllerOperation,
+  ControllerResult,
+  ControllerState,
+  RequestContext,
+} from "../operation/control-operation.ts";
+import { effectiveNodeConfig } from "../operation/effective-configuration.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
-import { tokenByHmac, tokenSecretKey } from "./token-hmac.ts";
-import { isOwnerOrRenewer, principalText } from "./token-principals.ts";
-import { cappedPeriodMs, expiryTimeAfter, isTokenExpired } from "./token-times.ts";
+import { delegationTokenSecretKey, findDelegationTokenByHmac } from "./token-hmac.ts";
+import { formatPrincipal, isOwnerOrRenewer } from "./token-principals.ts";
+import { cappedTokenLifetimeMs, expiryTimeAfter, isTokenExpired } from "./token-times.ts";
 
 /** Both responses have the same fields. */
 type Response = RenewDelegationTokenResponse & ExpireDelegationTokenResponse;
 
-export const renewDelegationToken: ControlOperation<RenewDelegationTokenRequest, Response> = {
+export const renewDelegationToken: ControllerOperation<RenewDelegationTokenRequest, Response> = {
   handle(state, { hmac, renewPeriodMs }, context) {
     const { wallClockMs: nowMs } = state;
     const found = tokenOf(state, hmac);
     if (typeof found === "number") return refuse(found);
     if (isTokenExpired(found, nowMs)) return refuse(errorCode.DELEGATION_TOKEN_EXPIRED);
     if (!isOwnerOrRenewer(found, clientOf(context))) return refuse(errorCode.DELEGATION_TOKEN_OWNER_MISMATCH);
-    const longestMs = nodeConfiguration(state.image.configurations, state.config).number(
+    const longestMs = effectiveNodeConfig(state.image.configurations, state.config).number(
       "delegation.token.expiry.time.ms",
     );
-    return endAt(found, expiryTimeAfter(nowMs, cappedPeriodMs(longestMs, renewPeriodMs)));
+    return endAt(found, expiryTimeAfter(nowMs, cappedTokenLifetimeMs(longestMs, renewPeriodMs)));
   },
   refuse: (_request, { code }) => refuse(code).response,
 };
 
-export const expireDelegationToken: ControlOperation<ExpireDelegationTokenRequest, Response> = {
+export const expireDelegationToken: ControllerOperation<ExpireDelegationTokenRequest, Response> = {
   handle(state, { hmac, expiryTimePeriodMs: periodMs }, context) {
     const { wallClockMs: nowMs } = state;
     const found = tokenOf(state, hmac);
@@ -48,7 +53,7 @@ export const expireDelegationToken: ControlOperation<ExpireDelegationTokenReques
 };
 
 /** Returns the records that remove expired tokens; the controller runs this periodically. */
-export function expiredTokenRecords({ image, wallClockMs }: ControlState): MetadataRecord[] {
+export function expiredTokenRecords({ image, wallClockMs }: ControllerState): MetadataRecord[] {
   const tokens = [...image.security.delegationTokens.values()];
   return tokens.filter((token) => isTokenExpired(token, wallClockMs)).map(removal);
 }
@@ -58,19 +63,19 @@ function removal({ tokenId }: DelegationTokenRecord): MetadataRecord {
 }
 
 /** Returns Kafka's error code if there is no such token. */
-function tokenOf({ image, config }: ControlState, hmac: Buffer): DelegationTokenRecord | number {
-  const secretKey = tokenSecretKey(nodeConfiguration(image.configurations, config));
+function tokenOf({ image, config }: ControllerState, hmac: Buffer): DelegationTokenRecord | number {
+  const secretKey = delegationTokenSecretKey(effectiveNodeConfig(image.configurations, config));
   if (secretKey === undefined) return errorCode.DELEGATION_TOKEN_AUTH_DISABLED;
   const tokens = image.security.delegationTokens.values();
-  return tokenByHmac(tokens, secretKey, hmac) ?? errorCode.DELEGATION_TOKEN_NOT_FOUND;
+  return findDelegationTokenByHmac(tokens, secretKey, hmac) ?? errorCode.DELEGATION_TOKEN_NOT_FOUND;
 }
 
 function clientOf({ client }: RequestContext): string {
   assert(client !== undefined, "a delegation token request must come from a client");
-  return principalText({ principalType: client.principal.type, principalName: client.principal.name });
+  return formatPrincipal({ principalType: client.principal.type, principalName: client.principal.name });
 }
 
-function endAt(token: DelegationTokenRecord, endMs: number): ControlResult<Response> {
+function endAt(token: DelegationTokenRecord, endMs: number): ControllerResult<Response> {
   const expirationTimestamp = Math.min(Number(token.maxTimestamp), endMs);
   return {
     records: [{ type: "DelegationTokenRecord", version: 0, message: { ...token, expirationTimestamp } }],
@@ -78,7 +83,7 @@ function endAt(token: DelegationTokenRecord, endMs: number): ControlResult<Respo
   };
 }
 
-function refuse(code: number): ControlResult<Response> {
+function refuse(code: number): ControllerResult<Response> {
   return { records: [], response: response(code, 0) };
 }
 

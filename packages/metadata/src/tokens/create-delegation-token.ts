@@ -6,11 +6,11 @@ import assert from "node:assert";
 import { errorCode, randomUuid } from "@samsa/protocol";
 import type { CreateDelegationTokenRequest } from "@samsa/protocol/messages/create-delegation-token-request";
 import type { CreateDelegationTokenResponse } from "@samsa/protocol/messages/create-delegation-token-response";
-import type { ControlOperation, RequestContext } from "../operation/control-operation.ts";
-import { nodeConfiguration } from "../operation/effective-configuration.ts";
-import { tokenHmac, tokenSecretKey } from "./token-hmac.ts";
-import { type PrincipalParts, principalText } from "./token-principals.ts";
-import { cappedPeriodMs, expiryTimeAfter } from "./token-times.ts";
+import type { ControllerOperation, RequestContext } from "../operation/control-operation.ts";
+import { effectiveNodeConfig } from "../operation/effective-configuration.ts";
+import { delegationTokenHmac, delegationTokenSecretKey } from "./token-hmac.ts";
+import { formatPrincipal, type PrincipalParts } from "./token-principals.ts";
+import { cappedTokenLifetimeMs, expiryTimeAfter } from "./token-times.ts";
 
 type Request = CreateDelegationTokenRequest;
 type Response = CreateDelegationTokenResponse;
@@ -31,15 +31,15 @@ const nothing = {
   throttleTimeMs: 0,
 };
 
-export const createDelegationToken: ControlOperation<Request, Response> = {
+export const createDelegationToken: ControllerOperation<Request, Response> = {
   handle({ image, config, random, wallClockMs: nowMs }, request, context) {
     const { owner, requester } = tokenOwnerAndRequester(request, context);
     const parties = { ...nothing, ...tokenPrincipalFields({ owner, requester }, context.apiVersion) };
-    const own = nodeConfiguration(image.configurations, config);
-    const secretKey = tokenSecretKey(own);
+    const own = effectiveNodeConfig(image.configurations, config);
+    const secretKey = delegationTokenSecretKey(own);
     if (secretKey === undefined)
       return { records: [], response: { ...parties, errorCode: errorCode.DELEGATION_TOKEN_AUTH_DISABLED } };
-    const lifetimeMs = cappedPeriodMs(own.number("delegation.token.max.lifetime.ms"), request.maxLifetimeMs);
+    const lifetimeMs = cappedTokenLifetimeMs(own.number("delegation.token.max.lifetime.ms"), request.maxLifetimeMs);
     const maxTimestamp = expiryTimeAfter(nowMs, lifetimeMs);
     const expirationTimestamp = Math.min(
       maxTimestamp,
@@ -48,9 +48,9 @@ export const createDelegationToken: ControlOperation<Request, Response> = {
     let tokenId = randomUuid(random.bytes(16));
     while (image.security.delegationTokens.has(tokenId)) tokenId = randomUuid(random.bytes(16));
     const message = {
-      owner: principalText(owner),
-      requester: principalText(requester),
-      renewers: request.renewers.map(principalText),
+      owner: formatPrincipal(owner),
+      requester: formatPrincipal(requester),
+      renewers: request.renewers.map(formatPrincipal),
       issueTimestamp: nowMs,
       maxTimestamp,
       expirationTimestamp,
@@ -65,7 +65,7 @@ export const createDelegationToken: ControlOperation<Request, Response> = {
         expiryTimestampMs: expirationTimestamp,
         maxTimestampMs: maxTimestamp,
         tokenId,
-        hmac: tokenHmac(secretKey, tokenId),
+        hmac: delegationTokenHmac(secretKey, tokenId),
       },
     };
   },

@@ -3,8 +3,8 @@ import type { DelegationTokenRecord } from "@samsa/protocol/messages/delegation-
 import type { DescribeDelegationTokenRequest } from "@samsa/protocol/messages/describe-delegation-token-request";
 import type { DescribeDelegationTokenResponseDescribedDelegationToken } from "@samsa/protocol/messages/describe-delegation-token-response";
 import type { SecurityImage } from "../image/security-image.ts";
-import { tokenHmac } from "./token-hmac.ts";
-import { isOwnerOrRenewer, principalParts, principalText } from "./token-principals.ts";
+import { delegationTokenHmac } from "./token-hmac.ts";
+import { formatPrincipal, isOwnerOrRenewer, parsePrincipal } from "./token-principals.ts";
 
 export interface TokenDescribeCaller {
   /** For example `User:shop`. */
@@ -19,22 +19,22 @@ export function describeDelegationTokens(
   { owners }: DescribeDelegationTokenRequest,
   { secretKey, reader }: { readonly secretKey: string; readonly reader: TokenDescribeCaller },
 ): DescribeDelegationTokenResponseDescribedDelegationToken[] {
-  const requested = owners?.map(principalText);
+  const requested = owners?.map(formatPrincipal);
   return [...delegationTokens.values()]
     .filter((token) => requested === undefined || requested.some((principal) => isOwnerOrRenewer(token, principal)))
     .filter((token) => isOwnerOrRenewer(token, reader.principal) || reader.mayDescribe(token))
     .map((token) => {
-      const { principalType, principalName } = principalParts(token.requester);
+      const { principalType, principalName } = parsePrincipal(token.requester);
       return {
-        ...principalParts(token.owner),
+        ...parsePrincipal(token.owner),
         tokenRequesterPrincipalType: principalType,
         tokenRequesterPrincipalName: principalName,
         issueTimestamp: token.issueTimestamp,
         expiryTimestamp: token.expirationTimestamp,
         maxTimestamp: token.maxTimestamp,
         tokenId: token.tokenId,
-        hmac: tokenHmac(secretKey, token.tokenId),
-        renewers: token.renewers.map(principalParts),
+        hmac: delegationTokenHmac(secretKey, token.tokenId),
+        renewers: token.renewers.map(parsePrincipal),
       };
     });
 }

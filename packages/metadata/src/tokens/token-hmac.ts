@@ -9,21 +9,21 @@ import type { DelegationTokenRecord } from "@samsa/protocol/messages/delegation-
 import type { BrokerConfig } from "../configuration/broker-config.ts";
 
 /** Returns undefined if delegation tokens are disabled on this node. */
-export function tokenSecretKey(config: BrokerConfig): string | undefined {
+export function delegationTokenSecretKey(config: BrokerConfig): string | undefined {
   return config.stringOrNull("delegation.token.secret.key") || undefined;
 }
 
-export function tokenHmac(secretKey: string, tokenId: string): Buffer {
+export function delegationTokenHmac(secretKey: string, tokenId: string): Buffer {
   return createHmac("sha512", secretKey).update(tokenId).digest();
 }
 
-export function tokenByHmac(
+export function findDelegationTokenByHmac(
   tokens: Iterable<DelegationTokenRecord>,
   secretKey: string,
   hmac: Buffer,
 ): DelegationTokenRecord | undefined {
   for (const token of tokens) {
-    const expected = tokenHmac(secretKey, token.tokenId);
+    const expected = delegationTokenHmac(secretKey, token.tokenId);
     if (expected.length === hmac.length && timingSafeEqual(expected, hmac)) return token;
   }
   return undefined;

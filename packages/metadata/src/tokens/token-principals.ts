@@ -7,11 +7,11 @@ export interface PrincipalParts {
 }
 
 /** For example `User:shop`. */
-export function principalText({ principalType, principalName }: PrincipalParts): string {
+export function formatPrincipal({ principalType, principalName }: PrincipalParts): string {
   return `${principalType}:${principalName}`;
 }
 
-export function principalParts(text: string): PrincipalParts {
+export function parsePrincipal(text: string): PrincipalParts {
   const colon = text.indexOf(":");
   return { principalType: text.slice(0, colon), principalName: text.slice(colon + 1) };
 }

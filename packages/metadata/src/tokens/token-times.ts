@@ -10,7 +10,7 @@ export function expiryTimeAfter(nowMs: number, periodMs: Int64): number {
 }
 
 /** The requested period only counts if it is positive and below the maximum. */
-export function cappedPeriodMs(longestMs: number, requestedMs: Int64): number {
+export function cappedTokenLifetimeMs(longestMs: number, requestedMs: Int64): number {
   return requestedMs > 0 ? Math.min(longestMs, Number(requestedMs)) : longestMs;
 }
 

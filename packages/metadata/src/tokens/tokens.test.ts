@@ -3,7 +3,12 @@ import assert from "node:assert/strict";
 import { createHmac } from "node:crypto";
 import { test } from "node:test";
 import { errorCode } from "@samsa/protocol";
-import { committedImage, createTestBed, type TestBed, testConfig } from "../controller/controller-test-bed.ts";
+import {
+  type ControllerTestBed,
+  committedImage,
+  createControllerTestBed,
+  testControllerConfig,
+} from "../controller/controller-test-bed.ts";
 
 const hourMs = 3_600_000;
 const secretKey = "the key of the tests";
@@ -14,20 +19,24 @@ const requestedBy = (name: string) => ({
 const [mia, joe, zoe] = [requestedBy("mia"), requestedBy("joe"), requestedBy("zoe")];
 type Context = typeof mia;
 
-function bedWith(settings: Readonly<Record<string, string>> = { "delegation.token.secret.key": secretKey }): TestBed {
-  return createTestBed({ staticProperties: new Map([...testConfig.staticProperties, ...Object.entries(settings)]) });
+function bedWith(
+  settings: Readonly<Record<string, string>> = { "delegation.token.secret.key": secretKey },
+): ControllerTestBed {
+  return createControllerTestBed({
+    staticProperties: new Map([...testControllerConfig.staticProperties, ...Object.entries(settings)]),
+  });
 }
 
-function create(bed: TestBed, context: Context, changes: object = {}) {
+function create(bed: ControllerTestBed, context: Context, changes: object = {}) {
   const request = { ownerPrincipalType: null, ownerPrincipalName: null, renewers: [], maxLifetimeMs: -1, ...changes };
   return bed.committed(bed.controller.requests.createDelegationToken(request, context));
 }
 
-const renew = (bed: TestBed, context: Context, hmac: Buffer, renewPeriodMs = -1) =>
+const renew = (bed: ControllerTestBed, context: Context, hmac: Buffer, renewPeriodMs = -1) =>
   bed.committed(bed.controller.requests.renewDelegationToken({ hmac, renewPeriodMs }, context));
-const expire = (bed: TestBed, context: Context, hmac: Buffer, expiryTimePeriodMs = -1) =>
+const expire = (bed: ControllerTestBed, context: Context, hmac: Buffer, expiryTimePeriodMs = -1) =>
   bed.committed(bed.controller.requests.expireDelegationToken({ hmac, expiryTimePeriodMs }, context));
-const tokens = (bed: TestBed) => [...committedImage(bed).security.delegationTokens.values()];
+const tokens = (bed: ControllerTestBed) => [...committedImage(bed).security.delegationTokens.values()];
 
 test("a delegation token has an owner, a requester and an expiry time, and its HMAC is not in the log", async () => {
   const bed = bedWith();

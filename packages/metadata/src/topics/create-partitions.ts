@@ -8,18 +8,18 @@ import type { CreatePartitionsResponse } from "@samsa/protocol/messages/create-p
 import type { TopicImage } from "../image/topics-image.ts";
 import {
   type ApiError,
-  type ControlOperation,
-  type ControlState,
+  type ControllerOperation,
+  type ControllerState,
   recordsPerRequestMax,
   recordsTooLargeError,
 } from "../operation/control-operation.ts";
-import { duplicatesOf, lastPerKey } from "../operation/duplicates.ts";
+import { findDuplicates, keepLastPerKey } from "../operation/duplicates.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
 import {
-  type Assignment,
   manualAssignmentError,
   manualLeaderError,
   newPartitionRecord,
+  type PartitionPlacement,
   placePartitions,
 } from "../replicas/partition-assignment.ts";
 
@@ -29,10 +29,10 @@ const noSuchTopic = { code: errorCode.UNKNOWN_TOPIC_OR_PARTITION, message: null 
 /** The first version with THROTTLING_QUOTA_EXCEEDED (KIP-599). */
 const refusingVersion = 3;
 
-export const createPartitions: ControlOperation<CreatePartitionsRequest, CreatePartitionsResponse> = {
+export const createPartitions: ControllerOperation<CreatePartitionsRequest, CreatePartitionsResponse> = {
   handle(state, request, context) {
     const mutations = state.mutationQuotas.ofRequest(state, context, refusingVersion);
-    const again = duplicatesOf(request.topics.map(nameOf));
+    const again = findDuplicates(request.topics.map(nameOf));
     const records: MetadataRecord[] = [];
     const results: CreatePartitionsResponse["results"] = [];
     for (const topic of uniqueTopics(request)) {
@@ -60,13 +60,13 @@ function result(name: string, error: ApiError | undefined) {
 
 /** Removes duplicate names. */
 function uniqueTopics(request: CreatePartitionsRequest): CreatePartitionsRequestCreatePartitionsTopic[] {
-  return lastPerKey(request.topics, nameOf);
+  return keepLastPerKey(request.topics, nameOf);
 }
 
 const nameOf = ({ name }: CreatePartitionsRequestCreatePartitionsTopic) => name;
 
 function addPartitions(
-  state: ControlState,
+  state: ControllerState,
   request: CreatePartitionsRequestCreatePartitionsTopic,
   room: number,
 ): { records: MetadataRecord[] } | ApiError {
@@ -110,10 +110,10 @@ function countError(
 }
 
 function manualAssignment(
-  state: ControlState,
+  state: ControllerState,
   assignments: readonly { readonly brokerIds: readonly number[] }[],
   { first, replicationFactor }: { first: number; replicationFactor: number },
-): Assignment {
+): PartitionPlacement {
   const { cluster } = state.image;
   for (const [index, { brokerIds }] of assignments.entries()) {
     const error =

@@ -14,32 +14,32 @@ import type {
   CreateTopicsResponseCreatableTopicResult,
 } from "@samsa/protocol/messages/create-topics-response";
 import { createdTopicConfigs } from "../configuration/describe-configs.ts";
-import { effectiveTopicValue } from "../configuration/topic-config.ts";
-import { newTopicConfigs } from "../configuration-changes/configuration-control.ts";
+import { effectiveTopicConfigValue } from "../configuration/topic-config.ts";
+import { newTopicConfigRecords } from "../configuration-changes/configuration-control.ts";
 import {
   type ApiError,
-  type ControlOperation,
-  type ControlState,
+  type ControllerOperation,
+  type ControllerState,
   type RequestContext,
   recordsPerRequestMax,
   recordsTooLargeError,
 } from "../operation/control-operation.ts";
-import { duplicatesOf, lastPerKey } from "../operation/duplicates.ts";
-import { nodeConfiguration } from "../operation/effective-configuration.ts";
+import { findDuplicates, keepLastPerKey } from "../operation/duplicates.ts";
+import { effectiveNodeConfig } from "../operation/effective-configuration.ts";
 import {
   clusterMetadataTopic,
-  collisionKey,
   hasCollisionCharacters,
-  invalidTopicName,
+  invalidTopicNameReason,
+  topicNameCollisionKey,
 } from "../operation/topic-name.ts";
-import type { MutationQuota } from "../quotas/mutation-quotas.ts";
+import type { ControllerMutationQuota } from "../quotas/mutation-quotas.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
 import {
-  type Assignment,
   defaultReplicationFactor,
   manualAssignmentError,
   manualLeaderError,
   newPartitionRecord,
+  type PartitionPlacement,
   placePartitions,
 } from "../replicas/partition-assignment.ts";
 import { extractTopicIdentity } from "./recovered-topic.ts";
@@ -47,7 +47,7 @@ import { extractTopicIdentity } from "./recovered-topic.ts";
 /** The first version with THROTTLING_QUOTA_EXCEEDED (KIP-599). */
 const refusingVersion = 6;
 
-export const createTopics: ControlOperation<CreateTopicsRequest, CreateTopicsResponse> = {
+export const createTopics: ControllerOperation<CreateTopicsRequest, CreateTopicsResponse> = {
   handle(state, request, context) {
     if (totalPartitions(state, request) > recordsPerRequestMax) {
       const message = "Excessively large number of partitions per request.";
@@ -55,7 +55,7 @@ export const createTopics: ControlOperation<CreateTopicsRequest, CreateTopicsRes
     }
     const records: MetadataRecord[] = [];
     const taken = namesByCollisionKey(state, request);
-    const again = duplicatesOf(request.topics.map(nameOf));
+    const again = findDuplicates(request.topics.map(nameOf));
     const mutations = state.mutationQuotas.ofRequest(state, context, refusingVersion);
     const creation = { described: configDescriber(state), mutations, context };
     const topics = uniqueTopics(request).map((topic) => {
@@ -93,7 +93,7 @@ function failure(name: string, error: ApiError): CreateTopicsResponseCreatableTo
   };
 }
 
-function totalPartitions(state: ControlState, request: CreateTopicsRequest): number {
+function totalPartitions(state: ControllerState, request: CreateTopicsRequest): number {
   let total = 0;
   for (const { assignments, numPartitions } of request.topics) {
     if (assignments.length > 0) total += assignments.length;
@@ -104,7 +104,7 @@ function totalPartitions(state: ControlState, request: CreateTopicsRequest): num
 
 /** Removes duplicate names. */
 function uniqueTopics(request: CreateTopicsRequest): CreateTopicsRequestCreatableTopic[] {
-  return lastPerKey(request.topics, nameOf);
+  return keepLastPerKey(request.topics, nameOf);
 }
 
 const nameOf = ({ name }: CreateTopicsRequestCreatableTopic) => name;
@@ -117,17 +117,17 @@ function requestError(again: ReadonlySet<string>, topic: CreateTopicsRequestCrea
 }
 
 /** Existing topics whose names may collide with one in the request, by collision key. */
-function namesByCollisionKey(state: ControlState, request: CreateTopicsRequest): ReadonlyMap<string, string> {
+function namesByCollisionKey(state: ControllerState, request: CreateTopicsRequest): ReadonlyMap<string, string> {
   const taken = new Map<string, string>();
   if (!request.topics.some((topic) => hasCollisionCharacters(topic.name))) return taken;
   for (const name of state.image.topics.byName.keys()) {
-    if (hasCollisionCharacters(name)) taken.set(collisionKey(name), name);
+    if (hasCollisionCharacters(name)) taken.set(topicNameCollisionKey(name), name);
   }
   return taken;
 }
 
 function nameError(
-  state: ControlState,
+  state: ControllerState,
   topic: CreateTopicsRequestCreatableTopic,
   taken: ReadonlyMap<string, string>,
 ): ApiError | undefined {
@@ -135,11 +135,11 @@ function nameError(
     return { code: errorCode.TOPIC_ALREADY_EXISTS, message: `Topic '${topic.name}' already exists.` };
   }
   const code = errorCode.INVALID_TOPIC_EXCEPTION;
-  const colliding = hasCollisionCharacters(topic.name) ? taken.get(collisionKey(topic.name)) : undefined;
+  const colliding = hasCollisionCharacters(topic.name) ? taken.get(topicNameCollisionKey(topic.name)) : undefined;
   if (colliding !== undefined) {
     return { code, message: `Topic '${topic.name}' collides with existing topic: ${colliding}` };
   }
-  const message = invalidTopicName(topic.name);
+  const message = invalidTopicNameReason(topic.name);
   return message === undefined ? undefined : { code, message };
 }
 
@@ -151,20 +151,20 @@ interface CreatedTopic {
 type ConfigDescriber = (overrides: ReadonlyMap<string, string>) => CreateTopicsResponseCreatableTopicResult["configs"];
 
 /** Describes a new topic's configuration for the response. The result for topics without overrides is computed once. */
-function configDescriber(state: ControlState): ConfigDescriber {
-  const broker = nodeConfiguration(state.image.configurations, state.config);
+function configDescriber(state: ControllerState): ConfigDescriber {
+  const broker = effectiveNodeConfig(state.image.configurations, state.config);
   const plain = createdTopicConfigs(new Map(), broker);
   return (overrides) => (overrides.size === 0 ? plain : createdTopicConfigs(overrides, broker));
 }
 
 interface Creation {
   readonly described: ConfigDescriber;
-  readonly mutations: MutationQuota;
+  readonly mutations: ControllerMutationQuota;
   readonly context: RequestContext;
 }
 
 function createTopic(
-  state: ControlState,
+  state: ControllerState,
   topic: CreateTopicsRequestCreatableTopic,
   { described, mutations, context }: Creation,
 ): CreatedTopic | ApiError {
@@ -173,7 +173,7 @@ function createTopic(
   const identity = extractTopicIdentity(configs, state, context);
   if (identity !== undefined && "code" in identity) return identity;
   if (isTieredByDefault(state, topic.name, configs)) configs.set(tieredKey, "true");
-  const configChange = newTopicConfigs(state, topic.name, configs);
+  const configChange = newTopicConfigRecords(state, topic.name, configs);
   if (configChange.error !== undefined) return configChange.error;
   const assignment = topic.assignments.length > 0 ? manualAssignment(state, topic) : automaticAssignment(state, topic);
   if (assignment.error !== undefined) return assignment.error;
@@ -203,10 +203,10 @@ function createTopic(
 const tieredKey = "remote.storage.enable";
 
 /** A diskless node downloads its directory at each start, so old segments should not be in it. */
-function isTieredByDefault(state: ControlState, name: string, configs: ReadonlyMap<string, string>): boolean {
+function isTieredByDefault(state: ControllerState, name: string, configs: ReadonlyMap<string, string>): boolean {
   if (state.config.isDiskless !== true || configs.has(tieredKey) || name.startsWith("__")) return false;
-  const broker = nodeConfiguration(state.image.configurations, state.config);
-  const policy = effectiveTopicValue("cleanup.policy", configs, broker);
+  const broker = effectiveNodeConfig(state.image.configurations, state.config);
+  const policy = effectiveTopicConfigValue("cleanup.policy", configs, broker);
   return broker.boolean("remote.log.storage.system.enable") && !(Array.isArray(policy) && policy.includes("compact"));
 }
 
@@ -222,7 +222,7 @@ function topicConfigs(topic: CreateTopicsRequestCreatableTopic): Map<string, str
   return { code: errorCode.INVALID_CONFIG, message };
 }
 
-function automaticAssignment(state: ControlState, topic: CreateTopicsRequestCreatableTopic): Assignment {
+function automaticAssignment(state: ControllerState, topic: CreateTopicsRequestCreatableTopic): PartitionPlacement {
   const { numPartitions, replicationFactor } = topic;
   if (replicationFactor < -1 || replicationFactor === 0) {
     const message = "Replication factor must be larger than 0, or -1 to use the default value.";
@@ -242,7 +242,7 @@ function automaticAssignment(state: ControlState, topic: CreateTopicsRequestCrea
   return { error: { ...placed.error, message } };
 }
 
-function manualAssignment(state: ControlState, topic: CreateTopicsRequestCreatableTopic): Assignment {
+function manualAssignment(state: ControllerState, topic: CreateTopicsRequestCreatableTopic): PartitionPlacement {
   const refused = (code: number, message: string) => ({ error: { code, message } });
   const { INVALID_REQUEST, INVALID_REPLICA_ASSIGNMENT } = errorCode;
   const specified = (what: string) => `A manual partition assignment was specified, but ${what} was not set to -1.`;
@@ -268,7 +268,7 @@ function manualAssignment(state: ControlState, topic: CreateTopicsRequestCreatab
   return refused(INVALID_REPLICA_ASSIGNMENT, "partitions should be a consecutive 0-based integer sequence");
 }
 
-function newTopicId(state: ControlState): string {
+function newTopicId(state: ControllerState): string {
   let topicId = randomUuid(state.random.bytes(16));
   while (state.image.topics.byId.has(topicId)) topicId = randomUuid(state.random.bytes(16));
   return topicId;

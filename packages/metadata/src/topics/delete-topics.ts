@@ -2,9 +2,9 @@
 import { configResourceType, errorCode, zeroUuid } from "@samsa/protocol";
 import type { DeleteTopicsRequest } from "@samsa/protocol/messages/delete-topics-request";
 import type { DeleteTopicsResponse } from "@samsa/protocol/messages/delete-topics-response";
-import { isTiered } from "../configuration/topic-config.ts";
-import type { ApiError, ControlOperation, ControlState } from "../operation/control-operation.ts";
-import { duplicatesOf, lastPerKey } from "../operation/duplicates.ts";
+import { isRemoteStorageEnabled } from "../configuration/topic-config.ts";
+import type { ApiError, ControllerOperation, ControllerState } from "../operation/control-operation.ts";
+import { findDuplicates, keepLastPerKey } from "../operation/duplicates.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
 
 /** A topic as the request identifies it. */
@@ -16,7 +16,7 @@ interface Named {
 /** The first version with THROTTLING_QUOTA_EXCEEDED (KIP-599). */
 const refusingVersion = 5;
 
-export const deleteTopics: ControlOperation<DeleteTopicsRequest, DeleteTopicsResponse> = {
+export const deleteTopics: ControllerOperation<DeleteTopicsRequest, DeleteTopicsResponse> = {
   handle(state, request, context) {
     if (!state.config.deleteTopicEnable) {
       const code = context.apiVersion < 3 ? errorCode.INVALID_REQUEST : errorCode.TOPIC_DELETION_DISABLED;
@@ -26,8 +26,8 @@ export const deleteTopics: ControlOperation<DeleteTopicsRequest, DeleteTopicsRes
     const mutations = state.mutationQuotas.ofRequest(state, context, refusingVersion);
     const records: MetadataRecord[] = [];
     const deleted = new Set<string>();
-    const again = duplicatesOf(named.map(keyOf));
-    const responses = lastPerKey(named, keyOf).map((each) => {
+    const again = findDuplicates(named.map(keyOf));
+    const responses = keepLastPerKey(named, keyOf).map((each) => {
       const found = validationError(again, each) ?? find(state, each);
       if ("code" in found) return result(each, found);
       if (deleted.has(found.topicId)) {
@@ -73,11 +73,11 @@ function validationError(again: ReadonlySet<string>, each: Named): ApiError | un
 
 const remoteLogMetadataTopic = "__remote_log_metadata";
 
-const isTieredTopic = ({ image }: ControlState, name: string): boolean =>
-  isTiered(image.configurations.properties(configResourceType.topic, name));
+const isTieredTopic = ({ image }: ControllerState, name: string): boolean =>
+  isRemoteStorageEnabled(image.configurations.properties(configResourceType.topic, name));
 
 function find(
-  state: ControlState,
+  state: ControllerState,
   each: Named,
 ): { readonly name: string; readonly topicId: string; readonly partitions: number } | ApiError {
   const { topics } = state.image;

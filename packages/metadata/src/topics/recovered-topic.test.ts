@@ -2,18 +2,24 @@
 import assert from "node:assert";
 import test from "node:test";
 import { errorCode } from "@samsa/protocol";
-import { createTestBed, heartbeat, registration } from "../controller/controller-test-bed.ts";
+import {
+  buildBrokerHeartbeat,
+  buildBrokerRegistration,
+  createControllerTestBed,
+} from "../controller/controller-test-bed.ts";
 import { recoveredTopicSettings } from "./recovered-topic.ts";
 
 const topicId = "Ua9fGJyDQeKLq3C5xw0h2g";
 
 async function bedWithBroker() {
-  const bed = createTestBed();
+  const bed = createControllerTestBed();
   const { brokerEpoch } = await bed.committed(
-    bed.controller.requests.registerBroker(registration(1), { apiVersion: 5 }),
+    bed.controller.requests.registerBroker(buildBrokerRegistration(1), { apiVersion: 5 }),
   );
   await bed.committed(
-    bed.controller.requests.brokerHeartbeat(heartbeat(1, Number(brokerEpoch), Number(brokerEpoch)), { apiVersion: 2 }),
+    bed.controller.requests.brokerHeartbeat(buildBrokerHeartbeat(1, Number(brokerEpoch), Number(brokerEpoch)), {
+      apiVersion: 2,
+    }),
   );
   const create = async (name: string, settings: Readonly<Record<string, string>>, isForwarded = false) => {
     const configs = Object.entries(settings).map(([key, value]) => ({ name: key, value }));

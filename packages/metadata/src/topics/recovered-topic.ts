@@ -5,7 +5,7 @@
  * unknown settings; an additional field they would ignore, and give the topic another id.
  */
 import { errorCode, ProtocolError, uuidToBytes, zeroUuid } from "@samsa/protocol";
-import type { ApiError, ControlState, RequestContext } from "../operation/control-operation.ts";
+import type { ApiError, ControllerState, RequestContext } from "../operation/control-operation.ts";
 
 const idKey = "samsa.topic.id";
 const leaderEpochKey = "samsa.leader.epoch";
@@ -23,7 +23,7 @@ export function recoveredTopicSettings({ topicId, leaderEpoch }: TopicIdentity):
 /** Takes the identity out of a new topic's settings. Returns undefined if it has none. */
 export function extractTopicIdentity(
   configs: Map<string, string>,
-  { image }: ControlState,
+  { image }: ControllerState,
   { isForwarded }: RequestContext,
 ): TopicIdentity | ApiError | undefined {
   const topicId = configs.get(idKey);

@@ -10,9 +10,9 @@ import type {
 } from "@samsa/protocol/messages/alter-user-scram-credentials-request";
 import type { AlterUserScramCredentialsResponse } from "@samsa/protocol/messages/alter-user-scram-credentials-response";
 import type { SecurityImage } from "../image/security-image.ts";
-import type { ApiError, ControlOperation } from "../operation/control-operation.ts";
+import type { ApiError, ControllerOperation } from "../operation/control-operation.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
-import { scramHashes, scramIterations, scramKeys } from "./scram.ts";
+import { deriveScramKeys, scramHashes, scramIterationRange } from "./scram.ts";
 
 type Request = AlterUserScramCredentialsRequest;
 type Response = AlterUserScramCredentialsResponse;
@@ -22,7 +22,7 @@ const twice: ApiError = {
   message: "A user credential cannot be altered twice in the same request",
 };
 
-export const alterUserScramCredentials: ControlOperation<Request, Response> = {
+export const alterUserScramCredentials: ControllerOperation<Request, Response> = {
   handle({ image }, request) {
     const outcomes = new Map<string, ApiError | MetadataRecord>();
     const changes = [
@@ -66,11 +66,11 @@ function credential({ name, mechanism, salt, saltedPassword, iterations }: Upser
   const error = impossible(name, mechanism);
   if (hash === undefined || error !== undefined) return error ?? unknownMechanism;
   const refuse = (message: string) => ({ code: errorCode.UNACCEPTABLE_CREDENTIAL, message });
-  if (iterations < scramIterations.min) return refuse("Too few iterations");
-  if (iterations > scramIterations.max) return refuse("Too many iterations");
+  if (iterations < scramIterationRange.min) return refuse("Too few iterations");
+  if (iterations > scramIterationRange.max) return refuse("Too many iterations");
   // Java's HMAC does not accept an empty key.
   if (saltedPassword.length === 0) return { code: errorCode.UNKNOWN_SERVER_ERROR, message: "Empty key" };
-  const message = { name, mechanism, salt: Buffer.from(salt), ...scramKeys(hash, saltedPassword), iterations };
+  const message = { name, mechanism, salt: Buffer.from(salt), ...deriveScramKeys(hash, saltedPassword), iterations };
   return { type: "UserScramCredentialRecord", version: 0, message };
 }
 

@@ -17,20 +17,20 @@ export const scramHashes: ReadonlyMap<number, ScramHash> = new Map([
 ]);
 
 /** Valid iteration counts for hashing a password. */
-export const scramIterations = { min: 4096, max: 16_384 } as const;
+export const scramIterationRange = { min: 4096, max: 16_384 } as const;
 
 export function scramHmac({ digest }: ScramHash, key: Buffer, text: string): Buffer {
   return createHmac(digest, key).update(text).digest();
 }
 
-export function storedKeyOf({ digest }: ScramHash, clientKey: Buffer): Buffer {
+export function deriveScramStoredKey({ digest }: ScramHash, clientKey: Buffer): Buffer {
   return createHash(digest).update(clientKey).digest();
 }
 
 /** Derives the stored keys from the salted password. */
-export function scramKeys(hash: ScramHash, saltedPassword: Buffer): { storedKey: Buffer; serverKey: Buffer } {
+export function deriveScramKeys(hash: ScramHash, saltedPassword: Buffer): { storedKey: Buffer; serverKey: Buffer } {
   return {
-    storedKey: storedKeyOf(hash, scramHmac(hash, saltedPassword, "Client Key")),
+    storedKey: deriveScramStoredKey(hash, scramHmac(hash, saltedPassword, "Client Key")),
     serverKey: scramHmac(hash, saltedPassword, "Server Key"),
   };
 }

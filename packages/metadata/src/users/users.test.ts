@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { pbkdf2Sync } from "node:crypto";
 import { test } from "node:test";
 import { errorCode } from "@samsa/protocol";
-import { committedImage, createTestBed, type TestBed } from "../controller/controller-test-bed.ts";
+import { type ControllerTestBed, committedImage, createControllerTestBed } from "../controller/controller-test-bed.ts";
 import { describeUserScramCredentials } from "./describe-user-scram-credentials.ts";
 
 const salt = Buffer.from("W22ZaJ0SNY7soEsUEjb6gQ==", "base64");
@@ -11,7 +11,7 @@ const saltedPassword = pbkdf2Sync("pencil", salt, 4096, 32, "sha256");
 const pencil = { name: "user", mechanism: 1, iterations: 4096, salt, saltedPassword };
 
 async function alter(
-  bed: TestBed,
+  bed: ControllerTestBed,
   request: { readonly deletions?: { name: string; mechanism: number }[]; readonly upsertions?: (typeof pencil)[] },
 ) {
   const response = bed.controller.requests.alterUserScramCredentials(
@@ -23,7 +23,7 @@ async function alter(
 }
 
 test("SCRAM credentials are added, described, changed and deleted", async () => {
-  const bed = createTestBed();
+  const bed = createControllerTestBed();
   assert.deepEqual(await alter(bed, { upsertions: [pencil] }), [["user", errorCode.NONE, null]]);
   const { security } = committedImage(bed);
   // The example of RFC 7677, computed by another implementation.
@@ -41,7 +41,7 @@ test("SCRAM credentials are added, described, changed and deleted", async () => 
 });
 
 test("invalid SCRAM credentials are rejected per user with Kafka's messages", async () => {
-  const bed = createTestBed();
+  const bed = createControllerTestBed();
   const upsertions = [
     { ...pencil, name: "" },
     { ...pencil, name: "a", mechanism: 3 },

@@ -9,16 +9,16 @@ import assert from "node:assert";
 import type { Int64 } from "../int64.ts";
 import { compress } from "./compression.ts";
 import {
-  attributesOf,
   type Compression,
   compression,
+  encodeBatchAttributes,
   recordBatch,
   recordBatchHeaderBytes,
   type TimestampType,
   timestampType,
 } from "./record-batch.ts";
 import type { RecordHeader } from "./record-view.ts";
-import { varintBytes, varlongBytes, wrappingDifference, writeVarint, writeVarlong } from "./varint.ts";
+import { sizeOfVarint, sizeOfVarlong, wrappingInt64Difference, writeVarint, writeVarlong } from "./varint.ts";
 
 export interface RecordToWrite {
   /** In milliseconds; -1 if there is none. */
@@ -81,27 +81,27 @@ function measureRecords(records: readonly RecordToWrite[], baseTimestamp: Int64,
     const record = records[index] as RecordToWrite;
     const size =
       1 +
-      varlongBytes(wrappingDifference(record.timestamp, baseTimestamp)) +
-      varintBytes(record.offsetDelta ?? index) +
+      sizeOfVarlong(wrappingInt64Difference(record.timestamp, baseTimestamp)) +
+      sizeOfVarint(record.offsetDelta ?? index) +
       measureBytes(record.key) +
       measureBytes(record.value) +
       measureHeaders(record.headers);
     bodySizes[index] = size;
-    total += varintBytes(size) + size;
+    total += sizeOfVarint(size) + size;
   }
   return total;
 }
 
 function measureBytes(bytes: Buffer | null): number {
-  return bytes === null ? 1 : varintBytes(bytes.length) + bytes.length;
+  return bytes === null ? 1 : sizeOfVarint(bytes.length) + bytes.length;
 }
 
 function measureHeaders(headers: readonly RecordHeader[] | undefined): number {
   if (headers === undefined) return 1;
-  let size = varintBytes(headers.length);
+  let size = sizeOfVarint(headers.length);
   for (const header of headers) {
     const keyLength = utf8Bytes(header.key);
-    size += varintBytes(keyLength) + keyLength + measureBytes(header.value);
+    size += sizeOfVarint(keyLength) + keyLength + measureBytes(header.value);
   }
   return size;
 }
@@ -118,7 +118,7 @@ function writeRecords(
     const record = records[index] as RecordToWrite;
     at = writeVarint(b, at, bodySizes[index] as number);
     b[at++] = 0;
-    at = writeVarlong(b, at, wrappingDifference(record.timestamp, baseTimestamp));
+    at = writeVarlong(b, at, wrappingInt64Difference(record.timestamp, baseTimestamp));
     at = writeVarint(b, at, record.offsetDelta ?? index);
     at = writeBytes(b, at, record.key);
     at = writeBytes(b, at, record.value);
@@ -168,7 +168,7 @@ function withHeader(whole: Buffer, batch: BatchToWrite, codec: Compression, base
   recordBatch.setSizeInBytes(whole, 0, whole.length);
   recordBatch.setPartitionLeaderEpoch(whole, 0, batch.partitionLeaderEpoch ?? none);
   recordBatch.setMagic(whole, 0);
-  const attributes = attributesOf({
+  const attributes = encodeBatchAttributes({
     compression: codec,
     timestampType: batch.timestampType ?? timestampType.CREATE_TIME,
     isTransactional: batch.isTransactional === true,

@@ -4,10 +4,10 @@
  * Its own output is valid but uncompressed, because a page does not need to save bytes. Invariant: decompression throws only ProtocolError and
  * never allocates more than the limit.
  */
-import type { CompressionTask } from "./codec-work.ts";
+import type { CompressionTask } from "./compression-task.ts";
 import { crc32Range } from "./crc32c-table.ts";
-import { Inflater } from "./deflate.ts";
-import { malformedCompressedData } from "./inflate-error.ts";
+import { malformedCompressedDataError } from "./decompression-errors.ts";
+import { DeflateDecoder } from "./deflate.ts";
 import { uncompressedLz4Frame } from "./lz4-frame.ts";
 import { uncompressedSnappyBlock } from "./snappy-block.ts";
 import { zstdDecompress } from "./zstd-in-browsers.ts";
@@ -88,13 +88,13 @@ export function gunzip(bytes: Buffer, bytesMax: number, _expectedBytes?: number)
   let left = bytesMax;
   let at = 0;
   do {
-    const inflater = new Inflater(bytes, afterGzipHeader(bytes, at), left);
+    const inflater = new DeflateDecoder(bytes, afterGzipHeader(bytes, at), left);
     const content = inflater.run();
     at = inflater.position;
-    if (bytes.length - at < gzipTrailerBytes) throw malformedCompressedData("gzip", "the stream is truncated");
+    if (bytes.length - at < gzipTrailerBytes) throw malformedCompressedDataError("gzip", "the stream is truncated");
     if (bytes.readUInt32LE(at) !== crc32Range(content, 0, content.length))
-      throw malformedCompressedData("gzip", "wrong checksum");
-    if (bytes.readUInt32LE(at + 4) !== content.length >>> 0) throw malformedCompressedData("gzip", "wrong length");
+      throw malformedCompressedDataError("gzip", "wrong checksum");
+    if (bytes.readUInt32LE(at + 4) !== content.length >>> 0) throw malformedCompressedDataError("gzip", "wrong length");
     at += gzipTrailerBytes;
     left -= content.length;
     contents.push(content);
@@ -106,18 +106,18 @@ export function gunzip(bytes: Buffer, bytesMax: number, _expectedBytes?: number)
 function afterGzipHeader(bytes: Buffer, start: number): number {
   const flags = bytes[start + 3];
   if (flags === undefined || bytes.length - start < gzipHeader.length)
-    throw malformedCompressedData("gzip", "the stream is truncated");
+    throw malformedCompressedDataError("gzip", "the stream is truncated");
   if (bytes.readUIntBE(start, 3) !== 0x1f8b08 || (flags & 0xe0) !== 0)
-    throw malformedCompressedData("gzip", "incorrect header");
+    throw malformedCompressedDataError("gzip", "incorrect header");
   let at = start + gzipHeader.length;
   if ((flags & 4) !== 0) {
-    if (bytes.length - at < 2) throw malformedCompressedData("gzip", "the stream is truncated");
+    if (bytes.length - at < 2) throw malformedCompressedDataError("gzip", "the stream is truncated");
     at += 2 + bytes.readUInt16LE(at);
   }
   for (const text of [8, 16]) {
     if ((flags & text) === 0) continue;
     const end = bytes.indexOf(0, at);
-    if (end < 0) throw malformedCompressedData("gzip", "the stream is truncated");
+    if (end < 0) throw malformedCompressedDataError("gzip", "the stream is truncated");
     at = end + 1;
   }
   return (flags & 2) === 0 ? at : at + 2;

@@ -10,10 +10,10 @@ import assert from "node:assert";
 // says which version is required.
 import zlib, { type ZlibOptions, type ZstdOptions } from "node:zlib";
 import { ProtocolError } from "../protocol-error.ts";
-import type { CompressionTask } from "./codec-work.ts";
-import { decompressedSizeError, malformedCompressedData } from "./inflate-error.ts";
+import type { CompressionTask } from "./compression-task.ts";
+import { decompressedSizeError, malformedCompressedDataError } from "./decompression-errors.ts";
 import { uncompressedLz4Frame } from "./lz4-frame.ts";
-import { nativeLz4, nativeSnappy } from "./native.ts";
+import { loadNativeLz4, loadNativeSnappy } from "./native.ts";
 import { uncompressedSnappyBlock } from "./snappy-block.ts";
 
 /** The smallest output chunk that zlib accepts. */
@@ -84,7 +84,7 @@ export function zstdDecompressTask(
 function wholeZstd(bytes: Buffer, result: unknown): Buffer {
   assert(isWithEngine(result), "zlib must return the buffer and the engine");
   if (result.engine.bytesWritten < bytes.length)
-    throw malformedCompressedData("zstd", "trailing bytes after the last frame");
+    throw malformedCompressedDataError("zstd", "trailing bytes after the last frame");
   return result.buffer;
 }
 
@@ -95,19 +95,19 @@ function isWithEngine(result: unknown): result is { buffer: Buffer; engine: { by
 
 /** Returns a snappy block without framing; uncompressed if the native module is unavailable. */
 export function snappyCompressBlock(bytes: Buffer): Buffer {
-  return nativeSnappy()?.compressSync(bytes) ?? uncompressedSnappyBlock(bytes);
+  return loadNativeSnappy()?.compressSync(bytes) ?? uncompressedSnappyBlock(bytes);
 }
 
 /** Uncompressed if the native module is unavailable. */
 export function lz4CompressFrame(bytes: Buffer): Buffer {
-  return nativeLz4()?.compressFrameSync(bytes) ?? uncompressedLz4Frame(bytes);
+  return loadNativeLz4()?.compressFrameSync(bytes) ?? uncompressedLz4Frame(bytes);
 }
 
 export function lz4CompressTask(bytes: Buffer): CompressionTask<Buffer> {
   return {
     now: () => lz4CompressFrame(bytes),
     start: (done) => {
-      const compressed = nativeLz4()?.compressFrame(bytes) ?? Promise.resolve(uncompressedLz4Frame(bytes));
+      const compressed = loadNativeLz4()?.compressFrame(bytes) ?? Promise.resolve(uncompressedLz4Frame(bytes));
       compressed.then(
         (frame) => done(undefined, frame),
         (error: unknown) => done(asError(error), undefined),
@@ -165,7 +165,7 @@ function inflateError(codec: string, bytesMax: number, error: unknown): Protocol
   if (error instanceof ProtocolError) return error;
   if (Error.isError(error) && "code" in error && error.code === "ERR_BUFFER_TOO_LARGE")
     return decompressedSizeError(codec, bytesMax);
-  return malformedCompressedData(codec, Error.isError(error) ? error.message : String(error));
+  return malformedCompressedDataError(codec, Error.isError(error) ? error.message : String(error));
 }
 
 function callbackOf(done: Done): (error: Error | null, result: Buffer) => void {

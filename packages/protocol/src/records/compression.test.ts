@@ -14,8 +14,8 @@ import * as browser from "./compression-browser.ts";
 import * as native from "./compression-native.ts";
 import { measureLz4Frame } from "./lz4-frame.ts";
 import { compression } from "./record-batch.ts";
-import { frameSnappy } from "./snappy-framing.ts";
-import { codecs } from "./testing.ts";
+import { compressFramedSnappy } from "./snappy-framing.ts";
+import { testCompressionCodecs } from "./testing.ts";
 import { xxHash32 } from "./xxhash32.ts";
 
 const mebibyte = 1024 * 1024;
@@ -33,7 +33,7 @@ function refused(call: () => unknown): void {
   assert.throws(call, ProtocolError);
 }
 
-for (const [name, codec] of codecs) {
+for (const [name, codec] of testCompressionCodecs) {
   test(`${name} round-trips any bytes, up to exactly the size limit`, () => {
     const property = fc.property(anyBytes, (bytes) => {
       const compressed = compress(codec, undefined, [bytes.subarray(0, 10), bytes.subarray(10)]);
@@ -76,7 +76,7 @@ function bombs(): [string, 1 | 2 | 3 | 4, Buffer][] {
     ["gzip members", compression.GZIP, times64(gzipSync(zeros))],
     ["zstd frames", compression.ZSTD, times64(zstdCompressSync(zeros))],
     ["one zstd frame", compression.ZSTD, zstdCompressSync(zeros)],
-    ["snappy blocks", compression.SNAPPY, frameSnappy(zeros, native.snappyCompressBlock)],
+    ["snappy blocks", compression.SNAPPY, compressFramedSnappy(zeros, native.snappyCompressBlock)],
     ["one snappy block", compression.SNAPPY, snappyBlock],
     ["a snappy block that lies", compression.SNAPPY, claim],
     // Repeats the frame's blocks 64 times between its header and its end mark.
@@ -101,7 +101,7 @@ test("concatenated compressed streams are read as one, as in Java", () => {
   const [a, b] = [text.subarray(0, 100_000), text.subarray(100_000)];
   const joined = (...parts: Buffer[]) => Buffer.concat(parts);
   const skippable = Buffer.from("502a4d1804000000aabbccdd", "hex");
-  const frame = (bytes: Buffer) => frameSnappy(bytes, native.snappyCompressBlock);
+  const frame = (bytes: Buffer) => compressFramedSnappy(bytes, native.snappyCompressBlock);
   assert(decompress(compression.GZIP, joined(gzipSync(a), gzipSync(b)), { bytesMax }).equals(text));
   const frames = joined(skippable, zstdCompressSync(a), skippable, zstdCompressSync(b));
   assert(decompress(compression.ZSTD, frames, { bytesMax }).equals(text));
@@ -196,7 +196,7 @@ test("snappy and lz4 write only within their output buffer", () => {
     const streams: [2 | 3, Buffer][] = [
       [compression.LZ4, lz4.compressFrameSync(bytes)],
       [compression.SNAPPY, snappy.compressSync(bytes)],
-      [compression.SNAPPY, frameSnappy(bytes, native.snappyCompressBlock)],
+      [compression.SNAPPY, compressFramedSnappy(bytes, native.snappyCompressBlock)],
     ];
     for (const [codec, stream] of streams) {
       let memory = Buffer.alloc(0);
@@ -237,7 +237,9 @@ test("the native and browser codecs read each other's output", () => {
     assert.deepStrictEqual(snappy.uncompressSync(browser.snappyCompressBlock(bytes)), bytes);
     for (const compressBlock of [native.snappyCompressBlock, browser.snappyCompressBlock]) {
       assert(decompress(compression.SNAPPY, compressBlock(bytes), { bytesMax: limit }).equals(bytes));
-      assert(decompress(compression.SNAPPY, frameSnappy(bytes, compressBlock), { bytesMax: limit }).equals(bytes));
+      assert(
+        decompress(compression.SNAPPY, compressFramedSnappy(bytes, compressBlock), { bytesMax: limit }).equals(bytes),
+      );
     }
     if (limit === 0) return;
     refused(() => browser.gunzip(native.gzip(bytes, 6), limit - 1));

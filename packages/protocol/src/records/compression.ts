@@ -21,11 +21,16 @@ import {
   zstdDecompressTask,
 } from "#compression";
 import { ProtocolError } from "../protocol-error.ts";
-import { type BlockInflation, inflateWhole } from "./block-inflation.ts";
-import type { CompressionTask } from "./codec-work.ts";
-import { Lz4Inflation, lz4ContentExceeds, measureLz4Frame } from "./lz4-frame.ts";
+import type { CompressionTask } from "./compression-task.ts";
+import { decompressAllSteps, type IncrementalDecompressor } from "./incremental-decompressor.ts";
+import { Lz4Decompressor, lz4ContentExceeds, measureLz4Frame } from "./lz4-frame.ts";
 import { type Compression, compression } from "./record-batch.ts";
-import { frameSnappy, SnappyFraming, SnappyInflation, snappyContentExceeds } from "./snappy-framing.ts";
+import {
+  compressFramedSnappy,
+  SnappyDecompressor,
+  SnappyFrameCompressor,
+  snappyContentExceeds,
+} from "./snappy-framing.ts";
 import { zstdContentBytesMax } from "./zstd-frame.ts";
 
 /** Kafka's default levels. snappy has no levels, and neither have JavaScript's lz4 libraries. */
@@ -44,7 +49,7 @@ export function compress(codec: Compression, level: number | undefined, parts: r
     case compression.GZIP:
       return gzip(bytes, level ?? defaultCompressionLevel.gzip);
     case compression.SNAPPY:
-      return frameSnappy(bytes, snappyCompressBlock);
+      return compressFramedSnappy(bytes, snappyCompressBlock);
     case compression.LZ4:
       return lz4CompressFrame(bytes);
     case compression.ZSTD:
@@ -75,10 +80,10 @@ export function decompress(codec: Compression, bytes: Buffer, options: Decompres
     case compression.GZIP:
       return gunzip(bytes, bytesMax, expectedBytes(codec, bytes, bytesMax));
     case compression.SNAPPY:
-      return inflateWhole(new SnappyInflation(bytes, bytesMax), allocate);
+      return decompressAllSteps(new SnappyDecompressor(bytes, bytesMax), allocate);
     case compression.LZ4: {
       const frame = measureLz4Frame(bytes, bytesMax, options.ignoreLz4HeaderChecksum === true);
-      return inflateWhole(new Lz4Inflation(frame), allocate);
+      return decompressAllSteps(new Lz4Decompressor(frame), allocate);
     }
     case compression.ZSTD:
       return zstdDecompress(bytes, bytesMax, expectedBytes(codec, bytes, bytesMax));
@@ -107,13 +112,13 @@ export function decompressedSizeExceeds(
 /**
  * Throws ProtocolError if the data is larger than `bytesMax`, or invalid as far as that is known without decompressing.
  */
-export function beginInflation(
+export function createIncrementalDecompressor(
   codec: typeof compression.LZ4 | typeof compression.SNAPPY,
   bytes: Buffer,
   bytesMax: number,
-): BlockInflation {
-  if (codec === compression.SNAPPY) return new SnappyInflation(bytes, bytesMax);
-  return new Lz4Inflation(measureLz4Frame(bytes, bytesMax, false));
+): IncrementalDecompressor {
+  if (codec === compression.SNAPPY) return new SnappyDecompressor(bytes, bytesMax);
+  return new Lz4Decompressor(measureLz4Frame(bytes, bytesMax, false));
 }
 
 /** `decompress` for the thread pool; only for gzip and zstd. Fails with ProtocolError. */
@@ -129,18 +134,18 @@ export function decompressTask(
 }
 
 /** `compress` for the thread pool, or in steps for codecs that consist of many short calls. */
-export function compressInBackground(
+export function createCompressionTask(
   codec: Compression,
   level: number | undefined,
   bytes: Buffer,
-): CompressionTask<Buffer> | SnappyFraming {
+): CompressionTask<Buffer> | SnappyFrameCompressor {
   switch (codec) {
     case compression.NONE:
       throw new ProtocolError("", "no codec is available for this compression type");
     case compression.GZIP:
       return gzipTask(bytes, level ?? defaultCompressionLevel.gzip);
     case compression.SNAPPY:
-      return new SnappyFraming(bytes, snappyCompressBlock);
+      return new SnappyFrameCompressor(bytes, snappyCompressBlock);
     case compression.LZ4:
       return lz4CompressTask(bytes);
     case compression.ZSTD:
@@ -159,7 +164,7 @@ const trustedBytesMin = 64 * 1024;
  * there is only one. zstd: an upper limit; Infinity if computing it would take too long. Undefined if there is no
  * plausible size.
  */
-export function declaredInflatedBytes(
+export function declaredDecompressedBytes(
   codec: typeof compression.GZIP | typeof compression.ZSTD,
   bytes: Buffer,
 ): number | undefined {
@@ -177,7 +182,7 @@ function expectedBytes(
   bytes: Buffer,
   bytesMax: number,
 ): number | undefined {
-  const claimed = declaredInflatedBytes(codec, bytes);
+  const claimed = declaredDecompressedBytes(codec, bytes);
   if (claimed === undefined || claimed > bytesMax) return undefined;
   return Math.min(claimed, Math.max(trustedBytesMin, bytes.length * trustedInflationMax));
 }

@@ -4,7 +4,7 @@
  * Invariant: returns the same results as crc32c-table.ts, which browsers use.
  */
 import { crc32cRange as tableRange } from "./crc32c-table.ts";
-import { nativeCrc32 } from "./native.ts";
+import { loadNativeCrc32 } from "./native.ts";
 
 /** Below this size, a native call takes longer than the table (measured: 231 ns per call). */
 const nativeBytesMin = 300;
@@ -15,7 +15,7 @@ let longCrc32c: Crc32c | undefined;
 
 function loadLong(): Crc32c {
   return (
-    nativeCrc32()?.crc32c ??
+    loadNativeCrc32()?.crc32c ??
     ((bytes, seed = 0) => tableRange(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length), 0, bytes.length, seed))
   );
 }

@@ -5,7 +5,7 @@
  */
 import { ProtocolError } from "../protocol-error.ts";
 import type { DecompressOptions } from "./compression.ts";
-import type { FetchedBatches } from "./decompression.ts";
+import type { FetchResponseBatches } from "./decompression.ts";
 import { type Compression, compression } from "./record-batch.ts";
 
 type Codecs = typeof import("./compression.ts");
@@ -23,7 +23,7 @@ export function decompress(codec: Compression, bytes: Buffer, options: Decompres
 }
 
 /** Returns undefined if the records of the response can be read now. */
-export function loadCodecs({ responses }: FetchedBatches): Promise<unknown> | undefined {
+export function loadCodecs({ responses }: FetchResponseBatches): Promise<unknown> | undefined {
   if (codecs !== undefined) return undefined;
   const isNeeded = responses.some(({ partitions }) =>
     partitions.some(({ records }) => records !== null && hasCompressed(records)),

@@ -3,11 +3,11 @@
 export { decompress } from "./compression.ts";
 
 /** The part of a fetch response that is used here. */
-export interface FetchedBatches {
+export interface FetchResponseBatches {
   readonly responses: readonly { readonly partitions: readonly { readonly records: Buffer | null }[] }[];
 }
 
 /** Returns undefined: all codecs are loaded. */
-export function loadCodecs(_response: FetchedBatches): Promise<unknown> | undefined {
+export function loadCodecs(_response: FetchResponseBatches): Promise<unknown> | undefined {
   return undefined;
 }

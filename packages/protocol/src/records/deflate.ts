@@ -4,7 +4,7 @@
  * Invariants: throws only ProtocolError; the output buffer doubles as needed but never exceeds `bytesMax`; never reads
  * beyond the input.
  */
-import { decompressedSizeError, malformedCompressedData } from "./inflate-error.ts";
+import { decompressedSizeError, malformedCompressedDataError } from "./decompression-errors.ts";
 import { copyLongMatch } from "./lz4-block.ts";
 
 const codeBitsMax = 15;
@@ -30,7 +30,7 @@ function prefixCode(lengths: readonly number[]): PrefixCode {
   let free = 1;
   for (let bits = 1; bits <= codeBitsMax; bits++) {
     free = free * 2 - (counts[bits] as number);
-    if (free < 0) throw malformedCompressedData("gzip", "a Huffman code is oversubscribed");
+    if (free < 0) throw malformedCompressedDataError("gzip", "a Huffman code is oversubscribed");
     next[bits + 1] = (next[bits] as number) + (counts[bits] as number);
   }
   const symbols = new Uint16Array(lengths.length);
@@ -50,7 +50,7 @@ function fixedLengths(): number[] {
 const fixedLiterals = prefixCode(fixedLengths());
 const fixedDistances = prefixCode(new Array<number>(30).fill(5));
 
-export class Inflater {
+export class DeflateDecoder {
   /** The position of the next input byte; after `run`, the end of the stream. */
   position: number;
   readonly #input: Buffer;
@@ -73,7 +73,7 @@ export class Inflater {
       if (kind === 0) this.#stored();
       else if (kind === 1) this.#compressed(fixedLiterals, fixedDistances);
       else if (kind === 2) this.#compressed(...this.#readCodes());
-      else throw malformedCompressedData("gzip", "invalid block type");
+      else throw malformedCompressedDataError("gzip", "invalid block type");
     }
     return this.#output.subarray(0, this.#length);
   }
@@ -82,7 +82,7 @@ export class Inflater {
   #take(count: number): number {
     while (this.#bitCount < count) {
       const byte = this.#input[this.position];
-      if (byte === undefined) throw malformedCompressedData("gzip", "the stream is truncated");
+      if (byte === undefined) throw malformedCompressedDataError("gzip", "the stream is truncated");
       this.#bits |= byte << this.#bitCount;
       this.#bitCount += 8;
       this.position++;
@@ -105,7 +105,7 @@ export class Inflater {
       first = (first + count) * 2;
       code *= 2;
     }
-    throw malformedCompressedData("gzip", "invalid Huffman code");
+    throw malformedCompressedDataError("gzip", "invalid Huffman code");
   }
 
   /** Makes room for `more` bytes and returns their position. */
@@ -126,12 +126,12 @@ export class Inflater {
     this.#bits = 0;
     this.#bitCount = 0;
     const input = this.#input;
-    if (input.length - this.position < 4) throw malformedCompressedData("gzip", "a stored block is truncated");
+    if (input.length - this.position < 4) throw malformedCompressedDataError("gzip", "a stored block is truncated");
     const length = input.readUInt16LE(this.position);
     if ((length ^ input.readUInt16LE(this.position + 2)) !== 0xffff)
-      throw malformedCompressedData("gzip", "invalid length of a stored block");
+      throw malformedCompressedDataError("gzip", "invalid length of a stored block");
     const start = this.position + 4;
-    if (input.length - start < length) throw malformedCompressedData("gzip", "a stored block is truncated");
+    if (input.length - start < length) throw malformedCompressedDataError("gzip", "a stored block is truncated");
     const to = this.#grow(length);
     input.copy(this.#output, to, start, start + length);
     this.position = start + length;
@@ -141,11 +141,11 @@ export class Inflater {
     const literalCount = this.#take(5) + 257;
     const distanceCount = this.#take(5) + 1;
     const codeLengthCount = this.#take(4) + 4;
-    if (literalCount > 286 || distanceCount > 30) throw malformedCompressedData("gzip", "too many symbols");
+    if (literalCount > 286 || distanceCount > 30) throw malformedCompressedDataError("gzip", "too many symbols");
     const codeLengths = new Array<number>(19).fill(0);
     for (const symbol of codeLengthOrder.slice(0, codeLengthCount)) codeLengths[symbol] = this.#take(3);
     const lengths = this.#readLengths(prefixCode(codeLengths), literalCount + distanceCount);
-    if (lengths[endOfBlock] === 0) throw malformedCompressedData("gzip", "missing end-of-block code");
+    if (lengths[endOfBlock] === 0) throw malformedCompressedDataError("gzip", "missing end-of-block code");
     return [prefixCode(lengths.slice(0, literalCount)), prefixCode(lengths.slice(literalCount))];
   }
 
@@ -158,9 +158,9 @@ export class Inflater {
         continue;
       }
       const previous = symbol === 16 ? lengths.at(-1) : 0;
-      if (previous === undefined) throw malformedCompressedData("gzip", "a repeat code has no previous length");
+      if (previous === undefined) throw malformedCompressedDataError("gzip", "a repeat code has no previous length");
       const times = symbol === 16 ? 3 + this.#take(2) : symbol === 17 ? 3 + this.#take(3) : 11 + this.#take(7);
-      if (times > count - lengths.length) throw malformedCompressedData("gzip", "too many lengths");
+      if (times > count - lengths.length) throw malformedCompressedDataError("gzip", "too many lengths");
       for (let time = 0; time < times; time++) lengths.push(previous);
     }
     return lengths;
@@ -176,11 +176,11 @@ export class Inflater {
         continue;
       }
       const base = lengthBases[symbol - 257];
-      if (base === undefined) throw malformedCompressedData("gzip", "invalid length code");
+      if (base === undefined) throw malformedCompressedDataError("gzip", "invalid length code");
       const length = base + this.#take(lengthExtraBits[symbol - 257] as number);
       const distance = this.#distance(distances);
       if (distance > this.#length)
-        throw malformedCompressedData("gzip", "a distance points before the start of the output");
+        throw malformedCompressedDataError("gzip", "a distance points before the start of the output");
       const to = this.#grow(length);
       copyLongMatch(this.#output, to, distance, length);
     }
@@ -189,7 +189,7 @@ export class Inflater {
   #distance(distances: PrefixCode): number {
     const symbol = this.#symbol(distances);
     if (symbol < 2) return symbol + 1;
-    if (symbol > 29) throw malformedCompressedData("gzip", "invalid distance code");
+    if (symbol > 29) throw malformedCompressedDataError("gzip", "invalid distance code");
     const extraBits = (symbol >>> 1) - 1;
     return ((2 + (symbol & 1)) << extraBits) + 1 + this.#take(extraBits);
   }

@@ -3,7 +3,14 @@ import assert from "node:assert";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { ProtocolError } from "../protocol-error.ts";
-import { decodeControlRecord, endOfBatch, readMessageSet, readRecords, recordBatch, walkRecords } from "./index.ts";
+import {
+  decodeControlRecord,
+  findBatchEndPosition,
+  readMessageSet,
+  readRecords,
+  recordBatch,
+  validateRecords,
+} from "./index.ts";
 
 const mutations = 50_000;
 const options = { decompressedBytesMax: 100_000, requireKeys: false };
@@ -52,13 +59,13 @@ function attempt<T>(call: () => T): T | ProtocolError {
 
 function readEverything(bytes: Buffer): void {
   attempt(() => readMessageSet(bytes, options));
-  if (attempt(() => endOfBatch(bytes, 0)) instanceof ProtocolError) return;
+  if (attempt(() => findBatchEndPosition(bytes, 0)) instanceof ProtocolError) return;
   attempt(
     () => recordBatch.baseOffset(bytes, 0) + recordBatch.producerId(bytes, 0) + recordBatch.lastSequence(bytes, 0),
   );
   recordBatch.isCrcValid(bytes, 0);
   const records = attempt(() => readRecords(bytes, 0, options));
-  const walk = walkRecords(bytes, 0, options);
+  const walk = validateRecords(bytes, 0, options);
   if (walk.ok) {
     const isOffsetUnsafe = attempt(() => recordBatch.baseOffset(bytes, 0)) instanceof ProtocolError;
     assert(isOffsetUnsafe || !(records instanceof ProtocolError), "a batch that walks can be read");

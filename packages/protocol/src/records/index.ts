@@ -4,25 +4,25 @@ export { releaseDecompressed } from "#compression";
 export { crc32c } from "#crc32c";
 export { decompress, loadCodecs } from "#decompression";
 export { batchesUpToEpoch } from "./batches-up-to-epoch.ts";
-export type { BlockInflation } from "./block-inflation.ts";
 export { type BatchToWrite, buildRecordBatch, type RecordToWrite } from "./build-record-batch.ts";
-export type { CompressionTask } from "./codec-work.ts";
 export {
-  beginInflation,
   canDecompressIncrementally,
   compress,
-  compressInBackground,
-  declaredInflatedBytes,
+  createCompressionTask,
+  createIncrementalDecompressor,
+  declaredDecompressedBytes,
   decompressedSizeExceeds,
   decompressTask,
 } from "./compression.ts";
+export type { CompressionTask } from "./compression-task.ts";
 export { buildControlBatch, type ControlRecord, decodeControlRecord, isAbortMarker } from "./control-records.ts";
-export { DecompressedSizeError } from "./inflate-error.ts";
+export { DecompressedSizeError } from "./decompression-errors.ts";
+export type { IncrementalDecompressor } from "./incremental-decompressor.ts";
 export { type LegacyMessage, readMessageSet } from "./message-set.ts";
 export {
   type Compression,
   compression,
-  endOfBatch,
+  findBatchEndPosition,
   recordBatch,
   recordBatchHeaderBytes,
   recordBatchOverheadBytes,
@@ -30,6 +30,7 @@ export {
   timestampType,
 } from "./record-batch.ts";
 export { type HeaderToWrite, RecordBatchWriter, type WritableValue } from "./record-batch-writer.ts";
+export { IncrementalRecordValidator, type RecordValidationResult, validateRecords } from "./record-validation.ts";
 export {
   forEachRecord,
   type Record,
@@ -39,6 +40,5 @@ export {
   readRecords,
   visitRecords,
 } from "./record-view.ts";
-export { type RecordValidationResult, RecordWalker, walkRecords } from "./record-walk.ts";
-export { emptyBatchOf, RetainedRecords } from "./retained-records.ts";
-export { type StoredBatch, storedBatches } from "./stored-batches.ts";
+export { batchWithoutRecords, RetainedRecordsBuilder } from "./retained-records.ts";
+export { iterateStoredBatches, type StoredBatch } from "./stored-batches.ts";

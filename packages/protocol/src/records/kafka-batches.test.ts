@@ -10,14 +10,14 @@ import {
   buildRecordBatch,
   compression,
   decodeControlRecord,
-  endOfBatch,
+  findBatchEndPosition,
   type Record as KafkaRecord,
   type LegacyMessage,
   readMessageSet,
   readRecords,
   recordBatch,
   timestampType,
-  walkRecords,
+  validateRecords,
 } from "./index.ts";
 
 type FixtureBytes = string | null | { length: number; crc32c: number };
@@ -102,12 +102,12 @@ for (const { name, bytes, batches: expected } of batches) {
       records: readRecords(b, 0, { decompressedBytesMax }).map(asFixture),
     };
     assert.deepStrictEqual(header, first);
-    assert.strictEqual(endOfBatch(b, 0), b.length);
+    assert.strictEqual(findBatchEndPosition(b, 0), b.length);
     assert(recordBatch.isCrcValid(b, 0));
   });
 
   test(`the records of Kafka's batch pass validation: ${name}`, () => {
-    const walk = walkRecords(b, 0, { decompressedBytesMax, requireKeys: false });
+    const walk = validateRecords(b, 0, { decompressedBytesMax, requireKeys: false });
     const isCompacted = first.recordCount !== first.lastOffset - first.baseOffset + 1;
     assert.strictEqual(walk.error, isCompacted ? "offsets" : undefined);
     assert.strictEqual(walk.recordCount, first.recordCount);

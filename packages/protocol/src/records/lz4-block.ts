@@ -5,25 +5,25 @@
  * Invariant: never reads outside the block or writes outside the output, whatever the block contains. Up to 15 bytes of
  * the output after a short copy may be overwritten, because whole words are copied.
  */
-import { malformedCompressedData } from "./inflate-error.ts";
+import { malformedCompressedDataError } from "./decompression-errors.ts";
 
 /** Up to this length, copying in JavaScript is faster than a native call. */
 const shortBytesMax = 64;
 const wordsBytes = 16;
 
-/** Returns a view for copying whole words, for `inflateLz4Block` and similar functions. */
+/** Returns a view for copying whole words, for `decompressLz4Block` and similar functions. */
 export function dataViewOf(bytes: Buffer): DataView {
   return new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
 }
 
-export interface InflateInput {
+export interface CompressedBlockInput {
   readonly bytes: Buffer;
   /** Covers all of `bytes`. */
   readonly words: DataView;
 }
 
 /** The progress within a block. */
-export interface BlockCursor {
+export interface DecompressionCursor {
   /** The current position in the input. */
   at: number;
   end: number;
@@ -40,10 +40,10 @@ export interface BlockCursor {
  * Decompresses the block from `cursor`, which is updated, until its end or until the output reaches `pauseAt`. Returns
  * true at the end. The output may exceed `pauseAt` by one sequence.
  */
-export function inflateLz4Block(
-  input: InflateInput,
-  cursor: BlockCursor,
-  output: InflateInput,
+export function decompressLz4Block(
+  input: CompressedBlockInput,
+  cursor: DecompressionCursor,
+  output: CompressedBlockInput,
   pauseAt: number,
 ): boolean {
   const { bytes } = input;
@@ -55,15 +55,16 @@ export function inflateLz4Block(
       cursor.to = to;
       return false;
     }
-    if (at >= end) throw malformedCompressedData("lz4", "a block does not end in literals");
+    if (at >= end) throw malformedCompressedDataError("lz4", "a block does not end in literals");
     const token = bytes[at++] as number;
     let length = token >>> 4;
     if (length === 15) {
       let byte = 255;
       for (; byte === 255 && at < end; length += byte) byte = bytes[at++] as number;
-      if (byte === 255) throw malformedCompressedData("lz4", "a length is truncated");
+      if (byte === 255) throw malformedCompressedDataError("lz4", "a length is truncated");
     }
-    if (length > end - at || length > limit - to) throw malformedCompressedData("lz4", "literals exceed the block");
+    if (length > end - at || length > limit - to)
+      throw malformedCompressedDataError("lz4", "literals exceed the block");
     copyLiterals(input, at, output, to, length);
     at += length;
     to += length;
@@ -72,25 +73,31 @@ export function inflateLz4Block(
       cursor.to = to;
       return true;
     }
-    if (end - at < 2) throw malformedCompressedData("lz4", "a match is truncated");
+    if (end - at < 2) throw malformedCompressedDataError("lz4", "a match is truncated");
     const distance = (bytes[at] as number) | ((bytes[at + 1] as number) << 8);
     at += 2;
     length = token & 15;
     if (length === 15) {
       let byte = 255;
       for (; byte === 255 && at < end; length += byte) byte = bytes[at++] as number;
-      if (byte === 255) throw malformedCompressedData("lz4", "a length is truncated");
+      if (byte === 255) throw malformedCompressedDataError("lz4", "a length is truncated");
     }
     length += 4;
     if (distance === 0 || distance > to - base || length > limit - to)
-      throw malformedCompressedData("lz4", "a match is out of bounds");
+      throw malformedCompressedDataError("lz4", "a match is out of bounds");
     copyMatch(output, to, distance, length);
     to += length;
   }
 }
 
 /** Copies `length` bytes from position `at` of the input to the output. */
-export function copyLiterals(input: InflateInput, at: number, output: InflateInput, to: number, length: number): void {
+export function copyLiterals(
+  input: CompressedBlockInput,
+  at: number,
+  output: CompressedBlockInput,
+  to: number,
+  length: number,
+): void {
   if (length > wordsBytes) {
     input.bytes.copy(output.bytes, to, at, at + length);
   } else if (at + wordsBytes <= input.bytes.length && to + wordsBytes <= output.bytes.length) {
@@ -108,7 +115,7 @@ export function copyLiterals(input: InflateInput, at: number, output: InflateInp
  * Repeats `length` bytes of the output, starting `distance` bytes before `to`. If `length` is larger than `distance`,
  * the copied bytes are repeated.
  */
-export function copyMatch(output: InflateInput, to: number, distance: number, length: number): void {
+export function copyMatch(output: CompressedBlockInput, to: number, distance: number, length: number): void {
   const { bytes, words } = output;
   if (length > shortBytesMax) {
     copyLongMatch(bytes, to, distance, length);

@@ -6,9 +6,10 @@
  * optional checksums and content size; bytes after the frame are ignored. `outputBytesMax` is never less than the
  * frame's content, and at most the caller's limit.
  */
-import type { BlockInflation } from "./block-inflation.ts";
-import { decompressedSizeError, malformedCompressedData } from "./inflate-error.ts";
-import { type BlockCursor, dataViewOf, type InflateInput, inflateLz4Block } from "./lz4-block.ts";
+
+import { decompressedSizeError, malformedCompressedDataError } from "./decompression-errors.ts";
+import type { IncrementalDecompressor } from "./incremental-decompressor.ts";
+import { type CompressedBlockInput, type DecompressionCursor, dataViewOf, decompressLz4Block } from "./lz4-block.ts";
 import { XxHash32, xxHash32 } from "./xxhash32.ts";
 
 const magic = 0x184d2204;
@@ -41,7 +42,7 @@ export function measureLz4Frame(bytes: Buffer, bytesMax: number, ignoreHeaderChe
   const headerChecksumAt = header.blocksAt - 1;
   const headerChecksum = (xxHash32(bytes, magicBytes, headerChecksumAt) >>> 8) & 255;
   const isHeaderRight = bytes[headerChecksumAt] === headerChecksum;
-  if (!isHeaderRight && !ignoreHeaderChecksum) throw malformedCompressedData("lz4", "wrong header checksum");
+  if (!isHeaderRight && !ignoreHeaderChecksum) throw malformedCompressedDataError("lz4", "wrong header checksum");
   const { end, outputBytesMax } = walkBlocks(bytes, header, bytesMax);
   const frame = bytes.subarray(0, end);
   if (isHeaderRight) return { bytes: frame, outputBytesMax };
@@ -51,12 +52,12 @@ export function measureLz4Frame(bytes: Buffer, bytesMax: number, ignoreHeaderChe
 }
 
 /** Decompresses a frame that `measureLz4Frame` has checked. */
-export class Lz4Inflation implements BlockInflation {
+export class Lz4Decompressor implements IncrementalDecompressor {
   readonly memoryBytes: number;
   readonly #header: Lz4FrameHeader;
-  readonly #input: InflateInput;
-  #output: InflateInput;
-  readonly #cursor: BlockCursor;
+  readonly #input: CompressedBlockInput;
+  #output: CompressedBlockInput;
+  readonly #cursor: DecompressionCursor;
   /** The position of the next block's size. */
   #nextBlockAt: number;
   #isInBlock = false;
@@ -86,7 +87,7 @@ export class Lz4Inflation implements BlockInflation {
     const { bytes } = this.#input;
     // `measureLz4Frame` has removed trailing bytes, so the checksum is at the end.
     if (bytes.readUInt32LE(bytes.length - 4) !== checksum)
-      throw malformedCompressedData("lz4", "wrong content checksum");
+      throw malformedCompressedDataError("lz4", "wrong content checksum");
     return inflated;
   }
 
@@ -95,7 +96,7 @@ export class Lz4Inflation implements BlockInflation {
     const cursor = this.#cursor;
     for (;;) {
       if (!this.#isInBlock && !this.#nextBlock()) return true;
-      if (this.#isInBlock && !inflateLz4Block(this.#input, cursor, this.#output, pauseAt)) return false;
+      if (this.#isInBlock && !decompressLz4Block(this.#input, cursor, this.#output, pauseAt)) return false;
       this.#isInBlock = false;
       if (cursor.to >= pauseAt) return false;
     }
@@ -112,7 +113,7 @@ export class Lz4Inflation implements BlockInflation {
     const end = start + size;
     this.#nextBlockAt = end + (hasBlockChecksums ? 4 : 0);
     if (hasBlockChecksums && bytes.readUInt32LE(end) !== xxHash32(bytes, start, end)) {
-      throw malformedCompressedData("lz4", "wrong block checksum");
+      throw malformedCompressedDataError("lz4", "wrong block checksum");
     }
     const cursor = this.#cursor;
     cursor.at = start;
@@ -121,25 +122,26 @@ export class Lz4Inflation implements BlockInflation {
     cursor.limit = Math.min(this.#output.bytes.length, cursor.to + blockBytesMax);
     this.#isInBlock = (word & storedBlockBit) === 0;
     if (this.#isInBlock) return true;
-    if (size > cursor.limit - cursor.to) throw malformedCompressedData("lz4", "a stored block exceeds the output size");
+    if (size > cursor.limit - cursor.to)
+      throw malformedCompressedDataError("lz4", "a stored block exceeds the output size");
     cursor.to += bytes.copy(this.#output.bytes, cursor.to, start, end);
     return true;
   }
 }
 
 function readLz4Header(bytes: Buffer): Lz4FrameHeader {
-  if (bytes.length < 7) throw malformedCompressedData("lz4", "a frame header is truncated");
-  if (bytes.readUInt32LE(0) !== magic) throw malformedCompressedData("lz4", "invalid magic number");
+  if (bytes.length < 7) throw malformedCompressedDataError("lz4", "a frame header is truncated");
+  if (bytes.readUInt32LE(0) !== magic) throw malformedCompressedDataError("lz4", "invalid magic number");
   const flags = bytes.readUInt8(4);
   if (flags >>> versionShift !== 1 || (flags & reservedBits) !== 0)
-    throw malformedCompressedData("lz4", `flags ${flags}`);
-  if ((flags & independentBit) === 0) throw malformedCompressedData("lz4", "linked blocks are not supported");
+    throw malformedCompressedDataError("lz4", `flags ${flags}`);
+  if ((flags & independentBit) === 0) throw malformedCompressedDataError("lz4", "linked blocks are not supported");
   const descriptor = bytes.readUInt8(5);
   const sizeCode = descriptor >>> 4;
   if ((descriptor & 0x8f) !== 0 || sizeCode < 4)
-    throw malformedCompressedData("lz4", `invalid block descriptor ${descriptor}`);
+    throw malformedCompressedDataError("lz4", `invalid block descriptor ${descriptor}`);
   const blocksAt = (flags & contentSizeBit) === 0 ? 7 : 15;
-  if (bytes.length < blocksAt) throw malformedCompressedData("lz4", "a frame header is truncated");
+  if (bytes.length < blocksAt) throw malformedCompressedDataError("lz4", "a frame header is truncated");
   return {
     blocksAt,
     blockBytesMax: 2 ** (2 * sizeCode + 8),
@@ -159,19 +161,19 @@ function forEachLz4Block(
 ): number {
   let at = header.blocksAt;
   for (;;) {
-    if (bytes.length - at < 4) throw malformedCompressedData("lz4", "the frame is truncated");
+    if (bytes.length - at < 4) throw malformedCompressedDataError("lz4", "the frame is truncated");
     const word = bytes.readUInt32LE(at);
     const size = word & ~storedBlockBit;
     at += 4;
     if (size === 0) break;
-    if (size > header.blockBytesMax) throw malformedCompressedData("lz4", `invalid block size ${size}`);
+    if (size > header.blockBytesMax) throw malformedCompressedDataError("lz4", `invalid block size ${size}`);
     const next = at + size + (header.hasBlockChecksums ? 4 : 0);
-    if (next > bytes.length) throw malformedCompressedData("lz4", "a block is truncated");
+    if (next > bytes.length) throw malformedCompressedDataError("lz4", "a block is truncated");
     visit(at, at + size, (word & storedBlockBit) !== 0);
     at = next;
   }
   const end = at + (header.hasContentChecksum ? 4 : 0);
-  if (end > bytes.length) throw malformedCompressedData("lz4", "the content checksum is truncated");
+  if (end > bytes.length) throw malformedCompressedDataError("lz4", "the content checksum is truncated");
   return end;
 }
 

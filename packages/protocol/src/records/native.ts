@@ -9,9 +9,9 @@ import { createRequire } from "node:module";
 const require = createRequire(import.meta.url);
 
 /** Returns undefined if the module cannot be loaded, which is tried only once. */
-export const nativeCrc32 = lazy<typeof import("@node-rs/crc32")>("@node-rs/crc32");
-export const nativeSnappy = lazy<typeof import("snappy")>("snappy");
-export const nativeLz4 = lazy<typeof import("lz4-napi")>("lz4-napi");
+export const loadNativeCrc32 = lazy<typeof import("@node-rs/crc32")>("@node-rs/crc32");
+export const loadNativeSnappy = lazy<typeof import("snappy")>("snappy");
+export const loadNativeLz4 = lazy<typeof import("lz4-napi")>("lz4-napi");
 
 function lazy<T>(name: string): () => T | undefined {
   let isRequested = false;

@@ -9,14 +9,14 @@
 import assert from "node:assert";
 import { compress } from "./compression.ts";
 import {
-  attributesOf,
   type Compression,
   compression,
+  encodeBatchAttributes,
   recordBatch,
   recordBatchHeaderBytes,
   timestampType,
 } from "./record-batch.ts";
-import { varintBytes, varlongBytes, writeVarint, writeVarlong } from "./varint.ts";
+import { sizeOfVarint, sizeOfVarlong, writeVarint, writeVarlong } from "./varint.ts";
 
 /** Strings are encoded in UTF-8. */
 export type WritableValue = string | Uint8Array | null;
@@ -26,7 +26,7 @@ export interface HeaderToWrite {
   readonly value: WritableValue;
 }
 
-export interface FinishOptions {
+export interface FinishBatchOptions {
   readonly compression: Compression;
   readonly compressionLevel?: number;
   /** -1 if there is none. */
@@ -80,14 +80,14 @@ export class RecordBatchWriter {
     const valueBytes = lengthOf(value);
     const size =
       attributesBytes +
-      varlongBytes(delta) +
-      varintBytes(this.count) +
-      varintBytes(keyBytes) +
+      sizeOfVarlong(delta) +
+      sizeOfVarint(this.count) +
+      sizeOfVarint(keyBytes) +
       Math.max(0, keyBytes) +
-      varintBytes(valueBytes) +
+      sizeOfVarint(valueBytes) +
       Math.max(0, valueBytes) +
       headersBytes(headers);
-    this.#reserve(varintBytes(size) + size);
+    this.#reserve(sizeOfVarint(size) + size);
     const buffer = this.#buffer;
     let at = writeVarint(buffer, this.#position, size);
     buffer[at++] = 0;
@@ -100,14 +100,14 @@ export class RecordBatchWriter {
     this.#position = at;
   }
 
-  finish(options: FinishOptions): Buffer {
+  finish(options: FinishBatchOptions): Buffer {
     assert(this.count > 0, "a batch must have at least one record");
     const whole = this.#whole(options);
     recordBatch.setBaseOffset(whole, 0, 0);
     recordBatch.setSizeInBytes(whole, 0, whole.length);
     recordBatch.setPartitionLeaderEpoch(whole, 0, -1);
     recordBatch.setMagic(whole, 0);
-    const attributes = attributesOf({
+    const attributes = encodeBatchAttributes({
       compression: options.compression,
       timestampType: timestampType.CREATE_TIME,
       isTransactional: options.isTransactional,
@@ -127,7 +127,7 @@ export class RecordBatchWriter {
   }
 
   /** Returns the records after space for the header, whose content is undefined. They are compressed only once. */
-  #whole({ compression: codec, compressionLevel }: FinishOptions): Buffer {
+  #whole({ compression: codec, compressionLevel }: FinishBatchOptions): Buffer {
     if (codec === compression.NONE) return this.#buffer.subarray(0, this.#position);
     if (this.#compressed?.codec !== codec) {
       const plain = this.#buffer.subarray(recordBatchHeaderBytes, this.#position);
@@ -165,11 +165,11 @@ function lengthOf(value: WritableValue): number {
 
 function headersBytes(headers: readonly HeaderToWrite[] | undefined): number {
   if (headers === undefined) return 1;
-  let bytes = varintBytes(headers.length);
+  let bytes = sizeOfVarint(headers.length);
   for (const { key, value } of headers) {
     const keyBytes = lengthOf(key);
     const valueBytes = lengthOf(value);
-    bytes += varintBytes(keyBytes) + keyBytes + varintBytes(valueBytes) + Math.max(0, valueBytes);
+    bytes += sizeOfVarint(keyBytes) + keyBytes + sizeOfVarint(valueBytes) + Math.max(0, valueBytes);
   }
   return bytes;
 }

@@ -6,23 +6,23 @@ import { ProtocolError } from "../protocol-error.ts";
 import {
   buildRecordBatch,
   compression,
-  endOfBatch,
+  findBatchEndPosition,
   forEachRecord,
   readRecords,
   recordBatch,
   recordBatchHeaderBytes,
   timestampType,
 } from "./index.ts";
-import { arbitraryRecords, codecs } from "./testing.ts";
+import { arbitraryRecords, testCompressionCodecs } from "./testing.ts";
 
 const options = { decompressedBytesMax: 1_000_000 };
 const oneRecord = [{ timestamp: 1, key: null, value: Buffer.from("value") }];
 
-for (const [name, codec] of codecs) {
+for (const [name, codec] of testCompressionCodecs) {
   test(`a built record batch decodes to its records: ${name}`, () => {
     const property = fc.property(arbitraryRecords, fc.nat(1e15), (records, baseOffset) => {
       const b = buildRecordBatch({ records, baseOffset, compression: codec });
-      assert.strictEqual(endOfBatch(b, 0), b.length);
+      assert.strictEqual(findBatchEndPosition(b, 0), b.length);
       assert(recordBatch.isCrcValid(b, 0));
       const expected = records.map(({ headers = [], ...record }, index) => ({
         offset: baseOffset + index,
@@ -50,7 +50,7 @@ test("batch header fields are read and updated in place at any position in a buf
   assert(!recordBatch.isCrcValid(b, at));
   recordBatch.setCrc(b, at, recordBatch.computeCrc(b, at));
   assert(recordBatch.isCrcValid(b, at));
-  assert.strictEqual(endOfBatch(b, at), b.length);
+  assert.strictEqual(findBatchEndPosition(b, at), b.length);
 });
 
 test("records of a LogAppendTime batch have the batch's maximum timestamp", () => {
@@ -74,20 +74,20 @@ test("batch offsets above 2^53 are rejected, not rounded", () => {
   assert.throws(() => recordBatch.baseOffset(b, 0), ProtocolError);
 });
 
-test("endOfBatch finds no end in an incomplete batch", () => {
+test("findBatchEndPosition finds no end in an incomplete batch", () => {
   const b = buildRecordBatch({ records: oneRecord });
-  assert.throws(() => endOfBatch(b.subarray(0, b.length - 1), 0), ProtocolError);
-  assert.throws(() => endOfBatch(b.subarray(0, recordBatchHeaderBytes - 1), 0), ProtocolError);
-  assert.throws(() => endOfBatch(b, 1), ProtocolError);
+  assert.throws(() => findBatchEndPosition(b.subarray(0, b.length - 1), 0), ProtocolError);
+  assert.throws(() => findBatchEndPosition(b.subarray(0, recordBatchHeaderBytes - 1), 0), ProtocolError);
+  assert.throws(() => findBatchEndPosition(b, 1), ProtocolError);
   for (const magic of [0, 1, 3, -1]) {
     const other = Buffer.from(b);
     other.writeInt8(magic, 16);
-    assert.throws(() => endOfBatch(other, 0), ProtocolError);
+    assert.throws(() => findBatchEndPosition(other, 0), ProtocolError);
   }
   for (const length of [0, -1, recordBatchHeaderBytes - 13, 2 ** 31 - 1]) {
     const other = Buffer.from(b);
     other.writeInt32BE(length, 8);
-    assert.throws(() => endOfBatch(other, 0), ProtocolError);
+    assert.throws(() => findBatchEndPosition(other, 0), ProtocolError);
   }
 });
 

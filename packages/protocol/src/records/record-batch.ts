@@ -1,7 +1,7 @@
 /**
  * Reads and changes the header of a record batch (message format v2) in place, at fixed positions.
  *
- * Every function takes the buffer and the position of the batch. The whole header must be in the buffer; `endOfBatch`
+ * Every function takes the buffer and the position of the batch. The whole header must be in the buffer; `findBatchEndPosition`
  * checks that, and is the only function for unchecked bytes. Invariant: the CRC does not cover base offset and
  * partition leader epoch, so they may be changed freely; after any other change the caller must set the CRC again.
  */
@@ -72,7 +72,7 @@ export interface BatchAttributes {
   readonly hasDeleteHorizon: boolean;
 }
 
-export function attributesOf(batch: BatchAttributes): number {
+export function encodeBatchAttributes(batch: BatchAttributes): number {
   return (
     batch.compression |
     (batch.timestampType === timestampType.LOG_APPEND_TIME ? logAppendTimeBit : 0) |
@@ -86,7 +86,7 @@ export const recordBatch = {
   /** The batch's original first offset. Throws ProtocolError if it is not a safe integer. */
   baseOffset: (b: Buffer, at: number): number => readSafe(b, at, "baseOffset"),
   setBaseOffset: (b: Buffer, at: number, offset: number): void => writeInt64(b, at, offset),
-  /** The whole size, including base offset and length. May be wrong if `endOfBatch` has not checked it. */
+  /** The whole size, including base offset and length. May be wrong if `findBatchEndPosition` has not checked it. */
   sizeInBytes: (b: Buffer, at: number): number => recordBatchOverheadBytes + b.readInt32BE(at + lengthAt),
   setSizeInBytes: (b: Buffer, at: number, bytes: number): void => {
     b.writeInt32BE(bytes - recordBatchOverheadBytes, at + lengthAt);
@@ -178,7 +178,7 @@ export const recordBatch = {
  * Returns the end of the batch at `at`. Throws ProtocolError if there is no whole v2 batch: too few bytes, another
  * magic, or a size smaller than the header. Does not check the CRC.
  */
-export function endOfBatch(b: Buffer, at: number): number {
+export function findBatchEndPosition(b: Buffer, at: number): number {
   if (b.length - at < recordBatchHeaderBytes) {
     throw new ProtocolError(
       "",

@@ -8,9 +8,22 @@
 import { decompress } from "#decompression";
 import type { Int64 } from "../int64.ts";
 import { ProtocolError } from "../protocol-error.ts";
-import { shortAscii, shortAsciiCharactersMax } from "../short-ascii.ts";
-import { compression, endOfBatch, recordBatch, recordBatchHeaderBytes, timestampType } from "./record-batch.ts";
-import { cursor, readVarint, readVarlong, readWideVarlong, safeSumLimit, wrappingSum } from "./varint.ts";
+import { decodeShortAscii, shortAsciiCharactersMax } from "../short-ascii.ts";
+import {
+  compression,
+  findBatchEndPosition,
+  recordBatch,
+  recordBatchHeaderBytes,
+  timestampType,
+} from "./record-batch.ts";
+import {
+  exactSumBaseLimit,
+  readVarint,
+  readVarlong,
+  readWideVarlong,
+  varintCursor,
+  wrappingInt64Sum,
+} from "./varint.ts";
 
 export interface RecordHeader {
   readonly key: string;
@@ -80,7 +93,7 @@ export class RecordView {
       let keyLength = (byte >>> 1) ^ -(byte & 1);
       if (!(byte < 0x80)) {
         keyLength = readVarint(bytes, at - 1, end);
-        at = cursor.position;
+        at = varintCursor.position;
       }
       const keyStart = at;
       at += keyLength;
@@ -89,7 +102,7 @@ export class RecordView {
       let valueLength = (byte >>> 1) ^ -(byte & 1);
       if (!(byte < 0x80)) {
         valueLength = readVarint(bytes, at - 1, end);
-        at = cursor.position;
+        at = varintCursor.position;
       }
       const valueStart = at;
       if (valueLength < 0) valueLength = -1;
@@ -113,21 +126,21 @@ export class RecordView {
   }
 
   #malformed(what: string): ProtocolError {
-    return malformedRecord(this.index, what);
+    return malformedRecordError(this.index, what);
   }
 }
 
 function textAt(bytes: Buffer, start: number, length: number): string {
-  const short = length <= shortAsciiCharactersMax ? shortAscii(bytes, start, length) : undefined;
+  const short = length <= shortAsciiCharactersMax ? decodeShortAscii(bytes, start, length) : undefined;
   return short ?? bytes.toString("utf8", start, start + length);
 }
 
-export function malformedRecord(index: number, what: string): ProtocolError {
+export function malformedRecordError(index: number, what: string): ProtocolError {
   return new ProtocolError(`records[${index}]`, `${what} does not match the size of the record or its batch`);
 }
 
 /** Decompresses the records of a batch, into memory from `allocate` if the codec supports it. Throws ProtocolError. */
-export function inflateRecords(
+export function decompressRecords(
   b: Buffer,
   at: number,
   end: number,
@@ -158,10 +171,10 @@ export function forEachRecord(
   options: ReadRecordsOptions,
   visit: (record: RecordView) => void,
 ): void {
-  const end = endOfBatch(b, at);
+  const end = findBatchEndPosition(b, at);
   if (recordBatch.recordCount(b, at) === 0) return;
   const isPlain = recordBatch.compression(b, at) === compression.NONE;
-  const bytes = isPlain ? b : inflateRecords(b, at, end, options.decompressedBytesMax);
+  const bytes = isPlain ? b : decompressRecords(b, at, end, options.decompressedBytesMax);
   const cursor = { at: isPlain ? at + recordBatchHeaderBytes : 0, index: 0 };
   visitRecords(b, at, bytes, isPlain ? end : bytes.length, cursor, Number.POSITIVE_INFINITY, visit);
 }
@@ -197,7 +210,7 @@ export function visitRecords(
   const logAppendTime = recordBatch.maxTimestamp(batch, batchAt);
   // If the base timestamp is not a small number, all timestamps are added with bigints.
   const plainBase =
-    typeof baseTimestamp === "number" && Math.abs(baseTimestamp) < safeSumLimit ? baseTimestamp : Number.NaN;
+    typeof baseTimestamp === "number" && Math.abs(baseTimestamp) < exactSumBaseLimit ? baseTimestamp : Number.NaN;
   const view = new RecordView();
   view.bytes = bytes;
   let at = position.at;
@@ -207,27 +220,27 @@ export function visitRecords(
     at++;
     if (!(byte < 0x80)) {
       length = readVarint(bytes, at - 1, end);
-      at = cursor.position;
+      at = varintCursor.position;
     }
-    if (length < 0 || length > end - at) throw malformedRecord(index, "its length");
+    if (length < 0 || length > end - at) throw malformedRecordError(index, "its length");
     const recordEnd = at + length;
     const deltaAt = ++at;
     byte = bytes[at++] as number;
     let delta = (byte >>> 1) ^ -(byte & 1);
     if (!(byte < 0x80)) {
       delta = readVarlong(bytes, deltaAt, recordEnd);
-      at = cursor.position;
+      at = varintCursor.position;
     }
     const sum = plainBase + delta;
     if (isLogAppendTime) view.timestamp = logAppendTime;
-    else if (sum < safeSumLimit && sum > -safeSumLimit) view.timestamp = sum;
-    else view.timestamp = wrappingSum(baseTimestamp, readWideVarlong(bytes, deltaAt));
+    else if (sum < exactSumBaseLimit && sum > -exactSumBaseLimit) view.timestamp = sum;
+    else view.timestamp = wrappingInt64Sum(baseTimestamp, readWideVarlong(bytes, deltaAt));
     view.offsetDeltaStart = at;
     byte = bytes[at++] as number;
     let offsetDelta = (byte >>> 1) ^ -(byte & 1);
     if (!(byte < 0x80)) {
       offsetDelta = readVarint(bytes, at - 1, recordEnd);
-      at = cursor.position;
+      at = varintCursor.position;
     }
     view.index = index;
     view.start = deltaAt - 1;
@@ -236,7 +249,7 @@ export function visitRecords(
     let keyLength = (byte >>> 1) ^ -(byte & 1);
     if (!(byte < 0x80)) {
       keyLength = readVarint(bytes, at - 1, recordEnd);
-      at = cursor.position;
+      at = varintCursor.position;
     }
     view.keyStart = at;
     if (keyLength < 0) view.keyLength = -1;
@@ -244,12 +257,12 @@ export function visitRecords(
       view.keyLength = keyLength;
       at += keyLength;
     }
-    if (at > recordEnd) throw malformedRecord(index, "its key");
+    if (at > recordEnd) throw malformedRecordError(index, "its key");
     byte = bytes[at++] as number;
     let valueLength = (byte >>> 1) ^ -(byte & 1);
     if (!(byte < 0x80)) {
       valueLength = readVarint(bytes, at - 1, recordEnd);
-      at = cursor.position;
+      at = varintCursor.position;
     }
     view.valueStart = at;
     if (valueLength < 0) view.valueLength = -1;
@@ -257,17 +270,17 @@ export function visitRecords(
       view.valueLength = valueLength;
       at += valueLength;
     }
-    if (at > recordEnd) throw malformedRecord(index, "its value");
+    if (at > recordEnd) throw malformedRecordError(index, "its value");
     byte = bytes[at++] as number;
     let headerCount = (byte >>> 1) ^ -(byte & 1);
     if (!(byte < 0x80)) {
       headerCount = readVarint(bytes, at - 1, recordEnd);
-      at = cursor.position;
+      at = varintCursor.position;
     }
     if (at > recordEnd || headerCount < 0 || headerCount * headerBytesMin > recordEnd - at) {
-      throw malformedRecord(index, "its header count");
+      throw malformedRecordError(index, "its header count");
     }
-    if (headerCount === 0 && at !== recordEnd) throw malformedRecord(index, "its length");
+    if (headerCount === 0 && at !== recordEnd) throw malformedRecordError(index, "its length");
     view.headerCount = headerCount;
     view.headersStart = at;
     view.end = recordEnd;

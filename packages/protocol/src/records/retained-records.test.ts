@@ -8,7 +8,7 @@ import fc from "fast-check";
 import { buildRecordBatch } from "./build-record-batch.ts";
 import { type Compression, compression, recordBatch } from "./record-batch.ts";
 import { forEachRecord, readRecords } from "./record-view.ts";
-import { emptyBatchOf, RetainedRecords } from "./retained-records.ts";
+import { batchWithoutRecords, RetainedRecordsBuilder } from "./retained-records.ts";
 
 const options = { decompressedBytesMax: 1 << 20 };
 const bytes = fc.option(fc.uint8Array({ maxLength: 200, size: "max" }).map((array) => Buffer.from(array)));
@@ -23,7 +23,7 @@ const record = fc.record({
 });
 
 test("records retained by compaction are read back unchanged", () => {
-  const retained = new RetainedRecords();
+  const retained = new RetainedRecordsBuilder();
   fc.assert(
     fc.property(
       fc.array(fc.tuple(record, fc.boolean()), { minLength: 1, maxLength: 20, size: "max" }),
@@ -80,7 +80,7 @@ test("a batch emptied by compaction keeps its offsets, producer and maximum time
     compression: compression.GZIP,
     records: [1, 2, 3].map((timestamp) => ({ timestamp, key: null, value: null })),
   });
-  const empty = emptyBatchOf(whole, 0);
+  const empty = batchWithoutRecords(whole, 0);
   assert(recordBatch.isCrcValid(empty, 0));
   assert.deepStrictEqual(readRecords(empty, 0, options), []);
   assert.deepStrictEqual(

@@ -8,16 +8,22 @@
 import assert from "node:assert";
 import type { Int64 } from "../int64.ts";
 import { compress } from "./compression.ts";
-import { attributesOf, compression, recordBatch, recordBatchHeaderBytes, timestampType } from "./record-batch.ts";
+import {
+  compression,
+  encodeBatchAttributes,
+  recordBatch,
+  recordBatchHeaderBytes,
+  timestampType,
+} from "./record-batch.ts";
 import type { RecordView } from "./record-view.ts";
-import { varintBytes, varlongBytes, wrappingDifference, writeVarint, writeVarlong } from "./varint.ts";
+import { sizeOfVarint, sizeOfVarlong, wrappingInt64Difference, writeVarint, writeVarlong } from "./varint.ts";
 
 const none = -1;
 
 /** Larger batches get memory of their own. */
 const reusedBytesMax = 1024 * 1024;
 
-export class RetainedRecords {
+export class RetainedRecordsBuilder {
   #bytes: Buffer = Buffer.alloc(0);
   /**
    * The last rewritten batch, or a larger buffer. It is reused, because new memory for each batch would cause garbage
@@ -103,7 +109,7 @@ export class RetainedRecords {
     recordBatch.setAttributes(
       whole,
       0,
-      attributesOf({ ...kindOf(b, at), compression: codec, hasDeleteHorizon: deleteHorizonMs !== undefined }),
+      encodeBatchAttributes({ ...kindOf(b, at), compression: codec, hasDeleteHorizon: deleteHorizonMs !== undefined }),
     );
     recordBatch.setBaseTimestamp(whole, 0, this.#baseTimestamp(deleteHorizonMs));
     if (recordBatch.timestampType(b, at) === timestampType.CREATE_TIME) {
@@ -133,14 +139,14 @@ export class RetainedRecords {
     let total = 0;
     for (let index = 0; index < this.count; index++) {
       const size = this.#bodyBytes(index, baseTimestamp);
-      total += varintBytes(size) + size;
+      total += sizeOfVarint(size) + size;
     }
     return total;
   }
 
   #bodyBytes(index: number, baseTimestamp: Int64): number {
-    const delta = wrappingDifference(this.#timestamps[index] as Int64, baseTimestamp);
-    return 1 + varlongBytes(delta) + (this.#ends[index] as number) - (this.#starts[index] as number);
+    const delta = wrappingInt64Difference(this.#timestamps[index] as Int64, baseTimestamp);
+    return 1 + sizeOfVarlong(delta) + (this.#ends[index] as number) - (this.#starts[index] as number);
   }
 
   #write(target: Buffer, start: number, baseTimestamp: Int64): void {
@@ -148,7 +154,7 @@ export class RetainedRecords {
     for (let index = 0; index < this.count; index++) {
       at = writeVarint(target, at, this.#bodyBytes(index, baseTimestamp));
       target[at++] = 0;
-      at = writeVarlong(target, at, wrappingDifference(this.#timestamps[index] as Int64, baseTimestamp));
+      at = writeVarlong(target, at, wrappingInt64Difference(this.#timestamps[index] as Int64, baseTimestamp));
       at += this.#bytes.copy(target, at, this.#starts[index], this.#ends[index]);
     }
     assert(at === target.length, "the rebuilt batch does not have the computed size");
@@ -159,10 +165,14 @@ export class RetainedRecords {
  * Returns the header of the batch at `at` without records: kept because of its producer's sequence, or of its last
  * offset.
  */
-export function emptyBatchOf(b: Buffer, at: number): Buffer {
+export function batchWithoutRecords(b: Buffer, at: number): Buffer {
   const empty = Buffer.from(b.subarray(at, at + recordBatchHeaderBytes));
   recordBatch.setSizeInBytes(empty, 0, recordBatchHeaderBytes);
-  const attributes = attributesOf({ ...kindOf(b, at), compression: compression.NONE, hasDeleteHorizon: false });
+  const attributes = encodeBatchAttributes({
+    ...kindOf(b, at),
+    compression: compression.NONE,
+    hasDeleteHorizon: false,
+  });
   recordBatch.setAttributes(empty, 0, attributes);
   recordBatch.setBaseTimestamp(empty, 0, none);
   recordBatch.setRecordCount(empty, 0, 0);

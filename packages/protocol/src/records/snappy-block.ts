@@ -4,8 +4,8 @@
  * Invariant: never reads outside the block or writes outside the output, whatever the block contains. As in
  * lz4-block.ts, up to 15 bytes after a copy may be overwritten.
  */
-import { malformedCompressedData } from "./inflate-error.ts";
-import { type BlockCursor, copyLiterals, copyMatch, type InflateInput } from "./lz4-block.ts";
+import { malformedCompressedDataError } from "./decompression-errors.ts";
+import { type CompressedBlockInput, copyLiterals, copyMatch, type DecompressionCursor } from "./lz4-block.ts";
 
 const literalTag = 0;
 const shortCopyTag = 1;
@@ -18,10 +18,10 @@ const byteWeights = [1, 0x100, 0x1_0000, 0x100_0000];
  * true at the end. The output may exceed `pauseAt` by one element. snappy-framing.ts has already read and checked the
  * length; `cursor.limit` is the resulting end.
  */
-export function inflateSnappyBlock(
-  input: InflateInput,
-  cursor: BlockCursor,
-  output: InflateInput,
+export function decompressSnappyBlock(
+  input: CompressedBlockInput,
+  cursor: DecompressionCursor,
+  output: CompressedBlockInput,
   pauseAt: number,
 ): boolean {
   const block = input.bytes;
@@ -36,13 +36,13 @@ export function inflateSnappyBlock(
     const tag = block[at++] as number;
     const kind = tag & 3;
     const extraBytes = kind === literalTag ? Math.max(0, (tag >>> 2) - 59) : (copyExtraBytes[kind] as number);
-    if (extraBytes > end - at) throw malformedCompressedData("snappy", "an element is truncated");
+    if (extraBytes > end - at) throw malformedCompressedDataError("snappy", "an element is truncated");
     let extra = 0;
     for (let index = 0; index < extraBytes; index++) extra += (block[at++] as number) * (byteWeights[index] as number);
     if (kind === literalTag) {
       const literals = (extraBytes === 0 ? tag >>> 2 : extra) + 1;
       if (literals > end - at || literals > limit - to)
-        throw malformedCompressedData("snappy", "literals exceed the block");
+        throw malformedCompressedDataError("snappy", "literals exceed the block");
       copyLiterals(input, at, output, to, literals);
       at += literals;
       to += literals;
@@ -52,11 +52,11 @@ export function inflateSnappyBlock(
     const copied = isShort ? ((tag >>> 2) & 7) + 4 : (tag >>> 2) + 1;
     const distance = isShort ? ((tag >>> 5) << 8) | extra : extra;
     if (distance === 0 || distance > to - base || copied > limit - to)
-      throw malformedCompressedData("snappy", "a copy is out of bounds");
+      throw malformedCompressedDataError("snappy", "a copy is out of bounds");
     copyMatch(output, to, distance, copied);
     to += copied;
   }
-  if (to !== limit) throw malformedCompressedData("snappy", "invalid block length");
+  if (to !== limit) throw malformedCompressedDataError("snappy", "invalid block length");
   cursor.at = at;
   cursor.to = to;
   return true;

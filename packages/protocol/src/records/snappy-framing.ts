@@ -6,10 +6,11 @@
  * Invariant: before any block is decompressed, the sum of the claimed sizes is checked against the limit, and each size
  * against the maximum compression ratio.
  */
-import type { BlockInflation } from "./block-inflation.ts";
-import { decompressedSizeError, malformedCompressedData } from "./inflate-error.ts";
-import { type BlockCursor, dataViewOf, type InflateInput } from "./lz4-block.ts";
-import { inflateSnappyBlock } from "./snappy-block.ts";
+
+import { decompressedSizeError, malformedCompressedDataError } from "./decompression-errors.ts";
+import type { IncrementalDecompressor } from "./incremental-decompressor.ts";
+import { type CompressedBlockInput, type DecompressionCursor, dataViewOf } from "./lz4-block.ts";
+import { decompressSnappyBlock } from "./snappy-block.ts";
 
 const header = Buffer.from("82534e4150505900" + "00000001" + "00000001", "hex");
 /** The header's first four bytes read as a block size, which no block can have. */
@@ -21,12 +22,12 @@ const inflationMax = 22;
 
 type CompressBlock = (bytes: Buffer) => Buffer;
 
-export function frameSnappy(bytes: Buffer, compressBlock: CompressBlock): Buffer {
-  return new SnappyFraming(bytes, compressBlock).step(Number.POSITIVE_INFINITY) as Buffer;
+export function compressFramedSnappy(bytes: Buffer, compressBlock: CompressBlock): Buffer {
+  return new SnappyFrameCompressor(bytes, compressBlock).step(Number.POSITIVE_INFINITY) as Buffer;
 }
 
 /** Compresses in steps. */
-export class SnappyFraming {
+export class SnappyFrameCompressor {
   readonly #bytes: Buffer;
   readonly #compressBlock: CompressBlock;
   readonly #parts: Buffer[] = [header];
@@ -52,12 +53,12 @@ export class SnappyFraming {
 }
 
 /** The constructor computes the size. It throws ProtocolError if the data is invalid or larger than `bytesMax`. */
-export class SnappyInflation implements BlockInflation {
+export class SnappyDecompressor implements IncrementalDecompressor {
   readonly memoryBytes: number;
-  readonly #input: InflateInput;
-  #output: InflateInput;
+  readonly #input: CompressedBlockInput;
+  #output: CompressedBlockInput;
   readonly #isFramed: boolean;
-  readonly #cursor: BlockCursor = { at: 0, end: 0, base: 0, to: 0, limit: 0 };
+  readonly #cursor: DecompressionCursor = { at: 0, end: 0, base: 0, to: 0, limit: 0 };
   #isInBlock = false;
 
   constructor(bytes: Buffer, bytesMax: number) {
@@ -71,7 +72,7 @@ export class SnappyInflation implements BlockInflation {
       total += length;
       if (total > bytesMax) throw decompressedSizeError("snappy", bytesMax);
       if (length > (end - at) * inflationMax)
-        throw malformedCompressedData("snappy", "a block is too short for its decompressed size");
+        throw malformedCompressedDataError("snappy", "a block is too short for its decompressed size");
       this.#cursor.at = end;
     }
     this.memoryBytes = total;
@@ -89,7 +90,7 @@ export class SnappyInflation implements BlockInflation {
         if (!this.#nextBlock()) return this.#output.bytes;
         this.#isInBlock = true;
       }
-      if (!inflateSnappyBlock(this.#input, this.#cursor, this.#output, pauseAt)) return undefined;
+      if (!decompressSnappyBlock(this.#input, this.#cursor, this.#output, pauseAt)) return undefined;
       this.#isInBlock = false;
       if (this.#cursor.to >= pauseAt) return undefined;
     }
@@ -118,7 +119,7 @@ export class SnappyInflation implements BlockInflation {
 
 /** Returns whether the sum of the blocks' claimed sizes exceeds `limit`. Throws ProtocolError. */
 export function snappyContentExceeds(bytes: Buffer, limit: number): boolean {
-  const cursor: BlockCursor = { at: 0, end: bytes.length, base: 0, to: 0, limit: 0 };
+  const cursor: DecompressionCursor = { at: 0, end: bytes.length, base: 0, to: 0, limit: 0 };
   if (!isFramed(bytes)) return uncompressedLength(bytes, cursor) > limit;
   let total = 0;
   for (let at = framedBlockAt(bytes, 0); at >= 0; at = framedBlockAt(bytes, cursor.end)) {
@@ -144,26 +145,27 @@ function framedBlockAt(bytes: Buffer, from: number): number {
       continue;
     }
     at += 4;
-    if (size < 0 || size > bytes.length - at) throw malformedCompressedData("snappy", `invalid block size ${size}`);
+    if (size < 0 || size > bytes.length - at)
+      throw malformedCompressedDataError("snappy", `invalid block size ${size}`);
     return at;
   }
   return -1;
 }
 
 function afterHeader(bytes: Buffer, at: number): number {
-  if (bytes.length - at < header.length) throw malformedCompressedData("snappy", "a header is truncated");
+  if (bytes.length - at < header.length) throw malformedCompressedDataError("snappy", "a header is truncated");
   if (bytes.compare(header, 0, magicBytes, at, at + magicBytes) !== 0)
-    throw malformedCompressedData("snappy", "invalid magic in the header");
+    throw malformedCompressedDataError("snappy", "invalid magic in the header");
   return at + header.length;
 }
 
 /** Reads the size of a block's content, an unsigned variable-length integer of 32 bits, and moves `cursor` after it. */
-function uncompressedLength(bytes: Buffer, cursor: BlockCursor): number {
+function uncompressedLength(bytes: Buffer, cursor: DecompressionCursor): number {
   let length = 0;
   for (let index = 0; index < 5 && cursor.at < cursor.end; index++) {
     const byte = bytes[cursor.at++] as number;
     length += (byte & 0x7f) * 2 ** (index * 7);
     if (byte < 0x80) return length;
   }
-  throw malformedCompressedData("snappy", "a block has no length");
+  throw malformedCompressedDataError("snappy", "a block has no length");
 }

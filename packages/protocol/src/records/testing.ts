@@ -3,7 +3,7 @@ import fc from "fast-check";
 import type { RecordToWrite } from "./build-record-batch.ts";
 import { type Compression, compression } from "./record-batch.ts";
 
-export const codecs: readonly (readonly [string, Compression])[] = Object.entries(compression);
+export const testCompressionCodecs: readonly (readonly [string, Compression])[] = Object.entries(compression);
 
 const someBytes = fc.uint8Array({ maxLength: 300, size: "max" }).map((bytes) => Buffer.from(bytes));
 const maybeBytes = fc.option(someBytes, { nil: null });

@@ -4,15 +4,15 @@ import { test } from "node:test";
 import fc from "fast-check";
 import { ProtocolError } from "../protocol-error.ts";
 import {
-  cursor,
+  exactSumBaseLimit,
   readVarint,
   readVarlong,
   readWideVarlong,
-  safeSumLimit,
-  varintBytes,
-  varlongBytes,
-  wrappingDifference,
-  wrappingSum,
+  sizeOfVarint,
+  sizeOfVarlong,
+  varintCursor,
+  wrappingInt64Difference,
+  wrappingInt64Sum,
   writeVarint,
   writeVarlong,
 } from "./varint.ts";
@@ -24,22 +24,22 @@ test("varints round-trip and have the computed size", () => {
   const property = fc.property(int32, (value) => {
     const b = Buffer.alloc(8);
     const end = writeVarint(b, 1, value);
-    assert.strictEqual(end - 1, varintBytes(value));
+    assert.strictEqual(end - 1, sizeOfVarint(value));
     assert.strictEqual(readVarint(b, 1, end), value);
-    assert.strictEqual(cursor.position, end);
+    assert.strictEqual(varintCursor.position, end);
     assert.throws(() => readVarint(b, 1, end - 1), ProtocolError);
   });
   fc.assert(property);
 });
 
 test("varlongs round-trip, have the computed size, and are numbers where those are exact", () => {
-  const small = fc.maxSafeInteger().filter((value) => Math.abs(value) < safeSumLimit);
+  const small = fc.maxSafeInteger().filter((value) => Math.abs(value) < exactSumBaseLimit);
   const property = fc.property(fc.oneof(int64, small), (value) => {
     const b = Buffer.alloc(12);
     const end = writeVarlong(b, 1, value);
-    assert.strictEqual(end - 1, varlongBytes(value));
+    assert.strictEqual(end - 1, sizeOfVarlong(value));
     const read = readVarlong(b, 1, end);
-    assert.strictEqual(cursor.position, end);
+    assert.strictEqual(varintCursor.position, end);
     assert.strictEqual(readWideVarlong(b, 1), BigInt(value));
     if (end - 1 <= 7) assert.strictEqual(BigInt(read), BigInt(value));
     else assert(Number.isNaN(read));
@@ -56,11 +56,11 @@ test("varints with too many bytes are rejected", () => {
 
 test("int64 sums and differences overflow as in Java", () => {
   const property = fc.property(int64, int64, (base, value) => {
-    const difference = BigInt(wrappingDifference(value, base));
+    const difference = BigInt(wrappingInt64Difference(value, base));
     assert.strictEqual(difference, BigInt.asIntN(64, value - base));
-    assert.strictEqual(BigInt(wrappingSum(base, difference)), value);
+    assert.strictEqual(BigInt(wrappingInt64Sum(base, difference)), value);
   });
   fc.assert(property);
-  assert.strictEqual(wrappingSum(2n ** 63n - 1n, 1n), -(2n ** 63n));
-  assert.strictEqual(wrappingSum(5, -3n), 2);
+  assert.strictEqual(wrappingInt64Sum(2n ** 63n - 1n, 1n), -(2n ** 63n));
+  assert.strictEqual(wrappingInt64Sum(5, -3n), 2);
 });

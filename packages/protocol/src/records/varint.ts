@@ -9,10 +9,10 @@ import { type Int64, int64FromHalves } from "../int64.ts";
 import { ProtocolError } from "../protocol-error.ts";
 
 /** The position after the last integer that was read. */
-export const cursor = { position: 0 };
+export const varintCursor = { position: 0 };
 
 /** The sum of a delta and a base below this limit is exact with numbers. */
-export const safeSumLimit = 2 ** 52;
+export const exactSumBaseLimit = 2 ** 52;
 
 const varintBytesMax = 5;
 const varlongBytesMax = 10;
@@ -31,7 +31,7 @@ export function readVarint(b: Buffer, start: number, end: number): number {
     const byte = b[at] as number;
     value |= (byte & 0x7f) << shift;
     if (byte < 0x80) {
-      cursor.position = at + 1;
+      varintCursor.position = at + 1;
       return (value >>> 1) ^ -(value & 1);
     }
   }
@@ -48,7 +48,7 @@ export function readVarlong(b: Buffer, start: number, end: number): number {
     value += (byte & 0x7f) * unit;
     unit *= 128;
     if (byte < 0x80) {
-      cursor.position = at + 1;
+      varintCursor.position = at + 1;
       if (at - start >= numberBytesMax) return Number.NaN;
       return value % 2 === 0 ? value / 2 : -(value + 1) / 2;
     }
@@ -69,27 +69,27 @@ export function readWideVarlong(b: Buffer, start: number): bigint {
 }
 
 /** Returns base + delta with 64 bits. As in Java, it wraps around on overflow. */
-export function wrappingSum(base: Int64, delta: bigint): Int64 {
+export function wrappingInt64Sum(base: Int64, delta: bigint): Int64 {
   const sum = BigInt.asIntN(64, BigInt(base) + delta);
   return int64FromHalves(Number(sum >> 32n), Number(sum & 0xffff_ffffn));
 }
 
 /** Returns value - base with 64 bits, in a form that `writeVarlong` accepts. */
-export function wrappingDifference(value: Int64, base: Int64): Int64 {
+export function wrappingInt64Difference(value: Int64, base: Int64): Int64 {
   if (typeof value === "number" && typeof base === "number") {
     const difference = value - base;
-    if (difference > -safeSumLimit && difference < safeSumLimit) return difference;
+    if (difference > -exactSumBaseLimit && difference < exactSumBaseLimit) return difference;
   }
   return BigInt.asIntN(64, BigInt(value) - BigInt(base));
 }
 
-export function varintBytes(value: number): number {
+export function sizeOfVarint(value: number): number {
   const zigzag = (value << 1) ^ (value >> 31);
   return zigzag >>> 0 < 0x80 ? 1 : Math.floor((31 - Math.clz32(zigzag)) / 7) + 1;
 }
 
 /** Returns the encoded size. `value` must be a number with an absolute value below 2^52, or any 64-bit bigint. */
-export function varlongBytes(value: Int64): number {
+export function sizeOfVarlong(value: Int64): number {
   if (typeof value === "bigint") {
     let bytes = 1;
     for (let rest = zigzagWide(value) >> 7n; rest > 0n; rest >>= 7n) bytes++;

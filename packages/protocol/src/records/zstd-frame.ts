@@ -41,7 +41,7 @@ export function zstdContentBytesMax(bytes: Buffer): number | undefined {
   let total = 0;
   let headers = 0;
   for (let at = 0; at < bytes.length && total < Number.POSITIVE_INFINITY; ) {
-    const frame = frameAt(bytes, at, headersMax - headers);
+    const frame = readZstdFrame(bytes, at, headersMax - headers);
     if (frame === undefined) return undefined;
     total += Math.min(frame.claimedBytes ?? Number.POSITIVE_INFINITY, frame.blockBytesMax);
     headers += frame.headers;
@@ -55,7 +55,7 @@ function tooMany(end: number): Frame {
 }
 
 /** Reads at most `headersLeft` headers. Returns undefined if the frame is incomplete or invalid. */
-export function frameAt(bytes: Buffer, at: number, headersLeft: number): Frame | undefined {
+export function readZstdFrame(bytes: Buffer, at: number, headersLeft: number): Frame | undefined {
   if (headersLeft <= 0) return tooMany(at);
   if (bytes.length - at < magicBytes + 2) return undefined;
   const word = bytes.readUInt32LE(at);

@@ -6,8 +6,8 @@
  * smaller, which changes nothing.
  */
 import { decompress } from "fzstd";
-import { decompressedSizeError, malformedCompressedData } from "./inflate-error.ts";
-import { frameAt } from "./zstd-frame.ts";
+import { decompressedSizeError, malformedCompressedDataError } from "./decompression-errors.ts";
+import { readZstdFrame } from "./zstd-frame.ts";
 
 const windowAt = 5;
 /** A window of 2^(10 + n) bytes is written as n in the upper five bits. */
@@ -18,16 +18,16 @@ export function zstdDecompress(bytes: Buffer, bytesMax: number, _expectedBytes?:
   const contents: Buffer[] = [];
   let left = bytesMax;
   for (let at = 0; at < bytes.length; ) {
-    const frame = frameAt(bytes, at, Number.POSITIVE_INFINITY);
+    const frame = readZstdFrame(bytes, at, Number.POSITIVE_INFINITY);
     if (frame === undefined || frame.end > bytes.length)
-      throw malformedCompressedData("zstd", "the stream is truncated");
+      throw malformedCompressedDataError("zstd", "the stream is truncated");
     const { claimedBytes = 0, blockBytesMax, end } = frame;
-    if (claimedBytes > blockBytesMax) throw malformedCompressedData("zstd", "invalid frame size");
+    if (claimedBytes > blockBytesMax) throw malformedCompressedDataError("zstd", "invalid frame size");
     if (claimedBytes > left) throw decompressedSizeError("zstd", bytesMax);
     if (blockBytesMax > 0) {
       const content = contentOf(withSmallWindow(bytes.subarray(at, end), blockBytesMax));
       if (frame.claimedBytes !== undefined && content.length !== claimedBytes)
-        throw malformedCompressedData("zstd", "invalid frame size");
+        throw malformedCompressedDataError("zstd", "invalid frame size");
       left -= content.length;
       if (left < 0) throw decompressedSizeError("zstd", bytesMax);
       contents.push(content);
@@ -42,7 +42,7 @@ function contentOf(frame: Uint8Array): Buffer {
     const { buffer, byteOffset, length } = decompress(frame);
     return Buffer.from(buffer as ArrayBuffer, byteOffset, length);
   } catch (error) {
-    throw malformedCompressedData("zstd", String(error));
+    throw malformedCompressedDataError("zstd", String(error));
   }
 }
 

@@ -13,22 +13,30 @@ interface Entry<V> {
   readonly value: V;
 }
 
-export interface ControlHistory {
+export interface ControlRecordHistory {
   /** From the configuration; used until the log contains a voter set. */
   readonly staticVoters: VoterSet;
   readonly voters: readonly Entry<VoterSet>[];
   readonly kraftVersions: readonly Entry<number>[];
 }
 
-export function emptyControlHistory(staticVoters: VoterSet): ControlHistory {
+export function emptyControlRecordHistory(staticVoters: VoterSet): ControlRecordHistory {
   return { staticVoters, voters: [], kraftVersions: [] };
 }
 
-export function withVoters(history: ControlHistory, offset: number, voters: VoterSet): ControlHistory {
+export function historyWithVoters(
+  history: ControlRecordHistory,
+  offset: number,
+  voters: VoterSet,
+): ControlRecordHistory {
   return { ...history, voters: added(history.voters, offset, voters) };
 }
 
-export function withKraftVersion(history: ControlHistory, offset: number, kraftVersion: number): ControlHistory {
+export function historyWithKraftVersion(
+  history: ControlRecordHistory,
+  offset: number,
+  kraftVersion: number,
+): ControlRecordHistory {
   return { ...history, kraftVersions: added(history.kraftVersions, offset, kraftVersion) };
 }
 
@@ -38,16 +46,16 @@ function added<V>(entries: readonly Entry<V>[], offset: number, value: V): reado
   return [...entries, { offset, value }];
 }
 
-export function lastVoters(history: ControlHistory): VoterSet {
+export function latestVoterSet(history: ControlRecordHistory): VoterSet {
   return history.voters.at(-1)?.value ?? history.staticVoters;
 }
 
 /** Returns undefined if the voters come from the configuration. */
-export function lastVotersOffset(history: ControlHistory): number | undefined {
+export function latestVoterSetOffset(history: ControlRecordHistory): number | undefined {
   return history.voters.at(-1)?.offset;
 }
 
-export function lastKraftVersion(history: ControlHistory): number {
+export function latestKraftVersion(history: ControlRecordHistory): number {
   return history.kraftVersions.at(-1)?.value ?? 0;
 }
 
@@ -56,7 +64,7 @@ export function lastKraftVersion(history: ControlHistory): number {
  * set.
  */
 export function controlStateAt(
-  history: ControlHistory,
+  history: ControlRecordHistory,
   endOffset: number,
 ): { kraftVersion: number; voters: VoterSet | undefined } {
   return {
@@ -70,7 +78,7 @@ function lastBefore<V>(entries: readonly Entry<V>[], endOffset: number): Entry<V
 }
 
 /** Drops the entries that only snapshots older than the one at `endOffset` need. */
-export function withoutEntriesBefore(history: ControlHistory, endOffset: number): ControlHistory {
+export function trimHistoryBefore(history: ControlRecordHistory, endOffset: number): ControlRecordHistory {
   return {
     ...history,
     voters: trimmed(history.voters, endOffset),
@@ -84,7 +92,7 @@ function trimmed<V>(entries: readonly Entry<V>[], endOffset: number): readonly E
 }
 
 /** Drops the entries from `offset` on, because the log was truncated there. */
-export function withoutEntriesFrom(history: ControlHistory, offset: number): ControlHistory {
+export function truncateHistoryFrom(history: ControlRecordHistory, offset: number): ControlRecordHistory {
   return {
     ...history,
     voters: history.voters.filter((entry) => entry.offset < offset),

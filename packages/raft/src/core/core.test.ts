@@ -9,14 +9,14 @@ import { test } from "node:test";
 import fc from "fast-check";
 import { describeQuorum } from "./describe.ts";
 import type { ElectionState } from "./election-state.ts";
-import type { Effect, Input, RaftState, StepContext } from "./state.ts";
-import { initialRaftState, step } from "./step.ts";
+import type { RaftEffect, RaftInput, RaftState, RaftStepContext } from "./state.ts";
+import { applyRaftInput, initialRaftState } from "./step.ts";
 import { localVoter, staticVoter, type Voter, type VoterSet } from "./voter-set.ts";
 
 const timings = { electionTimeoutMs: 1000, electionBackoffMaxMs: 1000, fetchTimeoutMs: 2000 };
 const initial = (local: Voter, staticVoters: VoterSet): RaftState =>
   initialRaftState({ local, listenerName: "", staticVoters, timings, hasBootstrapServers: false });
-const at = (nowMs: number): StepContext => ({ nowMs, monotonicMs: nowMs, chance: 0 });
+const at = (nowMs: number): RaftStepContext => ({ nowMs, monotonicMs: nowMs, chance: 0 });
 
 const directory = join(import.meta.dirname, "testdata");
 
@@ -68,8 +68,8 @@ class Transcript {
     return [];
   }
 
-  #step(input: Input): string[] {
-    const { state, effects } = step(this.#state, input, at(1_000));
+  #step(input: RaftInput): string[] {
+    const { state, effects } = applyRaftInput(this.#state, input, at(1_000));
     this.#state = state;
     return effects.map(({ type, ...rest }) => `${type} ${JSON.stringify(rest)}`);
   }
@@ -125,16 +125,16 @@ class Replica {
     this.start();
   }
 
-  #take(input: Input): void {
+  #take(input: RaftInput): void {
     const before = this.#state;
-    const { state, effects } = step(before, input, at(0));
+    const { state, effects } = applyRaftInput(before, input, at(0));
     if (input.type !== "start") assert(state.epoch >= before.epoch, "the epoch must not decrease");
     this.#state = state;
     for (const effect of effects) this.#execute(effect);
     assert(state.role.name !== "leader" || state.endOffset === this.#log.length, "every offset was handed out once");
   }
 
-  #execute(effect: Effect): void {
+  #execute(effect: RaftEffect): void {
     switch (effect.type) {
       case "persistElection":
         assert(effect.election.epoch > (this.#election?.epoch ?? 0), "each leadership has an epoch of its own");
@@ -223,17 +223,20 @@ test("Raft keeps its epochs, high watermark and committed records through append
 
 test("the Raft state machine throws on an invalid input, such as a second start", () => {
   const state = initial(localVoter(1, "AAAAAAAAAAAAAAAAAAAAQQ", []), []);
-  const leader = step(
+  const leader = applyRaftInput(
     initial(localVoter(1, "AAAAAAAAAAAAAAAAAAAAQQ", []), [staticVoter(1, { name: "C", host: "h", port: 1 })]),
     { type: "start", election: undefined, endOffset: 0, lastEpoch: 0 },
     at(0),
   ).state;
   assert.throws(
-    () => step(leader, { type: "start", election: undefined, endOffset: 0, lastEpoch: 0 }, at(0)),
+    () => applyRaftInput(leader, { type: "start", election: undefined, endOffset: 0, lastEpoch: 0 }, at(0)),
     /already started/,
   );
-  assert.throws(() => step(leader, { type: "synced", endOffset: 2 }, at(0)), /appended/);
-  assert.throws(() => step(state, { type: "append", epoch: 0, recordCount: 0 }, at(0)), /at least one record/);
-  const synced = step(leader, { type: "synced", endOffset: 1 }, at(0)).state;
-  assert.throws(() => step(synced, { type: "synced", endOffset: 0 }, at(0)), /must not decrease/);
+  assert.throws(() => applyRaftInput(leader, { type: "synced", endOffset: 2 }, at(0)), /appended/);
+  assert.throws(
+    () => applyRaftInput(state, { type: "append", epoch: 0, recordCount: 0 }, at(0)),
+    /at least one record/,
+  );
+  const synced = applyRaftInput(leader, { type: "synced", endOffset: 1 }, at(0)).state;
+  assert.throws(() => applyRaftInput(synced, { type: "synced", endOffset: 0 }, at(0)), /must not decrease/);
 });

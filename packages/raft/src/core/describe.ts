@@ -1,30 +1,30 @@
 /** The state of the quorum for DescribeQuorum. */
 import type { QuorumDescription, ReplicaStatus } from "../raft-client.ts";
-import { lastVoters } from "./control-history.ts";
-import { endOffsetOf, observersOf, progressOf } from "./leading.ts";
+import { latestVoterSet } from "./control-history.ts";
+import { activeObservers, replicaProgressOf, voterEndOffset } from "./leading.ts";
 import type { RaftState } from "./state.ts";
 
 /** Returns undefined if this replica is not the leader. The leader's own row is always up to date, as in Kafka. */
 export function describeQuorum(state: RaftState, nowMs: number): QuorumDescription | undefined {
   const { role } = state;
   if (role.name !== "leader") return undefined;
-  const voters = lastVoters(state.history);
+  const voters = latestVoterSet(state.history);
   return {
     leaderId: state.local.key.id,
     leaderEpoch: state.epoch,
     highWatermark: state.highWatermark ?? -1,
     voters: voters.map((voter): ReplicaStatus => {
       const isLeader = voter.key.id === state.local.key.id;
-      const progress = progressOf(role, voter.key);
+      const progress = replicaProgressOf(role, voter.key);
       return {
         replicaId: voter.key.id,
         directoryId: voter.key.directoryId,
-        logEndOffset: endOffsetOf(state, role, voter),
+        logEndOffset: voterEndOffset(state, role, voter),
         lastFetchTimestampMs: isLeader ? nowMs : (progress?.lastFetchMs ?? -1),
         lastCaughtUpTimestampMs: isLeader ? nowMs : (progress?.lastCaughtUpMs ?? -1),
       };
     }),
-    observers: observersOf(state, role, nowMs).map(({ key, endOffset, lastFetchMs, lastCaughtUpMs }) => ({
+    observers: activeObservers(state, role, nowMs).map(({ key, endOffset, lastFetchMs, lastCaughtUpMs }) => ({
       replicaId: key.id,
       directoryId: key.directoryId,
       logEndOffset: endOffset,

@@ -1,47 +1,47 @@
 /** Elections: granting votes and counting them. */
-import { lastVoters } from "./control-history.ts";
+import { latestVoterSet } from "./control-history.ts";
 import { becomeLeader } from "./leading.ts";
 import {
   becomeUnattached,
-  electionDeadline,
   isLocalVoter,
-  stepWithPersistedElection,
-  transitionTo,
+  randomElectionDeadlineMs,
+  transitionPersistingElection,
+  transitionToRole,
   votedKeyOf,
 } from "./roles.ts";
 import {
-  type Candidate,
-  type Effect,
-  type Input,
-  type Prospective,
+  type CandidateRole,
+  noTransition,
+  type ProspectiveRole,
+  type RaftEffect,
+  type RaftInput,
+  type RaftRole,
   type RaftState,
-  type Role,
-  type Step,
-  type StepContext,
-  unchangedStep,
-  type Votes,
+  type RaftStepContext,
+  type RaftTransition,
+  type VoteTally,
 } from "./state.ts";
 import { isSameReplica } from "./voter-set.ts";
 
 /** Starts a pre-vote. If the replica's own vote is a majority, it becomes leader at once. */
-export function becomeProspective(state: RaftState, effects: Effect[], moment: StepContext): RaftState {
+export function becomeProspective(state: RaftState, effects: RaftEffect[], moment: RaftStepContext): RaftState {
   const { role: before } = state;
   const leaderId = "leaderId" in before ? before.leaderId : -1;
-  const votes: Votes = { granting: [state.local.key.id], refusing: [] };
-  const deadlineMs = electionDeadline(state, moment);
-  const role: Role = { name: "prospective", leaderId, votedKey: votedKeyOf(state), votes, deadlineMs };
-  const next = transitionTo(state, { role, epoch: state.epoch }, effects);
+  const votes: VoteTally = { granting: [state.local.key.id], refusing: [] };
+  const deadlineMs = randomElectionDeadlineMs(state, moment);
+  const role: RaftRole = { name: "prospective", leaderId, votedKey: votedKeyOf(state), votes, deadlineMs };
+  const next = transitionToRole(state, { role, epoch: state.epoch }, effects);
   return isMajority(next, votes.granting) ? elected(next, effects, moment) : next;
 }
 
-export function becomeCandidate(state: RaftState, effects: Effect[], moment: StepContext): RaftState {
-  const votes: Votes = { granting: [state.local.key.id], refusing: [] };
-  const role: Role = { name: "candidate", votes, deadlineMs: electionDeadline(state, moment) };
-  return transitionTo(state, { role, epoch: state.epoch + 1 }, effects);
+export function becomeCandidate(state: RaftState, effects: RaftEffect[], moment: RaftStepContext): RaftState {
+  const votes: VoteTally = { granting: [state.local.key.id], refusing: [] };
+  const role: RaftRole = { name: "candidate", votes, deadlineMs: randomElectionDeadlineMs(state, moment) };
+  return transitionToRole(state, { role, epoch: state.epoch + 1 }, effects);
 }
 
 /** A majority has voted for this replica: a prospective replica becomes a candidate, a candidate becomes leader. */
-function elected(state: RaftState, effects: Effect[], moment: StepContext): RaftState {
+function elected(state: RaftState, effects: RaftEffect[], moment: RaftStepContext): RaftState {
   if (state.role.name === "candidate") return becomeLeader(state, effects, moment);
   const candidate = becomeCandidate(state, effects, moment);
   if (candidate.role.name !== "candidate" || !isMajority(candidate, candidate.role.votes.granting)) return candidate;
@@ -49,50 +49,50 @@ function elected(state: RaftState, effects: Effect[], moment: StepContext): Raft
 }
 
 function isMajority({ history }: RaftState, ids: readonly number[]): boolean {
-  const voters = lastVoters(history);
+  const voters = latestVoterSet(history);
   return ids.filter((id) => voters.some(({ key }) => key.id === id)).length > voters.length / 2;
 }
 
-export function stepVoteResponse(
+export function handleVoteResponse(
   state: RaftState,
-  { voterId, epoch, isPreVote, isGranted }: Extract<Input, { type: "voteResponded" }>,
-  moment: StepContext,
-): Step {
+  { voterId, epoch, isPreVote, isGranted }: Extract<RaftInput, { type: "voteResponded" }>,
+  moment: RaftStepContext,
+): RaftTransition {
   const { role } = state;
   const expectedRole = isPreVote ? "prospective" : "candidate";
-  if (role.name !== expectedRole || epoch !== state.epoch) return unchangedStep(state);
+  if (role.name !== expectedRole || epoch !== state.epoch) return noTransition(state);
   const { votes } = role;
-  if (votes.granting.includes(voterId) || votes.refusing.includes(voterId)) return unchangedStep(state);
-  const counted: Votes = isGranted
+  if (votes.granting.includes(voterId) || votes.refusing.includes(voterId)) return noTransition(state);
+  const counted: VoteTally = isGranted
     ? { ...votes, granting: [...votes.granting, voterId] }
     : { ...votes, refusing: [...votes.refusing, voterId] };
   const next = { ...state, role: { ...role, votes: counted } };
   if (isMajority(next, counted.granting))
-    return stepWithPersistedElection(state, (effects) => elected(next, effects, moment));
-  return unchangedStep(canStillWin(next, counted) ? next : { ...next, role: lost(next.role, state, moment) });
+    return transitionPersistingElection(state, (effects) => elected(next, effects, moment));
+  return noTransition(canStillWin(next, counted) ? next : { ...next, role: lost(next.role, state, moment) });
 }
 
-function canStillWin({ history }: RaftState, { refusing }: Votes): boolean {
-  const voters = lastVoters(history).length;
+function canStillWin({ history }: RaftState, { refusing }: VoteTally): boolean {
+  const voters = latestVoterSet(history).length;
   return voters - refusing.length > voters / 2;
 }
 
 /** The election is lost; the replica tries again after a random backoff. */
-function lost<Standing extends Prospective | Candidate>(
+function lost<Standing extends ProspectiveRole | CandidateRole>(
   role: Standing,
   { timings }: RaftState,
-  { monotonicMs, chance }: StepContext,
+  { monotonicMs, chance }: RaftStepContext,
 ): Standing {
   return { ...role, deadlineMs: Math.min(role.deadlineMs, monotonicMs + timings.electionBackoffMaxMs * chance) };
 }
 
-export function stepVoteRequest(
+export function handleVoteRequest(
   state: RaftState,
-  request: Extract<Input, { type: "voteRequested" }>,
-  moment: StepContext,
-): Step {
+  request: Extract<RaftInput, { type: "voteRequested" }>,
+  moment: RaftStepContext,
+): RaftTransition {
   const { candidate, epoch, isPreVote } = request;
-  return stepWithPersistedElection(state, (effects) => {
+  return transitionPersistingElection(state, (effects) => {
     const current = epoch > state.epoch ? becomeUnattached(state, { epoch }, effects, moment) : state;
     const isGranted = epoch === current.epoch && grants(current, request);
     const votes = isGranted && !isPreVote && votedKeyOf(current) === undefined;
@@ -103,12 +103,17 @@ export function stepVoteRequest(
 }
 
 /** A replica that has granted its vote restarts its election timeout. */
-function voted(state: RaftState, votedKey: { id: number; directoryId: string }, moment: StepContext): RaftState {
-  const role: Role = { name: "unattached", leaderId: -1, votedKey, deadlineMs: electionDeadline(state, moment) };
+function voted(state: RaftState, votedKey: { id: number; directoryId: string }, moment: RaftStepContext): RaftState {
+  const role: RaftRole = {
+    name: "unattached",
+    leaderId: -1,
+    votedKey,
+    deadlineMs: randomElectionDeadlineMs(state, moment),
+  };
   return { ...state, role };
 }
 
-function grants(state: RaftState, request: Extract<Input, { type: "voteRequested" }>): boolean {
+function grants(state: RaftState, request: Extract<RaftInput, { type: "voteRequested" }>): boolean {
   const { role } = state;
   if (request.lastEpoch < state.lastEpoch) return false;
   if (request.lastEpoch === state.lastEpoch && request.endOffset < state.endOffset) return false;
@@ -119,7 +124,7 @@ function grants(state: RaftState, request: Extract<Input, { type: "voteRequested
 }
 
 /** Returns the role if this replica can still win the election, else undefined. */
-export function activeCandidacyOf(state: RaftState): Prospective | Candidate | undefined {
+export function activeCandidacyOf(state: RaftState): ProspectiveRole | CandidateRole | undefined {
   const { role } = state;
   if (role.name !== "prospective" && role.name !== "candidate") return undefined;
   return isLocalVoter(state) && canStillWin(state, role.votes) ? role : undefined;

@@ -1,47 +1,57 @@
 /** Applies the leader's responses to a follower's state. */
 import assert from "node:assert";
-import { emptyControlHistory, withoutEntriesFrom } from "./control-history.ts";
-import { withControlRecords } from "./roles.ts";
-import { type Effect, type Input, type RaftState, type Step, type StepContext, unchangedStep } from "./state.ts";
+import { emptyControlRecordHistory, truncateHistoryFrom } from "./control-history.ts";
+import { historyWithControlRecords } from "./roles.ts";
+import {
+  noTransition,
+  type RaftEffect,
+  type RaftInput,
+  type RaftState,
+  type RaftStepContext,
+  type RaftTransition,
+} from "./state.ts";
 
-export function stepFetchResponse(
+export function handleFetchResponse(
   state: RaftState,
-  input: Extract<Input, { type: "followed" }>,
-  moment: StepContext,
-): Step {
+  input: Extract<RaftInput, { type: "followed" }>,
+  moment: RaftStepContext,
+): RaftTransition {
   const { endOffset, lastEpoch, controlRecords } = input;
   assert(endOffset >= state.endOffset, "a follower's fetch must not shorten the log");
-  const history = withControlRecords(state.history, controlRecords);
+  const history = historyWithControlRecords(state.history, controlRecords);
   return withHighWatermark(withContact({ ...state, history, endOffset, lastEpoch }, moment), input.highWatermark);
 }
 
 /** Truncated records were never committed, nor were the voter changes among them. */
-export function stepTruncated(state: RaftState, { endOffset, lastEpoch }: Extract<Input, { type: "truncated" }>): Step {
+export function handleLogTruncated(
+  state: RaftState,
+  { endOffset, lastEpoch }: Extract<RaftInput, { type: "truncated" }>,
+): RaftTransition {
   assert(endOffset >= (state.highWatermark ?? 0), "committed records must not be truncated");
-  return unchangedStep({ ...state, endOffset, lastEpoch, history: withoutEntriesFrom(state.history, endOffset) });
+  return noTransition({ ...state, endOffset, lastEpoch, history: truncateHistoryFrom(state.history, endOffset) });
 }
 
-export function stepSnapshotInstalled(
+export function handleSnapshotInstalled(
   state: RaftState,
-  { endOffset, epoch, records }: Extract<Input, { type: "snapshotInstalled" }>,
-  moment: StepContext,
-): Step {
+  { endOffset, epoch, records }: Extract<RaftInput, { type: "snapshotInstalled" }>,
+  moment: RaftStepContext,
+): RaftTransition {
   const loaded = records.map((record) => ({ offset: endOffset - 1, record }));
-  const history = withControlRecords(emptyControlHistory(state.history.staticVoters), loaded);
+  const history = historyWithControlRecords(emptyControlRecordHistory(state.history.staticVoters), loaded);
   return withHighWatermark(withContact({ ...state, history, endOffset, lastEpoch: epoch }, moment), endOffset);
 }
 
 /** The leader has responded: restarts the fetch timeout. */
-function withContact(state: RaftState, { monotonicMs }: StepContext): RaftState {
+function withContact(state: RaftState, { monotonicMs }: RaftStepContext): RaftState {
   const { role, timings } = state;
   if (role.name !== "follower") return state;
   return { ...state, role: { ...role, hasFetched: true, deadlineMs: monotonicMs + timings.fetchTimeoutMs } };
 }
 
 /** The high watermark is the leader's, but at most the end of the own log. */
-function withHighWatermark(state: RaftState, reported: number | undefined): Step {
+function withHighWatermark(state: RaftState, reported: number | undefined): RaftTransition {
   const offset = Math.min(reported ?? 0, state.endOffset);
-  if (reported === undefined || offset <= (state.highWatermark ?? -1)) return unchangedStep(state);
-  const effects: Effect[] = [{ type: "advanceHighWatermark", offset }];
+  if (reported === undefined || offset <= (state.highWatermark ?? -1)) return noTransition(state);
+  const effects: RaftEffect[] = [{ type: "advanceHighWatermark", offset }];
   return { state: { ...state, highWatermark: offset }, effects };
 }

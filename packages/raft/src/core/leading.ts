@@ -4,35 +4,35 @@
  */
 import assert from "node:assert";
 import type { ControlRecord } from "../control-records.ts";
-import { lastKraftVersion, lastVoters, lastVotersOffset } from "./control-history.ts";
-import { electionDeadline, isLocalVoter, transitionTo, withControlRecords } from "./roles.ts";
+import { latestKraftVersion, latestVoterSet, latestVoterSetOffset } from "./control-history.ts";
+import { historyWithControlRecords, isLocalVoter, randomElectionDeadlineMs, transitionToRole } from "./roles.ts";
 import {
-  type Effect,
-  type Input,
-  type Leader,
+  formatReplicaKey,
+  type LeaderRole,
+  noTransition,
+  type RaftEffect,
+  type RaftInput,
+  type RaftRole,
   type RaftState,
+  type RaftStepContext,
+  type RaftTransition,
   type ReplicaProgress,
-  type Role,
-  replicaName,
-  type Step,
-  type StepContext,
-  unchangedStep,
 } from "./state.ts";
-import { isSameReplica, majorityOffset, type ReplicaKey, type Voter, withUpdatedVoter } from "./voter-set.ts";
+import { isSameReplica, offsetReachedByMajority, type ReplicaKey, type Voter, withUpdatedVoter } from "./voter-set.ts";
 
 /** In fetch timeouts, as in Kafka. */
 const quorumTimeoutFactor = 1.5;
 /** An observer that has not fetched for this long is no longer listed. */
 const observerSessionMs = 300_000;
 
-export function becomeLeader(state: RaftState, effects: Effect[], moment: StepContext): RaftState {
+export function becomeLeader(state: RaftState, effects: RaftEffect[], moment: RaftStepContext): RaftState {
   assert(state.role.name === "candidate", "only a candidate can become leader");
   const { granting } = state.role.votes;
   const leaderId = state.local.key.id;
-  const voterIds = lastVoters(state.history).map(({ key }) => key.id);
+  const voterIds = latestVoterSet(state.history).map(({ key }) => key.id);
   assert(granting.length > voterIds.length / 2, "a leader must have the votes of a majority");
   const epochStartOffset = state.endOffset;
-  const role: Role = {
+  const role: RaftRole = {
     name: "leader",
     epochStartOffset,
     durableOffset: -1,
@@ -40,7 +40,7 @@ export function becomeLeader(state: RaftState, effects: Effect[], moment: StepCo
     fetchedVoters: [],
     quorumDeadlineMs: quorumDeadline(state, moment),
   };
-  const leader = transitionTo(state, { role, epoch: state.epoch }, effects);
+  const leader = transitionToRole(state, { role, epoch: state.epoch }, effects);
   const records: ControlRecord[] = [
     { type: "leaderChange", leaderId, voterIds, grantingVoterIds: granting },
     ...voterRecordsAtEpochStart(state),
@@ -55,11 +55,11 @@ export function becomeLeader(state: RaftState, effects: Effect[], moment: StepCo
  * (KIP-853).
  */
 function voterRecordsAtEpochStart(state: RaftState): ControlRecord[] {
-  const kraftVersion = lastKraftVersion(state.history);
+  const kraftVersion = latestKraftVersion(state.history);
   if (kraftVersion === 0) return [];
-  const voters = lastVoters(state.history);
+  const voters = latestVoterSet(state.history);
   const updated = withUpdatedVoter(voters, state.local);
-  if (updated === undefined && lastVotersOffset(state.history) !== -1) return [];
+  if (updated === undefined && latestVoterSetOffset(state.history) !== -1) return [];
   return [
     { type: "kraftVersion", kraftVersion },
     { type: "voters", voters: updated ?? voters },
@@ -70,25 +70,33 @@ function voterRecordsAtEpochStart(state: RaftState): ControlRecord[] {
 function appended(
   state: RaftState,
   records: readonly ControlRecord[],
-  effects: Effect[],
-  moment: StepContext,
+  effects: RaftEffect[],
+  moment: RaftStepContext,
 ): RaftState {
   const { endOffset: baseOffset, epoch } = state;
   effects.push({ type: "appendControlBatch", baseOffset, epoch, timestampMs: moment.nowMs, records });
   const loaded = records.map((record, index) => ({ offset: baseOffset + index, record }));
-  const history = withControlRecords(state.history, loaded);
+  const history = historyWithControlRecords(state.history, loaded);
   return { ...state, history, endOffset: baseOffset + records.length, lastEpoch: epoch };
 }
 
-export function stepAppendControl(state: RaftState, records: readonly ControlRecord[], moment: StepContext): Step {
+export function handleControlRecordAppend(
+  state: RaftState,
+  records: readonly ControlRecord[],
+  moment: RaftStepContext,
+): RaftTransition {
   const { role } = state;
   assert(role.name === "leader", "only a leader can append");
   const renewed = { ...state, role: { ...role, fetchedVoters: [], quorumDeadlineMs: quorumDeadline(state, moment) } };
-  const effects: Effect[] = [];
+  const effects: RaftEffect[] = [];
   return { state: appended(renewed, records, effects, moment), effects };
 }
 
-export function stepAppend(state: RaftState, input: Extract<Input, { type: "append" }>, { nowMs }: StepContext): Step {
+export function handleRecordAppend(
+  state: RaftState,
+  input: Extract<RaftInput, { type: "append" }>,
+  { nowMs }: RaftStepContext,
+): RaftTransition {
   assert(input.recordCount > 0, "a batch must have at least one record");
   if (state.role.name !== "leader" || input.epoch !== state.epoch) {
     const reason = `node ${state.local.key.id} is ${state.role.name} in epoch ${state.epoch}, not leader of epoch ${input.epoch}`;
@@ -101,34 +109,34 @@ export function stepAppend(state: RaftState, input: Extract<Input, { type: "appe
   };
 }
 
-export function stepSynced(state: RaftState, endOffset: number): Step {
+export function handleLogSynced(state: RaftState, endOffset: number): RaftTransition {
   const { role } = state;
   // Records of an earlier epoch may have been truncated since they were appended.
-  if (role.name !== "leader") return unchangedStep(state);
+  if (role.name !== "leader") return noTransition(state);
   assert(endOffset <= state.endOffset, "the synced offset must not exceed what was appended");
   assert(role.durableOffset <= endOffset, "the synced offset must not decrease");
   return withHighWatermark({ ...state, role: { ...role, durableOffset: endOffset } });
 }
 
 /** `offset` is undefined if the replica is fetching a snapshot: then only the time of its fetch is recorded. */
-export function stepReplicaFetched(
+export function handleReplicaFetch(
   state: RaftState,
   key: ReplicaKey,
   offset: number | undefined,
-  moment: StepContext,
-): Step {
+  moment: RaftStepContext,
+): RaftTransition {
   const { role } = state;
-  if (role.name !== "leader" || key.id < 0 || key.id === state.local.key.id) return unchangedStep(state);
+  if (role.name !== "leader" || key.id < 0 || key.id === state.local.key.id) return noTransition(state);
   const withContact = noteVoter(state, role, key, moment);
-  if (offset === undefined) return unchangedStep({ ...state, role: withContact });
+  if (offset === undefined) return noTransition({ ...state, role: withContact });
   const replicas = new Map(role.replicas);
-  replicas.set(replicaName(key), progressed(replicas.get(replicaName(key)), { key, offset, state, moment }));
+  replicas.set(formatReplicaKey(key), progressed(replicas.get(formatReplicaKey(key)), { key, offset, state, moment }));
   return withHighWatermark({ ...state, role: { ...withContact, replicas } });
 }
 
 function progressed(
   before: ReplicaProgress | undefined,
-  { key, offset, state, moment }: { key: ReplicaKey; offset: number; state: RaftState; moment: StepContext },
+  { key, offset, state, moment }: { key: ReplicaKey; offset: number; state: RaftState; moment: RaftStepContext },
 ): ReplicaProgress {
   const { nowMs } = moment;
   const isCaughtUp = offset >= state.endOffset;
@@ -146,8 +154,8 @@ function progressed(
 }
 
 /** Records the voter's fetch. Fetches from a majority extend the leader's deadline. */
-function noteVoter(state: RaftState, role: Leader, key: ReplicaKey, moment: StepContext): Leader {
-  const voters = lastVoters(state.history);
+function noteVoter(state: RaftState, role: LeaderRole, key: ReplicaKey, moment: RaftStepContext): LeaderRole {
+  const voters = latestVoterSet(state.history);
   const isCounted = role.fetchedVoters.includes(key.id) || !voters.some((voter) => isSameReplica(voter.key, key));
   const fetchedVoters = isCounted ? role.fetchedVoters : [...role.fetchedVoters, key.id];
   const others = Math.floor(voters.length / 2) + (isLocalVoter(state) ? 0 : 1);
@@ -155,51 +163,53 @@ function noteVoter(state: RaftState, role: Leader, key: ReplicaKey, moment: Step
   return { ...role, fetchedVoters: [], quorumDeadlineMs: quorumDeadline(state, moment) };
 }
 
-function quorumDeadline({ history, timings, local }: RaftState, { monotonicMs }: StepContext): number {
-  const isAlone = lastVoters(history).every(({ key }) => key.id === local.key.id);
+function quorumDeadline({ history, timings, local }: RaftState, { monotonicMs }: RaftStepContext): number {
+  const isAlone = latestVoterSet(history).every(({ key }) => key.id === local.key.id);
   return isAlone ? Number.POSITIVE_INFINITY : monotonicMs + quorumTimeoutFactor * timings.fetchTimeoutMs;
 }
 
-function withHighWatermark(state: RaftState): Step {
+function withHighWatermark(state: RaftState): RaftTransition {
   const { role } = state;
   assert(role.name === "leader", "the leader must have its own progress");
-  const reached = majorityOffset(lastVoters(state.history).map((voter) => endOffsetOf(state, role, voter)));
+  const reached = offsetReachedByMajority(
+    latestVoterSet(state.history).map((voter) => voterEndOffset(state, role, voter)),
+  );
   // Records of earlier epochs are committed only together with one of the leader's own epoch (Raft, figure 8).
-  if (reached <= role.epochStartOffset || reached <= (state.highWatermark ?? -1)) return unchangedStep(state);
+  if (reached <= role.epochStartOffset || reached <= (state.highWatermark ?? -1)) return noTransition(state);
   return { state: { ...state, highWatermark: reached }, effects: [{ type: "advanceHighWatermark", offset: reached }] };
 }
 
 /** Returns the durable end of a voter's log; -1 if it has not fetched yet. */
-export function endOffsetOf({ local }: RaftState, role: Leader, { key }: Voter): number {
+export function voterEndOffset({ local }: RaftState, role: LeaderRole, { key }: Voter): number {
   if (key.id === local.key.id) return role.durableOffset;
-  return progressOf(role, key)?.endOffset ?? -1;
+  return replicaProgressOf(role, key)?.endOffset ?? -1;
 }
 
-export function progressOf({ replicas }: Leader, key: ReplicaKey): ReplicaProgress | undefined {
+export function replicaProgressOf({ replicas }: LeaderRole, key: ReplicaKey): ReplicaProgress | undefined {
   return [...replicas.values()]
     .filter((replica) => isSameReplica(key, replica.key))
     .toSorted((left, right) => right.lastContactMs - left.lastContactMs)[0];
 }
 
 /** Returns the replicas that fetch but do not vote. */
-export function observersOf(state: RaftState, role: Leader, nowMs: number): ReplicaProgress[] {
-  const voters = lastVoters(state.history);
+export function activeObservers(state: RaftState, role: LeaderRole, nowMs: number): ReplicaProgress[] {
+  const voters = latestVoterSet(state.history);
   return [...role.replicas.values()].filter(
     ({ key, lastFetchMs }) =>
       nowMs - lastFetchMs < observerSessionMs && !voters.some((voter) => isSameReplica(voter.key, key)),
   );
 }
 
-export function resign(state: RaftState, effects: Effect[], moment: StepContext): RaftState {
+export function resignLeadership(state: RaftState, effects: RaftEffect[], moment: RaftStepContext): RaftState {
   const { role } = state;
   if (role.name !== "leader") return state;
-  const successors = lastVoters(state.history)
+  const successors = latestVoterSet(state.history)
     .filter(({ key }) => key.id !== state.local.key.id)
-    .toSorted((left, right) => endOffsetOf(state, role, right) - endOffsetOf(state, role, left))
+    .toSorted((left, right) => voterEndOffset(state, role, right) - voterEndOffset(state, role, left))
     .map(({ key }) => key);
-  const deadlineMs = electionDeadline(state, moment);
-  const resigned: Role = { name: "resigned", unnotified: successors, successors, deadlineMs };
-  const next = transitionTo(state, { role: resigned, epoch: state.epoch }, effects);
+  const deadlineMs = randomElectionDeadlineMs(state, moment);
+  const resigned: RaftRole = { name: "resigned", unnotified: successors, successors, deadlineMs };
+  const next = transitionToRole(state, { role: resigned, epoch: state.epoch }, effects);
   effects.push({ type: "announceLeader", leaderId: -1, epoch: state.epoch, epochStartOffset: -1 });
   return next;
 }

@@ -3,23 +3,32 @@
  */
 import assert from "node:assert";
 import type { Endpoint } from "../raft-client.ts";
-import { type ControlHistory, lastKraftVersion, lastVoters, withKraftVersion, withVoters } from "./control-history.ts";
+import {
+  type ControlRecordHistory,
+  historyWithKraftVersion,
+  historyWithVoters,
+  latestKraftVersion,
+  latestVoterSet,
+} from "./control-history.ts";
 import type { ElectionState } from "./election-state.ts";
 import {
-  type Effect,
-  type Input,
   type LoadedControlRecord,
+  noTransition,
+  type RaftEffect,
+  type RaftInput,
+  type RaftRole,
   type RaftState,
-  type Role,
-  type Step,
-  type StepContext,
-  unchangedStep,
+  type RaftStepContext,
+  type RaftTransition,
 } from "./state.ts";
-import { endpointAt, isSameReplica, isVoter, type ReplicaKey } from "./voter-set.ts";
+import { endpointForListener, isSameReplica, isVoter, type ReplicaKey } from "./voter-set.ts";
 
 /** Runs `build`. If it changed the election state, that is persisted before all other effects except log lines. */
-export function stepWithPersistedElection(before: RaftState, build: (effects: Effect[]) => RaftState): Step {
-  const effects: Effect[] = [];
+export function transitionPersistingElection(
+  before: RaftState,
+  build: (effects: RaftEffect[]) => RaftState,
+): RaftTransition {
+  const effects: RaftEffect[] = [];
   const state = build(effects);
   const election = electionOf(state);
   if (election === undefined || isSameElection(electionOf(before), election)) return { state, effects };
@@ -27,8 +36,8 @@ export function stepWithPersistedElection(before: RaftState, build: (effects: Ef
   effects.splice(others === -1 ? effects.length : others, 0, {
     type: "persistElection",
     election,
-    dataVersion: lastKraftVersion(state.history) === 0 ? 0 : 1,
-    voterIds: lastVoters(state.history).map(({ key }) => key.id),
+    dataVersion: latestKraftVersion(state.history) === 0 ? 0 : 1,
+    voterIds: latestVoterSet(state.history).map(({ key }) => key.id),
   });
   return { state, effects };
 }
@@ -53,31 +62,40 @@ function isSameElection(left: ElectionState | undefined, right: ElectionState): 
   return isSameReplica(left.votedKey, right.votedKey);
 }
 
-export function transitionTo(state: RaftState, to: { role: Role; epoch: number }, effects: Effect[]): RaftState {
+export function transitionToRole(
+  state: RaftState,
+  to: { role: RaftRole; epoch: number },
+  effects: RaftEffect[],
+): RaftState {
   assert(to.epoch >= state.epoch, "the epoch must not decrease");
   effects.push({ type: "transition", from: state.role.name, to: to.role.name, epoch: to.epoch });
   return { ...state, role: to.role, epoch: to.epoch };
 }
 
 export function isLocalVoter({ history, local }: RaftState): boolean {
-  return isVoter(lastVoters(history), local.key);
+  return isVoter(latestVoterSet(history), local.key);
 }
 
 /** Timeouts are random, so that one replica requests votes before the others do. */
-export function electionDeadline({ timings }: RaftState, { monotonicMs, chance }: StepContext): number {
+export function randomElectionDeadlineMs({ timings }: RaftState, { monotonicMs, chance }: RaftStepContext): number {
   return monotonicMs + timings.electionTimeoutMs * (1 + chance);
 }
 
 export function becomeUnattached(
   state: RaftState,
   to: { readonly epoch: number; readonly leaderId?: number; readonly votedKey?: ReplicaKey | undefined },
-  effects: Effect[],
-  moment: StepContext,
+  effects: RaftEffect[],
+  moment: RaftStepContext,
 ): RaftState {
   const { epoch, leaderId = -1 } = to;
   const votedKey = to.votedKey ?? (epoch === state.epoch ? votedKeyOf(state) : undefined);
-  const role: Role = { name: "unattached", leaderId, votedKey, deadlineMs: electionDeadline(state, moment) };
-  const next = transitionTo(state, { role, epoch }, effects);
+  const role: RaftRole = {
+    name: "unattached",
+    leaderId,
+    votedKey,
+    deadlineMs: randomElectionDeadlineMs(state, moment),
+  };
+  const next = transitionToRole(state, { role, epoch }, effects);
   effects.push({ type: "announceLeader", leaderId: -1, epoch, epochStartOffset: -1 });
   return next;
 }
@@ -94,40 +112,45 @@ interface KnownLeader {
   readonly leaderEndpoint: Endpoint;
 }
 
-function becomeFollower(state: RaftState, leader: KnownLeader, effects: Effect[], moment: StepContext): RaftState {
+function becomeFollower(
+  state: RaftState,
+  leader: KnownLeader,
+  effects: RaftEffect[],
+  moment: RaftStepContext,
+): RaftState {
   const { epoch, leaderId, leaderEndpoint } = leader;
   const votedKey = epoch === state.epoch ? votedKeyOf(state) : undefined;
   const deadlineMs = moment.monotonicMs + state.timings.fetchTimeoutMs;
-  const role: Role = { name: "follower", leaderId, leaderEndpoint, votedKey, hasFetched: false, deadlineMs };
-  const next = transitionTo(state, { role, epoch }, effects);
+  const role: RaftRole = { name: "follower", leaderId, leaderEndpoint, votedKey, hasFetched: false, deadlineMs };
+  const next = transitionToRole(state, { role, epoch }, effects);
   effects.push({ type: "announceLeader", leaderId, epoch, epochStartOffset: -1 });
   return next;
 }
 
 /** Returns the voter's endpoint from the log or the configuration. */
 export function voterEndpoint({ history, listenerName }: RaftState, voterId: number): Endpoint | undefined {
-  const voter = lastVoters(history).find(({ key }) => key.id === voterId);
-  return voter === undefined ? undefined : endpointAt(voter.endpoints, listenerName);
+  const voter = latestVoterSet(history).find(({ key }) => key.id === voterId);
+  return voter === undefined ? undefined : endpointForListener(voter.endpoints, listenerName);
 }
 
 /** Moves to a newer epoch; follows the leader if it is known. */
-export function stepNewerEpoch(
+export function handleNewerEpoch(
   state: RaftState,
-  { epoch, leaderId, leaderEndpoint }: Extract<Input, { type: "epochSeen" }>,
-  moment: StepContext,
-): Step {
-  if (epoch < state.epoch || state.role.name === "loading") return unchangedStep(state);
+  { epoch, leaderId, leaderEndpoint }: Extract<RaftInput, { type: "epochSeen" }>,
+  moment: RaftStepContext,
+): RaftTransition {
+  if (epoch < state.epoch || state.role.name === "loading") return noTransition(state);
   const isOther = leaderId >= 0 && leaderId !== state.local.key.id;
   const endpoint = leaderEndpoint ?? voterEndpoint(state, leaderId);
   if (isOther && endpoint !== undefined && (epoch > state.epoch || seeksLeader(state.role))) {
     const leader = { epoch, leaderId, leaderEndpoint: endpoint };
-    return stepWithPersistedElection(state, (effects) => becomeFollower(state, leader, effects, moment));
+    return transitionPersistingElection(state, (effects) => becomeFollower(state, leader, effects, moment));
   }
-  if (epoch === state.epoch) return unchangedStep(state);
-  return stepWithPersistedElection(state, (effects) => becomeUnattached(state, { epoch }, effects, moment));
+  if (epoch === state.epoch) return noTransition(state);
+  return transitionPersistingElection(state, (effects) => becomeUnattached(state, { epoch }, effects, moment));
 }
 
-function seeksLeader({ name }: Role): boolean {
+function seeksLeader({ name }: RaftRole): boolean {
   return name === "unattached" || name === "prospective" || name === "candidate";
 }
 
@@ -135,19 +158,19 @@ function seeksLeader({ name }: Role): boolean {
  * As in Kafka: the first successor starts an election at once, and each next one waits twice as long as the one before,
  * so that two rarely compete.
  */
-export function stepEpochEnded(
+export function handleEndQuorumEpoch(
   state: RaftState,
-  { leaderId, epoch, successors }: Extract<Input, { type: "epochEnded" }>,
-  { monotonicMs }: StepContext,
-): Step {
+  { leaderId, epoch, successors }: Extract<RaftInput, { type: "epochEnded" }>,
+  { monotonicMs }: RaftStepContext,
+): RaftTransition {
   const { role, timings } = state;
-  if (role.name !== "follower" || role.leaderId !== leaderId || state.epoch !== epoch) return unchangedStep(state);
+  if (role.name !== "follower" || role.leaderId !== leaderId || state.epoch !== epoch) return noTransition(state);
   const index = successors.findIndex((key) => isSameReplica(key, state.local.key));
   const { electionBackoffMaxMs: waitMsMax } = timings;
   const waitMs = index === -1 ? waitMsMax : (waitMsMax / 2 ** (successors.length - 1)) * 2 ** (index - 1);
   const deadlineMs = monotonicMs + (index === 0 ? 0 : Math.min(waitMsMax, waitMs));
   // With `hasFetched` false, it votes for the successors before it.
-  return unchangedStep({
+  return noTransition({
     ...state,
     role: { ...role, hasFetched: false, deadlineMs: Math.min(role.deadlineMs, deadlineMs) },
   });
@@ -160,17 +183,24 @@ const refusedLeaderStepMs = 100;
  * Shortens the fetch timeout, for each voter to another time. If the leader is alive for the others, they refuse the
  * pre-vote.
  */
-export function stepLeaderRefused(state: RaftState, epoch: number, { monotonicMs }: StepContext): Step {
+export function handleLeaderConnectionRefused(
+  state: RaftState,
+  epoch: number,
+  { monotonicMs }: RaftStepContext,
+): RaftTransition {
   const { role, history, local } = state;
-  if (role.name !== "follower" || state.epoch !== epoch) return unchangedStep(state);
-  const before = lastVoters(history).filter(({ key }) => key.id !== role.leaderId && key.id < local.key.id);
+  if (role.name !== "follower" || state.epoch !== epoch) return noTransition(state);
+  const before = latestVoterSet(history).filter(({ key }) => key.id !== role.leaderId && key.id < local.key.id);
   const deadlineMs = Math.min(role.deadlineMs, monotonicMs + (before.length + 1) * refusedLeaderStepMs);
-  return unchangedStep({ ...state, role: { ...role, hasFetched: false, deadlineMs } });
+  return noTransition({ ...state, role: { ...role, hasFetched: false, deadlineMs } });
 }
 
-export function withControlRecords(history: ControlHistory, loaded: readonly LoadedControlRecord[]): ControlHistory {
+export function historyWithControlRecords(
+  history: ControlRecordHistory,
+  loaded: readonly LoadedControlRecord[],
+): ControlRecordHistory {
   return loaded.reduce((before, { offset, record }) => {
-    if (record.type === "voters") return withVoters(before, offset, record.voters);
-    return record.type === "kraftVersion" ? withKraftVersion(before, offset, record.kraftVersion) : before;
+    if (record.type === "voters") return historyWithVoters(before, offset, record.voters);
+    return record.type === "kraftVersion" ? historyWithKraftVersion(before, offset, record.kraftVersion) : before;
   }, history);
 }

@@ -4,12 +4,12 @@
  */
 import type { ControlRecord } from "../control-records.ts";
 import type { Endpoint } from "../raft-client.ts";
-import type { ControlHistory } from "./control-history.ts";
+import type { ControlRecordHistory } from "./control-history.ts";
 import type { ElectionState } from "./election-state.ts";
 import type { ReplicaKey, Voter } from "./voter-set.ts";
 
 /** The current time and a random number: the core has neither clock nor randomness. */
-export interface StepContext {
+export interface RaftStepContext {
   /** Wall-clock time, for timestamps. */
   readonly nowMs: number;
   /** For deadlines. */
@@ -26,7 +26,7 @@ export interface ElectionTimings {
 }
 
 /** Voter ids by their vote. */
-export interface Votes {
+export interface VoteTally {
   readonly granting: readonly number[];
   readonly refusing: readonly number[];
 }
@@ -44,7 +44,7 @@ export interface ReplicaProgress {
   readonly leaderEndOffset: number;
 }
 
-export interface Unattached {
+export interface UnattachedRole {
   readonly name: "unattached";
   /** The last known leader of the epoch; -1 if unknown. */
   readonly leaderId: number;
@@ -53,21 +53,21 @@ export interface Unattached {
 }
 
 /** Requests pre-votes, so that it does not disturb the others with a new epoch if it cannot win (KIP-996). */
-export interface Prospective {
+export interface ProspectiveRole {
   readonly name: "prospective";
   readonly leaderId: number;
   readonly votedKey: ReplicaKey | undefined;
-  readonly votes: Votes;
+  readonly votes: VoteTally;
   readonly deadlineMs: number;
 }
 
-export interface Candidate {
+export interface CandidateRole {
   readonly name: "candidate";
-  readonly votes: Votes;
+  readonly votes: VoteTally;
   readonly deadlineMs: number;
 }
 
-export interface Follower {
+export interface FollowerRole {
   readonly name: "follower";
   readonly leaderId: number;
   readonly leaderEndpoint: Endpoint;
@@ -77,12 +77,12 @@ export interface Follower {
   readonly deadlineMs: number;
 }
 
-export interface Leader {
+export interface LeaderRole {
   readonly name: "leader";
   readonly epochStartOffset: number;
   /** Everything below this offset is durable in the leader's own log; -1 before the first sync. */
   readonly durableOffset: number;
-  /** The replicas by `replicaName`. */
+  /** The replicas by `formatReplicaKey`. */
   readonly replicas: ReadonlyMap<string, ReplicaProgress>;
   /** Ids of voters that have fetched since `quorumDeadlineMs` was set. */
   readonly fetchedVoters: readonly number[];
@@ -91,7 +91,7 @@ export interface Leader {
 }
 
 /** Was leader of this epoch. It never leads the same epoch again, because records that were not durable may be lost. */
-export interface Resigned {
+export interface ResignedRole {
   readonly name: "resigned";
   /** Voters that have not acknowledged the resignation, the one with the longest log first. */
   readonly unnotified: readonly ReplicaKey[];
@@ -99,7 +99,14 @@ export interface Resigned {
   readonly deadlineMs: number;
 }
 
-export type Role = { readonly name: "loading" } | Unattached | Prospective | Candidate | Follower | Leader | Resigned;
+export type RaftRole =
+  | { readonly name: "loading" }
+  | UnattachedRole
+  | ProspectiveRole
+  | CandidateRole
+  | FollowerRole
+  | LeaderRole
+  | ResignedRole;
 
 export interface RaftState {
   /** This replica, as a voters record would name it. */
@@ -109,9 +116,9 @@ export interface RaftState {
   readonly timings: ElectionTimings;
   /** There are bootstrap servers that can be queried for the leader, even if no voter is known. */
   readonly hasBootstrapServers: boolean;
-  readonly history: ControlHistory;
+  readonly history: ControlRecordHistory;
   readonly epoch: number;
-  readonly role: Role;
+  readonly role: RaftRole;
   /** The offset after the last record, durable or not. */
   readonly endOffset: number;
   /** The epoch of the last record, or of the snapshot if the log after it is empty. */
@@ -125,7 +132,7 @@ export interface LoadedControlRecord {
   readonly record: ControlRecord;
 }
 
-export type Input =
+export type RaftInput =
   /** Only while loading: a control record of the snapshot or of the log. */
   | ({ readonly type: "controlRecordLoaded" } & LoadedControlRecord)
   /** Loading is complete. `lastEpoch`: of the last batch, or of the snapshot if the log after it is empty, or 0. */
@@ -202,9 +209,14 @@ export type Input =
       readonly records: readonly ControlRecord[];
     };
 
-export type Effect =
+export type RaftEffect =
   | { readonly type: "refuseStart"; readonly reason: string }
-  | { readonly type: "transition"; readonly from: Role["name"]; readonly to: Role["name"]; readonly epoch: number }
+  | {
+      readonly type: "transition";
+      readonly from: RaftRole["name"];
+      readonly to: RaftRole["name"];
+      readonly epoch: number;
+    }
   | {
       readonly type: "persistElection";
       readonly election: ElectionState;
@@ -231,15 +243,15 @@ export type Effect =
   | { readonly type: "respondToVote"; readonly isGranted: boolean }
   | { readonly type: "advanceHighWatermark"; readonly offset: number };
 
-export interface Step {
+export interface RaftTransition {
   readonly state: RaftState;
-  readonly effects: readonly Effect[];
+  readonly effects: readonly RaftEffect[];
 }
 
-export function replicaName({ id, directoryId }: ReplicaKey): string {
+export function formatReplicaKey({ id, directoryId }: ReplicaKey): string {
   return `${id} ${directoryId}`;
 }
 
-export function unchangedStep(state: RaftState): Step {
+export function noTransition(state: RaftState): RaftTransition {
   return { state, effects: [] };
 }

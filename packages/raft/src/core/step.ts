@@ -22,25 +22,32 @@
  * own epoch that are durable on a majority.
  */
 import assert from "node:assert";
-import { epochMax } from "../raft-client.ts";
-import { emptyControlHistory, lastKraftVersion, lastVoters, withoutEntriesBefore } from "./control-history.ts";
-import { becomeCandidate, becomeProspective, stepVoteRequest, stepVoteResponse } from "./elections.ts";
-import { stepFetchResponse, stepSnapshotInstalled, stepTruncated } from "./following.ts";
-import { becomeLeader, resign, stepAppend, stepAppendControl, stepReplicaFetched, stepSynced } from "./leading.ts";
+import { leaderEpochMax } from "../raft-client.ts";
+import { emptyControlRecordHistory, latestKraftVersion, latestVoterSet, trimHistoryBefore } from "./control-history.ts";
+import { becomeCandidate, becomeProspective, handleVoteRequest, handleVoteResponse } from "./elections.ts";
+import { handleFetchResponse, handleLogTruncated, handleSnapshotInstalled } from "./following.ts";
+import {
+  becomeLeader,
+  handleControlRecordAppend,
+  handleLogSynced,
+  handleRecordAppend,
+  handleReplicaFetch,
+  resignLeadership,
+} from "./leading.ts";
 import {
   becomeUnattached,
-  electionDeadline,
+  handleEndQuorumEpoch,
+  handleLeaderConnectionRefused,
+  handleNewerEpoch,
+  historyWithControlRecords,
   isLocalVoter,
-  stepEpochEnded,
-  stepLeaderRefused,
-  stepNewerEpoch,
-  stepWithPersistedElection,
-  transitionTo,
+  randomElectionDeadlineMs,
+  transitionPersistingElection,
+  transitionToRole,
   voterEndpoint,
-  withControlRecords,
 } from "./roles.ts";
-import type { ElectionTimings, Input, RaftState, Role, Step, StepContext } from "./state.ts";
-import { unchangedStep } from "./state.ts";
+import type { ElectionTimings, RaftInput, RaftRole, RaftState, RaftStepContext, RaftTransition } from "./state.ts";
+import { noTransition } from "./state.ts";
 import { isVoter, kraftVersionMax, kraftVersionMin, type Voter, type VoterSet } from "./voter-set.ts";
 
 export function initialRaftState(options: {
@@ -53,7 +60,7 @@ export function initialRaftState(options: {
   const { staticVoters, ...rest } = options;
   return {
     ...rest,
-    history: emptyControlHistory(staticVoters),
+    history: emptyControlRecordHistory(staticVoters),
     epoch: 0,
     role: { name: "loading" },
     endOffset: 0,
@@ -62,47 +69,47 @@ export function initialRaftState(options: {
   };
 }
 
-export function step(state: RaftState, input: Input, moment: StepContext): Step {
+export function applyRaftInput(state: RaftState, input: RaftInput, moment: RaftStepContext): RaftTransition {
   switch (input.type) {
     case "controlRecordLoaded":
       assert(state.role.name === "loading", "control records must be loaded before the start");
-      return unchangedStep({ ...state, history: withControlRecords(state.history, [input]) });
+      return noTransition({ ...state, history: historyWithControlRecords(state.history, [input]) });
     case "start":
       return stepStart(state, input, moment);
     case "timePassed":
       return stepTimePassed(state, moment);
     case "append":
-      return stepAppend(state, input, moment);
+      return handleRecordAppend(state, input, moment);
     case "appendControl":
-      return stepAppendControl(state, input.records, moment);
+      return handleControlRecordAppend(state, input.records, moment);
     case "synced":
-      return stepSynced(state, input.endOffset);
+      return handleLogSynced(state, input.endOffset);
     case "snapshotTaken":
-      return unchangedStep({ ...state, history: withoutEntriesBefore(state.history, input.endOffset) });
+      return noTransition({ ...state, history: trimHistoryBefore(state.history, input.endOffset) });
     case "resign":
-      return stepWithPersistedElection(state, (effects) => resign(state, effects, moment));
+      return transitionPersistingElection(state, (effects) => resignLeadership(state, effects, moment));
     case "resignationAcknowledged":
       return stepResignationAcknowledged(state, input.voterId);
     case "voteRequested":
-      return stepVoteRequest(state, input, moment);
+      return handleVoteRequest(state, input, moment);
     case "voteResponded":
-      return stepVoteResponse(state, input, moment);
+      return handleVoteResponse(state, input, moment);
     case "epochSeen":
-      return stepNewerEpoch(state, input, moment);
+      return handleNewerEpoch(state, input, moment);
     case "epochEnded":
-      return stepEpochEnded(state, input, moment);
+      return handleEndQuorumEpoch(state, input, moment);
     case "leaderRefused":
-      return stepLeaderRefused(state, input.epoch, moment);
+      return handleLeaderConnectionRefused(state, input.epoch, moment);
     case "replicaFetched":
-      return stepReplicaFetched(state, input.key, input.offset, moment);
+      return handleReplicaFetch(state, input.key, input.offset, moment);
     case "replicaFetchedSnapshot":
-      return stepReplicaFetched(state, input.key, undefined, moment);
+      return handleReplicaFetch(state, input.key, undefined, moment);
     case "followed":
-      return stepFetchResponse(state, input, moment);
+      return handleFetchResponse(state, input, moment);
     case "truncated":
-      return stepTruncated(state, input);
+      return handleLogTruncated(state, input);
     case "snapshotInstalled":
-      return stepSnapshotInstalled(state, input, moment);
+      return handleSnapshotInstalled(state, input, moment);
   }
 }
 
@@ -121,13 +128,13 @@ export function nextDeadlineMs(state: RaftState): number {
   }
 }
 
-function stepTimePassed(state: RaftState, moment: StepContext): Step {
-  if (nextDeadlineMs(state) > moment.monotonicMs) return unchangedStep(state);
+function stepTimePassed(state: RaftState, moment: RaftStepContext): RaftTransition {
+  if (nextDeadlineMs(state) > moment.monotonicMs) return noTransition(state);
   const { role } = state;
-  return stepWithPersistedElection(state, (effects) => {
+  return transitionPersistingElection(state, (effects) => {
     switch (role.name) {
       case "leader":
-        return resign(state, effects, moment);
+        return resignLeadership(state, effects, moment);
       case "resigned":
         return becomeUnattached(state, { epoch: state.epoch + 1 }, effects, moment);
       case "follower":
@@ -139,21 +146,25 @@ function stepTimePassed(state: RaftState, moment: StepContext): Step {
   });
 }
 
-function stepResignationAcknowledged(state: RaftState, voterId: number): Step {
+function stepResignationAcknowledged(state: RaftState, voterId: number): RaftTransition {
   const { role } = state;
-  if (role.name !== "resigned") return unchangedStep(state);
-  return unchangedStep({ ...state, role: { ...role, unnotified: role.unnotified.filter(({ id }) => id !== voterId) } });
+  if (role.name !== "resigned") return noTransition(state);
+  return noTransition({ ...state, role: { ...role, unnotified: role.unnotified.filter(({ id }) => id !== voterId) } });
 }
 
-function stepStart(state: RaftState, input: Extract<Input, { type: "start" }>, moment: StepContext): Step {
+function stepStart(
+  state: RaftState,
+  input: Extract<RaftInput, { type: "start" }>,
+  moment: RaftStepContext,
+): RaftTransition {
   assert(state.role.name === "loading", "the replica has already started");
   const startsAs = roleAtStart(state, input, moment);
   const reason = reasonToRefuse(state, startsAs.epoch);
   if (reason !== undefined) return { state, effects: [{ type: "refuseStart", reason }] };
   const loaded = { ...state, endOffset: input.endOffset, lastEpoch: input.lastEpoch };
-  return stepWithPersistedElection(loaded, (effects) => {
-    const begun = transitionTo(loaded, startsAs, effects);
-    const isAlone = lastVoters(state.history).length === 1 && isLocalVoter(state);
+  return transitionPersistingElection(loaded, (effects) => {
+    const begun = transitionToRole(loaded, startsAs, effects);
+    const isAlone = latestVoterSet(state.history).length === 1 && isLocalVoter(state);
     if (!isAlone) {
       effects.push({ type: "announceLeader", leaderId: leaderIdOf(begun), epoch: begun.epoch, epochStartOffset: -1 });
       return begun;
@@ -172,11 +183,11 @@ function leaderIdOf({ role }: RaftState): number {
 /** Restores the role from before the restart (Kafka's QuorumState.initialize). */
 function roleAtStart(
   state: RaftState,
-  { election, lastEpoch }: Extract<Input, { type: "start" }>,
-  moment: StepContext,
-): { role: Role; epoch: number } {
+  { election, lastEpoch }: Extract<RaftInput, { type: "start" }>,
+  moment: RaftStepContext,
+): { role: RaftRole; epoch: number } {
   const localKey = state.local.key;
-  const deadlineMs = electionDeadline(state, moment);
+  const deadlineMs = randomElectionDeadlineMs(state, moment);
   if (election === undefined || election.epoch < lastEpoch) {
     return { role: { name: "unattached", leaderId: -1, votedKey: undefined, deadlineMs }, epoch: lastEpoch };
   }
@@ -185,8 +196,8 @@ function roleAtStart(
   if (leaderId === localKey.id)
     return { role: { name: "resigned", unnotified: [], successors: [], deadlineMs }, epoch };
   const leaderEndpoint = voterEndpoint(state, leaderId);
-  if (leaderEndpoint !== undefined && lastVoters(state.history).length > 1) {
-    const role: Role = { name: "follower", leaderId, leaderEndpoint, votedKey, hasFetched: false, deadlineMs };
+  if (leaderEndpoint !== undefined && latestVoterSet(state.history).length > 1) {
+    const role: RaftRole = { name: "follower", leaderId, leaderEndpoint, votedKey, hasFetched: false, deadlineMs };
     return { role, epoch };
   }
   if (leaderId < 0 && votedKey !== undefined && isVoter([{ ...state.local, key: votedKey }], localKey)) {
@@ -201,11 +212,11 @@ function roleAtStart(
  * can.
  */
 function reasonToRefuse(state: RaftState, lastEpoch: number): string | undefined {
-  const kraftVersion = lastKraftVersion(state.history);
+  const kraftVersion = latestKraftVersion(state.history);
   if (kraftVersion < kraftVersionMin || kraftVersion > kraftVersionMax) {
     return `the metadata log has kraft.version ${kraftVersion}, but this node supports ${kraftVersionMin} to ${kraftVersionMax}`;
   }
-  const voters = lastVoters(state.history);
+  const voters = latestVoterSet(state.history);
   const { id, directoryId } = state.local.key;
   if (voters.length === 0 && !state.hasBootstrapServers) {
     return (
@@ -217,6 +228,6 @@ function reasonToRefuse(state: RaftState, lastEpoch: number): string | undefined
   if (others.length === 0 && only?.key.id === id && !isLocalVoter(state)) {
     return `voter ${id} has the directory id ${only.key.directoryId}, but this node's metadata directory has ${directoryId}`;
   }
-  if (lastEpoch < epochMax || !isLocalVoter(state)) return undefined;
+  if (lastEpoch < leaderEpochMax || !isLocalVoter(state)) return undefined;
   return `epoch ${lastEpoch} of the metadata log or its quorum-state is the maximum`;
 }

@@ -44,7 +44,7 @@ export function staticVoter(id: number, endpoint: Endpoint): Voter {
 }
 
 /** Returns the endpoint with that listener name, or the first one if there is none. */
-export function endpointAt(endpoints: readonly Endpoint[], listenerName: string): Endpoint | undefined {
+export function endpointForListener(endpoints: readonly Endpoint[], listenerName: string): Endpoint | undefined {
   return endpoints.find(({ name }) => name === listenerName) ?? endpoints[0];
 }
 
@@ -84,7 +84,7 @@ function sameEndpoints(left: readonly Endpoint[], right: readonly Endpoint[]): b
 }
 
 /** Returns the largest offset that a majority has reached. */
-export function majorityOffset(endOffsets: readonly number[]): number {
+export function offsetReachedByMajority(endOffsets: readonly number[]): number {
   const descending = [...endOffsets].sort((left, right) => right - left);
   return descending[Math.floor(descending.length / 2)] ?? -1;
 }

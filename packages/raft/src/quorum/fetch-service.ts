@@ -12,8 +12,14 @@ import type { FetchSnapshotRequest } from "@samsa/protocol/messages/fetch-snapsh
 import { batchBytesMax } from "../batches.ts";
 import type { ReplicaKey } from "../core/voter-set.ts";
 import type { SnapshotId } from "../raft-client.ts";
-import { fetchTopicIdentifier, isMetadataPartition, metadataPartition, metadataTopic } from "./messages.ts";
-import { endOfEpoch, isOtherCluster, leaderError, leaderResponseFields, type Replica } from "./replica.ts";
+import { fetchTopicIdentifier, isMetadataPartition, metadataPartitionIndex, metadataTopic } from "./messages.ts";
+import {
+  findEpochEndOffset,
+  isOtherClusterId,
+  leaderEpochError,
+  leaderResponseFields,
+  type ReplicaContext,
+} from "./replica.ts";
 
 const waitingFetchesMax = 10_000;
 const replicaStateVersion = 15;
@@ -30,11 +36,11 @@ interface Fetched {
 
 const nothing = Buffer.alloc(0);
 
-export class FetchService {
-  readonly #replica: Replica;
+export class QuorumFetchHandler {
+  readonly #replica: ReplicaContext;
   #waiting = new Set<() => void>();
 
-  constructor(replica: Replica) {
+  constructor(replica: ReplicaContext) {
     this.#replica = replica;
   }
 
@@ -47,7 +53,7 @@ export class FetchService {
   }
 
   async fetch(request: FetchRequest, version: number) {
-    if (isOtherCluster(this.#replica, request.clusterId)) return { errorCode: errorCode.INCONSISTENT_CLUSTER_ID };
+    if (isOtherClusterId(this.#replica, request.clusterId)) return { errorCode: errorCode.INCONSISTENT_CLUSTER_ID };
     const partition = request.topics[0]?.partitions[0];
     if (!isMetadataPartition(request.topics) || partition === undefined)
       return { errorCode: errorCode.INVALID_REQUEST };
@@ -64,14 +70,14 @@ export class FetchService {
   }
 
   async fetchSnapshot(request: FetchSnapshotRequest) {
-    if (isOtherCluster(this.#replica, request.clusterId)) return { errorCode: errorCode.INCONSISTENT_CLUSTER_ID };
+    if (isOtherClusterId(this.#replica, request.clusterId)) return { errorCode: errorCode.INCONSISTENT_CLUSTER_ID };
     const [topic] = request.topics;
     const [partition] = topic?.partitions ?? [];
     if (request.topics.length !== 1 || topic === undefined || partition === undefined || topic.partitions.length !== 1)
       return { errorCode: errorCode.INVALID_REQUEST };
-    const isKnown = topic.name === metadataTopic && partition.partition === metadataPartition;
+    const isKnown = topic.name === metadataTopic && partition.partition === metadataPartitionIndex;
     const error = isKnown
-      ? leaderError(this.#replica, partition.currentLeaderEpoch)
+      ? leaderEpochError(this.#replica, partition.currentLeaderEpoch)
       : errorCode.UNKNOWN_TOPIC_OR_PARTITION;
     const read = error === errorCode.NONE ? await this.#readSnapshot(request, partition) : { errorCode: error };
     const { nodeEndpoints, ...currentLeader } = leaderResponseFields(this.#replica.state);
@@ -101,7 +107,7 @@ export class FetchService {
     const offset = offsetOf(partition.fetchOffset);
     const position = await this.#replica.inTurn(async (): Promise<Fetched> => {
       const isPossible = offset >= 0 && lastFetchedEpoch >= 0 && lastFetchedEpoch <= currentLeaderEpoch;
-      const error = isPossible ? leaderError(this.#replica, currentLeaderEpoch) : errorCode.INVALID_REQUEST;
+      const error = isPossible ? leaderEpochError(this.#replica, currentLeaderEpoch) : errorCode.INVALID_REQUEST;
       if (error !== errorCode.NONE) return { error, records: nothing };
       const elsewhere = this.#positionOf(offset, lastFetchedEpoch);
       if (elsewhere === undefined) await this.#replica.apply({ type: "replicaFetched", key, offset });
@@ -111,7 +117,7 @@ export class FetchService {
       return position;
     const records = await this.#records(offset);
     // If the leadership was lost meanwhile, these records may have been truncated since.
-    const error = leaderError(this.#replica, currentLeaderEpoch);
+    const error = leaderEpochError(this.#replica, currentLeaderEpoch);
     return error === errorCode.NONE ? { error, records } : { error, records: nothing };
   }
 
@@ -126,7 +132,7 @@ export class FetchService {
       if (offset === 0 || (log.startOffset > 0 && (isBefore || isOther))) return { snapshot: latest };
     }
     if (offset === 0 && lastEpoch === 0) return undefined;
-    const end = endOfEpoch(this.#replica, lastEpoch);
+    const end = findEpochEndOffset(this.#replica, lastEpoch);
     const isSame = end.epoch === lastEpoch && offset <= end.endOffset;
     return isSame || (offset === log.startOffset && lastEpoch === snapshots.ids[0]?.epoch)
       ? undefined
@@ -165,7 +171,7 @@ export class FetchService {
     const { state, log } = this.#replica;
     const { nodeEndpoints, ...currentLeader } = leaderResponseFields(state);
     const partition = {
-      partitionIndex: metadataPartition,
+      partitionIndex: metadataPartitionIndex,
       errorCode: error,
       highWatermark: state.highWatermark ?? -1,
       logStartOffset: log.startOffset,

@@ -9,16 +9,16 @@ import { errorByCode, errorCode, type Int64, ProtocolError } from "@samsa/protoc
 import type { FetchResponse } from "@samsa/protocol/messages/fetch-response";
 import type { FetchSnapshotResponse } from "@samsa/protocol/messages/fetch-snapshot-response";
 import { batchesUpToEpoch } from "@samsa/protocol/records";
-import { batchOffsets, batchPositions, decodeControlRecords } from "../batches.ts";
+import { batchPositions, decodeControlRecords, readBatchOffsetRange } from "../batches.ts";
 import type { ControlRecord } from "../control-records.ts";
 import { isLocalVoter } from "../core/roles.ts";
 import type { LoadedControlRecord, RaftState } from "../core/state.ts";
 import type { SnapshotId } from "../raft-client.ts";
-import { endOfEpoch, type Replica } from "./replica.ts";
+import { findEpochEndOffset, type ReplicaContext } from "./replica.ts";
 import { SnapshotDownload } from "./snapshot-download.ts";
 
 export interface FollowerReplicationOptions {
-  readonly replica: Replica;
+  readonly replica: ReplicaContext;
   /** Returns the control records of a snapshot. Throws if it is invalid. */
   readonly readSnapshot: (bytes: Buffer, id: SnapshotId) => readonly ControlRecord[];
   /** Resolves when all appends from this replica's time as leader are written. */
@@ -127,7 +127,7 @@ export class FollowerReplication {
   async #cut(epoch: number, endOffset: number): Promise<void> {
     const { replica, writesDone } = this.#options;
     await writesDone();
-    const own = endOfEpoch(replica, epoch);
+    const own = findEpochEndOffset(replica, epoch);
     const offset = own.epoch === epoch ? Math.min(own.endOffset, endOffset) : own.endOffset;
     if (offset < (replica.state.highWatermark ?? 0)) {
       throw new Error(
@@ -135,7 +135,7 @@ export class FollowerReplication {
       );
     }
     await replica.log.truncateTo(offset);
-    const { epoch: lastEpoch, endOffset: end } = endOfEpoch(replica, epochMax);
+    const { epoch: lastEpoch, endOffset: end } = findEpochEndOffset(replica, epochMax);
     await replica.apply({ type: "truncated", endOffset: end, lastEpoch });
   }
 
@@ -164,7 +164,7 @@ export class FollowerReplication {
       await writesDone();
       await this.#write(batches);
     }
-    const { epoch: lastEpoch, endOffset } = endOfEpoch(replica, epochMax);
+    const { epoch: lastEpoch, endOffset } = findEpochEndOffset(replica, epochMax);
     const known = offsetOf(highWatermark);
     await replica.apply({
       type: "followed",
@@ -205,7 +205,7 @@ function checkedControlRecords(batches: Buffer, startOffset: number): LoadedCont
   const loaded: LoadedControlRecord[] = [];
   let expectedOffset = startOffset;
   for (const at of batchPositions(batches)) {
-    const { baseOffset, endOffset } = batchOffsets(batches, at);
+    const { baseOffset, endOffset } = readBatchOffsetRange(batches, at);
     if (baseOffset !== expectedOffset)
       throw new ProtocolError("baseOffset", `is ${baseOffset} instead of ${expectedOffset}`);
     expectedOffset = endOffset;

@@ -21,7 +21,7 @@ import type { RaftState } from "../core/state.ts";
 
 export const metadataTopic = "__cluster_metadata";
 const metadataTopicId = "AAAAAAAAAAAAAAAAAAAAAQ";
-export const metadataPartition = 0;
+export const metadataPartitionIndex = 0;
 
 /** How long the leader may wait for records before it responds to a fetch, as in Kafka. */
 const fetchWaitMs = 500;
@@ -39,17 +39,17 @@ export const updateVoterApi = { request: updateRaftVoterRequest, response: updat
 export function isMetadataPartition(topics: FetchRequest["topics"]): boolean {
   const [topic, ...others] = topics;
   const isTopic = topic?.topic === metadataTopic || topic?.topicId === metadataTopicId;
-  return isTopic && others.length === 0 && isOnlyPartition(topic.partitions.map(({ partition }) => partition));
+  return isTopic && others.length === 0 && isOnlyMetadataPartition(topic.partitions.map(({ partition }) => partition));
 }
 
-export function isOnlyPartition(indexes: readonly number[]): boolean {
-  return indexes.length === 1 && indexes[0] === metadataPartition;
+export function isOnlyMetadataPartition(indexes: readonly number[]): boolean {
+  return indexes.length === 1 && indexes[0] === metadataPartitionIndex;
 }
 
-export function fetchMessage(state: RaftState, clusterId: string | null): Encodable<FetchRequest> {
+export function buildQuorumFetchRequest(state: RaftState, clusterId: string | null): Encodable<FetchRequest> {
   const { id, directoryId } = state.local.key;
   const partition = {
-    partition: metadataPartition,
+    partition: metadataPartitionIndex,
     currentLeaderEpoch: state.epoch,
     fetchOffset: state.endOffset,
     lastFetchedEpoch: state.lastEpoch,

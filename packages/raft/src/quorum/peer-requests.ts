@@ -5,32 +5,32 @@
 import type { Timer } from "@samsa/env";
 import { errorByCode, errorCode } from "@samsa/protocol";
 import { batchBytesMax } from "../batches.ts";
-import { lastKraftVersion, lastVoters } from "../core/control-history.ts";
+import { latestKraftVersion, latestVoterSet } from "../core/control-history.ts";
 import { activeCandidacyOf } from "../core/elections.ts";
-import { progressOf } from "../core/leading.ts";
+import { replicaProgressOf } from "../core/leading.ts";
 import { isLocalVoter } from "../core/roles.ts";
 import type { RaftState } from "../core/state.ts";
-import { endpointAt, isVoter, type ReplicaKey, type Voter, withUpdatedVoter } from "../core/voter-set.ts";
+import { endpointForListener, isVoter, type ReplicaKey, type Voter, withUpdatedVoter } from "../core/voter-set.ts";
 import type { Endpoint } from "../raft-client.ts";
 import type { FollowerReplication } from "./follower-replication.ts";
 import {
   addVoterApi,
   beginEpochApi,
+  buildQuorumFetchRequest,
   endEpochApi,
   fetchApi,
-  fetchMessage,
   fetchSnapshotApi,
-  metadataPartition,
+  metadataPartitionIndex,
   metadataTopic,
   removeVoterApi,
   updateVoterApi,
   voteApi,
 } from "./messages.ts";
 import type { QuorumNetwork } from "./quorum-network.ts";
-import type { Replica } from "./replica.ts";
+import type { ReplicaContext } from "./replica.ts";
 
-export interface PeerRequestsOptions {
-  readonly replica: Replica;
+export interface PeerRequestSenderOptions {
+  readonly replica: ReplicaContext;
   readonly network: QuorumNetwork;
   readonly following: FollowerReplication;
   /** `controller.quorum.bootstrap.servers`, or the configured voters if that is empty. */
@@ -58,8 +58,8 @@ interface Slot {
 
 type Address = Pick<Endpoint, "host" | "port">;
 
-export class PeerRequests {
-  readonly #options: PeerRequestsOptions;
+export class PeerRequestSender {
+  readonly #options: PeerRequestSenderOptions;
   #slots = new Map<string, Slot>();
   #timer: Timer | undefined;
   #isClosed = false;
@@ -68,7 +68,7 @@ export class PeerRequests {
   /** The last error by request. Each error is logged once, though the request is retried. */
   readonly #refused = new Map<string, number>();
 
-  constructor(options: PeerRequestsOptions) {
+  constructor(options: PeerRequestSenderOptions) {
     this.#options = options;
   }
 
@@ -131,7 +131,8 @@ export class PeerRequests {
     if (role.name === "leader") {
       return this.#others(state)
         .filter(
-          ({ key }) => nowMs - (progressOf(role, key)?.lastContactMs ?? Number.NEGATIVE_INFINITY) >= this.#silenceMs,
+          ({ key }) =>
+            nowMs - (replicaProgressOf(role, key)?.lastContactMs ?? Number.NEGATIVE_INFINITY) >= this.#silenceMs,
         )
         .map((voter) => this.#beginEpoch(state, voter));
     }
@@ -150,7 +151,7 @@ export class PeerRequests {
   }
 
   #others({ history, local }: RaftState): Voter[] {
-    return lastVoters(history).filter(({ key }) => key.id !== local.key.id);
+    return latestVoterSet(history).filter(({ key }) => key.id !== local.key.id);
   }
 
   #vote(state: RaftState, { key, endpoints }: Voter): PendingRequest {
@@ -160,7 +161,7 @@ export class PeerRequests {
       slot: `${isPreVote ? "pre-vote" : "vote"} ${state.epoch} ${key.id}`,
       send: async () => {
         const partition = {
-          partitionIndex: metadataPartition,
+          partitionIndex: metadataPartitionIndex,
           replicaEpoch: state.epoch,
           replicaId: state.local.key.id,
           replicaDirectoryId: state.local.key.directoryId,
@@ -194,7 +195,7 @@ export class PeerRequests {
       pauseMs: this.#silenceMs,
       send: async () => {
         const leader = { leaderId: state.local.key.id, leaderEpoch: state.epoch };
-        const partition = { partitionIndex: metadataPartition, voterDirectoryId: key.directoryId, ...leader };
+        const partition = { partitionIndex: metadataPartitionIndex, voterDirectoryId: key.directoryId, ...leader };
         const response = await network.call(addressOf(state, endpoints), "votes", beginEpochApi, {
           clusterId: replica.clusterId,
           voterId: key.id,
@@ -210,11 +211,11 @@ export class PeerRequests {
 
   #endEpoch(state: RaftState, key: ReplicaKey, successors: readonly ReplicaKey[]): PendingRequest[] {
     const { replica, network } = this.#options;
-    const voter = lastVoters(state.history).find((each) => each.key.id === key.id);
+    const voter = latestVoterSet(state.history).find((each) => each.key.id === key.id);
     if (voter === undefined) return [];
     const send = async (): Promise<boolean> => {
       const partition = {
-        partitionIndex: metadataPartition,
+        partitionIndex: metadataPartitionIndex,
         leaderId: state.local.key.id,
         leaderEpoch: state.epoch,
         preferredCandidates: successors.map(({ id, directoryId }) => ({
@@ -244,7 +245,7 @@ export class PeerRequests {
         const { download } = following;
         if (download === undefined) {
           const response = await network
-            .call(leader, "fetches", fetchApi, fetchMessage(stateAtRequest, replica.clusterId))
+            .call(leader, "fetches", fetchApi, buildQuorumFetchRequest(stateAtRequest, replica.clusterId))
             .catch(async (error: unknown) => {
               const refused = { type: "leaderRefused", epoch: state.epoch } as const;
               if (network.isRefusal?.(error)) await replica.inTurn(() => replica.apply(refused));
@@ -253,7 +254,7 @@ export class PeerRequests {
           return replica.inTurn(() => following.take(response, stateAtRequest));
         }
         const partition = {
-          partition: metadataPartition,
+          partition: metadataPartitionIndex,
           currentLeaderEpoch: stateAtRequest.epoch,
           snapshotId: { endOffset: download.id.offset, epoch: download.id.epoch },
           position: download.position,
@@ -274,7 +275,7 @@ export class PeerRequests {
   #correct(state: RaftState, leader: Address): PendingRequest[] {
     const { replica, network } = this.#options;
     const { local, history, epoch, timings } = state;
-    if (lastKraftVersion(history) === 0 || withUpdatedVoter(lastVoters(history), local) === undefined) return [];
+    if (latestKraftVersion(history) === 0 || withUpdatedVoter(latestVoterSet(history), local) === undefined) return [];
     const send = async (): Promise<boolean> => {
       const response = await network.call(leader, "votes", updateVoterApi, {
         clusterId: replica.clusterId,
@@ -298,7 +299,7 @@ export class PeerRequests {
    */
   #join({ local, history, epoch, highWatermark, endOffset, timings }: RaftState, leader: Address): PendingRequest[] {
     const { replica, network, joins, regainsVote } = this.#options;
-    const voters = lastVoters(history);
+    const voters = latestVoterSet(history);
     if (isVoter(voters, local.key)) {
       if (this.#isReplacingVoter) replica.world.logger.info("This controller has a new disk, and is a voter again");
       this.#isReplacingVoter = false;
@@ -307,7 +308,7 @@ export class PeerRequests {
     const old = voters.find(({ key }) => key.id === local.key.id)?.key;
     const mayJoin = joins || this.#isReplacingVoter || (regainsVote && old !== undefined);
     const hasCaughtUp = highWatermark !== undefined && endOffset >= highWatermark;
-    if (!mayJoin || lastKraftVersion(history) === 0 || !hasCaughtUp) return [];
+    if (!mayJoin || latestKraftVersion(history) === 0 || !hasCaughtUp) return [];
     const { clusterId } = replica;
     const send = async (): Promise<boolean> => {
       // Set before the request, because its response may be lost.
@@ -349,7 +350,7 @@ export class PeerRequests {
       const to = stateAtRequest[replica.world.random.integer(stateAtRequest.length)] ?? stateAtRequest[0];
       if (to === undefined) return false;
       const response = await network.call(to, "votes", fetchApi, {
-        ...fetchMessage(state, replica.clusterId),
+        ...buildQuorumFetchRequest(state, replica.clusterId),
         maxWaitMs: 0,
       });
       const partition = response.responses[0]?.partitions[0];
@@ -387,5 +388,5 @@ export class PeerRequests {
 }
 
 function addressOf({ listenerName }: RaftState, endpoints: readonly Endpoint[]): Address {
-  return endpointAt(endpoints, listenerName) ?? { host: "", port: 0 };
+  return endpointForListener(endpoints, listenerName) ?? { host: "", port: 0 };
 }

@@ -6,7 +6,7 @@ import { errorCode, zeroUuid } from "@samsa/protocol";
 import type { DescribeQuorumRequest } from "@samsa/protocol/messages/describe-quorum-request";
 import type { DescribeQuorumResponse } from "@samsa/protocol/messages/describe-quorum-response";
 import type { QuorumDescription, ReplicaStatus } from "../raft-client.ts";
-import { isOnlyPartition, metadataPartition, metadataTopic } from "./messages.ts";
+import { isOnlyMetadataPartition, metadataPartitionIndex, metadataTopic } from "./messages.ts";
 
 /** The first version with directory ids, nodes and error messages. */
 const directoriesVersion = 2;
@@ -14,7 +14,7 @@ const directoriesVersion = 2;
 type PartitionData = DescribeQuorumResponse["topics"][number]["partitions"][number];
 
 /** `quorum` is undefined if another node is the leader. */
-export function quorumResponse(
+export function buildDescribeQuorumResponse(
   quorum: QuorumDescription | undefined,
   request: DescribeQuorumRequest,
   version: number,
@@ -43,13 +43,13 @@ const unknown = { leaderId: 0, leaderEpoch: 0, highWatermark: 0, currentVoters: 
 function isAboutMetadata({ topics }: DescribeQuorumRequest): boolean {
   const [topic] = topics;
   const indexes = topic?.partitions.map(({ partitionIndex }) => partitionIndex) ?? [];
-  return topics.length === 1 && topic?.topicName === metadataTopic && isOnlyPartition(indexes);
+  return topics.length === 1 && topic?.topicName === metadataTopic && isOnlyMetadataPartition(indexes);
 }
 
 function reasonOf(error: number): string {
   return error === errorCode.NOT_LEADER_OR_FOLLOWER
     ? "This node does not lead the metadata quorum."
-    : `Only partition ${metadataPartition} of ${metadataTopic} can be described.`;
+    : `Only partition ${metadataPartitionIndex} of ${metadataTopic} can be described.`;
 }
 
 function nodesOf({ nodes }: QuorumDescription): DescribeQuorumResponse["nodes"] {
@@ -58,7 +58,7 @@ function nodesOf({ nodes }: QuorumDescription): DescribeQuorumResponse["nodes"] 
 
 function partitionOf(quorum: QuorumDescription, version: number): PartitionData {
   return {
-    partitionIndex: metadataPartition,
+    partitionIndex: metadataPartitionIndex,
     errorCode: errorCode.NONE,
     errorMessage: "",
     leaderId: quorum.leaderId,

@@ -13,25 +13,25 @@ import { describeQuorum } from "../core/describe.ts";
 import type { RaftState } from "../core/state.ts";
 import type { QuorumRequestContext, QuorumRequests } from "../raft-client.ts";
 import type { QuorumOptions } from "../raft-driver.ts";
-import { FetchService } from "./fetch-service.ts";
+import { QuorumFetchHandler } from "./fetch-service.ts";
 import { FollowerReplication, type FollowerReplicationOptions } from "./follower-replication.ts";
-import { PeerRequests } from "./peer-requests.ts";
-import { quorumResponse } from "./quorum-description.ts";
-import { type Replica, withListenerEndpoint } from "./replica.ts";
+import { PeerRequestSender } from "./peer-requests.ts";
+import { buildDescribeQuorumResponse } from "./quorum-description.ts";
+import { type ReplicaContext, withListenerEndpoint } from "./replica.ts";
 import { VoteHandler } from "./vote-handler.ts";
-import { VoterChanges } from "./voter-changes.ts";
+import { VoterChangeHandler } from "./voter-changes.ts";
 
 export interface QuorumMemberOptions extends FollowerReplicationOptions {
   readonly quorum: QuorumOptions;
 }
 
 export class QuorumMember implements QuorumRequests {
-  readonly #replica: Replica;
+  readonly #replica: ReplicaContext;
   readonly #voting: VoteHandler;
-  readonly #fetches: FetchService;
-  readonly #changes: VoterChanges;
+  readonly #fetches: QuorumFetchHandler;
+  readonly #changes: VoterChangeHandler;
   readonly #following: FollowerReplication;
-  readonly #peers: PeerRequests;
+  readonly #peers: PeerRequestSender;
   #isUpdateDue = false;
   /** The state when `#wakeWaiting` last woke the waiting requests. */
   #notified: (Pick<RaftState, "highWatermark" | "epoch"> & { readonly role: string }) | undefined;
@@ -41,11 +41,11 @@ export class QuorumMember implements QuorumRequests {
     const { network, bootstrapServers, timings, joins = false, regainsVote = false } = quorum;
     this.#replica = replica;
     this.#voting = new VoteHandler(replica);
-    this.#fetches = new FetchService(replica);
-    this.#changes = new VoterChanges(replica, network);
+    this.#fetches = new QuorumFetchHandler(replica);
+    this.#changes = new VoterChangeHandler(replica, network);
     this.#following = new FollowerReplication(options);
     const { retryBackoffMs } = timings;
-    this.#peers = new PeerRequests({
+    this.#peers = new PeerRequestSender({
       replica,
       network,
       following: this.#following,
@@ -135,7 +135,7 @@ export class QuorumMember implements QuorumRequests {
 
   describeQuorum(request: DescribeQuorumRequest, version: number) {
     const { state, world } = this.#replica;
-    return Promise.resolve(quorumResponse(describeQuorum(state, world.clock.nowMs()), request, version));
+    return Promise.resolve(buildDescribeQuorumResponse(describeQuorum(state, world.clock.nowMs()), request, version));
   }
 
   updateRaftVoter(request: UpdateRaftVoterRequest, { listenerName }: QuorumRequestContext) {

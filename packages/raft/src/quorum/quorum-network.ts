@@ -25,6 +25,6 @@ export interface QuorumNetwork {
 }
 
 /** For a replica without peers. */
-export const noNetwork: QuorumNetwork = {
+export const noPeersNetwork: QuorumNetwork = {
   call: () => Promise.reject(new Error("this replica has no network")),
 };

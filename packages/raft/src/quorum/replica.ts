@@ -1,14 +1,14 @@
 /** This node's replica of the metadata log, as the request handlers see it. */
 import type { World } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
-import { lastVoters } from "../core/control-history.ts";
-import type { Effect, Input, RaftState } from "../core/state.ts";
-import { endpointAt } from "../core/voter-set.ts";
+import { latestVoterSet } from "../core/control-history.ts";
+import type { RaftEffect, RaftInput, RaftState } from "../core/state.ts";
+import { endpointForListener } from "../core/voter-set.ts";
 import type { Endpoint } from "../raft-client.ts";
 import type { ReplicatedLog } from "../replicated-log.ts";
 import type { SnapshotStore } from "../snapshot-store.ts";
 
-export interface Replica {
+export interface ReplicaContext {
   readonly world: World;
   readonly clusterId: string | null;
   readonly log: ReplicatedLog;
@@ -18,7 +18,7 @@ export interface Replica {
   /** Runs `work` when no other input is being processed, and blocks further ones until it is done. */
   inTurn<Result>(work: () => Result | Promise<Result>): Promise<Result>;
   /** Must be called within a turn. Resolves when the effects are carried out. */
-  apply(input: Input): Promise<readonly Effect[]>;
+  apply(input: RaftInput): Promise<readonly RaftEffect[]>;
 }
 
 export interface KnownLeader {
@@ -30,7 +30,7 @@ export interface KnownLeader {
 
 export function knownLeader({ role, epoch, local, listenerName }: RaftState): KnownLeader {
   if (role.name === "leader")
-    return { leaderId: local.key.id, leaderEpoch: epoch, endpoint: endpointAt(local.endpoints, listenerName) };
+    return { leaderId: local.key.id, leaderEpoch: epoch, endpoint: endpointForListener(local.endpoints, listenerName) };
   if (role.name === "follower") return { leaderId: role.leaderId, leaderEpoch: epoch, endpoint: role.leaderEndpoint };
   return { leaderId: -1, leaderEpoch: epoch, endpoint: undefined };
 }
@@ -39,7 +39,7 @@ export function knownLeader({ role, epoch, local, listenerName }: RaftState): Kn
 export function leaderEndpoints(state: RaftState): readonly Endpoint[] {
   const { leaderId, endpoint } = knownLeader(state);
   if (endpoint === undefined) return [];
-  const voter = lastVoters(state.history).find(({ key }) => key.id === leaderId);
+  const voter = latestVoterSet(state.history).find(({ key }) => key.id === leaderId);
   const all = leaderId === state.local.key.id ? state.local.endpoints : (voter?.endpoints ?? []);
   return [endpoint, ...all.filter(({ name }) => name !== endpoint.name)];
 }
@@ -66,20 +66,23 @@ export function withListenerEndpoint<Response extends object>(
 }
 
 /** Returns the error for a request with that epoch; NONE if this replica is its leader. */
-export function leaderError({ state, isStopping }: Pick<Replica, "state" | "isStopping">, epoch: number): number {
+export function leaderEpochError(
+  { state, isStopping }: Pick<ReplicaContext, "state" | "isStopping">,
+  epoch: number,
+): number {
   if (epoch < state.epoch) return errorCode.FENCED_LEADER_EPOCH;
   if (epoch > state.epoch) return errorCode.UNKNOWN_LEADER_EPOCH;
   if (state.role.name !== "leader") return errorCode.NOT_LEADER_OR_FOLLOWER;
   return isStopping ? errorCode.BROKER_NOT_AVAILABLE : errorCode.NONE;
 }
 
-export function isOtherCluster({ clusterId }: Pick<Replica, "clusterId">, named: string | null): boolean {
+export function isOtherClusterId({ clusterId }: Pick<ReplicaContext, "clusterId">, named: string | null): boolean {
   return named !== null && clusterId !== null && named !== clusterId;
 }
 
 /** Returns the end offset of `epoch`, or of the latest epoch before it, in the written log. */
-export function endOfEpoch(
-  { log, snapshots }: Pick<Replica, "log" | "snapshots">,
+export function findEpochEndOffset(
+  { log, snapshots }: Pick<ReplicaContext, "log" | "snapshots">,
   epoch: number,
 ): { readonly epoch: number; readonly endOffset: number } {
   const isEmpty = log.endOffset === log.startOffset;

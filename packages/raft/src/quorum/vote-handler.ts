@@ -3,14 +3,14 @@ import { errorCode, type Int64 } from "@samsa/protocol";
 import type { BeginQuorumEpochRequest } from "@samsa/protocol/messages/begin-quorum-epoch-request";
 import type { EndQuorumEpochRequest } from "@samsa/protocol/messages/end-quorum-epoch-request";
 import type { VoteRequest } from "@samsa/protocol/messages/vote-request";
-import { endpointAt, isSameReplica, type ReplicaKey } from "../core/voter-set.ts";
-import { isOnlyPartition, metadataPartition, metadataTopic } from "./messages.ts";
-import { isOtherCluster, leaderResponseFields, type Replica } from "./replica.ts";
+import { endpointForListener, isSameReplica, type ReplicaKey } from "../core/voter-set.ts";
+import { isOnlyMetadataPartition, metadataPartitionIndex, metadataTopic } from "./messages.ts";
+import { isOtherClusterId, leaderResponseFields, type ReplicaContext } from "./replica.ts";
 
 export class VoteHandler {
-  readonly #replica: Replica;
+  readonly #replica: ReplicaContext;
 
-  constructor(replica: Replica) {
+  constructor(replica: ReplicaContext) {
     this.#replica = replica;
   }
 
@@ -47,7 +47,7 @@ export class VoteHandler {
       const { leaderId, leaderEpoch } = partition;
       const error = this.#voterError(leaderEpoch, leaderId);
       if (error !== errorCode.NONE) return this.#respond(error);
-      const leaderEndpoint = endpointAt(request.leaderEndpoints, this.#replica.state.listenerName);
+      const leaderEndpoint = endpointForListener(request.leaderEndpoints, this.#replica.state.listenerName);
       await this.#replica.apply({ type: "epochSeen", epoch: leaderEpoch, leaderId, leaderEndpoint });
       const isMeant = this.#isMeant({ id: request.voterId, directoryId: partition.voterDirectoryId });
       return this.#respond(isMeant ? errorCode.NONE : errorCode.INVALID_VOTER_KEY);
@@ -61,7 +61,7 @@ export class VoteHandler {
       const { leaderId, leaderEpoch: epoch, preferredCandidates } = partition;
       const error = this.#voterError(epoch, leaderId);
       if (error !== errorCode.NONE) return this.#respond(error);
-      const leaderEndpoint = endpointAt(request.leaderEndpoints, this.#replica.state.listenerName);
+      const leaderEndpoint = endpointForListener(request.leaderEndpoints, this.#replica.state.listenerName);
       await this.#replica.apply({ type: "epochSeen", epoch, leaderId, leaderEndpoint });
       const successors = preferredCandidates.map(({ candidateId, candidateDirectoryId }) => ({
         id: candidateId,
@@ -77,10 +77,10 @@ export class VoteHandler {
     readonly clusterId: string | null;
     readonly topics: readonly { readonly topicName: string; readonly partitions: readonly Partition[] }[];
   }): Partition | number {
-    if (isOtherCluster(this.#replica, request.clusterId)) return errorCode.INCONSISTENT_CLUSTER_ID;
+    if (isOtherClusterId(this.#replica, request.clusterId)) return errorCode.INCONSISTENT_CLUSTER_ID;
     const [topic, ...others] = request.topics;
     const [partition] = topic?.partitions ?? [];
-    const isRequested = isOnlyPartition(topic?.partitions.map(({ partitionIndex }) => partitionIndex) ?? []);
+    const isRequested = isOnlyMetadataPartition(topic?.partitions.map(({ partitionIndex }) => partitionIndex) ?? []);
     const isOne = topic?.topicName === metadataTopic && others.length === 0 && isRequested;
     return isOne && partition !== undefined ? partition : errorCode.INVALID_REQUEST;
   }
@@ -96,11 +96,11 @@ export class VoteHandler {
   }
 
   #votes(error: number, voteGranted: boolean) {
-    return this.#responded({ partitionIndex: metadataPartition, errorCode: error, voteGranted });
+    return this.#responded({ partitionIndex: metadataPartitionIndex, errorCode: error, voteGranted });
   }
 
   #respond(error: number) {
-    return this.#responded({ partitionIndex: metadataPartition, errorCode: error });
+    return this.#responded({ partitionIndex: metadataPartitionIndex, errorCode: error });
   }
 
   #responded<Partition extends object>(partition: Partition) {

@@ -13,10 +13,10 @@ import { apiVersionsResponse } from "@samsa/protocol/messages/api-versions-respo
 import type { RemoveRaftVoterRequest } from "@samsa/protocol/messages/remove-raft-voter-request";
 import type { UpdateRaftVoterRequest } from "@samsa/protocol/messages/update-raft-voter-request";
 import type { ControlRecord } from "../control-records.ts";
-import { lastKraftVersion, lastVoters, lastVotersOffset } from "../core/control-history.ts";
-import { progressOf } from "../core/leading.ts";
+import { latestKraftVersion, latestVoterSet, latestVoterSetOffset } from "../core/control-history.ts";
+import { replicaProgressOf } from "../core/leading.ts";
 import {
-  endpointAt,
+  endpointForListener,
   isSameReplica,
   kraftVersionMax,
   type ReplicaKey,
@@ -25,7 +25,7 @@ import {
   withUpdatedVoter,
 } from "../core/voter-set.ts";
 import type { QuorumNetwork } from "./quorum-network.ts";
-import { isOtherCluster, knownLeader, leaderEndpoints, leaderError, type Replica } from "./replica.ts";
+import { isOtherClusterId, knownLeader, leaderEndpoints, leaderEpochError, type ReplicaContext } from "./replica.ts";
 
 const kraftVersionFeature = "kraft.version";
 /** A replica may become a voter if it has caught up and has fetched within this time, as in Kafka. */
@@ -45,14 +45,14 @@ interface PendingChange {
 
 const done: VoterChangeResult = { errorCode: errorCode.NONE, errorMessage: null };
 
-export class VoterChanges {
-  readonly #replica: Replica;
+export class VoterChangeHandler {
+  readonly #replica: ReplicaContext;
   readonly #network: QuorumNetwork;
   #pending: PendingChange | undefined;
   /** A change is being prepared: the new voter is queried for its supported versions. */
   #isPreparing = false;
 
-  constructor(replica: Replica, network: QuorumNetwork) {
+  constructor(replica: ReplicaContext, network: QuorumNetwork) {
     this.#replica = replica;
     this.#network = network;
   }
@@ -70,7 +70,7 @@ export class VoterChanges {
 
   async add(request: AddRaftVoterRequest): Promise<VoterChangeResult> {
     const key = { id: request.voterId, directoryId: request.voterDirectoryId };
-    const endpoint = endpointAt(request.listeners, this.#replica.state.listenerName);
+    const endpoint = endpointForListener(request.listeners, this.#replica.state.listenerName);
     const refusal = this.#refusal(request.clusterId, "adding voter");
     if (refusal !== undefined) return refusal;
     if (endpoint === undefined || key.id < 0)
@@ -103,7 +103,7 @@ export class VoterChanges {
     const result = await this.#append([{ type: "voters", voters: left }]);
     const { state } = this.#replica;
     // A leader that was removed from the voters resigns.
-    if (!lastVoters(state.history).some((voter) => isSameReplica(voter.key, state.local.key)))
+    if (!latestVoterSet(state.history).some((voter) => isSameReplica(voter.key, state.local.key)))
       await this.#replica.inTurn(() => this.#replica.apply({ type: "resign" }));
     return result;
   }
@@ -116,11 +116,11 @@ export class VoterChanges {
       errorCode: error,
       currentLeader: { leaderId, leaderEpoch, host: endpoint?.host ?? "", port: endpoint?.port ?? 0 },
     });
-    const epochError = leaderError(this.#replica, request.currentLeaderEpoch);
+    const epochError = leaderEpochError(this.#replica, request.currentLeaderEpoch);
     const refusal = this.#refusal(request.clusterId, "updating voter");
     if (refusal !== undefined || epochError !== errorCode.NONE) return response(refusal?.errorCode ?? epochError);
     const { minSupportedVersion: kraftVersionMin, maxSupportedVersion } = request.kRaftVersionFeature;
-    const kraftVersion = lastKraftVersion(state.history);
+    const kraftVersion = latestKraftVersion(state.history);
     const isPossible = kraftVersionMin <= kraftVersion && maxSupportedVersion >= kraftVersion;
     if (!isPossible || request.listeners.length === 0) return response(errorCode.INVALID_REQUEST);
     const key = { id: request.voterId, directoryId: request.voterDirectoryId };
@@ -140,7 +140,7 @@ export class VoterChanges {
     options: { readonly validateOnly: boolean },
   ): Promise<VoterChangeResult> {
     const { state } = this.#replica;
-    const current = lastKraftVersion(state.history);
+    const current = latestKraftVersion(state.history);
     if (kraftVersion === current) return done;
     if (kraftVersion < current || kraftVersion > kraftVersionMax) {
       const message = `Invalid update version ${kraftVersion} for feature kraft.version. Can't change it from ${current}; the maximum is ${kraftVersionMax}.`;
@@ -168,7 +168,7 @@ export class VoterChanges {
     const voters: Voter[] = [];
     for (const voter of this.#voters) {
       const isLocal = voter.key.id === local.key.id;
-      const key = isLocal ? local.key : role.name === "leader" ? progressOf(role, voter.key)?.key : undefined;
+      const key = isLocal ? local.key : role.name === "leader" ? replicaProgressOf(role, voter.key)?.key : undefined;
       if (key === undefined) return voter.key.id;
       voters.push(isLocal ? local : { ...voter, key, kraftVersionMax });
     }
@@ -176,20 +176,20 @@ export class VoterChanges {
   }
 
   get #voters(): VoterSet {
-    return lastVoters(this.#replica.state.history);
+    return latestVoterSet(this.#replica.state.history);
   }
 
   #refusal(clusterId: string | null, what: string): VoterChangeResult | undefined {
     const { state } = this.#replica;
-    if (isOtherCluster(this.#replica, clusterId)) {
+    if (isOtherClusterId(this.#replica, clusterId)) {
       const message = `The given id "${clusterId}" doesn't match the cluster id "${this.#replica.clusterId}"`;
       return refused(errorCode.INCONSISTENT_CLUSTER_ID, message);
     }
-    const error = leaderError(this.#replica, state.epoch);
+    const error = leaderEpochError(this.#replica, state.epoch);
     if (error !== errorCode.NONE) return refused(error, null);
     const pending = this.#pendingRefusal();
     if (pending !== undefined) return pending;
-    const kraftVersion = lastKraftVersion(state.history);
+    const kraftVersion = latestKraftVersion(state.history);
     if (kraftVersion > 0) return undefined;
     const message = `Cluster doesn't support ${what} because the kraft.version feature is ${kraftVersion}`;
     return refused(errorCode.UNSUPPORTED_VERSION, message);
@@ -202,7 +202,7 @@ export class VoterChanges {
       return refused(errorCode.REQUEST_TIMED_OUT, message);
     }
     const begun = role.name === "leader" ? role.epochStartOffset : Number.POSITIVE_INFINITY;
-    if (highWatermark === undefined || highWatermark <= Math.max(begun, lastVotersOffset(history) ?? -1)) {
+    if (highWatermark === undefined || highWatermark <= Math.max(begun, latestVoterSetOffset(history) ?? -1)) {
       const message = "Request timed out waiting for voters to commit the latest voter change";
       return refused(errorCode.REQUEST_TIMED_OUT, message);
     }
@@ -220,7 +220,7 @@ export class VoterChanges {
         return refused(errorCode.REQUEST_TIMED_OUT, `The new voter returned ${name} for ApiVersions`);
       }
       const range = response.supportedFeatures.find(({ name }) => name === kraftVersionFeature);
-      const kraftVersion = lastKraftVersion(this.#replica.state.history);
+      const kraftVersion = latestKraftVersion(this.#replica.state.history);
       const { minVersion = 0, maxVersion = 0 } = range ?? {};
       if (minVersion <= kraftVersion && maxVersion >= kraftVersion)
         return { kraftVersionMin: minVersion, kraftVersionMax: maxVersion };
@@ -237,7 +237,7 @@ export class VoterChanges {
 
   #lagging(key: ReplicaKey): VoterChangeResult | undefined {
     const { role } = this.#replica.state;
-    const progress = role.name === "leader" ? progressOf(role, key) : undefined;
+    const progress = role.name === "leader" ? replicaProgressOf(role, key) : undefined;
     const nowMs = this.#replica.world.clock.nowMs();
     const hasCaughtUp = progress !== undefined && progress.lastCaughtUpMs > 0;
     if (hasCaughtUp && nowMs - progress.lastFetchMs < caughtUpMsMax) return undefined;

@@ -5,7 +5,7 @@
 import { describeTlsError } from "@samsa/client/internals";
 import { Backoff, type HttpResponse, type Logger, messageOf, sleep, type World } from "@samsa/env";
 import { RegistryError } from "./registry-error.ts";
-import type { RegistrySettings } from "./registry-options.ts";
+import type { RegistryClientSettings } from "./registry-options.ts";
 
 export interface RetryOptions {
   /** How long temporary errors are retried. Each server gets at least one request. */
@@ -35,12 +35,12 @@ const retriableStatuses = new Set([408, 429, 500, 502, 503, 504]);
 export class RegistryApi {
   readonly #world: World;
   readonly #logger: Logger;
-  readonly #settings: RegistrySettings;
+  readonly #settings: RegistryClientSettings;
   /** The index of the server that responded last. */
   #serverIndex = 0;
   #isWarned = false;
 
-  constructor(world: World, logger: Logger, settings: RegistrySettings) {
+  constructor(world: World, logger: Logger, settings: RegistryClientSettings) {
     this.#world = world;
     this.#logger = logger;
     this.#settings = settings;

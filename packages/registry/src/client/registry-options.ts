@@ -58,7 +58,7 @@ const rules: OptionRules<RegistryOptions> = {
   world: objectRule,
 };
 
-export interface RegistrySettings {
+export interface RegistryClientSettings {
   /** Without user and password, and without a slash at the end. */
   readonly urls: readonly URL[];
   /** Returns the header `authorization`; undefined if there is no login. */
@@ -69,7 +69,7 @@ export interface RegistrySettings {
 }
 
 /** Throws KafkaError BAD_OPTION. */
-export function registrySettings(options: RegistryOptions, logger: Logger): RegistrySettings {
+export function resolveRegistryOptions(options: RegistryOptions, logger: Logger): RegistryClientSettings {
   checkOptions("new Registry", options, rules, logger);
   const given = typeof options.url === "string" ? options.url.split(",") : options.url;
   const urls = given.map((url) => addressOf(url.trim()));

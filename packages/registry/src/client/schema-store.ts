@@ -4,12 +4,12 @@
  */
 import { BoundedMap, type Clock } from "@samsa/env";
 import type { SchemaReference, SchemaSource, SchemaType } from "../schemas/schema.ts";
-import { defaultContext, joinSubject, splitSubject } from "../state/subject-name.ts";
+import { defaultSchemaContext, formatQualifiedSubject, parseQualifiedSubject } from "../state/subject-name.ts";
 import type { RegistryApi, RetryOptions } from "./registry-api.ts";
 import { RegistryError } from "./registry-error.ts";
 
 /** Its number, or its GUID as text. */
-export type SchemaKey = number | string;
+export type SchemaIdOrGuid = number | string;
 
 export interface StoredSchema {
   readonly id: number;
@@ -38,25 +38,25 @@ export class SchemaStore {
   readonly #api: RegistryApi;
   readonly #clock: Clock;
   readonly #context: string;
-  readonly #schemas = new Map<SchemaKey, StoredSchema>();
-  readonly #missing = new BoundedMap<SchemaKey, { readonly error: RegistryError; readonly untilMs: number }>(
+  readonly #schemas = new Map<SchemaIdOrGuid, StoredSchema>();
+  readonly #missing = new BoundedMap<SchemaIdOrGuid, { readonly error: RegistryError; readonly untilMs: number }>(
     missingMax,
   );
-  readonly #inFlight = new Map<SchemaKey, Promise<void>>();
+  readonly #inFlight = new Map<SchemaIdOrGuid, Promise<void>>();
 
   /** Each context has its own ids, and so needs its own store. */
-  constructor(api: RegistryApi, clock: Clock, context: string = defaultContext) {
+  constructor(api: RegistryApi, clock: Clock, context: string = defaultSchemaContext) {
     this.#api = api;
     this.#context = context;
     this.#clock = clock;
   }
 
-  has(key: SchemaKey): boolean {
+  has(key: SchemaIdOrGuid): boolean {
     return this.#schemas.has(key);
   }
 
   /** Returns the loaded schema. Throws the reason if it is not loaded. */
-  get(key: SchemaKey): StoredSchema {
+  get(key: SchemaIdOrGuid): StoredSchema {
     const schema = this.#schemas.get(key);
     if (schema !== undefined) return schema;
     throw this.#missing.get(key)?.error ?? new Error(`the schema ${key} has not been fetched from the registry`);
@@ -66,7 +66,7 @@ export class SchemaStore {
    * Returns undefined if `get` already has a result. Otherwise resolves when it has, even if the schema does not exist.
    * Rejects with the last error after the timeout.
    */
-  load(key: SchemaKey, retry: RetryOptions = forever): Promise<void> | undefined {
+  load(key: SchemaIdOrGuid, retry: RetryOptions = forever): Promise<void> | undefined {
     if (this.#schemas.has(key)) return undefined;
     if ((this.#missing.get(key)?.untilMs ?? 0) > this.#clock.monotonicMs()) return undefined;
     const inProgress = this.#inFlight.get(key) ?? this.#load(key, retry).finally(() => this.#inFlight.delete(key));
@@ -75,7 +75,7 @@ export class SchemaStore {
   }
 
   pathOf(id: number): string {
-    const subject = joinSubject({ context: this.#context, subject: "" });
+    const subject = formatQualifiedSubject({ context: this.#context, subject: "" });
     return `/schemas/ids/${id}${subject === "" ? "" : `?subject=${encodeURIComponent(subject)}`}`;
   }
 
@@ -95,7 +95,7 @@ export class SchemaStore {
   async version(subject: string, version: number | "latest", retry: RetryOptions): Promise<StoredSchema> {
     const path = `/subjects/${encodeURIComponent(subject)}/versions/${version}`;
     const response = (await this.#api.request("GET", path, retry)) as SchemaResponse;
-    return this.#schemaOf(response, response.id ?? 0, retry, splitSubject(subject).context);
+    return this.#schemaOf(response, response.id ?? 0, retry, parseQualifiedSubject(subject).context);
   }
 
   /** The texts of the references, in order of their dependencies. `context` is that of the referring schema. */
@@ -110,17 +110,17 @@ export class SchemaStore {
       if (begun.has(name)) return;
       begun.add(name);
       if (begun.size > referencesMax) throw new Error(`the schema has more than ${referencesMax} references`);
-      const subject = given.startsWith(":.") ? given : joinSubject({ context: from, subject: given });
+      const subject = given.startsWith(":.") ? given : formatQualifiedSubject({ context: from, subject: given });
       const path = `/subjects/${encodeURIComponent(subject)}/versions/${version}`;
       const response = (await this.#api.request("GET", path, retry)) as SchemaResponse;
-      for (const each of response.references ?? []) await add(each, splitSubject(subject).context);
+      for (const each of response.references ?? []) await add(each, parseQualifiedSubject(subject).context);
       texts.set(name, response.schema);
     };
     for (const each of references) await add(each, context);
     return texts;
   }
 
-  async #load(key: SchemaKey, retry: RetryOptions): Promise<void> {
+  async #load(key: SchemaIdOrGuid, retry: RetryOptions): Promise<void> {
     const path = typeof key === "number" ? this.pathOf(key) : `/schemas/guids/${key}`;
     try {
       const response = (await this.#api.request("GET", path, retry)) as SchemaResponse;

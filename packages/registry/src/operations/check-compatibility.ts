@@ -1,8 +1,13 @@
 /** Compares a new schema with the versions of its subject, according to the compatibility level. */
 import { RegistryError } from "../registry-error.ts";
-import { type Incompatibility, InvalidSchema, incompatibilities, type ParsedSchema } from "../schemas/index.ts";
+import {
+  findSchemaIncompatibilities,
+  type Incompatibility,
+  InvalidSchema,
+  type ParsedSchema,
+} from "../schemas/index.ts";
 import type { SchemaVersion } from "../state/stored-schema.ts";
-import type { KnownSchemas } from "./known-schemas.ts";
+import type { ParsedSchemaCache } from "./parsed-schema-cache.ts";
 import type { CompatibilityLevel } from "./settings.ts";
 
 /** The maximum number of reasons in one message. */
@@ -19,7 +24,7 @@ export function findIncompatibilities(
   schema: ParsedSchema,
   versions: readonly SchemaVersion[],
   level: CompatibilityLevel,
-  known: KnownSchemas,
+  known: ParsedSchemaCache,
 ): VersionIncompatibility[] {
   if (level === "NONE") return [];
   const compared = level.endsWith("_TRANSITIVE") ? versions.toReversed() : versions.slice(-1);
@@ -27,8 +32,8 @@ export function findIncompatibilities(
   return compared.flatMap(({ version, identified }) => {
     const old = parsedOr(known, identified, version);
     if ("rule" in old) return [old];
-    const backward = direction === "FORWARD" ? [] : incompatibilities(schema, old);
-    const forward = direction === "BACKWARD" ? [] : incompatibilities(old, schema);
+    const backward = direction === "FORWARD" ? [] : findSchemaIncompatibilities(schema, old);
+    const forward = direction === "BACKWARD" ? [] : findSchemaIncompatibilities(old, schema);
     return [
       ...backward.map((problem) => ({ ...problem, version, reader: "new" as const })),
       // The hint changes the reader, and an old version cannot be changed.
@@ -38,7 +43,7 @@ export function findIncompatibilities(
 }
 
 function parsedOr(
-  known: KnownSchemas,
+  known: ParsedSchemaCache,
   identified: SchemaVersion["identified"],
   version: number,
 ): ParsedSchema | VersionIncompatibility {
@@ -51,7 +56,7 @@ function parsedOr(
   }
 }
 
-export function incompatibilityText({ version, reader, rule, path, message, hint }: VersionIncompatibility): string {
+export function formatIncompatibility({ version, reader, rule, path, message, hint }: VersionIncompatibility): string {
   const prefix = path === "" ? "" : `${path}: `;
   const old = `version ${version}`;
   const [read, written] = reader === "new" ? ["new schema", old] : [old, "new schema"];
@@ -63,7 +68,7 @@ export function incompatibleSchemaError(
   level: CompatibilityLevel,
   problems: readonly VersionIncompatibility[],
 ): RegistryError {
-  const shown = problems.slice(0, shownMax).map(incompatibilityText);
+  const shown = problems.slice(0, shownMax).map(formatIncompatibility);
   const more = problems.length > shownMax ? [`and ${problems.length - shownMax} more`] : [];
   return new RegistryError(
     409,

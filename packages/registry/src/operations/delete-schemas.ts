@@ -2,14 +2,14 @@
  * Deletes versions. The first deletion is soft: the version is no longer found by its subject, but consumers of old
  * records still find its schema by id. The second one, with `isPermanent`, deletes it in the log.
  */
-import { putRecord, type StoredRecord } from "../records/stored-record.ts";
+import { createStoredRecord, type SchemasTopicRecord } from "../records/stored-record.ts";
 import { RegistryError } from "../registry-error.ts";
 import type { RegistryState } from "../state/registry-state.ts";
-import { schemaValueText } from "../state/schema-value.ts";
+import { schemaRecordValueToJson } from "../state/schema-value.ts";
 import type { SchemaVersion } from "../state/stored-schema.ts";
 import type { OperationResult } from "./operation-result.ts";
-import { referrersOf } from "./references.ts";
-import { requireWritable } from "./settings.ts";
+import { findReferencingSchemas } from "./references.ts";
+import { requireWritableSubject } from "./settings.ts";
 
 export interface DeleteOptions {
   readonly isPermanent: boolean;
@@ -23,7 +23,7 @@ export function deleteSubject(
 ): OperationResult<number[]> {
   const versions = state.versionsOf(subject);
   if (versions.length === 0) throw new RegistryError(40401, `Subject '${subject}' not found.`);
-  requireWritable(state, subject);
+  requireWritableSubject(state, subject);
   const valid = versions.filter(({ isDeleted }) => !isDeleted);
   if (isPermanent) {
     if (valid.length > 0)
@@ -38,7 +38,7 @@ export function deleteSubject(
     ...(state.config(subject) === undefined ? [] : state.deletionsOf({ keytype: "CONFIG", subject })),
     ...(state.mode(subject) === undefined ? [] : state.deletionsOf({ keytype: "MODE", subject })),
   ];
-  const deletion = putRecord({ keytype: "DELETE_SUBJECT", subject }, { subject, version: last.version });
+  const deletion = createStoredRecord({ keytype: "DELETE_SUBJECT", subject }, { subject, version: last.version });
   return { records: [deletion, ...settings], result: valid.map(({ version }) => version) };
 }
 
@@ -47,7 +47,7 @@ export function deleteVersion(
   { subject, version, isDeleted, identified }: SchemaVersion,
   { isPermanent }: DeleteOptions,
 ): OperationResult<number> {
-  requireWritable(state, subject);
+  requireWritableSubject(state, subject);
   const schema = { subject, version, isDeleted, identified };
   if (isPermanent) {
     if (!isDeleted)
@@ -63,11 +63,11 @@ export function deleteVersion(
       `Subject '${subject}' Version ${version} was soft deleted. Set permanent=true to delete permanently`,
     );
   requireNoReferrers(state, [schema], { areDeletedCounted: false });
-  const value = schemaValueText({ subject, version, ...identified, isDeleted: true });
-  return { records: [putRecord({ keytype: "SCHEMA", subject, version }, value)], result: version };
+  const value = schemaRecordValueToJson({ subject, version, ...identified, isDeleted: true });
+  return { records: [createStoredRecord({ keytype: "SCHEMA", subject, version }, value)], result: version };
 }
 
-function permanentDeletion(state: RegistryState, versions: readonly SchemaVersion[]): StoredRecord[] {
+function permanentDeletion(state: RegistryState, versions: readonly SchemaVersion[]): SchemasTopicRecord[] {
   requireNoReferrers(state, versions, { areDeletedCounted: true });
   const deletions = versions.flatMap(({ subject, version }) =>
     state.deletionsOf({ keytype: "SCHEMA", subject, version }),
@@ -82,7 +82,7 @@ function requireNoReferrers(
   options: { readonly areDeletedCounted: boolean },
 ): void {
   const own = new Set(versions.map(({ identified }) => identified));
-  const [referrer] = referrersOf(state, versions, options).filter((schema) => !own.has(schema));
+  const [referrer] = findReferencingSchemas(state, versions, options).filter((schema) => !own.has(schema));
   if (referrer === undefined) return;
   const [{ subject, version } = {}] = versions;
   const by = Array.from(referrer.versions, (each) => `${each.subject} version ${each.version}`)[0];

@@ -3,7 +3,7 @@ import { RegistryError } from "../registry-error.ts";
 import type { SchemaReference } from "../schemas/index.ts";
 import type { RegistryState } from "../state/registry-state.ts";
 import type { SchemaVersion, SchemaWithId } from "../state/stored-schema.ts";
-import { joinSubject, splitSubject, storedSubject } from "../state/subject-name.ts";
+import { formatQualifiedSubject, normalizeSubjectName, parseQualifiedSubject } from "../state/subject-name.ts";
 
 /** The maximum number of direct and indirect references. */
 const dependenciesMax = 1000;
@@ -12,7 +12,7 @@ const latest = -1;
 
 /** The name of a subject without a context is in the context of the schema that refers to it. */
 function referredSubject(context: string, name: string): string {
-  return name.startsWith(":.") ? storedSubject(name) : joinSubject({ context, subject: name });
+  return name.startsWith(":.") ? normalizeSubjectName(name) : formatQualifiedSubject({ context, subject: name });
 }
 
 /** Returns the references with the numbers of their versions. Throws if one of them does not exist. */
@@ -37,7 +37,7 @@ function referredVersion(state: RegistryState, context: string, reference: Schem
 }
 
 /** Returns the texts of all schemas that are needed, also indirectly, by the names of their references. */
-export function dependenciesOf(
+export function referencedSchemaTextsOf(
   state: RegistryState,
   context: string,
   references: readonly SchemaReference[],
@@ -50,7 +50,7 @@ export function dependenciesOf(
       if (begun.add(reference.name).size > dependenciesMax)
         throw new RegistryError(42201, `A schema can depend on at most ${dependenciesMax} other schemas.`);
       const { subject, identified } = referredVersion(state, from, reference);
-      add(splitSubject(subject).context, identified.content.references);
+      add(parseQualifiedSubject(subject).context, identified.content.references);
       texts.set(reference.name, identified.content.schema);
     }
   };
@@ -59,7 +59,7 @@ export function dependenciesOf(
 }
 
 /** Returns the schemas that refer to one of the versions. `areDeletedCounted`: also if all of their own are deleted. */
-export function referrersOf(
+export function findReferencingSchemas(
   state: RegistryState,
   versions: readonly SchemaVersion[],
   { areDeletedCounted }: { readonly areDeletedCounted: boolean },

@@ -1,17 +1,17 @@
 /** Registers a schema under a subject, or returns the existing version. */
-import { putRecord } from "../records/stored-record.ts";
+import { createStoredRecord } from "../records/stored-record.ts";
 import { RegistryError } from "../registry-error.ts";
 import type { SchemaReference, SchemaType } from "../schemas/index.ts";
 import type { RegistryState } from "../state/registry-state.ts";
-import { guidOf } from "../state/schema-guid.ts";
-import { schemaValueText } from "../state/schema-value.ts";
+import { computeSchemaGuid } from "../state/schema-guid.ts";
+import { schemaRecordValueToJson } from "../state/schema-value.ts";
 import type { SchemaContent, SchemaVersion, SchemaWithId } from "../state/stored-schema.ts";
-import { splitSubject } from "../state/subject-name.ts";
+import { parseQualifiedSubject } from "../state/subject-name.ts";
 import { findIncompatibilities, incompatibleSchemaError } from "./check-compatibility.ts";
-import type { KnownSchemas } from "./known-schemas.ts";
 import type { OperationResult } from "./operation-result.ts";
+import type { ParsedSchemaCache } from "./parsed-schema-cache.ts";
 import { resolveReferences } from "./references.ts";
-import { configFor, requireWritable } from "./settings.ts";
+import { effectiveSubjectConfig, requireWritableSubject } from "./settings.ts";
 
 export interface SchemaRequest extends SchemaContent {
   /** Only for subjects in the mode IMPORT. */
@@ -27,7 +27,7 @@ export interface RegisteredSchema {
 
 export interface RegistryContext {
   readonly state: RegistryState;
-  readonly known: KnownSchemas;
+  readonly known: ParsedSchemaCache;
 }
 
 export interface NormalizeOptions {
@@ -48,10 +48,10 @@ export function registerSchema(
   request: SchemaRequest,
   { normalize }: NormalizeOptions,
 ): OperationResult<RegisteredSchema> {
-  requireSubject(subject);
-  const mode = requireWritable(state, subject);
-  const config = configFor(state, subject);
-  const { content } = toStoredContent({ state, known }, subject, request, {
+  requireValidSubjectName(subject);
+  const mode = requireWritableSubject(state, subject);
+  const config = effectiveSubjectConfig(state, subject);
+  const { content } = toStoredSchemaContent({ state, known }, subject, request, {
     normalize: normalize || config.normalize,
     isStored: true,
   });
@@ -62,7 +62,7 @@ export function registerSchema(
     throw new RegistryError(42205, `Subject ${subject} is not in import mode, so a schema id cannot be specified.`);
   const same = versionWith(known, valid, content);
   if (same !== undefined) return { records: [], result: registered(same) };
-  const { context } = splitSubject(subject);
+  const { context } = parseQualifiedSubject(subject);
   const parsed = known.parse(context, { ...request, references: content.references }, { isStored: false });
   const problems = findIncompatibilities(parsed, valid, config.level, known);
   if (problems.length > 0) throw incompatibleSchemaError(subject, config.level, problems);
@@ -81,8 +81,8 @@ export function lookUpSchema(
   const { state, known } = parts;
   const versions = state.versionsOf(subject).filter(({ isDeleted }) => isDeletedFound || !isDeleted);
   if (versions.length === 0) throw new RegistryError(40401, `Subject '${subject}' not found.`);
-  const { content } = toStoredContent(parts, subject, request, {
-    normalize: normalize || configFor(state, subject).normalize,
+  const { content } = toStoredSchemaContent(parts, subject, request, {
+    normalize: normalize || effectiveSubjectConfig(state, subject).normalize,
     isStored: true,
   });
   const same = versionWith(known, versions, content);
@@ -91,13 +91,13 @@ export function lookUpSchema(
 }
 
 /** Returns the content in the form in which it is stored. `isStored` allows what only older registries accepted. */
-export function toStoredContent(
+export function toStoredSchemaContent(
   { state, known }: RegistryContext,
   subject: string,
   { schemaType, schema, references: given, metadata, ruleSet }: SchemaContent,
   { normalize, isStored = false }: NormalizeOptions & { readonly isStored?: boolean },
 ) {
-  const { context } = splitSubject(subject);
+  const { context } = parseQualifiedSubject(subject);
   const references: readonly SchemaReference[] = resolveReferences(state, context, given);
   const parsed = known.parse(context, { schemaType, schema, references }, { isStored });
   const newest = state.versionsOf(subject).findLast(({ isDeleted }) => !isDeleted)?.identified.content;
@@ -113,7 +113,7 @@ export function toStoredContent(
 }
 
 function versionWith(
-  known: KnownSchemas,
+  known: ParsedSchemaCache,
   versions: readonly SchemaVersion[],
   content: SchemaContent,
 ): SchemaVersion | undefined {
@@ -132,7 +132,7 @@ function importSchema(
   if (id <= 0)
     throw new RegistryError(42205, `Subject ${subject} is in import mode, which requires an id for each schema.`);
   const content = { schemaType, schema, references, metadata, ruleSet };
-  const { context } = splitSubject(subject);
+  const { context } = parseQualifiedSubject(subject);
   const identified = state.schema(context, id);
   if (identified !== undefined && known.find(context, content) !== identified)
     throw new RegistryError(42207, `Overwrite new schema with id ${id} is not permitted.`);
@@ -162,8 +162,8 @@ function store(
   if (id > numberMax)
     throw new RegistryError(42205, `The id ${id} is above the limit of ${numberMax}. Each context has its own ids.`);
   if (version > numberMax) throw new RegistryError(42202, `The version ${version} is above the limit of ${numberMax}.`);
-  const guid = identified?.guid ?? guidOf(content);
-  const value = schemaValueText({
+  const guid = identified?.guid ?? computeSchemaGuid(content);
+  const value = schemaRecordValueToJson({
     subject,
     version,
     id,
@@ -171,7 +171,10 @@ function store(
     content: identified?.content ?? content,
     isDeleted: false,
   });
-  return { records: [putRecord({ keytype: "SCHEMA", subject, version }, value)], result: { id, version, guid } };
+  return {
+    records: [createStoredRecord({ keytype: "SCHEMA", subject, version }, value)],
+    result: { id, version, guid },
+  };
 }
 
 function registered({ version, identified: { id, guid } }: SchemaVersion): RegisteredSchema {
@@ -179,8 +182,8 @@ function registered({ version, identified: { id, guid } }: SchemaVersion): Regis
 }
 
 /** Throws if the name cannot be that of a subject. Control characters have several spellings in JSON. */
-export function requireSubject(subject: string): void {
-  const { subject: own } = splitSubject(subject);
+export function requireValidSubjectName(subject: string): void {
+  const { subject: own } = parseQualifiedSubject(subject);
   if (own === "" || subject.length > subjectCharactersMax || /\p{Cc}/u.test(subject) || !subject.isWellFormed())
     throw new RegistryError(42208, `The specified subject '${subject.slice(0, 100)}' is not a valid subject.`);
 }

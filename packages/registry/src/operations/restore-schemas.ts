@@ -1,11 +1,11 @@
 /** Adds the schemas of a lost registry with their old ids, so that its records can be decoded again. */
-import { readKey } from "../records/record-key.ts";
-import { putRecord, type StoredRecord } from "../records/stored-record.ts";
+import { decodeSchemasTopicKey } from "../records/record-key.ts";
+import { createStoredRecord, type SchemasTopicRecord } from "../records/stored-record.ts";
 import { RegistryState } from "../state/registry-state.ts";
-import { guidOf } from "../state/schema-guid.ts";
-import { schemaValueText } from "../state/schema-value.ts";
+import { computeSchemaGuid } from "../state/schema-guid.ts";
+import { schemaRecordValueToJson } from "../state/schema-value.ts";
 import type { SchemaVersion } from "../state/stored-schema.ts";
-import { storedSubject } from "../state/subject-name.ts";
+import { normalizeSubjectName } from "../state/subject-name.ts";
 import type { OperationResult } from "./operation-result.ts";
 
 export interface RestoreResult {
@@ -18,7 +18,10 @@ export interface RestoreResult {
 }
 
 /** The first record reserves all old ids, also after a conflict. What exists already is not changed. */
-export function restoreSchemas(state: RegistryState, saved: readonly StoredRecord[]): OperationResult<RestoreResult> {
+export function restoreSchemas(
+  state: RegistryState,
+  saved: readonly SchemasTopicRecord[],
+): OperationResult<RestoreResult> {
   const old = new RegistryState();
   const valid = saved.filter((record) => replays(old, record));
   old.replay(state.idsRecord);
@@ -35,7 +38,7 @@ export function restoreSchemas(state: RegistryState, saved: readonly StoredRecor
 }
 
 /** The lost registry has ignored invalid records, too. */
-function replays(state: RegistryState, record: StoredRecord): boolean {
+function replays(state: RegistryState, record: SchemasTopicRecord): boolean {
   try {
     state.replay(record);
     return true;
@@ -47,21 +50,21 @@ function replays(state: RegistryState, record: StoredRecord): boolean {
 function conflictOf(state: RegistryState, { subject, version, identified }: SchemaVersion): string | undefined {
   const { context, id, content } = identified;
   const withId = state.schema(context, id);
-  if (withId !== undefined && guidOf(withId.content) !== guidOf(content))
+  if (withId !== undefined && computeSchemaGuid(withId.content) !== computeSchemaGuid(content))
     return `id ${id} was version ${version} of ${subject}, and is another schema now`;
   const idNow = state.version(subject, version)?.identified.id ?? id;
   return idNow === id ? undefined : `version ${version} of ${subject} had id ${id}, and has id ${idNow} now`;
 }
 
-function recordOf({ subject, version, identified, isDeleted }: SchemaVersion): StoredRecord {
+function recordOf({ subject, version, identified, isDeleted }: SchemaVersion): SchemasTopicRecord {
   const { id, guid, content } = identified;
-  const value = schemaValueText({ subject, version, id, guid, content, isDeleted });
-  return putRecord({ keytype: "SCHEMA", subject, version }, value);
+  const value = schemaRecordValueToJson({ subject, version, id, guid, content, isDeleted });
+  return createStoredRecord({ keytype: "SCHEMA", subject, version }, value);
 }
 
-function isMissingSetting(state: RegistryState, record: StoredRecord): boolean {
-  const key = readKey(record.key);
+function isMissingSetting(state: RegistryState, record: SchemasTopicRecord): boolean {
+  const key = decodeSchemasTopicKey(record.key);
   if (key?.keytype !== "CONFIG" && key?.keytype !== "MODE") return false;
-  const subject = key.subject === null ? undefined : storedSubject(key.subject);
+  const subject = key.subject === null ? undefined : normalizeSubjectName(key.subject);
   return (key.keytype === "CONFIG" ? state.config(subject) : state.mode(subject)) === undefined;
 }

@@ -2,10 +2,10 @@
  * The compatibility level and the mode of subjects. Each setting that a subject lacks is inherited from its context,
  * or else from the global ones.
  */
-import { type JsonObject, putRecord } from "../records/stored-record.ts";
+import { createStoredRecord, type JsonObject } from "../records/stored-record.ts";
 import { RegistryError } from "../registry-error.ts";
 import type { RegistryState } from "../state/registry-state.ts";
-import { defaultContext, joinSubject, splitSubject } from "../state/subject-name.ts";
+import { defaultSchemaContext, formatQualifiedSubject, parseQualifiedSubject } from "../state/subject-name.ts";
 import type { OperationResult } from "./operation-result.ts";
 
 export const compatibilityLevels = [
@@ -19,20 +19,20 @@ export const compatibilityLevels = [
 ] as const;
 export type CompatibilityLevel = (typeof compatibilityLevels)[number];
 
-export const modes = ["READWRITE", "READONLY", "READONLY_OVERRIDE", "IMPORT"] as const;
-export type Mode = (typeof modes)[number];
+export const registryModes = ["READWRITE", "READONLY", "READONLY_OVERRIDE", "IMPORT"] as const;
+export type RegistryMode = (typeof registryModes)[number];
 
 const defaultLevel = "BACKWARD";
 const defaultMode = "READWRITE";
 
 /** The settings that a PUT may change. */
-export interface ConfigUpdate {
+export interface SubjectConfigUpdate {
   readonly level?: CompatibilityLevel;
   /** Whether schemas are compared and stored in their normalized form. */
   readonly normalize?: boolean;
 }
 
-export interface Config {
+export interface SubjectConfig {
   readonly level: CompatibilityLevel;
   readonly normalize: boolean;
   /** All settings, including those that only other registries support. */
@@ -41,12 +41,12 @@ export interface Config {
 
 /** The subject, its context, and the global settings, in order of precedence. */
 function scopesFor(subject: string): (string | undefined)[] {
-  const { context } = splitSubject(subject);
-  const ofContext = context === defaultContext ? [] : [joinSubject({ context, subject: "" })];
+  const { context } = parseQualifiedSubject(subject);
+  const ofContext = context === defaultSchemaContext ? [] : [formatQualifiedSubject({ context, subject: "" })];
   return [subject, ...ofContext, undefined];
 }
 
-export function configFor(state: RegistryState, subject?: string): Config {
+export function effectiveSubjectConfig(state: RegistryState, subject?: string): SubjectConfig {
   const found = subject === undefined ? [state.config()] : scopesFor(subject).map((scope) => state.config(scope));
   const inherited = (name: string) =>
     found.map((config) => config?.[name] ?? undefined).find((each) => each !== undefined);
@@ -61,17 +61,17 @@ export function configFor(state: RegistryState, subject?: string): Config {
   return { level, normalize: all.normalize === true, all };
 }
 
-export function modeFor(state: RegistryState, subject?: string): Mode {
+export function effectiveSubjectMode(state: RegistryState, subject?: string): RegistryMode {
   // This global mode overrides the modes of all subjects.
   if (state.mode() === "READONLY_OVERRIDE") return "READONLY_OVERRIDE";
   const found = subject === undefined ? [state.mode()] : scopesFor(subject).map((scope) => state.mode(scope));
   const written = found.find((mode) => mode !== undefined);
-  return modes.find((each) => each === written) ?? defaultMode;
+  return registryModes.find((each) => each === written) ?? defaultMode;
 }
 
 /** Throws if the subject is read-only. Returns its mode. */
-export function requireWritable(state: RegistryState, subject: string): Mode {
-  const mode = modeFor(state, subject);
+export function requireWritableSubject(state: RegistryState, subject: string): RegistryMode {
+  const mode = effectiveSubjectMode(state, subject);
   if (mode === "READONLY" || mode === "READONLY_OVERRIDE")
     throw new RegistryError(42205, `Subject ${subject} is in read-only mode.`);
   return mode;
@@ -80,7 +80,7 @@ export function requireWritable(state: RegistryState, subject: string): Mode {
 export function setConfig(
   state: RegistryState,
   subject: string | undefined,
-  update: ConfigUpdate,
+  update: SubjectConfigUpdate,
 ): OperationResult<JsonObject> {
   const { level, normalize } = update;
   const value = {
@@ -89,7 +89,7 @@ export function setConfig(
     ...(level === undefined ? {} : { compatibilityLevel: level }),
     ...(normalize === undefined ? {} : { normalize }),
   };
-  return { records: [putRecord({ keytype: "CONFIG", subject: subject ?? null }, value)], result: value };
+  return { records: [createStoredRecord({ keytype: "CONFIG", subject: subject ?? null }, value)], result: value };
 }
 
 /** Returns the deleted setting. */
@@ -103,8 +103,8 @@ export function deleteConfig(state: RegistryState, subject: string | undefined):
 export function setMode(
   state: RegistryState,
   subject: string | undefined,
-  { mode, isForced }: { readonly mode: Mode; readonly isForced: boolean },
-): OperationResult<Mode> {
+  { mode, isForced }: { readonly mode: RegistryMode; readonly isForced: boolean },
+): OperationResult<RegistryMode> {
   if (mode === "IMPORT" && !isForced) {
     const names = subject === undefined ? [...state.subjects] : [subject];
     const used = names.find((name) => state.versionsOf(name).some(({ isDeleted }) => !isDeleted));
@@ -114,7 +114,7 @@ export function setMode(
         `Cannot switch to import mode, because there are already schemas, for example for ${used}. Use force=true to import anyway.`,
       );
   }
-  return { records: [putRecord({ keytype: "MODE", subject: subject ?? null }, { mode })], result: mode };
+  return { records: [createStoredRecord({ keytype: "MODE", subject: subject ?? null }, { mode })], result: mode };
 }
 
 /** Returns the deleted setting. */

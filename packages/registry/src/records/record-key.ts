@@ -3,14 +3,14 @@
  * and Karapace write them.
  */
 
-export type RecordKey =
+export type SchemasTopicKey =
   | { readonly keytype: "SCHEMA"; readonly subject: string; readonly version: number }
   /** Without a subject, the record is valid for all that have none of their own. */
   | { readonly keytype: "CONFIG" | "MODE"; readonly subject: string | null }
   | { readonly keytype: "DELETE_SUBJECT" | "CLEAR_SUBJECT"; readonly subject: string }
   | { readonly keytype: "NOOP" };
 
-export function keyText(key: RecordKey): string {
+export function encodeSchemasTopicKey(key: SchemasTopicKey): string {
   switch (key.keytype) {
     case "SCHEMA":
       return JSON.stringify({ keytype: key.keytype, subject: key.subject, version: key.version, magic: 1 });
@@ -22,7 +22,7 @@ export function keyText(key: RecordKey): string {
 }
 
 /** Reads any spelling. Returns undefined for other types of records, which some registries have. */
-export function readKey(text: string): RecordKey | undefined {
+export function decodeSchemasTopicKey(text: string): SchemasTopicKey | undefined {
   const { keytype, subject, version } = (JSON.parse(text) ?? {}) as Record<string, unknown>;
   switch (keytype) {
     case "SCHEMA":

@@ -3,7 +3,7 @@
 import type { Incompatibility } from "./schema.ts";
 import { WorkBudget } from "./work-budget.ts";
 
-export class Comparison<Type> {
+export class SchemaComparison<Type> {
   readonly #compared = new Map<Type, Map<Type, readonly Incompatibility[]>>();
   readonly #effort = new WorkBudget();
 

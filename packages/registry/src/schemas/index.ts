@@ -1,9 +1,9 @@
 /** The formats of schemas behind one interface. */
-import { avroIncompatibilities } from "./avro/avro-compatibility.ts";
+import { findAvroIncompatibilities } from "./avro/avro-compatibility.ts";
 import { type AvroSchema, parseAvro } from "./avro/avro-schema.ts";
-import { jsonIncompatibilities } from "./json/json-compatibility.ts";
+import { findJsonIncompatibilities } from "./json/json-compatibility.ts";
 import { type ParsedJsonSchema, parseJsonSchema } from "./json/json-schema.ts";
-import { protobufIncompatibilities } from "./protobuf/protobuf-compatibility.ts";
+import { findProtobufIncompatibilities } from "./protobuf/protobuf-compatibility.ts";
 import { type ProtobufSchema, parseProtobuf } from "./protobuf/protobuf-schema.ts";
 import { type Incompatibility, InvalidSchema, type ParsedSchema, type SchemaSource } from "./schema.ts";
 
@@ -24,7 +24,7 @@ export function parseSchema(
 }
 
 /** Why `reader` cannot read what was written by `writer`; empty if it can. */
-export function incompatibilities(reader: ParsedSchema, writer: ParsedSchema): readonly Incompatibility[] {
+export function findSchemaIncompatibilities(reader: ParsedSchema, writer: ParsedSchema): readonly Incompatibility[] {
   if (reader.schemaType !== writer.schemaType) {
     const message = `${reader.schemaType} cannot read ${writer.schemaType}`;
     return [{ rule: "SCHEMA_TYPE_MISMATCH", path: "", message }];
@@ -36,10 +36,10 @@ export function incompatibilities(reader: ParsedSchema, writer: ParsedSchema): r
 function compare(reader: ParsedSchema, writer: ParsedSchema): readonly Incompatibility[] {
   try {
     if (reader.schemaType === "AVRO")
-      return avroIncompatibilities((reader as AvroSchema).type, (writer as AvroSchema).type);
+      return findAvroIncompatibilities((reader as AvroSchema).type, (writer as AvroSchema).type);
     if (reader.schemaType === "PROTOBUF")
-      return protobufIncompatibilities(reader as ProtobufSchema, writer as ProtobufSchema);
-    return jsonIncompatibilities(reader as ParsedJsonSchema, writer as ParsedJsonSchema);
+      return findProtobufIncompatibilities(reader as ProtobufSchema, writer as ProtobufSchema);
+    return findJsonIncompatibilities(reader as ParsedJsonSchema, writer as ParsedJsonSchema);
   } catch (error) {
     if (!(error instanceof InvalidSchema)) throw error;
     return [{ rule: "TOO_COMPLEX", path: "", message: error.message }];

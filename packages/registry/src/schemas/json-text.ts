@@ -23,8 +23,8 @@ export function isJsonObject(value: unknown): value is JsonObject {
 }
 
 /** Throws InvalidSchema. */
-export function readJson(text: string): JsonValue {
-  const json = plainJson(text);
+export function parseSchemaJson(text: string): JsonValue {
+  const json = stripJsonComments(text);
   try {
     return parseExactJson(json, "text") as JsonValue;
   } catch (error) {
@@ -33,7 +33,7 @@ export function readJson(text: string): JsonValue {
 }
 
 /** Throws InvalidSchema. */
-export function checkSize(text: string): void {
+export function checkSchemaTextSize(text: string): void {
   if (text.length > schemaCharactersMax)
     throw new InvalidSchema(`the schema has ${text.length} characters; at most ${schemaCharactersMax} are allowed`);
 }
@@ -45,8 +45,8 @@ const tokens = /"[^"\\]*(?:\\.[^"\\]*)*"?|\/\/[^\n]*|\/\*.*?(?:\*\/|$)|[[\]{}]/g
  * Returns the text without a byte-order mark, and with spaces in place of comments. Throws InvalidSchema if it is too
  * large.
  */
-export function plainJson(text: string): string {
-  checkSize(text);
+export function stripJsonComments(text: string): string {
+  checkSchemaTextSize(text);
   let depth = 0;
   return stripBom(text).replace(tokens, (token) => {
     if (token.startsWith("/")) return token.replaceAll(/[^\r\n]/g, " ");
@@ -58,10 +58,10 @@ export function plainJson(text: string): string {
 }
 
 /** Returns the text of a schema file as any registry accepts it. Throws InvalidSchema if it is too large. */
-export function plainText(schemaType: SchemaType, text: string): string {
+export function toPortableSchemaText(schemaType: SchemaType, text: string): string {
   if (schemaType === "PROTOBUF") return stripBom(text);
   // Many write `long` for the schema "long".
-  return schemaType === "AVRO" && /^[a-z]{3,7}$/.test(text) ? JSON.stringify(text) : plainJson(text);
+  return schemaType === "AVRO" && /^[a-z]{3,7}$/.test(text) ? JSON.stringify(text) : stripJsonComments(text);
 }
 
 /** Editors of Windows begin a file with a byte-order mark. */

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { incompatibilities, parseSchema, type SchemaType } from "./index.ts";
+import { findSchemaIncompatibilities, parseSchema, type SchemaType } from "./index.ts";
 
 interface CompatibilityCase {
   readonly format: SchemaType;
@@ -25,7 +25,8 @@ for (const format of ["AVRO", "JSON", "PROTOBUF"] as const) {
     assert(rows.length > 10);
     const parse = (schema: string) =>
       parseSchema({ schemaType: format, schema, references: [], dependencies: new Map() });
-    const isRead = (reader: string, writer: string) => incompatibilities(parse(reader), parse(writer)).length === 0;
+    const isRead = (reader: string, writer: string) =>
+      findSchemaIncompatibilities(parse(reader), parse(writer)).length === 0;
     const wrong = rows.filter(
       (row) => isRead(row.new, row.old) !== row.backward || isRead(row.old, row.new) !== row.forward,
     );

@@ -1,37 +1,42 @@
 export {
   findIncompatibilities,
-  incompatibilityText,
+  formatIncompatibility,
   incompatibleSchemaError,
 } from "../operations/check-compatibility.ts";
 export { type DeleteOptions, deleteSubject, deleteVersion } from "../operations/delete-schemas.ts";
-export { referrersOf } from "../operations/references.ts";
+export { findReferencingSchemas } from "../operations/references.ts";
 export {
   lookUpSchema,
   type RegistryContext,
   registerSchema,
-  requireSubject,
+  requireValidSubjectName,
   type SchemaRequest,
-  toStoredContent,
+  toStoredSchemaContent,
 } from "../operations/register-schema.ts";
 export {
   type CompatibilityLevel,
-  type ConfigUpdate,
   compatibilityLevels,
-  configFor,
   deleteConfig,
   deleteMode,
-  type Mode,
-  modeFor,
-  modes,
+  effectiveSubjectConfig,
+  effectiveSubjectMode,
   noSubjectConfigError,
   noSubjectModeError,
+  type RegistryMode,
+  registryModes,
+  type SubjectConfigUpdate,
   setConfig,
   setMode,
 } from "../operations/settings.ts";
 export type { JsonObject } from "../records/stored-record.ts";
 export { RegistryError } from "../registry-error.ts";
 export type { SchemaVersion, SchemaWithId } from "../state/stored-schema.ts";
-export { defaultContext, joinSubject, splitSubject, storedSubject } from "../state/subject-name.ts";
+export {
+  defaultSchemaContext,
+  formatQualifiedSubject,
+  normalizeSubjectName,
+  parseQualifiedSubject,
+} from "../state/subject-name.ts";
 export { type OpenRegistryOptions, openRegistry } from "./open-registry.ts";
-export { type RegistryAddress, urlOf } from "./primary-election.ts";
-export { NotPrimaryError, Registry } from "./registry.ts";
+export { type RegistryAddress, registryUrlOf } from "./primary-election.ts";
+export { NotPrimaryError, RegistryService } from "./registry.ts";

@@ -3,11 +3,11 @@
 import { Kafka, type KafkaOptions } from "@samsa/client";
 import { loggerFromOptions } from "@samsa/client/internals";
 import { createRealWorld, messageOf } from "@samsa/env";
-import { schemasTopicDefault } from "../state/subject-name.ts";
+import { defaultSchemasTopic } from "../state/subject-name.ts";
 import { RegistryLog } from "../storage/registry-log.ts";
-import { kafkaSchemasTopic } from "../storage/schemas-topic.ts";
+import { createSchemasTopic } from "../storage/schemas-topic.ts";
 import { electPrimary, type RegistryAddress } from "./primary-election.ts";
-import { Registry } from "./registry.ts";
+import { RegistryService } from "./registry.ts";
 
 export interface OpenRegistryOptions extends KafkaOptions {
   /** The topic with the schemas; `_schemas` by default. */
@@ -19,14 +19,14 @@ export interface OpenRegistryOptions extends KafkaOptions {
 }
 
 /** Resolves when all existing schemas are loaded. */
-export async function openRegistry(options: OpenRegistryOptions): Promise<Registry> {
-  const { topic = schemasTopicDefault, groupId = "schema-registry", sessionTimeoutMs = 10_000, ...given } = options;
+export async function openRegistry(options: OpenRegistryOptions): Promise<RegistryService> {
+  const { topic = defaultSchemasTopic, groupId = "schema-registry", sessionTimeoutMs = 10_000, ...given } = options;
   const logger = loggerFromOptions(given);
   const world = given.world ?? createRealWorld({ logger });
   const kafka = new Kafka({ clientId: "samsa-registry", ...given, allowAutoTopicCreation: false, world, logger });
   try {
     await kafka.connect();
-    const log = new RegistryLog({ topic: kafkaSchemasTopic(kafka, topic), clock: world.clock, logger });
+    const log = new RegistryLog({ topic: createSchemasTopic(kafka, topic), clock: world.clock, logger });
     await log.open();
     const elect = (own: RegistryAddress) =>
       electPrimary(kafka, {
@@ -37,7 +37,7 @@ export async function openRegistry(options: OpenRegistryOptions): Promise<Regist
         changed: () => log.resign(),
         failed: (error) => logger.error(`This registry cannot accept writes: ${messageOf(error)}`),
       });
-    return new Registry({ log, elect, logger, close: () => kafka.close() });
+    return new RegistryService({ log, elect, logger, close: () => kafka.close() });
   } catch (error) {
     await kafka.close().catch(() => {});
     throw error;

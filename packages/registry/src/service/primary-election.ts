@@ -14,16 +14,16 @@ export interface RegistryAddress {
 }
 
 /** Undefined if no registry is elected. */
-export type Primary = "self" | RegistryAddress | undefined;
+export type PrimaryRegistry = "self" | RegistryAddress | undefined;
 
 export interface PrimaryElection {
-  readonly primary: Primary;
+  readonly primary: PrimaryRegistry;
   /** Resolves when a registry is elected, or after the timeout. */
   elected(timeoutMs: number): Promise<void>;
   leave(): Promise<void>;
 }
 
-export interface ElectionOptions {
+export interface PrimaryElectionOptions {
   readonly groupId: string;
   readonly sessionTimeoutMs: number;
   readonly own: RegistryAddress;
@@ -45,7 +45,7 @@ interface Assignment {
 const noError = 0;
 const sameAddressError = 1;
 
-export function electPrimary(kafka: Kafka, options: ElectionOptions): PrimaryElection {
+export function electPrimary(kafka: Kafka, options: PrimaryElectionOptions): PrimaryElection {
   const { groupId, sessionTimeoutMs, own, logger, changed, failed } = options;
   const { clock } = kafka.cluster.world;
   let master: "self" | RegistryAddress | undefined;
@@ -73,7 +73,7 @@ export function electPrimary(kafka: Kafka, options: ElectionOptions): PrimaryEle
   });
   member.start();
   const election = {
-    get primary(): Primary {
+    get primary(): PrimaryRegistry {
       // If this process was frozen for a while, it may not know yet that it was replaced.
       return master === "self" && clock.monotonicMs() >= member.heldUntilMs ? undefined : master;
     },
@@ -97,7 +97,7 @@ export function electPrimary(kafka: Kafka, options: ElectionOptions): PrimaryEle
 function assignmentsFor(members: ReadonlyMap<string, Buffer>, logger: Logger): ReadonlyMap<string, Buffer> {
   const candidates = Array.from(members, ([id, metadata]) => ({ id, identity: readIdentity(metadata) }))
     .flatMap(({ id, identity }) =>
-      identity?.master_eligibility === true ? [{ id, identity, url: urlOf(identity) }] : [],
+      identity?.master_eligibility === true ? [{ id, identity, url: registryUrlOf(identity) }] : [],
     )
     .toSorted((a, b) => (a.url < b.url ? -1 : 1));
   const [first, second] = candidates;
@@ -118,7 +118,7 @@ function assignmentsFor(members: ReadonlyMap<string, Buffer>, logger: Logger): R
   return new Map(Array.from(members.keys(), (id) => [id, assignment]));
 }
 
-export function urlOf({ scheme, host, port }: RegistryAddress): string {
+export function registryUrlOf({ scheme, host, port }: RegistryAddress): string {
   return `${scheme}://${host.includes(":") ? `[${host}]` : host}:${port}`;
 }
 

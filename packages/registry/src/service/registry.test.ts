@@ -6,10 +6,10 @@ import { deleteSubject, deleteVersion } from "../operations/delete-schemas.ts";
 import { registerSchema, type SchemaRequest } from "../operations/register-schema.ts";
 import { restoreSchemas } from "../operations/restore-schemas.ts";
 import { deleteConfig, setConfig } from "../operations/settings.ts";
-import type { StoredRecord } from "../records/stored-record.ts";
+import type { SchemasTopicRecord } from "../records/stored-record.ts";
 import { FakeSchemasTopic } from "../testing/fake-schemas-topic.ts";
 import { openTestRegistry, singleNodeElection } from "../testing/open-test-registry.ts";
-import type { Registry } from "./registry.ts";
+import type { RegistryService } from "./registry.ts";
 
 const normalize = false;
 
@@ -22,11 +22,11 @@ function order(...fields: readonly string[]): SchemaRequest {
   return { schemaType: "AVRO", schema: JSON.stringify(schema), references: [] };
 }
 
-function register(registry: Registry, subject: string, request: SchemaRequest) {
+function register(registry: RegistryService, subject: string, request: SchemaRequest) {
   return registry.change((parts) => registerSchema(parts, subject, request, { normalize }));
 }
 
-function deleteAll(registry: Registry, subject: string, isPermanent: boolean): Promise<number[]> {
+function deleteAll(registry: RegistryService, subject: string, isPermanent: boolean): Promise<number[]> {
   return registry.change(({ state }) => deleteSubject(state, subject, { isPermanent }));
 }
 
@@ -43,7 +43,7 @@ test("restored schemas keep their ids and settings, and no old id is used again,
   for (const subject of ["retired", "removed"]) await deleteAll(lost, subject, false);
   await deleteAll(lost, "removed", true);
   saved.compact();
-  const restore = (registry: Registry) => registry.change(({ state }) => restoreSchemas(state, saved.records));
+  const restore = (registry: RegistryService) => registry.change(({ state }) => restoreSchemas(state, saved.records));
 
   await using empty = await openTestRegistry(new FakeSchemasTopic());
   assert.deepEqual([(await restore(empty)).versions, (await restore(empty)).versions], [2, 0]);
@@ -62,7 +62,7 @@ test("restored schemas keep their ids and settings, and no old id is used again,
 test("a _schemas topic written by Karapace is loaded, and its schemas keep their ids", async () => {
   const topic = new FakeSchemasTopic();
   const lines = readFileSync(new URL("../state/testdata/karapace-topic.jsonl", import.meta.url), "utf8").trim();
-  topic.add(lines.split("\n").map((line) => JSON.parse(line) as StoredRecord));
+  topic.add(lines.split("\n").map((line) => JSON.parse(line) as SchemasTopicRecord));
   await using registry = await openTestRegistry(topic);
   const { state } = registry.parts;
   assert.equal([...state.subjects].length, 11);
@@ -193,7 +193,7 @@ test("with two registries acting as primary, each id has one schema and no schem
   await using one = await openTestRegistry(topic, { ...singleNodeElection, elected });
   await using other = await openTestRegistry(topic, { ...singleNodeElection, elected });
   const given = new Map<number, string>();
-  const registerAgain = async (registry: Registry, subject: string): Promise<void> => {
+  const registerAgain = async (registry: RegistryService, subject: string): Promise<void> => {
     for (;;) {
       try {
         const { id } = await register(registry, subject, order(subject));

@@ -4,8 +4,8 @@
  */
 import { KafkaError } from "@samsa/client";
 import type { Logger } from "@samsa/env";
-import { KnownSchemas } from "../operations/known-schemas.ts";
 import type { OperationResult } from "../operations/operation-result.ts";
+import { ParsedSchemaCache } from "../operations/parsed-schema-cache.ts";
 import type { RegistryContext } from "../operations/register-schema.ts";
 import { RegistryError } from "../registry-error.ts";
 import type { RegistryLog } from "../storage/registry-log.ts";
@@ -29,7 +29,7 @@ const electionMsMax = 12_000;
 /** The number of attempts if another registry has taken over in between. */
 const triesMax = 5;
 
-export interface RegistryOptions {
+export interface RegistryServiceOptions {
   readonly log: RegistryLog;
   /** Takes part in the election of the primary, with this address. */
   readonly elect: (own: RegistryAddress) => PrimaryElection;
@@ -37,14 +37,14 @@ export interface RegistryOptions {
   readonly close: () => Promise<void>;
 }
 
-export class Registry {
-  readonly #options: RegistryOptions;
+export class RegistryService {
+  readonly #options: RegistryServiceOptions;
   #parts: RegistryContext;
   #election: PrimaryElection | undefined;
   #last: Promise<unknown> = Promise.resolve();
   #waiting = 0;
 
-  constructor(options: RegistryOptions) {
+  constructor(options: RegistryServiceOptions) {
     this.#options = options;
     this.#parts = partsOf(options.log);
   }
@@ -122,7 +122,7 @@ export class Registry {
 }
 
 function partsOf({ state }: RegistryLog): RegistryContext {
-  return { state, known: new KnownSchemas(state) };
+  return { state, known: new ParsedSchemaCache(state) };
 }
 
 function isFenced({ code }: KafkaError): boolean {

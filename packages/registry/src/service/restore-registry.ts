@@ -1,18 +1,18 @@
 /** Writes the schemas of a lost registry to `_schemas`, whether or not a registry is running. */
 import type { Kafka } from "@samsa/client";
 import { type RestoreResult, restoreSchemas } from "../operations/restore-schemas.ts";
-import type { StoredRecord } from "../records/stored-record.ts";
-import { schemasTopicDefault } from "../state/subject-name.ts";
+import type { SchemasTopicRecord } from "../records/stored-record.ts";
+import { defaultSchemasTopic } from "../state/subject-name.ts";
 import { RegistryLog } from "../storage/registry-log.ts";
-import { kafkaSchemasTopic } from "../storage/schemas-topic.ts";
+import { createSchemasTopic } from "../storage/schemas-topic.ts";
 
 /** Far below the default of `max.message.bytes`. A larger record gets a batch of its own. */
 const batchBytesMax = 256 * 1024;
 
 /** Fences the primary meanwhile, so that it cannot give out an old id. After an error it may be called again. */
-export async function restoreRegistry(kafka: Kafka, saved: readonly StoredRecord[]): Promise<RestoreResult> {
+export async function restoreRegistry(kafka: Kafka, saved: readonly SchemasTopicRecord[]): Promise<RestoreResult> {
   const { clock, logger } = kafka.cluster.world;
-  const log = new RegistryLog({ topic: kafkaSchemasTopic(kafka, schemasTopicDefault), clock, logger });
+  const log = new RegistryLog({ topic: createSchemasTopic(kafka, defaultSchemasTopic), clock, logger });
   try {
     await log.open();
     await log.becomeWriter();
@@ -24,8 +24,8 @@ export async function restoreRegistry(kafka: Kafka, saved: readonly StoredRecord
   }
 }
 
-function batchesOf(records: readonly StoredRecord[]): StoredRecord[][] {
-  const batches: StoredRecord[][] = [];
+function batchesOf(records: readonly SchemasTopicRecord[]): SchemasTopicRecord[][] {
+  const batches: SchemasTopicRecord[][] = [];
   let bytesLeft = 0;
   for (const record of records) {
     const bytes = Buffer.byteLength(record.key + (record.value ?? ""));

@@ -3,13 +3,13 @@
  *
  * Invariant: the highest id of a context never decreases, so that no id is used twice.
  */
-import { keyText, type RecordKey, readKey } from "../records/record-key.ts";
-import { deletionOf, type JsonObject, type StoredRecord } from "../records/stored-record.ts";
+import { decodeSchemasTopicKey, encodeSchemasTopicKey, type SchemasTopicKey } from "../records/record-key.ts";
+import { createTombstone, type JsonObject, type SchemasTopicRecord } from "../records/stored-record.ts";
 import { AlternativeKeyEncodings } from "./alternative-key-encodings.ts";
-import { guidOf } from "./schema-guid.ts";
-import { readSchemaValue, type SchemaValue } from "./schema-value.ts";
+import { computeSchemaGuid } from "./schema-guid.ts";
+import { readSchemaRecordValue, type SchemaRecordValue } from "./schema-value.ts";
 import type { SchemaVersion, SchemaWithId } from "./stored-schema.ts";
-import { defaultContext, splitSubject, storedSubject } from "./subject-name.ts";
+import { defaultSchemaContext, normalizeSubjectName, parseQualifiedSubject } from "./subject-name.ts";
 
 interface Identified extends SchemaWithId {
   readonly versions: Set<SchemaVersion>;
@@ -21,7 +21,7 @@ interface Version extends SchemaVersion {
 
 interface Context {
   readonly ids: Map<number, Identified>;
-  /** The key is the result of `guidOf` for the content. */
+  /** The key is the result of `computeSchemaGuid` for the content. */
   readonly contents: Map<string, Identified>;
   highestId: number;
 }
@@ -36,7 +36,7 @@ const highestIdsField = "highestIds";
 
 export class RegistryState {
   readonly #subjects = new Map<string, Map<number, Version>>();
-  readonly #contexts = new Map<string, Context>([[defaultContext, newContext()]]);
+  readonly #contexts = new Map<string, Context>([[defaultSchemaContext, newContext()]]);
   readonly #configs = new Map<string, JsonObject>();
   readonly #modes = new Map<string, string>();
   readonly #spellings = new AlternativeKeyEncodings();
@@ -75,7 +75,7 @@ export class RegistryState {
     return this.#contexts.get(context)?.ids.values() ?? [];
   }
 
-  /** `contentId`: the result of `guidOf` for the content. */
+  /** `contentId`: the result of `computeSchemaGuid` for the content. */
   schemaOfContent(context: string, contentId: string): SchemaWithId | undefined {
     return find(this.#context(context), contentId);
   }
@@ -107,27 +107,30 @@ export class RegistryState {
   }
 
   /** Returns the records that delete a key in all its spellings. */
-  deletionsOf(key: RecordKey): StoredRecord[] {
-    return this.#spellings.of(keyText(key)).map(deletionOf);
+  deletionsOf(key: SchemasTopicKey): SchemasTopicRecord[] {
+    return this.#spellings.of(encodeSchemasTopicKey(key)).map(createTombstone);
   }
 
   /** The deletions that are missing because only another spelling of the key was deleted. */
-  get missingDeletions(): StoredRecord[] {
-    return Array.from(this.#spellings.left, deletionOf);
+  get missingDeletions(): SchemasTopicRecord[] {
+    return Array.from(this.#spellings.left, createTombstone);
   }
 
   /** The record that preserves the highest ids when schemas are deleted. */
-  get idsRecord(): StoredRecord {
+  get idsRecord(): SchemasTopicRecord {
     const highestIds = Object.fromEntries(Array.from(this.#contexts, ([name, { highestId }]) => [name, highestId]));
-    return { key: keyText({ keytype: "NOOP" }), value: JSON.stringify({ [highestIdsField]: highestIds }) };
+    return {
+      key: encodeSchemasTopicKey({ keytype: "NOOP" }),
+      value: JSON.stringify({ [highestIdsField]: highestIds }),
+    };
   }
 
   /** Ignores records of other types. Throws if the record is not JSON. */
-  replay({ key: written, value: text }: StoredRecord): void {
-    const key = readKey(written);
+  replay({ key: written, value: text }: SchemasTopicRecord): void {
+    const key = decodeSchemasTopicKey(written);
     if (key === undefined) return;
     const value = text === null || text === "" ? undefined : (JSON.parse(text) as JsonObject | null);
-    const canonical = keyText(key);
+    const canonical = encodeSchemasTopicKey(key);
     if (!value) {
       this.#spellings.deleted(canonical, written);
       this.#delete(key);
@@ -137,10 +140,10 @@ export class RegistryState {
     this.#store(key, value);
   }
 
-  #store(key: RecordKey, value: JsonObject): void {
+  #store(key: SchemasTopicKey, value: JsonObject): void {
     switch (key.keytype) {
       case "SCHEMA": {
-        const schema = readSchemaValue({ ...value, subject: key.subject, version: key.version });
+        const schema = readSchemaRecordValue({ ...value, subject: key.subject, version: key.version });
         if (schema === undefined) throw new Error("the value is not a schema with an id");
         this.#storeSchema(schema);
         return;
@@ -152,10 +155,10 @@ export class RegistryState {
         if (typeof value.mode === "string") this.#modes.set(settingsSubject(key.subject), value.mode);
         return;
       case "DELETE_SUBJECT":
-        this.#deleteSoftly(storedSubject(key.subject), Number(value.version));
+        this.#deleteSoftly(normalizeSubjectName(key.subject), Number(value.version));
         return;
       case "CLEAR_SUBJECT":
-        for (const { subject, version, isDeleted } of this.versionsOf(storedSubject(key.subject)))
+        for (const { subject, version, isDeleted } of this.versionsOf(normalizeSubjectName(key.subject)))
           if (isDeleted) this.#remove(subject, version);
         return;
       case "NOOP":
@@ -164,19 +167,19 @@ export class RegistryState {
     }
   }
 
-  #delete(key: RecordKey): void {
-    if (key.keytype === "SCHEMA") this.#remove(storedSubject(key.subject), key.version);
+  #delete(key: SchemasTopicKey): void {
+    if (key.keytype === "SCHEMA") this.#remove(normalizeSubjectName(key.subject), key.version);
     else if (key.keytype === "CONFIG") this.#configs.delete(settingsSubject(key.subject));
     else if (key.keytype === "MODE") this.#modes.delete(settingsSubject(key.subject));
   }
 
-  #storeSchema({ subject: written, version, id, guid: given, content, isDeleted }: SchemaValue): void {
-    const subject = storedSubject(written);
+  #storeSchema({ subject: written, version, id, guid: given, content, isDeleted }: SchemaRecordValue): void {
+    const subject = normalizeSubjectName(written);
     this.#remove(subject, version);
-    const { context: name } = splitSubject(subject);
+    const { context: name } = parseQualifiedSubject(subject);
     const context = this.#context(name);
     this.#raise(context, id);
-    const contentId = guidOf(content);
+    const contentId = computeSchemaGuid(content);
     const guid = given ?? contentId;
     const known = context.ids.get(id);
     // Registries without fencing may have used an id twice. Then the first schema keeps it.
@@ -211,7 +214,7 @@ export class RegistryState {
     identified.versions.delete(schema);
     if (identified.versions.size > 0) return;
     if (ids.get(identified.id) === identified) ids.delete(identified.id);
-    const contentId = guidOf(identified.content);
+    const contentId = computeSchemaGuid(identified.content);
     if (contents.get(contentId) === identified) contents.delete(contentId);
   }
 
@@ -246,5 +249,5 @@ function newContext(): Context {
 }
 
 function settingsSubject(subject: string | null): string {
-  return subject === null ? everySubject : storedSubject(subject);
+  return subject === null ? everySubject : normalizeSubjectName(subject);
 }

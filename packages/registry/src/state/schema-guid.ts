@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import type { SchemaContent } from "./stored-schema.ts";
 
-export function guidOf({ schemaType, schema, references, metadata, ruleSet }: SchemaContent): string {
+export function computeSchemaGuid({ schemaType, schema, references, metadata, ruleSet }: SchemaContent): string {
   const names = references.map(({ name, subject, version }) => [name, subject, version]);
   const text = JSON.stringify([schemaType, schema, names, metadata ?? null, ruleSet ?? null]);
   const digest = createHash("md5").update(text).digest("hex");

@@ -3,7 +3,7 @@ import type { JsonObject } from "../records/stored-record.ts";
 import type { SchemaReference, SchemaType } from "../schemas/index.ts";
 import type { SchemaContent } from "./stored-schema.ts";
 
-export interface SchemaValue {
+export interface SchemaRecordValue {
   readonly subject: string;
   readonly version: number;
   readonly id: number;
@@ -13,7 +13,14 @@ export interface SchemaValue {
   readonly isDeleted: boolean;
 }
 
-export function schemaValueText({ subject, version, id, guid, content, isDeleted }: SchemaValue): JsonObject {
+export function schemaRecordValueToJson({
+  subject,
+  version,
+  id,
+  guid,
+  content,
+  isDeleted,
+}: SchemaRecordValue): JsonObject {
   const { schemaType, schema, references, metadata, ruleSet } = content;
   return {
     subject,
@@ -30,7 +37,7 @@ export function schemaValueText({ subject, version, id, guid, content, isDeleted
 }
 
 /** Returns undefined if the value has no schema. */
-export function readSchemaValue(value: JsonObject): SchemaValue | undefined {
+export function readSchemaRecordValue(value: JsonObject): SchemaRecordValue | undefined {
   const { subject, version, id, schema, schemaType = "AVRO", references, metadata, ruleSet, guid, deleted } = value;
   if (typeof subject !== "string" || typeof schema !== "string" || typeof schemaType !== "string") return undefined;
   if (!isPositive(version) || !isPositive(id)) return undefined;

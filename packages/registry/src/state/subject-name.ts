@@ -3,9 +3,9 @@
  * the context `.team`. Names without a context are in the default one.
  */
 
-export const defaultContext = ".";
+export const defaultSchemaContext = ".";
 
-export interface SubjectName {
+export interface QualifiedSubject {
   readonly context: string;
   /** Without the context. */
   readonly subject: string;
@@ -13,27 +13,27 @@ export interface SubjectName {
 
 const qualified = /^:(\.[^:]*):(.*)$/s;
 
-export function splitSubject(name: string): SubjectName {
+export function parseQualifiedSubject(name: string): QualifiedSubject {
   const [, context, subject] = qualified.exec(name) ?? [];
   return context === undefined || subject === undefined
-    ? { context: defaultContext, subject: name }
+    ? { context: defaultSchemaContext, subject: name }
     : { context, subject };
 }
 
 /** The default of `kafkastore.topic`. */
-export const schemasTopicDefault = "_schemas";
+export const defaultSchemasTopic = "_schemas";
 
 /** `orders-key` and `orders-value` belong to the topic `orders`, whose permissions apply. Undefined for other subjects. */
 export function topicOfSubject(name: string): string | undefined {
-  return /^([\w.-]{1,249})-(?:key|value)$/.exec(splitSubject(name).subject)?.[1];
+  return /^([\w.-]{1,249})-(?:key|value)$/.exec(parseQualifiedSubject(name).subject)?.[1];
 }
 
 /** Returns the name under which a subject is stored. */
-export function joinSubject({ context, subject }: SubjectName): string {
-  return context === defaultContext ? subject : `:${context}:${subject}`;
+export function formatQualifiedSubject({ context, subject }: QualifiedSubject): string {
+  return context === defaultSchemaContext ? subject : `:${context}:${subject}`;
 }
 
 /** Returns the stored form of a name, which may contain the default context. */
-export function storedSubject(name: string): string {
-  return joinSubject(splitSubject(name));
+export function normalizeSubjectName(name: string): string {
+  return formatQualifiedSubject(parseQualifiedSubject(name));
 }

@@ -6,7 +6,7 @@
  */
 import { type ReplayedRecord, ReplayedTopic } from "@samsa/client/internals";
 import { type Clock, type Logger, messageOf } from "@samsa/env";
-import type { StoredRecord } from "../records/stored-record.ts";
+import type { SchemasTopicRecord } from "../records/stored-record.ts";
 import { RegistryError } from "../registry-error.ts";
 import { RegistryState } from "../state/registry-state.ts";
 import type { SchemasTopic } from "./schemas-topic.ts";
@@ -92,7 +92,7 @@ export class RegistryLog {
   }
 
   /** Resolves when the records are stored and replayed. After an error they may have been stored nevertheless. */
-  async write(records: readonly StoredRecord[]): Promise<void> {
+  async write(records: readonly SchemasTopicRecord[]): Promise<void> {
     const sinceMs = this.#writerSinceMs;
     this.#writerSinceMs = undefined;
     await this.#append(records);
@@ -103,7 +103,7 @@ export class RegistryLog {
     this.#replayed.close();
   }
 
-  async #append(records: readonly StoredRecord[]): Promise<void> {
+  async #append(records: readonly SchemasTopicRecord[]): Promise<void> {
     await this.caughtUp(await this.#options.topic.append(records));
   }
 

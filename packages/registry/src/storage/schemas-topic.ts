@@ -1,20 +1,20 @@
 /** The topic `_schemas`, with the operations that the log needs. Tests use one in memory. */
 import type { Kafka } from "@samsa/client";
 import { createKafkaReplaySource, Deadline, type FencedWriter, type ReplaySource } from "@samsa/client/internals";
-import type { StoredRecord } from "../records/stored-record.ts";
+import type { SchemasTopicRecord } from "../records/stored-record.ts";
 import { RegistryError } from "../registry-error.ts";
 
 export interface SchemasTopic extends ReplaySource {
   /** Fences all other writers, as soon as the next records are stored. */
   takeOver(): Promise<void>;
   /** Stores the records together, and returns the offset after them. Rejects if another writer has taken over. */
-  append(records: readonly StoredRecord[]): Promise<number>;
+  append(records: readonly SchemasTopicRecord[]): Promise<number>;
 }
 
 /** Short, because a client is waiting. */
 const storingMsMax = 15_000;
 
-export function kafkaSchemasTopic(kafka: Kafka, name: string): SchemasTopic {
+export function createSchemasTopic(kafka: Kafka, name: string): SchemasTopic {
   const transactionalId = `schema-registry-${name}`;
   const writer: FencedWriter = kafka.fencedWriter({ topic: name, partition: 0, transactionalId });
   const deadline = () => new Deadline(kafka.cluster.world.clock, storingMsMax);

@@ -1,9 +1,9 @@
 /** `_schemas` in memory, with compaction on demand. */
 import { KafkaError } from "@samsa/client";
-import type { StoredRecord } from "../records/stored-record.ts";
+import type { SchemasTopicRecord } from "../records/stored-record.ts";
 import type { SchemasTopic } from "../storage/schemas-topic.ts";
 
-interface ReadRecord extends StoredRecord {
+interface ReadRecord extends SchemasTopicRecord {
   readonly offset: number;
 }
 
@@ -20,7 +20,7 @@ export class FakeSchemasTopic {
   }
 
   /** Appends records without checking the writer, like any other program. */
-  add(records: readonly StoredRecord[]): number {
+  add(records: readonly SchemasTopicRecord[]): number {
     for (const { key, value } of records) this.#records.push({ offset: this.#end++, key, value });
     for (const wake of this.#wakes.splice(0)) wake();
     return this.#end;

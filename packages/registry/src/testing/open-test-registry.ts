@@ -2,7 +2,7 @@
 import { silentLogger } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
 import type { PrimaryElection } from "../service/primary-election.ts";
-import { Registry } from "../service/registry.ts";
+import { RegistryService } from "../service/registry.ts";
 import { RegistryLog } from "../storage/registry-log.ts";
 import type { FakeSchemasTopic } from "./fake-schemas-topic.ts";
 
@@ -12,11 +12,14 @@ export const singleNodeElection: PrimaryElection = {
   leave: async () => {},
 };
 
-export async function openTestRegistry(topic: FakeSchemasTopic, election = singleNodeElection): Promise<Registry> {
+export async function openTestRegistry(
+  topic: FakeSchemasTopic,
+  election = singleNodeElection,
+): Promise<RegistryService> {
   const { clock } = createSimulation({ seed: 1 }).world("registry");
   const log = new RegistryLog({ topic: topic.connect(), clock, logger: silentLogger });
   await log.open();
-  const registry = new Registry({ log, elect: () => election, logger: silentLogger, close: async () => {} });
+  const registry = new RegistryService({ log, elect: () => election, logger: silentLogger, close: async () => {} });
   registry.join({ scheme: "http", host: "localhost", port: 8081 });
   return registry;
 }

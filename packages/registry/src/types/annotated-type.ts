@@ -53,7 +53,7 @@ export interface AnnotatedField extends Field {
 }
 
 /** The type of values that have no other type. */
-export const inlineJson: AnnotatedType = { kind: "json", encoding: "inline" };
+export const inlineJsonType: AnnotatedType = { kind: "json", encoding: "inline" };
 
 /** The fields of the entries of a map with the encoding `entries`. */
 export function mapEntryFieldsOf({ keys, values, areValuesRequired }: AnnotatedMap): AnnotatedStruct {
@@ -67,7 +67,7 @@ export function mapEntryFieldsOf({ keys, values, areValuesRequired }: AnnotatedM
 }
 
 /** The opposite of `mapEntryFieldsOf`. Undefined if the type has other fields than `key` and `value`. */
-export function mapOfEntries(entry: AnnotatedType): AnnotatedMap | undefined {
+export function mapTypeOfEntryStruct(entry: AnnotatedType): AnnotatedMap | undefined {
   if (entry.kind !== "struct" || entry.fields.length !== 2) return undefined;
   const [key, value] = ["key", "value"].map((name) => entry.fields.find((field) => field.name === name));
   if (key === undefined || value === undefined) return undefined;

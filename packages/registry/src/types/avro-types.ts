@@ -1,13 +1,24 @@
 /** The type of an Avro schema. */
-import type { TimeDigits } from "@samsa/values";
-import { type AvroType, type Field, fullName, isNamed, type UnionType } from "../schemas/avro/avro-type.ts";
-import { branchName, defaultValue, isUnionWrapped } from "../schemas/avro/plain-values.ts";
-import { type AnnotatedField, type AnnotatedType, inlineJson, mapOfEntries } from "./annotated-type.ts";
-import { applyAnnotations, connectAnnotationsIn, decimalOf, toSafeInteger } from "./connect-annotations.ts";
-import { TypeGraph } from "./type-graph.ts";
+import type { FractionalSecondDigits } from "@samsa/values";
+import {
+  type AvroField,
+  type AvroType,
+  type AvroUnionType,
+  avroFullName,
+  isAvroNamedType,
+} from "../schemas/avro/avro-type.ts";
+import { avroFieldDefaultValue, isUnionWrapped, unionBranchName } from "../schemas/avro/plain-values.ts";
+import { type AnnotatedField, type AnnotatedType, inlineJsonType, mapTypeOfEntryStruct } from "./annotated-type.ts";
+import {
+  applyConnectAnnotations,
+  readConnectAnnotations,
+  toDecimalType,
+  toSafeInteger,
+} from "./connect-annotations.ts";
+import { SchemaTypeCache } from "./type-graph.ts";
 
-type Graph = TypeGraph<AvroType>;
-type SingleType = Exclude<AvroType, UnionType>;
+type Graph = SchemaTypeCache<AvroType>;
+type SingleType = Exclude<AvroType, AvroUnionType>;
 
 const kinds = {
   boolean: "boolean",
@@ -24,12 +35,13 @@ const kinds = {
 /** The record name that Connect uses if its schema has none. */
 const namelessRecord = /^io\.confluent\.connect\.avro\.ConnectDefault/;
 
-export function typeOfAvro(type: AvroType, graph: Graph = new TypeGraph()): AnnotatedType {
+export function typeOfAvro(type: AvroType, graph: Graph = new SchemaTypeCache()): AnnotatedType {
   if (type.kind === "union") return unionOf(type, graph);
   return graph.typeOf(type, () => {
-    const connect = connectAnnotationsIn(type.properties);
-    const recordName = type.kind === "record" && !namelessRecord.test(fullName(type)) ? fullName(type) : undefined;
-    return applyAnnotations(logicalTypeOf(type) ?? physicalTypeOf(type, graph), {
+    const connect = readConnectAnnotations(type.properties);
+    const recordName =
+      type.kind === "record" && !namelessRecord.test(avroFullName(type)) ? avroFullName(type) : undefined;
+    return applyConnectAnnotations(logicalTypeOf(type) ?? physicalTypeOf(type, graph), {
       ...connect,
       name: connect.name ?? recordName,
       type: connect.type ?? (type.kind === "float" ? "float32" : undefined),
@@ -40,10 +52,10 @@ export function typeOfAvro(type: AvroType, graph: Graph = new TypeGraph()): Anno
 function physicalTypeOf(type: SingleType, graph: Graph): AnnotatedType {
   switch (type.kind) {
     case "null":
-      return inlineJson;
+      return inlineJsonType;
     case "array": {
       const items = typeOfAvro(type.items, graph);
-      const map = isMapEntry(type.items) ? mapOfEntries(items) : undefined;
+      const map = isMapEntry(type.items) ? mapTypeOfEntryStruct(items) : undefined;
       return map ?? { kind: "list", items, areItemsRequired: !isNullable(type.items) };
     }
     case "map": {
@@ -61,12 +73,13 @@ function physicalTypeOf(type: SingleType, graph: Graph): AnnotatedType {
 function isMapEntry(type: AvroType): boolean {
   if (type.kind !== "record") return false;
   return (
-    type.properties["connect.internal.type"] === "MapEntry" || fullName(type) === "io.confluent.connect.avro.MapEntry"
+    type.properties["connect.internal.type"] === "MapEntry" ||
+    avroFullName(type) === "io.confluent.connect.avro.MapEntry"
   );
 }
 
-function fieldOf(field: Field, graph: Graph): AnnotatedField {
-  const value = defaultValue(field);
+function fieldOf(field: AvroField, graph: Graph): AnnotatedField {
+  const value = avroFieldDefaultValue(field);
   return {
     name: field.name,
     type: typeOfAvro(field.type, graph),
@@ -82,24 +95,24 @@ function isNullable(type: AvroType): boolean {
   return type.kind === "null" || (type.kind === "union" && type.branches.some(isNullable));
 }
 
-function unionOf(union: UnionType, graph: Graph): AnnotatedType {
+function unionOf(union: AvroUnionType, graph: Graph): AnnotatedType {
   const types = union.branches.filter(({ kind }) => kind !== "null");
   const [first, second] = types;
-  if (first === undefined) return inlineJson;
+  if (first === undefined) return inlineJsonType;
   if (second === undefined) return typeOfAvro(first, graph);
-  const shortNames = types.map((type) => (isNamed(type) ? type.name : type.kind));
+  const shortNames = types.map((type) => (isAvroNamedType(type) ? type.name : type.kind));
   const areUnique = new Set(shortNames).size === types.length;
   const branches = graph.limited(
     types.map((type, index) => ({
-      name: (areUnique ? shortNames[index] : undefined) ?? branchName(type),
-      property: branchName(type),
+      name: (areUnique ? shortNames[index] : undefined) ?? unionBranchName(type),
+      property: unionBranchName(type),
       type: typeOfAvro(type, graph),
     })),
   );
   return { kind: "union", branches, encoding: isUnionWrapped(union) ? "named" : undefined };
 }
 
-const digitsByUnit: Readonly<Record<string, TimeDigits>> = { millis: 3, micros: 6, nanos: 9 };
+const digitsByUnit: Readonly<Record<string, FractionalSecondDigits>> = { millis: 3, micros: 6, nanos: 9 };
 const timeKinds = { time: "time", timestamp: "timestamptz", "local-timestamp": "timestamp" } as const;
 const uuidBytes = 16;
 
@@ -111,7 +124,7 @@ function logicalTypeOf(type: SingleType): AnnotatedType | undefined {
   if (logicalType === "uuid" && type.kind === "string") return { kind: "uuid" };
   if (logicalType === "uuid" && size === uuidBytes) return { kind: "uuid", encoding: "bytes" };
   if (logicalType === "decimal" && (type.kind === "bytes" || type.kind === "fixed")) {
-    const decimal = decimalOf(toSafeInteger(type.properties.precision), toSafeInteger(type.properties.scale));
+    const decimal = toDecimalType(toSafeInteger(type.properties.precision), toSafeInteger(type.properties.scale));
     return decimal && { ...decimal, encoding: "bytes", ...(size === undefined ? {} : { size }) };
   }
   if (type.kind !== "int" && type.kind !== "long") return undefined;

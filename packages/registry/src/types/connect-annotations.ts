@@ -3,7 +3,7 @@ import { type DecimalType, decimalDigitsMax, typeOfConnectName } from "@samsa/va
 import { isJsonNumber, isJsonObject } from "../schemas/json-text.ts";
 import type { AnnotatedType, ConnectAnnotations } from "./annotated-type.ts";
 
-export function connectAnnotationsIn(properties: Readonly<Record<string, unknown>>): ConnectAnnotations {
+export function readConnectAnnotations(properties: Readonly<Record<string, unknown>>): ConnectAnnotations {
   const { "connect.name": name, "connect.parameters": parameters, "connect.type": type } = properties;
   return {
     name: typeof name === "string" ? name : undefined,
@@ -24,7 +24,7 @@ export function toSafeInteger(value: unknown): number | undefined {
 }
 
 /** Returns the type that the annotations make of `base`. */
-export function applyAnnotations(base: AnnotatedType, connect: ConnectAnnotations): AnnotatedType {
+export function applyConnectAnnotations(base: AnnotatedType, connect: ConnectAnnotations): AnnotatedType {
   if (Object.values(connect).every((value) => value === undefined)) return base;
   const isNarrow = base.kind === "int32" && (connect.type === "int8" || connect.type === "int16");
   const plain: AnnotatedType = isNarrow ? { kind: connect.type as "int8", encoding: base.encoding } : base;
@@ -44,7 +44,7 @@ function canRepresent(base: AnnotatedType, named: AnnotatedType): boolean {
 }
 
 /** Undefined if the precision is missing, or a parameter is invalid. */
-export function decimalOf(precision: number | undefined, scale = 0): DecimalType | undefined {
+export function toDecimalType(precision: number | undefined, scale = 0): DecimalType | undefined {
   if (precision === undefined || precision < 1 || precision > decimalDigitsMax || Math.abs(scale) > decimalDigitsMax)
     return undefined;
   return { kind: "decimal", precision: Math.max(precision, scale), scale };

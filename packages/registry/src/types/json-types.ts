@@ -1,8 +1,17 @@
 /** The type of a JSON Schema. Keywords that only restrict values are ignored. */
-import { isSchemaObject, type JsonDocuments, type JsonSchemaObject } from "../schemas/json/json-documents.ts";
-import { type AnnotatedField, type AnnotatedType, inlineJson, mapOfEntries } from "./annotated-type.ts";
-import { applyAnnotations, connectAnnotationsIn, decimalOf, toSafeInteger } from "./connect-annotations.ts";
-import { TypeGraph } from "./type-graph.ts";
+import {
+  isJsonSchemaObject,
+  type JsonSchemaObject,
+  type JsonSchemaRefResolver,
+} from "../schemas/json/json-documents.ts";
+import { type AnnotatedField, type AnnotatedType, inlineJsonType, mapTypeOfEntryStruct } from "./annotated-type.ts";
+import {
+  applyConnectAnnotations,
+  readConnectAnnotations,
+  toDecimalType,
+  toSafeInteger,
+} from "./connect-annotations.ts";
+import { SchemaTypeCache } from "./type-graph.ts";
 
 const formats: ReadonlyMap<unknown, AnnotatedType> = new Map<string, AnnotatedType>([
   ["date", { kind: "date", encoding: "text" }],
@@ -17,21 +26,21 @@ const defaultPrecision = 64;
 /** `allOf` and `oneOf` copy the fields of other types. Beyond this number, such types are JSON. */
 const copiedFieldsMax = 100_000;
 
-export class JsonTypes {
+export class JsonSchemaTypeMapper {
   #copiedFields = 0;
-  readonly #documents: JsonDocuments;
-  readonly #graph = new TypeGraph<JsonSchemaObject>();
+  readonly #documents: JsonSchemaRefResolver;
+  readonly #graph = new SchemaTypeCache<JsonSchemaObject>();
   /** The schemas that forbid null. */
   readonly #notNull = new Set<unknown>();
   /** The schemas that allow nothing but null. */
   readonly #onlyNull = new Set<unknown>([false]);
 
-  constructor(documents: JsonDocuments) {
+  constructor(documents: JsonSchemaRefResolver) {
     this.#documents = documents;
   }
 
   typeOf(schema: unknown): AnnotatedType {
-    return isSchemaObject(schema) ? this.#graph.typeOf(schema, () => this.#build(schema)) : inlineJson;
+    return isJsonSchemaObject(schema) ? this.#graph.typeOf(schema, () => this.#build(schema)) : inlineJsonType;
   }
 
   #build(schema: JsonSchemaObject): AnnotatedType {
@@ -59,23 +68,23 @@ export class JsonTypes {
     alternatives: readonly unknown[],
     type: AnnotatedType,
   ): AnnotatedType {
-    if (!this.#mayCopy([type, ...alternatives.map((each) => this.typeOf(each))])) return inlineJson;
+    if (!this.#mayCopy([type, ...alternatives.map((each) => this.typeOf(each))])) return inlineJsonType;
     const all = new Map(fields.map((field) => [field.name, field]));
     for (const alternative of alternatives.map((each) => this.typeOf(each)))
       for (const { name } of alternative.kind === "struct" ? alternative.fields : [])
-        if (!all.has(name)) all.set(name, { name, type: inlineJson, isNullable: false });
+        if (!all.has(name)) all.set(name, { name, type: inlineJsonType, isNullable: false });
     return { kind: "struct", fields: [...all.values()], connect: type.connect };
   }
 
   /** A value matches all the types, so any of them describes it. Structs contribute their fields. */
   #intersection(types: readonly AnnotatedType[]): AnnotatedType {
-    const typed = types.filter((type) => type !== inlineJson);
+    const typed = types.filter((type) => type !== inlineJsonType);
     const structs = typed.filter((type) => type.kind === "struct");
-    if (structs.length < 2) return structs[0] ?? typed[0] ?? inlineJson;
-    if (!this.#mayCopy(structs)) return inlineJson;
+    if (structs.length < 2) return structs[0] ?? typed[0] ?? inlineJsonType;
+    if (!this.#mayCopy(structs)) return inlineJsonType;
     const fields = new Map<string, AnnotatedField>();
     for (const field of structs.flatMap((struct) => struct.fields))
-      if ((fields.get(field.name)?.type ?? inlineJson) === inlineJson) fields.set(field.name, field);
+      if ((fields.get(field.name)?.type ?? inlineJsonType) === inlineJsonType) fields.set(field.name, field);
     return { kind: "struct", fields: this.#graph.limited([...fields.values()]), connect: structs[0]?.connect };
   }
 
@@ -90,26 +99,26 @@ export class JsonTypes {
   }
 
   #ofNames(schema: JsonSchemaObject, names: readonly string[]): AnnotatedType {
-    const connect = connectAnnotationsIn({ ...schema, "connect.name": schema.title });
+    const connect = readConnectAnnotations({ ...schema, "connect.name": schema.title });
     const types = names.filter((name) => name !== "null").map((name) => this.#ofName(schema, name));
-    return this.#union(types.map((type) => (type === inlineJson ? type : applyAnnotations(type, connect))));
+    return this.#union(types.map((type) => (type === inlineJsonType ? type : applyConnectAnnotations(type, connect))));
   }
 
   /** Branches must differ in JSON's own types, because a value does not name its branch. */
   #union(types: readonly AnnotatedType[]): AnnotatedType {
     const [first] = types;
-    if (first === undefined || types.includes(inlineJson)) return inlineJson;
+    if (first === undefined || types.includes(inlineJsonType)) return inlineJsonType;
     if (types.length === 1) return first;
     const byName = Map.groupBy(
       types.flatMap((type) => (type.kind === "union" ? type.branches.map((branch) => branch.type) : [type])),
       jsonNameOf,
     );
-    const branches = Array.from(byName, ([name, [type = inlineJson, ...more]]) => ({
+    const branches = Array.from(byName, ([name, [type = inlineJsonType, ...more]]) => ({
       name,
-      type: more.length === 0 ? type : (widestTypes[name] ?? inlineJson),
+      type: more.length === 0 ? type : (widestTypes[name] ?? inlineJsonType),
     }));
-    if (branches.some(({ type }) => type === inlineJson)) return inlineJson;
-    if (branches.length === 1) return branches[0]?.type ?? inlineJson;
+    if (branches.some(({ type }) => type === inlineJsonType)) return inlineJsonType;
+    if (branches.length === 1) return branches[0]?.type ?? inlineJsonType;
     // An integer also fits a number.
     const isNumber = ({ name }: AnnotatedField) => Number(name === "number" && byName.has("integer"));
     return { kind: "union", branches: this.#graph.limited(branches.toSorted((a, b) => isNumber(a) - isNumber(b))) };
@@ -135,23 +144,23 @@ export class JsonTypes {
       case "object":
         return this.#ofObject(schema);
       default:
-        return inlineJson;
+        return inlineJsonType;
     }
   }
 
   #ofArray(schema: JsonSchemaObject): AnnotatedType {
-    if (Array.isArray(schema.items) || schema.prefixItems !== undefined) return inlineJson;
+    if (Array.isArray(schema.items) || schema.prefixItems !== undefined) return inlineJsonType;
     const items = this.typeOf(schema.items);
-    const map = schema["connect.type"] === "map" ? mapOfEntries(items) : undefined;
+    const map = schema["connect.type"] === "map" ? mapTypeOfEntryStruct(items) : undefined;
     return map ?? { kind: "list", items, areItemsRequired: this.#notNull.has(schema.items) };
   }
 
   #ofObject(schema: JsonSchemaObject): AnnotatedType {
     const { properties, additionalProperties, patternProperties, required } = schema;
-    const entries = Object.entries(isSchemaObject(properties) ? properties : {});
-    if (entries.length === 0 && patternProperties !== undefined) return inlineJson;
+    const entries = Object.entries(isJsonSchemaObject(properties) ? properties : {});
+    if (entries.length === 0 && patternProperties !== undefined) return inlineJsonType;
     if (entries.length === 0 && additionalProperties !== false) {
-      if (!isSchemaObject(additionalProperties)) return inlineJson;
+      if (!isJsonSchemaObject(additionalProperties)) return inlineJsonType;
       const values = this.typeOf(additionalProperties);
       const areValuesRequired = this.#notNull.has(additionalProperties);
       return { kind: "map", keys: { kind: "string" }, values, areValuesRequired };
@@ -160,13 +169,13 @@ export class JsonTypes {
     const fields = entries.toSorted(byConnectIndex).map(([name, property]): AnnotatedField => {
       const type = this.typeOf(property);
       const isNullable = !this.#notNull.has(property);
-      const { default: value, description } = isSchemaObject(property) ? property : ({} as JsonSchemaObject);
+      const { default: value, description } = isJsonSchemaObject(property) ? property : ({} as JsonSchemaObject);
       return {
         name,
         type,
         isRequired: requiredNames.has(name) && !isNullable,
         // Nothing may be known of a recursive type yet, so null is only written if the property is required.
-        isNullable: isNullable && (type !== inlineJson || requiredNames.has(name)),
+        isNullable: isNullable && (type !== inlineJsonType || requiredNames.has(name)),
         default: value,
         doc: typeof description === "string" ? description : undefined,
       };
@@ -206,14 +215,14 @@ function jsonNameOf(type: AnnotatedType): string {
 }
 
 function decimalIn(schema: JsonSchemaObject, name: "number" | "string"): AnnotatedType {
-  const { parameters = {} } = connectAnnotationsIn(schema);
+  const { parameters = {} } = readConnectAnnotations(schema);
   const precision = toSafeInteger(parameters["connect.decimal.precision"]) ?? defaultPrecision;
-  const decimal = decimalOf(precision, toSafeInteger(parameters.scale));
-  return decimal === undefined ? inlineJson : { ...decimal, encoding: name === "number" ? "number" : "bytes" };
+  const decimal = toDecimalType(precision, toSafeInteger(parameters.scale));
+  return decimal === undefined ? inlineJsonType : { ...decimal, encoding: name === "number" ? "number" : "bytes" };
 }
 
 /** Restores the order of the fields in Connect, because not all programs keep the order of JSON properties. */
 function byConnectIndex([, one]: [string, unknown], [, other]: [string, unknown]): number {
-  const indexOf = (schema: unknown) => (isSchemaObject(schema) ? (toSafeInteger(schema["connect.index"]) ?? 0) : 0);
+  const indexOf = (schema: unknown) => (isJsonSchemaObject(schema) ? (toSafeInteger(schema["connect.index"]) ?? 0) : 0);
   return indexOf(one) - indexOf(other);
 }

@@ -4,7 +4,7 @@ import { type AnnotatedField, type AnnotatedType, mapEntryFieldsOf } from "./ann
 
 type Change = (plain: unknown) => unknown;
 
-export function omitNulls(type: AnnotatedType): Change {
+export function createNullFieldRemover(type: AnnotatedType): Change {
   return changeOf(type) ?? ((plain) => plain);
 }
 

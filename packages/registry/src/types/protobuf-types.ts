@@ -1,18 +1,23 @@
 /** The type of a Protobuf message. */
 import type { SimpleType } from "@samsa/values";
 import type { Field, MapField, ReflectionObject, Type } from "protobufjs";
-import { protoNameOf } from "../schemas/protobuf/index.ts";
+import { protoFieldNameOf } from "../schemas/protobuf/index.ts";
 import {
   type AnnotatedField,
   type AnnotatedType,
   type ConnectAnnotations,
-  inlineJson,
-  mapOfEntries,
+  inlineJsonType,
+  mapTypeOfEntryStruct,
 } from "./annotated-type.ts";
-import { applyAnnotations, connectAnnotationsIn, decimalOf, toSafeInteger } from "./connect-annotations.ts";
-import { TypeGraph } from "./type-graph.ts";
+import {
+  applyConnectAnnotations,
+  readConnectAnnotations,
+  toDecimalType,
+  toSafeInteger,
+} from "./connect-annotations.ts";
+import { SchemaTypeCache } from "./type-graph.ts";
 
-type Graph = TypeGraph<Type>;
+type Graph = SchemaTypeCache<Type>;
 
 const kinds: Readonly<Record<string, SimpleType["kind"] | "bytes">> = {
   bool: "boolean",
@@ -46,20 +51,20 @@ const wellKnown: Readonly<Record<string, AnnotatedType>> = {
   ".google.protobuf.DoubleValue": { kind: "float64", encoding: "wrapper" },
   ".google.protobuf.StringValue": { kind: "string", encoding: "wrapper" },
   ".google.protobuf.BytesValue": { kind: "bytes", encoding: "wrapper" },
-  ".google.protobuf.Struct": inlineJson,
-  ".google.protobuf.Value": inlineJson,
-  ".google.protobuf.ListValue": inlineJson,
+  ".google.protobuf.Struct": inlineJsonType,
+  ".google.protobuf.Value": inlineJsonType,
+  ".google.protobuf.ListValue": inlineJsonType,
 };
 
 /** The message name that Connect's converters use if the schema has none. */
 const namelessMessage = /^ConnectDefault\d*$/;
 
-export function typeOfMessage(message: Type, graph: Graph = new TypeGraph()): AnnotatedType {
+export function typeOfProtobufMessage(message: Type, graph: Graph = new SchemaTypeCache()): AnnotatedType {
   return graph.typeOf(message, () => {
     const connect = annotationsOf(metaOf(message, "message_meta"));
     const name = connect.name ?? (namelessMessage.test(message.name) ? undefined : message.fullName.slice(1));
     const fields = graph.limited(message.fieldsArray.map((field) => fieldOf(field.resolve(), graph)));
-    return applyAnnotations({ kind: "struct", fields }, { ...connect, name });
+    return applyConnectAnnotations({ kind: "struct", fields }, { ...connect, name });
   });
 }
 
@@ -67,7 +72,7 @@ function fieldOf(field: Field, graph: Graph): AnnotatedField {
   const isMessage = field.resolvedType !== null && "fieldsArray" in field.resolvedType;
   const hasPresence = !field.repeated && !field.map && (isMessage || field.hasPresence);
   return {
-    name: protoNameOf(field),
+    name: protoFieldNameOf(field),
     property: field.name,
     number: field.id,
     type: typeOfField(field, graph),
@@ -84,7 +89,7 @@ function typeOfField(field: Field, graph: Graph): AnnotatedType {
     return { kind: "map", keys, values: single, areValuesRequired: true };
   }
   if (!field.repeated) return single;
-  const map = field.resolvedType?.name.endsWith("Entry") ? mapOfEntries(single) : undefined;
+  const map = field.resolvedType?.name.endsWith("Entry") ? mapTypeOfEntryStruct(single) : undefined;
   const list: AnnotatedType = { kind: "list", items: single, areItemsRequired: true };
   return map === undefined ? list : { ...map, base: list };
 }
@@ -93,20 +98,22 @@ function singleTypeOf(field: Field, graph: Graph): AnnotatedType {
   const { type, resolvedType } = field;
   const meta = metaOf(field, "field_meta");
   if (resolvedType === null || !("fieldsArray" in resolvedType))
-    return applyAnnotations(
+    return applyConnectAnnotations(
       { kind: resolvedType === null ? (kinds[type] ?? "string") : "string" },
       annotationsOf(meta),
     );
   if (resolvedType.fullName === ".confluent.type.Decimal") {
     const scale = toSafeInteger(meta.scale);
-    const decimal = decimalOf(
+    const decimal = toDecimalType(
       toSafeInteger(meta.precision) ?? (scale === undefined ? undefined : defaultPrecision),
       scale,
     );
     return { ...(decimal ?? { kind: "numeric" }), encoding: "message" };
   }
   const known = wellKnown[resolvedType.fullName];
-  return known === undefined ? typeOfMessage(resolvedType, graph) : applyAnnotations(known, annotationsOf(meta));
+  return known === undefined
+    ? typeOfProtobufMessage(resolvedType, graph)
+    : applyConnectAnnotations(known, annotationsOf(meta));
 }
 
 const defaultPrecision = 38;
@@ -124,5 +131,5 @@ function metaOf({ parsedOptions }: ReflectionObject, option: "message_meta" | "f
 
 function annotationsOf(meta: Parameters): ConnectAnnotations {
   const others = Object.entries(meta).filter(([key]) => !/^connect\.(name|version|type)$/.test(key));
-  return { ...connectAnnotationsIn(meta), parameters: others.length === 0 ? undefined : Object.fromEntries(others) };
+  return { ...readConnectAnnotations(meta), parameters: others.length === 0 ? undefined : Object.fromEntries(others) };
 }

@@ -2,7 +2,7 @@
  * Builds the type of each node of a schema once. The result is finite and small even if it is expanded: a repetition,
  * and whatever exceeds a limit, is JSON.
  */
-import { type AnnotatedField, type AnnotatedType, inlineJson } from "./annotated-type.ts";
+import { type AnnotatedField, type AnnotatedType, inlineJsonType } from "./annotated-type.ts";
 
 const depthMax = 50;
 /** The maximum number of nested fields, if shared types are counted at each use. */
@@ -13,16 +13,16 @@ interface Extent {
   readonly fields: number;
 }
 
-export class TypeGraph<Node> {
+export class SchemaTypeCache<Node> {
   readonly #types = new Map<Node, AnnotatedType>();
   readonly #extents = new Map<AnnotatedType, Extent>();
   #depth = 0;
 
   typeOf(node: Node, build: () => AnnotatedType): AnnotatedType {
     const known = this.#types.get(node);
-    if (known !== undefined) return this.#depth + this.#extentOf(known).depth > depthMax ? inlineJson : known;
-    if (this.#depth >= depthMax) return inlineJson;
-    this.#types.set(node, inlineJson);
+    if (known !== undefined) return this.#depth + this.#extentOf(known).depth > depthMax ? inlineJsonType : known;
+    if (this.#depth >= depthMax) return inlineJsonType;
+    this.#types.set(node, inlineJsonType);
     this.#depth++;
     const type = build();
     this.#depth--;
@@ -35,7 +35,7 @@ export class TypeGraph<Node> {
     let count = fields.length;
     return fields.map((field) => {
       const nested = this.#extentOf(field.type).fields;
-      if (nested > 0 && count + nested > fieldsMax) return { ...field, type: inlineJson };
+      if (nested > 0 && count + nested > fieldsMax) return { ...field, type: inlineJsonType };
       count += nested;
       return field;
     });

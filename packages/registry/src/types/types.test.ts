@@ -1,11 +1,20 @@
 /** The types of schemas describe the plain values of the codecs, and the schemas of types have these types again. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { convert, decoder, encoder, orThrow, parseExactJson, printType, type Type, type Value } from "@samsa/values";
-import { extremes } from "@samsa/values/testing";
+import {
+  createConverter,
+  createDecoder,
+  createEncoder,
+  parseExactJson,
+  printType,
+  type Type,
+  throwIfUnconvertible,
+  type Value,
+} from "@samsa/values";
+import { boundaryValueSets } from "@samsa/values/testing";
 import type { SchemaSource, SchemaType } from "../schemas/index.ts";
-import { avroDecoder, protobufDecoders, Slab, schemaWriterOf } from "../values/index.ts";
-import { type AnnotatedType, omitNulls, schemaText, typeOfSchema } from "./index.ts";
+import { avroDecoder, createSchemaWriter, protobufDecoders, SlabAllocator } from "../values/index.ts";
+import { type AnnotatedType, createNullFieldRemover, generateSchemaText, typeOfSchema } from "./index.ts";
 
 function sourceOf(schemaType: SchemaType, schema: unknown): SchemaSource {
   const text = schemaType === "PROTOBUF" ? String(schema) : JSON.stringify(schema);
@@ -30,12 +39,16 @@ function firstField(source: SchemaSource): AnnotatedType {
 
 function roundTrip(source: SchemaSource, value: Value): Value {
   const type = typeOfSchema(source);
-  const plain = omitNulls(type)(encoder(type)(value));
-  const bytes = schemaWriterOf({ id: 1, guid: undefined, source }).encoder.encode(plain, Buffer.alloc(0), new Slab());
-  if (source.schemaType === "JSON") return orThrow(decoder(type)(parseExactJson(bytes)));
+  const plain = createNullFieldRemover(type)(createEncoder(type)(value));
+  const bytes = createSchemaWriter({ id: 1, guid: undefined, source }).encoder.encode(
+    plain,
+    Buffer.alloc(0),
+    new SlabAllocator(),
+  );
+  if (source.schemaType === "JSON") return throwIfUnconvertible(createDecoder(type)(parseExactJson(bytes)));
   const codec =
     source.schemaType === "AVRO" ? avroDecoder(source, undefined) : protobufDecoders(source, undefined)([0]);
-  return orThrow(decoder(type)(codec.decode(bytes, 0)));
+  return throwIfUnconvertible(createDecoder(type)(codec.decode(bytes, 0)));
 }
 
 const logical = (type: string, logicalType: string, more: object = {}) => ({ type, logicalType, ...more });
@@ -140,9 +153,9 @@ const missing: Readonly<Record<SchemaType, RegExp>> = {
 
 for (const schemaType of ["AVRO", "JSON", "PROTOBUF"] as const)
   test(`${schemaType}: boundary values round-trip through a generated schema, and unsupported types throw`, () => {
-    for (const { name, type, values } of extremes) {
+    for (const { name, type, values } of boundaryValueSets) {
       const row: Type = { kind: "struct", fields: [{ name, type }] };
-      const write = () => schemaText(schemaType, row, { dialect: "ksqldb" });
+      const write = () => generateSchemaText(schemaType, row, { dialect: "ksqldb" });
       if (missing[schemaType].test(name)) {
         assert.throws(write, /has no|cannot represent/, name);
         continue;
@@ -150,7 +163,11 @@ for (const schemaType of ["AVRO", "JSON", "PROTOBUF"] as const)
       const source = { ...sourceOf(schemaType, ""), schema: write() };
       const written = typeOfSchema(source);
       for (const value of values) {
-        const run = (): unknown => convert(written, row)(roundTrip(source, orThrow(convert(row, written)([value]))));
+        const run = (): unknown =>
+          createConverter(
+            written,
+            row,
+          )(roundTrip(source, throwIfUnconvertible(createConverter(row, written)([value]))));
         if (schemaType === "JSON" && typeof value === "number" && !Number.isFinite(value))
           assert.throws(run, /cannot be represented in JSON/);
         else if (schemaType === "PROTOBUF" && name === "c_list" && (value as Value[])[0] === null)
@@ -196,7 +213,7 @@ test("generated schemas have unique names, and full names, map entries and wrapp
     { name: "a", type: struct("b", struct("x", { kind: "int32" })) },
     { name: "a_b", type: struct("y", { kind: "string" }) },
   ];
-  const text = schemaText("AVRO", { kind: "struct", fields }, { dialect: "ksqldb", fullName: "shop.Row" });
+  const text = generateSchemaText("AVRO", { kind: "struct", fields }, { dialect: "ksqldb", fullName: "shop.Row" });
   assert.deepEqual(text.match(/Row\w*/g), ["Row", "Row_a", "Row_a_b", "Row_a_b_2"]);
   const values: Type = { kind: "int32", encoding: "wrapper" };
   const map: AnnotatedType = {
@@ -207,7 +224,7 @@ test("generated schemas have unique names, and full names, map entries and wrapp
     areValuesRequired: true,
   };
   assert.equal(
-    schemaText("PROTOBUF", struct("M", map), { dialect: "ksqldb" }),
+    generateSchemaText("PROTOBUF", struct("M", map), { dialect: "ksqldb" }),
     `syntax = "proto3";
 import "google/protobuf/wrappers.proto";
 message ConnectDefault1 {

@@ -1,13 +1,13 @@
 /** Encodes and decodes the values of one schema. Each format has its own file. */
 import { isExactNumber, isMap } from "@samsa/values";
-import type { Slab } from "./slab.ts";
+import type { SlabAllocator } from "./slab.ts";
 
 export interface Encoder {
   /**
    * Returns `prefix` followed by the encoded value. Throws if the value does not match the schema; the message contains
    * the position.
    */
-  encode(value: unknown, prefix: Buffer, slab: Slab): Buffer;
+  encode(value: unknown, prefix: Buffer, slab: SlabAllocator): Buffer;
 }
 
 /** Decodes values that were written with one schema. */
@@ -44,25 +44,25 @@ type Properties = Readonly<Record<string, unknown>>;
 const tagOf = (value: unknown): string => Object.prototype.toString.call(value);
 
 /** False for Dates, Maps and the like, which have no properties of their own and would be written as empty. */
-export function isRecord(value: unknown): value is Properties {
+export function isObjectWithFields(value: unknown): value is Properties {
   if (typeof value !== "object" || value === null) return false;
   if (value.constructor === Object) return true;
   return !isExactNumber(value) && !/^\[object (\w*Array|Date|Map|Set|Promise|RegExp)]$/.test(tagOf(value));
 }
 
 /** The entries of a Map or an object. Undefined for other values. */
-export function entriesOf(value: unknown): Iterable<readonly [unknown, unknown]> | undefined {
-  if (isRecord(value)) return Object.entries(value);
+export function mapOrObjectEntries(value: unknown): Iterable<readonly [unknown, unknown]> | undefined {
+  if (isObjectWithFields(value)) return Object.entries(value);
   return isMap(value) ? value : undefined;
 }
 
 /** Returns a function that reads a property. Getters of classes count, but not what every object inherits. */
-export function propertyOf(name: string): (value: Properties) => unknown {
+export function createPropertyReader(name: string): (value: Properties) => unknown {
   if (!(name in Object.prototype)) return (value) => value[name];
   return (value) => (Object.hasOwn(value, name) ? value[name] : undefined);
 }
 
 /** False if 32 bits would make a finite number infinite. */
-export function fitsFloat(value: unknown): boolean {
+export function fitsFloat32(value: unknown): boolean {
   return typeof value === "number" && Number.isFinite(value) === Number.isFinite(Math.fround(value));
 }

@@ -4,9 +4,9 @@ import { test } from "node:test";
 import { parseExactJson, printJson } from "@samsa/values";
 import { parseSchema, type SchemaSource, type SchemaType } from "../schemas/index.ts";
 import { compileRe2Pattern } from "../schemas/json/index.ts";
-import { plainValue } from "../value-text.ts";
-import { avroDecoder, protobufDecoders, Slab, schemaWriterOf } from "./index.ts";
-import { textParser } from "./text-parser.ts";
+import { toJsonSafeValue } from "../value-text.ts";
+import { avroDecoder, createSchemaWriter, protobufDecoders, SlabAllocator } from "./index.ts";
+import { createJsonTextParser } from "./text-parser.ts";
 
 function sourceOf(schemaType: SchemaType, schema: unknown): SchemaSource {
   const text = schemaType === "PROTOBUF" ? String(schema) : JSON.stringify(schema);
@@ -22,7 +22,7 @@ const imports = ["timestamp", "duration", "wrappers", "struct"].map(
 const proto = (body: string) => sourceOf("PROTOBUF", `syntax = "proto3"; ${imports.join("")} message M { ${body} }`);
 
 const write = (source: SchemaSource, value: unknown): Buffer =>
-  schemaWriterOf({ id: 1, guid: undefined, source }).encoder.encode(value, Buffer.alloc(0), new Slab());
+  createSchemaWriter({ id: 1, guid: undefined, source }).encoder.encode(value, Buffer.alloc(0), new SlabAllocator());
 
 /** Returns the value as JSON. */
 function read(source: SchemaSource, bytes: Buffer, reader?: SchemaSource): string {
@@ -172,11 +172,11 @@ test("JSON input may use the standard JSON encodings of Avro and Protobuf, or th
   ];
   for (const [source, standard, printed] of forms)
     for (const text of [standard, printed])
-      assert.equal(read(source, write(source, textParser(source)(`{"a":${text}}`))), `{"a":${printed}}`);
-  assert.deepEqual(plainValue([Number.NaN, 2n ** 53n, hex("ff")]), ["NaN", "9007199254740992", "/w=="]);
+      assert.equal(read(source, write(source, createJsonTextParser(source)(`{"a":${text}}`))), `{"a":${printed}}`);
+  assert.deepEqual(toJsonSafeValue([Number.NaN, 2n ** 53n, hex("ff")]), ["NaN", "9007199254740992", "/w=="]);
   const exact = parseExactJson("[12.30, 1.234567890123456789012, 9007199254740993, 1e400]");
-  assert.deepEqual(plainValue(exact), [12.3, "1.234567890123456789012", "9007199254740993", "1e400"]);
-  assert.throws(() => textParser(avro(["null", inner]))('{"a":{"bb":""}}'), /the schema has no field a\.bb/);
+  assert.deepEqual(toJsonSafeValue(exact), [12.3, "1.234567890123456789012", "9007199254740993", "1e400"]);
+  assert.throws(() => createJsonTextParser(avro(["null", inner]))('{"a":{"bb":""}}'), /the schema has no field a\.bb/);
 });
 
 test("JSON Schema validation is bounded for backtracking patterns and exponential references", () => {
@@ -227,8 +227,8 @@ test("a JSON Schema that the registry accepts validates values", () => {
 
 test("an Avro value larger than the encoder's shared buffer is encoded completely, with its prefix", () => {
   const source = avro("string");
-  const { encoder, prefix } = schemaWriterOf({ id: 1, guid: undefined, source });
-  const slab = new Slab();
+  const { encoder, prefix } = createSchemaWriter({ id: 1, guid: undefined, source });
+  const slab = new SlabAllocator();
   for (const length of [70_000, 70_000, 10, 200_000, 10]) {
     const value = { a: "x".repeat(length) };
     const bytes = encoder.encode(value, prefix, slab);
@@ -238,7 +238,7 @@ test("an Avro value larger than the encoder's shared buffer is encoded completel
 
 test("JSON input is refused if a number would lose its fraction in an integer, or become infinite", () => {
   const written = (source: SchemaSource, text: string) =>
-    read(source, write(source, textParser(source)(`{"a":${text}}`)));
+    read(source, write(source, createJsonTextParser(source)(`{"a":${text}}`)));
   const integers = [avro("long"), avro(["null", "int"]), proto("int64 a = 1;"), proto("enum E { A = 0; } E a = 1;")];
   const objects = [avro({ type: "map", values: "string" }), avro(record("Empty"))];
   for (const source of [...integers, ...objects])

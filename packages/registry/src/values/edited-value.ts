@@ -1,16 +1,16 @@
 /** Keeps what the JSON of a stored value does not show, when that JSON is edited and encoded again. */
 import { bufferOf, isPlainObject, isUtf8, parseJson, printJson } from "@samsa/values";
 import protobuf from "protobufjs";
-import { messageAt, messageNamed, parseProtobuf } from "../schemas/protobuf/index.ts";
+import { messageTypeAtIndexes, messageTypeByName, parseProtobuf } from "../schemas/protobuf/index.ts";
 import type { SchemaSource } from "../schemas/schema.ts";
 import { avroDecoder, avroEncoder } from "./avro/avro-codec.ts";
 import { isBytes } from "./codec.ts";
+import { lastInvalidUtf8Text } from "./invalid-utf8.ts";
 import { exactJsonDecoder } from "./json-codec.ts";
 import { protobufDecoders, protobufEncoder } from "./protobuf/protobuf-codec.ts";
-import { lastReplacedText } from "./replaced-text.ts";
-import { Slab } from "./slab.ts";
-import { textParser } from "./text-parser.ts";
-import { decodeIndexes } from "./wire-format.ts";
+import { SlabAllocator } from "./slab.ts";
+import { createJsonTextParser } from "./text-parser.ts";
+import { decodeMessageIndexes } from "./wire-format.ts";
 
 const hint = "Edit it as hex, or write a new record.";
 
@@ -26,14 +26,14 @@ export function requireLosslessJson(source: SchemaSource, bytes: Buffer): void {
     throw new Error(`the original value has a member twice, and only the last one is shown. ${hint}`);
   }
   const type = source.schemaType === "PROTOBUF" ? messageTypeOf(source, bytes) : undefined;
-  if (type !== undefined && hasUnknownFields(type, bytes.subarray(decodeIndexes(bytes).length)))
+  if (type !== undefined && hasUnknownFields(type, bytes.subarray(decodeMessageIndexes(bytes).length)))
     throw new Error(`the original value has fields that its schema lacks, which would be lost. ${hint}`);
   const message = type?.fullName.slice(1);
   const encoder = type === undefined ? avroEncoder(source) : protobufEncoder(source, message);
-  const encode = (value: unknown) => encoder.encode(value, Buffer.alloc(0), new Slab());
+  const encode = (value: unknown) => encoder.encode(value, Buffer.alloc(0), new SlabAllocator());
   const value = decodedValue(source, bytes);
   // The stored bytes cannot be compared: other encoders have another order of fields and map entries.
-  if (encode(value).equals(encode(textParser(source, message)(printJson(value))))) return;
+  if (encode(value).equals(encode(createJsonTextParser(source, message)(printJson(value))))) return;
   const example = type === undefined ? "bytes in a union with a string" : "a google.protobuf.Value without a kind";
   throw new Error(`editing as JSON would change the original value, for example ${example}. ${hint}`);
 }
@@ -43,7 +43,7 @@ function countStrings(json: string): number {
 }
 
 function messageTypeOf(source: SchemaSource, bytes: Buffer): protobuf.Type {
-  return messageAt(parseProtobuf(source), decodeIndexes(bytes).indexes);
+  return messageTypeAtIndexes(parseProtobuf(source), decodeMessageIndexes(bytes).indexes);
 }
 
 function hasUnknownFields(type: protobuf.Type, data: Buffer): boolean {
@@ -67,7 +67,7 @@ interface Edit {
 export function requireSameTexts(source: SchemaSource, bytes: Buffer, edit: Edit): void {
   const isJson = source.schemaType === "JSON";
   const original = isJson ? undefined : decodedValue(source, bytes);
-  const hasInvalidUtf8 = isJson ? !isUtf8(bytes) : lastReplacedText() !== undefined;
+  const hasInvalidUtf8 = isJson ? !isUtf8(bytes) : lastInvalidUtf8Text() !== undefined;
   if (hasInvalidUtf8 && edit.text.includes("\ufffd"))
     throw new Error(
       "the original value has invalid UTF-8, shown as \ufffd. Replace that character, or edit it as hex.",
@@ -104,7 +104,7 @@ function fieldPathsOf(value: unknown, path = ""): string[] {
 function decodedValue(source: SchemaSource, bytes: Buffer): unknown {
   if (source.schemaType === "JSON") return exactJsonDecoder.decode(bytes, 0);
   if (source.schemaType === "AVRO") return avroDecoder(source, undefined).decode(bytes, 0);
-  const { indexes, length } = decodeIndexes(bytes);
+  const { indexes, length } = decodeMessageIndexes(bytes);
   return protobufDecoders(source, undefined)(indexes).decode(bytes, length);
 }
 
@@ -128,8 +128,8 @@ function forEachText(
 export function editedMessageName(source: SchemaSource, bytes: Buffer, target: SchemaSource): string | undefined {
   if (source.schemaType !== "PROTOBUF" || target.schemaType !== "PROTOBUF") return undefined;
   const schema = parseProtobuf(source);
-  const type = messageAt(schema, decodeIndexes(bytes).indexes);
+  const type = messageTypeAtIndexes(schema, decodeMessageIndexes(bytes).indexes);
   const name = type.fullName.slice(1);
-  if (type !== messageNamed(schema, undefined)) return name;
+  if (type !== messageTypeByName(schema, undefined)) return name;
   return parseProtobuf(target).messages.some((message) => message.name === type.name) ? type.name : undefined;
 }

@@ -5,8 +5,8 @@
 import { bufferOf, exactNumber, isMap, parseExactJson, parseJson } from "@samsa/values";
 import type { SchemaSource } from "../schemas/schema.ts";
 import { type Decoder, type Encoder, isBytes } from "./codec.ts";
-import { jsonValidator } from "./json-validator.ts";
-import { recordReplacedText, resetReplacedText } from "./replaced-text.ts";
+import { recordInvalidUtf8Text, resetInvalidUtf8Text } from "./invalid-utf8.ts";
+import { createJsonValidator } from "./json-validator.ts";
 
 export function jsonEncoder(source: SchemaSource): Encoder {
   const check = checkOf(source);
@@ -46,8 +46,8 @@ export function jsonDecoder(reader: SchemaSource | undefined): Decoder {
 
 function decodeText(bytes: Buffer, start: number): string {
   const text = bytes.toString("utf8", start);
-  resetReplacedText();
-  if (text.includes("\ufffd")) recordReplacedText(text, bytes.subarray(start));
+  resetInvalidUtf8Text();
+  if (text.includes("\ufffd")) recordInvalidUtf8Text(text, bytes.subarray(start));
   return text;
 }
 
@@ -83,7 +83,7 @@ function jsonForm(original: unknown, converted: unknown): unknown {
 }
 
 function checkOf(source: SchemaSource): (value: unknown, text: string) => void {
-  const validate = jsonValidator(source);
+  const validate = createJsonValidator(source);
   return (value, text) => {
     const problem = validate(value, text.length);
     if (problem !== undefined) throw new Error(problem);

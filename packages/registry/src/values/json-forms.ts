@@ -1,9 +1,9 @@
 /** The forms of bytes and numbers in JSON that users write. Other values are returned unchanged. */
-import { bytesOfText, floatOfText, isExactNumber, type PlainObject } from "@samsa/values";
+import { decodeTextToBytes, isExactNumber, type PlainObject, parseFloatExactly } from "@samsa/values";
 
 export function bytesOfJson(json: unknown): unknown {
   if (typeof json !== "string") return json;
-  const bytes = bytesOfText(json, "base64");
+  const bytes = decodeTextToBytes(json, "base64");
   if (bytes !== undefined) return bytes;
   throw new Error(`${JSON.stringify(json.slice(0, 60))} is not base64; the schema has bytes there`);
 }
@@ -12,7 +12,7 @@ export function bytesOfJson(json: unknown): unknown {
 export function floatOfJson(json: unknown): unknown {
   if (isExactNumber(json)) return Number.isFinite(Number(json.rawJSON)) ? Number(json.rawJSON) : json;
   const isSpecial = json === "NaN" || json === "Infinity" || json === "-Infinity";
-  const isDouble = typeof json === "bigint" && floatOfText(String(json), "float64") !== undefined;
+  const isDouble = typeof json === "bigint" && parseFloatExactly(String(json), "float64") !== undefined;
   return isSpecial || isDouble ? Number(json) : json;
 }
 

@@ -4,11 +4,11 @@
  */
 // biome-ignore lint/style/noRestrictedImports: nothing else can interrupt a regular expression
 import { createContext, Script } from "node:vm";
-import { digitsAtScale, parseDecimal } from "@samsa/values";
+import { parseDecimal, rescaleDecimalExactly } from "@samsa/values";
 import type { Ajv, KeywordDefinition, Options } from "ajv";
 import formats from "ajv-formats";
-import { compileRe2Pattern, createAjv, readSchema, validationMessage } from "../schemas/json/index.ts";
-import { isSchemaObject, type JsonSchema, valueKeywords } from "../schemas/json/json-documents.ts";
+import { compileRe2Pattern, createAjv, formatValidationError, readJsonSchema } from "../schemas/json/index.ts";
+import { isJsonSchemaObject, type JsonSchema, keywordsWithLiteralValues } from "../schemas/json/json-documents.ts";
 import type { SchemaSource } from "../schemas/schema.ts";
 
 /** For schemas with patterns that need backtracking, such as lookahead. */
@@ -19,9 +19,9 @@ const stepsPerCharacter = 20;
 const stepKeyword = "samsa:step";
 
 /** Returns the reason if the value is invalid. `length` is that of its text. Throws if a limit is exceeded. */
-export type Validate = (value: unknown, length: number) => string | undefined;
+export type JsonValidator = (value: unknown, length: number) => string | undefined;
 
-export function jsonValidator(source: SchemaSource): Validate {
+export function createJsonValidator(source: SchemaSource): JsonValidator {
   try {
     return compile(source, { allErrors: false });
   } catch (error) {
@@ -31,7 +31,7 @@ export function jsonValidator(source: SchemaSource): Validate {
   }
 }
 
-function compile(source: SchemaSource, options: Options): Validate {
+function compile(source: SchemaSource, options: Options): JsonValidator {
   let isBacktracking = false;
   let stepsLeft = 0;
   const regExp = (pattern: string) => {
@@ -42,7 +42,7 @@ function compile(source: SchemaSource, options: Options): Validate {
       ? nativePattern(pattern)
       : { test: (text: string) => linear.test(text), toString: () => pattern };
   };
-  const schema = readSchema(source.schema);
+  const schema = readJsonSchema(source.schema);
   const code = { regExp: Object.assign(regExp, { code: "regExp" }) };
   const ajv = configured(
     createAjv(schema, { ...options, validateFormats: true, validateSchema: false, inlineRefs: false, code }),
@@ -57,17 +57,17 @@ function compile(source: SchemaSource, options: Options): Validate {
       return true;
     },
   });
-  const id = isSchemaObject(schema) && typeof schema.$id === "string" ? schema.$id : undefined;
+  const id = isJsonSchemaObject(schema) && typeof schema.$id === "string" ? schema.$id : undefined;
   for (const [name, text] of source.dependencies) {
     const names = new Set([name, (id !== undefined && URL.parse(name, id)?.href) || name]);
-    const dependency = prepared(readSchema(text)) as JsonSchema;
+    const dependency = prepared(readJsonSchema(text)) as JsonSchema;
     for (const each of names) if (ajv.getSchema(each) === undefined) ajv.addSchema(dependency, each);
   }
   const validate = ajv.compile(prepared(schema) as JsonSchema);
   return (value, length) => {
     stepsLeft = freeSteps + stepsPerCharacter * length;
     const isValid = isBacktracking ? withTimeout(() => validate(value)) : validate(value);
-    return isValid ? undefined : validationMessage(validate.errors?.[0]);
+    return isValid ? undefined : formatValidationError(validate.errors?.[0]);
   };
 }
 
@@ -111,7 +111,7 @@ function isMultiple(value: number, divisor: number): boolean {
   if (Number.isInteger(value / divisor) && Math.abs(value / divisor) < 1e21) return true;
   const [decimal, unit] = [parseDecimal(String(value)), parseDecimal(String(divisor))];
   if (decimal === undefined || unit === undefined || unit.digits === 0n) return false;
-  const digits = digitsAtScale(decimal, unit.scale);
+  const digits = rescaleDecimalExactly(decimal, unit.scale);
   return digits !== undefined && digits % unit.digits === 0n;
 }
 
@@ -121,7 +121,7 @@ const nameKeywords = /^(properties|patternProperties|definitions|\$defs|dependen
 /** Counts each reference as a step, and replaces what the library cannot compile. */
 function prepared(schema: unknown, ids = new Set<unknown>()): unknown {
   if (Array.isArray(schema)) return schema.map((each) => prepared(each, ids));
-  if (!isSchemaObject(schema)) return schema;
+  if (!isJsonSchemaObject(schema)) return schema;
   const entries = Object.entries(schema).flatMap(([keyword, each]): (readonly [string, unknown])[] => {
     if (keyword === "$async" || (keyword === "nullable" && (each !== true || schema.type === undefined))) return [];
     if (/^\$(ref|dynamicRef|recursiveRef)$/.test(keyword))
@@ -132,8 +132,8 @@ function prepared(schema: unknown, ids = new Set<unknown>()): unknown {
     // A schema whose references were replaced by copies repeats their ids.
     if (keyword === "$id" && /^(\/|\w+:)/.test(String(each)) && ids.size === ids.add(each).size) return [];
     if (keyword === "enum" && Array.isArray(each) && each.length === 0) return [["not", {}]];
-    if (valueKeywords.has(keyword)) return [[keyword, each]];
-    if (!nameKeywords.test(keyword) || !isSchemaObject(each)) return [[keyword, prepared(each, ids)]];
+    if (keywordsWithLiteralValues.has(keyword)) return [[keyword, each]];
+    if (!nameKeywords.test(keyword) || !isJsonSchemaObject(each)) return [[keyword, prepared(each, ids)]];
     return [[keyword, Object.fromEntries(Object.entries(each).map(([name, inner]) => [name, prepared(inner, ids)]))]];
   });
   return Object.fromEntries(entries);

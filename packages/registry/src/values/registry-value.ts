@@ -2,16 +2,16 @@
 
 import type { RecordOrigin, ValueType } from "@samsa/client";
 import { type Logger, messageOf } from "@samsa/env";
-import type { SchemaKey, SchemaStore } from "../client/schema-store.ts";
+import type { SchemaIdOrGuid, SchemaStore } from "../client/schema-store.ts";
 import type { SchemaSource } from "../schemas/schema.ts";
 import { avroDecoder } from "./avro/avro-codec.ts";
 import { withNamedBranches } from "./avro/avro-json.ts";
 import type { Decoder, Encoder } from "./codec.ts";
+import { lastInvalidUtf8Text } from "./invalid-utf8.ts";
 import { exactJsonDecoder, jsonDecoder } from "./json-codec.ts";
 import { type ProtobufReader, protobufDecoders } from "./protobuf/protobuf-codec.ts";
-import { lastReplacedText } from "./replaced-text.ts";
-import { Slab } from "./slab.ts";
-import { decodeIndexes, headerName, prefixBytes, readSchemaPrefix } from "./wire-format.ts";
+import { SlabAllocator } from "./slab.ts";
+import { decodeMessageIndexes, readSchemaPrefix, schemaIdHeaderName, schemaIdPrefixBytes } from "./wire-format.ts";
 
 export interface SchemaWriter {
   readonly encoder: Encoder;
@@ -22,7 +22,7 @@ export interface SchemaWriter {
 }
 
 /** Creates decoders for the schemas of records. */
-export interface SchemaReaders {
+export interface SchemaReaderOptions {
   readonly schemas: SchemaStore;
   /** If undefined, values are returned as they were written. */
   readonly reader: ProtobufReader | undefined;
@@ -35,11 +35,14 @@ export interface SchemaReaders {
 }
 
 /** If `writing` is undefined, the type can only deserialize. */
-export function registryValue<T>(reading: SchemaReaders, writing: SchemaWriter | undefined): ValueType<T> {
-  const decoders = new Map<SchemaKey, Readers>();
-  const slab = new Slab();
+export function createRegistryValueType<T>(
+  reading: SchemaReaderOptions,
+  writing: SchemaWriter | undefined,
+): ValueType<T> {
+  const decoders = new Map<SchemaIdOrGuid, Readers>();
+  const slab = new SlabAllocator();
 
-  function readersOf(key: SchemaKey): Readers {
+  function readersOf(key: SchemaIdOrGuid): Readers {
     const known = decoders.get(key);
     if (known !== undefined) return known;
     const { source } = reading.schemas.get(key);
@@ -58,7 +61,7 @@ export function registryValue<T>(reading: SchemaReaders, writing: SchemaWriter |
     const readers = readersOf(key);
     try {
       if ("decode" in readers) return readers.decode(data ?? rest, 0);
-      const { indexes, length } = decodeIndexes(rest);
+      const { indexes, length } = decodeMessageIndexes(rest);
       return readers.ofMessage(indexes).decode(data ?? rest, data === undefined ? length : 0);
     } catch (error) {
       throw new Error(`its schema is ${key}: ${messageOf(error)}`, { cause: error });
@@ -72,9 +75,9 @@ export function registryValue<T>(reading: SchemaReaders, writing: SchemaWriter |
       return writing.encoder.encode(value, writing.prefix, slab);
     },
     // Replaces an existing header, which is that of a forwarded record.
-    headers: (part) => [{ key: headerName(part), value: writing?.header }],
+    headers: (part) => [{ key: schemaIdHeaderName(part), value: writing?.header }],
     prepare(bytes, origin) {
-      if (origin === undefined && bytes[0] === 0 && bytes.length >= prefixBytes) {
+      if (origin === undefined && bytes[0] === 0 && bytes.length >= schemaIdPrefixBytes) {
         const id = bytes.readUInt32BE(1);
         return decoders.has(id) ? undefined : reading.schemas.load(id);
       }
@@ -86,7 +89,7 @@ export function registryValue<T>(reading: SchemaReaders, writing: SchemaWriter |
       }
     },
     decode(bytes, origin) {
-      if (origin === undefined && bytes[0] === 0 && bytes.length >= prefixBytes) {
+      if (origin === undefined && bytes[0] === 0 && bytes.length >= schemaIdPrefixBytes) {
         const readers = decoders.get(bytes.readUInt32BE(1));
         if (readers !== undefined && "decode" in readers) return decodeAt(readers, bytes);
       }
@@ -97,7 +100,7 @@ export function registryValue<T>(reading: SchemaReaders, writing: SchemaWriter |
   /** The most frequent case, without additional objects. */
   function decodeAt(decoder: Decoder, bytes: Buffer): T {
     try {
-      return decoder.decode(bytes, prefixBytes) as T;
+      return decoder.decode(bytes, schemaIdPrefixBytes) as T;
     } catch (error) {
       throw new Error(`its schema is ${bytes.readUInt32BE(1)}: ${messageOf(error)}`, { cause: error });
     }
@@ -112,7 +115,7 @@ type Readers = Decoder | MessageReaders;
 /** `loss` completes the sentence "A record has …". */
 type Warn = (loss: string) => void;
 
-function lossWarner(key: SchemaKey, logger: Logger | undefined): Warn | undefined {
+function lossWarner(key: SchemaIdOrGuid, logger: Logger | undefined): Warn | undefined {
   if (logger === undefined) return undefined;
   const logged = new Set<string>();
   return (loss) => {
@@ -126,13 +129,13 @@ function withUtf8Warning(decoder: Decoder, warn: Warn | undefined): Decoder {
   return {
     decode(bytes, start) {
       const value = decoder.decode(bytes, start);
-      if (lastReplacedText() !== undefined) warn("invalid UTF-8, which is read as U+FFFD");
+      if (lastInvalidUtf8Text() !== undefined) warn("invalid UTF-8, which is read as U+FFFD");
       return value;
     },
   };
 }
 
-function readersFor(source: SchemaSource, reading: SchemaReaders, warn: Warn | undefined): Readers {
+function readersFor(source: SchemaSource, reading: SchemaReaderOptions, warn: Warn | undefined): Readers {
   const { reader, exactNumbers, namesBranches } = reading;
   const expected = reader?.source.schemaType ?? source.schemaType;
   if (expected !== source.schemaType) throw new Error(`it is of the type ${source.schemaType}, not ${expected}`);

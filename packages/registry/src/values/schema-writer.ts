@@ -5,7 +5,7 @@ import type { Encoder } from "./codec.ts";
 import { jsonEncoder } from "./json-codec.ts";
 import { protobufEncoder } from "./protobuf/protobuf-codec.ts";
 import type { SchemaWriter } from "./registry-value.ts";
-import { encodeIndexes, guidPrefix, idPrefix } from "./wire-format.ts";
+import { encodeMessageIndexes, encodeSchemaGuidPrefix, encodeSchemaIdPrefix } from "./wire-format.ts";
 
 export interface SchemaWriterOptions {
   /** If set, records name the schema in a header. */
@@ -15,17 +15,17 @@ export interface SchemaWriterOptions {
 }
 
 /** Throws if the schema has no such message. */
-export function schemaWriterOf(
+export function createSchemaWriter(
   { id, source }: StoredSchema,
   { guid, message }: SchemaWriterOptions = {},
 ): SchemaWriter {
-  const start = guid === undefined ? idPrefix(id) : guidPrefix(guid);
+  const start = guid === undefined ? encodeSchemaIdPrefix(id) : encodeSchemaGuidPrefix(guid);
   let encoder: Encoder;
   let name = start;
   if (source.schemaType === "PROTOBUF") {
     const ofMessage = protobufEncoder(source, message);
     encoder = ofMessage;
-    name = Buffer.concat([start, encodeIndexes(ofMessage.indexes)]);
+    name = Buffer.concat([start, encodeMessageIndexes(ofMessage.indexes)]);
   } else encoder = source.schemaType === "AVRO" ? avroEncoder(source) : jsonEncoder(source);
   return guid === undefined
     ? { encoder, prefix: name, header: undefined }

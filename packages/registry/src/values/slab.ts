@@ -5,7 +5,7 @@
 
 const slabBytes = 64 * 1024;
 
-export class Slab {
+export class SlabAllocator {
   #bytes: Buffer = Buffer.alloc(0);
   #at = 0;
 

@@ -3,28 +3,28 @@
  * schema's GUID is in a header, or after a one at the start.
  */
 import type { RecordOrigin } from "@samsa/client";
-import type { SchemaKey } from "../client/schema-store.ts";
+import type { SchemaIdOrGuid } from "../client/schema-store.ts";
 
 /** A zero byte and the id in four bytes. */
-export const prefixBytes = 5;
+export const schemaIdPrefixBytes = 5;
 const guidPrefixBytes = 17;
 
-export function idPrefix(id: number): Buffer {
-  const bytes = Buffer.alloc(prefixBytes);
+export function encodeSchemaIdPrefix(id: number): Buffer {
+  const bytes = Buffer.alloc(schemaIdPrefixBytes);
   bytes.writeUInt32BE(id, 1);
   return bytes;
 }
 
-export function guidPrefix(guid: string): Buffer {
+export function encodeSchemaGuidPrefix(guid: string): Buffer {
   return Buffer.from(`01${guid.replaceAll("-", "")}`, "hex");
 }
 
-export function headerName(part: "key" | "value"): string {
+export function schemaIdHeaderName(part: "key" | "value"): string {
   return `__${part}_schema_id`;
 }
 
 export interface SchemaPrefix {
-  readonly key: SchemaKey;
+  readonly key: SchemaIdOrGuid;
   /** The rest of the bytes; in Protobuf it starts with the indexes of the message. */
   readonly rest: Buffer;
   /** The encoded value; undefined if it is in `rest`. */
@@ -39,17 +39,17 @@ export function readSchemaPrefix(bytes: Buffer, origin: RecordOrigin | undefined
   return { ...prefix, data: header === undefined ? undefined : bytes };
 }
 
-export function hasSchema(bytes: Buffer, origin: RecordOrigin | undefined): boolean {
+export function hasSchemaId(bytes: Buffer, origin: RecordOrigin | undefined): boolean {
   return parsePrefix(headerOf(origin) ?? bytes) !== undefined;
 }
 
 function headerOf(origin: RecordOrigin | undefined): Buffer | undefined {
-  return origin?.header(headerName(origin.part)) ?? undefined;
+  return origin?.header(schemaIdHeaderName(origin.part)) ?? undefined;
 }
 
-function parsePrefix(bytes: Buffer): { readonly key: SchemaKey; readonly rest: Buffer } | undefined {
-  if (bytes[0] === 0 && bytes.length >= prefixBytes)
-    return { key: bytes.readUInt32BE(1), rest: bytes.subarray(prefixBytes) };
+function parsePrefix(bytes: Buffer): { readonly key: SchemaIdOrGuid; readonly rest: Buffer } | undefined {
+  if (bytes[0] === 0 && bytes.length >= schemaIdPrefixBytes)
+    return { key: bytes.readUInt32BE(1), rest: bytes.subarray(schemaIdPrefixBytes) };
   if (bytes[0] === 1 && bytes.length >= guidPrefixBytes)
     return { key: guidText(bytes.subarray(1, guidPrefixBytes)), rest: bytes.subarray(guidPrefixBytes) };
   return undefined;
@@ -60,7 +60,7 @@ function guidText(bytes: Buffer): string {
 }
 
 /** The indexes of a Protobuf message: their number and each of them, as zigzag varints. `[0]` is a single zero byte. */
-export function encodeIndexes(indexes: readonly number[]): Buffer {
+export function encodeMessageIndexes(indexes: readonly number[]): Buffer {
   if (indexes.length === 1 && indexes[0] === 0) return Buffer.from([0]);
   const bytes: number[] = [];
   for (const number of [indexes.length, ...indexes]) {
@@ -75,7 +75,7 @@ export function encodeIndexes(indexes: readonly number[]): Buffer {
 const indexesMax = 64;
 
 /** Throws if the bytes are corrupt. */
-export function decodeIndexes(bytes: Buffer): { readonly indexes: readonly number[]; readonly length: number } {
+export function decodeMessageIndexes(bytes: Buffer): { readonly indexes: readonly number[]; readonly length: number } {
   let at = 0;
   const next = (): number => {
     let value = 0;

@@ -11,8 +11,8 @@ import {
   snapshotSuffix,
   timeIndexSuffix,
   transactionIndexSuffix,
-  Verification,
-  verifyPath,
+  VerificationReport,
+  verifyLogFilesAtPath,
 } from "@samsa/log/inspect";
 import { groupRecords, shareRecords, transactionRecords } from "@samsa/protocol/coordinator-records";
 import { createCoordinatorRecordFormatter } from "../dump-log/coordinator-record-formatter.ts";
@@ -67,9 +67,9 @@ export async function verifyLogs(paths: readonly string[]): Promise<number> {
   const writer = new LineWriter();
   const world = createRealWorld({ logger: silentLogger });
   try {
-    const found = new Verification();
+    const found = new VerificationReport();
     for (const path of paths) {
-      const report = await verifyPath({ world, pool: newPool() }, resolve(resolveFromCallerDirectory(path)));
+      const report = await verifyLogFilesAtPath({ world, pool: newPool() }, resolve(resolveFromCallerDirectory(path)));
       if (report === undefined) found.wrongFile(path, "found nothing to check");
       else found.add(report.found);
       if (report?.isStopped === false)

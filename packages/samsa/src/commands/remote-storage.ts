@@ -11,7 +11,7 @@ export function define(command: Command, terminal: Terminal): void {
 }
 
 async function restore(terminal: Terminal, location: string, path: string): Promise<RestoreResult> {
-  const [{ restoreDirectory }, { parseStoreLocation: locateStore }] = await Promise.all([
+  const [{ restoreDirectoryFromJournal: restoreDirectory }, { parseStoreLocation: locateStore }] = await Promise.all([
     import("@samsa/diskless"),
     import("@samsa/stores"),
   ]);

@@ -8,7 +8,7 @@ import type { Node } from "@samsa/broker";
 import { isUserFacingError, StartError } from "@samsa/commands/calling";
 import { formatAddress } from "@samsa/commands/terminal";
 import { createRealWorld, type Logger, type World } from "@samsa/env";
-import { auditLoggerName, type BrokerConfig, logDirectories } from "@samsa/metadata/configuration";
+import { auditLoggerName, type BrokerConfig, configuredLogDirectories } from "@samsa/metadata/configuration";
 import { metricsSettingsOf, parseRequestedServers, SidecarServers } from "@samsa/servers";
 import { idleRatioOfProcess } from "@samsa/servers/idle-ratio";
 import { createStdoutLogWriter, type LogFormat, type LogLevel, type LogWriter } from "@samsa/servers/log-lines";
@@ -123,7 +123,7 @@ async function runNode(
   const world = createRealWorld({ logger: logger.withLevel(auditLoggerName, auditLevel) });
   const servers = new SidecarServers({
     ...{ world, config, requested },
-    folder: dirname(resolve(logDirectories(config)[0] ?? "")),
+    folder: dirname(resolve(configuredLogDirectories(config)[0] ?? "")),
     log: { logFormat: options.logFormat, logLevel: options.logLevel },
     howToSet: (setting) => `--override ${setting}`,
   });
@@ -208,7 +208,7 @@ async function openWatch(node: Node, servers: SidecarServers, config: BrokerConf
  * original command line.
  */
 function nameProcess(config: BrokerConfig): void {
-  process.title = `samsa node ${config.number("node.id")} ${resolve(logDirectories(config)[0] ?? "")}`;
+  process.title = `samsa node ${config.number("node.id")} ${resolve(configuredLogDirectories(config)[0] ?? "")}`;
 }
 
 interface NodeStart {
@@ -267,7 +267,7 @@ async function startedNode(
 }
 
 function logDefaults(logger: Logger, config: BrokerConfig): void {
-  const directories = logDirectories(config).map((path) => resolve(path));
+  const directories = configuredLogDirectories(config).map((path) => resolve(path));
   logger.info(
     `No configuration file: starting a single node as broker and controller, with data in ${directories.join(", ")}; --override key=value changes settings`,
   );

@@ -4,7 +4,7 @@
  */
 import { crc32 } from "node:zlib";
 import { type Int64, int64FromHalves, ProtocolError } from "@samsa/protocol";
-import { recordJson } from "@samsa/protocol/record-json";
+import { formatRecordAsJson } from "@samsa/protocol/record-json";
 import {
   decodeControlRecord,
   forEachRecord,
@@ -154,14 +154,14 @@ function controlText(record: RecordView): string {
     case "COMMIT":
       return ` endTxnMarker: ${control.type} coordinatorEpoch: ${control.message.coordinatorEpoch}`;
     case "LEADER_CHANGE":
-      return ` LeaderChange: ${recordJson("LeaderChangeMessage", control.message.version, control.message)}`;
+      return ` LeaderChange: ${formatRecordAsJson("LeaderChangeMessage", control.message.version, control.message)}`;
     case "SNAPSHOT_HEADER":
-      return ` SnapshotHeader ${recordJson("SnapshotHeaderRecord", control.message.version, control.message)}`;
+      return ` SnapshotHeader ${formatRecordAsJson("SnapshotHeaderRecord", control.message.version, control.message)}`;
     case "SNAPSHOT_FOOTER":
-      return ` SnapshotFooter ${recordJson("SnapshotFooterRecord", control.message.version, control.message)}`;
+      return ` SnapshotFooter ${formatRecordAsJson("SnapshotFooterRecord", control.message.version, control.message)}`;
     case "KRAFT_VERSION":
-      return ` KRaftVersion ${recordJson("KRaftVersionRecord", control.message.version, control.message)}`;
+      return ` KRaftVersion ${formatRecordAsJson("KRaftVersionRecord", control.message.version, control.message)}`;
     case "KRAFT_VOTERS":
-      return ` KRaftVoters ${recordJson("VotersRecord", control.message.version, control.message)}`;
+      return ` KRaftVoters ${formatRecordAsJson("VotersRecord", control.message.version, control.message)}`;
   }
 }

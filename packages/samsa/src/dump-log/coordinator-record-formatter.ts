@@ -6,7 +6,7 @@ import { decodeMessage, type MessageCodec, ProtocolError } from "@samsa/protocol
 import type { CoordinatorRecordCodecs, CoordinatorRecords } from "@samsa/protocol/coordinator-records";
 import { consumerProtocolAssignment } from "@samsa/protocol/messages/consumer-protocol-assignment";
 import { consumerProtocolSubscription } from "@samsa/protocol/messages/consumer-protocol-subscription";
-import { recordJson } from "@samsa/protocol/record-json";
+import { formatRecordAsJson } from "@samsa/protocol/record-json";
 import { DumpError } from "./dump-options.ts";
 import type { FormattedKeyValue, RecordFormatter } from "./record-contents.ts";
 
@@ -48,7 +48,7 @@ function numberOf(bytes: Buffer, what: string): number {
 }
 
 function messageJson(codec: MessageCodec<object>, version: number, bytes: Buffer): string {
-  return recordJson(codec.name, version, decodeMessage(codec, version, bytes));
+  return formatRecordAsJson(codec.name, version, decodeMessage(codec, version, bytes));
 }
 
 function valueText({ value: codec }: CoordinatorRecordCodecs, value: Buffer): string {

@@ -2,7 +2,7 @@
  * Dumps `.log` files and the quorum's `.checkpoint` files: one line for each batch and, with deep iteration, for each
  * record. The file is read in chunks, so its size does not matter.
  */
-import { bootstrapCheckpointName, logSuffix, scanFile } from "@samsa/log/inspect";
+import { bootstrapCheckpointFileName, logSuffix, scanBatchesInFile } from "@samsa/log/inspect";
 import { ProtocolError } from "@samsa/protocol";
 import { forEachRecordLine, formatBatchLine } from "./batch-text.ts";
 import { baseOffsetFromFileName, type DumpContext, DumpError, fileNameOf, withOpenFile } from "./dump-options.ts";
@@ -20,7 +20,7 @@ export async function dumpBatches(path: string, tools: DumpContext): Promise<Off
   let lastOffset = -1;
   await withOpenFile(files, path, async (file, size) => {
     const to = Math.min(size, options.bytesMax);
-    const scanned = await scanFile(pool, file, { from: 0, to }, (b, at, position) => {
+    const scanned = await scanBatchesInFile(pool, file, { from: 0, to }, (b, at, position) => {
       print(formatBatchLine(b, at, position));
       if (!options.isDeep) return undefined;
       forEachRecordLine(b, at, options, (offset, line) => {
@@ -46,7 +46,7 @@ export async function dumpBatches(path: string, tools: DumpContext): Promise<Off
 function titleOf(path: string): string {
   const name = fileNameOf(path);
   if (name.endsWith(logSuffix)) return `Log starting offset: ${baseOffsetFromFileName(path)}`;
-  if (name === bootstrapCheckpointName) return "KRaft bootstrap snapshot";
+  if (name === bootstrapCheckpointFileName) return "KRaft bootstrap snapshot";
   const match = /^(\d{20})-(\d{10})/.exec(name);
   if (match === null) throw new DumpError(`${path}: not the name of a snapshot`);
   return `Snapshot end offset: ${Number(match[1])}, epoch: ${Number(match[2])}`;

@@ -1,12 +1,12 @@
 /** Dumps `.index`, `.timeindex` and `.txnindex` files, and checks their entries against the log. */
 import {
-  lastOffsetOf,
+  batchLastOffset,
   logSuffix,
   offsetIndexEntryBytes,
   offsetIndexSuffix,
   readInt64,
-  scanFile,
-  stopScan,
+  scanBatchesInFile,
+  stopScanSignal,
   timeIndexEntryBytes,
   transactionIndexEntryBytes,
 } from "@samsa/log/inspect";
@@ -73,13 +73,13 @@ export async function dumpOffsetIndex(path: string, tools: DumpContext): Promise
 
 async function firstLastOffset(
   { pool }: DumpContext,
-  log: Parameters<typeof scanFile>[1],
+  log: Parameters<typeof scanBatchesInFile>[1],
   range: { readonly from: number; readonly to: number },
 ): Promise<number | undefined> {
   let found: number | undefined;
-  await scanFile(pool, log, range, (b, at) => {
-    found = lastOffsetOf(b, at);
-    return stopScan;
+  await scanBatchesInFile(pool, log, range, (b, at) => {
+    found = batchLastOffset(b, at);
+    return stopScanSignal;
   });
   return found;
 }
@@ -150,16 +150,16 @@ function isTimeIndexSane(entries: readonly TimeEntry[], baseOffset: number): boo
 /** Returns the first batch whose last offset is at or above `offset`, with the largest timestamp of its records. */
 async function batchEndingAt(
   { pool }: DumpContext,
-  log: Parameters<typeof scanFile>[1],
+  log: Parameters<typeof scanBatchesInFile>[1],
   range: { readonly from: number; readonly to: number },
   offset: number,
 ): Promise<{ readonly lastOffset: number; readonly maxTimestamp: Int64 } | undefined> {
   let found: { lastOffset: number; maxTimestamp: Int64 } | undefined;
-  const scanned = await scanFile(pool, log, range, (b, at) => {
-    const lastOffset = lastOffsetOf(b, at);
+  const scanned = await scanBatchesInFile(pool, log, range, (b, at) => {
+    const lastOffset = batchLastOffset(b, at);
     if (lastOffset < offset) return undefined;
     found = { lastOffset, maxTimestamp: lastOffset === offset ? maxTimestampOf(b, at) : -1 };
-    return stopScan;
+    return stopScanSignal;
   });
   if (found === undefined && scanned.problem !== undefined && !scanned.isCutOff)
     throw new DumpError(`${log.path}: at position ${scanned.position}: ${scanned.problem}`);

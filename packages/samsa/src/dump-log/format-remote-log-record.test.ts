@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { encodeRemoteLogRecord } from "@samsa/tiered";
-import { recordedMetadata } from "@samsa/tiered/testing";
+import { readFixtureMetadataRecords } from "@samsa/tiered/testing";
 import { formatRemoteLogRecord } from "./format-remote-log-record.ts";
 
 const textOf = (value: Buffer | null) => formatRemoteLogRecord({ offset: 5, key: Buffer.from("k"), value }).value;
-const recorded = (index: number) => Buffer.from(recordedMetadata()[index]?.hex ?? "", "hex");
+const recorded = (index: number) => Buffer.from(readFixtureMetadataRecords()[index]?.hex ?? "", "hex");
 
 test("dump-log prints remote log metadata records like Java's toString", () => {
   assert.equal(

@@ -2,7 +2,7 @@
 import { type MetadataRecord, metadataRecordSerde } from "@samsa/metadata";
 import { BrokerConfig } from "@samsa/metadata/configuration";
 import { configResourceType, ProtocolError } from "@samsa/protocol";
-import { recordJson } from "@samsa/protocol/record-json";
+import { formatRecordAsJson } from "@samsa/protocol/record-json";
 import { decodeUtf8LikeJava } from "./decode-utf8-like-java.ts";
 
 export interface RecordContents {
@@ -37,11 +37,14 @@ export function formatMetadataRecord({ offset, value }: RecordContents): Formatt
 function withoutSecrets(record: MetadataRecord): string {
   const { type, version, message } = record;
   if (type === "UserScramCredentialRecord")
-    return recordJson(type, version, message).replace(/"(salt|storedKey|serverKey)":"[^"]*"/g, '"$1":"[hidden]"');
+    return formatRecordAsJson(type, version, message).replace(
+      /"(salt|storedKey|serverKey)":"[^"]*"/g,
+      '"$1":"[hidden]"',
+    );
   if (type !== "ConfigRecord" || message.value === null || message.resourceType !== configResourceType.broker)
-    return recordJson(type, version, message);
+    return formatRecordAsJson(type, version, message);
   const value = BrokerConfig.ofFile(new Map([[message.name, message.value]])).shown(message.name);
-  return recordJson(type, version, { ...message, value });
+  return formatRecordAsJson(type, version, { ...message, value });
 }
 
 function metadataText(offset: number, value: Buffer | null): string {

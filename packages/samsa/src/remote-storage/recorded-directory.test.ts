@@ -10,16 +10,16 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { Kafka } from "@samsa/client";
 import { createRealWorld, silentLogger } from "@samsa/env";
-import { recordedFiles, writeRecorded } from "@samsa/tiered/testing";
+import { readTieredFixtureFiles, writeTieredFixtureFiles } from "@samsa/tiered/testing";
 import { startNode } from "../start/start-node.ts";
 
 test("all committed records of a tiered Apache Kafka log directory are read, most from remote storage alone", async () => {
   const folder = await mkdtemp(join(tmpdir(), "samsa-recorded-"));
   const { files } = createRealWorld({ logger: silentLogger });
-  await writeRecorded(files, "data/", join(folder, "data"));
-  await writeRecorded(files, "bucket/", join(folder, "bucket"));
+  await writeTieredFixtureFiles(files, "data/", join(folder, "data"));
+  await writeTieredFixtureFiles(files, "bucket/", join(folder, "bucket"));
   const keyFile = join(folder, "key.pem");
-  writeFileSync(keyFile, recordedFiles().get("test-key.pem") ?? "");
+  writeFileSync(keyFile, readTieredFixtureFiles().get("test-key.pem") ?? "");
   const node = await startNode({
     directory: join(folder, "data"),
     logger: silentLogger,

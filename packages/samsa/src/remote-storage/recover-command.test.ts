@@ -9,7 +9,7 @@ import { setImmediate } from "node:timers/promises";
 import { Kafka, text } from "@samsa/client";
 import { callCommand } from "@samsa/commands/testing";
 import { createRealWorld, silentLogger } from "@samsa/env";
-import { writeRecorded } from "@samsa/tiered/testing";
+import { writeTieredFixtureFiles } from "@samsa/tiered/testing";
 import { startNode } from "../start/start-node.ts";
 
 function startTiered(folder: string, properties: Record<string, string> = {}): ReturnType<typeof startNode> {
@@ -90,7 +90,7 @@ test("remote-storage recover restores schemas with their ids, and recovers no to
 
 test("remote-storage recover lists and recovers topics, and gives the reason for each rejected one", async () => {
   const folder = await mkdtemp(join(tmpdir(), "samsa-recover-"));
-  await writeRecorded(createRealWorld({ logger: silentLogger }).files, "bucket/", folder);
+  await writeTieredFixtureFiles(createRealWorld({ logger: silentLogger }).files, "bucket/", folder);
   // Whatever the date is, the cluster that has written them is gone.
   for (const name of globSync("**/*.rsm-manifest", { cwd: folder })) {
     const manifest = readFileSync(join(folder, name), "utf8");

@@ -1,11 +1,11 @@
 /** A bucket that Apache Kafka has encrypted, with the key that was made for it. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { recordedFiles } from "@samsa/tiered/testing";
+import { readTieredFixtureFiles } from "@samsa/tiered/testing";
 import { createSegmentDecryption } from "./segment-decryption.ts";
 
 test("chunks that Apache Kafka has encrypted are decrypted with the private key", () => {
-  const files = recordedFiles();
+  const files = readTieredFixtureFiles();
   const key = files.get("test-key.pem")?.toString() ?? "";
   const name = [...files.keys()].find((each) => each.includes("/sealed-") && each.endsWith("manifest")) ?? "";
   const { encryption, segmentIndexes } = JSON.parse(files.get(name)?.toString() ?? "") as {

@@ -3,13 +3,13 @@
  * is encrypted with RSA-OAEP.
  */
 import { constants, createDecipheriv, privateDecrypt } from "node:crypto";
-import type { Decryption } from "@samsa/tiered";
+import type { SegmentDecryptorFactory } from "@samsa/tiered";
 
 const nonceBytes = 12;
 const tagBytes = 16;
 
 /** `privateKeys`: in PEM, by the names of the key pairs. */
-export function createSegmentDecryption(privateKeys: ReadonlyMap<string, string>): Decryption {
+export function createSegmentDecryption(privateKeys: ReadonlyMap<string, string>): SegmentDecryptorFactory {
   return ({ dataKey, aad }) => {
     const colon = dataKey.indexOf(":");
     const name = dataKey.slice(0, colon);

@@ -13,7 +13,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { describeValidation } from "@samsa/connect";
-import { openTestWorker, until } from "@samsa/connect/testing";
+import { openTestWorker, waitUntil } from "@samsa/connect/testing";
 import { createRealWorld } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
 import { createAllowedPathResolver } from "@samsa/servers/allowed-files";
@@ -82,7 +82,7 @@ async function plant(context: TestContext, seed: number): Promise<void> {
       const refusal = await worker.configure(own, { "connector.class": name, ...base, [setting]: path }).catch(String);
       if (refusal !== true) continue;
       const hasWorked = () => worker.counts(own).some(({ records, skipped }) => records + skipped > 0);
-      await until(kafka, () => hasWorked() || traceOf(own) !== undefined);
+      await waitUntil(kafka, () => hasWorked() || traceOf(own) !== undefined);
       assert(setting !== "file" || !hasWorked(), `${name} has used a file outside`);
       await worker.delete(own);
     }

@@ -8,7 +8,7 @@ import assert from "node:assert/strict";
 import { randomInt } from "node:crypto";
 import { test } from "node:test";
 import { Kafka } from "@samsa/client";
-import { until } from "@samsa/connect/testing";
+import { waitUntil } from "@samsa/connect/testing";
 import { silentLogger } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
 import { consoleFeedNames, openAllServers, type ServerRoute } from "@samsa/servers/all-servers";
@@ -184,7 +184,7 @@ test(`no route shows or changes more than the permission of its user allows (SAM
     ...{ "connector.class": "http", topics: "pay", url: `http://shop:password-of-a-connector@127.0.0.1:${node.port}` },
     ...{ transforms: "t", "transforms.t.type": "Cast", "transforms.t.spec": "note:int64" },
   });
-  await until(kafka, () => worker.storage.statuses.tasks("out").get(0)?.state === "FAILED");
+  await waitUntil(kafka, () => worker.storage.statuses.tasks("out").get(0)?.state === "FAILED");
   for (const name of users) await send(name, "console", "POST", "/api/signIn", { name, password: "secret" });
   const stateNow = (): Promise<unknown> =>
     Promise.all([

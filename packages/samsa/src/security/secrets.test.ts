@@ -12,7 +12,7 @@ import { inspect, promisify } from "node:util";
 import { Kafka } from "@samsa/client";
 import { callCommand } from "@samsa/commands/testing";
 import { createRealWorld, silentLogger } from "@samsa/env";
-import { formatLoginModule, loginModules } from "@samsa/metadata/configuration";
+import { formatLoginModule, loginModuleClassNames } from "@samsa/metadata/configuration";
 import { randomUuid } from "@samsa/protocol";
 import { allClusterCommands } from "../cluster-commands.ts";
 import { oneNodeSettingsForPort } from "../settings/one-node-defaults.ts";
@@ -116,7 +116,7 @@ function plainUsers(password: string): string {
     ["user_admin", secrets.admin],
     ["user_new", password],
   ]);
-  return formatLoginModule({ name: loginModules.PLAIN, options });
+  return formatLoginModule({ name: loginModuleClassNames.PLAIN, options });
 }
 
 test("describe and list commands print no secrets, as text or as JSON", async () => {

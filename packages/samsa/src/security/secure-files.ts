@@ -9,7 +9,7 @@ import { mkdir, readFile, rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { StartError } from "@samsa/commands/calling";
 import { createRealWorld, silentLogger } from "@samsa/env";
-import { loginModules } from "@samsa/metadata/configuration";
+import { loginModuleClassNames } from "@samsa/metadata/configuration";
 import { randomUuid } from "@samsa/protocol";
 import { oneNodeSettingsForPort, oneReplicaSettings } from "../settings/one-node-defaults.ts";
 import { validateServerProperties } from "../settings/server-properties.ts";
@@ -148,7 +148,7 @@ function nodeSettings({ directory, hosts, port }: SecurityFilesOptions): Readonl
     ["listener.name.users.sasl.enabled.mechanisms", "SCRAM-SHA-256,SCRAM-SHA-512"],
     ...["scram-sha-256", "scram-sha-512"].map((mechanism): [string, string] => [
       `listener.name.users.${mechanism}.sasl.jaas.config`,
-      `${loginModules["SCRAM-SHA-512"]} required;`,
+      `${loginModuleClassNames["SCRAM-SHA-512"]} required;`,
     ]),
     ["security.inter.broker.protocol", "SSL"],
     ["log.dirs", join(directory, "data")],

@@ -11,7 +11,7 @@ import {
   BrokerConfig,
   formatLoginModule,
   type LoginModule,
-  loginModules,
+  loginModuleClassNames,
   parseJaasFile,
   readListeners,
   usesSasl,
@@ -26,7 +26,7 @@ export function withJaasFileSettings(settings: Settings, javaOptions = ""): Sett
   const sections = sectionsOf(file);
   const added = listenersWithLogins(settings).flatMap((listener) => {
     const section = sections.get(`${listener.toLowerCase()}.KafkaServer`) ?? sections.get("KafkaServer") ?? [];
-    return Object.entries(loginModules).flatMap(([mechanism, name]): [string, string][] => {
+    return Object.entries(loginModuleClassNames).flatMap(([mechanism, name]): [string, string][] => {
       const module = section.find((each) => each.name === name);
       const key = `listener.name.${listener.toLowerCase()}.${mechanism.toLowerCase()}.sasl.jaas.config`;
       return module === undefined ? [] : [[key, formatLoginModule(module)]];

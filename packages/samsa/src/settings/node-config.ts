@@ -8,13 +8,13 @@ import { saslOptionsFromLogin } from "@samsa/commands/logins";
 import {
   type BrokerConfig,
   type BrokerListeners,
+  configuredLogDirectories,
   connectionsPerIpOverrides,
+  type InterNodeLogin,
   type ListenerEndpoint,
-  logDirectories,
-  type NodeLogin,
-  nodeLogins,
   parseBootstrapServers,
   parseQuorumVoters,
+  readInterNodeLogins,
   readListeners,
 } from "@samsa/metadata/configuration";
 import { tablesLocationKey } from "@samsa/servers";
@@ -32,7 +32,7 @@ export function buildNodeConfig(config: BrokerConfig, machineName = hostname(), 
   const properties = new Map(config.layers.fixed);
   if (tablesLocation !== undefined) properties.set(tablesLocationKey, tablesLocation);
   const listeners = readListeners(config);
-  const directories = logDirectories(config).map((path) => resolve(path));
+  const directories = configuredLogDirectories(config).map((path) => resolve(path));
   const remoteStorage = parseRemoteStorageConfig(config);
   return {
     nodeId: config.number("node.id"),
@@ -76,7 +76,7 @@ function tablesFolderOf(properties: ReadonlyMap<string, string>): string | undef
 
 /** Returns the absolute path of `metadata.log.dir`, or by default of the first log directory. */
 export function metadataLogDirectory(config: BrokerConfig): string {
-  return resolve(config.stringOrNull("metadata.log.dir") ?? logDirectories(config)[0] ?? "");
+  return resolve(config.stringOrNull("metadata.log.dir") ?? configuredLogDirectories(config)[0] ?? "");
 }
 
 function roleOf(role: string): NodeRole {
@@ -86,8 +86,9 @@ function roleOf(role: string): NodeRole {
 /** Throws `StartError`. */
 function ownLoginsOf(config: BrokerConfig, listeners: BrokerListeners): Required<NodeConfig>["ownLogins"] {
   try {
-    const { atBrokers, atControllers } = nodeLogins(config, listeners);
-    const options = (login: NodeLogin | undefined) => (login === undefined ? undefined : saslOptionsFromLogin(login));
+    const { atBrokers, atControllers } = readInterNodeLogins(config, listeners);
+    const options = (login: InterNodeLogin | undefined) =>
+      login === undefined ? undefined : saslOptionsFromLogin(login);
     return { atBrokers: options(atBrokers), atControllers: options(atControllers) };
   } catch (error) {
     throw Error.isError(error) ? new StartError(error.message) : error;

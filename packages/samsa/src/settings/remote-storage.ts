@@ -7,7 +7,7 @@ import { resolve } from "node:path";
 import type { RemoteStorageConfig } from "@samsa/broker";
 import { StartError } from "@samsa/commands/calling";
 import { messageOf, type ObjectStore, ObjectStoreError, type World } from "@samsa/env";
-import { type BrokerConfig, remoteStorageManager } from "@samsa/metadata/configuration";
+import { type BrokerConfig, remoteStorageManagerClassName } from "@samsa/metadata/configuration";
 import { parseStoreLocation, type S3Settings, type StoreLocation } from "@samsa/stores";
 import { createSegmentDecryption } from "../remote-storage/segment-decryption.ts";
 
@@ -20,7 +20,7 @@ const defaultPartitions = 50;
 export function remoteStorageSettings(location: string): ReadonlyMap<string, string> {
   const settings = new Map([
     [enabledKey, "true"],
-    ["remote.log.storage.manager.class.name", remoteStorageManager],
+    ["remote.log.storage.manager.class.name", remoteStorageManagerClassName],
     // A new replica need not copy what is in the store.
     ["follower.fetch.last.tiered.offset.enable", "true"],
   ]);

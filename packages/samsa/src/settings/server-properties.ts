@@ -8,14 +8,14 @@
 
 import { findMostSimilarName, StartError } from "@samsa/commands/calling";
 import {
-  allowedLocationKeys,
-  authorizerKeys,
+  allowedUrlKeys,
+  authorizerConfigKeys,
   BrokerConfig,
   brokerConfigError,
-  configDefinition,
+  configKeysOfScope,
   dynamicOnlyKeys,
-  listenerKey,
-  unsupportedFeaturesOf,
+  findUnsupportedFeatures,
+  stripListenerPrefix,
 } from "@samsa/metadata/configuration";
 import { checkServerSettings } from "@samsa/servers";
 import { replaceDeprecatedKeys } from "./renamed-keys.ts";
@@ -62,7 +62,7 @@ export function validateServerProperties(
  * anyway need not be corrected.
  */
 function unbuilt(config: BrokerConfig): string | undefined {
-  const reasons = unsupportedFeaturesOf(config).map(({ reason }) => reason);
+  const reasons = findUnsupportedFeatures(config).map(({ reason }) => reason);
   return reasons.length === 0 ? undefined : reasons.join("\n");
 }
 
@@ -81,17 +81,17 @@ const stderr = ({ name, hint }: UnknownKey) => `${unknownKey(name)}${hint}`;
 
 const keysOfNoTable = [
   ...samsaKeyNames,
-  ...authorizerKeys,
-  ...allowedLocationKeys,
+  ...authorizerConfigKeys,
+  ...allowedUrlKeys,
   // A setting of Kafka's clients, which its brokers do not have.
   "sasl.oauthbearer.header.urlencode",
 ];
 
 function unknownKeys(settings: ReadonlyMap<string, string>): UnknownKey[] {
-  const known = configDefinition("broker");
+  const known = configKeysOfScope("broker");
   return [...settings.keys()]
-    .filter((name) => !known.has(listenerKey(name) ?? name) || dynamicOnlyKeys.has(name))
-    .filter((name) => !keysOfNoTable.includes(listenerKey(name) ?? name))
+    .filter((name) => !known.has(stripListenerPrefix(name) ?? name) || dynamicOnlyKeys.has(name))
+    .filter((name) => !keysOfNoTable.includes(stripListenerPrefix(name) ?? name))
     .filter((name) => !plugInPrefixes.some((prefix) => name.startsWith(prefix)))
     .map((name) => {
       const suggestion = findMostSimilarName(name, [...known.keys(), ...keysOfNoTable]);

@@ -1,14 +1,14 @@
 /** Configures the initial users of an embedded node. */
 import { randomBytes } from "node:crypto";
 import { StartError } from "@samsa/commands/calling";
-import { formatLoginModule, loginModules } from "@samsa/metadata/configuration";
+import { formatLoginModule, loginModuleClassNames } from "@samsa/metadata/configuration";
 import { isPasswordMechanism } from "./join-security.ts";
 import type { NodeClientOptions } from "./node-client-options.ts";
 
 type Users = Readonly<Record<string, string>>;
 
 /** The mechanisms that use a password. Tokens are signed by another party. */
-const mechanisms = Object.keys(loginModules).filter(isPasswordMechanism);
+const mechanisms = Object.keys(loginModuleClassNames).filter(isPasswordMechanism);
 /** The user with which the node logs in to its own listeners. */
 const nodeUser = "samsa-node";
 
@@ -26,7 +26,7 @@ export function settingsForUsers(
     ["password", logins[nodeUser] ?? password],
     ...Object.entries(logins).map(([name, secret]): [string, string] => [`user_${name}`, secret]),
   ]);
-  const login = formatLoginModule({ name: loginModules.PLAIN, options });
+  const login = formatLoginModule({ name: loginModuleClassNames.PLAIN, options });
   return [
     ["listeners", `${listener}://127.0.0.1:${port},CONTROLLER://127.0.0.1:0`],
     ["listener.security.protocol.map", `${listener}:${listener},CONTROLLER:${listener}`],

@@ -1,13 +1,13 @@
 /** The settings that a joining node must share with its cluster, because they decide how long records are kept. */
 import type { Admin } from "@samsa/client";
 import type { World } from "@samsa/env";
-import { topicSynonyms, unitSynonyms } from "@samsa/metadata/configuration";
+import { timeUnitSynonyms, topicConfigSynonyms } from "@samsa/metadata/configuration";
 import { tablesLocationKey, tablesRegistryKey } from "@samsa/servers";
 
 type Settings = ReadonlyMap<string, string>;
 
 const sharedKeys: readonly string[] = [
-  ...[...topicSynonyms.values()].flat().map(({ name }) => name),
+  ...[...topicConfigSynonyms.values()].flat().map(({ name }) => name),
   "offsets.retention.minutes",
   "transactional.id.expiration.ms",
   "producer.id.expiration.ms",
@@ -22,7 +22,7 @@ export async function fetchInheritedDefaults(admin: Admin, broker: number, overr
   for (const { name, value, source } of outcome?.configs ?? []) {
     const isOwn = source === "STATIC_BROKER_CONFIG" || source === "DYNAMIC_BROKER_CONFIG";
     // A copied key in milliseconds would take precedence over an override in hours.
-    const isOverridden = unitSynonyms(name).some((key) => key !== name && overrides.has(key));
+    const isOverridden = timeUnitSynonyms(name).some((key) => key !== name && overrides.has(key));
     if (isOwn && value !== null && !isOverridden && sharedKeys.includes(name)) defaults.set(name, value);
   }
   return defaults;

@@ -13,10 +13,10 @@ import {
   BrokerConfig,
   type BrokerListeners,
   formatLoginModule,
-  listenerKey,
-  loginModules,
+  loginModuleClassNames,
   parseJaasConfig,
   readListeners,
+  stripListenerPrefix,
   usesSasl,
 } from "@samsa/metadata/configuration";
 import { isWildcardAddress, resolveMachineName } from "@samsa/servers/machine-name";
@@ -70,7 +70,7 @@ export async function resolveJoinSecuritySettings(
   const all = readListeners(BrokerConfig.ofFile(described));
   const listeners = all.listeners.map(({ name }) => name).filter((name) => !all.controllerListenerNames.includes(name));
   const shared = [...described].filter(([name]) => {
-    const key = listenerKey(name) ?? name;
+    const key = stripListenerPrefix(name) ?? name;
     return beginsWithOne(key, keysOfCluster) && !beginsWithOne(key, keysOfNode);
   });
   const protocols = new Set(
@@ -126,7 +126,7 @@ function loginsOf(own: Settings, described: Settings, all: BrokerListeners): [st
     const prefix = `listener.name.${listener.toLowerCase()}`;
     const key = "sasl.enabled.mechanisms";
     const used = [...splitCommaList(described.get(`${prefix}.${key}`) ?? described.get(key)), ...between];
-    return Object.entries(loginModules)
+    return Object.entries(loginModuleClassNames)
       .filter(([mechanism]) => used.includes(mechanism) && isPasswordMechanism(mechanism))
       .map(([mechanism, name]): [string, string] => {
         const moduleKey = `${prefix}.${mechanism.toLowerCase()}.sasl.jaas.config`;

@@ -4,7 +4,12 @@ import { StartError } from "@samsa/commands/calling";
 import { formatAddress } from "@samsa/commands/terminal";
 import { FileSystemError, type World } from "@samsa/env";
 import { LogDirectoryError, lockDirectory } from "@samsa/log";
-import { type BrokerConfig, type ListenerEndpoint, logDirectories, readListeners } from "@samsa/metadata/configuration";
+import {
+  type BrokerConfig,
+  configuredLogDirectories,
+  type ListenerEndpoint,
+  readListeners,
+} from "@samsa/metadata/configuration";
 import { metadataLogDirectory } from "../settings/node-config.ts";
 
 /**
@@ -68,7 +73,10 @@ function directoryFailure(error: FileSystemError, config: BrokerConfig): StartEr
 
 /** The longest path first, so that the innermost of nested directories is found. */
 function directoriesOf(config: BrokerConfig): string[] {
-  const paths = new Set([...logDirectories(config).map((path) => resolve(path)), metadataLogDirectory(config)]);
+  const paths = new Set([
+    ...configuredLogDirectories(config).map((path) => resolve(path)),
+    metadataLogDirectory(config),
+  ]);
   return [...paths].sort((left, right) => right.length - left.length);
 }
 

@@ -18,7 +18,7 @@ import { createTopicsRequest } from "@samsa/protocol/messages/create-topics-requ
 import { createTopicsResponse } from "@samsa/protocol/messages/create-topics-response";
 import { metadataRequest } from "@samsa/protocol/messages/metadata-request";
 import { metadataResponse } from "@samsa/protocol/messages/metadata-response";
-import { connectForFrames } from "@samsa/transport";
+import { connectFrameClient } from "@samsa/transport";
 import { type RunningNode, startNode } from "./start-node.ts";
 
 /** Sends one request over a new connection. */
@@ -30,7 +30,7 @@ async function send<Q, A>(
   message: Encodable<Q>,
 ): Promise<A> {
   const world = createRealWorld({ logger: silentLogger });
-  const client = await connectForFrames(world, {
+  const client = await connectFrameClient(world, {
     host: "127.0.0.1",
     port: node.port,
     pool: createBufferPool({ bytesMax: 0 }),

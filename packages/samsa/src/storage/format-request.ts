@@ -4,7 +4,12 @@ import { StartError } from "@samsa/commands/calling";
 import type { World } from "@samsa/env";
 import { lowestMetadataVersion } from "@samsa/metadata";
 import type { BrokerConfig } from "@samsa/metadata/configuration";
-import { kafkaReleases, levelsOfRelease, metadataFeature, metadataVersionName } from "@samsa/metadata/releases";
+import {
+  kafkaReleases,
+  levelsOfRelease,
+  metadataVersionFeatureName,
+  metadataVersionName,
+} from "@samsa/metadata/releases";
 import type { StorageFormatRequest } from "./format-storage.ts";
 import { parseInitialVoters } from "./initial-voters.ts";
 import { parseScramUserRecord } from "./scram-users.ts";
@@ -97,7 +102,7 @@ function levelsOf(release: string | undefined): Iterable<readonly [feature: stri
   const levels = levelsOfRelease(release);
   if (levels === undefined)
     throw new StartError(`Unknown release ${release}; expected one of: ${writtenReleases().join(", ")}.`);
-  checkMetadataVersion(`--release-version ${release}`, levels.get(metadataFeature) ?? 0);
+  checkMetadataVersion(`--release-version ${release}`, levels.get(metadataVersionFeatureName) ?? 0);
   return [...levels].filter(([feature]) => feature !== "kraft.version");
 }
 
@@ -110,7 +115,7 @@ function checkMetadataVersion(option: string, level: number): void {
 
 function writtenReleases(): string[] {
   return kafkaReleases.filter(
-    (release) => (levelsOfRelease(release)?.get(metadataFeature) ?? 0) >= lowestMetadataVersion,
+    (release) => (levelsOfRelease(release)?.get(metadataVersionFeatureName) ?? 0) >= lowestMetadataVersion,
   );
 }
 
@@ -122,7 +127,7 @@ function featureLevels(features: readonly string[], isDynamic: boolean): Map<str
       throw new StartError(`Can't parse feature=level string ${feature}: equals sign not found.`);
     if (!/^\d+$/.test(level))
       throw new StartError(`Can't parse feature=level string ${feature}: ${level} is not a level.`);
-    if (name === metadataFeature) checkMetadataVersion(`--feature ${feature}`, Number(level));
+    if (name === metadataVersionFeatureName) checkMetadataVersion(`--feature ${feature}`, Number(level));
     if (name === "kraft.version" && Number(level) !== (isDynamic ? 1 : 0))
       throw new StartError(
         `Cannot set kraft.version to ${level}: the quorum is ${isDynamic ? "dynamic" : "static"}. Omit --feature kraft.version, which is derived from that.`,

@@ -7,7 +7,7 @@ import { resolve } from "node:path";
 import { StartError } from "@samsa/commands/calling";
 import { FileSystemError, type World } from "@samsa/env";
 import { type MetaProperties, readMetaProperties } from "@samsa/log";
-import { type BrokerConfig, logDirectories } from "@samsa/metadata/configuration";
+import { type BrokerConfig, configuredLogDirectories } from "@samsa/metadata/configuration";
 import { metadataLogDirectory } from "../settings/node-config.ts";
 
 /** Located above the directories of the nodes of one cluster (`samsa start --brokers`). */
@@ -24,7 +24,10 @@ export interface InspectedLogDirectory {
 
 /** Returns all log directories and the metadata log directory, without duplicates, sorted. */
 export async function inspectLogDirectories(world: World, config: BrokerConfig): Promise<InspectedLogDirectory[]> {
-  const paths = new Set([...logDirectories(config).map((path) => resolve(path)), metadataLogDirectory(config)]);
+  const paths = new Set([
+    ...configuredLogDirectories(config).map((path) => resolve(path)),
+    metadataLogDirectory(config),
+  ]);
   return Promise.all([...paths].sort().map((path) => findDirectory(world, path)));
 }
 

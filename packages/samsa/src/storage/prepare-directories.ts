@@ -7,8 +7,13 @@
 import { resolve } from "node:path";
 import { commandPrefix, StartError, shellQuote } from "@samsa/commands/calling";
 import { disklessCacheMarkerFile, type World } from "@samsa/env";
-import { bootstrapCheckpointName, makeLogDirectory, metadataLogDirectoryName, writeMetaProperties } from "@samsa/log";
-import { type BrokerConfig, logDirectories } from "@samsa/metadata/configuration";
+import {
+  bootstrapCheckpointFileName,
+  makeLogDirectory,
+  metadataLogDirectoryName,
+  writeMetaProperties,
+} from "@samsa/log";
+import { type BrokerConfig, configuredLogDirectories } from "@samsa/metadata/configuration";
 import { randomUuid } from "@samsa/protocol";
 import { metadataLogDirectory } from "../settings/node-config.ts";
 import { disklessEnableKey, isDiskless } from "../settings/samsa-keys.ts";
@@ -88,7 +93,7 @@ async function refuseDiskless(
 
 /** Excludes a directory that contains only the metadata log. */
 function dataDirectories(directories: readonly InspectedLogDirectory[], config: BrokerConfig): InspectedLogDirectory[] {
-  const paths = new Set(logDirectories(config).map((path) => resolve(path)));
+  const paths = new Set(configuredLogDirectories(config).map((path) => resolve(path)));
   return directories.filter(({ path }) => paths.has(path));
 }
 
@@ -110,7 +115,7 @@ async function join(
  * Files that are not user data: they come from an interrupted formatting, or from the file system. Hidden files are
  * ignored, too.
  */
-const namesOfFormatting: ReadonlySet<string> = new Set([bootstrapCheckpointName, "lost+found"]);
+const namesOfFormatting: ReadonlySet<string> = new Set([bootstrapCheckpointFileName, "lost+found"]);
 
 /**
  * Refuses a directory that is not empty. Without a configuration file the user has not chosen it explicitly: its files

@@ -8,7 +8,7 @@ import assert from "node:assert";
 import { pbkdf2Sync } from "node:crypto";
 import { StartError } from "@samsa/commands/calling";
 import type { Random } from "@samsa/env";
-import { type MetadataRecord, scramHashes, scramIterations, scramKeys } from "@samsa/metadata";
+import { deriveScramKeys, type MetadataRecord, scramHashes, scramIterationRange } from "@samsa/metadata";
 
 const saltBytes = 24;
 const known: readonly string[] = ["name", "password", "saltedpassword", "salt", "iterations"];
@@ -26,10 +26,10 @@ export function parseScramUserRecord(text: string, random: Random): MetadataReco
     throw new StartError(`--add-scram accepts ${known.join(", ")}; found ${unknown.length} unknown keys.`);
   const user = parts.get("name");
   if (user === undefined || user === "") throw new StartError("You must supply 'name' to add-scram");
-  const iterations = Number(parts.get("iterations") ?? scramIterations.min);
-  if (!(Number.isInteger(iterations) && iterations >= scramIterations.min && iterations <= scramIterations.max))
+  const iterations = Number(parts.get("iterations") ?? scramIterationRange.min);
+  if (!(Number.isInteger(iterations) && iterations >= scramIterationRange.min && iterations <= scramIterationRange.max))
     throw new StartError(
-      `--add-scram: iterations must be a whole number from ${scramIterations.min} to ${scramIterations.max}.`,
+      `--add-scram: iterations must be a whole number from ${scramIterationRange.min} to ${scramIterationRange.max}.`,
     );
   const givenSalt = parts.get("salt");
   const salt = givenSalt === undefined ? random.bytes(saltBytes) : bytesOf("salt", givenSalt);
@@ -41,7 +41,7 @@ export function parseScramUserRecord(text: string, random: Random): MetadataReco
     password === undefined
       ? bytesOf("saltedpassword", salted ?? "")
       : pbkdf2Sync(password, salt, iterations, hash.bytes, hash.digest);
-  const message = { name: user, mechanism, salt, ...scramKeys(hash, saltedPassword), iterations };
+  const message = { name: user, mechanism, salt, ...deriveScramKeys(hash, saltedPassword), iterations };
   return { type: "UserScramCredentialRecord", version: 0, message };
 }
 
@@ -57,9 +57,9 @@ export function scramUserRecordForLogin(
   const [code, hash] = [...scramHashes].find(([, { name }]) => name === mechanism) ?? [];
   assert(code !== undefined && hash !== undefined, `${mechanism} is not a SCRAM mechanism`);
   const salt = random.bytes(saltBytes);
-  const iterations = scramIterations.min;
+  const iterations = scramIterationRange.min;
   const saltedPassword = pbkdf2Sync(password, salt, iterations, hash.bytes, hash.digest);
-  const message = { name: username, mechanism: code, salt, ...scramKeys(hash, saltedPassword), iterations };
+  const message = { name: username, mechanism: code, salt, ...deriveScramKeys(hash, saltedPassword), iterations };
   return { type: "UserScramCredentialRecord", version: 0, message };
 }
 

@@ -2,7 +2,7 @@
 import { isAbsolute, relative, resolve } from "node:path";
 import { StartError } from "@samsa/commands/calling";
 import { readProperties } from "@samsa/commands/properties";
-import type { Secrets } from "@samsa/connect";
+import type { SecretProviders } from "@samsa/connect";
 import { ConfigurationRefused } from "@samsa/connect/connector";
 
 /** Relative paths in configurations belong to the first folder. A symlink in a folder is followed: its owner has set it. */
@@ -25,7 +25,7 @@ export function createAllowedPathResolver(folders: readonly string[]): (path: st
 }
 
 /** `files`: paths, or NAME=PATH. Throws `StartError` if a variable is not set or a file cannot be read. */
-export function loadConnectorSecrets(variables: readonly string[], files: readonly string[]): Secrets {
+export function loadConnectorSecrets(variables: readonly string[], files: readonly string[]): SecretProviders {
   const values = new Map(
     variables.map((name) => {
       const value = process.env[name];

@@ -2,7 +2,7 @@
 
 import { StartError } from "@samsa/commands/calling";
 import { formatAddress } from "@samsa/commands/terminal";
-import { builtInConnectors, ConnectError, Plugins, type StringMap, Worker } from "@samsa/connect";
+import { builtInConnectors, ConnectError, PluginRegistry, type StringMap, Worker } from "@samsa/connect";
 import type { Logger } from "@samsa/env";
 import packageJson from "../../package.json" with { type: "json" };
 import { listenAt } from "../http-security/api-server.ts";
@@ -27,7 +27,7 @@ export async function open(
   const { commandConfig, endpoint } = options;
   const properties = readWorkerProperties(commandConfig);
   const custom = await loadCustomPlugins(options.connectors ?? [], options.files ?? []);
-  const plugins = new Plugins([...custom.connectors, ...builtInConnectors(version)], version, custom.transforms);
+  const plugins = new PluginRegistry([...custom.connectors, ...builtInConnectors(version)], version, custom.transforms);
   const secrets = loadConnectorSecrets(options.secretEnv ?? [], options.secretFile ?? []);
   const allowedPath = createAllowedPathResolver(options.files ?? []);
   const access = {

@@ -6,9 +6,9 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { callCommand } from "@samsa/commands/testing";
 import { source } from "@samsa/connect/connector";
-import { openTestWorker, until } from "@samsa/connect/testing";
+import { openTestWorker, waitUntil } from "@samsa/connect/testing";
 import { silentLogger } from "@samsa/env";
-import { openService } from "@samsa/sql";
+import { openSqlService } from "@samsa/sql";
 import { startNode } from "samsa";
 import { allClusterCommands } from "samsa/cluster-commands";
 import { createConnectUpstream } from "../console/upstream/connect-worker.ts";
@@ -53,7 +53,7 @@ test("a connector created in each of four ways has the same configuration, and a
   } as const;
   const requester = createConnectClientFactory({ ...location, commandConfig: file });
   assert.ok(requester !== undefined);
-  await using sql = await openService({
+  await using sql = await openSqlService({
     brokers: node.bootstrapServers,
     stateDirectory: join(folder, "state"),
     logger: silentLogger,
@@ -90,7 +90,7 @@ test("a connector created in each of four ways has the same configuration, and a
       const { name: _, ...config } = opened.worker.connector("shop").config;
       assert.deepEqual(config, { "connector.class": plugin, topic: plugin }, way);
       await opened.reaches("shop", "RUNNING", 0);
-      await until(opened.kafka, () => opened.worker.storage.offsets.of("shop").length > 0);
+      await waitUntil(opened.kafka, () => opened.worker.storage.offsets.of("shop").length > 0);
       await opened.worker.setTarget("shop", "STOPPED");
       await opened.reaches("shop", "STOPPED");
       await opened.worker.offsets.change(opened.worker.connector("shop"), "source", undefined);

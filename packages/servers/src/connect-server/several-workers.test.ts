@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Kafka } from "@samsa/client";
 import { source } from "@samsa/connect/connector";
-import { openTestWorker, until } from "@samsa/connect/testing";
+import { openTestWorker, waitUntil } from "@samsa/connect/testing";
 import { createRealWorld, silentLogger, sleep } from "@samsa/env";
 import { startNode } from "samsa";
 import { createClusterLogin } from "../http-security/cluster-login.ts";
@@ -86,7 +86,7 @@ test("every worker serves every request with the user's permissions, and tasks m
     return { status: response.status, answer: result, location: response.headers.get("location") };
   };
   const { kafka } = second.opened;
-  await until(kafka, () => second.opened.worker.group.workers.length === 2);
+  await waitUntil(kafka, () => second.opened.worker.group.workers.length === 2);
   assert.equal(second.opened.worker.group.leader === "self", false, "the first one is the leader");
   const config = { "connector.class": "counter", topic: "counts", "tasks.max": parts };
   const refused = await request(second, "ben", "POST /connectors", { name: "counts", config });

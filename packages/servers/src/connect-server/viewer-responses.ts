@@ -2,7 +2,7 @@
  * What users without ALTER on the cluster get from a worker. Configurations have passwords, and traces may quote records
  * of topics that the user may not read. Both are found in any response, so that no route can forget them.
  */
-import { type JsonObject, type Plugins, toStringMap, withoutSecrets } from "@samsa/connect";
+import { type JsonObject, type PluginRegistry, toStringMap, withoutSecrets } from "@samsa/connect";
 import type { ConnectAuthorizer } from "./permissions.ts";
 
 const hiddenTrace =
@@ -12,7 +12,7 @@ const hiddenTrace =
 export async function redactSecretsForViewer<Body>(
   permissions: ConnectAuthorizer,
   body: Body,
-  plugins?: Plugins,
+  plugins?: PluginRegistry,
 ): Promise<Body> {
   const mayAlter = await permissions("ALTER").then(
     () => true,
@@ -21,7 +21,7 @@ export async function redactSecretsForViewer<Body>(
   return mayAlter ? body : ((await redacted(body, plugins)) as Body);
 }
 
-async function redacted(value: unknown, plugins: Plugins | undefined): Promise<unknown> {
+async function redacted(value: unknown, plugins: PluginRegistry | undefined): Promise<unknown> {
   if (typeof value !== "object" || value === null) return value;
   if (Array.isArray(value)) return Promise.all(value.map((item) => redacted(item, plugins)));
   const { "connector.class": connector, "task.class": task } = value as JsonObject;

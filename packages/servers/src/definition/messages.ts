@@ -4,7 +4,7 @@
  */
 import type { KafkaOptions } from "@samsa/client";
 import type { NodeCredential } from "@samsa/client/connections";
-import type { NodeLogin } from "@samsa/metadata/configuration";
+import type { InterNodeLogin } from "@samsa/metadata/configuration";
 import type { ServerAddress } from "./define-server.ts";
 
 interface Endpoint {
@@ -36,7 +36,7 @@ export interface ServerSetupMessage {
   readonly isPortOptional: boolean;
   /** Undefined unless the server acts as the node. */
   readonly own:
-    | { readonly connection: KafkaOptions; readonly login: NodeLogin | undefined; readonly siblingToken: string }
+    | { readonly connection: KafkaOptions; readonly login: InterNodeLogin | undefined; readonly siblingToken: string }
     | undefined;
   /** The listener for users; undefined if the server has none. */
   readonly users:

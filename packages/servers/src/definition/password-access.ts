@@ -1,6 +1,6 @@
 /** The access rule of the servers whose clients log in with HTTP Basic, and which act as the node in the cluster. */
 import { StartError } from "@samsa/commands/calling";
-import { authorizerSettings, readListeners } from "@samsa/metadata/configuration";
+import { readAuthorizerSettings, readListeners } from "@samsa/metadata/configuration";
 import { findListenerForUsers } from "../http-security/login-listener.ts";
 import { isLoopback } from "../http-security/open-listener.ts";
 import { type ServerDefinition, serverAddressKeys } from "./define-server.ts";
@@ -13,7 +13,8 @@ export function passwordAccessRule(name: string, remedy: string): ServerDefiniti
     const { interBrokerListenerName, protocolOf } = readListeners(config);
     // Without a login all requests run as the node's user, so this must be the user that clients have anyway.
     const isPrivileged =
-      protocolOf.get(interBrokerListenerName) !== "PLAINTEXT" && authorizerSettings(config.layers.fixed) !== undefined;
+      protocolOf.get(interBrokerListenerName) !== "PLAINTEXT" &&
+      readAuthorizerSettings(config.layers.fixed) !== undefined;
     if (listener === undefined || (isPrivileged && !listener.requiresLogin))
       throw new StartError(
         `this server needs password logins, but the node only accepts certificates or tokens. Add a listener with PLAIN or SCRAM, or ${remedy}`,

@@ -3,10 +3,10 @@
  * if no login is required, an open one. For web pages it is one that takes any login.
  */
 import {
-  authorizerSettings,
   type BrokerConfig,
   type ListenerEndpoint,
-  listenerLogins,
+  readAuthorizerSettings,
+  readListenerSaslConfig,
   readListeners,
   usesSasl,
 } from "@samsa/metadata/configuration";
@@ -66,7 +66,7 @@ function listenerWithLogins(
  * hosts cannot be applied to visitors from other machines, and these are served only if no ACLs are needed for access.
  */
 function openListenerFor(config: BrokerConfig, host: string): ListenerEndpoint | undefined {
-  const allowsWithoutAcl = authorizerSettings(config.layers.fixed)?.allowsWithoutAcl === true;
+  const allowsWithoutAcl = readAuthorizerSettings(config.layers.fixed)?.allowsWithoutAcl === true;
   const mayLend = isLoopback(host) || anonymousHasFullAccess(config) || allowsWithoutAcl;
   return mayLend ? findAnonymousListener(config, host) : undefined;
 }
@@ -78,6 +78,6 @@ function isEncrypted({ securityProtocol }: ListenerEndpoint): boolean {
 function takesPasswords(config: BrokerConfig, { name, securityProtocol }: ListenerEndpoint): boolean {
   return (
     usesSasl(securityProtocol) &&
-    listenerLogins(config, name).mechanisms.some((mechanism) => mechanism !== "OAUTHBEARER")
+    readListenerSaslConfig(config, name).mechanisms.some((mechanism) => mechanism !== "OAUTHBEARER")
   );
 }

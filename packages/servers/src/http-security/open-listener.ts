@@ -3,9 +3,9 @@
  * this rule, so that none of them admits anybody whom Kafka's own ports would reject.
  */
 import {
-  authorizerSettings,
   type BrokerConfig,
   type ListenerEndpoint,
+  readAuthorizerSettings,
   readListeners,
   usesSasl,
 } from "@samsa/metadata/configuration";
@@ -38,7 +38,7 @@ export function requiresClientCertificate(config: BrokerConfig, { name, security
  * Whether unauthenticated clients are authorized for everything: there is no authorizer, or ANONYMOUS is a super user.
  */
 export function anonymousHasFullAccess(config: BrokerConfig): boolean {
-  return authorizerSettings(config.layers.fixed)?.superUsers.has("User:ANONYMOUS") ?? true;
+  return readAuthorizerSettings(config.layers.fixed)?.superUsers.has("User:ANONYMOUS") ?? true;
 }
 
 /**

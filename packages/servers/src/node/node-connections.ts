@@ -1,6 +1,6 @@
 /** How a server connects to its node: as the node itself, and for its users. */
 import { formatAddress } from "@samsa/commands/terminal";
-import { nodeLogins, readListeners } from "@samsa/metadata/configuration";
+import { readInterNodeLogins, readListeners } from "@samsa/metadata/configuration";
 import type { ServerSetupMessage } from "../definition/messages.ts";
 import type { LoginListener } from "../http-security/login-listener.ts";
 import { nodeCredentialOf } from "../http-security/node-credential.ts";
@@ -32,7 +32,7 @@ async function ownConnection(environment: SidecarEnvironment): Promise<ServerSet
   const { config, world, siblingToken } = environment;
   const listeners = readListeners(config);
   const name = listeners.interBrokerListenerName;
-  const own = { login: nodeLogins(config, listeners).atBrokers, siblingToken };
+  const own = { login: readInterNodeLogins(config, listeners).atBrokers, siblingToken };
   const brokers = addressOf(environment, name);
   if (listeners.protocolOf.get(name)?.endsWith("SSL") !== true) return { ...own, connection: { brokers } };
   const { readClientTls } = await import("@samsa/metadata/tls");

@@ -1,7 +1,7 @@
 /** Decides from a node's settings and flags which servers run, and at which addresses. */
 import { isUserFacingError, StartError } from "@samsa/commands/calling";
 import { splitCommaList } from "@samsa/commands/properties";
-import { type BrokerConfig, logDirectories } from "@samsa/metadata/configuration";
+import { type BrokerConfig, configuredLogDirectories } from "@samsa/metadata/configuration";
 import { type ServerAddress, type ServerDefinition, serverAddressKeys } from "../definition/define-server.ts";
 import { serverDefinitions } from "../server-table.ts";
 import { metricsKeyDefinitions, metricsSettingsOf } from "../settings/metrics-settings.ts";
@@ -65,7 +65,11 @@ export function planServers(config: BrokerConfig, flags: readonly string[], fold
   const planned = serverDefinitions.flatMap((definition) => {
     const isRequested = names.has(definition.name) || names.has(allServersKeyword);
     const address = addressOf(definition, properties, isRequested);
-    const settings = definition.settings(properties, { folder, logDirectories: logDirectories(config), isRequested });
+    const settings = definition.settings(properties, {
+      folder,
+      logDirectories: configuredLogDirectories(config),
+      isRequested,
+    });
     if (settings === undefined || (address.port < 0 && definition.runsWithoutPort !== true)) return [];
     const isRequired =
       definition.flag !== undefined ||

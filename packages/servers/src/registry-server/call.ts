@@ -1,13 +1,13 @@
 /** A request to the registry, with its parameters and the permissions of its user. */
 import {
-  defaultContext,
+  defaultSchemaContext,
+  formatQualifiedSubject,
   type JsonObject,
-  joinSubject,
-  type Registry,
+  normalizeSubjectName,
+  parseQualifiedSubject,
   type RegistryContext,
   RegistryError,
-  splitSubject,
-  storedSubject,
+  type RegistryService,
 } from "@samsa/registry/server";
 import type { FastifyRequest } from "fastify";
 import type { RegistryAuthorizer } from "./permissions.ts";
@@ -18,13 +18,13 @@ type Names = Readonly<Record<string, string | undefined>>;
 const versionMax = 2 ** 31 - 1;
 
 export class RegistryRestRequest {
-  readonly registry: Registry;
+  readonly registry: RegistryService;
   readonly permissions: RegistryAuthorizer;
   readonly #params: Names;
   readonly #query: Names;
   readonly #body: unknown;
 
-  constructor({ params, query, body }: FastifyRequest, registry: Registry, permissions: RegistryAuthorizer) {
+  constructor({ params, query, body }: FastifyRequest, registry: RegistryService, permissions: RegistryAuthorizer) {
     this.registry = registry;
     this.permissions = permissions;
     this.#params = params as Names;
@@ -41,7 +41,7 @@ export class RegistryRestRequest {
   get context(): string {
     const { context } = this.#params;
     if (context !== undefined) return contextNamed(context);
-    return splitSubject(this.#query.subject ?? "").context;
+    return parseQualifiedSubject(this.#query.subject ?? "").context;
   }
 
   /** The subject in the path, including its context. */
@@ -52,8 +52,8 @@ export class RegistryRestRequest {
   /** Returns the stored name of a subject. If it has no context, that of the path is used. */
   inContext(subject: string): string {
     const { context } = this.#params;
-    if (context === undefined || subject.startsWith(":.")) return storedSubject(subject);
-    return joinSubject({ context: contextNamed(context), subject });
+    if (context === undefined || subject.startsWith(":.")) return normalizeSubjectName(subject);
+    return formatQualifiedSubject({ context: contextNamed(context), subject });
   }
 
   param(name: string): string {
@@ -103,5 +103,5 @@ export function parseSchemaVersion(text: string): number | undefined {
 
 function contextNamed(text: string): string {
   const name = text.replace(/^:|:$/g, "");
-  return name === "" || name === "." ? defaultContext : name.startsWith(".") ? name : `.${name}`;
+  return name === "" || name === "." ? defaultSchemaContext : name.startsWith(".") ? name : `.${name}`;
 }

@@ -1,5 +1,5 @@
 /** Forwards a change to the primary registry. */
-import { type RegistryAddress, RegistryError, urlOf } from "@samsa/registry/server";
+import { type RegistryAddress, RegistryError, registryUrlOf } from "@samsa/registry/server";
 import type { FastifyRequest } from "fastify";
 import {
   type ForwardedUser,
@@ -34,10 +34,12 @@ export async function forwardToPrimary(
     contentType: registryMediaType,
     forwardedHeader: registryForwardedHeader,
   };
-  const response = await forwardRequest(request, body, urlOf(primary), options, user).catch((error: unknown) => {
-    if (!(error instanceof ForwardingError)) throw error;
-    throw new RegistryError(50003, `The request could not be forwarded to the leader registry: ${error.message}`);
-  });
+  const response = await forwardRequest(request, body, registryUrlOf(primary), options, user).catch(
+    (error: unknown) => {
+      if (!(error instanceof ForwardingError)) throw error;
+      throw new RegistryError(50003, `The request could not be forwarded to the leader registry: ${error.message}`);
+    },
+  );
   const offset = Number(response.headers[schemasOffsetHeader]);
   return { status: response.status, body: response.body, offset: Number.isSafeInteger(offset) ? offset : undefined };
 }

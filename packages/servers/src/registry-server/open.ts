@@ -1,7 +1,7 @@
 /** Opens the schema registry: reads all schemas, and joins the other registries of the cluster once it listens. */
 import type { KafkaOptions } from "@samsa/client";
 import { StartError } from "@samsa/commands/calling";
-import { openRegistry, RegistryError, urlOf } from "@samsa/registry/server";
+import { openRegistry, RegistryError, registryUrlOf } from "@samsa/registry/server";
 import { listenAt } from "../http-security/api-server.ts";
 import type { ServerCommandOptions } from "../server-setup/server-command.ts";
 import type { OpenedServer, ServerContext } from "../server-setup/setup.ts";
@@ -38,7 +38,7 @@ export async function open(
         host: endpoint?.host ?? (await resolveAdvertisedHost(host)),
         port: endpoint?.port ?? port,
       } as const;
-      ownUrl = urlOf(address);
+      ownUrl = registryUrlOf(address);
       registry.join(address);
       return { message: "The schema registry is ready", topic: properties.topic, signIn: sessions !== undefined };
     },

@@ -1,7 +1,7 @@
 /** The HTTP API of Confluent's registry in front of a registry. */
 
 import { messageOf } from "@samsa/env";
-import { NotPrimaryError, type Registry, RegistryError, urlOf } from "@samsa/registry/server";
+import { NotPrimaryError, RegistryError, type RegistryService, registryUrlOf } from "@samsa/registry/server";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import { createApiServer, type HttpOptions } from "../http-security/api-server.ts";
 import { RegistryRestRequest } from "./call.ts";
@@ -20,7 +20,7 @@ import { type AddRoute, encodeResponseBody } from "./routes.ts";
 
 export interface RegistryServerOptions extends HttpOptions {
   /** Not closed together with the server. */
-  readonly registry: Registry;
+  readonly registry: RegistryService;
   readonly authenticate: Authenticator;
   readonly limits?: Partial<RegistryLimits>;
 }
@@ -57,7 +57,7 @@ export function createRegistryServer(options: RegistryServerOptions): FastifyIns
       throw new RegistryError(50003, "The registries disagree about their leader. Try again in a few seconds.");
     const tls = certificate && (() => certificate.clientTls);
     const how = { tls, timeoutMs: limits.forwardedMsMax };
-    const user = sessionOf(request).userAt?.(urlOf(primary));
+    const user = sessionOf(request).userAt?.(registryUrlOf(primary));
     const { status, body, offset } = await forwardToPrimary(request, textOf(request), primary, how, user);
     // Whoever registers a schema here finds it here.
     if (offset !== undefined) await registry.caughtUp(offset);

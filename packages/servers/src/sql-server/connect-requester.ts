@@ -4,7 +4,7 @@
  */
 import { ConnectRestClient, serverUrl, WorkerResponseError } from "@samsa/commands/connect-service";
 import { readProperties } from "@samsa/commands/properties";
-import type { SendToConnect } from "@samsa/sql";
+import type { ConnectRequestSender } from "@samsa/sql";
 import { allowAllAuthorizer, type ConnectAuthorizer } from "../connect-server/permissions.ts";
 import { redactSecretsForViewer } from "../connect-server/viewer-responses.ts";
 import type { Credentials } from "../http-security/cluster-login.ts";
@@ -19,7 +19,7 @@ interface ConnectUser {
 }
 
 /** `user`: undefined if the SQL server requires no login. */
-export type ConnectClientFactory = (user?: ConnectUser) => SendToConnect;
+export type ConnectClientFactory = (user?: ConnectUser) => ConnectRequestSender;
 
 /** Returns undefined if there is no worker. Throws `StartError` if its address is invalid. */
 export function createConnectClientFactory(

@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { openTestWorker, type TestWorker } from "@samsa/connect/testing";
 import { silentLogger } from "@samsa/env";
-import { openService, type Session, type SqlService } from "@samsa/sql";
+import { openSqlService, type Session, type SqlService } from "@samsa/sql";
 import { type RunningNode, startNode } from "samsa";
 import { createAuthenticator } from "../connect-server/login.ts";
 import { createConnectServer } from "../connect-server/server.ts";
@@ -38,7 +38,7 @@ before(async () => {
   writeFileSync(file, `ksql.connect.url=${connect}\n`);
   const requester = createConnectClientFactory({ ...options, commandConfig: file });
   assert(requester !== undefined);
-  service = await openService({
+  service = await openSqlService({
     brokers: node.bootstrapServers,
     stateDirectory: join(folder, "state"),
     logger: silentLogger,

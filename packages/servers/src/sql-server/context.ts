@@ -1,12 +1,12 @@
 /** The services that all endpoints share. */
-import type { CurrentStatus, Engine } from "@samsa/sql";
+import type { CommandStatusEntity, SqlEngine } from "@samsa/sql";
 import type { FastifyRequest } from "fastify";
 import type { SqlServerLimits } from "./limits.ts";
 import type { StreamingResponses } from "./streaming-responses.ts";
 
 export interface SqlServerContext {
   /** The server's own engine, which health checks may use without a login. */
-  readonly engine: Engine;
+  readonly engine: SqlEngine;
   /** Returns the authenticated user of a request, with the engine to use. */
   readonly callerOf: (request: FastifyRequest) => SqlCaller;
   readonly limits: SqlServerLimits;
@@ -14,7 +14,7 @@ export interface SqlServerContext {
 }
 
 export interface SqlCaller {
-  readonly engine: Engine;
+  readonly engine: SqlEngine;
   /** The status of recent statements at this server, by command id. */
-  readonly outcomes: Map<string, CurrentStatus["commandStatus"]>;
+  readonly outcomes: Map<string, CommandStatusEntity["commandStatus"]>;
 }

@@ -1,7 +1,7 @@
 /** Opens the SQL server: joins its service, and runs the queries of its statements. */
 import { resolveFromCallerDirectory } from "@samsa/commands/calling";
 import { loadCustomFunctions } from "@samsa/commands/custom-functions";
-import { openService } from "@samsa/sql";
+import { openSqlService } from "@samsa/sql";
 import { listenAt } from "../http-security/api-server.ts";
 import type { OpenedServer, ServerContext } from "../server-setup/setup.ts";
 import type { SqlServerOptions } from "./command.ts";
@@ -18,7 +18,7 @@ export async function open(context: ServerContext, options: SqlServerOptions): P
   const tls = certificate && (() => certificate.clientTls);
   const registry = await resolveRegistryOptions(options, siblings.get("registry"), world);
   const connectRequesterFor = createConnectClientFactory(options, siblings.get("connect"));
-  const engine = await openService({
+  const engine = await openSqlService({
     ...own,
     serviceId,
     stateDirectory: resolveFromCallerDirectory(options.stateDirectory),

@@ -1,7 +1,7 @@
 /** ksqlDB's HTTP API in front of an engine. */
 
 import { BoundedMap } from "@samsa/env";
-import type { Engine } from "@samsa/sql";
+import type { SqlEngine } from "@samsa/sql";
 import type { FastifyInstance, FastifyRequest } from "fastify";
 import { createApiServer, type HttpOptions } from "../http-security/api-server.ts";
 import type { SqlCaller, SqlServerContext } from "./context.ts";
@@ -26,7 +26,7 @@ import type { Authenticator } from "./users/login.ts";
 
 interface SqlApiOptions extends HttpOptions {
   /** Not closed together with the server. */
-  readonly engine: Engine;
+  readonly engine: SqlEngine;
   /** If undefined, all requests run as the server's own user. */
   readonly authenticate?: Authenticator | undefined;
   readonly limits?: Partial<SqlServerLimits>;
@@ -67,7 +67,7 @@ export function createSqlServer(options: SqlApiOptions): FastifyInstance {
     notFound: ({ method, url }) => `${method} ${url} does not exist.`,
     createServer: (listener) => createHttp1And2Server(listener, limits, certificate),
   });
-  const callers = new WeakMap<Engine, SqlCaller>();
+  const callers = new WeakMap<SqlEngine, SqlCaller>();
   const callerOf = (request: FastifyRequest): SqlCaller => {
     const { engine: own } = sessionOf(request);
     const caller = callers.get(own) ?? { engine: own, outcomes: new BoundedMap(limits.outcomesMax) };

@@ -1,6 +1,6 @@
 /** Requests from another SQL server of the same service the rows that only that server has. */
 import { createRealWorld, silentLogger, type TlsOptions } from "@samsa/env";
-import type { ForwardQuery } from "@samsa/sql";
+import type { QueryForwarder } from "@samsa/sql";
 import { forwardedForHeader } from "../http-security/forwarded-for-header.ts";
 import { readBodyLines } from "./body-lines.ts";
 import { defaultSqlServerLimits } from "./limits.ts";
@@ -19,7 +19,7 @@ export interface QueryForwarderOptions {
 }
 
 /** An endpoint that is not one of Samsa's SQL servers returns no rows, which the caller treats as an error. */
-export function createQueryForwarder({ authorization, forwardedFor, tls }: QueryForwarderOptions = {}): ForwardQuery {
+export function createQueryForwarder({ authorization, forwardedFor, tls }: QueryForwarderOptions = {}): QueryForwarder {
   return async function* ({ endpoint, body, signal }) {
     const response = await createRealWorld({ logger: silentLogger }).http.stream({
       method: "POST",

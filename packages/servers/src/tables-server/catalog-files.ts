@@ -1,6 +1,6 @@
 /** Opens the files of a table whose place another catalog has chosen. */
 import type { World } from "@samsa/env";
-import { LakeError, type StoreConfig, Warehouse } from "@samsa/lake";
+import { LakeError, type ObjectStoreConfig, Warehouse } from "@samsa/lake";
 import { type Environment, parseStoreLocation, type S3Settings } from "@samsa/stores";
 
 export interface CatalogFilesOptions {
@@ -13,7 +13,7 @@ export interface CatalogFilesOptions {
 /** Opens the folder that has the table's. What the catalog does not say is in the variables of AWS's tools. Throws `LakeError` or `ObjectStoreError`. */
 export function openCatalogFiles(
   location: string,
-  config: () => StoreConfig,
+  config: () => ObjectStoreConfig,
   { world, isLocal, environment = process.env }: CatalogFilesOptions,
 ): Warehouse {
   const [, url = "", scheme = "", bucket = "", path = ""] = /^((\w+):\/\/([^/]*)(.*))\/[^/]+$/.exec(location) ?? [];
@@ -29,7 +29,7 @@ export function openCatalogFiles(
 }
 
 /** Reads Iceberg's names for the settings of the store. */
-function s3SettingsOf(config: StoreConfig): S3Settings {
+function s3SettingsOf(config: ObjectStoreConfig): S3Settings {
   const setting = (name: string): string | undefined => config[name] || undefined;
   const pathStyle = setting("s3.path-style-access");
   return {

@@ -5,8 +5,8 @@
 import type { Kafka, KafkaOptions } from "@samsa/client";
 import { ServerNotFoundError, serverKinds, waitForServer } from "@samsa/commands/servers";
 import { messageOf, silentLogger, type World } from "@samsa/env";
-import { LakeError, registryValues, type ValueReader } from "@samsa/lake";
-import { RegistryApi, type RegistryOptions, registrySettings } from "@samsa/registry/api";
+import { createRegistryValueReader, LakeError, type ValueReader } from "@samsa/lake";
+import { RegistryApi, type RegistryOptions, resolveRegistryOptions } from "@samsa/registry/api";
 import { SchemaStore } from "@samsa/registry/values";
 import { isLoopback } from "../http-security/open-listener.ts";
 import { type SiblingServer, siblingRegistryOptions } from "../server-setup/setup.ts";
@@ -27,15 +27,17 @@ export function configuredRegistryOptions(
   const originOf = (text: string) => URL.parse(text)?.origin.replace("//localhost", "//127.0.0.1");
   const ownOrigins = [own.url, own.publicUrl].map(originOf);
   // The setting may be a list, and its URLs may omit the scheme.
-  const named = registrySettings({ url }, silentLogger).urls.find(({ href }) => ownOrigins.includes(originOf(href)));
+  const named = resolveRegistryOptions({ url }, silentLogger).urls.find(({ href }) =>
+    ownOrigins.includes(originOf(href)),
+  );
   if (named === undefined) return { url };
   // The path may name a context, which has its own ids.
   return { ...siblingRegistryOptions(own), url: own.url + named.pathname.replace(/\/$/, "") };
 }
 
 export function valueReaderForRegistry(options: RegistryOptions, world: World): ValueReader {
-  const api = new RegistryApi(world, world.logger, registrySettings(options, world.logger));
-  return registryValues(new SchemaStore(api, world.clock));
+  const api = new RegistryApi(world, world.logger, resolveRegistryOptions(options, world.logger));
+  return createRegistryValueReader(new SchemaStore(api, world.clock));
 }
 
 /** `own`: the node's login. `load` rejects with `LakeError` while the cluster has a registry that is unusable. */

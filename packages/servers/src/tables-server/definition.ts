@@ -1,6 +1,6 @@
 /** The server that writes the tables of a node's topics and serves their catalog. It starts with the first table. */
 import { join } from "node:path";
-import type { Node, TopicTable } from "@samsa/broker";
+import type { Node, RegisteredTableTopic } from "@samsa/broker";
 import type { CatalogSettings } from "@samsa/lake/catalog-settings";
 import { type AttachedServer, defineServer, type NodeAttachment } from "../definition/define-server.ts";
 import { passwordAccessRule } from "../definition/password-access.ts";
@@ -90,8 +90,8 @@ export const tablesServer = defineServer<TablesSettings>({
   attach,
 });
 
-function tablesOf(node: Node): readonly TopicTable[] {
-  let tables: readonly TopicTable[] = [];
+function tablesOf(node: Node): readonly RegisteredTableTopic[] {
+  let tables: readonly RegisteredTableTopic[] = [];
   node.tables.follow((changed) => {
     tables = changed;
   });

@@ -1,10 +1,10 @@
 /** What a node and the server of its tables tell each other over the IPC channel. */
-import type { TopicTable } from "@samsa/broker";
+import type { RegisteredTableTopic } from "@samsa/broker";
 
 /** Sent on request and after each change. */
 export interface TableTopicsMessage {
   readonly kind: "table topics";
-  readonly tables: readonly TopicTable[];
+  readonly tables: readonly RegisteredTableTopic[];
 }
 
 /** The table has all records of the topic below these offsets, so retention may delete them. */

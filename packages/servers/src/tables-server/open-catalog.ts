@@ -1,32 +1,38 @@
 /** Opens another catalog that has the tables, with the login that the user has set. */
 import { readFile } from "node:fs/promises";
 import type { World } from "@samsa/env";
-import { CatalogClient, type CatalogLogin, CatalogVersions, LakeError, type TableVersions } from "@samsa/lake";
-import { type CatalogSettings, catalogKeys, loginVariable } from "@samsa/lake/catalog-settings";
+import {
+  CatalogClient,
+  type CatalogLogin,
+  CatalogMetadataStore,
+  LakeError,
+  type TableMetadataStore,
+} from "@samsa/lake";
+import { type CatalogSettings, catalogLoginEnvVariable, catalogSettingNames } from "@samsa/lake/catalog-settings";
 import { isLoopback } from "../http-security/open-listener.ts";
 import { openCatalogFiles } from "./catalog-files.ts";
 
-export function openCatalog(settings: CatalogSettings, world: World): (table: string) => TableVersions {
-  const login = loginOf(settings.loginFile, process.env[loginVariable]);
+export function openCatalog(settings: CatalogSettings, world: World): (table: string) => TableMetadataStore {
+  const login = loginOf(settings.loginFile, process.env[catalogLoginEnvVariable]);
   const catalog = new CatalogClient({
     ...{ settings, login, clock: world.clock },
     request: (request) => world.http.request(request),
   });
   const isLocal = isLoopback(new URL(settings.url).hostname.replace(/^\[(.*)\]$/, "$1"));
   return (table) =>
-    new CatalogVersions({
+    new CatalogMetadataStore({
       ...{ catalog, table },
       openFiles: (location, config) => openCatalogFiles(location, config, { world, isLocal }),
     });
 }
 
 function loginOf(file: string | undefined, variable: string | undefined): CatalogLogin | undefined {
-  if (file === undefined) return variable ? { name: loginVariable, read: async () => variable } : undefined;
+  if (file === undefined) return variable ? { name: catalogLoginEnvVariable, read: async () => variable } : undefined;
   return {
-    name: catalogKeys.loginFile,
+    name: catalogSettingNames.loginFile,
     read: () =>
       readFile(file, "utf8").catch((error: Error) => {
-        throw new LakeError("refused", `${catalogKeys.loginFile}: ${error.message}`, { cause: error });
+        throw new LakeError("refused", `${catalogSettingNames.loginFile}: ${error.message}`, { cause: error });
       }),
   };
 }

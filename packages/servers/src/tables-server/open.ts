@@ -2,7 +2,7 @@
 
 import { Kafka } from "@samsa/client";
 import type { World } from "@samsa/env";
-import { MetadataFileVersions, Tables, type TableVersions } from "@samsa/lake";
+import { FileMetadataStore, type TableMetadataStore, TableService } from "@samsa/lake";
 import { listenAt } from "../http-security/api-server.ts";
 import type { OpenedServer, ServerContext } from "../server-setup/setup.ts";
 import { clusterRegistryValueReader, configuredRegistryOptions, valueReaderForRegistry } from "./cluster-values.ts";
@@ -21,7 +21,7 @@ export async function open(
   const { place: location, catalog, commitIntervalMs, logDirectories } = settings;
   const registry = configuredRegistryOptions(settings.registry, siblings.get("registry"));
   const kafka = new Kafka({ ...own, logger: world.logger, clientId: "samsa-tables" });
-  const tables = new Tables({
+  const tables = new TableService({
     ...{ world, kafka, commitIntervalMs, logDirectories },
     versionsOf: catalog === undefined ? openLocation(location, world) : openCatalog(catalog, world),
     values: registry ? valueReaderForRegistry(registry, world) : clusterRegistryValueReader(kafka, own, world),
@@ -51,7 +51,7 @@ export async function open(
   };
 }
 
-function openLocation(location: string, world: World): (table: string) => TableVersions {
+function openLocation(location: string, world: World): (table: string) => TableMetadataStore {
   const warehouse = openWarehouse(location, world);
-  return (table) => new MetadataFileVersions(warehouse, table);
+  return (table) => new FileMetadataStore(warehouse, table);
 }

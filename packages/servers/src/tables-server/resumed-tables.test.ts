@@ -7,7 +7,7 @@ import { after, test } from "node:test";
 import { Kafka } from "@samsa/client";
 import { Deadline, fetchOnce } from "@samsa/client/internals";
 import { createRealWorld, silentLogger, sleep } from "@samsa/env";
-import { jsonValues, MetadataFileVersions, Tables, type TableVersions, Warehouse } from "@samsa/lake";
+import { FileMetadataStore, jsonOnlyValueReader, type TableMetadataStore, TableService, Warehouse } from "@samsa/lake";
 import { readTableRows } from "@samsa/lake/testing";
 import { FolderStore } from "@samsa/stores";
 import { startNode } from "samsa";
@@ -37,10 +37,10 @@ const compactionWarning = /Compaction has removed records.* deleted keys.*samsa 
 /** Writes the table of the latest rows until it has all records or its writer fails, and returns its state. */
 async function writeTable(
   topic: string,
-  { rebuild = false, versions = new MetadataFileVersions(warehouse, topic) as TableVersions } = {},
+  { rebuild = false, versions = new FileMetadataStore(warehouse, topic) as TableMetadataStore } = {},
 ) {
-  const options = { world, kafka, values: jsonValues, commitIntervalMs: 1_000_000 };
-  const tables = new Tables({ ...options, versionsOf: () => versions, committed: () => {} });
+  const options = { world, kafka, values: jsonOnlyValueReader, commitIntervalMs: 1_000_000 };
+  const tables = new TableService({ ...options, versionsOf: () => versions, committed: () => {} });
   const [found] = await admin.topics.describe([topic]);
   tables.setTopics([{ topic, topicId: found?.id ?? "", name: topic, isLed: false, isLatest: true }]);
   try {
@@ -100,8 +100,8 @@ test("a table does not warn of earlier compaction, of markers or of aborted reco
 });
 
 /** Fails after the first commit. */
-class InterruptedVersions extends MetadataFileVersions {
-  override commit(...[version, change]: Parameters<TableVersions["commit"]>) {
+class InterruptedVersions extends FileMetadataStore {
+  override commit(...[version, change]: Parameters<TableMetadataStore["commit"]>) {
     return version.number > 1 ? Promise.reject(new Error("interrupted")) : super.commit(version, change);
   }
 }

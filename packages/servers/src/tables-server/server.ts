@@ -1,7 +1,7 @@
 /** The HTTP server of the tables: Iceberg's REST catalog, and the state of the tables for `samsa tables` and the console. */
 
 import type { World } from "@samsa/env";
-import { Catalog, type CatalogResponse, type Tables } from "@samsa/lake";
+import { type CatalogResponse, IcebergRestCatalog, type TableService } from "@samsa/lake";
 import type { FastifyInstance, FastifyRequest } from "fastify";
 import { createApiServer, type HttpOptions } from "../http-security/api-server.ts";
 import { HttpError } from "../http-security/http-error.ts";
@@ -10,7 +10,7 @@ import type { Authenticator } from "./login.ts";
 
 export interface TablesServerOptions extends HttpOptions {
   /** Not closed together with the server. */
-  readonly tables: Tables;
+  readonly tables: TableService;
   readonly world: Pick<World, "clock">;
   readonly authenticate: Authenticator;
 }
@@ -22,7 +22,7 @@ const tokenPath = "/v1/oauth/tokens";
 
 export function createTablesServer(options: TablesServerOptions): FastifyInstance {
   const { tables, world, authenticate } = options;
-  const catalog = new Catalog(tables, () => world.clock.nowMs());
+  const catalog = new IcebergRestCatalog(tables, () => world.clock.nowMs());
   const { server, sessionOf } = createApiServer({
     ...options,
     realm: "tables",

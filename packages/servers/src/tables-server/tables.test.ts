@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { Kafka } from "@samsa/client";
 import { createRealWorld, ObjectStoreError, silentLogger } from "@samsa/env";
-import { jsonValues, MetadataFileVersions, Tables, Warehouse } from "@samsa/lake";
+import { FileMetadataStore, jsonOnlyValueReader, TableService, Warehouse } from "@samsa/lake";
 import { readTableRows } from "@samsa/lake/testing";
 import { FolderStore } from "@samsa/stores";
 import { type StartNodeOptions, startNode } from "samsa";
@@ -23,7 +23,7 @@ interface TestResponse {
 
 interface Location {
   readonly kafka: Kafka;
-  readonly tables: Tables;
+  readonly tables: TableService;
   readonly store: PassingStore;
   rows(table: string): Promise<Record<string, unknown>[]>;
   /** Makes a topic a table, with `isLatest` one with only the latest row of each key. */
@@ -53,9 +53,9 @@ async function withTables(body: (location: Location) => Promise<void>, options: 
   const kafka = new Kafka({ ...node.clientOptions, logger: silentLogger });
   const store = new PassingStore(world.files, folder);
   const warehouse = new Warehouse({ store, url: `file://${folder}`, prefix: "" });
-  const tables = new Tables({
-    ...{ world, kafka, values: jsonValues },
-    versionsOf: (table) => new MetadataFileVersions(warehouse, table),
+  const tables = new TableService({
+    ...{ world, kafka, values: jsonOnlyValueReader },
+    versionsOf: (table) => new FileMetadataStore(warehouse, table),
     commitIntervalMs: 1_000_000,
     committed: () => {},
   });
@@ -64,7 +64,7 @@ async function withTables(body: (location: Location) => Promise<void>, options: 
   const authenticate =
     options.users === undefined ? createAnonymousAuthenticator(world) : createAuthenticator(sessions, world);
   const server = createTablesServer({ tables, world, authenticate, ownNames: ["localhost"] });
-  const topics: Parameters<Tables["setTopics"]>[0][number][] = [];
+  const topics: Parameters<TableService["setTopics"]>[0][number][] = [];
   try {
     await body({
       ...{ kafka, tables, store },
@@ -382,9 +382,9 @@ test("a node writes a table whose first partition is led by a node without table
     world.clock.setTimer = (ms, due) => setTimer(ms / 100, due);
     const warehouse = new Warehouse({ store, url: `file://${store.location}`, prefix: "" });
     const written = Promise.withResolvers<void>();
-    const tables = new Tables({
-      ...{ world, kafka, values: jsonValues, commitIntervalMs: 0 },
-      versionsOf: (table) => new MetadataFileVersions(warehouse, table),
+    const tables = new TableService({
+      ...{ world, kafka, values: jsonOnlyValueReader, commitIntervalMs: 0 },
+      versionsOf: (table) => new FileMetadataStore(warehouse, table),
       committed: (_, offsets) => [...offsets.values()].includes(1) && written.resolve(),
     });
     const [topic] = await kafka.admin().topics.describe(["orders"]);

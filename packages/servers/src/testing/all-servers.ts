@@ -8,9 +8,9 @@ import { Kafka } from "@samsa/client";
 import { openTestWorker } from "@samsa/connect/testing";
 import { liveFeeds } from "@samsa/console/server";
 import { createRealWorld, silentLogger } from "@samsa/env";
-import { jsonValues, MetadataFileVersions, Tables, Warehouse } from "@samsa/lake";
+import { FileMetadataStore, jsonOnlyValueReader, TableService, Warehouse } from "@samsa/lake";
 import { openRegistry } from "@samsa/registry/server";
-import { openService } from "@samsa/sql";
+import { openSqlService } from "@samsa/sql";
 import { FolderStore } from "@samsa/stores";
 import type { FastifyInstance } from "fastify";
 import type { RunningNode } from "samsa";
@@ -79,9 +79,9 @@ export async function openAllServers(node: RunningNode, login: string, stack: As
 
   const store = new FolderStore(world.files, join(folder, "tables"));
   const warehouse = new Warehouse({ store, url: `file://${store.location}`, prefix: "" });
-  const tables = new Tables({
-    ...{ world, kafka, values: jsonValues, commitIntervalMs: 1_000_000, committed: () => {} },
-    versionsOf: (table) => new MetadataFileVersions(warehouse, table),
+  const tables = new TableService({
+    ...{ world, kafka, values: jsonOnlyValueReader, commitIntervalMs: 1_000_000, committed: () => {} },
+    versionsOf: (table) => new FileMetadataStore(warehouse, table),
   });
   stack.defer(() => tables.close());
   const catalog = await serve("tables", () =>
@@ -89,7 +89,7 @@ export async function openAllServers(node: RunningNode, login: string, stack: As
   );
 
   const stateDirectory = join(folder, "sql");
-  const engine = stack.use(await openService({ ...own, stateDirectory, readRules: loadAcls }));
+  const engine = stack.use(await openSqlService({ ...own, stateDirectory, readRules: loadAcls }));
   const connectRequesterFor = createConnectClientFactory({ connect });
   const sql = await serve("sql", () =>
     createSqlServer({

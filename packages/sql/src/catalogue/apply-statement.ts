@@ -9,16 +9,16 @@ import type { AlterSource, DropSource } from "../parser/statements/change-source
 import type { CreateSource } from "../parser/statements/create-source.ts";
 import type { CreateType, DropType } from "../parser/statements/custom-types.ts";
 import type { InsertSelect } from "../parser/statements/insert.ts";
-import type { ControlQuery } from "../parser/statements/running-queries.ts";
+import type { QueryControlStatement } from "../parser/statements/running-queries.ts";
 import type { PlanContext } from "../plan/plan-context.ts";
-import { StatementError } from "../refusal.ts";
 import type { SourceProperties } from "../sources/source-properties.ts";
-import { newestVersion, type StatementVersion } from "../sources/statement-version.ts";
+import { newestStatementVersion, type StatementVersion } from "../sources/statement-version.ts";
+import { StatementError } from "../statement-error.ts";
 import { resolveType } from "../values/resolve-type.ts";
-import { typeText } from "../values/sql-type.ts";
-import { type Catalogue, findSource, withEntry, withoutEntry } from "./catalogue.ts";
+import { formatSqlType } from "../values/sql-type.ts";
+import { type Catalogue, findSource, withMapEntry, withoutMapEntry } from "./catalogue.ts";
 import { alterSource, dropSource } from "./change-source.ts";
-import { controlQuery } from "./control-query.ts";
+import { applyQueryControl } from "./control-query.ts";
 import { createSource } from "./create-source.ts";
 import type { DefaultFormats } from "./define-source.ts";
 import { planInsert } from "./derive-source.ts";
@@ -33,9 +33,9 @@ export type CatalogueStatement =
   | CreateType
   | DropType
   | InsertSelect
-  | ControlQuery;
+  | QueryControlStatement;
 
-export interface ApplyOptions {
+export interface ApplyStatementOptions {
   readonly functions: FunctionRegistry;
   /** The offset of the statement in the service's log. Query ids end with it. */
   readonly number: number;
@@ -81,10 +81,10 @@ export function isCatalogueStatement(statement: Statement): statement is Catalog
   return types.has(statement.type);
 }
 
-export function planContext(
+export function createPlanContext(
   catalogue: Catalogue,
   functions: FunctionRegistry,
-  version: StatementVersion = newestVersion,
+  version: StatementVersion = newestStatementVersion,
 ): PlanContext {
   return {
     functions,
@@ -98,9 +98,9 @@ export function planContext(
 export function applyStatement(
   statement: CatalogueStatement,
   catalogue: Catalogue,
-  options: ApplyOptions,
+  options: ApplyStatementOptions,
 ): StatementOutcome {
-  const context = planContext(catalogue, options.functions, options.version);
+  const context = createPlanContext(catalogue, options.functions, options.version);
   switch (statement.type) {
     case "create source":
       return createSource(statement, catalogue, context, options);
@@ -115,7 +115,7 @@ export function applyStatement(
     case "drop type":
       return dropType(statement, catalogue);
     case "control query":
-      return controlQuery(statement, catalogue);
+      return applyQueryControl(statement, catalogue);
   }
 }
 
@@ -128,7 +128,7 @@ function insertSelect(
   statement: InsertSelect,
   catalogue: Catalogue,
   context: PlanContext,
-  { number, properties, starts }: ApplyOptions,
+  { number, properties, starts }: ApplyStatementOptions,
 ): StatementOutcome {
   const target = findSource(statement.into, catalogue);
   const planned = planInsert(statement, target, context);
@@ -143,7 +143,7 @@ function insertSelect(
     version: context.version,
   });
   return {
-    catalogue: { ...catalogue, queries: withEntry(catalogue.queries, id, query) },
+    catalogue: { ...catalogue, queries: withMapEntry(catalogue.queries, id, query) },
     message: `Created query with ID ${id}`,
     queryId: id,
   };
@@ -157,8 +157,8 @@ function createType({ name, dataType, isIfNotExists }: CreateType, catalogue: Ca
     throw new StatementError(name, message);
   }
   return {
-    catalogue: { ...catalogue, types: withEntry(catalogue.types, name.name, type) },
-    message: `Registered custom type with name '${name.name}' and SQL type ${typeText(type)}`,
+    catalogue: { ...catalogue, types: withMapEntry(catalogue.types, name.name, type) },
+    message: `Registered custom type with name '${name.name}' and SQL type ${formatSqlType(type)}`,
   };
 }
 
@@ -169,7 +169,7 @@ function dropType({ name, isIfExists }: DropType, catalogue: Catalogue): Stateme
     throw new StatementError(name, message);
   }
   return {
-    catalogue: { ...catalogue, types: withoutEntry(catalogue.types, name.name) },
+    catalogue: { ...catalogue, types: withoutMapEntry(catalogue.types, name.name) },
     message: `Dropped type '${name.name}'`,
   };
 }

@@ -2,53 +2,53 @@
  * All streams, tables, own types and queries of a service. Immutable: a statement creates a new catalogue, so a
  * statement that fails halfway has changed nothing.
  */
-import { nearestName } from "../parser/nearest-name.ts";
-import type { Name } from "../parser/tree.ts";
-import { StatementError } from "../refusal.ts";
-import type { Source } from "../sources/source.ts";
+import { findClosestName } from "../parser/nearest-name.ts";
+import type { Identifier } from "../parser/tree.ts";
+import type { DataSource } from "../sources/source.ts";
+import { StatementError } from "../statement-error.ts";
 import type { SqlType } from "../values/sql-type.ts";
 import type { PersistentQuery } from "./persistent-query.ts";
 
 export interface Catalogue {
-  readonly sources: ReadonlyMap<string, Source>;
+  readonly sources: ReadonlyMap<string, DataSource>;
   readonly types: ReadonlyMap<string, SqlType>;
   readonly queries: ReadonlyMap<string, PersistentQuery>;
 }
 
 export const emptyCatalogue: Catalogue = { sources: new Map(), types: new Map(), queries: new Map() };
 
-export function withEntry<Value>(map: ReadonlyMap<string, Value>, name: string, value: Value): Map<string, Value> {
+export function withMapEntry<Value>(map: ReadonlyMap<string, Value>, name: string, value: Value): Map<string, Value> {
   return new Map(map).set(name, value);
 }
 
-export function withoutEntry<Value>(map: ReadonlyMap<string, Value>, name: string): Map<string, Value> {
+export function withoutMapEntry<Value>(map: ReadonlyMap<string, Value>, name: string): Map<string, Value> {
   const result = new Map(map);
   result.delete(name);
   return result;
 }
 
 /** Throws StatementError that suggests the closest name if there is no such source. */
-export function findSource(name: Name, { sources }: Catalogue): Source {
+export function findSource(name: Identifier, { sources }: Catalogue): DataSource {
   const source = sources.get(name.name);
   if (source !== undefined) return source;
-  const nearest = nearestName(name.name, sources.keys());
+  const nearest = findClosestName(name.name, sources.keys());
   const hint =
     nearest === undefined ? "SHOW STREAMS and SHOW TABLES list the existing ones." : `Did you mean ${nearest}?`;
   throw new StatementError(name, `Stream or table ${name.name} does not exist. ${hint}`);
 }
 
 /** Throws StatementError that suggests the closest id if there is no such query. */
-export function findQuery(id: Name, { queries }: Catalogue): PersistentQuery {
+export function findQuery(id: Identifier, { queries }: Catalogue): PersistentQuery {
   const query = queries.get(id.name);
   if (query !== undefined) return query;
-  const nearest = nearestName(id.name, queries.keys());
+  const nearest = findClosestName(id.name, queries.keys());
   const hint = nearest === undefined ? "SHOW QUERIES lists the running ones." : `Did you mean ${nearest}?`;
   throw new StatementError(id, `Query ${id.name} does not exist. ${hint}`);
 }
 
 /** The queries that read the source, and those that write to it. */
-export function queriesOf(
-  { name }: Source,
+export function queriesUsingSource(
+  { name }: DataSource,
   { queries }: Catalogue,
 ): {
   readonly readers: readonly PersistentQuery[];

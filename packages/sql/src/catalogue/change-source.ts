@@ -2,11 +2,11 @@
 import type { AlterSource, DropSource } from "../parser/statements/change-source.ts";
 import type { PlanContext } from "../plan/plan-context.ts";
 import { pseudoColumnNames } from "../plan/read-source.ts";
-import { StatementError } from "../refusal.ts";
-import type { Source, SourceColumn } from "../sources/source.ts";
+import type { DataSource, SourceColumn } from "../sources/source.ts";
+import { StatementError } from "../statement-error.ts";
 import type { StatementOutcome } from "./apply-statement.ts";
-import { type Catalogue, findSource, queriesOf, withEntry, withoutEntry } from "./catalogue.ts";
-import { checkFormats } from "./define-source.ts";
+import { type Catalogue, findSource, queriesUsingSource, withMapEntry, withoutMapEntry } from "./catalogue.ts";
+import { checkSourceFormats } from "./define-source.ts";
 
 export function alterSource(
   { kind, name, addedColumns }: AlterSource,
@@ -17,7 +17,7 @@ export function alterSource(
   checkKind(source, kind, { name });
   if (source.isReadOnly)
     throw new StatementError(name, `${source.name} is read-only, because it was created with CREATE SOURCE.`);
-  if (queriesOf(source, catalogue).writers.length > 0)
+  if (queriesUsingSource(source, catalogue).writers.length > 0)
     throw new StatementError(
       name,
       `${source.name} is the result of a query. Use CREATE OR REPLACE ${kind} … AS SELECT to add columns.`,
@@ -29,10 +29,10 @@ export function alterSource(
       throw new StatementError(column, `${source.name} already has a column ${column.name}.`);
     return { name: column.name, type: context.resolveType(dataType), role: "value" };
   });
-  const changed: Source = { ...source, columns: [...source.columns, ...columns] };
-  checkFormats(changed, name);
+  const changed: DataSource = { ...source, columns: [...source.columns, ...columns] };
+  checkSourceFormats(changed, name);
   return {
-    catalogue: { ...catalogue, sources: withEntry(catalogue.sources, source.name, changed) },
+    catalogue: { ...catalogue, sources: withMapEntry(catalogue.sources, source.name, changed) },
     message: `${kind === "STREAM" ? "Stream" : "Table"} altered successfully.`,
   };
 }
@@ -53,23 +53,23 @@ export function dropSource(
       name,
       `${source.name} is read-only, so its topic cannot be deleted. Use DROP without DELETE TOPIC.`,
     );
-  const { readers, writers } = queriesOf(source, catalogue);
+  const { readers, writers } = queriesUsingSource(source, catalogue);
   const makers = writers.filter(({ id }) => !id.startsWith("INSERTQUERY_"));
   const others = [...new Set([...readers, ...writers])].filter((query) => !makers.includes(query));
   if (others.length > 0) {
     const ids = others.map(({ id }) => id).join(", ");
     throw new StatementError(name, `${source.name} is used by ${ids}. TERMINATE these queries first.`);
   }
-  const queries = makers.reduce((all, { id }) => withoutEntry(all, id), new Map(catalogue.queries));
+  const queries = makers.reduce((all, { id }) => withoutMapEntry(all, id), new Map(catalogue.queries));
   const subjects = [source.keyFormat, source.valueFormat].flatMap(({ schemas }) => schemas?.name ?? []);
   return {
-    catalogue: { ...catalogue, queries, sources: withoutEntry(catalogue.sources, source.name) },
+    catalogue: { ...catalogue, queries, sources: withoutMapEntry(catalogue.sources, source.name) },
     message: `Source \`${source.name}\` (topic: ${source.topic}) was dropped.`,
     ...(isTopicDeleted ? { deletedTopic: source.topic, deletedSubjects: subjects } : {}),
   };
 }
 
-function checkKind(source: Source, kind: Source["kind"], { name }: Pick<DropSource, "name">): void {
+function checkKind(source: DataSource, kind: DataSource["kind"], { name }: Pick<DropSource, "name">): void {
   if (source.kind !== kind)
     throw new StatementError(name, `${source.name} is a ${source.kind.toLowerCase()}, not a ${kind.toLowerCase()}.`);
 }

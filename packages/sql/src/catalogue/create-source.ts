@@ -1,24 +1,24 @@
 /** CREATE STREAM and CREATE TABLE, over a topic or from a query, with OR REPLACE. */
 import { printStatement } from "../parser/print-statement.ts";
-import type { Select } from "../parser/select.ts";
+import type { SelectStatement } from "../parser/select.ts";
 import type { CreateSource } from "../parser/statements/create-source.ts";
 import type { PlanContext } from "../plan/plan-context.ts";
 import { planSelect } from "../plan/plan-select.ts";
-import { StatementError } from "../refusal.ts";
-import type { Source } from "../sources/source.ts";
-import type { ApplyOptions, StatementOutcome } from "./apply-statement.ts";
-import { type Catalogue, queriesOf, withEntry } from "./catalogue.ts";
+import type { DataSource } from "../sources/source.ts";
+import { StatementError } from "../statement-error.ts";
+import type { ApplyStatementOptions, StatementOutcome } from "./apply-statement.ts";
+import { type Catalogue, queriesUsingSource, withMapEntry } from "./catalogue.ts";
 import { defineSource } from "./define-source.ts";
 import { deriveSource } from "./derive-source.ts";
-import { createPersistentQuery, sourcesOf } from "./new-query.ts";
+import { createPersistentQuery, sourcesReadByStep } from "./new-query.ts";
 import { checkReplacedQuery, checkReplacedSource } from "./replace.ts";
-import { topicPrefixOf } from "./settings.ts";
+import { outputTopicPrefixOf } from "./settings.ts";
 
 export function createSource(
   create: CreateSource,
   catalogue: Catalogue,
   context: PlanContext,
-  options: ApplyOptions,
+  options: ApplyStatementOptions,
 ): StatementOutcome {
   const { name, kind, isIfNotExists, isReplacing, query } = create;
   const old = catalogue.sources.get(name.name);
@@ -35,7 +35,7 @@ export function createSource(
   if (query !== undefined) return createAs(create, query, catalogue, context, options);
   const { source, properties } = defineSource(create, context, options.formats);
   if (old !== undefined) {
-    if (queriesOf(old, catalogue).writers.length > 0)
+    if (queriesUsingSource(old, catalogue).writers.length > 0)
       throw new StatementError(
         name,
         `${name.name} is the result of a query. Use CREATE OR REPLACE ${kind} … AS SELECT.`,
@@ -47,7 +47,7 @@ export function createSource(
   return {
     catalogue: {
       ...catalogue,
-      sources: withEntry(catalogue.sources, source.name, source),
+      sources: withMapEntry(catalogue.sources, source.name, source),
       ...(queries && { queries }),
     },
     message: `${kind === "STREAM" ? "Stream" : "Table"} created`,
@@ -58,13 +58,13 @@ export function createSource(
 /** A read-only table has a query that materializes its rows for lookups, as in ksqlDB. */
 function withKeeper(
   create: CreateSource,
-  source: Source,
+  source: DataSource,
   { queries }: Catalogue,
   context: PlanContext,
-  { number, properties }: ApplyOptions,
+  { number, properties }: ApplyStatementOptions,
 ): Catalogue["queries"] {
   const { name, at } = create;
-  const all: Select = {
+  const all: SelectStatement = {
     type: "select",
     items: [{ type: "all columns", at }],
     from: { name, at },
@@ -85,26 +85,26 @@ function withKeeper(
     isKeeper: true,
     version: context.version,
   });
-  return withEntry(queries, id, query);
+  return withMapEntry(queries, id, query);
 }
 
 function createAs(
   create: CreateSource,
-  select: Select,
+  select: SelectStatement,
   catalogue: Catalogue,
   context: PlanContext,
-  { number, formats, properties: settings, starts }: ApplyOptions,
+  { number, formats, properties: settings, starts }: ApplyStatementOptions,
 ): StatementOutcome {
   const { name, kind } = create;
   const old = catalogue.sources.get(name.name);
-  const [writer, ...others] = old === undefined ? [] : queriesOf(old, catalogue).writers;
+  const [writer, ...others] = old === undefined ? [] : queriesUsingSource(old, catalogue).writers;
   // A replaced query continues with the state of the old one.
   const { version } = writer ?? context;
   const derived = deriveSource(
     create,
     select,
     { ...context, version },
-    { formats, topicPrefix: topicPrefixOf(settings) },
+    { formats, topicPrefix: outputTopicPrefixOf(settings) },
   );
   const { source, properties, plan: planned, time } = derived;
   if (old !== undefined) {
@@ -127,12 +127,12 @@ function createAs(
     version,
     ...(time === undefined ? {} : { time }),
   });
-  const [first] = sourcesOf(planned.step);
+  const [first] = sourcesReadByStep(planned.step);
   return {
     catalogue: {
       ...catalogue,
-      sources: withEntry(catalogue.sources, source.name, source),
-      queries: withEntry(catalogue.queries, id, query),
+      sources: withMapEntry(catalogue.sources, source.name, source),
+      queries: withMapEntry(catalogue.queries, id, query),
     },
     message: `Created query with ID ${id}`,
     queryId: id,

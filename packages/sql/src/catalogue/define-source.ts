@@ -1,25 +1,25 @@
 /** CREATE STREAM and CREATE TABLE over a topic, with explicit columns. */
 
-import { formatOf, isRegistryFormat, type RecordPart } from "../formats/format-of.ts";
+import { createRowFormat, isRegistryFormat, type RecordPart } from "../formats/create-format.ts";
 import type { SchemaRegistry } from "../formats/registry/schema-registry.ts";
-import { Subject } from "../formats/registry/subject.ts";
+import { RegistrySubject } from "../formats/registry/subject.ts";
 import type { FormatSettings } from "../formats/row-format.ts";
 import type { ColumnDefinition } from "../parser/columns.ts";
 import type { CreateSource } from "../parser/statements/create-source.ts";
-import type { Node } from "../parser/tree.ts";
+import type { SyntaxNode } from "../parser/tree.ts";
 import type { PlanContext } from "../plan/plan-context.ts";
-import { pseudoColumnNames, relationOf } from "../plan/read-source.ts";
-import { rowTime } from "../plan/row-time.ts";
-import { StatementError } from "../refusal.ts";
-import { columnsOf, type Source, type SourceColumn, type SourceColumnRole } from "../sources/source.ts";
+import { pseudoColumnNames, relationOfSource } from "../plan/read-source.ts";
+import { planTimestampColumn } from "../plan/row-time.ts";
+import { columnsWithRole, type DataSource, type SourceColumn, type SourceColumnRole } from "../sources/source.ts";
 import { readSourceProperties, type SourceProperties } from "../sources/source-properties.ts";
-import { typeText, varchar } from "../values/sql-type.ts";
+import { StatementError } from "../statement-error.ts";
+import { formatSqlType, varcharType } from "../values/sql-type.ts";
 
 export function defineSource(
   create: CreateSource,
   context: PlanContext,
   defaults: DefaultFormats,
-): { readonly source: Source; readonly properties: SourceProperties } {
+): { readonly source: DataSource; readonly properties: SourceProperties } {
   const { kind, name, columns: definitions, isReadOnly } = create;
   const properties = readSourceProperties(create.properties);
   if (definitions.length === 0)
@@ -30,7 +30,7 @@ export function defineSource(
   const written = definitions.map((definition) => columnOf(definition, create, context));
   checkColumns(written, create);
   // Key columns first, as in SELECT *. INSERT without column names relies on this order.
-  const columns = [...columnsOf({ columns: written }, "key"), ...written.filter(({ role }) => role !== "key")];
+  const columns = [...columnsWithRole({ columns: written }, "key"), ...written.filter(({ role }) => role !== "key")];
   const { topic, window, envelope } = properties;
   if (topic === undefined)
     throw new StatementError(name, `${name.name} needs a topic: add WITH (KAFKA_TOPIC = '…') after the columns.`);
@@ -38,14 +38,14 @@ export function defineSource(
   if (valueFormat === undefined)
     throw new StatementError(name, `${name.name} needs a format: add VALUE_FORMAT = 'JSON', or another one, to WITH.`);
   const hasKey = columns.some(({ role }) => role === "key");
-  const source: Source = {
+  const source: DataSource = {
     name: name.name,
     kind,
     isReadOnly,
     columns,
     topic,
-    ...withSchemas(
-      formatsOf({
+    ...withRegistrySubjects(
+      keyAndValueFormatsOf({
         ...resolveValueWrapping(columns, defaults, valueFormat, context),
         ...properties,
         keyFormat: properties.keyFormat ?? defaults.key ?? "KAFKA",
@@ -56,27 +56,28 @@ export function defineSource(
     ),
     ...(envelope === undefined ? {} : { envelope, isOfDatabase: true }),
     ...(window === undefined ? {} : { window }),
-    ...timestampOf(properties),
+    ...timestampColumnOf(properties),
   };
   if (!hasKey && window !== undefined)
     throw new StatementError(name, `${name.name} has a WINDOW_TYPE, but no key column.`);
   if (envelope !== undefined && valueFormat !== "JSON" && !isRegistryFormat(valueFormat))
     throw new StatementError(name, `ENVELOPE needs the format JSON, AVRO, JSON_SR or PROTOBUF, not ${valueFormat}.`);
-  checkFormats(source, name);
-  if (source.timestamp !== undefined) rowTime(source.timestamp, relationOf(source, source.name), context, name);
+  checkSourceFormats(source, name);
+  if (source.timestamp !== undefined)
+    planTimestampColumn(source.timestamp, relationOfSource(source, source.name), context, name);
   return { source, properties };
 }
 
 /** Keys and values whose schemas are in the registry are read and written by them. */
-export function withSchemas(
-  { keyFormat, valueFormat }: Pick<Source, "keyFormat" | "valueFormat">,
+export function withRegistrySubjects(
+  { keyFormat, valueFormat }: Pick<DataSource, "keyFormat" | "valueFormat">,
   topic: string,
   { registry }: DefaultFormats,
-): Pick<Source, "keyFormat" | "valueFormat"> {
+): Pick<DataSource, "keyFormat" | "valueFormat"> {
   const withSubject = (format: FormatSettings, part: RecordPart): FormatSettings => {
     const { name } = format;
     if (registry === undefined || !isRegistryFormat(name)) return format;
-    return { ...format, schemas: new Subject(registry, `${topic}-${part}`, { ...format, name }) };
+    return { ...format, schemas: new RegistrySubject(registry, `${topic}-${part}`, { ...format, name }) };
   };
   return { keyFormat: withSubject(keyFormat, "key"), valueFormat: withSubject(valueFormat, "value") };
 }
@@ -103,9 +104,9 @@ export function resolveValueWrapping(
   return isWrapped === undefined || !isSingle || !hasBoth ? {} : { isWrapped };
 }
 
-export function formatsOf(
+export function keyAndValueFormatsOf(
   properties: SourceProperties & Required<Pick<SourceProperties, "keyFormat" | "valueFormat">>,
-): Pick<Source, "keyFormat" | "valueFormat"> {
+): Pick<DataSource, "keyFormat" | "valueFormat"> {
   const { keyFormat, valueFormat, keyDelimiter, valueDelimiter, isWrapped } = properties;
   return {
     keyFormat: {
@@ -126,19 +127,22 @@ export function formatsOf(
   };
 }
 
-export function timestampOf({ timestampColumn, timestampFormat }: SourceProperties): Pick<Source, "timestamp"> {
+export function timestampColumnOf({
+  timestampColumn,
+  timestampFormat,
+}: SourceProperties): Pick<DataSource, "timestamp"> {
   if (timestampColumn === undefined) return {};
   const format = timestampFormat === undefined ? {} : { format: timestampFormat };
   return { timestamp: { column: timestampColumn, ...format } };
 }
 
 /** Throws StatementError with the reason if a format does not support the columns. */
-export function checkFormats(source: Source, node: Node): void {
+export function checkSourceFormats(source: DataSource, node: SyntaxNode): void {
   for (const part of ["key", "value"] as const) {
-    const columns = columnsOf(source, part);
+    const columns = columnsWithRole(source, part);
     if (part === "key" && columns.length === 0 && source.keyFormat.schemaId === undefined) continue;
     try {
-      formatOf(part === "key" ? source.keyFormat : source.valueFormat, columns, part);
+      createRowFormat(part === "key" ? source.keyFormat : source.valueFormat, columns, part);
     } catch (error) {
       throw Error.isError(error) ? new StatementError(node, error.message) : error;
     }
@@ -157,7 +161,7 @@ function columnOf(definition: ColumnDefinition, { kind }: CreateSource, context:
       name,
       `The key column of a ${kind.toLowerCase()} must be marked ${expected}, not ${role}.`,
     );
-  if (role === "HEADERS" && typeText(type) !== headersType)
+  if (role === "HEADERS" && formatSqlType(type) !== headersType)
     throw new StatementError(
       name,
       `A column with all headers must have the type ARRAY<STRUCT<key STRING, value BYTES>>.`,
@@ -183,7 +187,7 @@ function checkColumns(columns: readonly SourceColumn[], { kind, name, columns: d
   if (kind === "TABLE" && !columns.some(({ role }) => role === "key"))
     throw new StatementError(
       name,
-      `A table needs a key: mark a column as PRIMARY KEY, for example (id ${typeText(varchar)} PRIMARY KEY, …).`,
+      `A table needs a key: mark a column as PRIMARY KEY, for example (id ${formatSqlType(varcharType)} PRIMARY KEY, …).`,
     );
   const single = columns.flatMap(({ role }) => (typeof role === "object" ? [role.header] : []));
   const twice = single.find((header, index) => single.indexOf(header) !== index);

@@ -1,32 +1,32 @@
 /** The targets of CREATE STREAM and CREATE TABLE … AS SELECT, and of INSERT INTO … SELECT. */
-import type { Select } from "../parser/select.ts";
+import type { SelectStatement } from "../parser/select.ts";
 import type { CreateSource } from "../parser/statements/create-source.ts";
 import type { InsertSelect } from "../parser/statements/insert.ts";
-import type { Node } from "../parser/tree.ts";
+import type { SyntaxNode } from "../parser/tree.ts";
 import type { PlanContext } from "../plan/plan-context.ts";
 import { type PlannedQuery, planSelect, type ResultColumn, readsChangeEvents } from "../plan/plan-select.ts";
-import { rowTime } from "../plan/row-time.ts";
+import { planTimestampColumn } from "../plan/row-time.ts";
 import type { PlannedExpression } from "../plan/steps.ts";
-import { StatementError } from "../refusal.ts";
-import { columnsOf, type Source, type SourceColumn } from "../sources/source.ts";
+import { columnsWithRole, type DataSource, type SourceColumn } from "../sources/source.ts";
 import { readSourceProperties, type SourceProperties } from "../sources/source-properties.ts";
-import { type Conversion, castOf, identityConversion } from "../values/casts.ts";
+import { StatementError } from "../statement-error.ts";
+import { findCast, identityConversion, type ValueConversion } from "../values/casts.ts";
 import { typeOfDecimal } from "../values/decimals.ts";
 import { lossyInsertWarnings } from "../values/insert-losses.ts";
-import { type SqlType, typeText } from "../values/sql-type.ts";
+import { formatSqlType, type SqlType } from "../values/sql-type.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 import { wideningConversion } from "../values/widening.ts";
 import {
-  checkFormats,
+  checkSourceFormats,
   type DefaultFormats,
-  formatsOf,
+  keyAndValueFormatsOf,
   resolveValueWrapping,
-  timestampOf,
-  withSchemas,
+  timestampColumnOf,
+  withRegistrySubjects,
 } from "./define-source.ts";
 
 export interface DerivedSource {
-  readonly source: Source;
+  readonly source: DataSource;
   readonly properties: SourceProperties;
   readonly plan: PlannedQuery;
   readonly time?: PlannedExpression;
@@ -34,7 +34,7 @@ export interface DerivedSource {
 
 export function deriveSource(
   create: CreateSource,
-  query: Select,
+  query: SelectStatement,
   context: PlanContext,
   { formats, topicPrefix }: { readonly formats: DefaultFormats; readonly topicPrefix: string },
 ): DerivedSource {
@@ -54,29 +54,33 @@ export function deriveSource(
     ...plan.columns.map((column) => ({ ...column, role: "value" as const })),
   ];
   const topic = properties.topic ?? topicPrefix + name.name;
-  const source: Source = {
+  const source: DataSource = {
     name: name.name,
     kind,
     isReadOnly: false,
     columns,
     topic,
-    ...withSchemas(derivedFormats({ ...properties, columns }, plan, [create, query], context, formats), topic, formats),
+    ...withRegistrySubjects(
+      derivedFormats({ ...properties, columns }, plan, [create, query], context, formats),
+      topic,
+      formats,
+    ),
     ...(readsChangeEvents(query, context) ? { isOfDatabase: true } : {}),
     ...(plan.window === undefined ? {} : { window: plan.window }),
-    ...timestampOf(properties),
+    ...timestampColumnOf(properties),
   };
-  checkFormats(source, name);
+  checkSourceFormats(source, name);
   return { source, properties, plan, ...timeOf(source, context, name) };
 }
 
 /** Formats that are not specified are inherited from the first source. */
 function derivedFormats(
-  properties: SourceProperties & Pick<Source, "columns">,
+  properties: SourceProperties & Pick<DataSource, "columns">,
   { keys, columns }: PlannedQuery,
-  [{ name }, { from, partitionBy }]: readonly [CreateSource, Select],
+  [{ name }, { from, partitionBy }]: readonly [CreateSource, SelectStatement],
   context: PlanContext,
   defaults: DefaultFormats,
-): Pick<Source, "keyFormat" | "valueFormat"> {
+): Pick<DataSource, "keyFormat" | "valueFormat"> {
   const { source, version } = context;
   const first = source(from.name);
   if (properties.isWrapped !== undefined && columns.length > 1)
@@ -94,7 +98,7 @@ function derivedFormats(
   const inheritedKey = version > 2 && partitionBy.length > 0 && keys.length === 0 ? "NONE" : keptKey;
   const { keyFormat = inheritedKey, valueFormat = first.valueFormat.name } = properties;
   const { keyDelimiter = first.keyFormat.delimiter, valueDelimiter = first.valueFormat.delimiter } = properties;
-  return formatsOf({
+  return keyAndValueFormatsOf({
     ...resolveValueWrapping(properties.columns, defaults, valueFormat, context),
     ...properties,
     // A source without a key still keeps the key format, for sources derived from it that have a key.
@@ -110,7 +114,7 @@ function readableKeyFormat(keys: readonly ResultColumn[]): "KAFKA" | "JSON" {
   return keys.length === 1 && keys[0]?.type.kind === "VARCHAR" ? "KAFKA" : "JSON";
 }
 
-function checkKind({ kind, name }: CreateSource, query: Select, plan: PlannedQuery): void {
+function checkKind({ kind, name }: CreateSource, query: SelectStatement, plan: PlannedQuery): void {
   if (query.orderBy.length > 0 || query.limit !== undefined)
     throw new StatementError(query, "ORDER BY and LIMIT are only allowed in pull queries.");
   if (plan.kind === kind) return;
@@ -118,20 +122,20 @@ function checkKind({ kind, name }: CreateSource, query: Select, plan: PlannedQue
   throw new StatementError(name, "The result of this query is a stream. Use CREATE STREAM, or add GROUP BY.");
 }
 
-function timeOf(source: Source, context: PlanContext, node: Node): Pick<DerivedSource, "time"> {
+function timeOf(source: DataSource, context: PlanContext, node: SyntaxNode): Pick<DerivedSource, "time"> {
   if (source.timestamp === undefined) return {};
-  const columns = [...columnsOf(source, "value"), ...columnsOf(source, "key")].map(({ name, type }) => ({
+  const columns = [...columnsWithRole(source, "value"), ...columnsWithRole(source, "key")].map(({ name, type }) => ({
     source: source.name,
     name,
     type,
     isPseudo: false,
     isKey: false,
   }));
-  return { time: rowTime(source.timestamp, { columns }, context, node) };
+  return { time: planTimestampColumn(source.timestamp, { columns }, context, node) };
 }
 
 /** The result must have the columns of the target stream, in the same order. Narrower numeric types are allowed. */
-export function planInsert(insert: InsertSelect, target: Source, context: PlanContext): PlannedQuery {
+export function planInsert(insert: InsertSelect, target: DataSource, context: PlanContext): PlannedQuery {
   const { into, query } = insert;
   if (target.isReadOnly)
     throw new StatementError(into, `${target.name} is read-only, because it was created with CREATE SOURCE.`);
@@ -142,7 +146,7 @@ export function planInsert(insert: InsertSelect, target: Source, context: PlanCo
   const plan = planSelect(query, context, target.name);
   if (plan.kind === "TABLE")
     throw new StatementError(query, `The result of this query is a table, but ${target.name} is a stream.`);
-  const [keys, values] = [columnsOf(target, "key"), columnsOf(target, "value")];
+  const [keys, values] = [columnsWithRole(target, "key"), columnsWithRole(target, "value")];
   conversionsTo(keys, plan.keys, "key", target, query);
   const given = plan.columns.map((column, index) => withTypeOfLiteral(column, plan.step.columns[index], values[index]));
   const conversions = conversionsTo(values, given, "value", target, query);
@@ -155,7 +159,7 @@ export function planInsert(insert: InsertSelect, target: Source, context: PlanCo
     if (conversions[index] === identityConversion) return column;
     const lossesOf = (row: Row) =>
       lossyInsertWarnings(column.evaluate(row), column.type, type, values[index]?.name ?? "");
-    return { ...column, type, evaluate, lossesOf: typeText(type).includes("STRUCT<") ? lossesOf : undefined };
+    return { ...column, type, evaluate, lossesOf: formatSqlType(type).includes("STRUCT<") ? lossesOf : undefined };
   });
   return { ...plan, step: { ...plan.step, columns } };
 }
@@ -180,13 +184,13 @@ function conversionsTo(
   needed: readonly ResultColumn[],
   given: readonly Given[],
   part: "key" | "value",
-  target: Source,
-  node: Node,
-): readonly Conversion[] {
-  const conversions = needed.flatMap(({ name, type }, index): Conversion[] => {
+  target: DataSource,
+  node: SyntaxNode,
+): readonly ValueConversion[] {
+  const conversions = needed.flatMap(({ name, type }, index): ValueConversion[] => {
     const column = given[index];
     const fits = column?.name === name && wideningConversion(column.range ?? column.type, type) !== undefined;
-    const convert = fits ? castOf(column.type, type) : undefined;
+    const convert = fits ? findCast(column.type, type) : undefined;
     return convert === undefined ? [] : [convert];
   });
   if (given.length === needed.length && conversions.length === needed.length) return conversions;
@@ -197,5 +201,5 @@ function conversionsTo(
 }
 
 function columnList(columns: readonly ResultColumn[]): string {
-  return columns.length === 0 ? "none" : columns.map(({ name, type }) => `${name} ${typeText(type)}`).join(", ");
+  return columns.length === 0 ? "none" : columns.map(({ name, type }) => `${name} ${formatSqlType(type)}`).join(", ");
 }

@@ -1,7 +1,7 @@
 /** Creates a persistent query from its plan. */
 
-import type { Step } from "../plan/steps.ts";
-import type { Source } from "../sources/source.ts";
+import type { PlanStep } from "../plan/steps.ts";
+import type { DataSource } from "../sources/source.ts";
 import type { PersistentQuery, StartOffsets } from "./persistent-query.ts";
 
 export function createPersistentQuery({
@@ -13,14 +13,14 @@ export function createPersistentQuery({
   return {
     ...query,
     ...(starts === undefined ? {} : { starts }),
-    reads: sourcesOf(query.plan.step).map(({ name }) => name),
+    reads: sourcesReadByStep(query.plan.step).map(({ name }) => name),
     isPaused: false,
   };
 }
 
 /** All sources that the steps read, in the order of the statement. */
-export function sourcesOf(step: Step): Source[] {
+export function sourcesReadByStep(step: PlanStep): DataSource[] {
   if (step.type === "read") return [step.source];
-  if (step.type === "join") return [...sourcesOf(step.left.step), ...sourcesOf(step.right.step)];
-  return sourcesOf(step.from);
+  if (step.type === "join") return [...sourcesReadByStep(step.left.step), ...sourcesReadByStep(step.right.step)];
+  return sourcesReadByStep(step.from);
 }

@@ -4,7 +4,7 @@
  */
 import { parseStatements } from "../parser/read-statements.ts";
 import type { Statement } from "../parser/statement.ts";
-import { StatementError } from "../refusal.ts";
+import { StatementError } from "../statement-error.ts";
 import { insertQueryId } from "./apply-statement.ts";
 import type { Catalogue } from "./catalogue.ts";
 

@@ -3,7 +3,7 @@
 import type { PlannedQuery } from "../plan/plan-select.ts";
 import type { PlannedExpression } from "../plan/steps.ts";
 import type { StatementVersion } from "../sources/statement-version.ts";
-import type { Author } from "../users/user.ts";
+import type { StatementAuthor } from "../users/user.ts";
 
 export type StartOffsets = ReadonlyMap<string, readonly number[]>;
 
@@ -34,5 +34,5 @@ export interface PersistentQuery {
   /** The query only materializes the rows of the table `into` for lookups, and writes nothing. */
   readonly isKeeper?: true;
   /** The query runs only while its author has the permissions for it. Undefined if authentication is off. */
-  readonly author?: Author;
+  readonly author?: StatementAuthor;
 }

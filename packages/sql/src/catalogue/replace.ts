@@ -1,12 +1,12 @@
 /** Which changes CREATE OR REPLACE allows: columns may be appended, and the filter may change. */
 
-import type { Node } from "../parser/tree.ts";
-import type { Step } from "../plan/steps.ts";
-import { StatementError } from "../refusal.ts";
-import { columnsOf, type Source } from "../sources/source.ts";
+import type { SyntaxNode } from "../parser/tree.ts";
+import type { PlanStep } from "../plan/steps.ts";
+import { columnsWithRole, type DataSource } from "../sources/source.ts";
+import { StatementError } from "../statement-error.ts";
 import { isSameType } from "../values/sql-type.ts";
 
-export function checkReplacedSource(old: Source, next: Source, node: Node): void {
+export function checkReplacedSource(old: DataSource, next: DataSource, node: SyntaxNode): void {
   if (old.kind !== next.kind)
     throw new StatementError(
       node,
@@ -17,8 +17,8 @@ export function checkReplacedSource(old: Source, next: Source, node: Node): void
   if (old.envelope !== next.envelope) throw new StatementError(node, `The ENVELOPE of ${old.name} cannot be changed.`);
   for (const part of ["key", "value"] as const) {
     const formats = part === "key" ? [old.keyFormat, next.keyFormat] : [old.valueFormat, next.valueFormat];
-    const columns = columnsOf(next, part);
-    const before = columnsOf(old, part);
+    const columns = columnsWithRole(next, part);
+    const before = columnsWithRole(old, part);
     if (before.length > 0 && formats[0]?.name !== formats[1]?.name)
       throw new StatementError(node, `The ${part} format of ${old.name} cannot be changed from ${formats[0]?.name}.`);
     for (const [index, column] of before.entries()) {
@@ -35,7 +35,7 @@ export function checkReplacedSource(old: Source, next: Source, node: Node): void
 }
 
 /** Throws StatementError if the new query cannot use the state of the old one. */
-export function checkReplacedQuery(old: Step, next: Step, node: Node): void {
+export function checkReplacedQuery(old: PlanStep, next: PlanStep, node: SyntaxNode): void {
   const [before, after] = [keptSteps(old), keptSteps(next)];
   if (before.length === after.length && before.every((text, index) => text === after[index])) return;
   throw new StatementError(
@@ -45,7 +45,7 @@ export function checkReplacedQuery(old: Step, next: Step, node: Node): void {
 }
 
 /** A text for each step that must not change. */
-function keptSteps(step: Step): string[] {
+function keptSteps(step: PlanStep): string[] {
   switch (step.type) {
     case "read":
       return [`read ${step.source.name}`];

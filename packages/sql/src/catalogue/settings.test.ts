@@ -1,7 +1,7 @@
 /** Which settings of ksqlDB a session accepts, and which have an effect. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { defaultFormats, isSettingEffective, settingError } from "./settings.ts";
+import { defaultFormats, isSettingEffective, settingValueError } from "./settings.ts";
 
 test("SET accepts the settings of ksqlDB, including those that have no effect", () => {
   for (const [name, value, isHeeded] of [
@@ -12,11 +12,11 @@ test("SET accepts the settings of ksqlDB, including those that have no effect", 
     ["ksql.streams.num.stream.threads", "4", false],
     ["ksql.streams.producer.linger.ms", "5", false],
   ] as const) {
-    assert.equal(settingError(name, value), undefined, name);
+    assert.equal(settingValueError(name, value), undefined, name);
     assert.equal(isSettingEffective(name), isHeeded, name);
   }
-  assert.match(settingError("ksql.service.id", "other") ?? "", /Unknown setting ksql.service.id/);
-  assert.match(settingError("auto.ofset.reset", "earliest") ?? "", /Did you mean auto.offset.reset/);
+  assert.match(settingValueError("ksql.service.id", "other") ?? "", /Unknown setting ksql.service.id/);
+  assert.match(settingValueError("auto.ofset.reset", "earliest") ?? "", /Did you mean auto.offset.reset/);
 });
 
 test("the setting for wrapping single values is accepted under its ksqlDB name and its earlier name", () => {

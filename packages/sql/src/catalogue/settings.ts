@@ -1,6 +1,6 @@
 /** The properties that SET, requests and the server configuration accept, under ksqlDB's names. */
 import type { FormatName } from "../formats/row-format.ts";
-import { nearestName } from "../parser/nearest-name.ts";
+import { findClosestName } from "../parser/nearest-name.ts";
 import type { DefaultFormats } from "./define-source.ts";
 import { ignoredSettings } from "./ignored-settings.ts";
 
@@ -28,7 +28,7 @@ const typesHeader = "samsa.types.header";
 const tableScans = "ksql.query.pull.table.scan.enabled";
 const variables = "ksql.variable.substitution.enable";
 
-export const settings: ReadonlyMap<string, Setting> = new Map<string, Setting>([
+export const sessionSettings: ReadonlyMap<string, Setting> = new Map<string, Setting>([
   ["auto.offset.reset", { default: "latest", ...oneOf("earliest", "latest") }],
   ["processing.guarantee", { default: "at_least_once", ...oneOf("at_least_once", "exactly_once", "exactly_once_v2") }],
   ["commit.interval.ms", { default: "100", ...number }],
@@ -49,65 +49,65 @@ const formerNames: ReadonlyMap<string, string> = new Map([
   ["ksql.persistence.wrap.single.value", "ksql.persistence.wrap.single.values"],
 ]);
 
-export function settingName(name: string): string {
+export function normalizeSettingName(name: string): string {
   const known = name.trim().replace(prefix, "");
   return formerNames.get(known) ?? known;
 }
 
 /** Returns false if the setting is accepted but has no effect. */
 export function isSettingEffective(name: string): boolean {
-  const known = settingName(name);
+  const known = normalizeSettingName(name);
   return !ignoredSettings.has(known) && !known.startsWith(ofFunctions);
 }
 
 /** Returns why a session may not have the setting, as a sentence; undefined if it may. */
 export function settingNameError(name: string): string | undefined {
-  const known = settingName(name);
-  if (!isSettingEffective(name) || settings.has(known)) return undefined;
-  const nearest = nearestName(known, settings.keys());
+  const known = normalizeSettingName(name);
+  if (!isSettingEffective(name) || sessionSettings.has(known)) return undefined;
+  const nearest = findClosestName(known, sessionSettings.keys());
   const hint = nearest === undefined ? "SHOW PROPERTIES lists the existing ones." : `Did you mean ${nearest}?`;
   return `Unknown setting ${name}. ${hint}`;
 }
 
 /** Returns why the value is invalid, as a sentence; undefined if it is valid. */
-export function settingError(name: string, value: string): string | undefined {
-  const setting = settings.get(settingName(name));
+export function settingValueError(name: string, value: string): string | undefined {
+  const setting = sessionSettings.get(normalizeSettingName(name));
   if (setting === undefined) return settingNameError(name);
   return setting.isValid(value.trim()) ? undefined : `${name} is ${setting.allowed}, not '${value}'.`;
 }
 
 /** The value of the session, or else the default. */
-export function settingOf(properties: ReadonlyMap<string, string>, name: string): string | undefined {
-  for (const [key, value] of properties) if (settingName(key) === name) return value.trim().toLowerCase();
-  return settings.get(name)?.default;
+export function settingValueOf(properties: ReadonlyMap<string, string>, name: string): string | undefined {
+  for (const [key, value] of properties) if (normalizeSettingName(key) === name) return value.trim().toLowerCase();
+  return sessionSettings.get(name)?.default;
 }
 
 /** Where a query starts to read a stream. Tables are always read from the beginning. */
 export function offsetResetOf(properties: ReadonlyMap<string, string>): "earliest" | "latest" {
-  return settingOf(properties, "auto.offset.reset") === "earliest" ? "earliest" : "latest";
+  return settingValueOf(properties, "auto.offset.reset") === "earliest" ? "earliest" : "latest";
 }
 
 /** Whether a pull query may scan a whole table. */
-export function hasTableScans(properties: ReadonlyMap<string, string>): boolean {
-  return settingOf(properties, tableScans) === "true";
+export function isTableScanEnabled(properties: ReadonlyMap<string, string>): boolean {
+  return settingValueOf(properties, tableScans) === "true";
 }
 
 /** Whether the results of new queries have the header `samsa.types`. */
 export function isTypesHeaderEnabled(properties: ReadonlyMap<string, string>): boolean {
-  return settingOf(properties, typesHeader) === "true";
+  return settingValueOf(properties, typesHeader) === "true";
 }
 
 /** Whether `${name}` in statements is replaced by a variable. */
-export function hasVariables(properties: ReadonlyMap<string, string>): boolean {
-  return settingOf(properties, variables) === "true";
+export function isVariableSubstitutionEnabled(properties: ReadonlyMap<string, string>): boolean {
+  return settingValueOf(properties, variables) === "true";
 }
 
 /** The formats of statements that name none. */
 export function defaultFormats(properties: ReadonlyMap<string, string>): DefaultFormats {
   const of = (name: string): FormatName | undefined =>
-    settingOf(properties, name)?.toUpperCase() as FormatName | undefined;
+    settingValueOf(properties, name)?.toUpperCase() as FormatName | undefined;
   const [key, value] = [of("ksql.persistence.default.format.key"), of("ksql.persistence.default.format.value")];
-  const wrapping = settingOf(properties, "ksql.persistence.wrap.single.values");
+  const wrapping = settingValueOf(properties, "ksql.persistence.wrap.single.values");
   return {
     ...(key === undefined ? {} : { key }),
     ...(value === undefined ? {} : { value }),
@@ -116,7 +116,7 @@ export function defaultFormats(properties: ReadonlyMap<string, string>): Default
 }
 
 /** The prefix of the topics that CREATE … AS SELECT creates. Case-sensitive. */
-export function topicPrefixOf(properties: ReadonlyMap<string, string>): string {
+export function outputTopicPrefixOf(properties: ReadonlyMap<string, string>): string {
   const name = "ksql.output.topic.name.prefix";
-  return [...properties].find(([key]) => settingName(key) === name)?.[1] ?? "";
+  return [...properties].find(([key]) => normalizeSettingName(key) === name)?.[1] ?? "";
 }

@@ -4,28 +4,36 @@
  */
 
 import { powerOfTen } from "@samsa/values";
-import type { Infix, Prefix } from "../parser/expression-tree.ts";
-import { StatementError } from "../refusal.ts";
-import { type BigintValue, bigintOperators, fittedInt } from "../values/bigints.ts";
-import { divideRounded, rescale } from "../values/decimals.ts";
-import { precisionMax, withinLimits } from "../values/limits.ts";
-import { bigint, type DecimalSqlType, double, int, type SqlType, typeText, varchar } from "../values/sql-type.ts";
+import type { InfixExpression, PrefixExpression } from "../parser/expression-tree.ts";
+import { StatementError } from "../statement-error.ts";
+import { type BigintValue, bigintOperators, toIntReportingOverflow } from "../values/bigints.ts";
+import { divideRounded, rescaleDecimal } from "../values/decimals.ts";
+import { checkValueSize, decimalPrecisionMax } from "../values/limits.ts";
+import {
+  bigintType,
+  type DecimalSqlType,
+  doubleType,
+  formatSqlType,
+  intType,
+  type SqlType,
+  varcharType,
+} from "../values/sql-type.ts";
 import type { SqlValue } from "../values/sql-value.ts";
-import { asDecimal, isNumber } from "../values/widening.ts";
-import { coerce } from "./coerce.ts";
-import { type CompiledExpression, composeExpression, nullOperand } from "./compiled.ts";
+import { asDecimalType, isNumericType } from "../values/widening.ts";
+import { coerceToType } from "./coerce.ts";
+import { type CompiledExpression, composeExpression, nullOperandError } from "./compiled.ts";
 
 type Operator = "+" | "-" | "*" | "/" | "%";
 type Operation<Value> = (left: Value, right: Value) => Value;
 
 const intOperators: Readonly<Record<Operator, Operation<number>>> = {
-  "+": (left, right) => fittedInt(left + right),
-  "-": (left, right) => fittedInt(left - right),
+  "+": (left, right) => toIntReportingOverflow(left + right),
+  "-": (left, right) => toIntReportingOverflow(left - right),
   "*": (left, right) => {
     const product = Math.imul(left, right);
-    return product === left * right ? product : fittedInt(bigintOperators["*"](left, right));
+    return product === left * right ? product : toIntReportingOverflow(bigintOperators["*"](left, right));
   },
-  "/": (left, right) => fittedInt(Math.trunc(left / right)),
+  "/": (left, right) => toIntReportingOverflow(Math.trunc(left / right)),
   "%": (left, right) => (left % right) | 0,
 };
 
@@ -38,7 +46,7 @@ const doubleOperators: Readonly<Record<Operator, Operation<number>>> = {
 };
 
 export function compileArithmetic(
-  node: Infix,
+  node: InfixExpression,
   operator: Operator,
   left: CompiledExpression,
   right: CompiledExpression,
@@ -46,25 +54,30 @@ export function compileArithmetic(
   const [leftType, rightType] = [left.type, right.type];
   if (leftType === null || rightType === null) throw new StatementError(node, `${operator} with NULL is always NULL.`);
   if (operator === "+" && leftType.kind === "VARCHAR" && rightType.kind === "VARCHAR") {
-    return operation(varchar, left, right, (one: string, other: string) => withinLimits(one + other));
+    return operation(varcharType, left, right, (one: string, other: string) => checkValueSize(one + other));
   }
-  if (!isNumber(leftType) || !isNumber(rightType)) {
+  if (!isNumericType(leftType) || !isNumericType(rightType)) {
     throw new StatementError(
       node,
-      `${operator} requires numbers, not ${typeText(leftType)} and ${typeText(rightType)}.`,
+      `${operator} requires numbers, not ${formatSqlType(leftType)} and ${formatSqlType(rightType)}.`,
     );
   }
-  const [leftDecimal, rightDecimal] = [asDecimal(leftType), asDecimal(rightType)];
+  const [leftDecimal, rightDecimal] = [asDecimalType(leftType), asDecimalType(rightType)];
   if (leftDecimal === undefined || rightDecimal === undefined) {
-    return operation(double, coerce(left, double, node), coerce(right, double, node), doubleOperators[operator]);
+    return operation(
+      doubleType,
+      coerceToType(left, doubleType, node),
+      coerceToType(right, doubleType, node),
+      doubleOperators[operator],
+    );
   }
   if (leftType.kind === "DECIMAL" || rightType.kind === "DECIMAL") {
     const { type, calculate } = decimalOperation(node, operator, leftDecimal, rightDecimal);
-    return operation(type, coerce(left, leftDecimal, node), coerce(right, rightDecimal, node), calculate);
+    return operation(type, coerceToType(left, leftDecimal, node), coerceToType(right, rightDecimal, node), calculate);
   }
   return leftType.kind === "INT" && rightType.kind === "INT"
-    ? operation(int, left, right, dividing(operator, intOperators[operator]))
-    : operation(bigint, left, right, dividing<BigintValue>(operator, bigintOperators[operator]));
+    ? operation(intType, left, right, dividing(operator, intOperators[operator]))
+    : operation(bigintType, left, right, dividing<BigintValue>(operator, bigintOperators[operator]));
 }
 
 function operation<Value extends SqlValue>(
@@ -76,7 +89,7 @@ function operation<Value extends SqlValue>(
   return composeExpression(type, [left, right], (row) => {
     const one = left.evaluate(row);
     const other = right.evaluate(row);
-    if (one === null || other === null) throw nullOperand;
+    if (one === null || other === null) throw nullOperandError;
     return calculate(one as Value, other as Value);
   });
 }
@@ -92,7 +105,7 @@ function dividing<Value>(operator: Operator, calculate: Operation<Value>): Opera
 
 /** Precision and scale follow SQL Server's rules, as in ksqlDB. Only division rounds its result. */
 function decimalOperation(
-  node: Infix,
+  node: InfixExpression,
   operator: Operator,
   left: DecimalSqlType,
   right: DecimalSqlType,
@@ -101,7 +114,8 @@ function decimalOperation(
   const wholes = [left.precision - left.scale, right.precision - right.scale];
   const align = (calculate: Operation<bigint>): Operation<bigint> => {
     if (left.scale === right.scale) return calculate;
-    return (one, other) => calculate(rescale(one, left.scale, widerScale), rescale(other, right.scale, widerScale));
+    return (one, other) =>
+      calculate(rescaleDecimal(one, left.scale, widerScale), rescaleDecimal(other, right.scale, widerScale));
   };
   switch (operator) {
     case "+":
@@ -133,21 +147,21 @@ function decimalOperation(
 }
 
 /** Each operation adds digits, so a long product could otherwise get a precision that takes forever to calculate. */
-function decimal(node: Infix, precision: number, scale: number): SqlType {
-  if (precision > precisionMax) {
+function decimal(node: InfixExpression, precision: number, scale: number): SqlType {
+  if (precision > decimalPrecisionMax) {
     throw new StatementError(
       node,
-      `This DECIMAL would have ${precision} digits, but the limit is ${precisionMax}. Reduce them with CAST.`,
+      `This DECIMAL would have ${precision} digits, but the limit is ${decimalPrecisionMax}. Reduce them with CAST.`,
     );
   }
   return { kind: "DECIMAL", precision, scale };
 }
 
-export function compileSign(node: Prefix, value: CompiledExpression): CompiledExpression {
-  if (value.type === null || !isNumber(value.type)) {
+export function compileSign(node: PrefixExpression, value: CompiledExpression): CompiledExpression {
+  if (value.type === null || !isNumericType(value.type)) {
     throw new StatementError(
       node,
-      `${node.operator} requires a number${value.type === null ? "" : `, not ${typeText(value.type)}`}.`,
+      `${node.operator} requires a number${value.type === null ? "" : `, not ${formatSqlType(value.type)}`}.`,
     );
   }
   if (node.operator === "+") return value;
@@ -155,13 +169,13 @@ export function compileSign(node: Prefix, value: CompiledExpression): CompiledEx
   const negate = negations[type.kind] ?? ((number: number) => -number);
   return composeExpression(type, [value], (row) => {
     const number = evaluate(row);
-    if (number === null) throw nullOperand;
+    if (number === null) throw nullOperandError;
     return negate(number as never);
   });
 }
 
 const negations: Partial<Record<SqlType["kind"], (number: never) => SqlValue>> = {
-  INT: (number: number) => fittedInt(-number),
+  INT: (number: number) => toIntReportingOverflow(-number),
   BIGINT: (number: BigintValue) => bigintOperators["-"](0, number),
   DECIMAL: (digits: bigint) => -digits,
 };

@@ -11,7 +11,7 @@ export interface CachedOperand {
   readonly take: (row: Row) => void;
 }
 
-export function cachedOperand(value: CompiledExpression): CachedOperand {
+export function createCachedOperand(value: CompiledExpression): CachedOperand {
   if (value.isLiteral) return { value, take: () => {} };
   let current: SqlValue = null;
   return {

@@ -1,8 +1,8 @@
 /** CASE: the first branch whose condition is true. The other branches are not evaluated. */
-import type { Case } from "../parser/expression-tree.ts";
-import { StatementError } from "../refusal.ts";
-import { cachedOperand } from "./cached-operand.ts";
-import { coerce, commonType } from "./coerce.ts";
+import type { CaseExpression } from "../parser/expression-tree.ts";
+import { StatementError } from "../statement-error.ts";
+import { createCachedOperand } from "./cached-operand.ts";
+import { coerceToType, commonTypeOfValues } from "./coerce.ts";
 import { compileComparison } from "./comparisons.ts";
 import { type CompiledExpression, compiledLiteral } from "./compiled.ts";
 import { compileCondition } from "./logic.ts";
@@ -14,14 +14,17 @@ export interface CompiledCase {
   readonly otherwise: CompiledExpression | undefined;
 }
 
-export function compileCase(node: Case, { subject, whens, results, otherwise }: CompiledCase): CompiledExpression {
+export function compileCase(
+  node: CaseExpression,
+  { subject, whens, results, otherwise }: CompiledCase,
+): CompiledExpression {
   const all = [...results, otherwise ?? compiledLiteral(null, null)];
   const nodes = [...node.branches.map(({ result }) => result), node.otherwise ?? node];
-  const type = commonType(all, nodes);
+  const type = commonTypeOfValues(all, nodes);
   if (type === null)
     throw new StatementError(node, "All branches are NULL, so their type is unknown. Use CAST(NULL AS …).");
-  const values = all.map((value, index) => coerce(value, type, nodes[index] ?? node));
-  const heldSubject = subject && cachedOperand(subject);
+  const values = all.map((value, index) => coerceToType(value, type, nodes[index] ?? node));
+  const heldSubject = subject && createCachedOperand(subject);
   const conditions = whens.map((when, index) => {
     const whenNode = node.branches[index]?.when ?? node;
     if (heldSubject === undefined || node.subject === undefined) return compileCondition(whenNode, when, "WHEN");

@@ -4,17 +4,17 @@
  */
 
 import { messageOf } from "@samsa/env";
-import type { Node } from "../parser/tree.ts";
-import { StatementError } from "../refusal.ts";
-import { type Conversion, castOf, decimalOfText, identityConversion, scalarCastOf } from "../values/casts.ts";
-import { fittedDecimal, parseDecimal, rescale, typeOfDecimal } from "../values/decimals.ts";
-import { reportMisfit, takeMisfits } from "../values/misfits.ts";
-import { bigint, int, type SqlType, typeText } from "../values/sql-type.ts";
-import { isNumber, wideningConversion, widerType } from "../values/widening.ts";
+import type { SyntaxNode } from "../parser/tree.ts";
+import { StatementError } from "../statement-error.ts";
+import { decimalOfText, findCast, findScalarCast, identityConversion, type ValueConversion } from "../values/casts.ts";
+import { parseDecimal, rescaleDecimal, toDecimalReportingRounding, typeOfDecimal } from "../values/decimals.ts";
+import { bigintType, formatSqlType, intType, type SqlType } from "../values/sql-type.ts";
+import { reportValueLoss, takeValueLosses } from "../values/value-losses.ts";
+import { isNumericType, wideningConversion, widerType } from "../values/widening.ts";
 import { type CompiledExpression, compiledLiteral } from "./compiled.ts";
 
 /** Converts the value to `type`. Throws a StatementError at `node` if that is impossible. */
-export function coerce(value: CompiledExpression, type: SqlType, node: Node): CompiledExpression {
+export function coerceToType(value: CompiledExpression, type: SqlType, node: SyntaxNode): CompiledExpression {
   if (value.type === null) return compiledLiteral(type, null);
   const convert = wideningConversion(value.type, type);
   if (convert === identityConversion) return { ...value, type };
@@ -26,7 +26,7 @@ export function coerce(value: CompiledExpression, type: SqlType, node: Node): Co
 export function withConversion(
   { evaluate }: CompiledExpression,
   type: SqlType,
-  convert: Conversion,
+  convert: ValueConversion,
 ): CompiledExpression {
   return {
     type,
@@ -37,21 +37,26 @@ export function withConversion(
   };
 }
 
-function noConversion(from: SqlType, to: SqlType, node: Node): StatementError {
-  return new StatementError(node, `Expected ${typeText(to)}, but this is ${typeText(from)}. Try CAST.`);
+function noConversion(from: SqlType, to: SqlType, node: SyntaxNode): StatementError {
+  return new StatementError(node, `Expected ${formatSqlType(to)}, but this is ${formatSqlType(from)}. Try CAST.`);
 }
 
-function coerceLiteral({ evaluate }: CompiledExpression, from: SqlType, to: SqlType, node: Node): CompiledExpression {
-  const convert = castOf(from, to, castOfLiteral);
+function coerceLiteral(
+  { evaluate }: CompiledExpression,
+  from: SqlType,
+  to: SqlType,
+  node: SyntaxNode,
+): CompiledExpression {
+  const convert = findCast(from, to, castOfLiteral);
   if (convert === undefined) throw noConversion(from, to, node);
-  takeMisfits();
+  takeValueLosses();
   const value = evaluate([]);
   try {
     const converted = value === null ? null : convert(value);
-    const misfits = takeMisfits();
+    const misfits = takeValueLosses();
     if (misfits.length === 0) return compiledLiteral(to, converted);
     const evaluateAgain = () => {
-      for (const misfit of misfits) reportMisfit(misfit);
+      for (const misfit of misfits) reportValueLoss(misfit);
       return converted;
     };
     return { type: to, evaluate: evaluateAgain, isLiteral: true };
@@ -60,11 +65,11 @@ function coerceLiteral({ evaluate }: CompiledExpression, from: SqlType, to: SqlT
   }
 }
 
-function castOfLiteral(from: SqlType, to: SqlType): Conversion | undefined {
+function castOfLiteral(from: SqlType, to: SqlType): ValueConversion | undefined {
   if (from.kind === "VARCHAR" && to.kind === "DECIMAL")
-    return (text) => fittedDecimal(decimalOfText(text as string), to);
-  if (from.kind === "VARCHAR") return to.kind === "BOOLEAN" ? yesOrNo : scalarCastOf(from, to);
-  if (to.kind === "VARCHAR") return scalarCastOf(from, to);
+    return (text) => toDecimalReportingRounding(decimalOfText(text as string), to);
+  if (from.kind === "VARCHAR") return to.kind === "BOOLEAN" ? yesOrNo : findScalarCast(from, to);
+  if (to.kind === "VARCHAR") return findScalarCast(from, to);
   if (to.kind === "DECIMAL" && (from.kind === "DECIMAL" || isWhole(from))) return castWithoutLoss(from, to);
   return wideningConversion(from, to);
 }
@@ -73,13 +78,13 @@ function isWhole(type: SqlType): boolean {
   return type.kind === "INT" || type.kind === "BIGINT";
 }
 
-function castWithoutLoss(from: SqlType, to: SqlType): Conversion | undefined {
-  const convert = scalarCastOf(from, to);
+function castWithoutLoss(from: SqlType, to: SqlType): ValueConversion | undefined {
+  const convert = findScalarCast(from, to);
   if (convert === undefined || from.kind !== "DECIMAL" || to.kind !== "DECIMAL" || from.scale <= to.scale)
     return convert;
   return (value) => {
     const result = convert(value) as bigint;
-    if (rescale(result, to.scale, from.scale) === value) return result;
+    if (rescaleDecimal(result, to.scale, from.scale) === value) return result;
     throw new Error(`The value has more than ${to.scale} decimal places.`);
   };
 }
@@ -96,7 +101,10 @@ function yesOrNo(value: unknown): boolean {
  * Returns the type that all values can convert to, based on the first that is not NULL; null if all are NULL. Errors
  * point to `nodes`.
  */
-export function commonType(values: readonly CompiledExpression[], nodes: readonly Node[]): SqlType | null {
+export function commonTypeOfValues(
+  values: readonly CompiledExpression[],
+  nodes: readonly SyntaxNode[],
+): SqlType | null {
   let common: SqlType | null = null;
   for (const [index, value] of values.entries()) {
     const joined = commonSupertype(common, value);
@@ -104,7 +112,7 @@ export function commonType(values: readonly CompiledExpression[], nodes: readonl
     if (joined === undefined && common !== null && value.type !== null && node !== undefined) {
       throw new StatementError(
         node,
-        `This is ${typeText(value.type)}, which cannot be combined with ${typeText(common)}. Try CAST.`,
+        `This is ${formatSqlType(value.type)}, which cannot be combined with ${formatSqlType(common)}. Try CAST.`,
       );
     }
     common = joined ?? common;
@@ -117,20 +125,20 @@ export function commonSupertype(common: SqlType | null, value: CompiledExpressio
   if (common === null || value.type === null) return common ?? value.type;
   const wider = widerType(common, value.type);
   if (wider !== undefined || !value.isLiteral) return wider;
-  if (value.type.kind === "VARCHAR" && isNumber(common)) return widerType(common, typeOfText(value));
-  return castOf(value.type, common, castOfLiteral) && common;
+  if (value.type.kind === "VARCHAR" && isNumericType(common)) return widerType(common, typeOfText(value));
+  return findCast(value.type, common, castOfLiteral) && common;
 }
 
 /** The type of the number in the text. If it is not a number, `coerce` reports that. */
 function typeOfText({ evaluate }: CompiledExpression): SqlType {
   const text = String(evaluate([]));
   const decimal = parseDecimal(text);
-  if (decimal === undefined) return int;
-  return /^[+-]?\d+$/.test(text) ? integerTypeOf(decimal.digits) : typeOfDecimal(decimal);
+  if (decimal === undefined) return intType;
+  return /^[+-]?\d+$/.test(text) ? typeOfIntegerLiteral(decimal.digits) : typeOfDecimal(decimal);
 }
 
 /** INT or BIGINT; DECIMAL for larger numbers. */
-export function integerTypeOf(digits: bigint): SqlType {
-  if (BigInt.asIntN(32, digits) === digits) return int;
-  return BigInt.asIntN(64, digits) === digits ? bigint : typeOfDecimal({ digits, scale: 0 });
+export function typeOfIntegerLiteral(digits: bigint): SqlType {
+  if (BigInt.asIntN(32, digits) === digits) return intType;
+  return BigInt.asIntN(64, digits) === digits ? bigintType : typeOfDecimal({ digits, scale: 0 });
 }

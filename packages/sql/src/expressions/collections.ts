@@ -2,19 +2,19 @@
 
 import type {
   ArrayConstructor,
-  Field,
   MapConstructor,
   StructConstructor,
-  Subscript,
+  StructFieldAccess,
+  SubscriptExpression,
 } from "../parser/expression-tree.ts";
-import { nearestName } from "../parser/nearest-name.ts";
-import type { Node } from "../parser/tree.ts";
-import { StatementError } from "../refusal.ts";
-import { mapOfEntries, ownKeyOf } from "../values/maps.ts";
-import { reportMisfit } from "../values/misfits.ts";
-import { bigint, type SqlType, typeText } from "../values/sql-type.ts";
+import { findClosestName } from "../parser/nearest-name.ts";
+import type { SyntaxNode } from "../parser/tree.ts";
+import { StatementError } from "../statement-error.ts";
+import { findEqualMapKey, mapOfEntries } from "../values/maps.ts";
+import { bigintType, formatSqlType, type SqlType } from "../values/sql-type.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
-import { coerce, commonType } from "./coerce.ts";
+import { reportValueLoss } from "../values/value-losses.ts";
+import { coerceToType, commonTypeOfValues } from "./coerce.ts";
 import { type CompiledExpression, composeExpression } from "./compiled.ts";
 
 export function compileArray(node: ArrayConstructor, items: readonly CompiledExpression[]): CompiledExpression {
@@ -26,17 +26,17 @@ export function compileArray(node: ArrayConstructor, items: readonly CompiledExp
 
 /** Converts all to one type. */
 function alike(
-  node: Node,
+  node: SyntaxNode,
   what: string,
   values: readonly CompiledExpression[],
-  nodes: readonly Node[],
+  nodes: readonly SyntaxNode[],
 ): { readonly type: SqlType; readonly values: readonly CompiledExpression[] } {
-  const type = commonType(values, nodes);
+  const type = commonTypeOfValues(values, nodes);
   if (type === null) {
     const reason = values.length === 0 ? `There are no ${what}` : `All ${what} are NULL`;
     throw new StatementError(node, `${reason}, so their type is unknown. Use CAST(NULL AS …).`);
   }
-  return { type, values: values.map((value, index) => coerce(value, type, nodes[index] ?? node)) };
+  return { type, values: values.map((value, index) => coerceToType(value, type, nodes[index] ?? node)) };
 }
 
 /** A NULL key becomes the text `null`, as in ksqlDB. */
@@ -59,7 +59,7 @@ export function compileMap(
   );
   const nullKey = (): SqlValue => {
     if (key.type.kind !== "VARCHAR") return null;
-    reportMisfit("A key of the MAP is NULL, so it is the text 'null'.");
+    reportValueLoss("A key of the MAP is NULL, so it is the text 'null'.");
     return "null";
   };
   return composeExpression({ kind: "MAP", keys: key.type, values: item.type }, [...key.values, ...item.values], (row) =>
@@ -80,12 +80,12 @@ export function compileStruct(node: StructConstructor, values: readonly Compiled
   return composeExpression({ kind: "STRUCT", fields }, values, (row) => values.map(({ evaluate }) => evaluate(row)));
 }
 
-export function compileField(node: Field, struct: CompiledExpression): CompiledExpression {
+export function compileField(node: StructFieldAccess, struct: CompiledExpression): CompiledExpression {
   const { type, evaluate } = struct;
   if (type?.kind !== "STRUCT") {
     throw new StatementError(
       node,
-      `-> accesses a field of a STRUCT, but this is ${type === null ? "NULL" : typeText(type)}.`,
+      `-> accesses a field of a STRUCT, but this is ${type === null ? "NULL" : formatSqlType(type)}.`,
     );
   }
   const { name } = node.name;
@@ -109,18 +109,18 @@ export function compileField(node: Field, struct: CompiledExpression): CompiledE
 }
 
 function unknownField(name: string, names: readonly string[]): string {
-  const nearest = nearestName(name, names);
+  const nearest = findClosestName(name, names);
   return `Field ${name} does not exist. ${nearest === undefined ? `Expected one of ${names.join(", ")}` : `Did you mean ${nearest}?`}`;
 }
 
 export function compileSubscript(
-  node: Subscript,
+  node: SubscriptExpression,
   of: CompiledExpression,
   index: CompiledExpression,
 ): CompiledExpression {
-  if (of.type?.kind === "ARRAY") return compileItem(of, of.type.items, coerce(index, bigint, node.index));
-  if (of.type?.kind === "MAP") return compileEntry(of, of.type.values, coerce(index, of.type.keys, node.index));
-  const found = of.type === null ? "NULL" : typeText(of.type);
+  if (of.type?.kind === "ARRAY") return compileItem(of, of.type.items, coerceToType(index, bigintType, node.index));
+  if (of.type?.kind === "MAP") return compileEntry(of, of.type.values, coerceToType(index, of.type.keys, node.index));
+  const found = of.type === null ? "NULL" : formatSqlType(of.type);
   throw new StatementError(node, `[…] accesses an item of an ARRAY or a MAP, but this is ${found}.`);
 }
 
@@ -143,7 +143,7 @@ function compileEntry(map: CompiledExpression, type: SqlType, key: CompiledExpre
     type,
     evaluate: (row) => {
       const entries = map.evaluate(row) as ReadonlyMap<SqlValue, SqlValue> | null;
-      return entries?.get(ownKeyOf(entries, key.evaluate(row))) ?? null;
+      return entries?.get(findEqualMapKey(entries, key.evaluate(row))) ?? null;
     },
   };
 }

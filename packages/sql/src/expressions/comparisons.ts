@@ -1,18 +1,18 @@
 /** `=`, `<` and the like, IS DISTINCT FROM, BETWEEN and IN. A comparison with NULL is false, not NULL. */
 
 import { messageOf } from "@samsa/env";
-import type { Between, Expression, In } from "../parser/expression-tree.ts";
-import type { Node } from "../parser/tree.ts";
-import { StatementError } from "../refusal.ts";
-import { castOf } from "../values/casts.ts";
+import type { BetweenPredicate, Expression, InPredicate } from "../parser/expression-tree.ts";
+import type { SyntaxNode } from "../parser/tree.ts";
+import { StatementError } from "../statement-error.ts";
+import { findCast } from "../values/casts.ts";
 import { compareValues, isSameValue } from "../values/comparing.ts";
-import { takeMisfits } from "../values/misfits.ts";
-import { bigint, boolean, type SqlType, timestamp, typeText } from "../values/sql-type.ts";
+import { bigintType, booleanType, formatSqlType, type SqlType, timestampType } from "../values/sql-type.ts";
 import type { SqlValue } from "../values/sql-value.ts";
 import { parseTimestamp } from "../values/time-text.ts";
-import { isNumber, widerType } from "../values/widening.ts";
-import { cachedOperand } from "./cached-operand.ts";
-import { coerce, commonType, withConversion } from "./coerce.ts";
+import { takeValueLosses } from "../values/value-losses.ts";
+import { isNumericType, widerType } from "../values/widening.ts";
+import { createCachedOperand } from "./cached-operand.ts";
+import { coerceToType, commonTypeOfValues, withConversion } from "./coerce.ts";
 import { type CompiledExpression, compiledLiteral } from "./compiled.ts";
 
 type Operator = "=" | "<>" | "<" | "<=" | ">" | ">=";
@@ -42,11 +42,16 @@ const plainTests: Readonly<Record<Operator, (left: never, right: never) => boole
   ">=": (left, right) => left >= right,
 };
 
-export function compileComparison(node: Node, operator: Operator, one: Operand, other: Operand): CompiledExpression {
+export function compileComparison(
+  node: SyntaxNode,
+  operator: Operator,
+  one: Operand,
+  other: Operand,
+): CompiledExpression {
   const { left, right, type } = aligned(node, one, other);
   const test = testOf(node, operator, type);
   return {
-    type: boolean,
+    type: booleanType,
     evaluate: (row) => {
       const leftValue = left.evaluate(row);
       const rightValue = right.evaluate(row);
@@ -55,24 +60,24 @@ export function compileComparison(node: Node, operator: Operator, one: Operand, 
   };
 }
 
-function testOf(node: Node, operator: Operator, type: SqlType): (left: never, right: never) => boolean {
+function testOf(node: SyntaxNode, operator: Operator, type: SqlType): (left: never, right: never) => boolean {
   const isNested = type.kind === "ARRAY" || type.kind === "MAP" || type.kind === "STRUCT";
   if (operator === "=" && (isNested || type.kind === "BYTES")) return isSameValue;
   if (operator === "<>" && (isNested || type.kind === "BYTES")) return (left, right) => !isSameValue(left, right);
   if (isNested || (type.kind === "BOOLEAN" && operator !== "=" && operator !== "<>")) {
-    throw new StatementError(node, `Values of ${typeText(type)} are not ordered; only = and <> can compare them.`);
+    throw new StatementError(node, `Values of ${formatSqlType(type)} are not ordered; only = and <> can compare them.`);
   }
   return type.kind === "BYTES" ? (left, right) => orders[operator](compareValues(left, right)) : plainTests[operator];
 }
 
-export function compileIsDistinct(node: Node, one: Operand, other: Operand): CompiledExpression {
+export function compileIsDistinct(node: SyntaxNode, one: Operand, other: Operand): CompiledExpression {
   const { left, right } = aligned(node, one, other, "NULL too");
-  return { type: boolean, evaluate: (row) => !isSameValue(left.evaluate(row), right.evaluate(row)) };
+  return { type: booleanType, evaluate: (row) => !isSameValue(left.evaluate(row), right.evaluate(row)) };
 }
 
 /** Converts both sides to one type. */
 function aligned(
-  node: Node,
+  node: SyntaxNode,
   left: Operand,
   right: Operand,
   allowed?: "NULL too",
@@ -81,17 +86,17 @@ function aligned(
   if (type !== undefined) return { left: as(left, type), right: as(right, type), type };
   const known = left.value.type ?? right.value.type;
   if (left.value.type !== null && right.value.type !== null) {
-    const types = `${typeText(left.value.type)} and ${typeText(right.value.type)}`;
+    const types = `${formatSqlType(left.value.type)} and ${formatSqlType(right.value.type)}`;
     throw new StatementError(node, `${types} cannot be compared. Try CAST.`);
   }
   if (allowed === undefined) throw new StatementError(node, "A comparison with NULL is never true. Use IS NULL.");
-  return { left: left.value, right: right.value, type: known ?? boolean };
+  return { left: left.value, right: right.value, type: known ?? booleanType };
 }
 
 function as({ node, value }: Operand, type: SqlType): CompiledExpression {
   if (value.type?.kind === "VARCHAR" && type.kind === "BIGINT") return momentOf(node, value);
-  const cast = value.type !== null && isMoment(type) && !value.isLiteral ? castOf(value.type, type) : undefined;
-  return cast === undefined ? coerce(value, type, node) : withConversion(value, type, cast);
+  const cast = value.type !== null && isMoment(type) && !value.isLiteral ? findCast(value.type, type) : undefined;
+  return cast === undefined ? coerceToType(value, type, node) : withConversion(value, type, cast);
 }
 
 function isMoment(type: SqlType): boolean {
@@ -103,10 +108,10 @@ function comparedType(left: Operand, right: Operand): SqlType | undefined {
   if (one === null || other === null) return undefined;
   if (isMoment(one) && other.kind === "VARCHAR") return one;
   if (isMoment(other) && one.kind === "VARCHAR") return other;
-  if (isSystemTime(left.node) && isTextLiteral(right)) return bigint;
-  if (isSystemTime(right.node) && isTextLiteral(left)) return bigint;
+  if (isSystemTime(left.node) && isTextLiteral(right)) return bigintType;
+  if (isSystemTime(right.node) && isTextLiteral(left)) return bigintType;
   const days = [one.kind, other.kind].sort();
-  return days[0] === "DATE" && days[1] === "TIMESTAMP" ? timestamp : widerType(one, other);
+  return days[0] === "DATE" && days[1] === "TIMESTAMP" ? timestampType : widerType(one, other);
 }
 
 /** These BIGINT columns can also be compared with texts like `'2021-03-17T08:00'`. */
@@ -120,26 +125,26 @@ function isTextLiteral({ node }: Operand): boolean {
   return node.type === "text";
 }
 
-function momentOf(node: Node, { evaluate }: CompiledExpression): CompiledExpression {
+function momentOf(node: SyntaxNode, { evaluate }: CompiledExpression): CompiledExpression {
   try {
-    return compiledLiteral(bigint, parseTimestamp(evaluate([]) as string));
+    return compiledLiteral(bigintType, parseTimestamp(evaluate([]) as string));
   } catch (error) {
     throw new StatementError(node, messageOf(error));
   }
 }
 
 export function compileBetween(
-  node: Between,
+  node: BetweenPredicate,
   value: CompiledExpression,
   low: CompiledExpression,
   high: CompiledExpression,
 ): CompiledExpression {
-  const subject = cachedOperand(value);
+  const subject = createCachedOperand(value);
   const operand = { node: node.value, value: subject.value };
   const isAbove = compileComparison(node, ">=", operand, { node: node.low, value: low });
   const isBelow = compileComparison(node, "<=", operand, { node: node.high, value: high });
   return {
-    type: boolean,
+    type: booleanType,
     evaluate: (row) => {
       subject.take(row);
       return isAbove.evaluate(row) === true && isBelow.evaluate(row) === true;
@@ -148,24 +153,24 @@ export function compileBetween(
 }
 
 export function compileIn(
-  node: In,
+  node: InPredicate,
   value: CompiledExpression,
   list: readonly CompiledExpression[],
 ): CompiledExpression {
-  const type = commonType([value, ...list], [node.value, ...node.list]);
+  const type = commonTypeOfValues([value, ...list], [node.value, ...node.list]);
   if (value.type === null || type === null) throw new StatementError(node.value, "IN never matches NULL. Use IS NULL.");
-  const subject = coerce(value, type, node.value);
-  const items = list.map((item, index) => coerce(item, type, node.list[index] ?? node));
-  return { type: boolean, evaluate: isConstant(items, type) ? inSet(subject, items) : inList(subject, items) };
+  const subject = coerceToType(value, type, node.value);
+  const items = list.map((item, index) => coerceToType(item, type, node.list[index] ?? node));
+  return { type: booleanType, evaluate: isConstant(items, type) ? inSet(subject, items) : inList(subject, items) };
 }
 
 function isConstant(items: readonly CompiledExpression[], type: SqlType): boolean {
-  const isPlain = isNumber(type) || isMoment(type) || type.kind === "VARCHAR" || type.kind === "BOOLEAN";
+  const isPlain = isNumericType(type) || isMoment(type) || type.kind === "VARCHAR" || type.kind === "BOOLEAN";
   if (!isPlain || !items.every((item) => item.isLiteral)) return false;
   // An item that overflows is evaluated for each row, which reports it.
-  takeMisfits();
+  takeValueLosses();
   for (const { evaluate } of items) evaluate([]);
-  return takeMisfits().length === 0;
+  return takeValueLosses().length === 0;
 }
 
 function inSet(subject: CompiledExpression, items: readonly CompiledExpression[]): CompiledExpression["evaluate"] {

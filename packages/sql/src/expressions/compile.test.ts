@@ -6,14 +6,14 @@ import { createSimulation } from "@samsa/env/simulated";
 import fc, { type Arbitrary } from "fast-check";
 import { builtInFunctions } from "../functions/built-in.ts";
 import { parseStatements } from "../parser/read-statements.ts";
-import { StatementError } from "../refusal.ts";
-import { takeMisfits } from "../values/misfits.ts";
+import { StatementError } from "../statement-error.ts";
 import { resolveType } from "../values/resolve-type.ts";
-import { type SqlType, typeText } from "../values/sql-type.ts";
+import { formatSqlType, type SqlType } from "../values/sql-type.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
+import { takeValueLosses } from "../values/value-losses.ts";
 import { FunctionRegistry } from "./calls/registry.ts";
-import { compile } from "./compile.ts";
-import type { Scope } from "./scope.ts";
+import { compileExpression } from "./compile.ts";
+import type { ColumnScope } from "./scope.ts";
 
 const functions = new FunctionRegistry(builtInFunctions(createSimulation({ seed: 1 }).world("sql")));
 
@@ -34,7 +34,7 @@ const columns: readonly { readonly name: string; readonly type: SqlType; readonl
   { name: "ST", type: { kind: "STRUCT", fields: [{ name: "X", type: { kind: "INT" } }] }, value: [7] },
 ];
 
-const scope: Scope = {
+const scope: ColumnScope = {
   known: () => undefined,
   column: (node) => {
     const index = columns.findIndex(({ name }) => name === node.name.name);
@@ -75,7 +75,7 @@ function callsOf(inner: Arbitrary<string>): Arbitrary<string> {
       if (parameter.includes("=>"))
         return joined([`${["x", "(x, y)", "(x, y, z)"][parameter.split(",").length - 1]} => `, inner]);
       const fitting = columns.filter(({ type }) =>
-        parameter.replace("VARCHAR", "STRING").startsWith(typeText(type).slice(0, 3)),
+        parameter.replace("VARCHAR", "STRING").startsWith(formatSqlType(type).slice(0, 3)),
       );
       return fitting.length === 0
         ? inner
@@ -146,10 +146,10 @@ test("a random expression either fails to compile or evaluates to values of its 
     const [select] = parseStatements(`SELECT ${text} FROM t`);
     assert(select?.type === "select" && select.items[0]?.type === "value");
     try {
-      const { type, evaluate } = compile(select.items[0].value, scope, context);
+      const { type, evaluate } = compileExpression(select.items[0].value, scope, context);
       compiled++;
       for (const row of rows) assert(type === null || isOfType(evaluate(row), type), text);
-      assert.doesNotMatch(takeMisfits().join(), /TypeError/, text);
+      assert.doesNotMatch(takeValueLosses().join(), /TypeError/, text);
     } catch (error) {
       // Operators throw a plain Error for values that they cannot calculate.
       if (!(error instanceof StatementError) && (error as Error).name !== "Error") throw error;

@@ -3,46 +3,50 @@
  * before their node, because their types determine what it does.
  */
 
-import type { Column, Expression, Infix, Prefix } from "../parser/expression-tree.ts";
-import { StatementError } from "../refusal.ts";
-import { castOf } from "../values/casts.ts";
-import { typeText, varchar } from "../values/sql-type.ts";
+import type { ColumnReference, Expression, InfixExpression, PrefixExpression } from "../parser/expression-tree.ts";
+import { StatementError } from "../statement-error.ts";
+import { findCast } from "../values/casts.ts";
+import { formatSqlType, varcharType } from "../values/sql-type.ts";
 import { compileArithmetic, compileSign } from "./arithmetic.ts";
 import { compileCall } from "./calls/compile-call.ts";
 import { compileCase } from "./cases.ts";
 import { withConversion } from "./coerce.ts";
 import { compileArray, compileField, compileMap, compileStruct, compileSubscript } from "./collections.ts";
+import { referencesColumn } from "./column-references.ts";
 import { compileBetween, compileComparison, compileIn, compileIsDistinct, type Operand } from "./comparisons.ts";
 import { type CompiledExpression, compiledLiteral } from "./compiled.ts";
-import type { CompileContext, Compiler, Variable } from "./compiler.ts";
+import type { CompilerContext, ExpressionCompiler, LambdaVariable } from "./compiler.ts";
 import { compileLike } from "./like.ts";
 import { compileLiteral, compileNumber } from "./literals.ts";
 import { compileAnd, compileCondition, compileNot, compileOr } from "./logic.ts";
-import { referencesColumn } from "./mentions.ts";
-import { reportingNullOperands, toleratesNullOperands } from "./null-operands.ts";
-import type { Scope } from "./scope.ts";
+import { toleratesNullOperands, withNullOperandReporting } from "./null-operands.ts";
+import type { ColumnScope } from "./scope.ts";
 
-export function compile(expression: Expression, scope: Scope, context: CompileContext): CompiledExpression {
+export function compileExpression(
+  expression: Expression,
+  scope: ColumnScope,
+  context: CompilerContext,
+): CompiledExpression {
   return new ScopedCompiler(scope, context, new Map()).compile(expression);
 }
 
 /** For callers that compile a call's arguments themselves, as plans do for aggregate functions. */
-export function compilerOf(scope: Scope, context: CompileContext): Compiler {
+export function createExpressionCompiler(scope: ColumnScope, context: CompilerContext): ExpressionCompiler {
   return new ScopedCompiler(scope, context, new Map());
 }
 
-class ScopedCompiler implements Compiler {
-  readonly context: CompileContext;
-  readonly #scope: Scope;
-  readonly #variables: ReadonlyMap<string, Variable>;
+class ScopedCompiler implements ExpressionCompiler {
+  readonly context: CompilerContext;
+  readonly #scope: ColumnScope;
+  readonly #variables: ReadonlyMap<string, LambdaVariable>;
 
-  constructor(scope: Scope, context: CompileContext, variables: ReadonlyMap<string, Variable>) {
+  constructor(scope: ColumnScope, context: CompilerContext, variables: ReadonlyMap<string, LambdaVariable>) {
     this.#scope = scope;
     this.context = context;
     this.#variables = variables;
   }
 
-  withVariables(variables: readonly Variable[]): Compiler {
+  withVariables(variables: readonly LambdaVariable[]): ExpressionCompiler {
     const all = new Map([...this.#variables, ...variables.map((variable) => [variable.name, variable] as const)]);
     return new ScopedCompiler(this.#scope, this.context, all);
   }
@@ -52,7 +56,7 @@ class ScopedCompiler implements Compiler {
     const slot = referencesColumn(expression, this.#variables) ? undefined : this.#scope.known(expression);
     if (slot === undefined) {
       const compiled = this.#compileParts(expression);
-      return toleratesNullOperands(expression) ? reportingNullOperands(compiled) : compiled;
+      return toleratesNullOperands(expression) ? withNullOperandReporting(compiled) : compiled;
     }
     const { index, type } = slot;
     return { type, evaluate: (row) => row[index] ?? null };
@@ -77,7 +81,7 @@ class ScopedCompiler implements Compiler {
       case "like":
         return compileLike(node, this.compile(node.value), this.compile(node.pattern));
       case "in":
-        return compileIn(node, this.compile(node.value), this.#compileAll(node.list).map(reportingNullOperands));
+        return compileIn(node, this.compile(node.value), this.#compileAll(node.list).map(withNullOperandReporting));
       case "field":
         return compileField(node, this.compile(node.of));
       case "subscript":
@@ -88,8 +92,8 @@ class ScopedCompiler implements Compiler {
         return this.#compileCast(node);
       case "case":
         return compileCase(node, {
-          subject: node.subject && reportingNullOperands(this.compile(node.subject)),
-          whens: node.branches.map(({ when }) => reportingNullOperands(this.compile(when))),
+          subject: node.subject && withNullOperandReporting(this.compile(node.subject)),
+          whens: node.branches.map(({ when }) => withNullOperandReporting(this.compile(when))),
           results: node.branches.map(({ result }) => this.compile(result)),
           otherwise: node.otherwise && this.compile(node.otherwise),
         });
@@ -123,21 +127,21 @@ class ScopedCompiler implements Compiler {
     return { node, value: this.compile(node) };
   }
 
-  #compileColumn(node: Column): CompiledExpression {
+  #compileColumn(node: ColumnReference): CompiledExpression {
     const variable = node.source === undefined ? this.#variables.get(node.name.name) : undefined;
     if (variable !== undefined) return { type: variable.type, evaluate: () => variable.value };
     const { index, type } = this.#scope.column(node);
     return { type, evaluate: (row) => row[index] ?? null };
   }
 
-  #compilePrefix(node: Prefix): CompiledExpression {
+  #compilePrefix(node: PrefixExpression): CompiledExpression {
     const { operator, operand } = node;
     if (operator === "NOT") return compileNot(compileCondition(operand, this.compile(operand), "NOT"));
     if (operator === "-" && operand.type === "number") return compileNumber(operand, "-");
     return compileSign(node, this.compile(operand));
   }
 
-  #compileInfix(node: Infix): CompiledExpression {
+  #compileInfix(node: InfixExpression): CompiledExpression {
     const { operator } = node;
     const [left, right] = [this.compile(node.left), this.compile(node.right)];
     switch (operator) {
@@ -160,7 +164,7 @@ class ScopedCompiler implements Compiler {
 
   #text(node: Expression, value: CompiledExpression): CompiledExpression {
     if (value.type?.kind === "VARCHAR") return value;
-    const found = value.type === null ? "NULL" : typeText(value.type);
+    const found = value.type === null ? "NULL" : formatSqlType(value.type);
     throw new StatementError(node, `|| concatenates texts, but this is ${found}. Use CAST(… AS VARCHAR).`);
   }
 
@@ -168,9 +172,9 @@ class ScopedCompiler implements Compiler {
     const value = this.compile(node.value);
     const to = this.context.resolveType(node.to);
     if (value.type === null) return compiledLiteral(to, null);
-    const cast = castOf(value.type, to);
+    const cast = findCast(value.type, to);
     if (cast !== undefined) return withConversion(value, to, cast);
-    const hint = value.type.kind === "BYTES" && to.kind === varchar.kind ? " Use FROM_BYTES." : "";
-    throw new StatementError(node, `${typeText(value.type)} cannot be cast to ${typeText(to)}.${hint}`);
+    const hint = value.type.kind === "BYTES" && to.kind === varcharType.kind ? " Use FROM_BYTES." : "";
+    throw new StatementError(node, `${formatSqlType(value.type)} cannot be cast to ${formatSqlType(to)}.${hint}`);
   }
 }

@@ -15,7 +15,7 @@ export interface CompiledExpression {
  * Thrown by arithmetic with NULL. As in ksqlDB, the whole expression becomes NULL, not only the operation: IFNULL(a +
  * 1, 0) is NULL if `a` is. It is common, so it has no stack, and only null-operands.ts reports it.
  */
-export const nullOperand: Error = withoutStack("An operand is NULL.");
+export const nullOperandError: Error = withoutStack("An operand is NULL.");
 
 function withoutStack(message: string): Error {
   const { stackTraceLimit } = Error;

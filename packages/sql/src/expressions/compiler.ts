@@ -7,22 +7,22 @@ import type { SqlValue } from "../values/sql-value.ts";
 import type { FunctionRegistry } from "./calls/registry.ts";
 import type { CompiledExpression } from "./compiled.ts";
 
-export interface CompileContext {
+export interface CompilerContext {
   readonly functions: FunctionRegistry;
   /** Resolves own types from the catalogue. */
   readonly resolveType: (dataType: DataType) => SqlType;
 }
 
 /** A lambda parameter. Its value changes with each call. */
-export interface Variable {
+export interface LambdaVariable {
   readonly name: string;
   readonly type: SqlType;
   value: SqlValue;
 }
 
-export interface Compiler {
-  readonly context: CompileContext;
+export interface ExpressionCompiler {
+  readonly context: CompilerContext;
   readonly compile: (expression: Expression) => CompiledExpression;
   /** Returns a compiler for the body of a lambda with these parameters. */
-  readonly withVariables: (variables: readonly Variable[]) => Compiler;
+  readonly withVariables: (variables: readonly LambdaVariable[]) => ExpressionCompiler;
 }

@@ -3,24 +3,24 @@
 import { createSimulation } from "@samsa/env/simulated";
 import { builtInFunctions } from "../functions/built-in.ts";
 import { parseStatements } from "../parser/read-statements.ts";
-import { StatementError, withSqlErrors } from "../refusal.ts";
-import { takeMisfits } from "../values/misfits.ts";
+import { StatementError, withSqlErrors } from "../statement-error.ts";
 import { resolveType } from "../values/resolve-type.ts";
-import { bigint, typeText } from "../values/sql-type.ts";
-import { valueText } from "../values/value-text.ts";
+import { bigintType, formatSqlType } from "../values/sql-type.ts";
+import { takeValueLosses } from "../values/value-losses.ts";
+import { formatSqlValue } from "../values/value-text.ts";
 import { FunctionRegistry } from "./calls/registry.ts";
-import { compile } from "./compile.ts";
-import { nullOperand } from "./compiled.ts";
-import type { Scope } from "./scope.ts";
+import { compileExpression } from "./compile.ts";
+import { nullOperandError } from "./compiled.ts";
+import type { ColumnScope } from "./scope.ts";
 
 const functions = new FunctionRegistry(builtInFunctions(createSimulation({ seed: 1 }).world("sql")));
 
 /** The only column is ROWTIME, with the value 2021-03-17T08:00. */
 const row = [1_615_968_000_000];
 
-const scope: Scope = {
+const scope: ColumnScope = {
   column: (node) => {
-    if (node.name.name === "ROWTIME") return { index: 0, type: bigint };
+    if (node.name.name === "ROWTIME") return { index: 0, type: bigintType };
     throw new StatementError(node, "There is no such column.");
   },
   known: () => undefined,
@@ -32,7 +32,7 @@ export interface EvaluationResult {
   readonly value: string;
 }
 
-export function evaluateTyped(expression: string): EvaluationResult {
+export function evaluateSqlWithType(expression: string): EvaluationResult {
   const text = `SELECT ${expression} FROM nothing;`;
   const [statement] = parseStatements(text);
   const item = statement?.type === "select" ? statement.items[0] : undefined;
@@ -41,19 +41,19 @@ export function evaluateTyped(expression: string): EvaluationResult {
     functions,
     resolveType: (type: Parameters<typeof resolveType>[0]) => resolveType(type, new Map()),
   };
-  const { type, evaluate } = withSqlErrors(text, () => compile(item.value, scope, context));
+  const { type, evaluate } = withSqlErrors(text, () => compileExpression(item.value, scope, context));
   try {
-    takeMisfits();
+    takeValueLosses();
     const value = evaluate(row);
-    const failure = takeMisfits().find((misfit) => /^\w+ failed: /.test(misfit));
-    const shown = value === null || type === null ? "NULL" : valueText(value, type);
-    return { type: type === null ? "NULL" : typeText(type), value: failure ?? shown };
+    const failure = takeValueLosses().find((misfit) => /^\w+ failed: /.test(misfit));
+    const shown = value === null || type === null ? "NULL" : formatSqlValue(value, type);
+    return { type: type === null ? "NULL" : formatSqlType(type), value: failure ?? shown };
   } catch (error) {
     if (!Error.isError(error) || type === null) throw error;
-    return { type: typeText(type), value: error === nullOperand ? "NULL" : error.message };
+    return { type: formatSqlType(type), value: error === nullOperandError ? "NULL" : error.message };
   }
 }
 
 export function evaluateSql(expression: string): string {
-  return evaluateTyped(expression).value;
+  return evaluateSqlWithType(expression).value;
 }

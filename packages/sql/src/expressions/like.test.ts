@@ -2,21 +2,23 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import type { Like } from "../parser/expression-tree.ts";
-import { varchar } from "../values/sql-type.ts";
+import type { LikePredicate } from "../parser/expression-tree.ts";
+import { varcharType } from "../values/sql-type.ts";
 import { compiledLiteral } from "./compiled.ts";
 import { compileLike } from "./like.ts";
 
 const at = { start: 0, end: 0 };
 
 function isLike(text: string, pattern: string): boolean {
-  const node: Like = {
+  const node: LikePredicate = {
     type: "like",
     value: { type: "text", value: text, at },
     pattern: { type: "text", value: pattern, at },
     at,
   };
-  return compileLike(node, compiledLiteral(varchar, text), compiledLiteral(varchar, pattern)).evaluate([]) === true;
+  return (
+    compileLike(node, compiledLiteral(varcharType, text), compiledLiteral(varcharType, pattern)).evaluate([]) === true
+  );
 }
 
 test("LIKE matches the same strings as the equivalent regular expression", () => {

@@ -2,18 +2,22 @@
  * LIKE: `%` matches any text and `_` any one character. Each text between two `%` is searched once, from the end of the
  * previous match, so the time is at most pattern length × text length.
  */
-import type { Like } from "../parser/expression-tree.ts";
-import { StatementError } from "../refusal.ts";
-import { boolean, typeText } from "../values/sql-type.ts";
+import type { LikePredicate } from "../parser/expression-tree.ts";
+import { StatementError } from "../statement-error.ts";
+import { booleanType, formatSqlType } from "../values/sql-type.ts";
 import type { CompiledExpression } from "./compiled.ts";
 
 /** Characters between two `%`; null matches any character. */
 type Piece = readonly (string | null)[];
 
-export function compileLike(node: Like, value: CompiledExpression, pattern: CompiledExpression): CompiledExpression {
+export function compileLike(
+  node: LikePredicate,
+  value: CompiledExpression,
+  pattern: CompiledExpression,
+): CompiledExpression {
   for (const [part, { type }] of [[node.value, value] as const, [node.pattern, pattern] as const]) {
     if (type !== null && type.kind !== "VARCHAR")
-      throw new StatementError(part, `LIKE requires a text, but this is ${typeText(type)}.`);
+      throw new StatementError(part, `LIKE requires a text, but this is ${formatSqlType(type)}.`);
   }
   const { escape: escapeSign } = node;
   if (escapeSign !== undefined && [...escapeSign].length !== 1)
@@ -21,7 +25,7 @@ export function compileLike(node: Like, value: CompiledExpression, pattern: Comp
   let lastPattern: string | undefined;
   let pieces: readonly Piece[] = [];
   return {
-    type: boolean,
+    type: booleanType,
     evaluate: (row) => {
       const text = value.evaluate(row);
       const searched = pattern.evaluate(row);

@@ -1,11 +1,11 @@
 /** Number literals: without a point they are INT or BIGINT, with a point DECIMAL, with an exponent DOUBLE. */
 
-import { integerOf } from "@samsa/values";
+import { normalizeInteger } from "@samsa/values";
 import type { Literal, NumberLiteral } from "../parser/tree.ts";
-import { StatementError } from "../refusal.ts";
+import { StatementError } from "../statement-error.ts";
 import { parseDecimal, typeOfDecimal } from "../values/decimals.ts";
-import { boolean, double, varchar } from "../values/sql-type.ts";
-import { integerTypeOf } from "./coerce.ts";
+import { booleanType, doubleType, varcharType } from "../values/sql-type.ts";
+import { typeOfIntegerLiteral } from "./coerce.ts";
 import { type CompiledExpression, compiledLiteral } from "./compiled.ts";
 
 export function compileLiteral(node: Literal): CompiledExpression {
@@ -13,9 +13,9 @@ export function compileLiteral(node: Literal): CompiledExpression {
     case "null":
       return compiledLiteral(null, null);
     case "boolean":
-      return compiledLiteral(boolean, node.value);
+      return compiledLiteral(booleanType, node.value);
     case "text":
-      return compiledLiteral(varchar, node.value);
+      return compiledLiteral(varcharType, node.value);
     case "number":
       return compileNumber(node, "");
   }
@@ -27,13 +27,13 @@ export function compileNumber(node: NumberLiteral, sign: "-" | ""): CompiledExpr
   if (/e/i.test(text)) {
     const value = Number(text);
     if (!Number.isFinite(value)) throw new StatementError(node, `${text} is too large for DOUBLE.`);
-    return compiledLiteral(double, value);
+    return compiledLiteral(doubleType, value);
   }
   const decimal = parseDecimal(text);
   if (decimal === undefined) throw new StatementError(node, "This number has too many digits.");
   if (text.includes(".")) return compiledLiteral(typeOfDecimal(decimal), decimal.digits);
-  const type = integerTypeOf(decimal.digits);
+  const type = typeOfIntegerLiteral(decimal.digits);
   if (type.kind === "DECIMAL")
     throw new StatementError(node, `${text} is too large for BIGINT. For a DECIMAL add a point: ${text}.0`);
-  return compiledLiteral(type, integerOf(decimal.digits));
+  return compiledLiteral(type, normalizeInteger(decimal.digits));
 }

@@ -1,18 +1,18 @@
 /** AND, OR and NOT with SQL's three-valued logic. */
 import type { Expression } from "../parser/expression-tree.ts";
-import { StatementError } from "../refusal.ts";
-import { boolean, typeText } from "../values/sql-type.ts";
+import { StatementError } from "../statement-error.ts";
+import { booleanType, formatSqlType } from "../values/sql-type.ts";
 import type { CompiledExpression } from "./compiled.ts";
 
 /** Checks that `value` is a BOOLEAN. `word` names the operator or clause in the error. */
 export function compileCondition(node: Expression, value: CompiledExpression, word: string): CompiledExpression {
   if (value.type === null || value.type.kind === "BOOLEAN") return value;
-  throw new StatementError(node, `${word} requires a condition, but this is ${typeText(value.type)}.`);
+  throw new StatementError(node, `${word} requires a condition, but this is ${formatSqlType(value.type)}.`);
 }
 
 export function compileAnd(left: CompiledExpression, right: CompiledExpression): CompiledExpression {
   return {
-    type: boolean,
+    type: booleanType,
     evaluate: (row) => {
       const one = left.evaluate(row);
       if (one === false) return false;
@@ -24,7 +24,7 @@ export function compileAnd(left: CompiledExpression, right: CompiledExpression):
 
 export function compileOr(left: CompiledExpression, right: CompiledExpression): CompiledExpression {
   return {
-    type: boolean,
+    type: booleanType,
     evaluate: (row) => {
       const one = left.evaluate(row);
       if (one === true) return true;
@@ -36,7 +36,7 @@ export function compileOr(left: CompiledExpression, right: CompiledExpression): 
 
 export function compileNot({ evaluate }: CompiledExpression): CompiledExpression {
   return {
-    type: boolean,
+    type: booleanType,
     evaluate: (row) => {
       const value = evaluate(row);
       return value === null ? null : !value;

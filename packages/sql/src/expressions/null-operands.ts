@@ -3,10 +3,10 @@
  * value: in IFNULL(a + 1, 0), STRUCT(x := a + 1, y := b) or a + 1 > 0 OR b.
  */
 import type { Expression } from "../parser/expression-tree.ts";
-import { reportMisfit } from "../values/misfits.ts";
-import { type CompiledExpression, nullOperand } from "./compiled.ts";
+import { reportValueLoss } from "../values/value-losses.ts";
+import { type CompiledExpression, nullOperandError } from "./compiled.ts";
 
-export const nullOperandMisfit =
+export const nullOperandMessage =
   "Arithmetic or || with NULL makes the whole expression NULL. Use IFNULL on the operand itself.";
 
 const typesThatTakeNull: ReadonlySet<Expression["type"]> = new Set([
@@ -22,7 +22,7 @@ export function toleratesNullOperands(node: Expression): boolean {
   return typesThatTakeNull.has(node.type) || (node.type === "infix" && node.operator === "OR");
 }
 
-export function reportingNullOperands(compiled: CompiledExpression): CompiledExpression {
+export function withNullOperandReporting(compiled: CompiledExpression): CompiledExpression {
   const { evaluate } = compiled;
   return {
     ...compiled,
@@ -30,7 +30,7 @@ export function reportingNullOperands(compiled: CompiledExpression): CompiledExp
       try {
         return evaluate(row);
       } catch (error) {
-        if (error === nullOperand) reportMisfit(nullOperandMisfit);
+        if (error === nullOperandError) reportValueLoss(nullOperandMessage);
         throw error;
       }
     },

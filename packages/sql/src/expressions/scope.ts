@@ -1,5 +1,5 @@
 /** Resolves the names in an expression to columns of the row. */
-import type { Column, Expression } from "../parser/expression-tree.ts";
+import type { ColumnReference, Expression } from "../parser/expression-tree.ts";
 import type { SqlType } from "../values/sql-type.ts";
 
 /** A column's index in the row, and its type. */
@@ -8,9 +8,9 @@ export interface ColumnSlot {
   readonly type: SqlType;
 }
 
-export interface Scope {
+export interface ColumnScope {
   /** Throws StatementError if there is no such column, or if the name is ambiguous. */
-  column(node: Column): ColumnSlot;
+  column(node: ColumnReference): ColumnSlot;
   /**
    * Returns where the row already has the value of a whole expression, such as one in GROUP BY or an aggregate. Called
    * before the expression is compiled.

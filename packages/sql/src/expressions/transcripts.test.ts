@@ -7,7 +7,7 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { SqlError } from "../parser/sql-error.ts";
-import { evaluateTyped } from "./evaluate-sql.ts";
+import { evaluateSqlWithType } from "./evaluate-sql.ts";
 
 const directory = join(import.meta.dirname, "testdata");
 
@@ -24,7 +24,7 @@ for (const name of readdirSync(directory)) {
 
 function outcomeOf(expression: string): string[] {
   try {
-    const { type, value } = evaluateTyped(expression);
+    const { type, value } = evaluateSqlWithType(expression);
     return [`  ${type}: ${value}`];
   } catch (error) {
     if (error instanceof SqlError) return error.reason.split("\n").map((line) => `  ${line.trim()}`);

@@ -1,7 +1,7 @@
 /** One line of delimited values. Values that would be ambiguous are quoted, and a quote inside is doubled. */
 
 /** Returns the unquoted values of the line. A trailing line break is ignored. */
-export function splitLine(text: string, delimiter: string): string[] {
+export function splitCsvLine(text: string, delimiter: string): string[] {
   const line = text.endsWith("\n") ? text.replace(/\r?\n$/, "") : text;
   if (!line.includes('"')) return line.split(delimiter);
   const values: string[] = [];

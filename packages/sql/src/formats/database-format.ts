@@ -6,35 +6,35 @@
 import type { RecordOrigin } from "@samsa/client";
 import { messageOf } from "@samsa/env";
 import {
-  isEnvelope,
-  isOperation,
+  type ChangeOperation,
+  isChangeOperation,
+  isDebeziumEnvelope,
   isPlainObject,
-  type Operation,
   placeholderPredicate,
   type RecordTypes,
   rowTypeOfEnvelope,
 } from "@samsa/values";
-import type { Envelope } from "../sources/source.ts";
-import { type DecodedDocument, documentReader, jsonDocuments } from "./documents.ts";
-import { formatOf } from "./format-of.ts";
-import type { FormatColumn, FormatSettings, ReadOptions, RowFormat } from "./row-format.ts";
+import type { ChangeEnvelopeKind } from "../sources/source.ts";
+import { createRowFormat } from "./create-format.ts";
+import { createJsonDocumentParser, type DecodedDocument, documentReader } from "./documents.ts";
+import type { FormatColumn, FormatReadOptions, FormatSettings, RowFormat } from "./row-format.ts";
 import type { ColumnReaderWrapper } from "./typed/typed-readers.ts";
 
 /** The column that gets the operation of Debezium's envelope. */
-export const operationColumn = "__OP";
+export const operationColumnName = "__OP";
 
-export const documentStringsMessage =
+export const mongoDocumentStringsMessage =
   "The topic has MongoDB's documents as JSON strings, which SQL does not apply as rows. Write it with document.format=row in Samsa's connector, or list the column AFTER VARCHAR in a stream without ENVELOPE.";
 
 /** Whether it is the envelope of Debezium's connector for MongoDB, in which `before` and `after` are not rows. */
-export function hasDocumentStrings(plain: unknown): boolean {
-  if (!isEnvelope(plain) || !isPlainObject(plain.source) || plain.source.connector !== "mongodb") return false;
+export function hasMongoDocumentStrings(plain: unknown): boolean {
+  if (!isDebeziumEnvelope(plain) || !isPlainObject(plain.source) || plain.source.connector !== "mongodb") return false;
   return plain.op !== "t" && !isPlainObject(plain.before) && !isPlainObject(plain.after);
 }
 
 /** The metadata of a record, in addition to its row. */
 export interface RecordMetadata {
-  operation: Operation | undefined;
+  operation: ChangeOperation | undefined;
   /** The indexes of the value columns that have Debezium's placeholder. They are NULL in the row. */
   readonly unchanged: number[];
   /** The values that did not arrive equal. */
@@ -54,22 +54,22 @@ function documentsOf({
   schemas,
 }: FormatSettings): ((bytes: Buffer, origin?: RecordOrigin) => DecodedDocument) | undefined {
   if (schemas !== undefined) return (bytes, origin) => schemas.documentOf(bytes, origin);
-  return name === "JSON" ? jsonDocuments() : undefined;
+  return name === "JSON" ? createJsonDocumentParser() : undefined;
 }
 
 /** A key is a struct, also with a single column, unless a transform has extracted that. */
-export function databaseKeyReader(
+export function changeEventKeyReader(
   settings: FormatSettings,
   columns: readonly FormatColumn[],
   { types, notes, isPrimary }: ReaderOptions & { readonly isPrimary: boolean },
 ): Decode {
   const documentOf = documentsOf(settings);
-  const options: ReadOptions = {
+  const options: FormatReadOptions = {
     written: types?.key,
     report: (misfit) => void notes.misfits.add(misfit),
     check: { part: isPrimary ? "primaryKey" : "key", hasAllFields: true },
   };
-  if (documentOf === undefined) return formatOf(settings, columns, "key", options).decode;
+  if (documentOf === undefined) return createRowFormat(settings, columns, "key", options).decode;
   const [readStruct, readBare] = [documentReader(columns, true, options), documentReader(columns, false, options)];
   return (bytes, row, from, origin) => {
     const document = documentOf(bytes, origin);
@@ -78,27 +78,27 @@ export function databaseKeyReader(
 }
 
 /** The reader adds to `notes`. A deletion has the row of `before`. */
-export function databaseValueReader(
+export function changeEventValueReader(
   settings: FormatSettings,
   { keys, columns }: Readonly<Record<"keys" | "columns", readonly FormatColumn[]>>,
-  envelope: Envelope,
+  envelope: ChangeEnvelopeKind,
   { types, notes }: ReaderOptions,
 ): Decode {
   const documentOf = documentsOf(settings);
   if (documentOf === undefined) throw new Error(`ENVELOPE needs JSON or a format with a schema, not ${settings.name}.`);
   const report = (misfit: string): void => void notes.misfits.add(misfit);
-  const ignored = [operationColumn, ...keys.map(({ name }) => name.toUpperCase())];
+  const ignored = [operationColumnName, ...keys.map(({ name }) => name.toUpperCase())];
   const check = { part: "value", ignored, hasAllFields: true } as const;
   const read = documentReader(columns, true, { written: types?.value, guard: guardOf(types, notes), report, check });
   if (envelope === "UNWRAPPED") return (bytes, row, from, origin) => read(documentOf(bytes, origin), row, from);
-  const operationAt = columns.findIndex(({ name }) => name === operationColumn);
+  const operationAt = columns.findIndex(({ name }) => name === operationColumnName);
   return (bytes, row, from, origin) => {
     const { plain, type, isJson, replacedText } = documentOf(bytes, origin);
-    if (!isEnvelope(plain) || !isOperation(plain.op))
+    if (!isDebeziumEnvelope(plain) || !isChangeOperation(plain.op))
       throw new Error("The value is not a change event in Debezium's envelope.");
     notes.operation = plain.op;
     const data = (plain.op === "d" ? plain.before : plain.after) ?? null;
-    if (data !== null && hasDocumentStrings(plain)) throw new Error(documentStringsMessage);
+    if (data !== null && hasMongoDocumentStrings(plain)) throw new Error(mongoDocumentStringsMessage);
     if (data !== null) read({ plain: data, type: type && rowTypeOfEnvelope(type), isJson, replacedText }, row, from);
     else if (plain.op !== "d" && plain.op !== "t")
       throw new Error(`The change event with op '${plain.op}' has no row in its field after.`);

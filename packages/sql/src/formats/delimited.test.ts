@@ -3,12 +3,12 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
 import type { Row, SqlValue } from "../values/sql-value.ts";
-import { columnsOf } from "./columns-of.ts";
-import { formatOf } from "./format-of.ts";
+import { createRowFormat } from "./create-format.ts";
+import { parseFormatColumns } from "./parse-columns.ts";
 
 function delimited(columns: string, delimiter?: string) {
   const settings = delimiter === undefined ? {} : { delimiter };
-  const format = formatOf({ name: "DELIMITED", ...settings }, columnsOf(columns), "value");
+  const format = createRowFormat({ name: "DELIMITED", ...settings }, parseFormatColumns(columns), "value");
   return {
     read(line: string): Row {
       const row: SqlValue[] = [];

@@ -1,11 +1,11 @@
 /** DELIMITED: the column values on one line. An empty value is NULL. */
 import { lossyTextWarnings } from "../values/insert-losses.ts";
-import { typeText } from "../values/sql-type.ts";
+import { formatSqlType } from "../values/sql-type.ts";
 import type { SqlValue } from "../values/sql-value.ts";
-import { quoteCsvField, splitLine } from "./csv.ts";
-import type { FormatColumn, ReadOptions, RowFormat } from "./row-format.ts";
-import { textReader, textWriter } from "./text-values.ts";
-import { checkEncodable, utf8Text } from "./utf8-text.ts";
+import { quoteCsvField, splitCsvLine } from "./csv.ts";
+import type { FormatColumn, FormatReadOptions, RowFormat } from "./row-format.ts";
+import { textValueParser, textValuePrinter } from "./text-values.ts";
+import { decodeUtf8WithoutBom, reportLoneSurrogates } from "./utf8-text.ts";
 
 const namedDelimiters = new Map([
   ["TAB", "\t"],
@@ -15,13 +15,13 @@ const namedDelimiters = new Map([
 export function delimitedFormat(
   columns: readonly FormatColumn[],
   delimiterSetting = ",",
-  options: ReadOptions = {},
+  options: FormatReadOptions = {},
 ): RowFormat {
   const delimiter = namedDelimiters.get(delimiterSetting.toUpperCase()) ?? oneCharacter(delimiterSetting);
   const fields = columns.map((column) => fieldOf(column, options));
   return {
     decode(bytes, row, from) {
-      const values = splitLine(utf8Text(bytes, options.report), delimiter);
+      const values = splitCsvLine(decodeUtf8WithoutBom(bytes, options.report), delimiter);
       if (values.length !== fields.length) {
         throw new Error(`The line has ${values.length} values, but there are ${fields.length} columns.`);
       }
@@ -34,7 +34,7 @@ export function delimitedFormat(
         if (value === null) return "";
         const text = write(value);
         if (text === "") report?.(`${columns[index]?.name} is empty, which is NULL in DELIMITED.`);
-        checkEncodable(text, columns[index]?.name ?? "", report);
+        reportLoneSurrogates(text, columns[index]?.name ?? "", report);
         return quoteCsvField(text, delimiter, index === 0);
       });
       return values.join(delimiter);
@@ -52,11 +52,11 @@ interface Field {
   write(value: NonNullable<SqlValue>): string;
 }
 
-function fieldOf({ name, type }: FormatColumn, { check, report }: ReadOptions): Field {
+function fieldOf({ name, type }: FormatColumn, { check, report }: FormatReadOptions): Field {
   if (type.kind === "ARRAY" || type.kind === "MAP" || type.kind === "STRUCT") {
     throw new Error(`The format DELIMITED does not support ${type.kind}, the type of \`${name}\`.`);
   }
-  const read = textReader(type);
+  const read = textValueParser(type);
   return {
     read(text) {
       if (text === "") return null;
@@ -66,9 +66,9 @@ function fieldOf({ name, type }: FormatColumn, { check, report }: ReadOptions): 
           for (const loss of lossyTextWarnings(text, type, `\`${name}\``)) report?.(loss);
         return value;
       } catch {
-        throw new Error(`\`${name}\` is ${typeText(type)}, but the line has '${text.slice(0, 50)}'.`);
+        throw new Error(`\`${name}\` is ${formatSqlType(type)}, but the line has '${text.slice(0, 50)}'.`);
       }
     },
-    write: textWriter(type),
+    write: textValuePrinter(type),
   };
 }

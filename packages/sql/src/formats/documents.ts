@@ -3,13 +3,13 @@ import { BoundedMap } from "@samsa/env";
 import type { AnnotatedType } from "@samsa/registry/types";
 import { isPlainObject, parseExactJson, type Type, typeOfConnectName, withDeclaredTypes } from "@samsa/values";
 import type { SqlValue } from "../values/sql-value.ts";
-import { readExactJson } from "./json-digits.ts";
-import { fieldsReader, type JsonOptions, valueReader } from "./json-readers.ts";
+import { runWithExactNumbers } from "./json-digits.ts";
+import { type JsonReaderOptions, jsonFieldsReader, jsonValueReader } from "./json-readers.ts";
 import type { FormatColumn } from "./row-format.ts";
-import { valueLossCheck } from "./typed/typed-check.ts";
-import { type ColumnsReader, typedColumnsReader, typedReader } from "./typed/typed-readers.ts";
-import { fieldPath } from "./typed/unread-fields.ts";
-import { invalidUtf8Misfit } from "./utf8-text.ts";
+import { createValueLossCheck } from "./typed/typed-check.ts";
+import { type ColumnsReader, typedColumnsReader, typedValueReader } from "./typed/typed-readers.ts";
+import { joinFieldPath } from "./typed/unread-fields.ts";
+import { invalidUtf8Message } from "./utf8-text.ts";
 
 export interface DecodedDocument {
   /** Numbers of JSON have all their digits. */
@@ -43,23 +43,25 @@ export function withHeaderTypes(schema: Type | undefined, declared: Type | undef
 export function documentReader(
   columns: readonly FormatColumn[],
   isWrapped: boolean,
-  options: JsonOptions,
+  options: JsonReaderOptions,
 ): (document: DecodedDocument, row: SqlValue[], from: number) => void {
   const single = isWrapped ? undefined : columns[0];
   const ofJson = memoizeByType((schema): ColumnsReader => {
     const own = { ...options, written: withHeaderTypes(schema, options.written) };
-    const read = single ? intoRow(valueReader(single.type, `\`${single.name}\``, own)) : fieldsReader(columns, "", own);
-    return (plain, row, from) => readExactJson(() => read(plain, row, from));
+    const read = single
+      ? intoRow(jsonValueReader(single.type, `\`${single.name}\``, own))
+      : jsonFieldsReader(columns, "", own);
+    return (plain, row, from) => runWithExactNumbers(() => read(plain, row, from));
   });
   const ofSchema = memoizeByType((schema): ColumnsReader => {
     const written = withHeaderTypes(schema, options.written) ?? anyJson;
     const read = single
-      ? intoRow(typedReader(written, single.type, single.name))
+      ? intoRow(typedValueReader(written, single.type, single.name))
       : typedColumnsReader(written, columns, options.guard);
     const [type, path] = single
-      ? [single.type, fieldPath("", single.name)]
+      ? [single.type, joinFieldPath("", single.name)]
       : [{ kind: "STRUCT", fields: columns } as const, ""];
-    const check = valueLossCheck(written, type, path, options);
+    const check = createValueLossCheck(written, type, path, options);
     if (check === undefined) return read;
     return (plain, row, from) => {
       read(plain, row, from);
@@ -67,7 +69,7 @@ export function documentReader(
     };
   });
   return ({ plain, type, isJson, replacedText }, row, from) => {
-    if (replacedText !== undefined) options.report?.(invalidUtf8Misfit(replacedText));
+    if (replacedText !== undefined) options.report?.(invalidUtf8Message(replacedText));
     (isJson ? ofJson : ofSchema)(type)(plain, row, from);
   };
 }
@@ -84,7 +86,7 @@ const anyJson: Type = { kind: "json", encoding: "inline" };
 const connectSchemasMax = 16;
 
 /** Parses JSON. Kafka Connect's JsonConverter writes `{ schema, payload }` by default, which gives the payload a type. */
-export function jsonDocuments(): (bytes: Buffer) => DecodedDocument {
+export function createJsonDocumentParser(): (bytes: Buffer) => DecodedDocument {
   const types = new BoundedMap<string, Type>(connectSchemasMax);
   return (bytes) => {
     const plain = parseExactJson(bytes);

@@ -22,7 +22,7 @@ export function requestExactNumbers(): null {
  * Parses with doubles first, and again with all digits if `read` called `requestExactNumbers`. Parses with all digits at once if
  * `needsDigits`.
  */
-export function readJson(text: string, needsDigits: boolean, read: (json: unknown) => void): void {
+export function readJsonWithExactRetry(text: string, needsDigits: boolean, read: (json: unknown) => void): void {
   if (!needsDigits) {
     isComplete = false;
     areMissed = false;
@@ -30,11 +30,11 @@ export function readJson(text: string, needsDigits: boolean, read: (json: unknow
     if (!areMissed) return;
   }
   const json = parseExactJson(text);
-  readExactJson(() => read(json));
+  runWithExactNumbers(() => read(json));
 }
 
 /** Runs readers over values that have all their digits. */
-export function readExactJson<Result>(read: () => Result): Result {
+export function runWithExactNumbers<Result>(read: () => Result): Result {
   isComplete = true;
   return read();
 }

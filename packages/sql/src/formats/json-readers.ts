@@ -4,25 +4,25 @@
  */
 
 import { isExactNumber, isPlainObject, printJson, type Type } from "@samsa/values";
-import { parseDecimal, rescale } from "../values/decimals.ts";
+import { parseDecimal, rescaleDecimal } from "../values/decimals.ts";
 import { droppedFieldMessage, lossyTextWarnings } from "../values/insert-losses.ts";
-import { type SqlType, type StructField, typeText } from "../values/sql-type.ts";
+import { formatSqlType, type SqlType, type StructField } from "../values/sql-type.ts";
 import type { SqlValue } from "../values/sql-value.ts";
 import { isReadingExactNumbers, requestExactNumbers } from "./json-digits.ts";
-import { type RenameDetector, renameDetector } from "./renamed-fields.ts";
-import type { ReadOptions } from "./row-format.ts";
-import { textReader } from "./text-values.ts";
+import { createFieldRenameDetector, type FieldRenameDetector } from "./renamed-fields.ts";
+import type { FormatReadOptions } from "./row-format.ts";
+import { textValueParser } from "./text-values.ts";
 import { fieldsOfColumns } from "./typed/aligned-types.ts";
-import { valueLossCheck } from "./typed/typed-check.ts";
+import { createValueLossCheck } from "./typed/typed-check.ts";
 import {
   type ColumnReaderWrapper,
   type ColumnsReader,
   type PlainValueReader,
-  typedReader,
+  typedValueReader,
 } from "./typed/typed-readers.ts";
-import { fieldMismatchReport, fieldPath, isIgnored } from "./typed/unread-fields.ts";
+import { fieldMismatchReport, isFieldIgnored, joinFieldPath } from "./typed/unread-fields.ts";
 
-export interface JsonOptions extends ReadOptions {
+export interface JsonReaderOptions extends FormatReadOptions {
   /** In an inserted row a text may stand for a BOOLEAN, and ignored fields and digits are reported. */
   readonly isInserted?: boolean;
   /** For the outermost fields. */
@@ -33,10 +33,13 @@ export interface JsonOptions extends ReadOptions {
 type Reader = (json: NonNullable<unknown>) => SqlValue;
 
 /** `columnPath` names the value in errors. */
-export function valueReader(type: SqlType, path: string, options: JsonOptions = {}): PlainValueReader {
+export function jsonValueReader(type: SqlType, path: string, options: JsonReaderOptions = {}): PlainValueReader {
   const { written } = options;
   if (written !== undefined && isEncoded(written, type)) {
-    const [readTyped, check] = [typedReader(written, type, path), valueLossCheck(written, type, path, options)];
+    const [readTyped, check] = [
+      typedValueReader(written, type, path),
+      createValueLossCheck(written, type, path, options),
+    ];
     if (check === undefined) return readTyped;
     return (json) => {
       const value = readTyped(json);
@@ -97,17 +100,17 @@ const spellingsMax = 1_000;
  * Reads the fields of an object into a row. Names are case-insensitive. A field with the exact name of a column
  * fills that one, and no other. Otherwise the first of several fields with the same name wins.
  */
-export function fieldsReader(
+export function jsonFieldsReader(
   fields: readonly StructField[],
   columnPath: string,
-  options: JsonOptions = {},
-  detectRenames: RenameDetector | undefined = renameDetector(fields, columnPath, options),
+  options: JsonReaderOptions = {},
+  detectRenames: FieldRenameDetector | undefined = createFieldRenameDetector(fields, columnPath, options),
 ): ColumnsReader {
   const { guard = (read) => read, ...inner } = options;
   const types = typesOfFields(options.written, fields);
   const readers = fields.map(({ name, type }, index) => {
-    const path = fieldPath(columnPath, name);
-    return guard(valueReader(type, path, { ...inner, written: types[index] }), index);
+    const path = joinFieldPath(columnPath, name);
+    return guard(jsonValueReader(type, path, { ...inner, written: types[index] }), index);
   });
   const indexes = Map.groupBy(fields.keys(), (index) => fields[index]?.name.toUpperCase());
   const spellings = new Map<string, readonly number[]>();
@@ -153,7 +156,7 @@ export function fieldsReader(
 function fieldsChecker(
   fields: readonly StructField[],
   columnPath: string,
-  { check, written, report }: JsonOptions,
+  { check, written, report }: JsonReaderOptions,
   indexesOf: (name: string) => readonly number[],
 ): ((json: Readonly<Record<string, unknown>>, row: readonly SqlValue[], from: number) => void) | undefined {
   if (check === undefined) return undefined;
@@ -161,7 +164,7 @@ function fieldsChecker(
   const isPrimary = check.part === "primaryKey";
   const mayBeRenamed = Array.from(fields.entries()).filter(
     ([index, { name }]) =>
-      !isIgnored(check, columnPath, name) &&
+      !isFieldIgnored(check, columnPath, name) &&
       (written?.kind === "struct"
         ? types[index] === undefined
         : check.part === "key" || (check.hasAllFields === true && columnPath === "")),
@@ -177,7 +180,7 @@ function fieldsChecker(
   };
 }
 
-function readerOf(type: SqlType, path: string, options: JsonOptions): Reader {
+function readerOf(type: SqlType, path: string, options: JsonReaderOptions): Reader {
   const ofItems = { ...options, written: itemsOf(options.written) };
   switch (type.kind) {
     case "INT": {
@@ -223,14 +226,14 @@ function readerOf(type: SqlType, path: string, options: JsonOptions): Reader {
     case "BYTES":
       return otherReader(type, path, options);
     case "ARRAY": {
-      const readItem = valueReader(type.items, `${path}[]`, ofItems);
+      const readItem = jsonValueReader(type.items, `${path}[]`, ofItems);
       return (json) => {
         if (!Array.isArray(json)) throw wrong(path, type, json);
         return json.map(readItem);
       };
     }
     case "MAP": {
-      const readValue = valueReader(type.values, `${path}[]`, ofItems);
+      const readValue = jsonValueReader(type.values, `${path}[]`, ofItems);
       return (json) => {
         if (!isPlainObject(json)) throw wrong(path, type, json);
         const map = new Map<SqlValue, SqlValue>();
@@ -239,7 +242,7 @@ function readerOf(type: SqlType, path: string, options: JsonOptions): Reader {
       };
     }
     case "STRUCT": {
-      const readFields = fieldsReader(type.fields, path, options);
+      const readFields = jsonFieldsReader(type.fields, path, options);
       return (json) => {
         const values: SqlValue[] = [];
         readFields(json, values, 0);
@@ -253,17 +256,17 @@ function readerOf(type: SqlType, path: string, options: JsonOptions): Reader {
 const exactDigitsLimit = 1e15;
 
 /** For values that `JSON.parse` did not return as that type: texts, and numbers with all their digits. */
-function otherReader(type: SqlType, path: string, { report, isInserted, check }: JsonOptions): Reader {
-  const readText = textReader(type);
+function otherReader(type: SqlType, path: string, { report, isInserted, check }: JsonReaderOptions): Reader {
+  const readText = textValueParser(type);
   const isNumeric = type.kind !== "BOOLEAN" && type.kind !== "BYTES";
   const isWhole = type.kind !== "DOUBLE" && type.kind !== "DECIMAL";
   /** Integers lose their fraction, as in ksqlDB. */
   const withoutFraction = (text: string): string => {
     const decimal = isWhole && /[.eE]/.test(text) ? parseDecimal(text) : undefined;
     if (decimal === undefined) return text;
-    const whole = rescale(decimal.digits, decimal.scale, 0, "down");
-    if (rescale(whole, 0, decimal.scale) !== decimal.digits)
-      report?.(`${path} is ${typeText(type)}, so ${text.slice(0, shownLengthMax)} has lost its fraction.`);
+    const whole = rescaleDecimal(decimal.digits, decimal.scale, 0, "down");
+    if (rescaleDecimal(whole, 0, decimal.scale) !== decimal.digits)
+      report?.(`${path} is ${formatSqlType(type)}, so ${text.slice(0, shownLengthMax)} has lost its fraction.`);
     return String(whole);
   };
   return (json) => {
@@ -300,5 +303,5 @@ function shown(json: unknown): string {
 }
 
 function wrong(path: string, type: SqlType, json: unknown): Error {
-  return new Error(`${path} is ${typeText(type)}, but the JSON has ${shown(json)}.`);
+  return new Error(`${path} is ${formatSqlType(type)}, but the JSON has ${shown(json)}.`);
 }

@@ -1,18 +1,18 @@
 /** Writes column values as JSON. DECIMAL keeps trailing zeros, and DOUBLE is formatted as in Java. */
 import type { SqlType, StructField } from "../values/sql-type.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
-import { doubleText } from "../values/value-text.ts";
-import { textWriter } from "./text-values.ts";
+import { formatDouble } from "../values/value-text.ts";
+import { textValuePrinter } from "./text-values.ts";
 
 export type JsonWriter = (value: SqlValue) => string;
 
-export function valueWriter(type: SqlType): JsonWriter {
+export function jsonValueWriter(type: SqlType): JsonWriter {
   const write = writerOf(type);
   return (value) => (value === null ? "null" : write(value as never));
 }
 
-export function fieldsWriter(fields: readonly StructField[]): (row: Row, from: number) => string {
-  const writers = fields.map(({ type }) => valueWriter(type));
+export function jsonFieldsWriter(fields: readonly StructField[]): (row: Row, from: number) => string {
+  const writers = fields.map(({ type }) => jsonValueWriter(type));
   const names = fields.map(({ name }, index) => `${index === 0 ? "{" : ","}${JSON.stringify(name)}:`);
   if (fields.length === 0) return () => "{}";
   return (row, from) => {
@@ -31,27 +31,27 @@ function writerOf(type: SqlType): (value: never) => string {
     case "VARCHAR":
       return JSON.stringify;
     case "DOUBLE":
-      return (value: number) => (Number.isFinite(value) ? doubleText(value) : `"${value}"`);
+      return (value: number) => (Number.isFinite(value) ? formatDouble(value) : `"${value}"`);
     case "BYTES": {
-      const write = textWriter(type);
+      const write = textValuePrinter(type);
       return (value: Uint8Array) => `"${write(value)}"`;
     }
     case "ARRAY": {
-      const write = valueWriter(type.items);
+      const write = jsonValueWriter(type.items);
       return (value: Row) => `[${value.map(write).join(",")}]`;
     }
     case "MAP": {
-      const write = valueWriter(type.values);
+      const write = jsonValueWriter(type.values);
       return (value: ReadonlyMap<SqlValue, SqlValue>) => {
         const entries = Array.from(value, ([key, item]) => `${JSON.stringify(String(key))}:${write(item)}`);
         return `{${entries.join(",")}}`;
       };
     }
     case "STRUCT": {
-      const write = fieldsWriter(type.fields);
+      const write = jsonFieldsWriter(type.fields);
       return (value: Row) => write(value, 0);
     }
     default:
-      return textWriter(type);
+      return textValuePrinter(type);
   }
 }

@@ -3,18 +3,18 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parseType } from "@samsa/values";
 import type { Row, SqlValue } from "../values/sql-value.ts";
-import { columnsOf } from "./columns-of.ts";
-import { formatOf } from "./format-of.ts";
+import { createRowFormat } from "./create-format.ts";
+import { parseFormatColumns } from "./parse-columns.ts";
 
 function read(columns: string, json: string, isWrapped?: boolean): Row {
   const settings = { name: "JSON", ...(isWrapped === undefined ? {} : { isWrapped }) } as const;
   const row: SqlValue[] = [];
-  formatOf(settings, columnsOf(columns), "value").decode(Buffer.from(json), row, 0);
+  createRowFormat(settings, parseFormatColumns(columns), "value").decode(Buffer.from(json), row, 0);
   return row;
 }
 
 function write(columns: string, row: Row): string | Uint8Array | null {
-  return formatOf({ name: "JSON" }, columnsOf(columns), "value").encode(row, 0);
+  return createRowFormat({ name: "JSON" }, parseFormatColumns(columns), "value").encode(row, 0);
 }
 
 test("the JSON format converts fields to the column types", () => {
@@ -62,10 +62,13 @@ test("the JSON format supports a single unwrapped column", () => {
   assert.deepEqual(read("id INT", "5", false), [5]);
   assert.deepEqual(read("s STRUCT<a INT>", '{"a":5}', false), [[5]]);
   assert.deepEqual(read("id INT", "null", false), [null]);
-  const key = formatOf({ name: "JSON" }, columnsOf("id STRING"), "key");
+  const key = createRowFormat({ name: "JSON" }, parseFormatColumns("id STRING"), "key");
   assert.equal(key.encode(["x"], 0), '"x"');
   assert.equal(key.encode([null], 0), null);
-  assert.equal(formatOf({ name: "JSON" }, columnsOf("a INT, b INT"), "key").encode([1, null], 0), '{"A":1,"B":null}');
+  assert.equal(
+    createRowFormat({ name: "JSON" }, parseFormatColumns("a INT, b INT"), "key").encode([1, null], 0),
+    '{"A":1,"B":null}',
+  );
 });
 
 test("a JSON field of the wrong type is an error that names the column and its type", () => {
@@ -110,7 +113,9 @@ test("a JSON number that only its double makes whole loses its fraction with a r
     ["1e-400", 0],
   ] as const) {
     const [row, reports]: [SqlValue[], string[]] = [[], []];
-    const format = formatOf({ name: "JSON" }, columnsOf("b BIGINT"), "value", { report: (each) => reports.push(each) });
+    const format = createRowFormat({ name: "JSON" }, parseFormatColumns("b BIGINT"), "value", {
+      report: (each) => reports.push(each),
+    });
     format.decode(Buffer.from(`{"b":${text}}`), row, 0);
     assert.deepEqual([row, reports], [[whole], [`\`B\` is BIGINT, so ${text} has lost its fraction.`]]);
   }
@@ -121,7 +126,7 @@ test("an integer column reads a JSON field that is declared as a decimal in base
   const readAs = (column: string, type: string, json: string): SqlValue | undefined => {
     const row: SqlValue[] = [];
     const written = { kind: "struct", fields: [{ name: "a", type: parseType(type) }] } as const;
-    formatOf({ name: "JSON" }, columnsOf(`a ${column}`), "value", { written }).decode(
+    createRowFormat({ name: "JSON" }, parseFormatColumns(`a ${column}`), "value", { written }).decode(
       Buffer.from(`{"a":${json}}`),
       row,
       0,

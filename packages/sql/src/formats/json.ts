@@ -1,43 +1,48 @@
 /** JSON: an object with a field for each column, or the bare value of a single column. */
 
-import { type SqlType, typeText } from "../values/sql-type.ts";
-import { hidesFraction, readJson } from "./json-digits.ts";
-import { fieldsReader, needsWriterSchemaType, valueReader } from "./json-readers.ts";
-import { fieldsWriter, valueWriter } from "./json-writers.ts";
-import { fastJsonRowReader } from "./plain-json.ts";
-import { renameDetector } from "./renamed-fields.ts";
-import type { FormatColumn, ReadOptions, RowFormat } from "./row-format.ts";
+import { formatSqlType, type SqlType } from "../values/sql-type.ts";
+import { fastJsonRowReader } from "./fast-json-reader.ts";
+import { hidesFraction, readJsonWithExactRetry } from "./json-digits.ts";
+import { jsonFieldsReader, jsonValueReader, needsWriterSchemaType } from "./json-readers.ts";
+import { jsonFieldsWriter, jsonValueWriter } from "./json-writers.ts";
+import { createFieldRenameDetector } from "./renamed-fields.ts";
+import type { FormatColumn, FormatReadOptions, RowFormat } from "./row-format.ts";
+
 import { schemaMismatchReports } from "./typed/unread-fields.ts";
-import { utf8Text } from "./utf8-text.ts";
+import { decodeUtf8WithoutBom } from "./utf8-text.ts";
 
 /** Several columns are always wrapped in an object. */
-export function jsonFormat(columns: readonly FormatColumn[], isWrapped: boolean, given: ReadOptions = {}): RowFormat {
+export function jsonFormat(
+  columns: readonly FormatColumn[],
+  isWrapped: boolean,
+  given: FormatReadOptions = {},
+): RowFormat {
   for (const { name, type } of columns) refuseOtherKeys(type, name);
   const single = !isWrapped && columns.length === 1 ? columns[0] : undefined;
   const whole: SqlType = single?.type ?? { kind: "STRUCT", fields: columns };
   const isTyped = needsWriterSchemaType(given.written, whole);
   const isChecked = needsCheck(given, whole);
   const options = isTyped || isChecked || given.written?.kind !== "struct" ? given : { report: given.report };
-  const hasDecimals = columns.some(({ type }) => typeText(type).includes("DECIMAL("));
+  const hasDecimals = columns.some(({ type }) => formatSqlType(type).includes("DECIMAL("));
   // A double does not show that it has lost decimal places.
   const needsDigits = (text: string) => isTyped || (hasDecimals && /[\d.]{16}/.test(text)) || hidesFraction(text);
   if (single !== undefined) return bareValue(single, needsDigits, options);
-  const detectRenames = renameDetector(columns, "", options);
+  const detectRenames = createFieldRenameDetector(columns, "", options);
   const readPlain = isTyped || isChecked ? undefined : fastJsonRowReader(columns, detectRenames);
-  const read = fieldsReader(columns, "", options, detectRenames);
-  const write = fieldsWriter(columns);
+  const read = jsonFieldsReader(columns, "", options, detectRenames);
+  const write = jsonFieldsWriter(columns);
   return {
     decode(bytes, row, from) {
       if (readPlain?.(bytes, row, from) === true) return;
-      const text = utf8Text(bytes, options.report);
-      readJson(text, needsDigits(text), (json) => read(json ?? {}, row, from));
+      const text = decodeUtf8WithoutBom(bytes, options.report);
+      readJsonWithExactRetry(text, needsDigits(text), (json) => read(json ?? {}, row, from));
     },
     encode: write,
   };
 }
 
 /** Whether each object is compared with the columns: a key always is, a value if its schema suggests a renamed field. */
-function needsCheck({ check, written }: ReadOptions, type: SqlType): boolean {
+function needsCheck({ check, written }: FormatReadOptions, type: SqlType): boolean {
   if (check === undefined) return false;
   return (
     check.part !== "value" || (written !== undefined && !schemaMismatchReports(check, written, type, "").next().done)
@@ -47,14 +52,14 @@ function needsCheck({ check, written }: ReadOptions, type: SqlType): boolean {
 function bareValue(
   { name, type }: FormatColumn,
   needsDigits: (text: string) => boolean,
-  options: ReadOptions,
+  options: FormatReadOptions,
 ): RowFormat {
-  const read = valueReader(type, `\`${name}\``, options);
-  const write = valueWriter(type);
+  const read = jsonValueReader(type, `\`${name}\``, options);
+  const write = jsonValueWriter(type);
   return {
     decode(bytes, row, from) {
-      const text = utf8Text(bytes, options.report);
-      readJson(text, needsDigits(text), (json) => {
+      const text = decodeUtf8WithoutBom(bytes, options.report);
+      readJsonWithExactRetry(text, needsDigits(text), (json) => {
         row[from] = read(json);
       });
     },
@@ -70,7 +75,7 @@ function refuseOtherKeys(type: SqlType, name: string): void {
   if (type.kind === "STRUCT") for (const field of type.fields) refuseOtherKeys(field.type, name);
   if (type.kind !== "MAP") return;
   if (type.keys.kind !== "VARCHAR") {
-    throw new Error(`\`${name}\` contains a ${typeText(type)}, but JSON only supports maps with keys of STRING.`);
+    throw new Error(`\`${name}\` contains a ${formatSqlType(type)}, but JSON only supports maps with keys of STRING.`);
   }
   refuseOtherKeys(type.values, name);
 }

@@ -1,15 +1,15 @@
 /** KAFKA: a single column, in the bytes of Kafka's own serializers. */
 
-import { integerOf } from "@samsa/values";
+import { normalizeInteger } from "@samsa/values";
 import type { SqlType } from "../values/sql-type.ts";
 import type { SqlValue } from "../values/sql-value.ts";
-import type { FormatColumn, ReadOptions, RowFormat } from "./row-format.ts";
-import { checkEncodable, decodeUtf8 } from "./utf8-text.ts";
+import type { FormatColumn, FormatReadOptions, RowFormat } from "./row-format.ts";
+import { decodeUtf8, reportLoneSurrogates } from "./utf8-text.ts";
 
 interface Serializer {
   /** Length in bytes; undefined if it varies. */
   readonly size?: number;
-  read(bytes: Buffer, report: ReadOptions["report"]): SqlValue;
+  read(bytes: Buffer, report: FormatReadOptions["report"]): SqlValue;
   write(value: never): string | Uint8Array;
 }
 
@@ -25,7 +25,7 @@ const serializers: Partial<Record<SqlType["kind"], Serializer>> = {
   },
   BIGINT: {
     size: 8,
-    read: (bytes) => integerOf(bytes.readBigInt64BE(0)),
+    read: (bytes) => normalizeInteger(bytes.readBigInt64BE(0)),
     write(value: number | bigint) {
       const bytes = Buffer.allocUnsafe(8);
       bytes.writeBigInt64BE(BigInt(value));
@@ -45,7 +45,7 @@ const serializers: Partial<Record<SqlType["kind"], Serializer>> = {
   BYTES: { read: (bytes) => bytes, write: (value: Uint8Array) => value },
 };
 
-export function kafkaFormat(columns: readonly FormatColumn[], options: ReadOptions = {}): RowFormat {
+export function kafkaFormat(columns: readonly FormatColumn[], options: FormatReadOptions = {}): RowFormat {
   const [column, ...more] = columns;
   if (column === undefined || more.length > 0) {
     throw new Error(`The format KAFKA supports only a single column, not ${columns.length}.`);
@@ -65,7 +65,7 @@ export function kafkaFormat(columns: readonly FormatColumn[], options: ReadOptio
     },
     encode(row, from, report) {
       const value = row[from] ?? null;
-      if (typeof value === "string") checkEncodable(value, name, report);
+      if (typeof value === "string") reportLoneSurrogates(value, name, report);
       return value === null ? null : write(value as never);
     },
   };

@@ -1,6 +1,6 @@
 /** Reads the bytes of a row, whose format is in row-bytes.ts. Throws an Error if they are corrupt. */
 import type { Row, SqlValue } from "../values/sql-value.ts";
-import { tags, version } from "./row-bytes-form.ts";
+import { rowBytesTypeTags, rowBytesVersion } from "./row-bytes-form.ts";
 
 /** Nesting depth of values. Types in statements cannot be nested deeper. */
 const depthMax = 250;
@@ -9,12 +9,13 @@ const nothing: Buffer = Buffer.alloc(0);
 let bytes = nothing;
 let at = 0;
 
-export function readRow(source: Buffer): Row {
+export function decodeRowBytes(source: Buffer): Row {
   bytes = source;
   at = 0;
   try {
     const found = nextByte();
-    if (found !== version) throw new Error(`the row has version ${found}, but only version ${version} is supported`);
+    if (found !== rowBytesVersion)
+      throw new Error(`the row has version ${found}, but only version ${rowBytesVersion} is supported`);
     const row = readValues(readCount(), 0);
     if (at !== source.length)
       throw new Error(`the row has unexpected bytes after its end, at byte ${at} of ${source.length}`);
@@ -63,24 +64,24 @@ function readValues(count: number, depth: number): SqlValue[] {
 
 function readValue(depth: number): SqlValue {
   const tag = nextByte();
-  if (tag >= tags.shortText) return readText(tag - tags.shortText);
-  if (tag >= tags.smallNumber) return tag - tags.smallNumber;
+  if (tag >= rowBytesTypeTags.shortText) return readText(tag - rowBytesTypeTags.shortText);
+  if (tag >= rowBytesTypeTags.smallNumber) return tag - rowBytesTypeTags.smallNumber;
   switch (tag) {
-    case tags.null:
+    case rowBytesTypeTags.null:
       return null;
-    case tags.false:
+    case rowBytesTypeTags.false:
       return false;
-    case tags.true:
+    case rowBytesTypeTags.true:
       return true;
-    case tags.float64:
+    case rowBytesTypeTags.float64:
       return bytes.readDoubleBE(skip(8));
-    case tags.int16:
+    case rowBytesTypeTags.int16:
       return bytes.readInt16BE(skip(2));
-    case tags.int32:
+    case rowBytesTypeTags.int32:
       return bytes.readInt32BE(skip(4));
-    case tags.int48:
+    case rowBytesTypeTags.int48:
       return bytes.readInt16BE(skip(2)) * 2 ** 32 + bytes.readUInt32BE(skip(4));
-    case tags.text:
+    case rowBytesTypeTags.text:
       return readText(readCount());
     default:
       return readRareValue(tag, depth);
@@ -91,17 +92,17 @@ function readRareValue(tag: number, depth: number): SqlValue {
   if (depth === depthMax) throw new Error(`the row has more than ${depthMax} nested values`);
   const count = readCount();
   switch (tag) {
-    case tags.bigint:
+    case rowBytesTypeTags.bigint:
       return readBigint(count);
-    case tags.negativeBigint:
+    case rowBytesTypeTags.negativeBigint:
       return -1n - readBigint(count);
-    case tags.utf16Text:
+    case rowBytesTypeTags.utf16Text:
       return bytes.toString("utf16le", skip(count), at);
-    case tags.bytes:
+    case rowBytesTypeTags.bytes:
       return bytes.subarray(skip(count), at);
-    case tags.array:
+    case rowBytesTypeTags.array:
       return readValues(count, depth + 1);
-    case tags.map: {
+    case rowBytesTypeTags.map: {
       const map = new Map<SqlValue, SqlValue>();
       for (let index = 0; index < count; index++) map.set(readValue(depth + 1), readValue(depth + 1));
       return map;

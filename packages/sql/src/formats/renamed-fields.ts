@@ -2,21 +2,21 @@
  * Finds renamed fields in JSON without a schema. Any field may be optional there, so the rule is narrow: an object lacks
  * a column that an earlier one had, and has a field without a column that was unknown then. Each case is reported once.
  */
-import type { FormatColumn, ReadOptions } from "./row-format.ts";
-import { fieldMismatchReport, isIgnored } from "./typed/unread-fields.ts";
+import type { FormatColumn, FormatReadOptions } from "./row-format.ts";
+import { fieldMismatchReport, isFieldIgnored } from "./typed/unread-fields.ts";
 
 /** Gets the field names of an object. Objects with the same names as the one before can be left out. */
-export type RenameDetector = (names: readonly string[]) => void;
+export type FieldRenameDetector = (names: readonly string[]) => void;
 
 /** Fields without a column that are remembered. Objects that are used as maps have any number. */
 const unreadNamesMax = 1_000;
 
 /** Undefined if a schema or the check of each object finds renamed fields, or if nobody gets reports. */
-export function renameDetector(
+export function createFieldRenameDetector(
   columns: readonly FormatColumn[],
   columnPath: string,
-  { check, written, report }: ReadOptions,
-): RenameDetector | undefined {
+  { check, written, report }: FormatReadOptions,
+): FieldRenameDetector | undefined {
   if (check?.part !== "value" || report === undefined || written?.kind === "struct") return undefined;
   if (check.hasAllFields === true && columnPath === "") return undefined;
   const columnNames = new Set(columns.map(({ name }) => name.toUpperCase()));
@@ -26,7 +26,9 @@ export function renameDetector(
   const knownCounts = new Map<string, number>();
   return (names) => {
     const present = new Set(names.map((name) => name.toUpperCase()));
-    const others = names.filter((name) => !columnNames.has(name.toUpperCase()) && !isIgnored(check, columnPath, name));
+    const others = names.filter(
+      (name) => !columnNames.has(name.toUpperCase()) && !isFieldIgnored(check, columnPath, name),
+    );
     for (const name of others)
       if (!unreadNumbers.has(name) && unreadNumbers.size < unreadNamesMax) unreadNumbers.set(name, unreadNumbers.size);
     for (const column of columnNames) {

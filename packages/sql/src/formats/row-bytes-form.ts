@@ -1,9 +1,9 @@
 /** The version and type tags of rows; row-bytes.ts describes the format. */
 
-export const version = 1;
+export const rowBytesVersion = 1;
 
 /** The first byte of each value. */
-export const tags = {
+export const rowBytesTypeTags = {
   null: 0,
   false: 1,
   true: 2,

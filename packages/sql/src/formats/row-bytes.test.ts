@@ -2,17 +2,17 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import { anyRow } from "../values/random-values.ts";
+import { arbitraryRow } from "../values/random-values.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
-import { rowBytes } from "./row-bytes.ts";
+import { rowValueType } from "./row-bytes.ts";
 
-const encode = (row: Row) => Buffer.from(rowBytes.encode(row));
+const encode = (row: Row) => Buffer.from(rowValueType.encode(row));
 
 test("the binary row encoding round-trips, and equal rows have equal bytes", () => {
   fc.assert(
-    fc.property(anyRow, (row) => {
+    fc.property(arbitraryRow, (row) => {
       const bytes = encode(row);
-      assert.deepStrictEqual(rowBytes.decode(bytes), row);
+      assert.deepStrictEqual(rowValueType.decode(bytes), row);
       assert.deepEqual(encode(structuredClone(row)), bytes);
     }),
     { seed: 1, numRuns: 3000 },
@@ -47,27 +47,27 @@ test("version 1 of the binary row encoding has fixed bytes", () => {
   ];
   for (const [value, hex] of rows) {
     assert.equal(encode([value]).toString("hex"), `0101${hex}`);
-    assert.deepStrictEqual(rowBytes.decode(Buffer.from(`0101${hex}`, "hex")), [value]);
+    assert.deepStrictEqual(rowValueType.decode(Buffer.from(`0101${hex}`, "hex")), [value]);
   }
 });
 
 test("the binary row encoding stays compatible with previously stored rows", () => {
   const written = Array.from({ length: 5000 }, (_, index) =>
-    rowBytes.encode([index, `row ${index}`, "x".repeat(index % 100)]),
+    rowValueType.encode([index, `row ${index}`, "x".repeat(index % 100)]),
   );
   for (const [index, bytes] of written.entries())
-    assert.deepEqual(rowBytes.decode(Buffer.from(bytes)), [index, `row ${index}`, "x".repeat(index % 100)]);
+    assert.deepEqual(rowValueType.decode(Buffer.from(bytes)), [index, `row ${index}`, "x".repeat(index % 100)]);
 });
 
 test("decoding a corrupt binary row throws an Error", () => {
   let refused = 0;
   fc.assert(
-    fc.property(anyRow, fc.nat(), fc.nat(255), (row, position, byte) => {
+    fc.property(arbitraryRow, fc.nat(), fc.nat(255), (row, position, byte) => {
       const bytes = encode(row);
-      assert.throws(() => rowBytes.decode(bytes.subarray(0, position % bytes.length)), Error);
+      assert.throws(() => rowValueType.decode(bytes.subarray(0, position % bytes.length)), Error);
       bytes[position % bytes.length] = byte;
       try {
-        rowBytes.decode(bytes);
+        rowValueType.decode(bytes);
       } catch (error) {
         assert(error instanceof Error && !(error instanceof assert.AssertionError));
         assert.match(error.message, /^the row /);
@@ -77,10 +77,10 @@ test("decoding a corrupt binary row throws an Error", () => {
     { seed: 2, numRuns: 3000 },
   );
   assert(refused > 500);
-  assert.throws(() => rowBytes.decode(Buffer.from([2, 0])), /version 2/);
+  assert.throws(() => rowValueType.decode(Buffer.from([2, 0])), /version 2/);
   assert.throws(
-    () => rowBytes.decode(Buffer.concat([Buffer.from([1]), Buffer.alloc(100_000, "\x01\x0c")])),
+    () => rowValueType.decode(Buffer.concat([Buffer.from([1]), Buffer.alloc(100_000, "\x01\x0c")])),
     /nested values/,
   );
-  assert.throws(() => rowBytes.decode(Buffer.from([1, 1, 12, 255, 255, 255, 255, 127])), /beyond its end/);
+  assert.throws(() => rowValueType.decode(Buffer.from([1, 1, 12, 255, 255, 255, 255, 127])), /beyond its end/);
 });

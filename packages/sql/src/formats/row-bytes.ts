@@ -25,7 +25,7 @@
  */
 import type { ValueType } from "@samsa/client";
 import type { Row } from "../values/sql-value.ts";
-import { readRow } from "./read-row.ts";
-import { writeRow } from "./write-row.ts";
+import { decodeRowBytes } from "./read-row.ts";
+import { encodeRowBytes } from "./write-row.ts";
 
-export const rowBytes: ValueType<Row> = { encode: writeRow, decode: readRow };
+export const rowValueType: ValueType<Row> = { encode: encodeRowBytes, decode: decodeRowBytes };

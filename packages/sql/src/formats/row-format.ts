@@ -3,9 +3,9 @@ import type { RecordOrigin } from "@samsa/client";
 import type { Type } from "@samsa/values";
 import type { SqlType } from "../values/sql-type.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
-import type { Subject } from "./registry/subject.ts";
+import type { RegistrySubject } from "./registry/subject.ts";
 import type { NullableRepresentation } from "./typed/generated-schema.ts";
-import type { FieldsCheck } from "./typed/unread-fields.ts";
+import type { FieldMismatchOptions } from "./typed/unread-fields.ts";
 
 export interface FormatColumn {
   readonly name: string;
@@ -22,13 +22,13 @@ export interface RowFormat {
   encode(row: Row, from: number, report?: (misfit: string) => void): string | Uint8Array | null;
 }
 
-export interface ReadOptions {
+export interface FormatReadOptions {
   /** The type that the header `samsa.types` declares. */
   readonly written?: Type | undefined;
   /** Called for values that are read with a loss, as in ksqlDB. */
   readonly report?: ((misfit: string) => void) | undefined;
   /** Reports renamed fields, and what a primary key loses. */
-  readonly check?: FieldsCheck | undefined;
+  readonly check?: FieldMismatchOptions | undefined;
 }
 
 /** Formats whose schemas are in a registry. */
@@ -47,5 +47,5 @@ export interface FormatSettings {
   readonly fullName?: string | undefined;
   readonly nullable?: NullableRepresentation | undefined;
   /** Set if the schemas are in a registry. */
-  readonly schemas?: Subject;
+  readonly schemas?: RegistrySubject;
 }

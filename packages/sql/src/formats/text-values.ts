@@ -1,18 +1,18 @@
 /** Single values as text, for JSON and DELIMITED: dates and times are written as numbers, and BYTES are Base64. */
-import { bytesOfText, parseDate, parseTime, parseTimestamp } from "@samsa/values";
-import { castOf } from "../values/casts.ts";
-import { parseDecimal, rescale, toDecimalType } from "../values/decimals.ts";
-import { type DecimalSqlType, type SqlType, varchar } from "../values/sql-type.ts";
+import { decodeTextToBytes, parseIsoDate, parseIsoTime, parseIsoTimestamp } from "@samsa/values";
+import { findCast } from "../values/casts.ts";
+import { parseDecimal, rescaleDecimal, toDecimalType } from "../values/decimals.ts";
+import { type DecimalSqlType, type SqlType, varcharType } from "../values/sql-type.ts";
 import type { SqlValue } from "../values/sql-value.ts";
-import { valueText } from "../values/value-text.ts";
+import { formatSqlValue } from "../values/value-text.ts";
 
 /** The returned function throws if the text is invalid. ARRAY, MAP and STRUCT have no text form here. */
-export function textReader(type: SqlType): (text: string) => SqlValue {
+export function textValueParser(type: SqlType): (text: string) => SqlValue {
   if (type.kind === "BYTES") return readBase64;
   if (type.kind === "BOOLEAN") return readBoolean;
   if (isMoment(type)) return (text) => readMoment(text, type.kind);
   if (type.kind === "DECIMAL") return (text) => exactDecimal(text, type);
-  const cast = castOf(varchar, type);
+  const cast = findCast(varcharType, type);
   if (cast === undefined) throw new Error(`${type.kind} cannot be represented as text.`);
   if (type.kind !== "INT" && type.kind !== "BIGINT") return cast;
   return (text) => {
@@ -22,8 +22,8 @@ export function textReader(type: SqlType): (text: string) => SqlValue {
   };
 }
 
-export function textWriter(type: SqlType): (value: NonNullable<SqlValue>) => string {
-  return isMoment(type) ? String : (value) => valueText(value, type);
+export function textValuePrinter(type: SqlType): (value: NonNullable<SqlValue>) => string {
+  return isMoment(type) ? String : (value) => formatSqlValue(value, type);
 }
 
 /** Throws if the type has too few digits, instead of rounding silently. */
@@ -31,7 +31,7 @@ function exactDecimal(text: string, type: DecimalSqlType): bigint {
   const decimal = parseDecimal(text.trim());
   if (decimal === undefined) throw new Error(`'${text}' is not a number.`);
   const digits = toDecimalType(decimal, type);
-  if (rescale(digits, type.scale, decimal.scale) !== decimal.digits)
+  if (rescaleDecimal(digits, type.scale, decimal.scale) !== decimal.digits)
     throw new Error(`'${text}' has more than ${type.scale} decimal places.`);
   return digits;
 }
@@ -42,7 +42,7 @@ function isMoment({ kind }: SqlType): boolean {
 
 /** A number of days or milliseconds, or ISO 8601. Digits beyond milliseconds are cut. */
 function readMoment(text: string, kind: SqlType["kind"]): number {
-  const parse = kind === "DATE" ? parseDate : kind === "TIME" ? parseTime : parseTimestamp;
+  const parse = kind === "DATE" ? parseIsoDate : kind === "TIME" ? parseIsoTime : parseIsoTimestamp;
   const moment = /^-?\d+$/.test(text) ? Number(text) : parse(text, 3);
   if (Number.isSafeInteger(moment)) return moment as number;
   throw new Error(`'${text}' is neither a number of days or milliseconds nor ISO 8601.`);
@@ -55,7 +55,7 @@ function readBoolean(text: string): boolean {
 }
 
 function readBase64(text: string): Uint8Array {
-  const bytes = bytesOfText(text, "base64");
+  const bytes = decodeTextToBytes(text, "base64");
   if (bytes === undefined || /[_-]/.test(text)) throw new Error(`'${text}' is not valid Base64.`);
   return bytes;
 }

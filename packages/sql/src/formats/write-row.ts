@@ -1,6 +1,6 @@
 /** Writes the bytes of a row; row-bytes.ts describes the format. */
 import type { Row, SqlValue } from "../values/sql-value.ts";
-import { tags, version } from "./row-bytes-form.ts";
+import { rowBytesTypeTags, rowBytesVersion } from "./row-bytes-form.ts";
 
 /** Rows are slices of this buffer, one after the other. A new buffer replaces it when it is full. */
 let buffer = Buffer.alloc(0);
@@ -14,11 +14,11 @@ const int16Max = 2 ** 15;
 const int32Max = 2 ** 31;
 const int48Max = 2 ** 47;
 
-export function writeRow(row: Row): Uint8Array {
+export function encodeRowBytes(row: Row): Uint8Array {
   // Overwrites the beginning of a row that failed.
   end = start;
   reserve(16);
-  buffer[end++] = version;
+  buffer[end++] = rowBytesVersion;
   writeCount(row.length);
   for (let index = 0; index < row.length; index++) writeValue(row[index] ?? null);
   const written = buffer.subarray(start, end);
@@ -42,22 +42,22 @@ function writeValue(value: SqlValue): void {
   reserve(16);
   if (typeof value === "string") writeText(value);
   else if (typeof value === "number") writeNumber(value);
-  else if (value === null) buffer[end++] = tags.null;
-  else if (typeof value === "boolean") buffer[end++] = value ? tags.true : tags.false;
+  else if (value === null) buffer[end++] = rowBytesTypeTags.null;
+  else if (typeof value === "boolean") buffer[end++] = value ? rowBytesTypeTags.true : rowBytesTypeTags.false;
   else if (typeof value === "bigint") writeBigint(value);
   else if (Array.isArray(value)) writeArray(value);
   else if (value instanceof Map) writeMap(value);
-  else writeBytes(tags.bytes, value as Uint8Array);
+  else writeBytes(rowBytesTypeTags.bytes, value as Uint8Array);
 }
 
 function writeArray(items: readonly SqlValue[]): void {
-  buffer[end++] = tags.array;
+  buffer[end++] = rowBytesTypeTags.array;
   writeCount(items.length);
   for (const item of items) writeValue(item);
 }
 
 function writeMap(map: ReadonlyMap<SqlValue, SqlValue>): void {
-  buffer[end++] = tags.map;
+  buffer[end++] = rowBytesTypeTags.map;
   writeCount(map.size);
   for (const [key, value] of map) {
     writeValue(key);
@@ -75,19 +75,19 @@ function writeCount(count: number): void {
 
 function writeNumber(value: number): void {
   if (!Number.isInteger(value) || Object.is(value, -0) || value >= int48Max || value < -int48Max) {
-    buffer[end++] = tags.float64;
+    buffer[end++] = rowBytesTypeTags.float64;
     // NaN has many bit patterns; one is written.
     end = buffer.writeDoubleBE(Number.isNaN(value) ? Number.NaN : value, end);
   } else if (value >= 0 && value < 64) {
-    buffer[end++] = tags.smallNumber + value;
+    buffer[end++] = rowBytesTypeTags.smallNumber + value;
   } else if (value >= -int16Max && value < int16Max) {
-    buffer[end++] = tags.int16;
+    buffer[end++] = rowBytesTypeTags.int16;
     end = buffer.writeInt16BE(value, end);
   } else if (value >= -int32Max && value < int32Max) {
-    buffer[end++] = tags.int32;
+    buffer[end++] = rowBytesTypeTags.int32;
     end = buffer.writeInt32BE(value, end);
   } else {
-    buffer[end++] = tags.int48;
+    buffer[end++] = rowBytesTypeTags.int48;
     end = buffer.writeIntBE(value, end, 6);
   }
 }
@@ -96,7 +96,7 @@ function writeBigint(value: bigint): void {
   const isNegative = value < 0n;
   const digits = (isNegative ? -1n - value : value).toString(16);
   writeBytes(
-    isNegative ? tags.negativeBigint : tags.bigint,
+    isNegative ? rowBytesTypeTags.negativeBigint : rowBytesTypeTags.bigint,
     Buffer.from(digits.padStart(digits.length + (digits.length & 1), "0"), "hex"),
   );
 }
@@ -107,7 +107,7 @@ const copiedLengthMax = 24;
 function writeText(text: string): void {
   if (text.length <= copiedLengthMax && writeAscii(text)) return;
   if (text.isWellFormed()) writeUtf8(text);
-  else writeBytes(tags.utf16Text, Buffer.from(text, "utf16le"));
+  else writeBytes(rowBytesTypeTags.utf16Text, Buffer.from(text, "utf16le"));
 }
 
 /** Writes nothing and returns false if a character is not ASCII. */
@@ -115,7 +115,7 @@ function writeAscii(text: string): boolean {
   reserve(text.length + 1);
   const target = buffer;
   let at = end;
-  target[at++] = tags.shortText + text.length;
+  target[at++] = rowBytesTypeTags.shortText + text.length;
   for (let index = 0; index < text.length; index++) {
     const code = text.charCodeAt(index);
     if (code > 127) return false;
@@ -129,9 +129,9 @@ function writeUtf8(text: string): void {
   const length = Buffer.byteLength(text);
   reserve(length + 16);
   if (length < 128) {
-    buffer[end++] = tags.shortText + length;
+    buffer[end++] = rowBytesTypeTags.shortText + length;
   } else {
-    buffer[end++] = tags.text;
+    buffer[end++] = rowBytesTypeTags.text;
     writeCount(length);
   }
   end += buffer.write(text, end, length, "utf8");

@@ -1,9 +1,9 @@
 /** The aggregate functions. */
 import type { World } from "@samsa/env";
-import { offsetFunctions } from "./aggregates/by-offset.ts";
-import { collectionFunctions } from "./aggregates/collections.ts";
+import { byOffsetFunctions } from "./aggregates/by-offset.ts";
+import { collectionAggregateFunctions } from "./aggregates/collections.ts";
 import { countDistinct } from "./aggregates/count-distinct.ts";
-import { minMaxFunctions } from "./aggregates/extremes.ts";
+import { minMaxFunctions } from "./aggregates/min-max.ts";
 import { statisticFunctions } from "./aggregates/statistics.ts";
 import { sumFunctions } from "./aggregates/sums.ts";
 import type { SqlFunction } from "./sql-function.ts";
@@ -12,9 +12,9 @@ export function aggregateFunctions(world: Pick<World, "clock">): readonly SqlFun
   return [
     ...sumFunctions,
     ...statisticFunctions,
-    ...collectionFunctions,
+    ...collectionAggregateFunctions,
     ...minMaxFunctions,
-    ...offsetFunctions(world),
+    ...byOffsetFunctions(world),
     countDistinct,
   ];
 }

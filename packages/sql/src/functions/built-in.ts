@@ -11,7 +11,7 @@ import { nondeterministicFunctions } from "./nondeterministic.ts";
 import { numberFunctions } from "./numbers.ts";
 import type { SqlFunction } from "./sql-function.ts";
 import { bytesFunctions } from "./text/bytes.ts";
-import { patternFunctions } from "./text/patterns.ts";
+import { regexpFunctions } from "./text/patterns.ts";
 import { textFunctions } from "./text/text.ts";
 import { maskFunctions } from "./text/text-mask.ts";
 import { textOrBytesFunctions } from "./text/text-or-bytes.ts";
@@ -29,7 +29,7 @@ export function builtInFunctions(world: Pick<World, "clock" | "random">): readon
     textFunctions,
     textOrBytesFunctions,
     maskFunctions,
-    patternFunctions,
+    regexpFunctions,
     jsonFunctions,
     bytesFunctions,
     urlFunctions,

@@ -1,7 +1,7 @@
 /** The functions that need the clock or random numbers. */
 import type { World } from "@samsa/env";
 import { type SqlFunction, scalar } from "./sql-function.ts";
-import { uuidText } from "./text/bytes-encodings.ts";
+import { formatUuid } from "./text/bytes-encodings.ts";
 
 const dayMs = 86_400_000;
 
@@ -23,5 +23,5 @@ export function nondeterministicFunctions({ clock, random }: Pick<World, "clock"
 function randomUuid(bytes: Buffer): string {
   bytes.writeUInt8((bytes.readUInt8(6) & 0x0f) | 0x40, 6);
   bytes.writeUInt8((bytes.readUInt8(8) & 0x3f) | 0x80, 8);
-  return uuidText(bytes);
+  return formatUuid(bytes);
 }

@@ -1,11 +1,11 @@
 /** The results of the functions for numbers, arrays, maps and NULL. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { evaluateTyped } from "../expressions/evaluate-sql.ts";
+import { evaluateSqlWithType } from "../expressions/evaluate-sql.ts";
 
 function check(table: Readonly<Record<string, string>>): void {
   const shown = (expression: string) => {
-    const { type, value } = evaluateTyped(expression);
+    const { type, value } = evaluateSqlWithType(expression);
     return `${type}: ${value}`;
   };
   assert.deepEqual(Object.fromEntries(Object.keys(table).map((expression) => [expression, shown(expression)])), table);

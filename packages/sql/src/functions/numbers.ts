@@ -1,12 +1,12 @@
 /** Functions of numbers: signs, rounding, powers, trigonometry, distances. */
 import type { World } from "@samsa/env";
-import { type BigintValue, bigintOperators, fittedInt } from "../values/bigints.ts";
+import { type BigintValue, bigintOperators, toIntReportingOverflow } from "../values/bigints.ts";
 import { truncateDouble } from "../values/casts.ts";
 import { compareValues } from "../values/comparing.ts";
-import { decimalOfDouble, doubleOfDecimal, type Rounding, rescale } from "../values/decimals.ts";
-import { type DecimalSqlType, double, type SqlType } from "../values/sql-type.ts";
+import { decimalOfDouble, doubleOfDecimal, type RoundingMode, rescaleDecimal } from "../values/decimals.ts";
+import { type DecimalSqlType, doubleType, type SqlType } from "../values/sql-type.ts";
 import type { SqlValue } from "../values/sql-value.ts";
-import { type ResultType, type SqlFunction, scalar, typedScalar } from "./sql-function.ts";
+import { type FunctionResultType, type SqlFunction, scalar, typedScalar } from "./sql-function.ts";
 
 export function numberFunctions({ random }: Pick<World, "random">): readonly SqlFunction[] {
   return [
@@ -59,10 +59,10 @@ function logarithm(base: number, value: number): number {
   return base <= 0 || base === 1 ? Number.NaN : Math.log(value) / Math.log(base);
 }
 
-const sameAsFirst: ResultType = ([first]) => first ?? double;
+const sameAsFirst: FunctionResultType = ([first]) => first ?? doubleType;
 
 const absolutes: readonly SqlFunction[] = [
-  scalar("ABS", ["INT"], "INT", (value: number) => fittedInt(Math.abs(value)), {
+  scalar("ABS", ["INT"], "INT", (value: number) => toIntReportingOverflow(Math.abs(value)), {
     description: "The absolute value.",
   }),
   scalar("ABS", ["BIGINT"], "BIGINT", (value: BigintValue) => (value < 0 ? bigintOperators["-"](0, value) : value)),
@@ -90,7 +90,7 @@ const roundings: readonly SqlFunction[] = [
 ];
 
 /** The result has the type of the argument. */
-function toWhole(name: string, rounding: Rounding, description: string): SqlFunction[] {
+function toWhole(name: string, rounding: RoundingMode, description: string): SqlFunction[] {
   const round = rounding === "floor" ? Math.floor : Math.ceil;
   return [
     scalar(name, ["INT"], "INT", (value: number) => value, { description }),
@@ -100,7 +100,7 @@ function toWhole(name: string, rounding: Rounding, description: string): SqlFunc
   ];
 }
 
-function toDigits(name: string, rounding: Rounding, description: string): SqlFunction[] {
+function toDigits(name: string, rounding: RoundingMode, description: string): SqlFunction[] {
   return [
     scalar(name, ["BIGINT"], "BIGINT", (value: SqlValue) => value, { description }),
     typedScalar(
@@ -109,7 +109,7 @@ function toDigits(name: string, rounding: Rounding, description: string): SqlFun
       ([type]) => wholeDecimal(type),
       ({ arguments: [type] }) => {
         const { scale } = type as DecimalSqlType;
-        return (digits: bigint) => rescale(digits, scale, 0, rounding);
+        return (digits: bigint) => rescaleDecimal(digits, scale, 0, rounding);
       },
     ),
     typedScalar(name, ["DECIMAL", "INT"], sameAsFirst, ({ arguments: [type] }) => roundDecimal(type, rounding)),
@@ -126,18 +126,18 @@ function wholeDecimal(type: SqlType | undefined): SqlType {
 }
 
 /** Rounds at `places`, and keeps the scale of the type. */
-function roundDecimal(type: SqlType | undefined, rounding: Rounding): (digits: bigint, places?: number) => bigint {
+function roundDecimal(type: SqlType | undefined, rounding: RoundingMode): (digits: bigint, places?: number) => bigint {
   const { scale } = type as DecimalSqlType;
   return (digits, places = 0) => {
     if (places >= scale) return digits;
     // No number has that many digits before the decimal point.
     const roundedScale = places >= 0 ? places : Math.max(places, scale - String(digits).length - 1);
-    return rescale(rescale(digits, scale, roundedScale, rounding), roundedScale, scale);
+    return rescaleDecimal(rescaleDecimal(digits, scale, roundedScale, rounding), roundedScale, scale);
   };
 }
 
 /** Rounds the shortest decimal form: 1.005 becomes 1.01, although the double is slightly less than 1.005. */
-function roundDouble(value: number, places: number, rounding: Rounding): number {
+function roundDouble(value: number, places: number, rounding: RoundingMode): number {
   if (!Number.isFinite(value)) return value;
   const { digits, scale } = decimalOfDouble(value);
   return doubleOfDecimal(roundDecimal({ kind: "DECIMAL", precision: 1, scale }, rounding)(digits, places), scale);

@@ -20,15 +20,15 @@ export interface CallTypes {
 }
 
 /** The parameter types follow from the signature text, which TypeScript cannot check. */
-export type Evaluate = (...values: never[]) => SqlValue;
+export type FunctionImplementation = (...values: never[]) => SqlValue;
 
 /** The result type as text, or a function that derives it from the argument types. */
-export type ResultType = string | ((argumentTypes: readonly SqlType[]) => SqlType);
+export type FunctionResultType = string | ((argumentTypes: readonly SqlType[]) => SqlType);
 
 interface Signature {
   readonly name: string;
   readonly parameters: readonly string[];
-  readonly result: ResultType;
+  readonly result: FunctionResultType;
   /** One or two sentences for DESCRIBE FUNCTION. */
   readonly description: string;
 }
@@ -36,7 +36,7 @@ interface Signature {
 export interface ScalarFunction extends Signature {
   readonly kind: "scalar";
   /** Called once for each call in a statement, so it can prepare and cache. */
-  readonly create: (types: CallTypes) => Evaluate;
+  readonly create: (types: CallTypes) => FunctionImplementation;
   /** If false, a NULL argument makes the result NULL without a call. */
   readonly takesNull: boolean;
 }
@@ -85,7 +85,7 @@ export interface FunctionOptions {
   readonly description?: string;
 }
 
-export interface ScalarOptions extends FunctionOptions {
+export interface ScalarFunctionOptions extends FunctionOptions {
   readonly takesNull?: boolean;
 }
 
@@ -96,9 +96,9 @@ export interface ScalarOptions extends FunctionOptions {
 export function scalar(
   name: string,
   parameters: readonly string[],
-  result: ResultType,
-  evaluate: Evaluate,
-  options?: ScalarOptions,
+  result: FunctionResultType,
+  evaluate: FunctionImplementation,
+  options?: ScalarFunctionOptions,
 ): ScalarFunction {
   checkCall(functions.scalar, [name, parameters, result, evaluate, options]);
   return typedScalar(name, parameters, result, () => evaluate, options);
@@ -108,9 +108,9 @@ export function scalar(
 export function typedScalar(
   name: string,
   parameters: readonly string[],
-  result: ResultType,
+  result: FunctionResultType,
   create: ScalarFunction["create"],
-  options: ScalarOptions = {},
+  options: ScalarFunctionOptions = {},
 ): ScalarFunction {
   checkCall(functions.typedScalar, [name, parameters, result, create, options]);
   const { description = "", takesNull = false } = options;
@@ -120,7 +120,7 @@ export function typedScalar(
 export function tableFunction(
   name: string,
   parameters: readonly string[],
-  result: ResultType,
+  result: FunctionResultType,
   create: TableFunction["create"],
   options: FunctionOptions = {},
 ): TableFunction {
@@ -132,7 +132,7 @@ export function tableFunction(
 export function aggregate<State extends SqlValue, Arguments extends readonly SqlValue[]>(
   name: string,
   parameters: readonly string[],
-  result: ResultType,
+  result: FunctionResultType,
   aggregator: Aggregator<State, Arguments>,
   options?: FunctionOptions,
 ): AggregateFunction {
@@ -144,7 +144,7 @@ export function aggregate<State extends SqlValue, Arguments extends readonly Sql
 export function typedAggregate<State extends SqlValue, Arguments extends readonly SqlValue[]>(
   name: string,
   parameters: readonly string[],
-  result: ResultType,
+  result: FunctionResultType,
   create: (types: CallTypes, constants: readonly SqlValue[]) => Aggregator<State, Arguments>,
   options: FunctionOptions & { readonly constantParameters?: number } = {},
 ): AggregateFunction {

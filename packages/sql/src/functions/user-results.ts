@@ -1,11 +1,11 @@
 /** Checks the results of user-defined functions, since TypeScript cannot compare them with the text of their types. */
-import { integerOf, isMap } from "@samsa/values";
-import { type SqlType, typeText } from "../values/sql-type.ts";
+import { isMap, normalizeInteger } from "@samsa/values";
+import { formatSqlType, type SqlType } from "../values/sql-type.ts";
 import type { SqlValue } from "../values/sql-value.ts";
 import type { SqlFunction } from "./sql-function.ts";
 
 /** The returned function throws if a result is not of its type, which formats would change silently. */
-export function withCheckedResults(definition: SqlFunction): SqlFunction {
+export function withResultTypeCheck(definition: SqlFunction): SqlFunction {
   if (definition.kind === "aggregate")
     return {
       ...definition,
@@ -36,7 +36,7 @@ function checkedValue(value: unknown, type: SqlType): SqlValue {
   const checked = valueOfType(value, type);
   if (checked !== undefined) return checked;
   throw new Error(
-    `The function returned the ${typeof value} ${String(value)}, which is not a value of ${typeText(type)}.`,
+    `The function returned the ${typeof value} ${String(value)}, which is not a value of ${formatSqlType(type)}.`,
   );
 }
 
@@ -70,5 +70,5 @@ function valueOfType(value: unknown, type: SqlType): SqlValue | undefined {
 function integerOfBits(value: unknown, bits: number): SqlValue | undefined {
   if (typeof value !== "bigint" && !Number.isInteger(value)) return undefined;
   const integer = BigInt(value as number | bigint);
-  return BigInt.asIntN(bits, integer) === integer ? integerOf(integer) : undefined;
+  return BigInt.asIntN(bits, integer) === integer ? normalizeInteger(integer) : undefined;
 }

@@ -1,19 +1,19 @@
 /** Builds a streams graph from the steps of a query. */
 import { onLateRecord } from "@samsa/streams/internals";
-import type { Step } from "../plan/steps.ts";
+import type { PlanStep } from "../plan/steps.ts";
 import { aggregateRows } from "./aggregate-rows.ts";
-import type { RowFlow, StreamFlow } from "./flow.ts";
-import type { GraphContext } from "./graph-context.ts";
+import type { RowStream, RowStreamOrTable } from "./flow.ts";
+import type { TopologyContext } from "./graph-context.ts";
 import { joinRows } from "./join-rows.ts";
 import { readRows } from "./read-rows.ts";
 import { explodeRows, filterRows, projectRows, rekeyRows } from "./row-steps.ts";
 
-export function buildGraph(step: Step, context: GraphContext): RowFlow {
+export function buildTopologyOfStep(step: PlanStep, context: TopologyContext): RowStreamOrTable {
   onLateRecord(context.builder, (reason) => context.log({ doing: "processing a row after the GRACE PERIOD", reason }));
   return flowOf(step, context);
 }
 
-function flowOf(step: Step, context: GraphContext): RowFlow {
+function flowOf(step: PlanStep, context: TopologyContext): RowStreamOrTable {
   switch (step.type) {
     case "read":
       return readRows(step, context);
@@ -32,7 +32,7 @@ function flowOf(step: Step, context: GraphContext): RowFlow {
   }
 }
 
-function streamOf(flow: RowFlow): StreamFlow {
+function streamOf(flow: RowStreamOrTable): RowStream {
   if (flow.kind === "stream") return flow;
   throw new Error("the query plan applies a step for streams to a table");
 }

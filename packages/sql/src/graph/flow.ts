@@ -8,7 +8,7 @@ import type { FormatColumn, FormatSettings } from "../formats/row-format.ts";
 import type { KeyWindow } from "../sources/source.ts";
 import type { Row } from "../values/sql-value.ts";
 
-export type Key = Uint8Array | Windowed<Uint8Array>;
+export type SerializedKey = Uint8Array | Windowed<Uint8Array>;
 
 /** The format and the columns of serialized keys. */
 export interface KeyLayout {
@@ -21,28 +21,28 @@ interface Keyed {
   readonly window: KeyWindow | undefined;
 }
 
-export interface StreamFlow extends Keyed {
+export interface RowStream extends Keyed {
   readonly kind: "stream";
-  readonly stream: Stream<Key, Row>;
+  readonly stream: Stream<SerializedKey, Row>;
   /** The row of a record without a value; only columns that derive from the key are set. */
-  readonly rowOfKey: (key: Key | null) => Row;
+  readonly rowOfKey: (key: SerializedKey | null) => Row;
 }
 
-export interface TableFlow extends Keyed {
+export interface RowTable extends Keyed {
   readonly kind: "table";
-  readonly table: Table<Key, Row>;
+  readonly table: Table<SerializedKey, Row>;
   /** Where the rows can be looked up. Undefined if they are not materialized yet. */
   readonly rows: MaterializedStore | undefined;
 }
 
-export type RowFlow = StreamFlow | TableFlow;
+export type RowStreamOrTable = RowStream | RowTable;
 
 /** The row of a record without a value. In streams the value is null, although the type does not say so. */
 export const tombstoneRow: Row = null as unknown as Row;
 
 /** A store of the graph, and the mapping from its entries to result rows. */
 export interface MaterializedStore {
-  readonly view: View<Key, Row>;
+  readonly view: View<SerializedKey, Row>;
   /**
    * The graph has serialized the keys itself, so each is in the partition of its bytes. Other programs may write the
    * same JSON key with different bytes, and so to another partition.
@@ -51,5 +51,5 @@ export interface MaterializedStore {
   /** All windows of a key are in the same partition, and can be found by the key. */
   readonly hasWindows?: boolean;
   /** Returns null if the result has no such row. */
-  readonly rowOf: (key: Key, stored: Row) => Row | null;
+  readonly rowOf: (key: SerializedKey, stored: Row) => Row | null;
 }

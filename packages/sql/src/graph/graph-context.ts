@@ -2,13 +2,13 @@
 
 import { messageOf } from "@samsa/env";
 import type { Builder } from "@samsa/streams";
-import { nullOperand } from "../expressions/compiled.ts";
+import { nullOperandError } from "../expressions/compiled.ts";
 import type { FormatSettings } from "../formats/row-format.ts";
 import type { PlannedExpression } from "../plan/steps.ts";
-import { takeMisfits } from "../values/misfits.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
+import { takeValueLosses } from "../values/value-losses.ts";
 
-export interface GraphContext {
+export interface TopologyContext {
   readonly builder: Builder;
   /** The format of keys that the query creates. */
   readonly keyFormat: FormatSettings;
@@ -35,7 +35,7 @@ export interface ProcessingError {
   readonly reason: string;
 }
 
-export function processorNameGenerator(): GraphContext["nameOf"] {
+export function processorNameGenerator(): TopologyContext["nameOf"] {
   const counts = new Map<string, number>();
   return (what) => {
     const count = (counts.get(what) ?? 0) + 1;
@@ -47,19 +47,19 @@ export function processorNameGenerator(): GraphContext["nameOf"] {
 /** Evaluates an expression, and logs its misfits. Returns null and logs the problem if it fails. */
 export function evaluateOrLog({ evaluate, lossesOf, text }: PlannedExpression, row: Row, log: ProcessingLog): SqlValue {
   let value: SqlValue = null;
-  takeMisfits();
+  takeValueLosses();
   try {
     if (lossesOf !== undefined) for (const reason of lossesOf(row)) log({ doing: `evaluating ${text}`, reason });
     value = evaluate(row);
   } catch (error) {
-    if (error !== nullOperand) log({ doing: `evaluating ${text}`, reason: messageOf(error) });
+    if (error !== nullOperandError) log({ doing: `evaluating ${text}`, reason: messageOf(error) });
   }
-  logMisfits(text, log);
+  logValueLosses(text, log);
   return value;
 }
 
-/** Logs the misfits since the last `takeMisfits`, as those of the expression `text`. */
-export function logMisfits(text: string, log: ProcessingLog): void {
-  const misfits = takeMisfits();
+/** Logs the misfits since the last `takeValueLosses`, as those of the expression `text`. */
+export function logValueLosses(text: string, log: ProcessingLog): void {
+  const misfits = takeValueLosses();
   if (misfits.length > 0) for (const reason of misfits) log({ doing: `evaluating ${text}`, reason });
 }

@@ -1,24 +1,29 @@
 /** Joins: two rows with the same key become one, with the columns of the left side first. */
 import { bytes, type ValueType } from "@samsa/streams";
 import { delayJoinUntilTableCatchesUp } from "@samsa/streams/internals";
-import { rowBytes } from "../formats/row-bytes.ts";
-import type { Join, JoinSide } from "../plan/steps.ts";
+import { rowValueType } from "../formats/row-bytes.ts";
+import type { JoinSide, JoinStep } from "../plan/steps.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
-import type { Key, KeyLayout, RowFlow, StreamFlow, TableFlow } from "./flow.ts";
-import { evaluateOrLog, type GraphContext, type ProcessingLog } from "./graph-context.ts";
-import { isSameFormat, keyConverter, keyWriter } from "./key-writer.ts";
-import { rekeyFunction } from "./row-steps.ts";
-import { hasIrreproducibleKeys } from "./source-keys.ts";
+import type { KeyLayout, RowStream, RowStreamOrTable, RowTable, SerializedKey } from "./flow.ts";
+import { evaluateOrLog, type ProcessingLog, type TopologyContext } from "./graph-context.ts";
+import { createKeyConverter, createKeyWriter, isSameFormat } from "./key-writer.ts";
+import { rekeyStream } from "./row-steps.ts";
+import { hasOpaqueKeyBytes } from "./source-keys.ts";
 
 type Joiner = (left: Row | null, right: Row | null) => Row;
 
-export function joinRows(step: Join, left: RowFlow, right: RowFlow, context: GraphContext): RowFlow {
+export function joinRows(
+  step: JoinStep,
+  left: RowStreamOrTable,
+  right: RowStreamOrTable,
+  context: TopologyContext,
+): RowStreamOrTable {
   const joiner = joinerOf(step, context.log);
   if (left.kind === "table" && right.kind === "table") return joinTables(step, [left, right], joiner, context);
   if (left.kind === "table") throw new Error("the query plan joins a table with a stream, which is not supported");
   const key = sharedKey(step, left, right, context);
   const { step: read, isTable } = step.right;
-  const repartitioned = isTable && read.type === "read" && hasIrreproducibleKeys(read.source) ? read.source : undefined;
+  const repartitioned = isTable && read.type === "read" && hasOpaqueKeyBytes(read.source) ? read.source : undefined;
   // The table has lost the partitions of its producer, which those of the stream may match.
   const isKey = step.left.isKey && (repartitioned === undefined || left.window !== undefined);
   const leftStream = keyedAs(key, { ...step.left, isKey }, left, context.log);
@@ -26,7 +31,7 @@ export function joinRows(step: Join, left: RowFlow, right: RowFlow, context: Gra
   if (right.kind === "table") {
     const table = tableKeyedAs(key, right, context).table;
     if (repartitioned !== undefined) delayJoinUntilTableCatchesUp(context.builder, table, repartitioned.topic);
-    const options = { value: rowBytes };
+    const options = { value: rowValueType };
     const stream =
       step.kind === "left"
         ? leftStream.stream.leftJoin(table, joiner, options)
@@ -37,7 +42,7 @@ export function joinRows(step: Join, left: RowFlow, right: RowFlow, context: Gra
   return { ...leftStream, stream: joinStreams(step, leftStream, rightStream, joiner, context), rowOfKey };
 }
 
-function joinerOf({ left, right, hasKeyColumn }: Join, log: ProcessingLog): Joiner {
+function joinerOf({ left, right, hasKeyColumn }: JoinStep, log: ProcessingLog): Joiner {
   const noLeft = new Array<SqlValue>(left.width).fill(null);
   const noRight = new Array<SqlValue>(right.width).fill(null);
   return (leftRow, rightRow) => {
@@ -52,10 +57,10 @@ function joinerOf({ left, right, hasKeyColumn }: Join, log: ProcessingLog): Join
  * The key format that both sides are converted to. A side that is already partitioned by its key keeps it if possible.
  */
 function sharedKey(
-  { left, right }: Join,
-  leftFlow: RowFlow,
-  rightFlow: RowFlow,
-  { keyFormat }: GraphContext,
+  { left, right }: JoinStep,
+  leftFlow: RowStreamOrTable,
+  rightFlow: RowStreamOrTable,
+  { keyFormat }: TopologyContext,
 ): KeyLayout {
   if (right.isTable) return rightFlow.key;
   if (left.isKey) return leftFlow.key;
@@ -63,28 +68,30 @@ function sharedKey(
   return { format: keyFormat, columns: [{ name: "KEY", type: left.on.type }] };
 }
 
-function keyedAs(key: KeyLayout, { on, isKey }: JoinSide, flow: RowFlow, log: ProcessingLog): StreamFlow {
+function keyedAs(key: KeyLayout, { on, isKey }: JoinSide, flow: RowStreamOrTable, log: ProcessingLog): RowStream {
   if (flow.kind === "table") throw new Error("the query plan repartitions a table for a join, which is not supported");
-  return isKey && isSameFormat(flow.key.format, key.format) ? flow : rekeyFunction([on], key, flow, log);
+  return isKey && isSameFormat(flow.key.format, key.format) ? flow : rekeyStream([on], key, flow, log);
 }
 
-function tableKeyedAs(key: KeyLayout, flow: TableFlow, { nameOf }: GraphContext): TableFlow {
-  const translate = keyConverter(flow.key, key);
+function tableKeyedAs(key: KeyLayout, flow: RowTable, { nameOf }: TopologyContext): RowTable {
+  const translate = createKeyConverter(flow.key, key);
   if (translate === undefined) return flow;
-  const stream = flow.table.toStream().rekey((_row, old) => translate(old) as Key, { key: bytes as ValueType<Key> });
-  return { ...flow, key, table: stream.toTable({ store: nameOf("rekeyed-table"), value: rowBytes }) };
+  const stream = flow.table
+    .toStream()
+    .rekey((_row, old) => translate(old) as SerializedKey, { key: bytes as ValueType<SerializedKey> });
+  return { ...flow, key, table: stream.toTable({ store: nameOf("rekeyed-table"), value: rowValueType }) };
 }
 
 function joinStreams(
-  { kind, within }: Join,
-  { stream: left }: StreamFlow,
-  { stream: right }: StreamFlow,
+  { kind, within }: JoinStep,
+  { stream: left }: RowStream,
+  { stream: right }: RowStream,
   joiner: Joiner,
-  { nameOf }: GraphContext,
-): StreamFlow["stream"] {
+  { nameOf }: TopologyContext,
+): RowStream["stream"] {
   if (within === undefined) throw new Error("the query plan joins two streams without WITHIN");
   const { beforeMs, afterMs, ...grace } = within;
-  const options = { value: rowBytes, store: nameOf("join"), ...grace };
+  const options = { value: rowValueType, store: nameOf("join"), ...grace };
   const withinMs = { beforeMs, afterMs };
   switch (kind) {
     case "inner":
@@ -101,14 +108,14 @@ function joinStreams(
 }
 
 function joinTables(
-  step: Join,
-  [left, right]: readonly [TableFlow, TableFlow],
+  step: JoinStep,
+  [left, right]: readonly [RowTable, RowTable],
   joiner: Joiner,
-  context: GraphContext,
-): TableFlow {
+  context: TopologyContext,
+): RowTable {
   const { kind, isForeign } = step;
-  const options = { value: rowBytes, store: context.nameOf("joined-table") };
-  const rowsOf = (table: TableFlow["table"]): TableFlow["rows"] => ({ view: table.view, rowOf: (_key, row) => row });
+  const options = { value: rowValueType, store: context.nameOf("joined-table") };
+  const rowsOf = (table: RowTable["table"]): RowTable["rows"] => ({ view: table.view, rowOf: (_key, row) => row });
   if (isForeign) {
     const on = foreignKey(step.left, right.key, context.log);
     const table =
@@ -129,7 +136,7 @@ function joinTables(
   return { ...left, table, rows: rowsOf(table) };
 }
 
-function foreignKey({ on }: JoinSide, key: KeyLayout, log: ProcessingLog): (row: Row) => Key | null {
-  const write = keyWriter(key);
+function foreignKey({ on }: JoinSide, key: KeyLayout, log: ProcessingLog): (row: Row) => SerializedKey | null {
+  const write = createKeyWriter(key);
   return (row) => write([evaluateOrLog(on, row, log)]);
 }

@@ -1,28 +1,31 @@
 /** Serializes keys, and converts them between formats. */
 import { bufferOf } from "@samsa/values";
-import { formatOf } from "../formats/format-of.ts";
-import type { FormatSettings, ReadOptions } from "../formats/row-format.ts";
+import { createRowFormat } from "../formats/create-format.ts";
+import type { FormatReadOptions, FormatSettings } from "../formats/row-format.ts";
 import { identityConversion } from "../values/casts.ts";
 import { lossyInsertWarnings } from "../values/insert-losses.ts";
 import { isSameType } from "../values/sql-type.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 import { wideningConversion } from "../values/widening.ts";
-import type { Key, KeyLayout } from "./flow.ts";
+import type { KeyLayout, SerializedKey } from "./flow.ts";
 
 /** Gets the values that the format does not keep. */
 type Report = (misfit: string) => void;
 
 /** The returned function returns null if there is no key. */
-export function keyWriter({ format, columns }: KeyLayout, report?: Report): (values: Row) => Uint8Array | null {
-  const writer = formatOf(format, columns, "key");
+export function createKeyWriter({ format, columns }: KeyLayout, report?: Report): (values: Row) => Uint8Array | null {
+  const writer = createRowFormat(format, columns, "key");
   return (values) => {
     const written = writer.encode(values, 0, report);
     return typeof written === "string" ? Buffer.from(written) : written;
   };
 }
 
-export function keyReader({ format, columns }: KeyLayout, options?: ReadOptions): (key: Uint8Array) => SqlValue[] {
-  const reader = formatOf(format, columns, "key", options);
+export function createKeyReader(
+  { format, columns }: KeyLayout,
+  options?: FormatReadOptions,
+): (key: Uint8Array) => SqlValue[] {
+  const reader = createRowFormat(format, columns, "key", options);
   return (key) => {
     const values = new Array<SqlValue>(columns.length).fill(null);
     reader.decode(bufferOf(key), values, 0);
@@ -31,10 +34,14 @@ export function keyReader({ format, columns }: KeyLayout, options?: ReadOptions)
 }
 
 /** Converts keys to another format or to wider types. Returns undefined if the bytes are the same. */
-export function keyConverter(from: KeyLayout, to: KeyLayout, report?: Report): ((key: Key) => Key | null) | undefined {
+export function createKeyConverter(
+  from: KeyLayout,
+  to: KeyLayout,
+  report?: Report,
+): ((key: SerializedKey) => SerializedKey | null) | undefined {
   if (areSameBytes(from, to)) return undefined;
-  const read = keyReader(from);
-  const write = keyWriter(to, report);
+  const read = createKeyReader(from);
+  const write = createKeyWriter(to, report);
   const conversions = from.columns.map(({ type }, index) => wideningConversion(type, to.columns[index]?.type ?? type));
   const converted = (value: SqlValue, index: number): SqlValue => {
     const [own, target] = [from.columns[index], to.columns[index]];

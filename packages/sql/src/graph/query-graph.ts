@@ -1,20 +1,20 @@
 /** The graph of a persistent query: from its source topics to its result topic. */
 import { Builder, type ValueAndTimestamp, type View } from "@samsa/streams";
-import { sourcesOf } from "../catalogue/new-query.ts";
+import { sourcesReadByStep } from "../catalogue/new-query.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
 import { isTypesHeaderEnabled, offsetResetOf } from "../catalogue/settings.ts";
-import { hasSchema } from "../formats/format-of.ts";
-import { columnsOf, type Source } from "../sources/source.ts";
+import { formatHasSchema } from "../formats/create-format.ts";
+import { columnsWithRole, type DataSource } from "../sources/source.ts";
 import type { Row } from "../values/sql-value.ts";
-import { buildGraph } from "./build-graph.ts";
-import type { Key, MaterializedStore, TableFlow } from "./flow.ts";
-import { type GraphContext, type ProcessingLog, processorNameGenerator } from "./graph-context.ts";
-import { keyReader, keyWriter } from "./key-writer.ts";
-import { typesHeaderOf } from "./result-types.ts";
+import { buildTopologyOfStep } from "./build-graph.ts";
+import type { MaterializedStore, RowTable, SerializedKey } from "./flow.ts";
+import { type ProcessingLog, processorNameGenerator, type TopologyContext } from "./graph-context.ts";
+import { createKeyReader, createKeyWriter } from "./key-writer.ts";
+import { resultTypesHeaderOf } from "./result-types.ts";
 import { keyWithoutWindow } from "./row-reader.ts";
 import { writeRows } from "./write-rows.ts";
 
-export interface QueryGraph {
+export interface QueryTopology {
   readonly builder: Builder;
   /** Where the rows of the resulting table can be looked up. */
   readonly rows: MaterializedRows | undefined;
@@ -22,9 +22,9 @@ export interface QueryGraph {
 
 /** The materialized rows of a query's table, laid out as in `Read`, as if they came from its topic. */
 export interface MaterializedRows extends Omit<MaterializedStore, "rowOf"> {
-  readonly view: View<Key, Row>;
+  readonly view: View<SerializedKey, Row>;
   /** Returns null if there is no such row. */
-  readonly rowOf: (key: Key, stored: ValueAndTimestamp<Row>) => Row | null;
+  readonly rowOf: (key: SerializedKey, stored: ValueAndTimestamp<Row>) => Row | null;
   /**
    * Serializes the values of the key columns; returns null if no row can have that key. Undefined if rows cannot be
    * looked up by key.
@@ -32,14 +32,16 @@ export interface MaterializedRows extends Omit<MaterializedStore, "rowOf"> {
   readonly keyOf: ((values: Row) => Uint8Array | null) | undefined;
 }
 
-export function queryGraph(query: PersistentQuery, target: Source, log: ProcessingLog): QueryGraph {
+export function buildQueryTopology(query: PersistentQuery, target: DataSource, log: ProcessingLog): QueryTopology {
   const { plan, time, properties, starts, isKeeper, version } = query;
   const isOfFirstRelease = version === 1;
   const builder = new Builder();
   // A stream and a table over the same topic share one source, and the table needs all records.
-  const tableTopics = new Set(sourcesOf(plan.step).flatMap(({ kind, topic }) => (kind === "TABLE" ? [topic] : [])));
+  const tableTopics = new Set(
+    sourcesReadByStep(plan.step).flatMap(({ kind, topic }) => (kind === "TABLE" ? [topic] : [])),
+  );
   const firstOffsets = new Map([...(starts ?? [])].filter(([topic]) => tableTopics.has(topic)));
-  const context: GraphContext = {
+  const context: TopologyContext = {
     builder,
     keyFormat: innerKeyFormat(target, isOfFirstRelease),
     hasRawKeys: isOfFirstRelease,
@@ -48,23 +50,23 @@ export function queryGraph(query: PersistentQuery, target: Source, log: Processi
     log,
     nameOf: processorNameGenerator(),
   };
-  const flow = buildGraph(isKeeper ? plan.step.from : plan.step, context);
-  const header = version > 2 && isTypesHeaderEnabled(properties) ? typesHeaderOf(target) : undefined;
+  const flow = buildTopologyOfStep(isKeeper ? plan.step.from : plan.step, context);
+  const header = version > 2 && isTypesHeaderEnabled(properties) ? resultTypesHeaderOf(target) : undefined;
   if (!isKeeper) writeRows(target, flow, { time, header }, context);
   return { builder, rows: flow.kind === "table" && flow.rows ? keptRows(flow, flow.rows, isKeeper) : undefined };
 }
 
 function keptRows(
-  { key, window: keyWindow }: TableFlow,
+  { key, window: keyWindow }: RowTable,
   { rowOf, ...rows }: MaterializedStore,
   isWhole = false,
 ): MaterializedRows {
-  const read = keyReader(key);
+  const read = createKeyReader(key);
   const areSame = rows.hasOwnKeys === true || key.format.name === "KAFKA";
   return {
     ...rows,
     hasOwnKeys: areSame,
-    keyOf: keyWindow === undefined || rows.hasWindows ? keyWriter(key) : undefined,
+    keyOf: keyWindow === undefined || rows.hasWindows ? createKeyWriter(key) : undefined,
     rowOf(recordKey, { value, timestamp }) {
       const row = rowOf(recordKey, value);
       if (row === null || isWhole) return row;
@@ -76,8 +78,8 @@ function keptRows(
 }
 
 /** A result without a key may still need keys inside the graph, of any type. Keys with a schema get it at the end. */
-function innerKeyFormat(target: Source, isOfFirstRelease: boolean): GraphContext["keyFormat"] {
+function innerKeyFormat(target: DataSource, isOfFirstRelease: boolean): TopologyContext["keyFormat"] {
   const { keyFormat } = target;
-  const hasNone = isOfFirstRelease ? keyFormat.name === "NONE" : columnsOf(target, "key").length === 0;
-  return hasNone || hasSchema(keyFormat.name) ? { name: "JSON" } : keyFormat;
+  const hasNone = isOfFirstRelease ? keyFormat.name === "NONE" : columnsWithRole(target, "key").length === 0;
+  return hasNone || formatHasSchema(keyFormat.name) ? { name: "JSON" } : keyFormat;
 }

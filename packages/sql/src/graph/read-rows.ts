@@ -1,31 +1,31 @@
 /** Decodes the records of a topic into a stream or table of rows. */
 import { keyValueStore, type Stream } from "@samsa/streams";
 import { typesHeaderName } from "@samsa/values";
-import { rowBytes } from "../formats/row-bytes.ts";
-import type { Read } from "../plan/steps.ts";
-import { columnsOf, type Source } from "../sources/source.ts";
+import { rowValueType } from "../formats/row-bytes.ts";
+import type { ReadStep } from "../plan/steps.ts";
+import { columnsWithRole, type DataSource } from "../sources/source.ts";
 import type { SqlType } from "../values/sql-type.ts";
 import type { Row } from "../values/sql-value.ts";
-import { type Key, type RowFlow, tombstoneRow } from "./flow.ts";
-import type { GraphContext } from "./graph-context.ts";
-import { keyBytes, type RecordHeader, rowReader, undecodedBytes } from "./row-reader.ts";
-import { isTruncated, SourceChanges, type SourceRecord } from "./source-changes.ts";
-import { hasIrreproducibleKeys, keyLayoutOf, sourceKeys } from "./source-keys.ts";
+import { type RowStreamOrTable, type SerializedKey, tombstoneRow } from "./flow.ts";
+import type { TopologyContext } from "./graph-context.ts";
+import { createRowReader, keyValueType, type RecordHeader, undecodedValueType } from "./row-reader.ts";
+import { isRowTruncated, SourceChangeDecoder, type SourceRecord } from "./source-changes.ts";
+import { hasOpaqueKeyBytes, keyLayoutOf, sourceKeyValueType } from "./source-keys.ts";
 
-type Records = Stream<Key, Uint8Array>;
-type ChangeOf = SourceChanges["changeOf"];
+type Records = Stream<SerializedKey, Uint8Array>;
+type ChangeOf = SourceChangeDecoder["changeOf"];
 
-export function readRows(step: Read, context: GraphContext): RowFlow {
+export function readRows(step: ReadStep, context: TopologyContext): RowStreamOrTable {
   const { source, time } = step;
   const { builder, from, log, nameOf } = context;
-  const changes = new SourceChanges(step, log);
-  const records = builder.stream<Key, Uint8Array>(source.topic, {
-    key: context.hasRawKeys ? keyBytes(source.window) : sourceKeys(source, log),
-    value: undecodedBytes(source.valueFormat),
+  const changes = new SourceChangeDecoder(step, log);
+  const records = builder.stream<SerializedKey, Uint8Array>(source.topic, {
+    key: context.hasRawKeys ? keyValueType(source.window) : sourceKeyValueType(source, log),
+    value: undecodedValueType(source.valueFormat),
     from: source.kind === "TABLE" ? "earliest" : from(source.topic),
     ...(time === undefined ? {} : { timestamp: (record: SourceRecord) => changes.timeOf(record) }),
   });
-  const hasOwnKeys = hasIrreproducibleKeys(source);
+  const hasOwnKeys = hasOpaqueKeyBytes(source);
   const firstOffsets = source.kind === "STREAM" ? context.firstOffsets?.get(source.topic) : undefined;
   const changeOf: ChangeOf = (record, origin, previous) =>
     (origin?.offset ?? 0) < (firstOffsets?.[origin?.partition ?? 0] ?? 0)
@@ -35,14 +35,14 @@ export function readRows(step: Read, context: GraphContext): RowFlow {
   const { window } = source;
   const key = keyLayoutOf(source);
   if (source.kind === "STREAM") {
-    const reader = rowReader({ ...source, keyFormat: key.format, envelope: undefined });
+    const reader = createRowReader({ ...source, keyFormat: key.format, envelope: undefined });
     return { kind: "stream", stream, key, window, rowOfKey: (recordKey) => reader.read(recordKey, undefined) };
   }
   const table = stream.toTable({ store: nameOf(`table-${source.name}`) });
   return { kind: "table", table, key, window, rows: { view: table.view, rowOf: (_key, row) => row, hasOwnKeys } };
 }
 
-function rowsOf(records: Records, changeOf: ChangeOf): Stream<Key, Row> {
+function rowsOf(records: Records, changeOf: ChangeOf): Stream<SerializedKey, Row> {
   return records.processValues<Row>(
     () => ({
       process(record, { forward, origin }) {
@@ -51,7 +51,7 @@ function rowsOf(records: Records, changeOf: ChangeOf): Stream<Key, Row> {
           forward({ value: change.row ?? tombstoneRow, headers: passedOn(record.headers) });
       },
     }),
-    { value: rowBytes },
+    { value: rowValueType },
   );
 }
 
@@ -64,22 +64,22 @@ const smallKinds: readonly SqlType["kind"][] = ["BOOLEAN", "INT", "BIGINT", "DOU
  */
 function rekeyedRows(
   records: Records,
-  source: Source,
+  source: DataSource,
   changeOf: ChangeOf,
-  { builder, nameOf, log }: GraphContext,
-): Stream<Key, Row> {
-  const types = { key: keyBytes(source.window), value: rowBytes };
+  { builder, nameOf, log }: TopologyContext,
+): Stream<SerializedKey, Row> {
+  const types = { key: keyValueType(source.window), value: rowValueType };
   const isStored = source.envelope !== undefined && source.kind === "TABLE";
   const handle = isStored ? builder.store(nameOf(`previous-${source.name}`), keyValueStore(types)) : undefined;
-  const areLarge = columnsOf(source, "value").map(({ type }) => !smallKinds.includes(type.kind));
-  return records.process<Key, Row>(
+  const areLarge = columnsWithRole(source, "value").map(({ type }) => !smallKinds.includes(type.kind));
+  return records.process<SerializedKey, Row>(
     () => ({
       process(record, context) {
         const store = handle && context.store(handle);
         const change = changeOf(record, context.origin, store && ((key) => store.get(key)?.value.slice(1)));
         const position = { partition: context.origin?.partition ?? context.partition, timestamp: record.timestamp };
         const headers = passedOn(record.headers);
-        const emit = (key: Key, row: Row | null): void => {
+        const emit = (key: SerializedKey, row: Row | null): void => {
           store?.put(
             key,
             row && [position.partition, ...areLarge.map((isLarge, index) => (isLarge ? (row[index] ?? null) : null))],
@@ -88,11 +88,11 @@ function rekeyedRows(
           context.forward({ key, value: row ?? tombstoneRow, headers });
         };
         // The key is null for records without one, although the type does not say so.
-        if (typeof change === "object") emit(change.key as Key, change.row);
+        if (typeof change === "object") emit(change.key as SerializedKey, change.row);
         if (change !== "truncate" || store === undefined) return;
         // The store of a push query has the rows of all partitions.
         for (const [key, { value, timestamp }] of Array.from(store.range()))
-          if (isTruncated({ partition: Number(value[0]), timestamp }, position)) emit(key, null);
+          if (isRowTruncated({ partition: Number(value[0]), timestamp }, position)) emit(key, null);
         const reason = `The table was truncated. If the topic has other partitions than ${position.partition}, their rows may remain.`;
         log({ doing: `reading a record of ${source.topic}`, reason });
       },

@@ -1,27 +1,27 @@
 /** The header `samsa.types` of a query's results, which tells sinks and tables their key columns and types. */
 import { printTypesHeader, typesHeaderName } from "@samsa/values";
-import { hasWrappedColumns } from "../formats/format-of.ts";
+import { hasWrappedColumns } from "../formats/create-format.ts";
 import type { FormatName } from "../formats/row-format.ts";
-import { structOfColumns } from "../formats/typed/sql-types.ts";
-import { columnsOf, type Source } from "../sources/source.ts";
+import { structTypeOfColumns } from "../formats/typed/sql-types.ts";
+import { columnsWithRole, type DataSource } from "../sources/source.ts";
 import type { RecordHeader } from "./row-reader.ts";
 
 const describedKeyFormats: readonly FormatName[] = ["KAFKA", "JSON", "AVRO", "JSON_SR", "PROTOBUF"];
 
 /** Undefined if the header would add nothing to the records. */
-export function typesHeaderOf(target: Source): RecordHeader | undefined {
+export function resultTypesHeaderOf(target: DataSource): RecordHeader | undefined {
   const { topic, keyFormat, valueFormat, window } = target;
-  const [keys, values] = [columnsOf(target, "key"), columnsOf(target, "value")];
+  const [keys, values] = [columnsWithRole(target, "key"), columnsWithRole(target, "value")];
   const hasKey = keys.length > 0 && describedKeyFormats.includes(keyFormat.name);
   // A schema has the types itself.
   const hasValue = valueFormat.name === "JSON" && hasWrappedColumns(valueFormat, values, "value");
   if (!hasKey && !hasValue) return undefined;
   const text = printTypesHeader({
     topic,
-    key: hasKey ? structOfColumns(keys) : undefined,
+    key: hasKey ? structTypeOfColumns(keys) : undefined,
     keyFormat: hasKey && keyFormat.name === "KAFKA" ? "kafka" : undefined,
     window: hasKey && window !== undefined ? (window.type === "SESSION" ? "session" : "time") : undefined,
-    value: hasValue ? structOfColumns(values) : undefined,
+    value: hasValue ? structTypeOfColumns(values) : undefined,
   });
   return { key: typesHeaderName, value: Buffer.from(text) };
 }

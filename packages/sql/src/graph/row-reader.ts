@@ -1,13 +1,13 @@
 /** Decodes a record into a row, laid out as in `Read`. */
 import type { RecordOrigin } from "@samsa/client";
 import { bytes, sessionWindowed, timeWindowed, type ValueType } from "@samsa/streams";
-import { bufferOf, envelopeType, type RecordTypes, TypesHeaderReader, typesHeaderName } from "@samsa/values";
-import { databaseKeyReader, databaseValueReader, type RecordMetadata } from "../formats/database-format.ts";
-import { formatOf, hasSchema, hasWrappedColumns, type RecordPart } from "../formats/format-of.ts";
-import type { FormatSettings, ReadOptions, RowFormat } from "../formats/row-format.ts";
-import { columnsOf, type KeyWindow, type Source, type SourceColumnRole } from "../sources/source.ts";
+import { bufferOf, debeziumEnvelopeType, type RecordTypes, TypesHeaderReader, typesHeaderName } from "@samsa/values";
+import { createRowFormat, formatHasSchema, hasWrappedColumns, type RecordPart } from "../formats/create-format.ts";
+import { changeEventKeyReader, changeEventValueReader, type RecordMetadata } from "../formats/database-format.ts";
+import type { FormatReadOptions, FormatSettings, RowFormat } from "../formats/row-format.ts";
+import { columnsWithRole, type DataSource, type KeyWindow, type SourceColumnRole } from "../sources/source.ts";
 import type { SqlValue } from "../values/sql-value.ts";
-import type { Key } from "./flow.ts";
+import type { SerializedKey } from "./flow.ts";
 
 export interface RecordHeader {
   readonly key: string;
@@ -24,7 +24,7 @@ export interface RecordPosition {
 
 export interface RowReader {
   /** Without a value only the key columns are set. Throws an Error if the bytes are invalid. */
-  read(key: Key | null, value: Uint8Array | undefined, headers?: readonly RecordHeader[]): SqlValue[];
+  read(key: SerializedKey | null, value: Uint8Array | undefined, headers?: readonly RecordHeader[]): SqlValue[];
   /** Those of the record that was read last. */
   readonly notes: RecordMetadata;
   /** Sets the columns for the timestamp, headers, partition and offset. */
@@ -36,14 +36,14 @@ export interface RowReader {
   readonly width: number;
 }
 
-export function rowReader(source: Source): RowReader {
+export function createRowReader(source: DataSource): RowReader {
   const headerColumns = source.columns.filter(({ role }) => role !== "key" && role !== "value");
   const notes: RecordMetadata = { operation: undefined, unchanged: [], misfits: new Set() };
   const decodersFor = decodersByHeader(source, notes);
-  const headersAt = columnsOf(source, "value").length;
+  const headersAt = columnsWithRole(source, "value").length;
   const timeAt = headersAt + headerColumns.length;
   const keysAt = timeAt + 3;
-  const width = keysAt + columnsOf(source, "key").length + (source.window === undefined ? 0 : 2);
+  const width = keysAt + columnsWithRole(source, "key").length + (source.window === undefined ? 0 : 2);
   return {
     keysAt,
     timeAt,
@@ -82,12 +82,13 @@ interface Decoders {
 }
 
 /** Compiles the decoders once for each header `samsa.types`. */
-function decodersByHeader(source: Source, notes: RecordMetadata): (headers: readonly RecordHeader[]) => Decoders {
+function decodersByHeader(source: DataSource, notes: RecordMetadata): (headers: readonly RecordHeader[]) => Decoders {
   const untyped = decodersOf(source, undefined, notes);
   const typed = new WeakMap<RecordTypes, Decoders>();
   const reader = new TypesHeaderReader();
   return (headers) => {
-    const types = headers.length === 0 ? undefined : reader.read(lastHeader(headers, typesHeaderName), source.topic);
+    const types =
+      headers.length === 0 ? undefined : reader.read(lastHeaderValue(headers, typesHeaderName), source.topic);
     if (types === undefined) return untyped;
     const known = typed.get(types);
     if (known !== undefined) return known;
@@ -97,49 +98,49 @@ function decodersByHeader(source: Source, notes: RecordMetadata): (headers: read
   };
 }
 
-function decodersOf(source: Source, types: RecordTypes | undefined, notes: RecordMetadata): Decoders {
+function decodersOf(source: DataSource, types: RecordTypes | undefined, notes: RecordMetadata): Decoders {
   const { keyFormat, valueFormat, envelope } = source;
-  const [keys, values] = [columnsOf(source, "key"), columnsOf(source, "value")];
+  const [keys, values] = [columnsWithRole(source, "key"), columnsWithRole(source, "value")];
   if (envelope !== undefined)
     return {
       key:
         keys.length === 0
           ? undefined
-          : databaseKeyReader(keyFormat, keys, { types, notes, isPrimary: source.kind === "TABLE" }),
-      value: databaseValueReader(valueFormat, { keys, columns: values }, envelope, { types, notes }),
+          : changeEventKeyReader(keyFormat, keys, { types, notes, isPrimary: source.kind === "TABLE" }),
+      value: changeEventValueReader(valueFormat, { keys, columns: values }, envelope, { types, notes }),
     };
   const report = (misfit: string): void => void notes.misfits.add(misfit);
   // The header has a struct for the key, also if that is a bare value.
   const [field, other] = types?.key?.kind === "struct" ? types.key.fields : [];
   const isBare = !hasWrappedColumns(keyFormat, keys, "key") && keys[0]?.type.kind !== "STRUCT" && other === undefined;
   const ofKey = isBare ? (field?.type ?? types?.key) : types?.key;
-  const ofValue = types?.envelope !== undefined && types.value ? envelopeType(types.value) : types?.value;
-  // `sourceKeys` checks keys without a schema, before it normalizes them.
-  const keyOptions: ReadOptions = {
+  const ofValue = types?.envelope !== undefined && types.value ? debeziumEnvelopeType(types.value) : types?.value;
+  // `sourceKeyValueType` checks keys without a schema, before it normalizes them.
+  const keyOptions: FormatReadOptions = {
     written: ofKey,
     report,
-    check: hasSchema(keyFormat.name) ? { part: source.kind === "TABLE" ? "primaryKey" : "key" } : undefined,
+    check: formatHasSchema(keyFormat.name) ? { part: source.kind === "TABLE" ? "primaryKey" : "key" } : undefined,
   };
   const ignored = keys.map(({ name }) => name.toUpperCase());
-  const valueOptions: ReadOptions = { written: ofValue, report, check: { part: "value", ignored } };
+  const valueOptions: FormatReadOptions = { written: ofValue, report, check: { part: "value", ignored } };
   return {
-    key: keys.length === 0 ? undefined : formatOf(keyFormat, keys, "key", keyOptions).decode,
-    value: formatOf(valueFormat, values, "value", valueOptions).decode,
+    key: keys.length === 0 ? undefined : createRowFormat(keyFormat, keys, "key", keyOptions).decode,
+    value: createRowFormat(valueFormat, values, "value", valueOptions).decode,
   };
 }
 
 /** Undefined for records without headers, as most are. */
 export function recordOriginOf(part: RecordPart, headers: readonly RecordHeader[]): RecordOrigin | undefined {
-  return headers.length === 0 ? undefined : { part, header: (name) => lastHeader(headers, name) };
+  return headers.length === 0 ? undefined : { part, header: (name) => lastHeaderValue(headers, name) };
 }
 
-export function lastHeader(headers: readonly RecordHeader[], name: string): Buffer | undefined {
+export function lastHeaderValue(headers: readonly RecordHeader[], name: string): Buffer | undefined {
   return bytesOf(headers.findLast(({ key }) => key === name)?.value) ?? undefined;
 }
 
 /** If a header occurs several times, the last one counts. */
 function headerValue(headers: readonly RecordHeader[], role: SourceColumnRole): SqlValue {
-  if (typeof role === "object") return lastHeader(headers, role.header) ?? null;
+  if (typeof role === "object") return lastHeaderValue(headers, role.header) ?? null;
   return headers.flatMap(({ key, value }) => (key === typesHeaderName ? [] : [[key, bytesOf(value)]]));
 }
 
@@ -149,14 +150,17 @@ function bytesOf(value: string | Uint8Array | null | undefined): Buffer | null {
 }
 
 /** The type of keys with or without a window; `inner` is that of the key itself. */
-export function keyBytes(window: KeyWindow | undefined, inner: ValueType<Uint8Array> = bytes): ValueType<Key> {
-  if (window === undefined) return inner as ValueType<Key>;
+export function keyValueType(
+  window: KeyWindow | undefined,
+  inner: ValueType<Uint8Array> = bytes,
+): ValueType<SerializedKey> {
+  if (window === undefined) return inner as ValueType<SerializedKey>;
   const windowed = window.type === "SESSION" ? sessionWindowed(inner) : timeWindowed(inner, window.sizeMs);
-  return windowed as ValueType<Key>;
+  return windowed as ValueType<SerializedKey>;
 }
 
 /** The type of keys or values that are not decoded yet. Their schema may have to be fetched first. */
-export function undecodedBytes({ schemas }: FormatSettings): ValueType<Uint8Array> {
+export function undecodedValueType({ schemas }: FormatSettings): ValueType<Uint8Array> {
   return schemas === undefined ? bytes : { ...bytes, prepare: (value, origin) => schemas.prepare(value, origin) };
 }
 
@@ -167,7 +171,10 @@ interface UndecodedRecord {
 }
 
 /** Fetches the schemas of the record. Returns undefined if it can be read now. */
-export function prepareSchemas(source: Source, { key, value, headers }: UndecodedRecord): Promise<unknown> | undefined {
+export function loadRecordSchemas(
+  source: DataSource,
+  { key, value, headers }: UndecodedRecord,
+): Promise<unknown> | undefined {
   // The schema id is at the start, so a window at the end does not matter.
   const ofKey = key === null ? undefined : source.keyFormat.schemas?.prepare(key, recordOriginOf("key", headers));
   const ofValue =
@@ -176,6 +183,6 @@ export function prepareSchemas(source: Source, { key, value, headers }: Undecode
 }
 
 /** The key without its window. */
-export function keyWithoutWindow(key: Key): Uint8Array {
+export function keyWithoutWindow(key: SerializedKey): Uint8Array {
   return "startMs" in key ? key.key : key;
 }

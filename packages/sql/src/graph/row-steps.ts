@@ -2,22 +2,33 @@
 
 import { messageOf } from "@samsa/env";
 import { bytes, type ValueType } from "@samsa/streams";
-import { rowBytes } from "../formats/row-bytes.ts";
-import type { Explode, Filter, KeyPart, PlannedExpression, Project, Rekey } from "../plan/steps.ts";
-import { takeMisfits } from "../values/misfits.ts";
+import { rowValueType } from "../formats/row-bytes.ts";
+import type {
+  ExplodeStep,
+  FilterStep,
+  KeyExpression,
+  PlannedExpression,
+  ProjectStep,
+  RekeyStep,
+} from "../plan/steps.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
+import { takeValueLosses } from "../values/value-losses.ts";
 import {
-  type Key,
   type KeyLayout,
   type MaterializedStore,
-  type RowFlow,
-  type StreamFlow,
+  type RowStream,
+  type RowStreamOrTable,
+  type SerializedKey,
   tombstoneRow,
 } from "./flow.ts";
-import { evaluateOrLog, type GraphContext, logMisfits, type ProcessingLog } from "./graph-context.ts";
-import { keyWriter } from "./key-writer.ts";
+import { evaluateOrLog, logValueLosses, type ProcessingLog, type TopologyContext } from "./graph-context.ts";
+import { createKeyWriter } from "./key-writer.ts";
 
-export function filterRows({ condition }: Filter, flow: RowFlow, { log }: GraphContext): RowFlow {
+export function filterRows(
+  { condition }: FilterStep,
+  flow: RowStreamOrTable,
+  { log }: TopologyContext,
+): RowStreamOrTable {
   const isKept = (row: Row): boolean => evaluateOrLog(condition, row, log) === true;
   if (flow.kind === "stream") return { ...flow, stream: flow.stream.filter((row) => row !== null && isKept(row)) };
   const { rows } = flow;
@@ -28,17 +39,21 @@ export function filterRows({ condition }: Filter, flow: RowFlow, { log }: GraphC
   };
 }
 
-export function projectRows({ columns }: Project, flow: RowFlow, { log }: GraphContext): RowFlow {
+export function projectRows(
+  { columns }: ProjectStep,
+  flow: RowStreamOrTable,
+  { log }: TopologyContext,
+): RowStreamOrTable {
   const project = (row: Row): Row => columns.map((column) => evaluateOrLog(column, row, log));
   if (flow.kind === "stream")
     return {
       ...flow,
-      stream: flow.stream.mapValues((row) => (row === null ? tombstoneRow : project(row)), { value: rowBytes }),
+      stream: flow.stream.mapValues((row) => (row === null ? tombstoneRow : project(row)), { value: rowValueType }),
     };
   const { rows } = flow;
   return {
     ...flow,
-    table: flow.table.mapValues(project, { value: rowBytes }),
+    table: flow.table.mapValues(project, { value: rowValueType }),
     rows: rows && throughRows(rows, project),
   };
 }
@@ -53,47 +68,48 @@ function throughRows({ rowOf, ...stores }: MaterializedStore, next: (row: Row) =
   };
 }
 
-export function explodeRows(step: Explode, flow: StreamFlow, { log }: GraphContext): StreamFlow {
-  const explode = (row: Row): Row[] => (row === null ? [] : explodedRows(step, row, log));
-  return { ...flow, stream: flow.stream.flatMapValues(explode, { value: rowBytes }) };
+export function explodeRows(step: ExplodeStep, flow: RowStream, { log }: TopologyContext): RowStream {
+  const explode = (row: Row): Row[] => (row === null ? [] : expandTableFunctionRows(step, row, log));
+  return { ...flow, stream: flow.stream.flatMapValues(explode, { value: rowValueType }) };
 }
 
 /** Returns as many rows as the longest array has items; shorter arrays are padded with null. */
-export function explodedRows({ calls }: Explode, row: Row, log: ProcessingLog): Row[] {
+export function expandTableFunctionRows({ calls }: ExplodeStep, row: Row, log: ProcessingLog): Row[] {
   const lists = calls.map((call): readonly SqlValue[] => {
-    takeMisfits();
+    takeValueLosses();
     try {
       return call.call(...(call.arguments.map(({ evaluate }) => evaluate(row)) as never[]));
     } catch (error) {
       log({ doing: `evaluating ${call.text}`, reason: messageOf(error) });
       return [];
     } finally {
-      logMisfits(call.text, log);
+      logValueLosses(call.text, log);
     }
   });
   const length = Math.max(...lists.map((items) => items.length));
   return Array.from({ length }, (_, index) => [...row, ...lists.map((items) => items[index] ?? null)]);
 }
 
-export function rekeyRows({ by }: Rekey, flow: StreamFlow, context: GraphContext): StreamFlow {
+export function rekeyRows({ by }: RekeyStep, flow: RowStream, context: TopologyContext): RowStream {
   const columns = by.map(({ type }, index) => ({ name: `KEY_${index}`, type }));
-  return rekeyFunction(by, { format: context.keyFormat, columns }, flow, context.log);
+  return rekeyStream(by, { format: context.keyFormat, columns }, flow, context.log);
 }
 
-export function rekeyFunction(
+export function rekeyStream(
   by: readonly PlannedExpression[],
   key: KeyLayout,
-  flow: StreamFlow,
+  flow: RowStream,
   log: ProcessingLog,
-): StreamFlow {
+): RowStream {
   const doing = `partitioning by ${by.map(({ text }) => text).join(", ")}`;
-  const write = by.length === 0 ? () => null : keyWriter(key, (reason) => log({ doing, reason }));
-  const partOf = (part: PlannedExpression & Partial<KeyPart>, row: Row, old: Key): SqlValue => {
+  const write = by.length === 0 ? () => null : createKeyWriter(key, (reason) => log({ doing, reason }));
+  const partOf = (part: PlannedExpression & Partial<KeyExpression>, row: Row, old: SerializedKey): SqlValue => {
     if (row !== null) return evaluateOrLog(part, row, log);
     return part.isOfKey ? evaluateOrLog(part, flow.rowOfKey(old), log) : null;
   };
   // The key is null for records without one, although the type does not say so.
-  const newKey = (row: Row, old: Key): Key => write(by.map((part) => partOf(part, row, old))) as Key;
-  const stream = flow.stream.rekey(newKey, { key: bytes as ValueType<Key>, value: rowBytes });
+  const newKey = (row: Row, old: SerializedKey): SerializedKey =>
+    write(by.map((part) => partOf(part, row, old))) as SerializedKey;
+  const stream = flow.stream.rekey(newKey, { key: bytes as ValueType<SerializedKey>, value: rowValueType });
   return { ...flow, stream, key, window: undefined };
 }

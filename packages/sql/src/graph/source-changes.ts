@@ -5,23 +5,23 @@
 
 import { messageOf } from "@samsa/env";
 import type { FormatColumn } from "../formats/row-format.ts";
-import type { Read } from "../plan/steps.ts";
-import { columnsOf, type Source } from "../sources/source.ts";
-import { takeMisfits } from "../values/misfits.ts";
+import type { ReadStep } from "../plan/steps.ts";
+import { columnsWithRole, type DataSource } from "../sources/source.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
-import type { Key } from "./flow.ts";
-import { logMisfits, type ProcessingLog } from "./graph-context.ts";
-import { keyWriter } from "./key-writer.ts";
-import { type RecordHeader, type RecordPosition, type RowReader, rowReader } from "./row-reader.ts";
-import { hasIrreproducibleKeys, keyLayoutOf } from "./source-keys.ts";
+import { takeValueLosses } from "../values/value-losses.ts";
+import type { SerializedKey } from "./flow.ts";
+import { logValueLosses, type ProcessingLog } from "./graph-context.ts";
+import { createKeyWriter } from "./key-writer.ts";
+import { createRowReader, type RecordHeader, type RecordPosition, type RowReader } from "./row-reader.ts";
+import { hasOpaqueKeyBytes, keyLayoutOf } from "./source-keys.ts";
 
 /** The transform `unwrap` marks a truncate record with this header. */
 const truncateHeader = "__samsa.truncate";
 
-export const keylessRow = "The record has no key, so it is not a row of the table.";
+export const keylessRowMessage = "The record has no key, so it is not a row of the table.";
 
 export interface SourceRecord {
-  readonly key: Key | null;
+  readonly key: SerializedKey | null;
   readonly value: Uint8Array | null;
   readonly timestamp: number;
   readonly headers: readonly RecordHeader[];
@@ -30,14 +30,14 @@ export interface SourceRecord {
 export type RowChange =
   | {
       /** In the format of `keyLayoutOf`. */
-      readonly key: Key | null;
+      readonly key: SerializedKey | null;
       /** Null for a deletion, and for a record of a stream without a value. */
       readonly row: Row | null;
     }
   | "truncate";
 
 /** Where and when a record was written. */
-export interface Position {
+export interface PartitionAndTimestamp {
   readonly partition: number;
   readonly timestamp: number;
 }
@@ -46,13 +46,13 @@ export interface Position {
  * Whether a truncate record deletes a row that was read before it. Only timestamps order the records of different
  * partitions, so a row with the same one may be newer, and remains.
  */
-export function isTruncated(row: Position, truncate: Position): boolean {
+export function isRowTruncated(row: PartitionAndTimestamp, truncate: PartitionAndTimestamp): boolean {
   return row.partition === truncate.partition || row.timestamp < truncate.timestamp;
 }
 
-export class SourceChanges {
-  readonly #source: Source;
-  readonly #time: Read["time"];
+export class SourceChangeDecoder {
+  readonly #source: DataSource;
+  readonly #time: ReadStep["time"];
   readonly #log: ProcessingLog;
   readonly #reader: RowReader;
   /** Times are read ahead of the rows. With one reader, misfits that are reported only once would be lost. */
@@ -62,16 +62,16 @@ export class SourceChanges {
   /** Undefined if records keep their keys. */
   readonly #writeKey: ((values: Row) => Uint8Array | null) | undefined;
 
-  constructor({ source, time }: Pick<Read, "source" | "time">, log: ProcessingLog) {
+  constructor({ source, time }: Pick<ReadStep, "source" | "time">, log: ProcessingLog) {
     this.#source = source;
     this.#time = time;
     this.#log = log;
-    this.#reader = rowReader(source);
-    this.#timeReader = time === undefined ? this.#reader : rowReader(source);
-    this.#columns = columnsOf(source, "value");
-    this.#keyCount = columnsOf(source, "key").length;
-    if (hasIrreproducibleKeys(source))
-      this.#writeKey = this.#keyCount === 0 ? () => null : keyWriter(keyLayoutOf(source));
+    this.#reader = createRowReader(source);
+    this.#timeReader = time === undefined ? this.#reader : createRowReader(source);
+    this.#columns = columnsWithRole(source, "value");
+    this.#keyCount = columnsWithRole(source, "key").length;
+    if (hasOpaqueKeyBytes(source))
+      this.#writeKey = this.#keyCount === 0 ? () => null : createKeyWriter(keyLayoutOf(source));
   }
 
   /** The time of the record's row; negative if the record is skipped. */
@@ -83,9 +83,9 @@ export class SourceChanges {
       const { operation } = this.#timeReader.notes;
       // These changes usually have no columns but the key.
       if (operation === "d" || operation === "t") return timestamp;
-      takeMisfits();
+      takeValueLosses();
       const timeMs = Number(this.#time.evaluate(row));
-      logMisfits(this.#time.text, this.#log);
+      logValueLosses(this.#time.text, this.#log);
       if (timeMs < 0) this.#log({ doing, reason: `${this.#time.text} is NULL or before 1970` });
       return timeMs;
     } catch (error) {
@@ -101,7 +101,7 @@ export class SourceChanges {
   changeOf(
     record: SourceRecord,
     origin: Pick<RecordPosition, "partition" | "offset"> | undefined,
-    previous?: (key: Key) => Row | undefined,
+    previous?: (key: SerializedKey) => Row | undefined,
   ): RowChange | undefined {
     const { key, value, timestamp, headers } = record;
     if (value === null && this.#writeKey === undefined) return { key, row: null };
@@ -111,7 +111,7 @@ export class SourceChanges {
       if (this.#source.envelope !== undefined) return this.#ofDatabase(record, row, previous);
       this.#reportMisfits();
       const ownKey = this.#keyOf(key, row);
-      if (ownKey === null && value !== null && this.#source.kind === "TABLE") this.#report(keylessRow);
+      if (ownKey === null && value !== null && this.#source.kind === "TABLE") this.#report(keylessRowMessage);
       return { key: ownKey, row: value === null ? null : row };
     } catch (error) {
       this.#reportMisfits();
@@ -123,7 +123,7 @@ export class SourceChanges {
   #ofDatabase(
     { key: given, value, headers }: SourceRecord,
     row: SqlValue[],
-    previous: ((key: Key) => Row | undefined) | undefined,
+    previous: ((key: SerializedKey) => Row | undefined) | undefined,
   ): RowChange | undefined {
     const { kind, envelope } = this.#source;
     const { keysAt, notes } = this.#reader;
@@ -148,7 +148,7 @@ export class SourceChanges {
     return { key, row };
   }
 
-  #keyOf(key: Key | null, row: Row): Key | null {
+  #keyOf(key: SerializedKey | null, row: Row): SerializedKey | null {
     if (key === null || this.#writeKey === undefined) return key;
     const { keysAt } = this.#reader;
     const inner = this.#writeKey(row.slice(keysAt, keysAt + this.#keyCount));

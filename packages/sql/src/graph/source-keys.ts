@@ -4,45 +4,48 @@
  */
 import { bytes, type ValueType } from "@samsa/streams";
 import { bufferOf } from "@samsa/values";
-import { hasSchema } from "../formats/format-of.ts";
-import { columnsOf, type Source } from "../sources/source.ts";
-import type { Key, KeyLayout } from "./flow.ts";
+import { formatHasSchema } from "../formats/create-format.ts";
+import { columnsWithRole, type DataSource } from "../sources/source.ts";
+import type { KeyLayout, SerializedKey } from "./flow.ts";
 import type { ProcessingLog } from "./graph-context.ts";
-import { keyReader, keyWriter } from "./key-writer.ts";
-import { keyBytes, undecodedBytes } from "./row-reader.ts";
+import { createKeyReader, createKeyWriter } from "./key-writer.ts";
+import { keyValueType, undecodedValueType } from "./row-reader.ts";
 
 /**
  * Whether SQL cannot reproduce the bytes of the keys, and so their partitions: they depend on a schema id, or on a
  * connector. Such keys are converted to JSON when they are read.
  */
-export function hasIrreproducibleKeys(source: Source): boolean {
-  return source.envelope !== undefined || (hasSchema(source.keyFormat.name) && columnsOf(source, "key").length > 0);
+export function hasOpaqueKeyBytes(source: DataSource): boolean {
+  return (
+    source.envelope !== undefined ||
+    (formatHasSchema(source.keyFormat.name) && columnsWithRole(source, "key").length > 0)
+  );
 }
 
 /** The keys of the source's rows inside a query. */
-export function keyLayoutOf(source: Source): KeyLayout {
+export function keyLayoutOf(source: DataSource): KeyLayout {
   return {
-    format: hasIrreproducibleKeys(source) ? { name: "JSON" } : source.keyFormat,
-    columns: columnsOf(source, "key"),
+    format: hasOpaqueKeyBytes(source) ? { name: "JSON" } : source.keyFormat,
+    columns: columnsWithRole(source, "key"),
   };
 }
 
-export function sourceKeys(source: Source, log: ProcessingLog): ValueType<Key> {
+export function sourceKeyValueType(source: DataSource, log: ProcessingLog): ValueType<SerializedKey> {
   const { keyFormat: format, window } = source;
-  const columns = columnsOf(source, "key");
-  if (columns.length === 0 || format.name === "KAFKA") return keyBytes(window);
-  if (hasIrreproducibleKeys(source)) return keyBytes(window, undecodedBytes(format));
-  const read = keyReader({ format, columns });
-  const write = keyWriter({ format, columns });
+  const columns = columnsWithRole(source, "key");
+  if (columns.length === 0 || format.name === "KAFKA") return keyValueType(window);
+  if (hasOpaqueKeyBytes(source)) return keyValueType(window, undecodedValueType(format));
+  const read = createKeyReader({ format, columns });
+  const write = createKeyWriter({ format, columns });
   const misfits = new Set<string>();
-  const readChecked = keyReader(
+  const readChecked = createKeyReader(
     { format, columns },
     {
       report: (misfit) => void misfits.add(misfit),
       check: { part: source.kind === "TABLE" ? "primaryKey" : "key" },
     },
   );
-  return keyBytes(window, {
+  return keyValueType(window, {
     encode: bytes.encode,
     decode(key) {
       try {

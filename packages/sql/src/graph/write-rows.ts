@@ -2,16 +2,16 @@
 
 import { messageOf } from "@samsa/env";
 import { bytes } from "@samsa/streams";
-import { formatOf, skippedByNull } from "../formats/format-of.ts";
+import { createRowFormat, nullValueSkippedMessage } from "../formats/create-format.ts";
 import type { PlannedExpression } from "../plan/steps.ts";
-import type { Source } from "../sources/source.ts";
-import { columnsOf } from "../sources/source.ts";
-import { takeMisfits } from "../values/misfits.ts";
+import type { DataSource } from "../sources/source.ts";
+import { columnsWithRole } from "../sources/source.ts";
 import type { Row } from "../values/sql-value.ts";
-import type { Key, KeyLayout, RowFlow } from "./flow.ts";
-import { type GraphContext, logMisfits } from "./graph-context.ts";
-import { keyConverter, keyReader } from "./key-writer.ts";
-import { keyBytes, keyWithoutWindow, type RecordHeader } from "./row-reader.ts";
+import { takeValueLosses } from "../values/value-losses.ts";
+import type { KeyLayout, RowStreamOrTable, SerializedKey } from "./flow.ts";
+import { logValueLosses, type TopologyContext } from "./graph-context.ts";
+import { createKeyConverter, createKeyReader } from "./key-writer.ts";
+import { keyValueType, keyWithoutWindow, type RecordHeader } from "./row-reader.ts";
 
 interface WriteOptions {
   /** The column with the timestamp of the record; by default it is that of the row. */
@@ -22,31 +22,36 @@ interface WriteOptions {
 
 const deletedByNull = "The only value column is NULL. The format writes that as a tombstone, which deletes the row.";
 
-export function writeRows(target: Source, flow: RowFlow, { time, header }: WriteOptions, { log }: GraphContext): void {
+export function writeRows(
+  target: DataSource,
+  flow: RowStreamOrTable,
+  { time, header }: WriteOptions,
+  { log }: TopologyContext,
+): void {
   const own = header === undefined ? [] : [header];
   const stream = flow.kind === "stream" ? flow.stream : flow.table.toStream();
-  const keys = columnsOf(target, "key");
+  const keys = columnsWithRole(target, "key");
   const shape: KeyLayout = { format: target.keyFormat, columns: keys };
   const report = (reason: string): void => log({ doing: `writing a row to ${target.topic}`, reason });
-  const translate = keys.length === 0 ? () => null : keyConverter(flow.key, shape, report);
-  const columns = columnsOf(target, "value");
-  const values = formatOf(target.valueFormat, columns, "value");
+  const translate = keys.length === 0 ? () => null : createKeyConverter(flow.key, shape, report);
+  const columns = columnsWithRole(target, "value");
+  const values = createRowFormat(target.valueFormat, columns, "value");
   const valueBytes = (row: Row): Uint8Array | null => {
     if (row === null) return null;
     const written = values.encode(row, 0, report);
     if (written === null && (target.kind === "TABLE" || columns.length > 0))
-      report(target.kind === "TABLE" ? deletedByNull : skippedByNull);
+      report(target.kind === "TABLE" ? deletedByNull : nullValueSkippedMessage);
     return typeof written === "string" ? Buffer.from(written) : written;
   };
-  const read = time === undefined || keys.length === 0 ? () => [] : keyReader(flow.key);
-  const timeOf = ({ evaluate, text }: PlannedExpression, row: Row, key: Key | null): number => {
-    takeMisfits();
+  const read = time === undefined || keys.length === 0 ? () => [] : createKeyReader(flow.key);
+  const timeOf = ({ evaluate, text }: PlannedExpression, row: Row, key: SerializedKey | null): number => {
+    takeValueLosses();
     const timeMs = Number(evaluate(key === null ? row : [...row, ...read(keyWithoutWindow(key))]));
-    logMisfits(text, log);
+    logValueLosses(text, log);
     if (timeMs < 0) report(`${text} is NULL or before 1970, so the row is skipped.`);
     return timeMs;
   };
-  const written = stream.process<Key | null, Uint8Array | null>(() => ({
+  const written = stream.process<SerializedKey | null, Uint8Array | null>(() => ({
     process({ key, value, timestamp, headers: given }, { forward }) {
       try {
         const timeMs = time === undefined || value === null ? timestamp : timeOf(time, value, key);
@@ -60,5 +65,5 @@ export function writeRows(target: Source, flow: RowFlow, { time, header }: Write
       }
     },
   }));
-  written.to(target.topic, { key: keyBytes(flow.window) as never, value: bytes as never });
+  written.to(target.topic, { key: keyValueType(flow.window) as never, value: bytes as never });
 }

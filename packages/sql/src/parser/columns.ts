@@ -1,11 +1,11 @@
 /** The columns of a new stream or table: `(name type [KEY | PRIMARY KEY | HEADERS | HEADER('name')], …)`. */
 import { type DataType, printDataType, readDataType } from "./data-types.ts";
-import { printName, printText } from "./names.ts";
+import { printIdentifier, printTextLiteral } from "./names.ts";
 import type { TokenReader } from "./token-reader.ts";
-import type { Name, Node } from "./tree.ts";
+import type { Identifier, SyntaxNode } from "./tree.ts";
 
-export interface ColumnDefinition extends Node {
-  readonly name: Name;
+export interface ColumnDefinition extends SyntaxNode {
+  readonly name: Identifier;
   readonly dataType: DataType;
   /** Undefined for a normal column of the value. */
   readonly role?: ColumnRole;
@@ -41,7 +41,7 @@ export function printColumnDefinitions(columns: readonly ColumnDefinition[]): st
 }
 
 export function printColumnDefinition({ name, dataType, role }: ColumnDefinition): string {
-  const column = `${printName(name)} ${printDataType(dataType)}`;
+  const column = `${printIdentifier(name)} ${printDataType(dataType)}`;
   if (role === undefined) return column;
-  return typeof role === "string" ? `${column} ${role}` : `${column} HEADER(${printText(role.header)})`;
+  return typeof role === "string" ? `${column} ${role}` : `${column} HEADER(${printTextLiteral(role.header)})`;
 }

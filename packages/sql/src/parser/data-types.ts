@@ -1,53 +1,53 @@
 /** The types of columns and of CAST: parsing and printing. */
-import { printName } from "./names.ts";
+import { printIdentifier } from "./names.ts";
 import type { TokenReader } from "./token-reader.ts";
-import type { Name, Node, WithoutRange } from "./tree.ts";
+import type { Identifier, SyntaxNode, WithoutTextRange } from "./tree.ts";
 
-export type DataType = PlainType | DecimalType | ArrayType | MapType | StructType | CustomType;
+export type DataType = PrimitiveDataType | DecimalType | ArrayType | MapType | StructType | CustomType;
 
-export interface PlainType extends Node {
-  readonly type: PlainTypeName;
+export interface PrimitiveDataType extends SyntaxNode {
+  readonly type: PrimitiveTypeName;
 }
 
-export interface DecimalType extends Node {
+export interface DecimalType extends SyntaxNode {
   readonly type: "DECIMAL";
   readonly precision: string;
   readonly scale: string;
 }
 
-export interface ArrayType extends Node {
+export interface ArrayType extends SyntaxNode {
   readonly type: "ARRAY";
   readonly items: DataType;
 }
 
-export interface MapType extends Node {
+export interface MapType extends SyntaxNode {
   readonly type: "MAP";
   readonly keys: DataType;
   readonly values: DataType;
 }
 
-export interface StructType extends Node {
+export interface StructType extends SyntaxNode {
   readonly type: "STRUCT";
   readonly fields: readonly StructTypeField[];
 }
 
-export interface StructTypeField extends Node {
-  readonly name: Name;
+export interface StructTypeField extends SyntaxNode {
+  readonly name: Identifier;
   readonly dataType: DataType;
 }
 
 /** A type defined by CREATE TYPE. */
-export interface CustomType extends Node {
+export interface CustomType extends SyntaxNode {
   readonly type: "own";
-  readonly name: Name;
+  readonly name: Identifier;
 }
 
-export type PlainTypeName = (typeof plainTypes)[number];
+export type PrimitiveTypeName = (typeof plainTypes)[number];
 
 const plainTypes = ["BOOLEAN", "INT", "BIGINT", "DOUBLE", "VARCHAR", "BYTES", "DATE", "TIME", "TIMESTAMP"] as const;
 
 /** Each keyword of a type without parameters, and its type. */
-const plainTypesByWord: ReadonlyMap<string, PlainTypeName> = new Map<string, PlainTypeName>([
+const plainTypesByWord: ReadonlyMap<string, PrimitiveTypeName> = new Map<string, PrimitiveTypeName>([
   ...plainTypes.map((name) => [name, name] as const),
   ["INTEGER", "INT"],
   ["STRING", "VARCHAR"],
@@ -75,7 +75,7 @@ function skipLength(reader: TokenReader): void {
   if (reader.takeKind("number") === undefined) reader.expectWord("STRING");
 }
 
-function readTypeWithParts(reader: TokenReader): WithoutRange<DataType> {
+function readTypeWithParts(reader: TokenReader): WithoutTextRange<DataType> {
   if (reader.takeWord("DECIMAL")) return readDecimal(reader);
   if (reader.takeWord("ARRAY")) return { type: "ARRAY", items: inAngles(reader, () => readDataType(reader)) };
   if (reader.takeWord("MAP")) return inAngles(reader, () => readMapType(reader));
@@ -85,7 +85,7 @@ function readTypeWithParts(reader: TokenReader): WithoutRange<DataType> {
   return { type: "own", name: reader.readName("a type", typeWords) };
 }
 
-function readDecimal(reader: TokenReader): WithoutRange<DecimalType> {
+function readDecimal(reader: TokenReader): WithoutTextRange<DecimalType> {
   return reader.inParentheses(() => {
     const precision = reader.takeKind("number") ?? reader.fail();
     reader.expectSymbol(",");
@@ -93,7 +93,7 @@ function readDecimal(reader: TokenReader): WithoutRange<DecimalType> {
   });
 }
 
-function readMapType(reader: TokenReader): WithoutRange<MapType> {
+function readMapType(reader: TokenReader): WithoutTextRange<MapType> {
   const keys = readDataType(reader);
   reader.expectSymbol(",");
   return { type: "MAP", keys, values: readDataType(reader) };
@@ -122,9 +122,9 @@ export function printDataType(dataType: DataType): string {
     case "MAP":
       return `MAP<${printDataType(dataType.keys)}, ${printDataType(dataType.values)}>`;
     case "STRUCT":
-      return `STRUCT<${dataType.fields.map((field) => `${printName(field.name)} ${printDataType(field.dataType)}`).join(", ")}>`;
+      return `STRUCT<${dataType.fields.map((field) => `${printIdentifier(field.name)} ${printDataType(field.dataType)}`).join(", ")}>`;
     case "own":
-      return typeWords.has(dataType.name.name) ? `\`${dataType.name.name}\`` : printName(dataType.name);
+      return typeWords.has(dataType.name.name) ? `\`${dataType.name.name}\`` : printIdentifier(dataType.name);
     default:
       return dataType.type;
   }

@@ -1,37 +1,37 @@
 /** The nodes of expressions. */
 import type { DataType } from "./data-types.ts";
-import type { Literal, Name, Node } from "./tree.ts";
+import type { Identifier, Literal, SyntaxNode } from "./tree.ts";
 
 export type Expression =
   | Literal
-  | Column
-  | Prefix
-  | Infix
-  | Predicate
-  | Field
-  | Subscript
-  | Call
-  | Cast
-  | Case
+  | ColumnReference
+  | PrefixExpression
+  | InfixExpression
+  | PredicateExpression
+  | StructFieldAccess
+  | SubscriptExpression
+  | FunctionCall
+  | CastExpression
+  | CaseExpression
   | ArrayConstructor
   | MapConstructor
   | StructConstructor
-  | Lambda;
+  | LambdaExpression;
 
 /** `name` or `source.name`. */
-export interface Column extends Node {
+export interface ColumnReference extends SyntaxNode {
   readonly type: "column";
-  readonly source?: Name;
-  readonly name: Name;
+  readonly source?: Identifier;
+  readonly name: Identifier;
 }
 
-export interface Prefix extends Node {
+export interface PrefixExpression extends SyntaxNode {
   readonly type: "prefix";
   readonly operator: PrefixOperator;
   readonly operand: Expression;
 }
 
-export interface Infix extends Node {
+export interface InfixExpression extends SyntaxNode {
   readonly type: "infix";
   readonly operator: InfixOperator;
   readonly left: Expression;
@@ -43,28 +43,33 @@ export type PrefixOperator = "NOT" | "-" | "+";
 export type InfixOperator = "OR" | "AND" | "=" | "<>" | "<" | "<=" | ">" | ">=" | "||" | "+" | "-" | "*" | "/" | "%";
 
 /** `IS NULL`, `BETWEEN`, `LIKE` and `IN`. `IS NOT NULL` and `NOT IN` are a NOT around them. */
-export type Predicate = IsNull | IsDistinct | Between | Like | In;
+export type PredicateExpression =
+  | IsNullPredicate
+  | IsDistinctPredicate
+  | BetweenPredicate
+  | LikePredicate
+  | InPredicate;
 
-export interface IsNull extends Node {
+export interface IsNullPredicate extends SyntaxNode {
   readonly type: "is null";
   readonly value: Expression;
 }
 
 /** `value IS DISTINCT FROM from`: unlike `<>`, it is also defined for NULL. */
-export interface IsDistinct extends Node {
+export interface IsDistinctPredicate extends SyntaxNode {
   readonly type: "is distinct";
   readonly value: Expression;
   readonly from: Expression;
 }
 
-export interface Between extends Node {
+export interface BetweenPredicate extends SyntaxNode {
   readonly type: "between";
   readonly value: Expression;
   readonly low: Expression;
   readonly high: Expression;
 }
 
-export interface Like extends Node {
+export interface LikePredicate extends SyntaxNode {
   readonly type: "like";
   readonly value: Expression;
   readonly pattern: Expression;
@@ -72,80 +77,80 @@ export interface Like extends Node {
   readonly escape?: string;
 }
 
-export interface In extends Node {
+export interface InPredicate extends SyntaxNode {
   readonly type: "in";
   readonly value: Expression;
   readonly list: readonly Expression[];
 }
 
 /** `struct->name`. */
-export interface Field extends Node {
+export interface StructFieldAccess extends SyntaxNode {
   readonly type: "field";
   readonly of: Expression;
-  readonly name: Name;
+  readonly name: Identifier;
 }
 
 /** `array[index]` or `map[key]`. */
-export interface Subscript extends Node {
+export interface SubscriptExpression extends SyntaxNode {
   readonly type: "subscript";
   readonly of: Expression;
   readonly index: Expression;
 }
 
 /** `COUNT(*)` has `"*"` as its arguments. */
-export interface Call extends Node {
+export interface FunctionCall extends SyntaxNode {
   readonly type: "call";
-  readonly name: Name;
+  readonly name: Identifier;
   readonly arguments: readonly Expression[] | "*";
 }
 
-export interface Cast extends Node {
+export interface CastExpression extends SyntaxNode {
   readonly type: "cast";
   readonly value: Expression;
   readonly to: DataType;
 }
 
 /** With a subject, each WHEN is compared with it; without one, each is a condition. */
-export interface Case extends Node {
+export interface CaseExpression extends SyntaxNode {
   readonly type: "case";
   readonly subject?: Expression;
   readonly branches: readonly CaseBranch[];
   readonly otherwise?: Expression;
 }
 
-export interface CaseBranch extends Node {
+export interface CaseBranch extends SyntaxNode {
   readonly when: Expression;
   readonly result: Expression;
 }
 
-export interface ArrayConstructor extends Node {
+export interface ArrayConstructor extends SyntaxNode {
   readonly type: "array";
   readonly items: readonly Expression[];
 }
 
-export interface MapConstructor extends Node {
+export interface MapConstructor extends SyntaxNode {
   readonly type: "map";
-  readonly entries: readonly MapEntry[];
+  readonly entries: readonly MapConstructorEntry[];
 }
 
-export interface MapEntry extends Node {
+export interface MapConstructorEntry extends SyntaxNode {
   readonly key: Expression;
   readonly value: Expression;
 }
 
-export interface StructConstructor extends Node {
+export interface StructConstructor extends SyntaxNode {
   readonly type: "struct";
-  readonly fields: readonly StructField[];
+  readonly fields: readonly StructConstructorField[];
 }
 
-export interface StructField extends Node {
-  readonly name: Name;
+export interface StructConstructorField extends SyntaxNode {
+  readonly name: Identifier;
   readonly value: Expression;
 }
 
 /** `x => …` or `(x, y) => …`. */
-export interface Lambda extends Node {
+export interface LambdaExpression extends SyntaxNode {
   readonly type: "lambda";
-  readonly parameters: readonly Name[];
+  readonly parameters: readonly Identifier[];
   readonly body: Expression;
 }

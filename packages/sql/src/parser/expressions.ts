@@ -2,11 +2,11 @@
  * Parses expressions by operator precedence (a Pratt parser). One loop handles infix and postfix operators, so `a + 1
  * IS NULL AND b` groups correctly.
  */
-import type { Expression, InfixOperator, Predicate, PrefixOperator } from "./expression-tree.ts";
+import type { Expression, InfixOperator, PredicateExpression, PrefixOperator } from "./expression-tree.ts";
 import { readOperand } from "./operands.ts";
 import { comparisonPrecedence, infixPrecedences, prefixPrecedences } from "./operators.ts";
 import type { TokenReader } from "./token-reader.ts";
-import type { WithoutRange } from "./tree.ts";
+import type { WithoutTextRange } from "./tree.ts";
 
 /** Operators that may follow a value, to suggest one for a misspelt word. */
 const operatorWords = ["AND", "OR", "NOT", "IS", "IN", "LIKE", "BETWEEN"];
@@ -95,11 +95,11 @@ function readPredicate(reader: TokenReader, start: number, value: Expression): E
   if (first === "IS") reader.advance();
   const isNegated = reader.takeWord("NOT");
   const found = first === "IS" ? readIs(reader, value) : readTest(reader, value);
-  const test: Predicate = { ...found, at: reader.since(start) };
+  const test: PredicateExpression = { ...found, at: reader.since(start) };
   return isNegated ? { type: "prefix", operator: "NOT", operand: test, at: test.at } : test;
 }
 
-function readTest(reader: TokenReader, value: Expression): WithoutRange<Predicate> {
+function readTest(reader: TokenReader, value: Expression): WithoutTextRange<PredicateExpression> {
   if (reader.takeWord("BETWEEN")) {
     const low = readExpression(reader, comparisonPrecedence + 1);
     reader.expectWord("AND");
@@ -114,7 +114,7 @@ function readTest(reader: TokenReader, value: Expression): WithoutRange<Predicat
   return { type: "like", value, pattern, ...escaped };
 }
 
-function readIs(reader: TokenReader, value: Expression): WithoutRange<Predicate> {
+function readIs(reader: TokenReader, value: Expression): WithoutTextRange<PredicateExpression> {
   if (reader.takeWord("NULL")) return { type: "is null", value };
   reader.expectWord("DISTINCT", "FROM");
   return { type: "is distinct", value, from: readExpression(reader, comparisonPrecedence + 1) };

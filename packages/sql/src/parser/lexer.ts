@@ -3,7 +3,7 @@
  *
  * Comments and white space are skipped. Variables such as `${name}` must already be replaced.
  */
-import { textLengthMax } from "./limits.ts";
+import { sqlTextLengthMax } from "./limits.ts";
 import { SqlError } from "./sql-error.ts";
 
 export interface Token {
@@ -27,8 +27,8 @@ const quotes = new Map<string, Token["kind"]>([
 
 /** Returns all tokens of the text; the last one marks its end. */
 export function readTokens(text: string): Token[] {
-  if (text.length > textLengthMax) {
-    throw new SqlError(text, textLengthMax, `the SQL text can have at most ${textLengthMax} characters`);
+  if (text.length > sqlTextLengthMax) {
+    throw new SqlError(text, sqlTextLengthMax, `the SQL text can have at most ${sqlTextLengthMax} characters`);
   }
   const tokens: Token[] = [];
   let at = behindBlanks(text, 0);

@@ -3,13 +3,13 @@
 /**
  * Characters in one text of statements. That is more than any hand-written script has, and is parsed within a second.
  */
-export const textLengthMax = 4 * 1024 * 1024;
+export const sqlTextLengthMax = 4 * 1024 * 1024;
 
 /** Statements in one text. */
-export const statementsMax = 10_000;
+export const statementsPerTextMax = 10_000;
 
 /** Nesting depth of parentheses, calls, types and the like. Each level takes some stack frames of the parser. */
-export const depthMax = 200;
+export const nestingDepthMax = 200;
 
 /** Chained operators in one statement, as in `a + b + c`. Each makes the tree one level deeper. */
 export const chainedOperatorsMax = 2_000;

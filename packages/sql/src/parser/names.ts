@@ -1,6 +1,6 @@
 /** Names, literals and properties, and which words must be quoted to be names. */
 import type { TokenReader } from "./token-reader.ts";
-import type { BooleanLiteral, Literal, Name, NullLiteral, Property, TextLiteral } from "./tree.ts";
+import type { BooleanLiteral, Identifier, Literal, NullLiteral, TextLiteral, WithClauseProperty } from "./tree.ts";
 
 /**
  * Words that must be in backticks to be names, because a clause or an operator may start where a name may end. All
@@ -16,12 +16,12 @@ const ambiguousWords: ReadonlySet<string> = new Set(
   "ALL ARRAY CAST CONNECTOR FUNCTION IF MAP STREAMS STRUCT TABLES".split(" "),
 );
 
-export function printName({ name }: Pick<Name, "name">): string {
+export function printIdentifier({ name }: Pick<Identifier, "name">): string {
   const isBare = /^[A-Z_][A-Z0-9_]*$/.test(name) && !reservedWords.has(name) && !ambiguousWords.has(name);
   return isBare ? name : `\`${name.replaceAll("`", "``")}\``;
 }
 
-export function printText(text: string): string {
+export function printTextLiteral(text: string): string {
   return `'${text.replaceAll("'", "''")}'`;
 }
 
@@ -34,7 +34,7 @@ export function printLiteral(literal: Literal): string {
     case "number":
       return literal.digits;
     case "text":
-      return printText(literal.value);
+      return printTextLiteral(literal.value);
   }
 }
 
@@ -55,19 +55,19 @@ const literalWords = new Map<string, Omit<NullLiteral, "at"> | Omit<BooleanLiter
   ["FALSE", { type: "boolean", value: false }],
 ]);
 
-export function readText(reader: TokenReader): TextLiteral {
+export function readTextLiteral(reader: TokenReader): TextLiteral {
   const { start } = reader.next;
   const value = reader.takeKind("text") ?? reader.fail();
   return { type: "text", value, at: reader.since(start) };
 }
 
 /** `[WITH (name = value, …)]`. Settings of connectors have dots in their names, so these are quoted. */
-export function readProperties(reader: TokenReader): Property[] {
+export function readProperties(reader: TokenReader): WithClauseProperty[] {
   if (!reader.takeWord("WITH")) return [];
   return reader.inParentheses(() =>
     reader.list(() => {
       const { start } = reader.next;
-      const name = readNameOrText(reader);
+      const name = readIdentifierOrText(reader);
       reader.expectSymbol("=");
       const value = tryReadLiteral(reader) ?? reader.fail("a value");
       return { name, value, at: reader.since(start) };
@@ -76,20 +76,20 @@ export function readProperties(reader: TokenReader): Property[] {
 }
 
 /** With a leading space, as all optional clauses are printed; empty without properties. */
-export function printProperties(properties: readonly Property[]): string {
+export function printProperties(properties: readonly WithClauseProperty[]): string {
   if (properties.length === 0) return "";
-  return ` WITH (${properties.map(({ name, value }) => `${printName(name)} = ${printLiteral(value)}`).join(", ")})`;
+  return ` WITH (${properties.map(({ name, value }) => `${printIdentifier(name)} = ${printLiteral(value)}`).join(", ")})`;
 }
 
 /** Names of connectors and functions may also be in single quotes. */
-export function readNameOrText(reader: TokenReader): Name {
+export function readIdentifierOrText(reader: TokenReader): Identifier {
   const { start } = reader.next;
   const text = reader.takeKind("text");
   return text === undefined ? reader.readName() : { name: text, at: reader.since(start) };
 }
 
 /** A topic, quoted or not. Topic names are case-sensitive, so an unquoted one keeps its case. */
-export function readTopic(reader: TokenReader): TextLiteral {
+export function readTopicName(reader: TokenReader): TextLiteral {
   const { start } = reader.next;
   const value = reader.takeKind("text") ?? reader.readWritten();
   return { type: "text", value, at: reader.since(start) };

@@ -10,7 +10,7 @@ function distanceMax(length: number): number {
 const lengthMax = 64;
 
 /** Returns the closest name, the first of several; undefined if none is close. */
-export function nearestName(written: string, names: Iterable<string>): string | undefined {
+export function findClosestName(written: string, names: Iterable<string>): string | undefined {
   if (written.length > lengthMax) return undefined;
   let nearest: string | undefined;
   let leastDistance = distanceMax(written.length) + 1;

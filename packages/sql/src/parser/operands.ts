@@ -1,6 +1,6 @@
 /** The operands of expressions: literals, columns, calls, constructors, CASE, lambdas and parentheses. */
 import { readDataType } from "./data-types.ts";
-import type { CaseBranch, Expression, Lambda } from "./expression-tree.ts";
+import type { CaseBranch, Expression, LambdaExpression } from "./expression-tree.ts";
 import { readExpression } from "./expressions.ts";
 import { tryReadLiteral } from "./names.ts";
 import type { TokenReader } from "./token-reader.ts";
@@ -12,7 +12,7 @@ export function readOperand(reader: TokenReader): Expression {
   const read = kind === "word" ? readersByWord.get(value) : undefined;
   const opening = reader.symbolAhead(1);
   if (read !== undefined && (read.before === undefined || read.before === opening)) return read.read(reader);
-  if (kind === "symbol" && value === "(") return isLambda(reader) ? readLambda(reader) : readParenthesised(reader);
+  if (kind === "symbol" && value === "(") return isAtLambda(reader) ? readLambda(reader) : readParenthesised(reader);
   if (!reader.isName("a value")) reader.fail();
   if (opening === "=>") return readLambda(reader);
   return opening === "(" ? readCall(reader) : readColumn(reader);
@@ -50,13 +50,13 @@ function readCall(reader: TokenReader): Expression {
 }
 
 /** Whether the next tokens are `(name, …) =>`. */
-export function isLambda(reader: TokenReader): boolean {
+export function isAtLambda(reader: TokenReader): boolean {
   let ahead = 1;
   while (["word", "quoted name"].includes(reader.peek(ahead).kind) && reader.symbolAhead(ahead + 1) === ",") ahead += 2;
   return reader.symbolAhead(ahead + 1) === ")" && reader.symbolAhead(ahead + 2) === "=>";
 }
 
-function readLambda(reader: TokenReader): Lambda {
+function readLambda(reader: TokenReader): LambdaExpression {
   const { start } = reader.next;
   const parameters = reader.isSymbol("(")
     ? reader.inParentheses(() => reader.list(() => reader.readName()))

@@ -5,7 +5,7 @@ const lambdaPrecedence = 0;
 /** `=`, `<`, IS, IN, LIKE, BETWEEN: all operators that return a BOOLEAN for values. */
 export const comparisonPrecedence = 4;
 /** `->` and `[…]`. */
-export const accessPrecedence = 9;
+export const memberAccessPrecedence = 9;
 const operandPrecedence = 10;
 
 export const infixPrecedences: Readonly<Record<InfixOperator, number>> = {
@@ -44,7 +44,7 @@ export function precedenceOf(expression: Expression): number {
       return comparisonPrecedence;
     case "field":
     case "subscript":
-      return accessPrecedence;
+      return memberAccessPrecedence;
     default:
       return operandPrecedence;
   }

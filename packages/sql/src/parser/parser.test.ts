@@ -6,7 +6,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import { chainedOperatorsMax, depthMax, statementsMax, textLengthMax } from "./limits.ts";
+import { chainedOperatorsMax, nestingDepthMax, sqlTextLengthMax, statementsPerTextMax } from "./limits.ts";
 import { printStatement } from "./print-statement.ts";
 import { arbitraryStatement } from "./random-trees.ts";
 import { parseStatements } from "./read-statements.ts";
@@ -107,15 +107,15 @@ test("statements at the length and depth limits are parsed and printed, and thos
   assert.match(errorOf(chain(chainedOperatorsMax + 2))?.reason ?? "", /chain at most 2000 operators/);
 
   const nest = (depth: number) => `SELECT ${"f(".repeat(depth)}a${")".repeat(depth)} FROM t`;
-  assert.equal(printStatement(parseOne(nest(depthMax - 1))).length, nest(depthMax - 1).length);
-  assert.match(errorOf(nest(depthMax))?.reason ?? "", /more than 200 nested/);
+  assert.equal(printStatement(parseOne(nest(nestingDepthMax - 1))).length, nest(nestingDepthMax - 1).length);
+  assert.match(errorOf(nest(nestingDepthMax))?.reason ?? "", /more than 200 nested/);
   assert.match(errorOf(`CREATE TYPE t AS ${"ARRAY<".repeat(100_000)}`)?.reason ?? "", /more than 200 nested/);
 
-  assert.equal(parseStatements("SHOW TYPES;".repeat(statementsMax)).length, statementsMax);
-  assert.match(errorOf("SHOW TYPES;".repeat(statementsMax + 1))?.reason ?? "", /at most 10000 statements/);
+  assert.equal(parseStatements("SHOW TYPES;".repeat(statementsPerTextMax)).length, statementsPerTextMax);
+  assert.match(errorOf("SHOW TYPES;".repeat(statementsPerTextMax + 1))?.reason ?? "", /at most 10000 statements/);
 
-  assert.deepEqual(parseStatements(" ".repeat(textLengthMax)), []);
-  assert.match(errorOf(" ".repeat(textLengthMax + 1))?.reason ?? "", /at most 4194304 characters/);
+  assert.deepEqual(parseStatements(" ".repeat(sqlTextLengthMax)), []);
+  assert.match(errorOf(" ".repeat(sqlTextLengthMax + 1))?.reason ?? "", /at most 4194304 characters/);
 });
 
 /** Any lookahead or backtracking for each token would take minutes here. */

@@ -1,15 +1,21 @@
 /** Prints expressions as SQL, with only the parentheses that are needed. */
 import { printDataType } from "./data-types.ts";
-import type { Case, Expression, Infix, Predicate, Prefix } from "./expression-tree.ts";
-import { printLiteral, printName, printText } from "./names.ts";
+import type {
+  CaseExpression,
+  Expression,
+  InfixExpression,
+  PredicateExpression,
+  PrefixExpression,
+} from "./expression-tree.ts";
+import { printIdentifier, printLiteral, printTextLiteral } from "./names.ts";
 import {
-  accessPrecedence,
   comparisonPrecedence,
   infixPrecedences,
+  memberAccessPrecedence,
   precedenceOf,
   prefixPrecedences,
 } from "./operators.ts";
-import type { Name } from "./tree.ts";
+import type { Identifier } from "./tree.ts";
 
 /** Adds parentheses if the precedence is below `powerMin`. */
 export function printExpression(expression: Expression, powerMin = 0): string {
@@ -32,11 +38,11 @@ function printBare(expression: Expression): string {
     case "in":
       return printTest(expression, "");
     case "field":
-      return `${printExpression(expression.of, accessPrecedence)}->${printName(expression.name)}`;
+      return `${printExpression(expression.of, memberAccessPrecedence)}->${printIdentifier(expression.name)}`;
     case "subscript":
-      return `${printExpression(expression.of, accessPrecedence)}[${printExpression(expression.index)}]`;
+      return `${printExpression(expression.of, memberAccessPrecedence)}[${printExpression(expression.index)}]`;
     case "call":
-      return `${printName(expression.name)}(${expression.arguments === "*" ? "*" : printExpressions(expression.arguments)})`;
+      return `${printIdentifier(expression.name)}(${expression.arguments === "*" ? "*" : printExpressions(expression.arguments)})`;
     case "cast":
       return `CAST(${printExpression(expression.value)} AS ${printDataType(expression.to)})`;
     case "case":
@@ -46,7 +52,7 @@ function printBare(expression: Expression): string {
     case "map":
       return `MAP(${expression.entries.map(({ key, value }) => `${printExpression(key)} := ${printExpression(value)}`).join(", ")})`;
     case "struct":
-      return `STRUCT(${expression.fields.map(({ name, value }) => `${printName(name)} := ${printExpression(value)}`).join(", ")})`;
+      return `STRUCT(${expression.fields.map(({ name, value }) => `${printIdentifier(name)} := ${printExpression(value)}`).join(", ")})`;
     case "lambda":
       return `${printParameters(expression.parameters)} => ${printExpression(expression.body)}`;
     default:
@@ -58,11 +64,11 @@ export function printExpressions(expressions: readonly Expression[]): string {
   return expressions.map((expression) => printExpression(expression)).join(", ");
 }
 
-function printColumn(source: Name | undefined, name: Name): string {
-  return source === undefined ? printName(name) : `${printName(source)}.${printName(name)}`;
+function printColumn(source: Identifier | undefined, name: Identifier): string {
+  return source === undefined ? printIdentifier(name) : `${printIdentifier(source)}.${printIdentifier(name)}`;
 }
 
-function printPrefix({ operator, operand }: Prefix): string {
+function printPrefix({ operator, operand }: PrefixExpression): string {
   if (operator === "NOT" && isTest(operand)) return printTest(operand, "NOT ");
   const text = printExpression(operand, prefixPrecedences[operator]);
   if (operator === "NOT") return `NOT ${text}`;
@@ -70,13 +76,13 @@ function printPrefix({ operator, operand }: Prefix): string {
   return text.startsWith(operator) ? `${operator}(${text})` : `${operator}${text}`;
 }
 
-function printInfix({ operator, left, right }: Infix): string {
+function printInfix({ operator, left, right }: InfixExpression): string {
   const precedence = infixPrecedences[operator];
   return `${printExpression(left, precedence)} ${operator} ${printExpression(right, precedence + 1)}`;
 }
 
 /** Prints a predicate with NOT in its standard position. */
-function printTest(test: Predicate, not: "NOT " | ""): string {
+function printTest(test: PredicateExpression, not: "NOT " | ""): string {
   const value = printExpression(test.value, comparisonPrecedence);
   switch (test.type) {
     case "is null":
@@ -88,13 +94,13 @@ function printTest(test: Predicate, not: "NOT " | ""): string {
     case "in":
       return `${value} ${not}IN (${printExpressions(test.list)})`;
     case "like": {
-      const escaped = test.escape === undefined ? "" : ` ESCAPE ${printText(test.escape)}`;
+      const escaped = test.escape === undefined ? "" : ` ESCAPE ${printTextLiteral(test.escape)}`;
       return `${value} ${not}LIKE ${printCompared(test.pattern)}${escaped}`;
     }
   }
 }
 
-function isTest(expression: Expression): expression is Predicate {
+function isTest(expression: Expression): expression is PredicateExpression {
   return ["is null", "is distinct", "between", "in", "like"].includes(expression.type);
 }
 
@@ -102,7 +108,7 @@ function printCompared(value: Expression): string {
   return printExpression(value, comparisonPrecedence + 1);
 }
 
-function printCase({ subject, branches, otherwise }: Case): string {
+function printCase({ subject, branches, otherwise }: CaseExpression): string {
   return [
     "CASE",
     ...(subject === undefined ? [] : [printExpression(subject)]),
@@ -112,7 +118,7 @@ function printCase({ subject, branches, otherwise }: Case): string {
   ].join(" ");
 }
 
-function printParameters(parameters: readonly Name[]): string {
-  const names = parameters.map(printName).join(", ");
+function printParameters(parameters: readonly Identifier[]): string {
+  const names = parameters.map(printIdentifier).join(", ");
   return parameters.length === 1 ? names : `(${names})`;
 }

@@ -1,9 +1,9 @@
 /**
  * Prints a statement as SQL, on one line and without the semicolon: for messages, EXPLAIN and the log of statements.
  */
-import { printName, printText } from "./names.ts";
+import { printIdentifier, printTextLiteral } from "./names.ts";
 import { printSelect } from "./select.ts";
-import type { Explain, Statement } from "./statement.ts";
+import type { ExplainStatement, Statement } from "./statement.ts";
 import { printAssertSource, printAssertValues } from "./statements/assert-content.ts";
 import { printAssertSchema, printAssertTopic } from "./statements/assert-existence.ts";
 import { printAlterSource, printDropSource } from "./statements/change-source.ts";
@@ -13,10 +13,10 @@ import { printCreateType, printDropType } from "./statements/custom-types.ts";
 import { printDescribe, printDescribeFunctionOrConnector } from "./statements/describe.ts";
 import { printSpool } from "./statements/files.ts";
 import { printInsertSelect, printInsertValues } from "./statements/insert.ts";
-import { printPrintTopic } from "./statements/print-topic.ts";
-import { printControlQuery } from "./statements/running-queries.ts";
-import { printDefine, printSet } from "./statements/settings.ts";
-import { printShow } from "./statements/show.ts";
+import { formatPrintStatement } from "./statements/print-topic.ts";
+import { printQueryControl } from "./statements/running-queries.ts";
+import { printDefineVariable, printSetProperty } from "./statements/settings.ts";
+import { printShowStatement } from "./statements/show.ts";
 
 type Printers = {
   readonly [Type in Statement["type"]]: (statement: Extract<Statement, { readonly type: Type }>) => string;
@@ -33,21 +33,21 @@ const printers: Printers = {
   "drop connector": printDropConnector,
   "insert select": printInsertSelect,
   "insert values": printInsertValues,
-  show: printShow,
+  show: printShowStatement,
   describe: printDescribe,
   "describe other": printDescribeFunctionOrConnector,
   explain: printExplain,
-  "print topic": printPrintTopic,
-  "control query": printControlQuery,
-  set: printSet,
-  unset: ({ name }) => `UNSET ${printText(name.value)}`,
-  define: printDefine,
-  undefine: ({ name }) => `UNDEFINE ${printName(name)}`,
+  "print topic": formatPrintStatement,
+  "control query": printQueryControl,
+  set: printSetProperty,
+  unset: ({ name }) => `UNSET ${printTextLiteral(name.value)}`,
+  define: printDefineVariable,
+  undefine: ({ name }) => `UNDEFINE ${printIdentifier(name)}`,
   "assert topic": printAssertTopic,
   "assert schema": printAssertSchema,
   "assert values": printAssertValues,
   "assert source": printAssertSource,
-  "run script": ({ path }) => `RUN SCRIPT ${printText(path.value)}`,
+  "run script": ({ path }) => `RUN SCRIPT ${printTextLiteral(path.value)}`,
   spool: printSpool,
 };
 
@@ -57,6 +57,6 @@ export function printStatement(statement: Statement): string {
   return print(statement);
 }
 
-function printExplain({ what }: Explain): string {
-  return `EXPLAIN ${what.type === "query id" ? printName(what.id) : printStatement(what)}`;
+function printExplain({ what }: ExplainStatement): string {
+  return `EXPLAIN ${what.type === "query id" ? printIdentifier(what.id) : printStatement(what)}`;
 }

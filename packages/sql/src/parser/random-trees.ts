@@ -3,12 +3,12 @@ import fc, { type Arbitrary } from "fast-check";
 import type { ColumnDefinition } from "./columns.ts";
 import type { DataType } from "./data-types.ts";
 import type { Expression, InfixOperator } from "./expression-tree.ts";
-import type { Join, Source } from "./joins.ts";
+import type { AliasedSource, JoinClause } from "./joins.ts";
 import { infixPrecedences } from "./operators.ts";
-import type { Order, Select, SelectItem } from "./select.ts";
+import type { OrderByItem, SelectItem, SelectStatement } from "./select.ts";
 import type { Statement } from "./statement.ts";
-import type { Literal, Name, Property, TextLiteral } from "./tree.ts";
-import type { Duration, Window, Within } from "./windows.ts";
+import type { Identifier, Literal, TextLiteral, WithClauseProperty } from "./tree.ts";
+import type { Duration, WindowClause, WithinClause } from "./windows.ts";
 
 const at = fc.constant({ start: 0, end: 0 });
 const flag = fc.boolean();
@@ -16,7 +16,7 @@ const few = { maxLength: 3 };
 const some = { minLength: 1, maxLength: 3 };
 
 /** Keywords, names that need quotes, and arbitrary ones. */
-const name: Arbitrary<Name> = fc.record({
+const name: Arbitrary<Identifier> = fc.record({
   name: fc.oneof(
     fc.constantFrom("ID", "CITY", "SELECT", "ARRAY", "MAP", "IF", "ALL", "KEY", "VALUES", "TABLES", "SHOW", "NOT"),
     fc.constantFrom("DATE", "OFF", "EXTENDED", "FUNCTION", "lower", "a`b", "*", "(", "ä b", "1ST"),
@@ -34,7 +34,7 @@ const literal: Arbitrary<Literal> = fc.oneof(
   fc.record({ type: fc.constant("boolean"), value: flag, at }),
   fc.record({ type: fc.constant("number"), digits, at }),
 );
-const properties: Arbitrary<Property[]> = fc.array(fc.record({ name, value: literal, at }), few);
+const properties: Arbitrary<WithClauseProperty[]> = fc.array(fc.record({ name, value: literal, at }), few);
 
 const { dataType } = fc.letrec<{ dataType: DataType }>((tie) => ({
   dataType: fc.oneof(
@@ -113,14 +113,14 @@ const duration: Arbitrary<Duration> = fc.record({
   at,
 });
 const limits = { retention: duration, grace: duration };
-const window: Arbitrary<Window> = fc.oneof(
+const window: Arbitrary<WindowClause> = fc.oneof(
   optional({ type: fc.constant("TUMBLING" as const), size: duration, at }, limits),
   optional({ type: fc.constant("HOPPING" as const), size: duration, advanceBy: duration, at }, limits),
   optional({ type: fc.constant("SESSION" as const), gap: duration, at }, limits),
 );
-const within: Arbitrary<Within> = optional({ before: duration, after: duration, at }, { grace: duration });
-const source: Arbitrary<Source> = optional({ name, at }, { alias: name });
-const join: Arbitrary<Join> = optional(
+const within: Arbitrary<WithinClause> = optional({ before: duration, after: duration, at }, { grace: duration });
+const source: Arbitrary<AliasedSource> = optional({ name, at }, { alias: name });
+const join: Arbitrary<JoinClause> = optional(
   { kind: fc.constantFrom("INNER", "LEFT", "RIGHT", "FULL"), source, on: expression, at },
   { within },
 );
@@ -130,9 +130,9 @@ const item: Arbitrary<SelectItem> = fc.oneof(
   optional({ type: fc.constant("all columns" as const), at }, { source: name }),
   fc.record({ type: fc.constant("all fields" as const), of: fieldsOf, at }),
 );
-const order: Arbitrary<Order> = fc.record({ by: expression, isDescending: flag, at });
+const order: Arbitrary<OrderByItem> = fc.record({ by: expression, isDescending: flag, at });
 
-const select: Arbitrary<Select> = optional(
+const select: Arbitrary<SelectStatement> = optional(
   {
     type: fc.constant("select"),
     items: fc.array(item, some),

@@ -1,11 +1,11 @@
 /** Parses a text into statements. */
 import type { Token } from "./lexer.ts";
-import { statementsMax } from "./limits.ts";
-import { readText } from "./names.ts";
+import { statementsPerTextMax } from "./limits.ts";
+import { readTextLiteral } from "./names.ts";
 import { readSelect } from "./select.ts";
-import type { Explain, Statement } from "./statement.ts";
-import { tryReadAssertContent } from "./statements/assert-content.ts";
-import { readAssertExistence } from "./statements/assert-existence.ts";
+import type { ExplainStatement, Statement } from "./statement.ts";
+import { tryReadAssertValuesOrSource } from "./statements/assert-content.ts";
+import { readAssertTopicOrSchema } from "./statements/assert-existence.ts";
 import { readAlterSource, readDropSource } from "./statements/change-source.ts";
 import { readCreateConnector, readDropConnector } from "./statements/connectors.ts";
 import { readCreateSource } from "./statements/create-source.ts";
@@ -13,14 +13,14 @@ import { readCreateType, readDropType } from "./statements/custom-types.ts";
 import { readDescribe } from "./statements/describe.ts";
 import { readRunScript, readSpool } from "./statements/files.ts";
 import { readInsert } from "./statements/insert.ts";
-import { readPrintTopic } from "./statements/print-topic.ts";
-import { readControlQuery } from "./statements/running-queries.ts";
-import { readDefine, readSet } from "./statements/settings.ts";
-import { readShow } from "./statements/show.ts";
+import { readPrintStatement } from "./statements/print-topic.ts";
+import { readQueryControl } from "./statements/running-queries.ts";
+import { readDefineVariable, readSetProperty } from "./statements/settings.ts";
+import { readShowStatement } from "./statements/show.ts";
 import { TokenReader } from "./token-reader.ts";
-import type { WithoutRange } from "./tree.ts";
+import type { WithoutTextRange } from "./tree.ts";
 
-type StatementReader = (reader: TokenReader) => WithoutRange<Statement>;
+type StatementReader = (reader: TokenReader) => WithoutTextRange<Statement>;
 
 /** The first word of each statement, and the parser of what follows it. */
 const readers: ReadonlyMap<string, StatementReader> = new Map<string, StatementReader>([
@@ -28,19 +28,19 @@ const readers: ReadonlyMap<string, StatementReader> = new Map<string, StatementR
   ["ALTER", readAlter],
   ["DROP", readDrop],
   ["INSERT", readInsert],
-  ["SHOW", readShow],
-  ["LIST", readShow],
+  ["SHOW", readShowStatement],
+  ["LIST", readShowStatement],
   ["DESCRIBE", readDescribe],
   ["EXPLAIN", readExplain],
-  ["PRINT", readPrintTopic],
-  ["TERMINATE", (reader) => readControlQuery(reader, "TERMINATE")],
-  ["PAUSE", (reader) => readControlQuery(reader, "PAUSE")],
-  ["RESUME", (reader) => readControlQuery(reader, "RESUME")],
-  ["SET", (reader) => readSet(reader, "session")],
-  ["UNSET", (reader) => ({ type: "unset", name: readText(reader) })],
-  ["DEFINE", readDefine],
+  ["PRINT", readPrintStatement],
+  ["TERMINATE", (reader) => readQueryControl(reader, "TERMINATE")],
+  ["PAUSE", (reader) => readQueryControl(reader, "PAUSE")],
+  ["RESUME", (reader) => readQueryControl(reader, "RESUME")],
+  ["SET", (reader) => readSetProperty(reader, "session")],
+  ["UNSET", (reader) => ({ type: "unset", name: readTextLiteral(reader) })],
+  ["DEFINE", readDefineVariable],
   ["UNDEFINE", (reader) => ({ type: "undefine", name: reader.readName() })],
-  ["ASSERT", (reader) => tryReadAssertContent(reader) ?? readAssertExistence(reader)],
+  ["ASSERT", (reader) => tryReadAssertValuesOrSource(reader) ?? readAssertTopicOrSchema(reader)],
   ["RUN", readRunScript],
   ["SPOOL", readSpool],
 ]);
@@ -56,7 +56,8 @@ export function parseStatements(text: string, tokens?: readonly Token[]): Statem
       reader.advance();
       continue;
     }
-    if (statements.length === statementsMax) reader.refuse(`the SQL text can have at most ${statementsMax} statements`);
+    if (statements.length === statementsPerTextMax)
+      reader.refuse(`the SQL text can have at most ${statementsPerTextMax} statements`);
     reader.beginStatement();
     statements.push(readStatement(reader));
     if (!isAtEnd(reader)) reader.expectSymbol(";");
@@ -78,23 +79,23 @@ function readStatement(reader: TokenReader): Statement {
   return { ...read(reader), at: reader.since(start) };
 }
 
-function readCreate(reader: TokenReader): WithoutRange<Statement> {
+function readCreate(reader: TokenReader): WithoutTextRange<Statement> {
   if (reader.takeWord("TYPE")) return readCreateType(reader);
   const isConnector = reader.isWord("SOURCE") && reader.peek(1).value === "CONNECTOR";
   return isConnector || reader.isWord("SINK") ? readCreateConnector(reader) : readCreateSource(reader);
 }
 
-function readAlter(reader: TokenReader): WithoutRange<Statement> {
-  return reader.takeWord("SYSTEM") ? readSet(reader, "system") : readAlterSource(reader);
+function readAlter(reader: TokenReader): WithoutTextRange<Statement> {
+  return reader.takeWord("SYSTEM") ? readSetProperty(reader, "system") : readAlterSource(reader);
 }
 
-function readDrop(reader: TokenReader): WithoutRange<Statement> {
+function readDrop(reader: TokenReader): WithoutTextRange<Statement> {
   if (reader.takeWord("TYPE")) return readDropType(reader);
   return reader.takeWord("CONNECTOR") ? readDropConnector(reader) : readDropSource(reader);
 }
 
 /** `EXPLAIN statement` or `EXPLAIN id`. A single word is an id, since no statement has only one word. */
-function readExplain(reader: TokenReader): WithoutRange<Explain> {
+function readExplain(reader: TokenReader): WithoutTextRange<ExplainStatement> {
   const { kind, value } = reader.next;
   const isAlone = reader.peek(1).kind === "end" || reader.symbolAhead(1) === ";";
   if (kind === "word" && firstWords.includes(value) && !isAlone) {

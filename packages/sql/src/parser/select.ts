@@ -6,57 +6,64 @@
  */
 import type { Expression } from "./expression-tree.ts";
 import { readExpression } from "./expressions.ts";
-import { type Join, printJoin, printSource, readJoins, readSource, type Source } from "./joins.ts";
-import { printName } from "./names.ts";
-import { isLambda } from "./operands.ts";
-import { accessPrecedence, precedenceOf } from "./operators.ts";
+import {
+  type AliasedSource,
+  type JoinClause,
+  printAliasedSource,
+  printJoin,
+  readAliasedSource,
+  readJoins,
+} from "./joins.ts";
+import { printIdentifier } from "./names.ts";
+import { isAtLambda } from "./operands.ts";
+import { memberAccessPrecedence, precedenceOf } from "./operators.ts";
 import { printExpression, printExpressions } from "./print-expression.ts";
 import type { TokenReader } from "./token-reader.ts";
-import type { Name, Node } from "./tree.ts";
-import { printWindow, tryReadWindow, type Window } from "./windows.ts";
+import type { Identifier, SyntaxNode } from "./tree.ts";
+import { printWindow, tryReadWindow, type WindowClause } from "./windows.ts";
 
-export interface Select extends Node {
+export interface SelectStatement extends SyntaxNode {
   readonly type: "select";
   readonly items: readonly SelectItem[];
-  readonly from: Source;
-  readonly joins: readonly Join[];
-  readonly window?: Window;
+  readonly from: AliasedSource;
+  readonly joins: readonly JoinClause[];
+  readonly window?: WindowClause;
   readonly where?: Expression;
   readonly partitionBy: readonly Expression[];
   readonly groupBy: readonly Expression[];
   readonly having?: Expression;
-  readonly orderBy: readonly Order[];
+  readonly orderBy: readonly OrderByItem[];
   readonly emit?: "CHANGES" | "FINAL";
   readonly limit?: string;
 }
 
-export type SelectItem = SelectedValue | AllColumns | AllFields;
+export type SelectItem = SelectExpressionItem | AllColumnsItem | AllStructFieldsItem;
 
-export interface SelectedValue extends Node {
+export interface SelectExpressionItem extends SyntaxNode {
   readonly type: "value";
   readonly value: Expression;
-  readonly alias?: Name;
+  readonly alias?: Identifier;
 }
 
 /** `*` or `source.*`. */
-export interface AllColumns extends Node {
+export interface AllColumnsItem extends SyntaxNode {
   readonly type: "all columns";
-  readonly source?: Name;
+  readonly source?: Identifier;
 }
 
 /** `struct->*`. */
-export interface AllFields extends Node {
+export interface AllStructFieldsItem extends SyntaxNode {
   readonly type: "all fields";
   readonly of: Expression;
 }
 
-export interface Order extends Node {
+export interface OrderByItem extends SyntaxNode {
   readonly by: Expression;
   readonly isDescending: boolean;
 }
 
 /** All expressions in the statement, clause by clause. */
-export function expressionsOf(select: Select): Expression[] {
+export function expressionsOfSelect(select: SelectStatement): Expression[] {
   const { items, joins, where, partitionBy, groupBy, having, orderBy } = select;
   return [
     ...items.flatMap((item) => (item.type === "value" ? [item.value] : item.type === "all fields" ? [item.of] : [])),
@@ -68,7 +75,7 @@ export function expressionsOf(select: Select): Expression[] {
   ];
 }
 
-export function readSelect(reader: TokenReader): Select {
+export function readSelect(reader: TokenReader): SelectStatement {
   const { start } = reader.next;
   reader.expectWord("SELECT");
   const items = reader.list(() => readItem(reader));
@@ -76,7 +83,7 @@ export function readSelect(reader: TokenReader): Select {
   return {
     type: "select",
     items,
-    from: readSource(reader),
+    from: readAliasedSource(reader),
     joins: readJoins(reader),
     ...present("window", tryReadWindow(reader)),
     ...present("where", takeCondition(reader, "WHERE")),
@@ -106,7 +113,7 @@ function readItem(reader: TokenReader): SelectItem {
   }
   const value = readExpression(reader);
   if (reader.symbolAhead(0) === "->") {
-    if (precedenceOf(value) < accessPrecedence)
+    if (precedenceOf(value) < memberAccessPrecedence)
       reader.refuse("->* must follow a column or a struct; put other expressions in parentheses");
     reader.advance();
     reader.expectSymbol("*");
@@ -122,7 +129,7 @@ function takeCondition(reader: TokenReader, word: string): Expression | undefine
 /** `a, b`, or the same in parentheses. */
 function readGrouping(reader: TokenReader): Expression[] {
   const readList = () => reader.list(() => readExpression(reader));
-  return isListInParentheses(reader) && !isLambda(reader) ? reader.inParentheses(readList) : readList();
+  return isListInParentheses(reader) && !isAtLambda(reader) ? reader.inParentheses(readList) : readList();
 }
 
 /** Whether the next parenthesis encloses a list: `(a + b) * c` and `(f(a, b))` have no commas of their own. */
@@ -138,13 +145,13 @@ function isListInParentheses(reader: TokenReader): boolean {
   return false;
 }
 
-function readOrder(reader: TokenReader): Order {
+function readOrder(reader: TokenReader): OrderByItem {
   const by = readExpression(reader);
   const isDescending = !reader.takeWord("ASC") && reader.takeWord("DESC");
   return { by, isDescending, at: reader.since(by.at.start) };
 }
 
-function takeEmit(reader: TokenReader): Select["emit"] {
+function takeEmit(reader: TokenReader): SelectStatement["emit"] {
   if (!reader.takeWord("EMIT")) return undefined;
   if (reader.takeWord("CHANGES")) return "CHANGES";
   reader.expectWord("FINAL");
@@ -158,11 +165,11 @@ export function tryReadLimit(reader: TokenReader): string | undefined {
   return reader.takeKind("number") ?? reader.fail();
 }
 
-export function printSelect(select: Select): string {
+export function printSelect(select: SelectStatement): string {
   const { window, where, partitionBy, groupBy, having, orderBy, emit, limit } = select;
   return [
     `SELECT ${select.items.map(printItem).join(", ")}`,
-    `FROM ${printSource(select.from)}`,
+    `FROM ${printAliasedSource(select.from)}`,
     ...select.joins.map(printJoin),
     ...(window === undefined ? [] : [printWindow(window)]),
     ...(where === undefined ? [] : [`WHERE ${printExpression(where)}`]),
@@ -178,14 +185,14 @@ export function printSelect(select: Select): string {
 function printItem(item: SelectItem): string {
   switch (item.type) {
     case "all columns":
-      return item.source === undefined ? "*" : `${printName(item.source)}.*`;
+      return item.source === undefined ? "*" : `${printIdentifier(item.source)}.*`;
     case "all fields":
-      return `${printExpression(item.of, accessPrecedence)}->*`;
+      return `${printExpression(item.of, memberAccessPrecedence)}->*`;
     case "value":
-      return `${printExpression(item.value)}${item.alias === undefined ? "" : ` AS ${printName(item.alias)}`}`;
+      return `${printExpression(item.value)}${item.alias === undefined ? "" : ` AS ${printIdentifier(item.alias)}`}`;
   }
 }
 
-function printOrder({ by, isDescending }: Order): string {
+function printOrder({ by, isDescending }: OrderByItem): string {
   return `${printExpression(by)}${isDescending ? " DESC" : ""}`;
 }

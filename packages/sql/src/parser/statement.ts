@@ -1,22 +1,22 @@
 /** The union of all statements. Each family has its nodes, its parser and its printer in one file of `statements/`. */
-import type { Select } from "./select.ts";
-import type { AssertSource, AssertValues } from "./statements/assert-content.ts";
+import type { SelectStatement } from "./select.ts";
+import type { AssertSourceStatement, AssertValuesStatement } from "./statements/assert-content.ts";
 import type { AssertSchema, AssertTopic } from "./statements/assert-existence.ts";
 import type { AlterSource, DropSource } from "./statements/change-source.ts";
 import type { CreateConnector, DropConnector } from "./statements/connectors.ts";
 import type { CreateSource } from "./statements/create-source.ts";
 import type { CreateType, DropType } from "./statements/custom-types.ts";
-import type { Describe, DescribeFunctionOrConnector } from "./statements/describe.ts";
-import type { RunScript, Spool } from "./statements/files.ts";
+import type { DescribeFunctionOrConnector, DescribeStatement } from "./statements/describe.ts";
+import type { RunScriptStatement, SpoolStatement } from "./statements/files.ts";
 import type { InsertSelect, InsertValues } from "./statements/insert.ts";
-import type { PrintTopic } from "./statements/print-topic.ts";
-import type { ControlQuery } from "./statements/running-queries.ts";
+import type { PrintStatement } from "./statements/print-topic.ts";
+import type { QueryControlStatement } from "./statements/running-queries.ts";
 import type { DefineVariable, SetProperty, UndefineVariable, UnsetProperty } from "./statements/settings.ts";
-import type { Show } from "./statements/show.ts";
-import type { Name, Node } from "./tree.ts";
+import type { ShowStatement } from "./statements/show.ts";
+import type { Identifier, SyntaxNode } from "./tree.ts";
 
 export type Statement =
-  | Select
+  | SelectStatement
   | CreateSource
   | AlterSource
   | DropSource
@@ -26,30 +26,30 @@ export type Statement =
   | DropConnector
   | InsertSelect
   | InsertValues
-  | Show
-  | Describe
+  | ShowStatement
+  | DescribeStatement
   | DescribeFunctionOrConnector
-  | Explain
-  | PrintTopic
-  | ControlQuery
+  | ExplainStatement
+  | PrintStatement
+  | QueryControlStatement
   | SetProperty
   | UnsetProperty
   | DefineVariable
   | UndefineVariable
   | AssertTopic
   | AssertSchema
-  | AssertValues
-  | AssertSource
-  | RunScript
-  | Spool;
+  | AssertValuesStatement
+  | AssertSourceStatement
+  | RunScriptStatement
+  | SpoolStatement;
 
 /** `EXPLAIN statement`, or the id of a running query. */
-export interface Explain extends Node {
+export interface ExplainStatement extends SyntaxNode {
   readonly type: "explain";
   readonly what: Statement | QueryId;
 }
 
-export interface QueryId extends Node {
+export interface QueryId extends SyntaxNode {
   readonly type: "query id";
-  readonly id: Name;
+  readonly id: Identifier;
 }

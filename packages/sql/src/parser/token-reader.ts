@@ -3,11 +3,11 @@
  * expected, and suggest the one that a misspelt word was meant to be.
  */
 import { readTokens, type Token } from "./lexer.ts";
-import { chainedOperatorsMax, depthMax } from "./limits.ts";
+import { chainedOperatorsMax, nestingDepthMax } from "./limits.ts";
 import { reservedWords } from "./names.ts";
-import { nearestName } from "./nearest-name.ts";
+import { findClosestName } from "./nearest-name.ts";
 import { replaceControlCharacters, SqlError } from "./sql-error.ts";
-import type { Name, TextRange } from "./tree.ts";
+import type { Identifier, TextRange } from "./tree.ts";
 
 /** Characters of an unexpected token that an error shows. */
 const shownTokenLengthMax = 40;
@@ -105,7 +105,7 @@ export class TokenReader {
   }
 
   /** `keywords` are valid at this position too; an error later may suggest that the name is a misspelt one of them. */
-  readName(what?: string, keywords?: ReadonlySet<string>): Name {
+  readName(what?: string, keywords?: ReadonlySet<string>): Identifier {
     if (!this.isName(what)) this.fail();
     const token = this.next;
     this.advance();
@@ -121,7 +121,7 @@ export class TokenReader {
   }
 
   /** `[[AS] name]`. Without AS, the name may be a misspelt keyword, as in `SELECT id FORM orders`. */
-  takeAlias(): Name | undefined {
+  takeAlias(): Identifier | undefined {
     if (this.takeWord("AS")) return this.readName();
     return this.isName() ? this.readName(undefined, reservedWords) : undefined;
   }
@@ -150,7 +150,7 @@ export class TokenReader {
 
   /** Parses a recursive part. Too deep nesting is refused before the stack overflows. */
   nested<Inner>(readInner: () => Inner): Inner {
-    if (this.#depth === depthMax) this.refuse(`more than ${depthMax} nested expressions`);
+    if (this.#depth === nestingDepthMax) this.refuse(`more than ${nestingDepthMax} nested expressions`);
     this.#depth++;
     const inner = readInner();
     this.#depth--;
@@ -173,7 +173,8 @@ export class TokenReader {
     if (what !== undefined) this.#expected.push(what);
     const expected = [...new Set(this.#expected)];
     const found = this.next;
-    const meant = found.kind === "word" ? nearestName(found.value, [...expected, ...this.#possible.flat()]) : undefined;
+    const meant =
+      found.kind === "word" ? findClosestName(found.value, [...expected, ...this.#possible.flat()]) : undefined;
     if (meant === undefined) this.#failBefore();
     const there = found.kind === "end" ? "the text ends" : `there is ${this.#shown(found)}`;
     const hint = meant === undefined ? quotingHint(found, expected) : `. Did you mean ${meant}?`;
@@ -184,7 +185,7 @@ export class TokenReader {
   #failBefore(): void {
     if (this.#doubtful === undefined) return;
     const { token, keywords } = this.#doubtful;
-    const meant = token.kind === "word" ? nearestName(token.value, keywords) : undefined;
+    const meant = token.kind === "word" ? findClosestName(token.value, keywords) : undefined;
     if (meant === undefined) return;
     const reason = `unexpected ${this.#shown(token)}. Did you mean ${meant}?`;
     throw new SqlError(this.#text, token.start, reason);

@@ -6,9 +6,9 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { printCompactTree } from "./compact-tree.ts";
 import { printStatement } from "./print-statement.ts";
 import { parseStatements } from "./read-statements.ts";
-import { printCompactTree } from "./short-tree.ts";
 import { SqlError } from "./sql-error.ts";
 
 const directory = join(import.meta.dirname, "testdata");

@@ -6,42 +6,42 @@ export interface TextRange {
   readonly end: number;
 }
 
-export interface Node {
+export interface SyntaxNode {
   readonly at: TextRange;
 }
 
 /** The name in upper case, unless it was quoted. */
-export interface Name extends Node {
+export interface Identifier extends SyntaxNode {
   readonly name: string;
 }
 
 /** `name = value` in WITH. The parser does not check the names. */
-export interface Property extends Node {
-  readonly name: Name;
+export interface WithClauseProperty extends SyntaxNode {
+  readonly name: Identifier;
   readonly value: Literal;
 }
 
 export type Literal = NullLiteral | BooleanLiteral | NumberLiteral | TextLiteral;
 
-export interface NullLiteral extends Node {
+export interface NullLiteral extends SyntaxNode {
   readonly type: "null";
 }
 
-export interface BooleanLiteral extends Node {
+export interface BooleanLiteral extends SyntaxNode {
   readonly type: "boolean";
   readonly value: boolean;
 }
 
 /** The digits as written, so that a DECIMAL keeps its zeros and a BIGINT all its digits. */
-export interface NumberLiteral extends Node {
+export interface NumberLiteral extends SyntaxNode {
   readonly type: "number";
   readonly digits: string;
 }
 
-export interface TextLiteral extends Node {
+export interface TextLiteral extends SyntaxNode {
   readonly type: "text";
   readonly value: string;
 }
 
 /** A node without its position. */
-export type WithoutRange<Type> = Type extends Node ? Omit<Type, "at"> : never;
+export type WithoutTextRange<Type> = Type extends SyntaxNode ? Omit<Type, "at"> : never;

@@ -47,6 +47,6 @@ function isExpression(part: object): part is Expression {
 }
 
 /** Calls `look` for each part, the outermost first. If it returns `false`, the children of that part are skipped. */
-export function visit(expression: Expression, look: (part: Expression) => boolean | undefined): void {
+export function visitExpression(expression: Expression, look: (part: Expression) => boolean | undefined): void {
   replaceSubexpressions(expression, (part) => (look(part) === false ? part : undefined));
 }

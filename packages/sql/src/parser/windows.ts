@@ -1,29 +1,29 @@
 /** Durations, the windows of an aggregation, and the time limits of a join. */
 import type { TokenReader } from "./token-reader.ts";
-import type { Node, WithoutRange } from "./tree.ts";
+import type { SyntaxNode, WithoutTextRange } from "./tree.ts";
 
 /** `10 SECONDS`. */
-export interface Duration extends Node {
+export interface Duration extends SyntaxNode {
   readonly count: string;
   readonly unit: TimeUnit;
 }
 
 export type TimeUnit = (typeof timeUnits)[number];
 
-export type Window = TumblingWindow | HoppingWindow | SessionWindow;
+export type WindowClause = TumblingWindow | HoppingWindow | SessionWindow;
 
-export interface TumblingWindow extends Node, WindowLimits {
+export interface TumblingWindow extends SyntaxNode, WindowLimits {
   readonly type: "TUMBLING";
   readonly size: Duration;
 }
 
-export interface HoppingWindow extends Node, WindowLimits {
+export interface HoppingWindow extends SyntaxNode, WindowLimits {
   readonly type: "HOPPING";
   readonly size: Duration;
   readonly advanceBy: Duration;
 }
 
-export interface SessionWindow extends Node, WindowLimits {
+export interface SessionWindow extends SyntaxNode, WindowLimits {
   readonly type: "SESSION";
   readonly gap: Duration;
 }
@@ -34,7 +34,7 @@ interface WindowLimits {
 }
 
 /** `WITHIN size`, or `WITHIN (before, after)`. */
-export interface Within extends Node {
+export interface WithinClause extends SyntaxNode {
   readonly before: Duration;
   readonly after: Duration;
   readonly grace?: Duration;
@@ -63,7 +63,7 @@ export function printDuration({ count, unit }: Omit<Duration, "at">): string {
 const windowWords: ReadonlySet<string> = new Set(["TUMBLING", "HOPPING", "SESSION"]);
 
 /** `WINDOW TUMBLING (SIZE …)`, `HOPPING (SIZE …, ADVANCE BY …)` or `SESSION (…)`, each with optional limits. */
-export function tryReadWindow(reader: TokenReader): Window | undefined {
+export function tryReadWindow(reader: TokenReader): WindowClause | undefined {
   if (!reader.takeWord("WINDOW")) return undefined;
   // An optional name, which is ignored.
   if (![...windowWords].some((word) => reader.isWord(word)) && reader.isName()) reader.readName(undefined, windowWords);
@@ -72,7 +72,7 @@ export function tryReadWindow(reader: TokenReader): Window | undefined {
   return { ...window, at: reader.since(start) };
 }
 
-function readWindow(reader: TokenReader): WithoutRange<Window> {
+function readWindow(reader: TokenReader): WithoutTextRange<WindowClause> {
   if (reader.takeWord("TUMBLING")) {
     return reader.inParentheses(() => ({ type: "TUMBLING", size: readSize(reader), ...takeLimits(reader) }));
   }
@@ -86,7 +86,7 @@ function readSize(reader: TokenReader): Duration {
   return readDuration(reader);
 }
 
-function readHopping(reader: TokenReader): WithoutRange<HoppingWindow> {
+function readHopping(reader: TokenReader): WithoutTextRange<HoppingWindow> {
   const size = readSize(reader);
   reader.expectSymbol(",");
   reader.expectWord("ADVANCE", "BY");
@@ -106,7 +106,7 @@ function takeLimits(reader: TokenReader): WindowLimits {
   return limits;
 }
 
-export function printWindow(window: Window): string {
+export function printWindow(window: WindowClause): string {
   const parts = [
     window.type === "SESSION" ? printDuration(window.gap) : `SIZE ${printDuration(window.size)}`,
     ...(window.type === "HOPPING" ? [`ADVANCE BY ${printDuration(window.advanceBy)}`] : []),
@@ -116,7 +116,7 @@ export function printWindow(window: Window): string {
   return `WINDOW ${window.type} (${parts.join(", ")})`;
 }
 
-export function tryReadWithin(reader: TokenReader): Within | undefined {
+export function tryReadWithinClause(reader: TokenReader): WithinClause | undefined {
   const { start } = reader.next;
   if (!reader.takeWord("WITHIN")) return undefined;
   const span = reader.isSymbol("(") ? reader.inParentheses(() => readSpan(reader)) : readEvenSpan(reader);
@@ -135,7 +135,7 @@ function readEvenSpan(reader: TokenReader): { before: Duration; after: Duration 
   return { before: size, after: size };
 }
 
-export function printWithin({ before, after, grace }: Within): string {
+export function printWithinClause({ before, after, grace }: WithinClause): string {
   const [first, second] = [printDuration(before), printDuration(after)];
   const span = first === second ? first : `(${first}, ${second})`;
   return `WITHIN ${span}${grace === undefined ? "" : ` GRACE PERIOD ${printDuration(grace)}`}`;

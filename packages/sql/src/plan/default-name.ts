@@ -2,6 +2,6 @@
 import type { Expression } from "../parser/expression-tree.ts";
 
 /** Returns undefined if the column gets a numbered name. */
-export function defaultName(expression: Expression): string | undefined {
+export function defaultColumnName(expression: Expression): string | undefined {
   return expression.type === "column" || expression.type === "field" ? expression.name.name : undefined;
 }

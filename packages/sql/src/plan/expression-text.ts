@@ -2,14 +2,14 @@
 import type { Expression } from "../parser/expression-tree.ts";
 import { printExpression } from "../parser/print-expression.ts";
 import { replaceSubexpressions } from "../parser/visit.ts";
-import { findColumn, type Relation } from "./relation.ts";
+import { findColumnIndex, type Relation } from "./relation.ts";
 
 /** Names that are not columns stay, such as lambda parameters and units of time. */
-export function expressionText(expression: Expression, relation: Pick<Relation, "columns">): string {
+export function canonicalExpressionText(expression: Expression, relation: Pick<Relation, "columns">): string {
   return printExpression(withColumnIndexes(expression, relation, new Set()));
 }
 
-export function columnText(index: number): string {
+export function canonicalColumnText(index: number): string {
   return `\`#${index}\``;
 }
 
@@ -27,7 +27,7 @@ function withColumnIndexes(
     // COUNT() means the same as COUNT(*).
     if (part.type === "call" && part.arguments.length === 0) return { ...part, arguments: "*" };
     if (part.type !== "column" || (part.source === undefined && bound.has(part.name.name))) return undefined;
-    const index = findColumn(relation, part);
+    const index = findColumnIndex(relation, part);
     if (index === undefined) return undefined;
     return { type: "column", name: { name: `#${index}`, at: part.at }, at: part.at };
   });

@@ -1,42 +1,42 @@
 /** Extracts the calls of aggregate and table functions from the expressions of a query. */
 import { messageOf } from "@samsa/env";
 import { resolveCall } from "../expressions/calls/compile-call.ts";
-import { compilerOf } from "../expressions/compile.ts";
+import { createExpressionCompiler } from "../expressions/compile.ts";
 import type { CompiledExpression } from "../expressions/compiled.ts";
-import type { ColumnSlot, Scope } from "../expressions/scope.ts";
+import type { ColumnScope, ColumnSlot } from "../expressions/scope.ts";
 import type { SqlFunction } from "../functions/sql-function.ts";
-import type { Call, Expression } from "../parser/expression-tree.ts";
+import type { Expression, FunctionCall } from "../parser/expression-tree.ts";
 import { printExpression } from "../parser/print-expression.ts";
-import { visit } from "../parser/visit.ts";
-import { StatementError } from "../refusal.ts";
-import { bigint, type SqlType, varchar } from "../values/sql-type.ts";
-import { expressionText } from "./expression-text.ts";
+import { visitExpression } from "../parser/visit.ts";
+import { StatementError } from "../statement-error.ts";
+import { bigintType, type SqlType, varcharType } from "../values/sql-type.ts";
+import { canonicalExpressionText } from "./expression-text.ts";
 import type { PlanContext } from "./plan-context.ts";
 import type { Relation } from "./relation.ts";
-import type { AggregateCall, PlannedExpression, TableCall } from "./steps.ts";
+import type { AggregateCall, PlannedExpression, TableFunctionCall } from "./steps.ts";
 
 /** The calls of that kind in the expressions, without duplicates, by their texts. */
-export function callsOf(
+export function findFunctionCalls(
   kind: SqlFunction["kind"],
   expressions: readonly Expression[],
   relation: Relation,
   { functions }: PlanContext,
-): Map<string, Call> {
-  const calls = new Map<string, Call>();
+): Map<string, FunctionCall> {
+  const calls = new Map<string, FunctionCall>();
   for (const expression of expressions)
-    visit(expression, (part) => {
+    visitExpression(expression, (part) => {
       if (part.type !== "call" || functions.find(part.name.name)[0]?.kind !== kind) return undefined;
       refuseInner(part, kind, functions);
-      calls.set(expressionText(part, relation), part);
+      calls.set(canonicalExpressionText(part, relation), part);
       return false;
     });
   return calls;
 }
 
-function refuseInner(call: Call, kind: SqlFunction["kind"], functions: PlanContext["functions"]): void {
+function refuseInner(call: FunctionCall, kind: SqlFunction["kind"], functions: PlanContext["functions"]): void {
   if (call.arguments === "*") return;
   for (const argument of call.arguments)
-    visit(argument, (part) => {
+    visitExpression(argument, (part) => {
       if (part.type === "call" && functions.find(part.name.name)[0]?.kind === kind)
         throw new StatementError(part, `${part.name.name} is not allowed inside ${call.name.name}.`);
       return undefined;
@@ -57,8 +57,8 @@ export function resultColumnSlots(
   return slots;
 }
 
-export function tableCall(call: Call, scope: Scope, context: PlanContext): TableCall {
-  const { definition, types, arguments: values } = resolveCall(call, compilerOf(scope, context));
+export function planTableFunctionCall(call: FunctionCall, scope: ColumnScope, context: PlanContext): TableFunctionCall {
+  const { definition, types, arguments: values } = resolveCall(call, createExpressionCompiler(scope, context));
   if (definition.kind !== "table") throw new StatementError(call, `${definition.name} is not a table function.`);
   const text = printExpression(call);
   return {
@@ -69,8 +69,8 @@ export function tableCall(call: Call, scope: Scope, context: PlanContext): Table
   };
 }
 
-export function aggregateCall(call: Call, scope: Scope, context: PlanContext): AggregateCall {
-  const { definition, types: own, arguments: values } = resolveCall(call, compilerOf(scope, context));
+export function planAggregateCall(call: FunctionCall, scope: ColumnScope, context: PlanContext): AggregateCall {
+  const { definition, types: own, arguments: values } = resolveCall(call, createExpressionCompiler(scope, context));
   if (definition.kind !== "aggregate")
     throw new StatementError(call, `${definition.name} is not an aggregate function.`);
   const types = sumFunctions.has(definition.name) ? { ...own, result: typeOfSum(own.result, context) } : own;
@@ -93,13 +93,13 @@ const sumFunctions: ReadonlySet<string> = new Set(["SUM", "SUM_LIST"]);
 const sumPrecision = 38;
 
 function typeOfSum(type: SqlType, { wideSums = [] }: PlanContext): SqlType {
-  if (type.kind === "INT" && wideSums.includes("INT")) return bigint;
+  if (type.kind === "INT" && wideSums.includes("INT")) return bigintType;
   if (type.kind !== "DECIMAL" || !wideSums.includes("DECIMAL")) return type;
   return { ...type, precision: Math.max(type.precision, sumPrecision) };
 }
 
 /** Functions may refuse a literal, such as 0 in TOPK(price, 0). */
-function created<Result>(call: Call, create: () => Result): Result {
+function created<Result>(call: FunctionCall, create: () => Result): Result {
   try {
     return create();
   } catch (error) {
@@ -109,5 +109,5 @@ function created<Result>(call: Call, create: () => Result): Result {
 
 /** The arguments are already converted, so even NULL has a type. */
 function withText({ type, evaluate }: CompiledExpression, text: string): PlannedExpression {
-  return { text, type: type ?? varchar, evaluate };
+  return { text, type: type ?? varcharType, evaluate };
 }

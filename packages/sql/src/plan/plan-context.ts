@@ -1,21 +1,21 @@
 /** What the planner needs besides the statement, and how it compiles expressions. */
 
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
-import { compile } from "../expressions/compile.ts";
-import type { Scope } from "../expressions/scope.ts";
+import { compileExpression } from "../expressions/compile.ts";
+import type { ColumnScope } from "../expressions/scope.ts";
 import type { DataType } from "../parser/data-types.ts";
 import type { Expression } from "../parser/expression-tree.ts";
 import { printExpression } from "../parser/print-expression.ts";
-import type { Name } from "../parser/tree.ts";
-import { StatementError } from "../refusal.ts";
-import type { Source } from "../sources/source.ts";
+import type { Identifier } from "../parser/tree.ts";
+import type { DataSource } from "../sources/source.ts";
 import type { StatementVersion } from "../sources/statement-version.ts";
+import { StatementError } from "../statement-error.ts";
 import type { SqlType } from "../values/sql-type.ts";
 import type { PlannedExpression } from "./steps.ts";
 
 export interface PlanContext {
   /** Throws StatementError if there is no such stream or table. */
-  readonly source: (name: Name) => Source;
+  readonly source: (name: Identifier) => DataSource;
   readonly functions: FunctionRegistry;
   readonly resolveType: (type: DataType) => SqlType;
   readonly version: StatementVersion;
@@ -24,8 +24,8 @@ export interface PlanContext {
 }
 
 /** Compiles an expression. Throws StatementError if it is invalid. */
-export function planExpression(expression: Expression, scope: Scope, context: PlanContext): PlannedExpression {
-  const { type, evaluate } = compile(expression, scope, context);
+export function planExpression(expression: Expression, scope: ColumnScope, context: PlanContext): PlannedExpression {
+  const { type, evaluate } = compileExpression(expression, scope, context);
   const text = printExpression(expression);
   if (type === null) throw new StatementError(expression, `The type of ${text} is unknown. Use CAST(${text} AS …).`);
   return { text, type, evaluate };
@@ -33,7 +33,7 @@ export function planExpression(expression: Expression, scope: Scope, context: Pl
 
 export function planCondition(
   expression: Expression,
-  scope: Scope,
+  scope: ColumnScope,
   context: PlanContext,
   clause: string,
 ): PlannedExpression {

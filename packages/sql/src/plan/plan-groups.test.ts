@@ -1,7 +1,7 @@
 /** Invalid windows are refused when the query is planned, not when it runs. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { planStatements } from "../testing/damaged-statements.ts";
+import { planStatements } from "../testing/fuzzed-statements.ts";
 
 test("a window with an invalid size, advance or retention is rejected with its position", () => {
   const refused = (window: string, reason: RegExp) =>

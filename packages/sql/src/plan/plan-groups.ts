@@ -1,21 +1,21 @@
 /** GROUP BY, its windows, and the aggregate functions of a query. */
 
 import type { ColumnSlot } from "../expressions/scope.ts";
-import type { Call, Expression } from "../parser/expression-tree.ts";
+import type { Expression, FunctionCall } from "../parser/expression-tree.ts";
 import { printExpression } from "../parser/print-expression.ts";
-import type { Select } from "../parser/select.ts";
-import type { Duration, Window } from "../parser/windows.ts";
-import { StatementError } from "../refusal.ts";
-import { milliseconds } from "../values/durations.ts";
-import { bigint } from "../values/sql-type.ts";
-import { defaultName } from "./default-name.ts";
-import { expressionText } from "./expression-text.ts";
-import { aggregateCall, resultColumnSlots } from "./plan-calls.ts";
+import type { SelectStatement } from "../parser/select.ts";
+import type { Duration, WindowClause } from "../parser/windows.ts";
+import { StatementError } from "../statement-error.ts";
+import { durationToMs } from "../values/durations.ts";
+import { bigintType } from "../values/sql-type.ts";
+import { defaultColumnName } from "./default-name.ts";
+import { canonicalExpressionText } from "./expression-text.ts";
+import { planAggregateCall, resultColumnSlots } from "./plan-calls.ts";
 import { type PlanContext, planExpression } from "./plan-context.ts";
-import { windowColumns } from "./read-source.ts";
+import { windowColumnNames } from "./read-source.ts";
 import type { KeyColumn, Relation, RelationColumn } from "./relation.ts";
 import type { PlanStage } from "./stage.ts";
-import type { Aggregate, AggregateCall, GroupWindow } from "./steps.ts";
+import type { AggregateCall, AggregateStep, AggregationWindow } from "./steps.ts";
 
 /**
  * The default grace period is a day, as it once was in Kafka Streams. With EMIT FINAL it is zero, since results would
@@ -26,22 +26,22 @@ const defaultGraceMs = 86_400_000;
 /** Windows that a row may belong to. Each has its own aggregate, which every row updates. */
 const windowsOfRowMax = 100_000;
 
-export function planGroups(
+export function planGroupBy(
   stage: PlanStage,
-  { groupBy, window, emit }: Pick<Select, "groupBy" | "window" | "emit">,
-  calls: ReadonlyMap<string, Call>,
+  { groupBy, window, emit }: Pick<SelectStatement, "groupBy" | "window" | "emit">,
+  calls: ReadonlyMap<string, FunctionCall>,
   context: PlanContext,
 ): PlanStage {
   const { relation, scope } = stage;
   const by = groupBy.map((expression) => planExpression(expression, scope, context));
-  const texts = groupBy.map((expression) => expressionText(expression, relation));
+  const texts = groupBy.map((expression) => canonicalExpressionText(expression, relation));
   const aggregates = [...calls.values()].map((call) => checkedCall(call, stage, context));
   const groupWindow = window === undefined ? {} : { window: windowOf(window, emit === "FINAL") };
   const isKey =
     texts.length > 0 &&
     texts.length === relation.keys.length &&
     relation.keys.every((key, index) => isEqual(key, texts[index]));
-  const step: Aggregate = {
+  const step: AggregateStep = {
     type: "aggregate",
     from: stage.step,
     groupBy: by,
@@ -53,17 +53,17 @@ export function planGroups(
   // Expressions can still use the columns of the input rows; those of the window follow them.
   const [source = "", ...others] = new Set(relation.columns.map((column) => column.source));
   const windowSource = others.length === 0 ? source : "";
-  const windowed = window === undefined ? [] : windowColumns.map((name) => windowColumn(name, windowSource));
+  const windowed = window === undefined ? [] : windowColumnNames.map((name) => windowColumn(name, windowSource));
   const named: Relation = {
     kind: "TABLE",
     columns: [...relation.columns, ...windowed],
     keys: groupBy.map((expression, index): KeyColumn => {
-      const type = by[index]?.type ?? bigint;
-      return { type, name: defaultName(expression), texts: [texts[index] ?? ""], expression };
+      const type = by[index]?.type ?? bigintType;
+      return { type, name: defaultColumnName(expression), texts: [texts[index] ?? ""], expression };
     }),
     window: keyWindowOf(step.window),
   };
-  const windowTexts = windowed.map(({ name }) => expressionText(columnNamed(name), named));
+  const windowTexts = windowed.map(({ name }) => canonicalExpressionText(columnNamed(name), named));
   const known = new Map<string, ColumnSlot>([
     ...resultColumnSlots(texts, by, 0),
     ...resultColumnSlots(calls.keys(), aggregates, by.length),
@@ -73,7 +73,7 @@ export function planGroups(
     step,
     relation: named,
     scope: {
-      known: (expression) => known.get(expressionText(expression, named)),
+      known: (expression) => known.get(canonicalExpressionText(expression, named)),
       column(node) {
         throw new StatementError(node, `${printExpression(node)} must be in GROUP BY or inside an aggregate function.`);
       },
@@ -91,11 +91,11 @@ function columnNamed(name: string): Expression {
 }
 
 function windowColumn(name: string, source: string): RelationColumn {
-  return { source, name, type: bigint, isPseudo: true, isKey: false };
+  return { source, name, type: bigintType, isPseudo: true, isKey: false };
 }
 
-function checkedCall(call: Call, { relation, scope }: PlanStage, context: PlanContext): AggregateCall {
-  const result = aggregateCall(call, scope, context);
+function checkedCall(call: FunctionCall, { relation, scope }: PlanStage, context: PlanContext): AggregateCall {
+  const result = planAggregateCall(call, scope, context);
   if (relation.kind === "STREAM" || result.aggregator.subtract !== undefined) return result;
   throw new StatementError(
     call,
@@ -103,10 +103,10 @@ function checkedCall(call: Call, { relation, scope }: PlanStage, context: PlanCo
   );
 }
 
-function windowOf(window: Window, isFinal: boolean): GroupWindow {
-  const retention = window.retention === undefined ? {} : { retentionMs: milliseconds(window.retention) };
+function windowOf(window: WindowClause, isFinal: boolean): AggregationWindow {
+  const retention = window.retention === undefined ? {} : { retentionMs: durationToMs(window.retention) };
   const graceFor = (spanMs: number): number =>
-    window.grace === undefined ? (isFinal ? 0 : Math.max(0, defaultGraceMs - spanMs)) : milliseconds(window.grace);
+    window.grace === undefined ? (isFinal ? 0 : Math.max(0, defaultGraceMs - spanMs)) : durationToMs(window.grace);
   if (window.type === "SESSION") {
     const gapMs = spanOf(window.gap);
     return checkRetention(window, gapMs, { type: "SESSION", gapMs, graceMs: graceFor(gapMs), ...retention });
@@ -133,13 +133,13 @@ function windowOf(window: Window, isFinal: boolean): GroupWindow {
 }
 
 function spanOf(duration: Duration): number {
-  const spanMs = milliseconds(duration);
+  const spanMs = durationToMs(duration);
   if (spanMs > 0) return spanMs;
   throw new StatementError(duration, "A window needs a length of at least one millisecond.");
 }
 
 /** The retention must cover the window and its grace period. */
-function checkRetention({ retention }: Window, spanMs: number, window: GroupWindow): GroupWindow {
+function checkRetention({ retention }: WindowClause, spanMs: number, window: AggregationWindow): AggregationWindow {
   const { graceMs, retentionMs } = window;
   const neededMs = spanMs + graceMs;
   if (retention === undefined || retentionMs === undefined || retentionMs >= neededMs) return window;
@@ -149,7 +149,7 @@ function checkRetention({ retention }: Window, spanMs: number, window: GroupWind
   );
 }
 
-function keyWindowOf(window: GroupWindow | undefined): Relation["window"] {
+function keyWindowOf(window: AggregationWindow | undefined): Relation["window"] {
   if (window === undefined) return undefined;
   return window.type === "SESSION" ? { type: "SESSION" } : { type: window.type, sizeMs: window.sizeMs };
 }

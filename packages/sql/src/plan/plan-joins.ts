@@ -1,21 +1,21 @@
 /** FROM and JOIN: the sources of a query. */
 
-import type { Expression, Infix } from "../parser/expression-tree.ts";
-import type { Join as JoinClause, Source as SourceClause } from "../parser/joins.ts";
+import type { Expression, InfixExpression } from "../parser/expression-tree.ts";
+import type { JoinClause, AliasedSource as SourceClause } from "../parser/joins.ts";
 import { printExpression } from "../parser/print-expression.ts";
-import type { Name } from "../parser/tree.ts";
-import { visit } from "../parser/visit.ts";
-import type { Within } from "../parser/windows.ts";
-import { StatementError } from "../refusal.ts";
-import { milliseconds } from "../values/durations.ts";
-import { isSameType, typeText } from "../values/sql-type.ts";
-import { columnText, expressionText } from "./expression-text.ts";
+import type { Identifier } from "../parser/tree.ts";
+import { visitExpression } from "../parser/visit.ts";
+import type { WithinClause } from "../parser/windows.ts";
+import { StatementError } from "../statement-error.ts";
+import { durationToMs } from "../values/durations.ts";
+import { formatSqlType, isSameType } from "../values/sql-type.ts";
+import { canonicalColumnText, canonicalExpressionText } from "./expression-text.ts";
 import { type PlanContext, planExpression } from "./plan-context.ts";
-import { relationOf } from "./read-source.ts";
-import { columnIndex, type KeyColumn, type Relation, type RelationColumn } from "./relation.ts";
-import { rowTime } from "./row-time.ts";
-import { type PlanStage, scopeOf } from "./stage.ts";
-import type { Join, JoinKind, JoinSide } from "./steps.ts";
+import { relationOfSource } from "./read-source.ts";
+import { type KeyColumn, type Relation, type RelationColumn, requireColumnIndex } from "./relation.ts";
+import { planTimestampColumn } from "./row-time.ts";
+import { type PlanStage, scopeOfRelation } from "./stage.ts";
+import type { JoinKind, JoinSide, JoinStep } from "./steps.ts";
 
 const kinds: Readonly<Record<JoinClause["kind"], JoinKind>> = {
   INNER: "inner",
@@ -24,15 +24,15 @@ const kinds: Readonly<Record<JoinClause["kind"], JoinKind>> = {
   FULL: "outer",
 };
 
-export function planSources(from: SourceClause, joins: readonly JoinClause[], context: PlanContext): PlanStage {
+export function planFromClause(from: SourceClause, joins: readonly JoinClause[], context: PlanContext): PlanStage {
   return joins.reduce((stage, join) => planJoin(stage, join, context), planSource(from, context));
 }
 
 function planSource({ name, alias = name }: SourceClause, context: PlanContext): PlanStage {
   const source = context.source(name);
-  const relation = relationOf(source, alias.name);
-  const time = source.timestamp === undefined ? {} : { time: rowTime(source.timestamp, relation, context) };
-  return { step: { type: "read", source, ...time }, relation, scope: scopeOf(relation) };
+  const relation = relationOfSource(source, alias.name);
+  const time = source.timestamp === undefined ? {} : { time: planTimestampColumn(source.timestamp, relation, context) };
+  return { step: { type: "read", source, ...time }, relation, scope: scopeOfRelation(relation) };
 }
 
 function planJoin(left: PlanStage, clause: JoinClause, context: PlanContext): PlanStage {
@@ -48,14 +48,14 @@ function planJoin(left: PlanStage, clause: JoinClause, context: PlanContext): Pl
   if (!isSameType(leftSide.on.type, rightSide.on.type))
     throw new StatementError(
       on,
-      `Both sides of a join need the same type, but ${leftSide.on.text} is ${typeText(leftSide.on.type)} and ${rightSide.on.text} is ${typeText(rightSide.on.type)}.`,
+      `Both sides of a join need the same type, but ${leftSide.on.text} is ${formatSqlType(leftSide.on.type)} and ${rightSide.on.text} is ${formatSqlType(rightSide.on.type)}.`,
     );
   const kind = kinds[clause.kind];
   const isForeign = leftSide.isTable && !leftSide.isKey;
   checkKinds(clause, left.relation, right.relation, { leftSide, rightSide });
   const width = both.length;
   const keyColumn = isForeign ? undefined : joinedKey([left, right], [leftOn, rightOn], both, kind, leftSide.on.type);
-  const hasKeyColumn = keyColumn?.texts[0] === columnText(width);
+  const hasKeyColumn = keyColumn?.texts[0] === canonicalColumnText(width);
   const synthetic: RelationColumn = {
     source: "",
     name: keyColumn?.name ?? "",
@@ -70,11 +70,11 @@ function planJoin(left: PlanStage, clause: JoinClause, context: PlanContext): Pl
     window: left.relation.window,
   };
   const within = clause.within === undefined ? {} : { within: withinOf(clause.within) };
-  const step: Join = { type: "join", kind, left: leftSide, right: rightSide, hasKeyColumn, isForeign, ...within };
-  return { step, relation, scope: scopeOf(relation) };
+  const step: JoinStep = { type: "join", kind, left: leftSide, right: rightSide, hasKeyColumn, isForeign, ...within };
+  return { step, relation, scope: scopeOfRelation(relation) };
 }
 
-function refuseTwice({ columns }: Relation, name: Name): void {
+function refuseTwice({ columns }: Relation, name: Identifier): void {
   if (columns.some(({ source }) => source === name.name))
     throw new StatementError(name, `${name.name} is already used in this query. Add an alias with AS.`);
 }
@@ -91,15 +91,15 @@ function sidesOf(on: Expression, columns: readonly RelationColumn[], leftWidth: 
 
 function sideOf(
   expression: Expression,
-  on: Infix,
+  on: InfixExpression,
   columns: readonly RelationColumn[],
   leftWidth: number,
 ): "left" | "right" {
   const sources = new Set<string>();
   const sides = new Set<"left" | "right">();
-  visit(expression, (part) => {
+  visitExpression(expression, (part) => {
     if (part.type !== "column") return undefined;
-    const index = columnIndex({ columns }, part);
+    const index = requireColumnIndex({ columns }, part);
     sources.add(columns[index]?.source ?? "");
     sides.add(index < leftWidth ? "left" : "right");
     return undefined;
@@ -114,7 +114,7 @@ function sideOf(
 }
 
 function joinSide({ step, relation, scope }: PlanStage, on: Expression, context: PlanContext): JoinSide {
-  const text = expressionText(on, relation);
+  const text = canonicalExpressionText(on, relation);
   const [key, ...others] = relation.keys;
   const isKey = others.length === 0 && key !== undefined && textsOf(key).includes(text);
   const side = { step, width: relation.columns.length, isTable: relation.kind === "TABLE" };
@@ -164,9 +164,9 @@ function joinedKey(
   type: KeyColumn["type"],
 ): KeyColumn {
   const leftWidth = left.relation.columns.length;
-  const leftText = expressionText(leftOn, left.relation);
+  const leftText = canonicalExpressionText(leftOn, left.relation);
   const earlier = left.relation.keys.find((key) => textsOf(key).includes(leftText));
-  const rightText = expressionText(rightOn, { columns: moved(right.relation.columns, leftWidth) });
+  const rightText = canonicalExpressionText(rightOn, { columns: moved(right.relation.columns, leftWidth) });
   const all = [...(earlier === undefined ? [leftText] : textsOf(earlier)), rightText];
   const selectable =
     kind === "outer" ? [] : all.filter((text) => isColumn(text, leftWidth + right.relation.columns.length));
@@ -176,7 +176,13 @@ function joinedKey(
   }
   const name = freeName(columns);
   const expression: Expression = { type: "column", name: { name, at: leftOn.at }, at: leftOn.at };
-  return { type, name, texts: [columnText(columns.length)], equalTexts: kind === "outer" ? [] : all, expression };
+  return {
+    type,
+    name,
+    texts: [canonicalColumnText(columns.length)],
+    equalTexts: kind === "outer" ? [] : all,
+    expression,
+  };
 }
 
 /** Shifts the columns to their indexes after those of the left side. */
@@ -186,7 +192,7 @@ function moved(columns: readonly RelationColumn[], by: number): RelationColumn[]
 }
 
 function isColumn(text: string, width: number): boolean {
-  for (let index = 0; index < width; index++) if (text === columnText(index)) return true;
+  for (let index = 0; index < width; index++) if (text === canonicalColumnText(index)) return true;
   return false;
 }
 
@@ -199,7 +205,7 @@ function freeName(columns: readonly RelationColumn[]): string {
   }
 }
 
-function withinOf({ before, after, grace }: Within): NonNullable<Join["within"]> {
-  const graceMs = grace === undefined ? {} : { graceMs: milliseconds(grace) };
-  return { beforeMs: milliseconds(before), afterMs: milliseconds(after), ...graceMs };
+function withinOf({ before, after, grace }: WithinClause): NonNullable<JoinStep["within"]> {
+  const graceMs = grace === undefined ? {} : { graceMs: durationToMs(grace) };
+  return { beforeMs: durationToMs(before), afterMs: durationToMs(after), ...graceMs };
 }

@@ -1,19 +1,19 @@
 /** Plans a pull query, which also has ORDER BY and LIMIT. */
 import type { Expression } from "../parser/expression-tree.ts";
-import type { Select } from "../parser/select.ts";
-import { StatementError } from "../refusal.ts";
+import type { SelectStatement } from "../parser/select.ts";
+import { StatementError } from "../statement-error.ts";
 import type { PlanContext } from "./plan-context.ts";
-import { itemsOfResult, type PlannedQuery, planClauses, planProjection } from "./plan-select.ts";
+import { type PlannedQuery, planProjection, planSelectClauses, projectionItemsOf } from "./plan-select.ts";
 import type { ProjectionItem } from "./select-items.ts";
 
-export interface PlannedPull extends PlannedQuery {
+export interface PlannedPullQuery extends PlannedQuery {
   /** The number of result columns. The rows have further columns after these, for sorting. */
   readonly shownColumns: number;
   readonly orders: readonly { readonly isDescending: boolean }[];
   readonly limit: number | undefined;
 }
 
-export function planPull(select: Select, context: PlanContext): PlannedPull {
+export function planPullQuery(select: SelectStatement, context: PlanContext): PlannedPullQuery {
   const { window, partitionBy, orderBy, joins } = select;
   if (window !== undefined)
     throw new StatementError(window, "WINDOW is not allowed in pull queries: add EMIT CHANGES at the end.");
@@ -22,8 +22,8 @@ export function planPull(select: Select, context: PlanContext): PlannedPull {
   const within = joins.find((join) => join.within !== undefined);
   if (within !== undefined)
     throw new StatementError(within, "Two streams cannot be joined in a pull query: add EMIT CHANGES.");
-  const stage = planClauses(select, context, undefined);
-  const items = itemsOfResult(select, stage, context, undefined);
+  const stage = planSelectClauses(select, context, undefined);
+  const items = projectionItemsOf(select, stage, context, undefined);
   const orders = orderBy.map(({ by }, index) => ({ name: `ORDER_${index}`, expression: ordered(by, items) }));
   const plan = planProjection(select, stage, [...items, ...orders], context, undefined);
   return {
@@ -31,11 +31,11 @@ export function planPull(select: Select, context: PlanContext): PlannedPull {
     columns: plan.columns.slice(0, items.length),
     shownColumns: items.length,
     orders: orderBy.map(({ isDescending }) => ({ isDescending })),
-    limit: limitOf(select),
+    limit: rowLimitOf(select),
   };
 }
 
-export function limitOf({ limit }: Select): number | undefined {
+export function rowLimitOf({ limit }: SelectStatement): number | undefined {
   return limit === undefined ? undefined : Number(limit);
 }
 

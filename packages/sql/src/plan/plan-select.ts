@@ -2,23 +2,23 @@
 
 import type { Expression } from "../parser/expression-tree.ts";
 import { printExpression } from "../parser/print-expression.ts";
-import type { Select } from "../parser/select.ts";
+import type { SelectStatement } from "../parser/select.ts";
 import type { SourceKind } from "../parser/statements/create-source.ts";
-import { visit } from "../parser/visit.ts";
-import { StatementError } from "../refusal.ts";
+import { visitExpression } from "../parser/visit.ts";
 import type { KeyWindow } from "../sources/source.ts";
-import { type SqlType, varchar } from "../values/sql-type.ts";
-import { defaultName } from "./default-name.ts";
-import { columnText, expressionText } from "./expression-text.ts";
-import { callsOf, resultColumnSlots, tableCall } from "./plan-calls.ts";
+import { StatementError } from "../statement-error.ts";
+import { type SqlType, varcharType } from "../values/sql-type.ts";
+import { defaultColumnName } from "./default-name.ts";
+import { canonicalColumnText, canonicalExpressionText } from "./expression-text.ts";
+import { findFunctionCalls, planTableFunctionCall, resultColumnSlots } from "./plan-calls.ts";
 import { type PlanContext, planCondition, planExpression } from "./plan-context.ts";
-import { planGroups } from "./plan-groups.ts";
-import { planSources } from "./plan-joins.ts";
-import { pseudoColumnNames, windowColumns } from "./read-source.ts";
-import { findColumn, type KeyColumn, type Relation } from "./relation.ts";
-import { itemsOf, type ProjectionItem } from "./select-items.ts";
-import { type PlanStage, scopeOf } from "./stage.ts";
-import type { KeyPart, Project } from "./steps.ts";
+import { planGroupBy } from "./plan-groups.ts";
+import { planFromClause } from "./plan-joins.ts";
+import { pseudoColumnNames, windowColumnNames } from "./read-source.ts";
+import { findColumnIndex, type KeyColumn, type Relation } from "./relation.ts";
+import { expandSelectItems, type ProjectionItem } from "./select-items.ts";
+import { type PlanStage, scopeOfRelation } from "./stage.ts";
+import type { KeyExpression, ProjectStep } from "./steps.ts";
 
 export interface ResultColumn {
   readonly name: string;
@@ -35,7 +35,7 @@ export interface OutputColumn extends ResultColumn {
 
 export interface PlannedQuery {
   readonly kind: SourceKind;
-  readonly step: Project;
+  readonly step: ProjectStep;
   /** The columns of the record's key. Empty for queries that only return rows: these have all columns in the row. */
   readonly keys: readonly ResultColumn[];
   /** The columns of the row. */
@@ -44,22 +44,22 @@ export interface PlannedQuery {
 }
 
 /** `into` is the stream or table that gets the result; undefined if the query only returns rows. */
-export function planSelect(select: Select, context: PlanContext, into: string | undefined): PlannedQuery {
-  const stage = planClauses(select, context, into);
-  return planProjection(select, stage, itemsOfResult(select, stage, context, into), context, into);
+export function planSelect(select: SelectStatement, context: PlanContext, into: string | undefined): PlannedQuery {
+  const stage = planSelectClauses(select, context, into);
+  return planProjection(select, stage, projectionItemsOf(select, stage, context, into), context, into);
 }
 
-export function itemsOfResult(
-  select: Select,
+export function projectionItemsOf(
+  select: SelectStatement,
   stage: PlanStage,
   context: PlanContext,
   into: string | undefined,
 ): ProjectionItem[] {
-  return itemsOf(select.items, stage, context, { showsWindows: into === undefined });
+  return expandSelectItems(select.items, stage, context, { showsWindows: into === undefined });
 }
 
 export function planProjection(
-  select: Select,
+  select: SelectStatement,
   stage: PlanStage,
   items: readonly ProjectionItem[],
   context: PlanContext,
@@ -72,12 +72,16 @@ export function planProjection(
   const columns = values.map(({ expression }) => planExpression(expression, stage.scope, context));
   const keyIndexes = into === undefined ? keyIndexesOf(stage.relation) : undefined;
   const shown = ({ expression }: ProjectionItem): Pick<OutputColumn, "keyIndex"> =>
-    keyIndexes === undefined ? {} : { keyIndex: keyIndexes.get(expressionText(expression, stage.relation)) };
+    keyIndexes === undefined ? {} : { keyIndex: keyIndexes.get(canonicalExpressionText(expression, stage.relation)) };
   return {
     kind: stage.relation.kind,
     step: { type: "project", from: stage.step, columns },
     keys: keys.map(({ name }, index) => ({ name, type: typeOfKey(stage.relation.keys[index]) })),
-    columns: values.map((item, index) => ({ name: item.name, type: columns[index]?.type ?? varchar, ...shown(item) })),
+    columns: values.map((item, index) => ({
+      name: item.name,
+      type: columns[index]?.type ?? varcharType,
+      ...shown(item),
+    })),
     window: stage.relation.window,
   };
 }
@@ -85,23 +89,23 @@ export function planProjection(
 /** Maps the canonical text of each key and window column to its index. */
 function keyIndexesOf({ keys, columns, window }: Relation): ReadonlyMap<string, number> {
   const ofKeys = keys.flatMap(({ texts }, index) => texts.map((text) => [text, index] as const));
-  const windows: readonly string[] = window === undefined ? [] : windowColumns;
+  const windows: readonly string[] = window === undefined ? [] : windowColumnNames;
   const ofWindows = columns.flatMap(({ name, isPseudo }, index) => {
     const position = isPseudo ? windows.indexOf(name) : -1;
-    return position < 0 ? [] : [[columnText(index), keys.length + position] as const];
+    return position < 0 ? [] : [[canonicalColumnText(index), keys.length + position] as const];
   });
   return new Map([...ofWindows, ...ofKeys]);
 }
 
 /** `into` is as in `planSelect`. */
-export function planClauses(select: Select, context: PlanContext, into: string | undefined): PlanStage {
+export function planSelectClauses(select: SelectStatement, context: PlanContext, into: string | undefined): PlanStage {
   const { from, joins, where, partitionBy, groupBy, having, items, emit, window } = select;
-  let stage = planSources(from, joins, context);
+  let stage = planFromClause(from, joins, context);
   if (where !== undefined) stage = filtered(stage, where, context, "WHERE");
   const expressions = items.flatMap((item) => (item.type === "value" ? [item.value] : []));
   const grouped = having === undefined ? expressions : [...expressions, having];
-  const tableCalls = callsOf("table", expressions, stage.relation, context);
-  const aggregateCalls = callsOf("aggregate", grouped, stage.relation, context);
+  const tableCalls = findFunctionCalls("table", expressions, stage.relation, context);
+  const aggregateCalls = findFunctionCalls("aggregate", grouped, stage.relation, context);
   const [firstCall] = aggregateCalls.values();
   if (firstCall !== undefined && groupBy.length === 0 && into !== undefined)
     throw new StatementError(firstCall, `${firstCall.name.name} needs GROUP BY.`);
@@ -117,7 +121,7 @@ export function planClauses(select: Select, context: PlanContext, into: string |
       refuseUnknownCalls(grouped, context);
       throw new StatementError(select, "GROUP BY needs an aggregate function such as COUNT(*) in SELECT or HAVING.");
     }
-    stage = planGroups(stage, select, aggregateCalls, { ...context, wideSums: wideSumsOf(select, context, into) });
+    stage = planGroupBy(stage, select, aggregateCalls, { ...context, wideSums: wideSumsOf(select, context, into) });
   } else if (window !== undefined) throw new StatementError(window, "WINDOW needs GROUP BY.");
   if (emit === "FINAL" && window === undefined)
     throw new StatementError(select, "EMIT FINAL needs a WINDOW, because other results are never final.");
@@ -128,19 +132,23 @@ export function planClauses(select: Select, context: PlanContext, into: string |
 }
 
 /** Whether the query reads rows that come from a database. */
-export function readsChangeEvents({ from, joins }: Select, { source }: PlanContext): boolean {
+export function readsChangeEvents({ from, joins }: SelectStatement, { source }: PlanContext): boolean {
   return [from, ...joins.map((join) => join.source)].some(({ name }) => source(name).isOfDatabase === true);
 }
 
 /** Sums over a database's rows are as wide as there. Stored results of other queries keep the types of ksqlDB. */
-function wideSumsOf(select: Select, context: PlanContext, into: string | undefined): readonly ("INT" | "DECIMAL")[] {
+function wideSumsOf(
+  select: SelectStatement,
+  context: PlanContext,
+  into: string | undefined,
+): readonly ("INT" | "DECIMAL")[] {
   if (readsChangeEvents(select, context)) return ["INT", "DECIMAL"];
   return into === undefined ? ["DECIMAL"] : [];
 }
 
 function refuseUnknownCalls(expressions: readonly Expression[], { functions }: PlanContext): void {
   for (const expression of expressions)
-    visit(expression, (part) => {
+    visitExpression(expression, (part) => {
       if (part.type === "call" && functions.find(part.name.name).length === 0) functions.choose(part, []);
       return undefined;
     });
@@ -155,7 +163,7 @@ function filtered(stage: PlanStage, where: Expression, context: PlanContext, cla
   return { ...stage, step };
 }
 
-function exploded(stage: PlanStage, found: ReturnType<typeof callsOf>, context: PlanContext): PlanStage {
+function exploded(stage: PlanStage, found: ReturnType<typeof findFunctionCalls>, context: PlanContext): PlanStage {
   const { relation, scope } = stage;
   if (relation.kind === "TABLE") {
     const [call] = found.values();
@@ -164,9 +172,9 @@ function exploded(stage: PlanStage, found: ReturnType<typeof callsOf>, context: 
       "Table functions are only allowed for streams, not for tables.",
     );
   }
-  const calls = [...found.values()].map((call) => tableCall(call, scope, context));
+  const calls = [...found.values()].map((call) => planTableFunctionCall(call, scope, context));
   const known = resultColumnSlots(found.keys(), calls, relation.columns.length);
-  return { step: { type: "explode", from: stage.step, calls }, relation, scope: scopeOf(relation, known) };
+  return { step: { type: "explode", from: stage.step, calls }, relation, scope: scopeOfRelation(relation, known) };
 }
 
 function rekeyed(
@@ -189,14 +197,19 @@ function rekeyed(
       step: { type: "rekey", from: step, by: [] },
       relation: { ...relation, keys: [], isRekeyed: true },
     };
-  const by = partitionBy.map((expression): KeyPart => {
+  const by = partitionBy.map((expression): KeyExpression => {
     return { ...planExpression(expression, scope, context), isOfKey: isOfKey(expression, relation) };
   });
   const keys = partitionBy.map((expression, index): KeyColumn => {
     const type = by[index]?.type;
     if (type === undefined)
       throw new StatementError(expression, "The type of this PARTITION BY expression is unknown.");
-    return { type, name: defaultName(expression), texts: [expressionText(expression, relation)], expression };
+    return {
+      type,
+      name: defaultColumnName(expression),
+      texts: [canonicalExpressionText(expression, relation)],
+      expression,
+    };
   });
   const isSame =
     keys.length === relation.keys.length && keys.every((key, index) => isSameKey(key, relation.keys[index]));
@@ -206,8 +219,8 @@ function rekeyed(
 
 function isOfKey(expression: Expression, relation: Relation): boolean {
   let isAll = true;
-  visit(expression, (part) => {
-    const index = part.type === "column" ? findColumn(relation, part) : undefined;
+  visitExpression(expression, (part) => {
+    const index = part.type === "column" ? findColumnIndex(relation, part) : undefined;
     if (index !== undefined && relation.columns[index]?.isKey !== true) isAll = false;
     return undefined;
   });
@@ -223,9 +236,9 @@ function keyItems(
   items: readonly ProjectionItem[],
   relation: Relation,
   into: string,
-  select: Select,
+  select: SelectStatement,
 ): ProjectionItem[] {
-  const texts = new Map(items.map((item) => [item, expressionText(item.expression, relation)]));
+  const texts = new Map(items.map((item) => [item, canonicalExpressionText(item.expression, relation)]));
   return relation.keys.map((key) => {
     for (const text of key.texts) {
       const [item, other] = items.filter((each) => texts.get(each) === text);

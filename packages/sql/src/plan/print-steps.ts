@@ -5,21 +5,21 @@
  *       AGGREGATE COUNT(*) BY CITY, WINDOW TUMBLING 1 HOUR, GRACE 1 DAY
  *         READ ORDERS
  */
-import { durationText } from "../values/durations.ts";
-import type { Aggregate, GroupWindow, Join, Step } from "./steps.ts";
+import { formatDuration } from "../values/durations.ts";
+import type { AggregateStep, AggregationWindow, JoinStep, PlanStep } from "./steps.ts";
 
 /** `depth` is the indentation of the first line. */
-export function printSteps(step: Step, depth = 0): string {
-  const before = sourcesOf(step).map((each) => `\n${printSteps(each, depth + 1)}`);
+export function printPlanSteps(step: PlanStep, depth = 0): string {
+  const before = sourcesOf(step).map((each) => `\n${printPlanSteps(each, depth + 1)}`);
   return `${"  ".repeat(depth)}${printStep(step)}${before.join("")}`;
 }
 
-function sourcesOf(step: Step): readonly Step[] {
+function sourcesOf(step: PlanStep): readonly PlanStep[] {
   if (step.type === "read") return [];
   return step.type === "join" ? [step.left.step, step.right.step] : [step.from];
 }
 
-function printStep(step: Step): string {
+function printStep(step: PlanStep): string {
   switch (step.type) {
     case "read":
       return `READ ${step.source.name}${step.time === undefined ? "" : `, TIME ${step.time.text}`}`;
@@ -42,23 +42,23 @@ function textsOf(parts: readonly { readonly text: string }[]): string {
   return parts.map(({ text }) => text).join(", ");
 }
 
-function printJoin({ kind, left, right, isForeign, within }: Join): string {
+function printJoin({ kind, left, right, isForeign, within }: JoinStep): string {
   const on = `${kind.toUpperCase()} JOIN ON ${left.on.text} = ${right.on.text}${isForeign ? ", FOREIGN KEY" : ""}`;
   if (within === undefined) return on;
   const { beforeMs, afterMs, graceMs } = within;
-  const span = `${on}, WITHIN ${durationText(beforeMs)} BEFORE AND ${durationText(afterMs)} AFTER`;
-  return graceMs === undefined ? span : `${span}, GRACE ${durationText(graceMs)}`;
+  const span = `${on}, WITHIN ${formatDuration(beforeMs)} BEFORE AND ${formatDuration(afterMs)} AFTER`;
+  return graceMs === undefined ? span : `${span}, GRACE ${formatDuration(graceMs)}`;
 }
 
-function printAggregate({ groupBy, calls, window, isFinal }: Aggregate): string {
+function printAggregate({ groupBy, calls, window, isFinal }: AggregateStep): string {
   const grouped = `AGGREGATE ${textsOf(calls)} BY ${textsOf(groupBy)}`;
   const windowed = window === undefined ? grouped : `${grouped}, WINDOW ${printWindow(window)}`;
   return isFinal ? `${windowed}, FINAL` : windowed;
 }
 
-function printWindow(window: GroupWindow): string {
-  const grace = `, GRACE ${durationText(window.graceMs)}`;
-  if (window.type === "SESSION") return `SESSION ${durationText(window.gapMs)}${grace}`;
-  const advance = window.type === "HOPPING" ? ` EVERY ${durationText(window.advanceMs)}` : "";
-  return `${window.type} ${durationText(window.sizeMs)}${advance}${grace}`;
+function printWindow(window: AggregationWindow): string {
+  const grace = `, GRACE ${formatDuration(window.graceMs)}`;
+  if (window.type === "SESSION") return `SESSION ${formatDuration(window.gapMs)}${grace}`;
+  const advance = window.type === "HOPPING" ? ` EVERY ${formatDuration(window.advanceMs)}` : "";
+  return `${window.type} ${formatDuration(window.sizeMs)}${advance}${grace}`;
 }

@@ -4,11 +4,11 @@
  */
 
 import type { ColumnSlot } from "../expressions/scope.ts";
-import type { Column, Expression } from "../parser/expression-tree.ts";
-import { nearestName } from "../parser/nearest-name.ts";
+import type { ColumnReference, Expression } from "../parser/expression-tree.ts";
+import { findClosestName } from "../parser/nearest-name.ts";
 import type { SourceKind } from "../parser/statements/create-source.ts";
-import { StatementError } from "../refusal.ts";
 import type { KeyWindow } from "../sources/source.ts";
+import { StatementError } from "../statement-error.ts";
 import type { SqlType } from "../values/sql-type.ts";
 
 export interface Relation {
@@ -62,10 +62,10 @@ export function columnIndexesNamed(columns: readonly RelationColumn[], name: str
 }
 
 /** The indexes of the columns that the name may refer to. */
-function columnIndexesOf({ columns }: Pick<Relation, "columns">, { source, name }: Column): readonly number[] {
+function columnIndexesOf({ columns }: Pick<Relation, "columns">, { source, name }: ColumnReference): readonly number[] {
   const indexes = columnIndexesNamed(columns, name.name);
   if (source === undefined) return indexes;
-  const called = findRelationSource(columns, source.name);
+  const called = sourceColumnFilter(columns, source.name);
   return indexes.filter((index) => called(columns[index]));
 }
 
@@ -73,7 +73,7 @@ function columnIndexesOf({ columns }: Pick<Relation, "columns">, { source, name 
  * Returns whether a column belongs to the source with that name or alias. An alias takes precedence over an original
  * name.
  */
-export function findRelationSource(
+export function sourceColumnFilter(
   columns: readonly RelationColumn[],
   name: string,
 ): (column: RelationColumn | undefined) => boolean {
@@ -82,20 +82,20 @@ export function findRelationSource(
 }
 
 /** Returns undefined if there is no such column, or if the name is ambiguous. */
-export function findColumn(relation: Pick<Relation, "columns">, node: Column): number | undefined {
+export function findColumnIndex(relation: Pick<Relation, "columns">, node: ColumnReference): number | undefined {
   const [first, ...others] = columnIndexesOf(relation, node);
   return others.length === 0 ? first : undefined;
 }
 
 /** Throws StatementError that lists the possible names. */
-export function columnIndex({ columns }: Pick<Relation, "columns">, node: Column): number {
+export function requireColumnIndex({ columns }: Pick<Relation, "columns">, node: ColumnReference): number {
   const { source, name } = node;
   const written = source === undefined ? name.name : `${source.name}.${name.name}`;
   const found = columnIndexesOf({ columns }, node);
   const [first, second] = found;
   if (first === undefined) {
     const sources = new Set(columns.map((column) => column.source));
-    if (source !== undefined && !columns.some(findRelationSource(columns, source.name)))
+    if (source !== undefined && !columns.some(sourceColumnFilter(columns, source.name)))
       throw new StatementError(
         node,
         `${source.name} is not a stream or table of this query.${didYouMean(source.name, sources)}`,
@@ -111,12 +111,12 @@ export function columnIndex({ columns }: Pick<Relation, "columns">, node: Column
 }
 
 export function didYouMean(written: string, names: Iterable<string>): string {
-  const nearest = nearestName(written, names);
+  const nearest = findClosestName(written, names);
   return nearest === undefined ? "" : ` Did you mean ${nearest}?`;
 }
 
-export function columnSlotOf(relation: Pick<Relation, "columns">, node: Column): ColumnSlot {
-  const index = columnIndex(relation, node);
+export function columnSlotOf(relation: Pick<Relation, "columns">, node: ColumnReference): ColumnSlot {
+  const index = requireColumnIndex(relation, node);
   const column = relation.columns[index];
   if (column === undefined) throw new StatementError(node, `Column ${node.name.name} does not exist.`);
   return { index, type: column.type };

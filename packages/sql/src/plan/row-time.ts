@@ -1,23 +1,23 @@
 /** The timestamp of a row if WITH (TIMESTAMP = …) takes it from a column. */
 
 import type { Expression } from "../parser/expression-tree.ts";
-import type { Node } from "../parser/tree.ts";
-import { StatementError } from "../refusal.ts";
+import type { SyntaxNode } from "../parser/tree.ts";
 import type { TimestampColumn } from "../sources/source.ts";
-import { typeText } from "../values/sql-type.ts";
+import { StatementError } from "../statement-error.ts";
+import { formatSqlType } from "../values/sql-type.ts";
 import { type PlanContext, planExpression } from "./plan-context.ts";
 import { columnSlotOf, type Relation } from "./relation.ts";
-import { scopeOf } from "./stage.ts";
+import { scopeOfRelation } from "./stage.ts";
 import type { PlannedExpression } from "./steps.ts";
 
-const nowhere: Node = { at: { start: 0, end: 0 } };
+const nowhere: SyntaxNode = { at: { start: 0, end: 0 } };
 
 /** Throws StatementError at `node` if the column does not exist or is not a time. */
-export function rowTime(
+export function planTimestampColumn(
   { column, format }: TimestampColumn,
   relation: Pick<Relation, "columns">,
   context: PlanContext,
-  node: Node = nowhere,
+  node: SyntaxNode = nowhere,
 ): PlannedExpression {
   const { at } = node;
   const name: Expression = { type: "column", name: { name: column, at }, at };
@@ -25,13 +25,13 @@ export function rowTime(
   if (format !== undefined && kind !== "VARCHAR")
     throw new StatementError(node, `TIMESTAMP_FORMAT requires a VARCHAR column, but ${column} is ${kind}.`);
   const expression = kind === "VARCHAR" ? timeOfText(name, format) : name;
-  const result = planExpression(expression, scopeOf({ kind: "STREAM", keys: [], ...relation }), context);
+  const result = planExpression(expression, scopeOfRelation({ kind: "STREAM", keys: [], ...relation }), context);
   if (result.type.kind === "BIGINT" || result.type.kind === "TIMESTAMP")
     // A row without a timestamp is skipped: Kafka Streams skips records with a negative one.
     return { ...result, evaluate: (row) => result.evaluate(row) ?? -1 };
   throw new StatementError(
     node,
-    `TIMESTAMP requires a column of BIGINT, TIMESTAMP or VARCHAR, but ${column} is ${typeText(result.type)}.`,
+    `TIMESTAMP requires a column of BIGINT, TIMESTAMP or VARCHAR, but ${column} is ${formatSqlType(result.type)}.`,
   );
 }
 

@@ -1,13 +1,19 @@
 /** The items of a SELECT, with `*` expanded and a name for each column. */
 import type { Expression } from "../parser/expression-tree.ts";
-import type { AllColumns, SelectItem } from "../parser/select.ts";
-import type { Node } from "../parser/tree.ts";
-import { StatementError } from "../refusal.ts";
-import { defaultName } from "./default-name.ts";
-import { columnText } from "./expression-text.ts";
+import type { AllColumnsItem, SelectItem } from "../parser/select.ts";
+import type { SyntaxNode } from "../parser/tree.ts";
+import { StatementError } from "../statement-error.ts";
+import { defaultColumnName } from "./default-name.ts";
+import { canonicalColumnText } from "./expression-text.ts";
 import { type PlanContext, planExpression } from "./plan-context.ts";
-import { windowColumns } from "./read-source.ts";
-import { columnIndex, columnIndexesNamed, findRelationSource, type Relation, type RelationColumn } from "./relation.ts";
+import { windowColumnNames } from "./read-source.ts";
+import {
+  columnIndexesNamed,
+  type Relation,
+  type RelationColumn,
+  requireColumnIndex,
+  sourceColumnFilter,
+} from "./relation.ts";
 import type { PlanStage } from "./stage.ts";
 
 export interface ProjectionItem {
@@ -23,7 +29,7 @@ interface Unnamed {
 }
 
 /** With `showsWindows`, `*` includes the window columns, as in queries that only return rows. */
-export function itemsOf(
+export function expandSelectItems(
   items: readonly SelectItem[],
   stage: PlanStage,
   context: PlanContext,
@@ -84,15 +90,15 @@ function writtenOut(item: SelectItem, stage: PlanStage, context: PlanContext, sh
 
 /** In a join, a name that several sources have is prefixed with its source. */
 function shortName(expression: Expression, relation: Relation): string | undefined {
-  const name = defaultName(expression);
+  const name = defaultColumnName(expression);
   if (name === undefined || expression.type !== "column") return name;
-  const column = relation.columns[columnIndex(relation, expression)];
+  const column = relation.columns[requireColumnIndex(relation, expression)];
   const isOfSource = (index: number): boolean => relation.columns[index]?.source !== "";
   const isShared = columnIndexesNamed(relation.columns, name).filter(isOfSource).length > 1;
   return isShared && column !== undefined ? `${column.source}_${name}` : name;
 }
 
-function allFields(of: Expression, node: Node, { scope }: PlanStage, context: PlanContext): Unnamed[] {
+function allFields(of: Expression, node: SyntaxNode, { scope }: PlanStage, context: PlanContext): Unnamed[] {
   const { type, text } = planExpression(of, scope, context);
   if (type.kind !== "STRUCT") throw new StatementError(node, `${text} is not a STRUCT, so it has no fields.`);
   return type.fields.map(({ name }) => ({
@@ -101,12 +107,12 @@ function allFields(of: Expression, node: Node, { scope }: PlanStage, context: Pl
   }));
 }
 
-function allColumns(item: AllColumns, relation: Relation, context: PlanContext, showsWindows: boolean): Unnamed[] {
+function allColumns(item: AllColumnsItem, relation: Relation, context: PlanContext, showsWindows: boolean): Unnamed[] {
   const { columns, keys, isRekeyed = false } = relation;
   const sources = new Set(columns.flatMap(({ source }) => (source === "" ? [] : [source])));
   const isJoin = sources.size > 1;
   const only = item.source?.name;
-  const isMeant = only === undefined ? undefined : findRelationSource(columns, only);
+  const isMeant = only === undefined ? undefined : sourceColumnFilter(columns, only);
   if (isMeant !== undefined && !columns.some(isMeant))
     throw new StatementError(item, `${only} is not a stream or table of this query.`);
   const nameOf = ({ source, name }: RelationColumn): string => (isJoin && source !== "" ? `${source}_${name}` : name);
@@ -117,7 +123,9 @@ function allColumns(item: AllColumns, relation: Relation, context: PlanContext, 
   // Joined rows have no WINDOWSTART of their own, so those of the sources are normal columns.
   const hasWindows = isJoin && context.version > 1;
   if (isMeant !== undefined) return inOwnOrder(columns.filter(isMeant), hasWindows).map(columnOf);
-  const keyColumns = keys.map((key): number => columns.findIndex((_, index) => columnText(index) === key.texts[0]));
+  const keyColumns = keys.map((key): number =>
+    columns.findIndex((_, index) => canonicalColumnText(index) === key.texts[0]),
+  );
   const first = keys.flatMap((key, index): Unnamed[] => {
     const column = columns[keyColumns[index] ?? -1];
     // A pseudocolumn such as ROWTIME needs another name if it is the key.
@@ -132,8 +140,8 @@ function allColumns(item: AllColumns, relation: Relation, context: PlanContext, 
   return [...first, ...windows, ...rest.map(columnOf)];
 }
 
-function windowNames({ columns }: Relation, node: Node): Unnamed[] {
-  const shown: readonly string[] = windowColumns;
+function windowNames({ columns }: Relation, node: SyntaxNode): Unnamed[] {
+  const shown: readonly string[] = windowColumnNames;
   return columns
     .filter(({ name, isPseudo }) => isPseudo && shown.includes(name))
     .map((column) => ({ name: column.name, expression: columnNode(column, node) }));
@@ -143,7 +151,7 @@ function windowNames({ columns }: Relation, node: Node): Unnamed[] {
 function inOwnOrder(columns: readonly RelationColumn[], hasWindows: boolean): RelationColumn[] {
   const sources = [...new Set(columns.map(({ source }) => source))];
   const isWindow = ({ name, isPseudo }: RelationColumn): boolean =>
-    hasWindows && isPseudo && (windowColumns as readonly string[]).includes(name);
+    hasWindows && isPseudo && (windowColumnNames as readonly string[]).includes(name);
   return sources.flatMap((source) => {
     const all = columns.filter((column) => column.source === source);
     const own = all.filter(({ isPseudo }) => !isPseudo);
@@ -151,6 +159,6 @@ function inOwnOrder(columns: readonly RelationColumn[], hasWindows: boolean): Re
   });
 }
 
-function columnNode({ source, name }: RelationColumn, { at }: Node): Expression {
+function columnNode({ source, name }: RelationColumn, { at }: SyntaxNode): Expression {
   return { type: "column", ...(source === "" ? {} : { source: { name: source, at } }), name: { name, at }, at };
 }

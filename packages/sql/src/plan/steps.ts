@@ -4,7 +4,7 @@
  */
 
 import type { Aggregator, TableFunction } from "../functions/sql-function.ts";
-import type { Source } from "../sources/source.ts";
+import type { DataSource } from "../sources/source.ts";
 import type { SqlType } from "../values/sql-type.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 
@@ -19,18 +19,18 @@ export interface PlannedExpression {
   readonly lossesOf?: ((row: Row) => Iterable<string>) | undefined;
 }
 
-export type Step = Read | Join | Filter | Explode | Rekey | Aggregate | Project;
+export type PlanStep = ReadStep | JoinStep | FilterStep | ExplodeStep | RekeyStep | AggregateStep | ProjectStep;
 
 /** The columns of a row: the value, headers, ROWTIME, ROWPARTITION, ROWOFFSET, the key, and its window. */
-export interface Read {
+export interface ReadStep {
   readonly type: "read";
-  readonly source: Source;
+  readonly source: DataSource;
   /** The timestamp of a row; by default that of the record. */
   readonly time?: PlannedExpression;
 }
 
 /** The columns of a row: those of the left side, those of the right side, and the key if `hasKeyColumn`. */
-export interface Join {
+export interface JoinStep {
   readonly type: "join";
   readonly kind: JoinKind;
   readonly left: JoinSide;
@@ -45,7 +45,7 @@ export interface Join {
 export type JoinKind = "inner" | "left" | "right" | "outer";
 
 export interface JoinSide {
-  readonly step: Step;
+  readonly step: PlanStep;
   /** The number of columns. */
   readonly width: number;
   readonly isTable: boolean;
@@ -54,47 +54,47 @@ export interface JoinSide {
   readonly isKey: boolean;
 }
 
-export interface Filter {
+export interface FilterStep {
   readonly type: "filter";
-  readonly from: Step;
+  readonly from: PlanStep;
   readonly condition: PlannedExpression;
 }
 
 /** Turns a row into several: each has one more column for each of these calls. */
-export interface Explode {
+export interface ExplodeStep {
   readonly type: "explode";
-  readonly from: Step;
-  readonly calls: readonly TableCall[];
+  readonly from: PlanStep;
+  readonly calls: readonly TableFunctionCall[];
 }
 
-export interface TableCall {
+export interface TableFunctionCall {
   readonly text: string;
   readonly type: SqlType;
   readonly arguments: readonly PlannedExpression[];
   readonly call: ReturnType<TableFunction["create"]>;
 }
 
-export interface KeyPart extends PlannedExpression {
+export interface KeyExpression extends PlannedExpression {
   /** Derives from the old key only, so it is also known for a record without a value. */
   readonly isOfKey: boolean;
 }
 
 /** Changes the key of the records; removes it if `by` is empty. The row stays the same. */
-export interface Rekey {
+export interface RekeyStep {
   readonly type: "rekey";
-  readonly from: Step;
-  readonly by: readonly KeyPart[];
+  readonly from: PlanStep;
+  readonly by: readonly KeyExpression[];
 }
 
 /** The columns of a row: the GROUP BY values, the results of the aggregate functions, and the window. */
-export interface Aggregate {
+export interface AggregateStep {
   readonly type: "aggregate";
-  readonly from: Step;
+  readonly from: PlanStep;
   readonly groupBy: readonly PlannedExpression[];
   /** The records are already keyed by the GROUP BY values. */
   readonly isKey: boolean;
   readonly calls: readonly AggregateCall[];
-  readonly window?: GroupWindow;
+  readonly window?: AggregationWindow;
   /** Each result is emitted once, when its window closes. */
   readonly isFinal: boolean;
 }
@@ -106,7 +106,7 @@ export interface AggregateCall {
   readonly aggregator: Aggregator<SqlValue, SqlValue[]>;
 }
 
-export type GroupWindow =
+export type AggregationWindow =
   | ({ readonly type: "TUMBLING" | "HOPPING"; readonly sizeMs: number; readonly advanceMs: number } & WindowTimes)
   | ({ readonly type: "SESSION"; readonly gapMs: number } & WindowTimes);
 
@@ -116,8 +116,8 @@ interface WindowTimes {
 }
 
 /** Replaces the columns of a row. The key stays the same. */
-export interface Project {
+export interface ProjectStep {
   readonly type: "project";
-  readonly from: Step;
+  readonly from: PlanStep;
   readonly columns: readonly PlannedExpression[];
 }

@@ -8,14 +8,14 @@
  */
 import { checkCall } from "@samsa/client/internals";
 import { functions } from "../generated/calls.ts";
-import { printText } from "../parser/names.ts";
+import { printTextLiteral } from "../parser/names.ts";
 import type { Session } from "../service/engine.ts";
 import type { Entity } from "../service/entities.ts";
-import { openService } from "../service/open-service.ts";
+import { openSqlService } from "../service/open-service.ts";
 import type { SqlOptions } from "../service/options.ts";
 import type { SqlService } from "../service/sql-service.ts";
-import { rowObject } from "./rows.ts";
-import { type Parameter, statementsOf } from "./template.ts";
+import { rowToObject } from "./rows.ts";
+import { type Parameter, parseSqlTemplate } from "./template.ts";
 
 export interface CallOptions {
   /** Aborts queries: iterating over their rows throws then. */
@@ -36,7 +36,7 @@ export interface PrintOptions {
 /** Resolves when the streams, tables and queries of the service are loaded. */
 export async function openSql(options: SqlOptions): Promise<Sql> {
   checkCall(functions.openSql, [options]);
-  return new Sql(await openService(options), {});
+  return new Sql(await openSqlService(options), {});
 }
 
 export class Sql implements AsyncDisposable {
@@ -57,7 +57,7 @@ export class Sql implements AsyncDisposable {
 
   /** Runs statements, and returns the result of each. Rejects with an SqlError if one is invalid. */
   async run(pieces: TemplateStringsArray, ...values: Parameter[]): Promise<readonly Entity[]> {
-    return this.#service.executeWritten(statementsOf(pieces, values), this.#session());
+    return this.#service.executeWritten(parseSqlTemplate(pieces, values), this.#session());
   }
 
   /** Iterates over the rows of a query. With EMIT CHANGES it continues until the loop is left. */
@@ -69,9 +69,9 @@ export class Sql implements AsyncDisposable {
     const { signal = ending.signal, bigints = false } = this.#options;
     const until = AbortSignal.any([signal, ending.signal]);
     try {
-      const result = await this.#service.runQuery(statementsOf(pieces, values), this.#session(), until);
+      const result = await this.#service.runQuery(parseSqlTemplate(pieces, values), this.#session(), until);
       if (result.type === "lines") throw new TypeError("PRINT returns lines: use db.print");
-      for await (const { columns } of result.rows) yield rowObject<Row>(result, columns, bigints);
+      for await (const { columns } of result.rows) yield rowToObject<Row>(result, columns, bigints);
       signal.throwIfAborted();
     } finally {
       ending.abort();
@@ -98,7 +98,7 @@ export class Sql implements AsyncDisposable {
   async *print(topic: string, { from, limit }: PrintOptions = {}): AsyncGenerator<string, void, undefined> {
     const { signal = new AbortController().signal } = this.#options;
     const start = from === "earliest" ? " FROM BEGINNING" : "";
-    const statement = `PRINT ${printText(topic)}${start}${limit === undefined ? "" : ` LIMIT ${limit}`}`;
+    const statement = `PRINT ${printTextLiteral(topic)}${start}${limit === undefined ? "" : ` LIMIT ${limit}`}`;
     const result = await this.#service.query(statement, this.#session(), { signal });
     if (result.type === "lines") yield* result.lines;
     signal.throwIfAborted();

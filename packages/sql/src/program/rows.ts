@@ -1,14 +1,14 @@
 /** Converts result rows to JavaScript objects. */
 import type { SqlType } from "../values/sql-type.ts";
 import type { Row, SqlValue } from "../values/sql-value.ts";
-import { valueText } from "../values/value-text.ts";
+import { formatSqlValue } from "../values/value-text.ts";
 
 export interface ResultColumns {
   readonly columns: readonly { readonly name: string; readonly type: SqlType }[];
 }
 
 /** Returns integers beyond 2^53 as bigints if `bigints`; otherwise throws an Error that names the column. */
-export function rowObject<Result>({ columns }: ResultColumns, row: Row, bigints: boolean): Result {
+export function rowToObject<Result>({ columns }: ResultColumns, row: Row, bigints: boolean): Result {
   const entries = columns.map(({ name, type }, index) => [name, plain(row[index] ?? null, type, name, bigints)]);
   return Object.fromEntries(entries) as Result;
 }
@@ -24,13 +24,13 @@ function plain(value: SqlValue, type: SqlType, column: string, bigints: boolean)
     case "DATE":
     case "TIME":
     case "TIMESTAMP":
-      return valueText(value, type);
+      return formatSqlValue(value, type);
     case "ARRAY":
       return (value as Row).map((item) => plain(item, type.items, column, bigints));
     case "MAP":
       return Object.fromEntries(
         Array.from(value as ReadonlyMap<SqlValue, SqlValue>, ([key, item]) => [
-          valueText(key, type.keys),
+          formatSqlValue(key, type.keys),
           plain(item, type.values, column, bigints),
         ]),
       );

@@ -4,10 +4,10 @@ import { test } from "node:test";
 import fc from "fast-check";
 import { printStatement } from "../parser/print-statement.ts";
 import { parseStatements } from "../parser/read-statements.ts";
-import { type Parameter, statementsOf } from "./template.ts";
+import { type Parameter, parseSqlTemplate } from "./template.ts";
 
 function written(pieces: TemplateStringsArray, ...values: Parameter[]): string {
-  return statementsOf(pieces, values).statements.map(printStatement).join("; ");
+  return parseSqlTemplate(pieces, values).statements.map(printStatement).join("; ");
 }
 
 test("the SQL template converts each type of parameter to a literal", () => {

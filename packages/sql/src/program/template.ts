@@ -22,7 +22,7 @@ export interface ParsedStatements {
 }
 
 /** Throws an SqlError if the statements are invalid. */
-export function statementsOf(pieces: readonly string[], values: readonly Parameter[]): ParsedStatements {
+export function parseSqlTemplate(pieces: readonly string[], values: readonly Parameter[]): ParsedStatements {
   const text = pieces.map((piece, index) => (index === 0 ? piece : `$${index}${piece}`)).join("");
   const tokens: Token[] = [];
   let at = 0;

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { bytes, sessionWindowed, timeWindowed } from "@samsa/streams";
-import { DetectedFormat } from "./detected-format.ts";
+import { FormatDetector } from "./detected-format.ts";
 
 function number(size: 4 | 8, write: (buffer: Buffer) => void): Buffer {
   const buffer = Buffer.alloc(size);
@@ -22,7 +22,7 @@ function encoded(written: string | Uint8Array | null): Buffer {
 
 /** The detected format, and each record as text. */
 function guessed(part: "key" | "value", ...records: readonly (Buffer | string)[]): string[] {
-  const format = new DetectedFormat(part);
+  const format = new FormatDetector(part);
   const all = records.map((record) => Buffer.from(record));
   for (const record of all) format.see(record);
   return [format.name, ...all.map((record) => format.read(record))];
@@ -51,5 +51,5 @@ test("PRINT detects windowed keys", () => {
 test("PRINT detects the format of each record separately if the records have different formats", () => {
   assert.deepEqual(guessed("value", "text", int(7), ""), ["MIXED", "text", "7", ""]);
   assert.deepEqual(guessed("value", Buffer.from([255]), "{}"), ["MIXED", "/w==", "{}"]);
-  assert.match(new DetectedFormat("key").name, /^unknown/);
+  assert.match(new FormatDetector("key").name, /^unknown/);
 });

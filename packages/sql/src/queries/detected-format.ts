@@ -2,7 +2,7 @@
  * Detects the format of the keys or values in a topic, for PRINT, with ksqlDB's names: each record excludes the formats
  * that it is not valid in. Several formats may remain.
  */
-import { doubleText } from "../values/value-text.ts";
+import { formatDouble } from "../values/value-text.ts";
 
 interface Guess {
   readonly name: string;
@@ -17,7 +17,7 @@ const controls = /(?![\t\n\v\f\r])\p{Cc}/u;
 const forTerminals = ["\u001b", "\u0007"];
 
 /** Undefined unless the bytes are UTF-8 without control characters. */
-export function textOf(bytes: Buffer): string | undefined {
+export function tryDecodePrintableText(bytes: Buffer): string | undefined {
   try {
     const text = utf8.decode(bytes);
     const plainText = forTerminals.reduce((rest, character) => rest.replaceAll(character, ""), text);
@@ -28,7 +28,7 @@ export function textOf(bytes: Buffer): string | undefined {
 }
 
 function jsonOf(bytes: Buffer): string | undefined {
-  const text = textOf(bytes);
+  const text = tryDecodePrintableText(bytes);
   try {
     JSON.parse(text ?? "");
     // Line breaks can only occur between the tokens.
@@ -49,13 +49,13 @@ function bigintOf(bytes: Buffer): string | undefined {
 function doubleOf(bytes: Buffer): string | undefined {
   const value = bytes.length === 8 ? bytes.readDoubleBE(0) : Number.NaN;
   const size = Math.abs(value);
-  return value === 0 || (size > 1e-9 && size < 1e15) ? doubleText(value) : undefined;
+  return value === 0 || (size > 1e-9 && size < 1e15) ? formatDouble(value) : undefined;
 }
 
 /** The most specific first. */
 const plain: readonly Guess[] = [
   { name: "JSON", read: jsonOf },
-  { name: "KAFKA_STRING", read: textOf },
+  { name: "KAFKA_STRING", read: tryDecodePrintableText },
   { name: "KAFKA_INT", read: (bytes) => (bytes.length === 4 ? String(bytes.readInt32BE(0)) : undefined) },
   { name: "KAFKA_BIGINT", read: bigintOf },
   { name: "KAFKA_DOUBLE", read: doubleOf },
@@ -105,7 +105,7 @@ const others: readonly Guess[] = [
 /** The caller decodes these. */
 const withSchema: readonly Guess[] = ["AVRO", "JSON_SR", "PROTOBUF"].map((name) => ({ name, read: () => undefined }));
 
-export class DetectedFormat {
+export class FormatDetector {
   readonly #common: readonly Guess[];
   /** The formats that fit all records so far; undefined before the first one. */
   #possible: readonly Guess[] | undefined;

@@ -1,26 +1,26 @@
 /** INSERT INTO … VALUES: the record for the topic of a stream or table. */
 
 import { messageOf } from "@samsa/env";
-import { bytesOfText } from "@samsa/values";
-import { coerce } from "../expressions/coerce.ts";
-import { compile } from "../expressions/compile.ts";
-import { formatOf, skippedByNull } from "../formats/format-of.ts";
+import { decodeTextToBytes } from "@samsa/values";
+import { coerceToType } from "../expressions/coerce.ts";
+import { compileExpression } from "../expressions/compile.ts";
+import { createRowFormat, nullValueSkippedMessage } from "../formats/create-format.ts";
 import { SchemaNotReady } from "../formats/registry/subject.ts";
 import type { Expression } from "../parser/expression-tree.ts";
 import { printExpression } from "../parser/print-expression.ts";
 import type { InsertValues } from "../parser/statements/insert.ts";
-import type { Node } from "../parser/tree.ts";
+import type { SyntaxNode } from "../parser/tree.ts";
 import type { PlanContext } from "../plan/plan-context.ts";
 import { didYouMean } from "../plan/relation.ts";
-import { scopeOf } from "../plan/stage.ts";
-import { StatementError } from "../refusal.ts";
-import { columnsOf, type Source, type SourceColumn } from "../sources/source.ts";
+import { scopeOfRelation } from "../plan/stage.ts";
+import { columnsWithRole, type DataSource, type SourceColumn } from "../sources/source.ts";
+import { StatementError } from "../statement-error.ts";
 import { lossyInsertWarnings } from "../values/insert-losses.ts";
-import { takeMisfits } from "../values/misfits.ts";
-import { bigint } from "../values/sql-type.ts";
+import { bigintType } from "../values/sql-type.ts";
 import type { SqlValue } from "../values/sql-value.ts";
+import { takeValueLosses } from "../values/value-losses.ts";
 
-export interface NewRecord {
+export interface RecordToInsert {
   readonly key: Uint8Array | null;
   readonly value: Uint8Array | null;
   /** Undefined for the current time. */
@@ -30,11 +30,11 @@ export interface NewRecord {
 }
 
 /** ROWTIME can be inserted like a column. */
-export const timeColumn: SourceColumn = { name: "ROWTIME", type: bigint, role: "value" };
+export const rowTimeColumn: SourceColumn = { name: "ROWTIME", type: bigintType, role: "value" };
 
 /** Throws StatementError if the values do not match the columns. */
-export function recordOf(insert: InsertValues, source: Source, context: PlanContext): NewRecord {
-  checkWritable(source, insert);
+export function recordOfInsert(insert: InsertValues, source: DataSource, context: PlanContext): RecordToInsert {
+  checkSourceWritable(source, insert);
   const { columns: names, values } = insert;
   const own = source.columns.filter(({ role }) => role === "key" || role === "value");
   const columns = names.length === 0 ? own : names.map((name) => columnCalled(name, source, own));
@@ -58,8 +58,8 @@ export function recordOf(insert: InsertValues, source: Source, context: PlanCont
 
 type Named = InsertValues["columns"][number];
 
-function columnCalled(name: Named, source: Source, own: readonly SourceColumn[]): SourceColumn {
-  const column = [timeColumn, ...own].find((each) => each.name === name.name);
+function columnCalled(name: Named, source: DataSource, own: readonly SourceColumn[]): SourceColumn {
+  const column = [rowTimeColumn, ...own].find((each) => each.name === name.name);
   if (column !== undefined) return column;
   const names = own.map((each) => each.name);
   throw new StatementError(name, `${source.name} has no column ${name.name}.${didYouMean(name.name, names)}`);
@@ -75,21 +75,21 @@ export function evaluateForColumn(
   // As in JSON, BYTES are Base64.
   if (type.kind === "BYTES" && expression.type === "text") {
     const lines = expression.value.split(/[\r\n]/);
-    const bytes = bytesOfText(lines.map((line) => line.trim()).join(""), "base64");
+    const bytes = decodeTextToBytes(lines.map((line) => line.trim()).join(""), "base64");
     if (bytes !== undefined) return bytes;
     throw new StatementError(
       expression,
       "This is not valid Base64. For the bytes of a text use TO_BYTES(text, 'utf8').",
     );
   }
-  const given = compile(expression, scopeOf({ kind: "STREAM", columns: [], keys: [] }), context);
-  const value = coerce(given, type, expression);
-  takeMisfits();
+  const given = compileExpression(expression, scopeOfRelation({ kind: "STREAM", columns: [], keys: [] }), context);
+  const value = coerceToType(given, type, expression);
+  takeValueLosses();
   try {
     if (given.type !== null)
       for (const loss of lossyInsertWarnings(given.evaluate([]), given.type, type, name)) losses?.add(loss);
     const result = value.evaluate([]);
-    for (const misfit of takeMisfits()) losses?.add(`${name}: ${misfit}`);
+    for (const misfit of takeValueLosses()) losses?.add(`${name}: ${misfit}`);
     return result;
   } catch (error) {
     const reason = messageOf(error);
@@ -97,7 +97,10 @@ export function evaluateForColumn(
   }
 }
 
-export function checkWritable({ name, isReadOnly, columns, window, envelope }: Source, node: Node): void {
+export function checkSourceWritable(
+  { name, isReadOnly, columns, window, envelope }: DataSource,
+  node: SyntaxNode,
+): void {
   if (isReadOnly) throw new StatementError(node, `${name} is read-only, because it was created with CREATE SOURCE.`);
   if (envelope !== undefined) throw new StatementError(node, `${name} is read-only, because it has an ENVELOPE.`);
   if (window !== undefined)
@@ -107,27 +110,32 @@ export function checkWritable({ name, isReadOnly, columns, window, envelope }: S
 }
 
 /** Missing columns are NULL. */
-export function recordOfValues(given: ReadonlyMap<string, SqlValue>, source: Source, node: Node): NewRecord {
-  const keys = columnsOf(source, "key");
-  const values = columnsOf(source, "value");
+export function recordOfValues(
+  given: ReadonlyMap<string, SqlValue>,
+  source: DataSource,
+  node: SyntaxNode,
+): RecordToInsert {
+  const keys = columnsWithRole(source, "key");
+  const values = columnsWithRole(source, "value");
   const valuesOf = (columns: readonly SourceColumn[]): SqlValue[] => columns.map(({ name }) => given.get(name) ?? null);
   const keyValues = valuesOf(keys);
   if (source.kind === "TABLE" && keyValues.includes(null)) {
     const names = keys.map(({ name }) => name).join(", ");
     throw new StatementError(node, `A row of the table ${source.name} needs its key ${names}.`);
   }
-  const time = given.get(timeColumn.name) ?? null;
+  const time = given.get(rowTimeColumn.name) ?? null;
   const misfits: string[] = [];
   const report = (misfit: string): void => void misfits.push(misfit);
-  const value = bytesOf(formatOf(source.valueFormat, values, "value").encode(valuesOf(values), 0, report));
+  const value = bytesOf(createRowFormat(source.valueFormat, values, "value").encode(valuesOf(values), 0, report));
   if (value === null && source.kind === "TABLE")
     throw new StatementError(
       node,
       `INSERT cannot delete rows, but ${source.valueFormat.name} encodes a single NULL column as a tombstone.`,
     );
-  if (value === null && values.length > 0) report(skippedByNull);
+  if (value === null && values.length > 0) report(nullValueSkippedMessage);
   return {
-    key: keys.length === 0 ? null : bytesOf(formatOf(source.keyFormat, keys, "key").encode(keyValues, 0, report)),
+    key:
+      keys.length === 0 ? null : bytesOf(createRowFormat(source.keyFormat, keys, "key").encode(keyValues, 0, report)),
     value,
     timestamp: time === null ? undefined : Number(time),
     misfits,

@@ -4,19 +4,19 @@
  */
 import type { Kafka } from "@samsa/client";
 import { printJson } from "@samsa/values";
-import type { RecordPart } from "../formats/format-of.ts";
-import { detectDocument } from "../formats/registry/schema-documents.ts";
+import type { RecordPart } from "../formats/create-format.ts";
+import { tryDecodeWithRegistry } from "../formats/registry/schema-documents.ts";
 import type { SchemaRegistry } from "../formats/registry/schema-registry.ts";
 import { recordOriginOf } from "../graph/row-reader.ts";
-import { nearestName } from "../parser/nearest-name.ts";
-import type { PrintTopic } from "../parser/statements/print-topic.ts";
-import { StatementError } from "../refusal.ts";
+import { findClosestName } from "../parser/nearest-name.ts";
+import type { PrintStatement } from "../parser/statements/print-topic.ts";
+import { StatementError } from "../statement-error.ts";
 import { escapeControlCharacters } from "../values/readable-text.ts";
-import { timestampText } from "../values/time-text.ts";
-import { DetectedFormat } from "./detected-format.ts";
-import { type TopicRecord, topicRecords } from "./topic-records.ts";
+import { formatTimestamp } from "../values/time-text.ts";
+import { FormatDetector } from "./detected-format.ts";
+import { readTopicRecords, type TopicRecord } from "./topic-records.ts";
 
-export interface PrintOptions {
+export interface PrintTopicOptions {
   readonly kafka: Kafka;
   readonly registry: SchemaRegistry | undefined;
   readonly signal: AbortSignal;
@@ -24,13 +24,13 @@ export interface PrintOptions {
 
 /** Throws StatementError if the topic is not in `names`, which are the existing topics. */
 export function printTopic(
-  statement: PrintTopic,
+  statement: PrintStatement,
   names: readonly string[],
-  options: PrintOptions,
+  options: PrintTopicOptions,
 ): AsyncGenerator<string, void, undefined> {
   const { topic, interval = "1", limit } = statement;
   if (!names.includes(topic.value)) {
-    const nearest = nearestName(topic.value, names) ?? names.find((name) => isSameWord(name, topic.value));
+    const nearest = findClosestName(topic.value, names) ?? names.find((name) => isSameWord(name, topic.value));
     const hint = nearest === undefined ? "SHOW TOPICS lists the existing ones." : `Did you mean ${nearest}?`;
     throw new StatementError(topic, `Topic ${topic.value} does not exist. ${hint}`);
   }
@@ -49,17 +49,17 @@ function isSameWord(one: string, other: string): boolean {
 const failuresMax = 3;
 
 async function* printedLines(
-  { topic, isFromBeginning }: PrintTopic,
+  { topic, isFromBeginning }: PrintStatement,
   every: number,
   limit: number,
-  { kafka, registry, signal }: PrintOptions,
+  { kafka, registry, signal }: PrintTopicOptions,
 ): AsyncGenerator<string, void, undefined> {
   if (limit === 0) return;
-  const formats = { key: new DetectedFormat("key"), value: new DetectedFormat("value") };
+  const formats = { key: new FormatDetector("key"), value: new FormatDetector("value") };
   const starts = new Map([[topic.value, isFromBeginning ? "earliest" : "latest"] as const]);
   const failures = { key: 0, value: 0 };
   let [shownNames, read, printed] = ["", 0, 0];
-  for await (const batch of topicRecords(kafka, starts, { endsWithLast: false, signal })) {
+  for await (const batch of readTopicRecords(kafka, starts, { endsWithLast: false, signal })) {
     // The whole batch is checked first, since more records give a better guess.
     const decoded = new Map<Buffer, string>();
     for (const record of batch)
@@ -68,7 +68,7 @@ async function* printedLines(
         if (bytes === null) continue;
         const origin = recordOriginOf(part, record.headers?.headers ?? []);
         const document =
-          registry && failures[part] < failuresMax ? await detectDocument(registry, bytes, origin) : undefined;
+          registry && failures[part] < failuresMax ? await tryDecodeWithRegistry(registry, bytes, origin) : undefined;
         formats[part].see(bytes, document?.format);
         failures[part] = document === undefined ? failures[part] : 0;
         if (document !== undefined) decoded.set(bytes, printJson(document.plain));
@@ -92,6 +92,6 @@ function lineOf(
   { key, value, timestamp, partition }: TopicRecord,
   textOf: (part: RecordPart, bytes: Buffer | null) => string,
 ): string {
-  const time = timestampText(timestamp).replaceAll("-", "/").replace("T", " ");
+  const time = formatTimestamp(timestamp).replaceAll("-", "/").replace("T", " ");
   return `rowtime: ${time} Z, key: ${textOf("key", key)}, value: ${textOf("value", value)}, partition: ${partition}`;
 }

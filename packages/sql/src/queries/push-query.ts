@@ -4,17 +4,17 @@
  */
 import type { Kafka } from "@samsa/client";
 import { Builder, bytes, test, type ValueType } from "@samsa/streams";
-import { sourcesOf } from "../catalogue/new-query.ts";
-import { buildGraph } from "../graph/build-graph.ts";
+import { sourcesReadByStep } from "../catalogue/new-query.ts";
+import { buildTopologyOfStep } from "../graph/build-graph.ts";
 import { type ProcessingLog, processorNameGenerator } from "../graph/graph-context.ts";
-import { keyReader } from "../graph/key-writer.ts";
-import { keyWithoutWindow, prepareSchemas } from "../graph/row-reader.ts";
+import { createKeyReader } from "../graph/key-writer.ts";
+import { keyWithoutWindow, loadRecordSchemas } from "../graph/row-reader.ts";
 import type { PlannedQuery } from "../plan/plan-select.ts";
 import type { ResultRow } from "../service/engine.ts";
-import type { Source } from "../sources/source.ts";
-import { type StartPositions, topicRecords } from "./topic-records.ts";
+import type { DataSource } from "../sources/source.ts";
+import { readTopicRecords, type StartPositions } from "./topic-records.ts";
 
-export interface PushOptions {
+export interface PushQueryOptions {
   readonly kafka: Kafka;
   readonly from: "earliest" | "latest";
   readonly limit: number | undefined;
@@ -23,7 +23,7 @@ export interface PushOptions {
 }
 
 /** A join needs all rows of a table, and so do the updates of a database's table that lack a large value. */
-function startsOf(sources: readonly Source[], from: PushOptions["from"]): StartPositions {
+function startsOf(sources: readonly DataSource[], from: PushQueryOptions["from"]): StartPositions {
   return new Map(
     sources.map(({ topic, kind, envelope }) => {
       const needsAll = kind === "TABLE" && (sources.length > 1 || envelope !== undefined);
@@ -35,13 +35,13 @@ function startsOf(sources: readonly Source[], from: PushOptions["from"]): StartP
 const raw = { key: bytes as ValueType<Uint8Array>, value: bytes as ValueType<Uint8Array> };
 
 /** A slow consumer pauses the reading of the topics, so rows do not accumulate. */
-export async function* pushRows(
+export async function* runPushQuery(
   { step, columns }: PlannedQuery,
-  { kafka, from, limit = Number.POSITIVE_INFINITY, signal, log }: PushOptions,
+  { kafka, from, limit = Number.POSITIVE_INFINITY, signal, log }: PushQueryOptions,
 ): AsyncGenerator<ResultRow, void, undefined> {
   if (limit === 0) return;
   const builder = new Builder();
-  const flow = buildGraph(step, {
+  const flow = buildTopologyOfStep(step, {
     builder,
     keyFormat: { name: "JSON" },
     from: () => from,
@@ -50,7 +50,7 @@ export async function* pushRows(
   });
   const results: ResultRow[] = [];
   const stream = flow.kind === "stream" ? flow.stream : flow.table.toStream();
-  const keyOf = flow.kind === "table" ? keyReader(flow.key) : undefined;
+  const keyOf = flow.kind === "table" ? createKeyReader(flow.key) : undefined;
   stream.forEach((row, key) => {
     if (row !== null) results.push({ columns: row });
     else if (keyOf !== undefined) {
@@ -61,15 +61,15 @@ export async function* pushRows(
     }
   });
   const driver = test(builder, { keepsWritten: false });
-  const sources = sourcesOf(step);
+  const sources = sourcesReadByStep(step);
   const starts = startsOf(sources, from);
   let count = 0;
   try {
-    for await (const batch of topicRecords(kafka, starts, { endsWithLast: false, signal })) {
+    for await (const batch of readTopicRecords(kafka, starts, { endsWithLast: false, signal })) {
       for (const { topic, partition, offset, key, value, timestamp, headers, isOld } of batch) {
         const record = { key, value, timestamp, headers: headers?.headers ?? [], origin: { partition, offset } };
         for (const source of sources) {
-          const preparing = source.topic === topic ? prepareSchemas(source, record) : undefined;
+          const preparing = source.topic === topic ? loadRecordSchemas(source, record) : undefined;
           if (preparing !== undefined) await preparing;
         }
         driver.topic(topic, raw).send(record);

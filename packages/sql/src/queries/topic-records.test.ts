@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Kafka } from "@samsa/client";
 import { createRealWorld, silentLogger } from "@samsa/env";
-import { topicRecords } from "./topic-records.ts";
+import { readTopicRecords } from "./topic-records.ts";
 
 /** The records of the first fetch, by partition, and the end offsets that were returned before it. */
 function kafkaWith(partitions: readonly { readonly end: number; readonly fetched: number }[]): Kafka {
@@ -40,7 +40,7 @@ test("a bounded read skips records that were produced after it started, and does
   ]);
   const found: string[] = [];
   const { signal } = new AbortController();
-  for await (const batch of topicRecords(kafka, new Map([["in", "earliest"]]), { endsWithLast: true, signal }))
+  for await (const batch of readTopicRecords(kafka, new Map([["in", "earliest"]]), { endsWithLast: true, signal }))
     found.push(...batch.map(({ partition, offset }) => `${partition}/${offset}`));
   assert.deepEqual(found, ["1/0", "1/1", "2/0"]);
 });

@@ -13,7 +13,7 @@ export interface TopicRecord extends RawRecord {
 /** The start position in each topic. `last`: this many offsets before the end of each partition. */
 export type StartPositions = ReadonlyMap<string, "earliest" | "latest" | { readonly last: number }>;
 
-export interface ReadingOptions {
+export interface TopicReadOptions {
   /** Stops after the last record that exists now; otherwise waits for new ones. */
   readonly endsWithLast: boolean;
   readonly signal: AbortSignal;
@@ -31,10 +31,10 @@ interface Partition {
   isOver: boolean;
 }
 
-export async function* topicRecords(
+export async function* readTopicRecords(
   kafka: Kafka,
   topics: StartPositions,
-  { endsWithLast, signal }: ReadingOptions,
+  { endsWithLast, signal }: TopicReadOptions,
 ): AsyncGenerator<readonly TopicRecord[], void, undefined> {
   let wake = (): void => {};
   let failure: { readonly error: unknown } | undefined;

@@ -2,9 +2,9 @@
 import type { Kafka } from "@samsa/client";
 import { sleep, type World } from "@samsa/env";
 import type { AssertTopic } from "../parser/statements/assert-existence.ts";
-import { StatementError } from "../refusal.ts";
 import { readSourceProperties, type SourceProperties } from "../sources/source-properties.ts";
-import { milliseconds } from "../values/durations.ts";
+import { StatementError } from "../statement-error.ts";
+import { durationToMs } from "../values/durations.ts";
 import type { AssertionResult } from "./entities.ts";
 
 /** ksqlDB's `ksql.assert.topic.default.timeout.ms`. */
@@ -21,7 +21,7 @@ export async function assertTopic(
   const { isNegated, topic, timeout } = statement;
   const expected = isNegated ? {} : expectedProperties(statement);
   const { clock } = world;
-  const endMs = clock.monotonicMs() + (timeout === undefined ? defaultTimeoutMs : milliseconds(timeout));
+  const endMs = clock.monotonicMs() + (timeout === undefined ? defaultTimeoutMs : durationToMs(timeout));
   for (;;) {
     const mismatch = await mismatchOf(topic.value, isNegated, expected, kafka);
     if (mismatch === undefined) return { "@type": "assert_topic", topicName: topic.value, exists: !isNegated };

@@ -1,14 +1,14 @@
 /** CREATE and DROP CONNECTOR, which a Connect worker carries out. */
 import type { CreateConnector, DropConnector } from "../parser/statements/connectors.ts";
-import type { Literal, Property } from "../parser/tree.ts";
-import { StatementError } from "../refusal.ts";
-import { ConnectApi, missingConnectorMessage, type SendToConnect } from "./connect-api.ts";
-import type { CreatedConnector, DroppedConnector, Warning } from "./entities.ts";
+import type { Literal, WithClauseProperty } from "../parser/tree.ts";
+import { StatementError } from "../statement-error.ts";
+import { ConnectApi, type ConnectRequestSender, missingConnectorMessage } from "./connect-api.ts";
+import type { CreatedConnector, DroppedConnector, WarningEntity } from "./entities.ts";
 
 export async function createConnector(
   statement: CreateConnector,
-  send: SendToConnect | undefined,
-): Promise<CreatedConnector | Warning> {
+  send: ConnectRequestSender | undefined,
+): Promise<CreatedConnector | WarningEntity> {
   const { name, isIfNotExists, properties } = statement;
   const api = new ConnectApi(statement, send);
   if (isIfNotExists && (await api.names()).includes(name.name))
@@ -18,8 +18,8 @@ export async function createConnector(
 
 export async function dropConnector(
   statement: DropConnector,
-  send: SendToConnect | undefined,
-): Promise<DroppedConnector | Warning> {
+  send: ConnectRequestSender | undefined,
+): Promise<DroppedConnector | WarningEntity> {
   const { name, isIfExists } = statement;
   const api = new ConnectApi(statement, send);
   const names = await api.names();
@@ -32,7 +32,7 @@ export async function dropConnector(
   return { "@type": "drop_connector", connectorName: name.name };
 }
 
-function configOf(properties: readonly Property[]): Readonly<Record<string, string>> {
+function configOf(properties: readonly WithClauseProperty[]): Readonly<Record<string, string>> {
   return Object.fromEntries(
     properties.flatMap(({ name: { name }, value }) => {
       const text = textOf(value);

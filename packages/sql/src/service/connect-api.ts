@@ -1,10 +1,14 @@
 /** Kafka Connect's REST API, as far as statements need it. */
-import type { Node } from "../parser/tree.ts";
-import { StatementError } from "../refusal.ts";
+import type { SyntaxNode } from "../parser/tree.ts";
+import { StatementError } from "../statement-error.ts";
 import type { ConnectorInfo, ConnectorStateInfo } from "./entities.ts";
 
 /** Sends a request to a Connect worker. Rejects with an Error that has the worker's message. */
-export type SendToConnect = (method: "GET" | "POST" | "DELETE", path: string, body?: unknown) => Promise<unknown>;
+export type ConnectRequestSender = (
+  method: "GET" | "POST" | "DELETE",
+  path: string,
+  body?: unknown,
+) => Promise<unknown>;
 
 export interface ExpandedConnector {
   readonly info: ConnectorInfo;
@@ -12,10 +16,10 @@ export interface ExpandedConnector {
 }
 
 export class ConnectApi {
-  readonly #send: SendToConnect;
+  readonly #send: ConnectRequestSender;
 
   /** Throws StatementError if the server has no worker. */
-  constructor(statement: Node, send: SendToConnect | undefined) {
+  constructor(statement: SyntaxNode, send: ConnectRequestSender | undefined) {
     if (send === undefined)
       throw new StatementError(statement, "This server has no Connect worker. Set ksql.connect.url.");
     this.#send = send;

@@ -11,7 +11,7 @@ export interface Session {
   readonly variables: Map<string, string>;
 }
 
-export interface Engine extends AsyncDisposable {
+export interface SqlEngine extends AsyncDisposable {
   readonly serviceId: string;
   readonly clusterId: string;
   /**
@@ -24,7 +24,7 @@ export interface Engine extends AsyncDisposable {
   /** Ends a query that `query` has started. Returns false if there is none with that id. */
   closeQuery(queryId: string): boolean;
   /** For inserting many rows into a stream or table. Rejects if it does not exist or is read-only. */
-  inserter(target: string): Promise<Inserter>;
+  inserter(target: string): Promise<RowInserter>;
   /** Resolves when this server has replayed the statement log up to that statement. */
   caughtUp(commandSequenceNumber: number): Promise<void>;
 }
@@ -34,7 +34,7 @@ export interface QueryResult {
   readonly queryId: string;
   /** A push query runs until it is closed; a pull query ends by itself. */
   readonly kind: "push" | "pull";
-  readonly columns: readonly ColumnOfResult[];
+  readonly columns: readonly QueryResultColumn[];
   /** The rows are changes of a table, not events of a stream. */
   readonly isTable: boolean;
   /** The number of rows after which the query ends. */
@@ -52,7 +52,7 @@ export interface ResultErrors {
   listen(listener: (warning: string) => void): void;
 }
 
-export interface ColumnOfResult {
+export interface QueryResultColumn {
   readonly name: string;
   readonly type: SqlType;
   /** A column of the row's key, or of its window. */
@@ -71,7 +71,7 @@ export interface PrintResult {
   readonly lines: AsyncIterable<string>;
 }
 
-export interface Inserter {
+export interface RowInserter {
   /**
    * `row` has the values by column name, as returned by `JSON.parse`. Numbers may be texts or exact numbers, to
    * keep all digits. Resolves when the row is stored.

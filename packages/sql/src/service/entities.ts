@@ -10,28 +10,28 @@ interface EntityBase {
 export type Entity = EntityBase & EntityBody;
 
 export type EntityBody =
-  | CurrentStatus
-  | Sources
+  | CommandStatusEntity
+  | SourcesEntity
   | SourceDescriptions
-  | Queries
+  | QueriesEntity
   | QueryDescription
   | QueryDescriptions
   | FunctionNames
   | FunctionDescription
-  | Topics
-  | Types
-  | Properties
-  | Variables
+  | TopicsEntity
+  | TypesEntity
+  | PropertiesEntity
+  | VariablesEntity
   | CreatedConnector
   | DroppedConnector
-  | Connectors
+  | ConnectorsEntity
   | ConnectorPlugins
   | ConnectorDescription
   | AssertionResult
-  | Warning;
+  | WarningEntity;
 
 /** The result of CREATE, DROP, TERMINATE and all other statements that change something. */
-export interface CurrentStatus {
+export interface CommandStatusEntity {
   readonly "@type": "currentStatus";
   /** For example `stream/ORDERS/create`. */
   readonly commandId: string;
@@ -43,7 +43,7 @@ export interface CurrentStatus {
   readonly commandSequenceNumber: number;
 }
 
-export interface Sources {
+export interface SourcesEntity {
   readonly "@type": "streams" | "tables";
   readonly streams?: readonly SourceInfo[];
   readonly tables?: readonly (SourceInfo & { readonly isWindowed: boolean })[];
@@ -117,7 +117,7 @@ export interface QueryInfo {
 
 export type QueryDisplayState = "RUNNING" | "PAUSED" | "ERROR";
 
-export interface Queries {
+export interface QueriesEntity {
   readonly "@type": "queries";
   readonly queries: readonly QueryInfo[];
 }
@@ -177,7 +177,7 @@ export interface FunctionDescription {
   }[];
 }
 
-export interface Topics {
+export interface TopicsEntity {
   readonly "@type": "kafka_topics" | "kafka_topics_extended";
   readonly topics: readonly {
     readonly name: string;
@@ -188,12 +188,12 @@ export interface Topics {
   }[];
 }
 
-export interface Types {
+export interface TypesEntity {
   readonly "@type": "type_list";
   readonly types: Readonly<Record<string, SchemaInfo>>;
 }
 
-export interface Properties {
+export interface PropertiesEntity {
   readonly "@type": "properties";
   readonly properties: readonly {
     readonly name: string;
@@ -205,7 +205,7 @@ export interface Properties {
   readonly overwrittenProperties?: readonly string[];
 }
 
-export interface Variables {
+export interface VariablesEntity {
   readonly "@type": "variables";
   readonly variables: readonly { readonly name: string; readonly value: string }[];
 }
@@ -244,7 +244,7 @@ export interface DroppedConnector {
   readonly connectorName: string;
 }
 
-export interface Connectors {
+export interface ConnectorsEntity {
   readonly "@type": "connector_list";
   readonly connectors: readonly {
     readonly name: string;
@@ -284,7 +284,7 @@ export interface AssertionResult {
 }
 
 /** Nothing was done, for the reason in `message`: for example CREATE … IF NOT EXISTS. */
-export interface Warning {
+export interface WarningEntity {
   readonly "@type": "warning_entity";
   readonly message: string;
 }

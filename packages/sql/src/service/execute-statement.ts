@@ -3,31 +3,31 @@ import { messageOf } from "@samsa/env";
 import {
   applyStatement,
   type CatalogueStatement,
+  createPlanContext,
   isCatalogueStatement,
-  planContext,
 } from "../catalogue/apply-statement.ts";
 import { type Catalogue, findSource } from "../catalogue/catalogue.ts";
-import { isSettingEffective, settingError } from "../catalogue/settings.ts";
+import { isSettingEffective, settingValueError } from "../catalogue/settings.ts";
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import { SchemaNotReady } from "../formats/registry/subject.ts";
 import { printStatement } from "../parser/print-statement.ts";
 import type { Statement } from "../parser/statement.ts";
 import type { InsertValues } from "../parser/statements/insert.ts";
-import { recordOf } from "../queries/insert-values.ts";
-import { StatementError, withSqlErrors } from "../refusal.ts";
-import { fetchWriterSchemas } from "../sources/ready-to-write.ts";
+import { recordOfInsert } from "../queries/insert-values.ts";
+import { fetchWriterSchemas } from "../sources/writer-schemas.ts";
+import { StatementError, withSqlErrors } from "../statement-error.ts";
 import type { RecordProducer } from "../users/user-producer.ts";
 import type { StatementState } from "../users/visible-state.ts";
 import { assertTopic } from "./assert-topic.ts";
 import { createConnector, dropConnector } from "./change-connectors.ts";
-import type { CurrentStatus, Entity, EntityBody } from "./entities.ts";
-import { introspect, isIntrospection } from "./introspection/introspect.ts";
+import type { CommandStatusEntity, Entity, EntityBody } from "./entities.ts";
+import { executeIntrospection, isIntrospectionStatement } from "./introspection/introspect.ts";
 import type { IntrospectionContext } from "./introspection/introspection-context.ts";
 import { assertSchema } from "./schemas/assert-schema.ts";
 import type { ExecutedStatement } from "./service-state.ts";
 import { StatementFailed } from "./statement-failed.ts";
 import type { TransientQueries } from "./transient-queries.ts";
-import { warningsOf } from "./warnings.ts";
+import { findStatementWarnings } from "./warnings.ts";
 
 export interface StatementContext extends IntrospectionContext {
   readonly producer: RecordProducer;
@@ -52,7 +52,7 @@ export function validateStatements(
       ({ catalogue } = applyStatement(statement, catalogue, state.applyOptions(session)));
     else if (statement.type === "insert values") checkInsert(statement, catalogue, functions);
     else if (statement.type === "set") {
-      const invalidReason = settingError(statement.name.value, statement.value.value);
+      const invalidReason = settingValueError(statement.name.value, statement.value.value);
       if (invalidReason !== undefined) throw new StatementError(statement, invalidReason);
       session.set(statement.name.value, statement.value.value);
     } else if (statement.type === "select" || statement.type === "print topic")
@@ -62,7 +62,7 @@ export function validateStatements(
 
 function checkInsert(statement: InsertValues, catalogue: Catalogue, functions: FunctionRegistry): void {
   try {
-    recordOf(statement, findSource(statement.into, catalogue), planContext(catalogue, functions));
+    recordOfInsert(statement, findSource(statement.into, catalogue), createPlanContext(catalogue, functions));
   } catch (error) {
     // The values are right, and only their schema is missing yet.
     if (!(error instanceof SchemaNotReady)) throw error;
@@ -73,7 +73,7 @@ export async function executeStatement(statement: Statement, context: StatementC
   const statementText = `${printStatement(statement)};`;
   try {
     const { misfits = [], ...body } = await bodyOf(statement, context);
-    const warnings = [...misfits, ...(await warningsOf(statement, context))].map((message) => ({ message }));
+    const warnings = [...misfits, ...(await findStatementWarnings(statement, context))].map((message) => ({ message }));
     return { ...body, statementText, warnings };
   } catch (error) {
     // With a position, if it has one.
@@ -100,7 +100,7 @@ async function bodyOf(statement: Statement, context: StatementContext): Promise<
     const done = await state.change(statement, session.properties);
     return done.number === -1 ? { "@type": "warning_entity", message: done.message } : statusOf(statement, done);
   }
-  if (isIntrospection(statement)) return introspect(statement, context);
+  if (isIntrospectionStatement(statement)) return executeIntrospection(statement, context);
   switch (statement.type) {
     case "insert values":
       return insertValues(statement, context);
@@ -137,12 +137,16 @@ function settingText(name: string, value: string): string {
 async function insertValues(statement: InsertValues, { producer, state, functions }: StatementContext): Promise<Body> {
   const source = findSource(statement.into, state.catalogue);
   await fetchWriterSchemas(source);
-  const { key, value, timestamp, misfits } = recordOf(statement, source, planContext(state.catalogue, functions));
+  const { key, value, timestamp, misfits } = recordOfInsert(
+    statement,
+    source,
+    createPlanContext(state.catalogue, functions),
+  );
   await producer.send(source.topic, { key, value, ...(timestamp === undefined ? {} : { timestamp }) });
   return { ...succeeded(`insert/${statement.into.name}/create`, "Row inserted."), misfits };
 }
 
-function succeeded(commandId: string, message: string): CurrentStatus {
+function succeeded(commandId: string, message: string): CommandStatusEntity {
   return {
     "@type": "currentStatus",
     commandId,
@@ -151,7 +155,7 @@ function succeeded(commandId: string, message: string): CurrentStatus {
   };
 }
 
-function statusOf(statement: CatalogueStatement, { message, queryId, number }: ExecutedStatement): CurrentStatus {
+function statusOf(statement: CatalogueStatement, { message, queryId, number }: ExecutedStatement): CommandStatusEntity {
   return {
     "@type": "currentStatus",
     commandId: commandIdOf(statement),

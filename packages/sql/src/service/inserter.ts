@@ -1,33 +1,33 @@
 /** Inserts many rows into one stream or table, as objects with its column names. */
 import { findSource } from "../catalogue/catalogue.ts";
-import { readExactJson } from "../formats/json-digits.ts";
-import { valueReader } from "../formats/json-readers.ts";
+import { runWithExactNumbers } from "../formats/json-digits.ts";
+import { jsonValueReader } from "../formats/json-readers.ts";
 import type { ProcessingLog } from "../graph/graph-context.ts";
-import { nearestName } from "../parser/nearest-name.ts";
-import type { Node } from "../parser/tree.ts";
-import { checkWritable, recordOfValues, timeColumn } from "../queries/insert-values.ts";
-import { fetchWriterSchemas } from "../sources/ready-to-write.ts";
-import type { Source } from "../sources/source.ts";
+import { findClosestName } from "../parser/nearest-name.ts";
+import type { SyntaxNode } from "../parser/tree.ts";
+import { checkSourceWritable, recordOfValues, rowTimeColumn } from "../queries/insert-values.ts";
+import type { DataSource } from "../sources/source.ts";
+import { fetchWriterSchemas } from "../sources/writer-schemas.ts";
 import type { RecordProducer } from "../users/user-producer.ts";
 import type { StatementState } from "../users/visible-state.ts";
 import type { SqlValue } from "../values/sql-value.ts";
-import type { Inserter } from "./engine.ts";
+import type { RowInserter } from "./engine.ts";
 
-const nowhere: Node = { at: { start: 0, end: 0 } };
+const nowhere: SyntaxNode = { at: { start: 0, end: 0 } };
 
 /** Throws StatementError if there is no such source, or if it is read-only. */
-export function inserterOf(
+export function createRowInserter(
   target: string,
   {
     state,
     producer,
     log,
   }: { readonly state: StatementState; readonly producer: RecordProducer; readonly log: ProcessingLog },
-): Inserter {
+): RowInserter {
   const { sources } = state.catalogue;
   const name = sources.has(target) ? target : target.toUpperCase();
   const source = findSource({ name, ...nowhere }, state.catalogue);
-  checkWritable(source, nowhere);
+  checkSourceWritable(source, nowhere);
   const report = (reason: string): void => log({ doing: `writing a row to ${source.topic}`, reason });
   const valuesOf = rowReader(source, report);
   let readying: Promise<void> | undefined;
@@ -44,12 +44,14 @@ export function inserterOf(
 
 /** Names are case-insensitive unless several columns differ only in case. */
 function rowReader(
-  { name, columns }: Source,
+  { name, columns }: DataSource,
   report: (loss: string) => void,
 ): (row: Readonly<Record<string, unknown>>) => Map<string, SqlValue> {
-  const own = [timeColumn, ...columns.filter(({ role }) => role === "key" || role === "value")];
+  const own = [rowTimeColumn, ...columns.filter(({ role }) => role === "key" || role === "value")];
   const readers = new Map(
-    own.map((column) => [column.name, valueReader(column.type, column.name, { isInserted: true, report })] as const),
+    own.map(
+      (column) => [column.name, jsonValueReader(column.type, column.name, { isInserted: true, report })] as const,
+    ),
   );
   return (row) => {
     const values = new Map<string, SqlValue>();
@@ -57,12 +59,12 @@ function rowReader(
       const column = readers.has(written) ? written : written.toUpperCase();
       const read = readers.get(column);
       if (read === undefined) {
-        const nearest = nearestName(column, readers.keys());
+        const nearest = findClosestName(column, readers.keys());
         throw new Error(`${name} has no column ${written}.${nearest === undefined ? "" : ` Did you mean ${nearest}?`}`);
       }
       values.set(
         column,
-        readExactJson(() => read(value)),
+        runWithExactNumbers(() => read(value)),
       );
     }
     return values;

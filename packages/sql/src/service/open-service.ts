@@ -9,7 +9,7 @@ import { ServiceState } from "./service-state.ts";
 import { SqlService } from "./sql-service.ts";
 
 /** Resolves when all statements of the service are replayed, and its queries are starting. */
-export async function openService(options: SqlOptions): Promise<SqlService> {
+export async function openSqlService(options: SqlOptions): Promise<SqlService> {
   const { serviceId = "default_", stateDirectory = "samsa-sql", functions: userDefined = [], ...others } = options;
   const { askServer, askConnect, forwardQuery = askServer, sendToConnect = askConnect, ...rest } = others;
   const { endpoint, readRules, registry: registryOptions, ...given } = rest;

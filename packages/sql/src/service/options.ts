@@ -2,9 +2,9 @@
 import type { KafkaOptions } from "@samsa/client";
 import type { RegistryOptions } from "@samsa/registry/api";
 import type { SqlFunction } from "../functions/sql-function.ts";
-import type { ForwardQuery } from "../queries/pull/forward-query.ts";
+import type { QueryForwarder } from "../queries/pull/forward-query.ts";
 import type { AclLoader } from "../users/user.ts";
-import type { SendToConnect } from "./connect-api.ts";
+import type { ConnectRequestSender } from "./connect-api.ts";
 
 export interface SqlOptions extends KafkaOptions {
   /** Servers with the same id share streams, tables and queries. `default_` by default, as in ksqlDB. */
@@ -17,13 +17,13 @@ export interface SqlOptions extends KafkaOptions {
    * Sends `POST /query-stream` to another server, for rows that it has. Without it, these rows are read from the topic,
    * which takes longer.
    */
-  readonly forwardQuery?: ForwardQuery;
+  readonly forwardQuery?: QueryForwarder;
   /** @deprecated Use `forwardQuery`. */
-  readonly askServer?: ForwardQuery;
+  readonly askServer?: QueryForwarder;
   /** Reaches the Connect worker for CREATE CONNECTOR and the like. Without it, these are refused. */
-  readonly sendToConnect?: SendToConnect;
+  readonly sendToConnect?: ConnectRequestSender;
   /** @deprecated Use `sendToConnect`. */
-  readonly askConnect?: SendToConnect;
+  readonly askConnect?: ConnectRequestSender;
   /** Reads the cluster's ACLs, if users authenticate. Without it this server does not run their queries. */
   readonly readRules?: AclLoader;
   /** How to reach the schema registry, for the formats AVRO, JSON_SR and PROTOBUF: `{ url: "http://localhost:8081" }`. */

@@ -4,15 +4,15 @@
 import { type Kafka, KafkaError } from "@samsa/client";
 import type { StatementOutcome } from "../catalogue/apply-statement.ts";
 import type { Catalogue } from "../catalogue/catalogue.ts";
-import type { Source } from "../sources/source.ts";
+import type { DataSource } from "../sources/source.ts";
 import { topicAccessOf, topicsOfOtherAuthors } from "../users/authorship.ts";
 import { hasAllPermissions, requirePermissions } from "../users/require-permissions.ts";
-import type { AclLoader, AuthenticatedUser, Author, TopicAccess } from "../users/user.ts";
+import type { AclLoader, AuthenticatedUser, StatementAuthor, TopicAccess } from "../users/user.ts";
 import type { NewStatement } from "./log/statement-log.ts";
 import { registerSchemas } from "./schemas/register-schemas.ts";
-import { checkTopicsOf, ensureTopic, startOffsetsOf } from "./source-topics.ts";
+import { checkQueryTopics, ensureTopic, fetchQueryStartOffsets } from "./source-topics.ts";
 
-export interface PreparationContext {
+export interface PrepareStatementContext {
   readonly kafka: Kafka;
   readonly readRules: AclLoader | undefined;
   /** The authenticated user; undefined if authentication is off. */
@@ -24,7 +24,7 @@ export interface PreparationContext {
 /** Creates the topic of a new stream or table, and registers its schemas. Rejects with an Error whose message is shown to the user. */
 export async function prepareStatement(
   { catalogue, queryId, topic, deletedTopic }: StatementOutcome,
-  { kafka: own, readRules, user, before }: PreparationContext,
+  { kafka: own, readRules, user, before }: PrepareStatementContext,
 ): Promise<Pick<NewStatement, "starts" | "author">> {
   const kafka = user?.kafka ?? own;
   const writes = user === undefined ? [] : topicsOfOtherAuthors(before, catalogue, user.principal);
@@ -35,7 +35,7 @@ export async function prepareStatement(
   const use = query === undefined || target === undefined ? { reads: [], writes: [] } : topicAccessOf(query, target);
   if (user !== undefined) await requirePermissions(user, { reads: use.reads });
   const isShared = query !== undefined && query.id === queryId;
-  if (isShared && target !== undefined) await checkTopicsOf(kafka, query, target);
+  if (isShared && target !== undefined) await checkQueryTopics(kafka, query, target);
   if (topic !== undefined) await ensureTopic(kafka, topic).catch((error: unknown) => refuse(error, topic.name, user));
   for (const source of catalogue.sources.values()) {
     const old = before.sources.get(source.name);
@@ -43,11 +43,11 @@ export async function prepareStatement(
       await registerSchemas(source, { old, isResult: isShared, mayWrite: () => mayWrite(user, source) });
   }
   const author = user && (await authorOf(user, use, own, readRules));
-  const starts = isShared ? await startOffsetsOf(kafka, query) : undefined;
+  const starts = isShared ? await fetchQueryStartOffsets(kafka, query) : undefined;
   return { ...(starts === undefined ? {} : { starts }), ...(author === undefined ? {} : { author }) };
 }
 
-async function mayWrite(user: AuthenticatedUser | undefined, { topic }: Source): Promise<boolean> {
+async function mayWrite(user: AuthenticatedUser | undefined, { topic }: DataSource): Promise<boolean> {
   if (user === undefined) return true;
   return requirePermissions(user, { writes: [topic] }).then(
     () => true,
@@ -69,7 +69,7 @@ async function authorOf(
   use: TopicAccess,
   kafka: Kafka,
   readRules: AclLoader | undefined,
-): Promise<Author> {
+): Promise<StatementAuthor> {
   const author = { principal: user.principal };
   const topics = [...use.reads, ...use.writes];
   if (topics.length === 0) return author;
@@ -77,9 +77,9 @@ async function authorOf(
   const judge = await readRules?.(kafka);
   const refusal = judge?.(author, use);
   if (judge === undefined || refusal === undefined) return author;
-  const amongAll: Author = { ...author, beyondRules: "no rule" };
+  const amongAll: StatementAuthor = { ...author, beyondRules: "no rule" };
   if (judge(amongAll, use) === undefined) return amongAll;
-  const superUser: Author = { ...author, beyondRules: "super user" };
+  const superUser: StatementAuthor = { ...author, beyondRules: "super user" };
   if (judge(superUser, use) === undefined && (await hasAllPermissions(user, topics))) return superUser;
   throw new Error(refusal);
 }

@@ -4,14 +4,19 @@ import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { test } from "node:test";
 import { silentLogger } from "@samsa/env";
-import { fromBeginning as session, sortedJsonRows, startTestNodeFixture, until } from "../../tools/node-bed.ts";
-import { openService } from "./open-service.ts";
+import {
+  querySortedJsonRows,
+  fromBeginningSession as session,
+  startTestNodeFixture,
+  waitUntil,
+} from "../../tools/node-fixture.ts";
+import { openSqlService } from "./open-service.ts";
 import type { SqlService } from "./sql-service.ts";
 
 const { brokers, kafka, directory } = await startTestNodeFixture();
 
 function open(name: string): Promise<SqlService> {
-  return openService({ brokers, stateDirectory: join(directory, name), logger: silentLogger });
+  return openSqlService({ brokers, stateDirectory: join(directory, name), logger: silentLogger });
 }
 
 /** The groups and topics of the service's queries. */
@@ -41,7 +46,7 @@ test("two SQL servers share streams, queries and query terminations", async () =
     session,
   );
   for (const service of [first, second])
-    await until(async () => `${await sortedJsonRows(service, "SELECT * FROM `by-city`;")}` === '["Oslo",3]');
+    await waitUntil(async () => `${await querySortedJsonRows(service, "SELECT * FROM `by-city`;")}` === '["Oslo",3]');
   assert.notDeepEqual(await left(), []);
 
   // One server is down when the query ends.
@@ -51,7 +56,7 @@ test("two SQL servers share streams, queries and query terminations", async () =
   assert.deepEqual(await readdir(join(directory, "first")), []);
   assert.notDeepEqual(await readdir(join(directory, "second")), []);
   const back = await open("second");
-  await until(async () => (await readdir(join(directory, "second"))).length === 0);
+  await waitUntil(async () => (await readdir(join(directory, "second"))).length === 0);
   await Promise.all([first, back].map((service) => service[Symbol.asyncDispose]()));
 });
 

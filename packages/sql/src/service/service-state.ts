@@ -5,7 +5,7 @@
 import type { Kafka } from "@samsa/client";
 import { type Logger, toError } from "@samsa/env";
 import {
-  type ApplyOptions,
+  type ApplyStatementOptions,
   applyStatement,
   type CatalogueStatement,
   isCatalogueStatement,
@@ -24,7 +24,7 @@ import { type QueryEnvironment, RunningQuery } from "../queries/running/running-
 import { withAuthor } from "../users/authorship.ts";
 import type { AuthenticatedUser } from "../users/user.ts";
 import { type LoggedStatement, StatementLog } from "./log/statement-log.ts";
-import { kafkaStatementTopic } from "./log/statement-topic.ts";
+import { createStatementTopic } from "./log/statement-topic.ts";
 import { prepareStatement } from "./prepare-statement.ts";
 
 export interface ServiceStateOptions {
@@ -63,7 +63,7 @@ export class ServiceState {
     const { world } = environment;
     this.#options = options;
     this.#log = new StatementLog({
-      topic: kafkaStatementTopic(kafka, topic),
+      topic: createStatementTopic(kafka, topic),
       clock: world.clock,
       logger,
       random: world.random,
@@ -108,7 +108,7 @@ export class ServiceState {
     return this.#log.caughtUp(number);
   }
 
-  applyOptions(properties: ReadonlyMap<string, string>, number = this.#log.last + 1): ApplyOptions {
+  applyOptions(properties: ReadonlyMap<string, string>, number = this.#log.last + 1): ApplyStatementOptions {
     const { functions, registry } = this.#options;
     return { functions, number, formats: { ...defaultFormats(properties), registry }, properties };
   }
@@ -187,7 +187,7 @@ export class ServiceState {
     return outcome;
   }
 
-  #apply(text: string, overloads: readonly string[], options: ApplyOptions): StatementOutcome | Error {
+  #apply(text: string, overloads: readonly string[], options: ApplyStatementOptions): StatementOutcome | Error {
     try {
       options.functions.requireOverloads(overloads);
       const [statement] = parseStatements(text);

@@ -2,11 +2,11 @@
 import { type Kafka, KafkaError } from "@samsa/client";
 import { checkTopics } from "@samsa/streams";
 import type { SourceTopic } from "../catalogue/apply-statement.ts";
-import { sourcesOf } from "../catalogue/new-query.ts";
+import { sourcesReadByStep } from "../catalogue/new-query.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
 import { offsetResetOf } from "../catalogue/settings.ts";
-import { queryGraph } from "../graph/query-graph.ts";
-import type { Source } from "../sources/source.ts";
+import { buildQueryTopology } from "../graph/query-graph.ts";
+import type { DataSource } from "../sources/source.ts";
 
 /** Rejects with an Error whose message is shown to the user. */
 export async function ensureTopic(kafka: Kafka, { name, properties, likeTopic, isTable }: SourceTopic): Promise<void> {
@@ -45,11 +45,11 @@ async function partitionsOf(kafka: Kafka, topic: string): Promise<number> {
 }
 
 /** Rejects if the query cannot run, with an Error whose message is shown to the user. */
-export async function checkTopicsOf(kafka: Kafka, query: PersistentQuery, target: Source): Promise<void> {
-  const { builder } = queryGraph(query, target, () => {});
+export async function checkQueryTopics(kafka: Kafka, query: PersistentQuery, target: DataSource): Promise<void> {
+  const { builder } = buildQueryTopology(query, target, () => {});
   const all = await kafka.admin().topics.list();
   const partitions = new Map(all.map(({ name, partitions: { length } }) => [name, length] as const));
-  const sources = sourcesOf(query.plan.step);
+  const sources = sourcesReadByStep(query.plan.step);
   let missing: readonly string[];
   try {
     missing = checkTopics(builder, partitions);
@@ -70,13 +70,13 @@ export async function checkTopicsOf(kafka: Kafka, query: PersistentQuery, target
  * The current end offsets of the query's streams. The query starts there, so it does not miss rows that arrive while it
  * starts. Undefined if it reads from the beginning.
  */
-export async function startOffsetsOf(
+export async function fetchQueryStartOffsets(
   kafka: Kafka,
   { plan, properties }: PersistentQuery,
 ): Promise<Record<string, number[]> | undefined> {
   if (offsetResetOf(properties) === "earliest") return undefined;
   const admin = kafka.admin();
-  const topics = sourcesOf(plan.step).flatMap(({ kind, topic }) => (kind === "STREAM" ? [topic] : []));
+  const topics = sourcesReadByStep(plan.step).flatMap(({ kind, topic }) => (kind === "STREAM" ? [topic] : []));
   const found = await admin.topics.describe([...new Set(topics)]);
   const partitions = found.flatMap((topic) => {
     if (topic.error !== undefined) throw topic.error;

@@ -1,45 +1,45 @@
 /** A server of a service: executes statements and runs queries. */
 import type { Kafka } from "@samsa/client";
 import type { Logger, World } from "@samsa/env";
-import { planContext } from "../catalogue/apply-statement.ts";
+import { createPlanContext } from "../catalogue/apply-statement.ts";
 import type { Catalogue } from "../catalogue/catalogue.ts";
-import { hasTableScans, hasVariables, offsetResetOf } from "../catalogue/settings.ts";
+import { isTableScanEnabled, isVariableSubstitutionEnabled, offsetResetOf } from "../catalogue/settings.ts";
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import { printStatement } from "../parser/print-statement.ts";
 import { parseStatements } from "../parser/read-statements.ts";
-import type { Select } from "../parser/select.ts";
+import type { SelectStatement } from "../parser/select.ts";
 import type { Statement } from "../parser/statement.ts";
-import type { PrintTopic } from "../parser/statements/print-topic.ts";
+import type { PrintStatement } from "../parser/statements/print-topic.ts";
 import type { PlanContext } from "../plan/plan-context.ts";
-import { limitOf, planPull } from "../plan/plan-pull.ts";
+import { planPullQuery, rowLimitOf } from "../plan/plan-pull.ts";
 import { type PlannedQuery, planSelect } from "../plan/plan-select.ts";
-import type { Read } from "../plan/steps.ts";
+import type { ReadStep } from "../plan/steps.ts";
 import { printTopic } from "../queries/print-topic.ts";
-import { type ForwardQuery, isForwardedRequest } from "../queries/pull/forward-query.ts";
-import { requireKeys } from "../queries/pull/key-lookup.ts";
-import { pullRows } from "../queries/pull/pull-query.ts";
-import { sourceReader } from "../queries/pull/source-rows.ts";
+import { isForwardedRequest, type QueryForwarder } from "../queries/pull/forward-query.ts";
+import { requireKeyLookup } from "../queries/pull/key-lookup.ts";
+import { runPullQuery } from "../queries/pull/pull-query.ts";
+import { createSourceReader } from "../queries/pull/source-rows.ts";
 import { withTimeSlices } from "../queries/pull/time-slices.ts";
-import { pushRows } from "../queries/push-query.ts";
+import { runPushQuery } from "../queries/push-query.ts";
 import { QueryErrorLog } from "../queries/running/query-error-log.ts";
-import { StatementError, withSqlErrors } from "../refusal.ts";
+import { StatementError, withSqlErrors } from "../statement-error.ts";
 import { requirePermissions } from "../users/require-permissions.ts";
 import type { AuthenticatedUser } from "../users/user.ts";
-import { producerOf, type RecordProducer } from "../users/user-producer.ts";
-import { type StatementState, visibleState } from "../users/visible-state.ts";
+import { producerOfUser, type RecordProducer } from "../users/user-producer.ts";
+import { type StatementState, stateVisibleToUser } from "../users/visible-state.ts";
 import type { Row } from "../values/sql-value.ts";
-import type { SendToConnect } from "./connect-api.ts";
-import type { Engine, Inserter, PrintResult, QueryResult, ResultRow, Session } from "./engine.ts";
+import type { ConnectRequestSender } from "./connect-api.ts";
+import type { PrintResult, QueryResult, ResultRow, RowInserter, Session, SqlEngine } from "./engine.ts";
 import type { Entity } from "./entities.ts";
 import { executeStatement, type StatementContext, validateStatements } from "./execute-statement.ts";
-import { inserterOf } from "./inserter.ts";
-import { inferSource } from "./schemas/infer-source.ts";
-import { newestRecords } from "./schemas/newest-records.ts";
+import { createRowInserter } from "./inserter.ts";
+import { inferSourceColumns } from "./schemas/infer-source.ts";
+import { fetchNewestRecords } from "./schemas/newest-records.ts";
 import type { ServiceState } from "./service-state.ts";
 import { TransientQueries, type TransientQuery } from "./transient-queries.ts";
-import { withVariables } from "./variables.ts";
+import { substituteVariables } from "./variables.ts";
 
-export interface ServiceParts {
+export interface SqlServiceDependencies {
   readonly kafka: Kafka;
   readonly producer: RecordProducer;
   readonly world: World;
@@ -48,19 +48,19 @@ export interface ServiceParts {
   readonly state: ServiceState;
   readonly serviceId: string;
   readonly clusterId: string;
-  readonly forwardQuery: ForwardQuery | undefined;
-  readonly sendToConnect: SendToConnect | undefined;
+  readonly forwardQuery: QueryForwarder | undefined;
+  readonly sendToConnect: ConnectRequestSender | undefined;
   /** The authenticated user, whose credentials `kafka` has. Undefined if authentication is off. */
   readonly user?: AuthenticatedUser;
 }
 
-export class SqlService implements Engine {
+export class SqlService implements SqlEngine {
   readonly serviceId: string;
   readonly clusterId: string;
-  readonly #parts: ServiceParts;
+  readonly #parts: SqlServiceDependencies;
   readonly #shown = new TransientQueries();
 
-  constructor(parts: ServiceParts) {
+  constructor(parts: SqlServiceDependencies) {
     this.#parts = parts;
     this.serviceId = parts.serviceId;
     this.clusterId = parts.clusterId;
@@ -119,19 +119,19 @@ export class SqlService implements Engine {
    * Returns the same service for an authenticated user. `forwardQuery` and `sendToConnect` send requests to other servers and
    * to the Connect worker with the user's credentials.
    */
-  as(user: AuthenticatedUser, forwardQuery: ForwardQuery, sendToConnect?: SendToConnect): SqlService {
+  as(user: AuthenticatedUser, forwardQuery: QueryForwarder, sendToConnect?: ConnectRequestSender): SqlService {
     const { kafka } = user;
-    return new SqlService({ ...this.#parts, kafka, producer: producerOf(user), forwardQuery, sendToConnect, user });
+    return new SqlService({ ...this.#parts, kafka, producer: producerOfUser(user), forwardQuery, sendToConnect, user });
   }
 
   closeQuery(queryId: string): boolean {
     return this.#shown.end(queryId);
   }
 
-  async inserter(target: string): Promise<Inserter> {
+  async inserter(target: string): Promise<RowInserter> {
     const { producer, world, logger } = this.#parts;
     const { note: log } = new QueryErrorLog("INSERT", { clock: world.clock, logger });
-    return inserterOf(target, { state: await this.#state(), producer, log });
+    return createRowInserter(target, { state: await this.#state(), producer, log });
   }
 
   caughtUp(commandSequenceNumber: number): Promise<void> {
@@ -149,48 +149,48 @@ export class SqlService implements Engine {
   /** A SET before a statement applies to it. */
   async #inferred(given: readonly Statement[], state: StatementState, session: Session): Promise<Statement[]> {
     const properties = new Map(session.properties);
-    const recordsOf = (topic: string) => newestRecords(this.#parts.kafka, topic);
+    const recordsOf = (topic: string) => fetchNewestRecords(this.#parts.kafka, topic);
     const statements: Statement[] = [];
     for (const statement of given) {
       if (statement.type === "set") properties.set(statement.name.value, statement.value.value);
       if (statement.type === "unset") properties.delete(statement.name.value);
       const { formats } = state.applyOptions(properties);
-      statements.push(await inferSource(statement, { catalogue: state.catalogue, formats, recordsOf }));
+      statements.push(await inferSourceColumns(statement, { catalogue: state.catalogue, formats, recordsOf }));
     }
     return statements;
   }
 
   async #state(): Promise<StatementState> {
     const { state, user } = this.#parts;
-    return user === undefined ? state : visibleState(state, user);
+    return user === undefined ? state : stateVisibleToUser(state, user);
   }
 
-  #select(select: Select, { state, session, signal }: Selecting): QueryResult {
+  #select(select: SelectStatement, { state, session, signal }: Selecting): QueryResult {
     const { kafka, functions, logger, world } = this.#parts;
-    const context: PlanContext = planContext(state.catalogue, functions);
+    const context: PlanContext = createPlanContext(state.catalogue, functions);
     const query = this.#newQuery(select, select.emit === undefined ? "query" : "transient");
     const { id: queryId, ending } = query;
     const until = AbortSignal.any([signal, ending.signal]);
     const problems = new QueryErrorLog(queryId, { clock: world.clock, logger });
     const log = problems.note;
     if (select.emit === undefined) {
-      const plan = planPull(select, context);
-      if (!hasTableScans(session.properties)) requireKeys(select, context);
+      const plan = planPullQuery(select, context);
+      if (!isTableScanEnabled(session.properties)) requireKeyLookup(select, context);
       const forwardQuery = isForwardedRequest(session.properties) ? undefined : this.#parts.forwardQuery;
       const reading = { kafka, signal: until, log, queries: state.queries, forwardQuery };
-      const source = sourceReader(select, context, reading);
-      const read = (step: Read) => withTimeSlices(source(step), world.clock);
-      const rows = this.#shown.follow(query, asResults(pullRows(plan, read, log)));
+      const source = createSourceReader(select, context, reading);
+      const read = (step: ReadStep) => withTimeSlices(source(step), world.clock);
+      const rows = this.#shown.follow(query, asResults(runPullQuery(plan, read, log)));
       return { type: "rows", kind: "pull", queryId, ...resultOf(plan, select), rows, problems };
     }
     const plan = planSelect(select, context, undefined);
     const from = offsetResetOf(session.properties);
-    const rows = pushRows(plan, { kafka, from, limit: limitOf(select), signal: until, log });
+    const rows = runPushQuery(plan, { kafka, from, limit: rowLimitOf(select), signal: until, log });
     const followed = this.#shown.follow(query, rows);
     return { type: "rows", kind: "push", queryId, ...resultOf(plan, select), rows: followed, problems };
   }
 
-  #print(print: PrintTopic, topics: readonly string[], state: StatementState, signal: AbortSignal): PrintResult {
+  #print(print: PrintStatement, topics: readonly string[], state: StatementState, signal: AbortSignal): PrintResult {
     const query = this.#newQuery(print, "print");
     const until = AbortSignal.any([signal, query.ending.signal]);
     const { kafka } = this.#parts;
@@ -199,7 +199,7 @@ export class SqlService implements Engine {
     return { type: "lines", queryId: query.id, lines: this.#shown.follow(query, lines) };
   }
 
-  #newQuery(statement: Select | PrintTopic, prefix: "query" | "transient" | "print"): TransientQuery {
+  #newQuery(statement: SelectStatement | PrintStatement, prefix: "query" | "transient" | "print"): TransientQuery {
     return {
       id: `${prefix}_${this.#parts.world.random.bytes(8).toString("hex")}`,
       statementText: `${printStatement(statement)};`,
@@ -215,15 +215,18 @@ interface Selecting {
   readonly signal: AbortSignal;
 }
 
-function resultOf({ kind, columns }: PlannedQuery, select: Select): Pick<QueryResult, "columns" | "isTable" | "limit"> {
+function resultOf(
+  { kind, columns }: PlannedQuery,
+  select: SelectStatement,
+): Pick<QueryResult, "columns" | "isTable" | "limit"> {
   return {
     columns: columns.map(({ name, type, keyIndex }) => ({ name, type, isKey: keyIndex !== undefined })),
     isTable: kind === "TABLE",
-    limit: limitOf(select),
+    limit: rowLimitOf(select),
   };
 }
 
-function topicsOf({ from, joins }: Select, { sources }: Catalogue): string[] {
+function topicsOf({ from, joins }: SelectStatement, { sources }: Catalogue): string[] {
   return [from, ...joins.map(({ source }) => source)].flatMap(({ name }) => sources.get(name.name)?.topic ?? []);
 }
 
@@ -234,7 +237,7 @@ interface Written {
 }
 
 function written(given: string, { properties, variables }: Session): Written {
-  const text = hasVariables(properties) ? withVariables(given, variables) : given;
+  const text = isVariableSubstitutionEnabled(properties) ? substituteVariables(given, variables) : given;
   return { text, statements: parseStatements(text) };
 }
 

@@ -4,8 +4,8 @@
  */
 import { messageOf } from "@samsa/env";
 import { RE2JS } from "re2js";
-import { printName, printText } from "../parser/names.ts";
-import type { Engine } from "./engine.ts";
+import { printIdentifier, printTextLiteral } from "../parser/names.ts";
+import type { SqlEngine } from "./engine.ts";
 import type { Entity } from "./entities.ts";
 import { StatementFailed } from "./statement-failed.ts";
 
@@ -13,7 +13,7 @@ const nowhere = { at: { start: 0, end: 0 } };
 
 /** `deletedTopics` has topic names, or regular expressions that match whole names. */
 export async function terminateCluster(
-  engine: Pick<Engine, "execute">,
+  engine: Pick<SqlEngine, "execute">,
   deletedTopics: readonly string[],
 ): Promise<readonly Entity[]> {
   const isDeleted = deletedTopics.map(patternOf);
@@ -27,7 +27,7 @@ export async function terminateCluster(
     if (entity["@type"] !== "streams" && entity["@type"] !== "tables") continue;
     for (const { type, name, topic } of [...(entity.streams ?? []), ...(entity.tables ?? [])]) {
       const isTopicDeleted = written.has(name) && isDeleted.some((pattern) => pattern.matches(topic));
-      drops.push(`DROP ${type} ${printName({ name, ...nowhere })}${isTopicDeleted ? " DELETE TOPIC" : ""};`);
+      drops.push(`DROP ${type} ${printIdentifier({ name, ...nowhere })}${isTopicDeleted ? " DELETE TOPIC" : ""};`);
     }
   }
   return engine.execute(["TERMINATE ALL;", ...drops].join("\n"), session);
@@ -39,7 +39,7 @@ function patternOf(text: string): RE2JS {
   } catch (error) {
     const reason = messageOf(error);
     throw new StatementFailed(
-      `${printText(text)} is not a valid regular expression: ${reason}`,
+      `${printTextLiteral(text)} is not a valid regular expression: ${reason}`,
       "TERMINATE CLUSTER;",
       [],
     );

@@ -4,12 +4,16 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { bytes, nullable } from "@samsa/client";
 import { silentLogger } from "@samsa/env";
-import { fromBeginning as session, sortedJsonRows, startTestNodeFixture } from "../../tools/node-bed.ts";
+import {
+  querySortedJsonRows,
+  fromBeginningSession as session,
+  startTestNodeFixture,
+} from "../../tools/node-fixture.ts";
 import type { ResultRow } from "./engine.ts";
-import { openService } from "./open-service.ts";
+import { openSqlService } from "./open-service.ts";
 
 const { brokers, kafka, directory } = await startTestNodeFixture();
-const service = await openService({ brokers, stateDirectory: join(directory, "sql"), logger: silentLogger });
+const service = await openSqlService({ brokers, stateDirectory: join(directory, "sql"), logger: silentLogger });
 const producer = kafka.producer({ key: bytes, value: nullable(bytes) });
 after(async () => {
   await producer.close();
@@ -46,7 +50,7 @@ test("a SELECT continues after its topic is deleted and recreated", async () => 
   for (const id of [2, 3, 4]) {
     await makeAnew("s");
     await write("s", id, '{"v":2}');
-    assert.deepEqual(await sortedJsonRows(service, "SELECT * FROM s;"), [`[${id},2]`]);
+    assert.deepEqual(await querySortedJsonRows(service, "SELECT * FROM s;"), [`[${id},2]`]);
     assert.deepEqual((await rows.next()).value, { columns: [id, 2] });
   }
   await rows.return?.();

@@ -1,18 +1,18 @@
 /** Replaces `${name}` by the value of the variable. Undefined variables stay as they are. `$${name}` is the text `${name}`. */
-import { textLengthMax } from "../parser/limits.ts";
+import { sqlTextLengthMax } from "../parser/limits.ts";
 import { SqlError } from "../parser/sql-error.ts";
 
 /** Throws an SqlError if the text would become too long. */
-export function withVariables(text: string, variables: ReadonlyMap<string, string>): string {
+export function substituteVariables(text: string, variables: ReadonlyMap<string, string>): string {
   let { length } = text;
   return text.replaceAll(/\$\$\{|\$\{([^}\s]+)\}/g, (written, name: string | undefined, offset: number) => {
     const value = name === undefined ? written.slice(1) : (variables.get(name.toUpperCase()) ?? written);
     length += value.length - written.length;
-    if (length > textLengthMax)
+    if (length > sqlTextLengthMax)
       throw new SqlError(
         text,
         offset,
-        `With its variables replaced, the text has more than ${textLengthMax} characters.`,
+        `With its variables replaced, the text has more than ${sqlTextLengthMax} characters.`,
       );
     return value;
   });

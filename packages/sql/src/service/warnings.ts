@@ -1,14 +1,14 @@
 /** The warnings in the results of statements: rows that queries could not process, and columns that lose something. */
 import { messageOf } from "@samsa/env";
-import { queriesOf } from "../catalogue/catalogue.ts";
+import { queriesUsingSource } from "../catalogue/catalogue.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
 import type { Statement } from "../parser/statement.ts";
-import type { Source } from "../sources/source.ts";
+import type { DataSource } from "../sources/source.ts";
 import { type IntrospectionContext, queryStatusOf } from "./introspection/introspection-context.ts";
-import { columnWarnings } from "./schemas/column-warnings.ts";
-import { newestRecords } from "./schemas/newest-records.ts";
+import { findColumnWarnings } from "./schemas/column-warnings.ts";
+import { fetchNewestRecords } from "./schemas/newest-records.ts";
 
-export async function warningsOf(statement: Statement, context: IntrospectionContext): Promise<string[]> {
+export async function findStatementWarnings(statement: Statement, context: IntrospectionContext): Promise<string[]> {
   const { catalogue } = context.state;
   if (statement.type === "show" && statement.what === "QUERIES")
     return problemsOf([...catalogue.queries.values()], context);
@@ -17,7 +17,7 @@ export async function warningsOf(statement: Statement, context: IntrospectionCon
   const name = isDescribed ? statement.what : isChanged ? statement.name : undefined;
   const source = typeof name === "object" ? catalogue.sources.get(name.name) : undefined;
   if (source === undefined) return [];
-  const { readers, writers } = queriesOf(source, catalogue);
+  const { readers, writers } = queriesUsingSource(source, catalogue);
   const ofColumns = writers.every(({ isKeeper }) => isKeeper) ? await warningsOfColumns(source, context) : [];
   // EXTENDED has the problems in its result.
   if (statement.type !== "describe" || statement.isExtended) return ofColumns;
@@ -25,10 +25,13 @@ export async function warningsOf(statement: Statement, context: IntrospectionCon
 }
 
 /** The statement has succeeded already, so this does not fail. */
-async function warningsOfColumns(source: Source, { kafka, state, session }: IntrospectionContext): Promise<string[]> {
+async function warningsOfColumns(
+  source: DataSource,
+  { kafka, state, session }: IntrospectionContext,
+): Promise<string[]> {
   const { registry } = state.applyOptions(session.properties).formats;
   if (registry === undefined) return [];
-  return columnWarnings(source, registry, (topic) => newestRecords(kafka, topic)).catch((error: unknown) => [
+  return findColumnWarnings(source, registry, (topic) => fetchNewestRecords(kafka, topic)).catch((error: unknown) => [
     `The columns could not be compared with the topic: ${messageOf(error)}`,
   ]);
 }

@@ -6,12 +6,12 @@ import { FunctionRegistry } from "../expressions/calls/registry.ts";
 import { builtInFunctions } from "../functions/built-in.ts";
 import { parseStatements } from "../parser/read-statements.ts";
 import { TestService } from "../testing/test-service.ts";
-import { printSource } from "./print-source.ts";
-import type { Source } from "./source.ts";
+import { printSourceDefinition } from "./print-source.ts";
+import type { DataSource } from "./source.ts";
 
 const functions = new FunctionRegistry(builtInFunctions(createRealWorld({ logger: silentLogger })));
 
-function made(text: string): Source {
+function made(text: string): DataSource {
   const service = new TestService(functions);
   for (const statement of parseStatements(text)) service.run(statement);
   const [source] = service.catalogue.sources.values();
@@ -40,5 +40,5 @@ for (const [what, text] of [
 ] as const)
   test(`a stream or table round-trips through its CREATE statement: ${what}`, () => {
     const source = made(text);
-    assert.deepEqual(made(`${printSource(source)};`), source);
+    assert.deepEqual(made(`${printSourceDefinition(source)};`), source);
   });

@@ -2,27 +2,29 @@
  * Prints the CREATE statement of a stream or table in its current form, with columns from ALTER or from a query. A
  * service can be recreated elsewhere from these.
  */
-import { printName, printText } from "../parser/names.ts";
-import { durationText } from "../values/durations.ts";
-import { typeText } from "../values/sql-type.ts";
-import type { Source, SourceColumn } from "./source.ts";
+import { printIdentifier, printTextLiteral } from "../parser/names.ts";
+import { formatDuration } from "../values/durations.ts";
+import { formatSqlType } from "../values/sql-type.ts";
+import type { DataSource, SourceColumn } from "./source.ts";
 
-export function printSource(source: Source): string {
+export function printSourceDefinition(source: DataSource): string {
   const { kind, isReadOnly, columns } = source;
-  const list = columns.map((column) => `${printName(column)} ${typeText(column.type)}${roleText(column, kind)}`);
+  const list = columns.map(
+    (column) => `${printIdentifier(column)} ${formatSqlType(column.type)}${roleText(column, kind)}`,
+  );
   const properties = propertiesOf(source).map(([property, value]) => `${property} = ${value}`);
   const what = `${isReadOnly ? "SOURCE " : ""}${kind}`;
-  return `CREATE ${what} ${printName(source)} (${list.join(", ")}) WITH (${properties.join(", ")})`;
+  return `CREATE ${what} ${printIdentifier(source)} (${list.join(", ")}) WITH (${properties.join(", ")})`;
 }
 
-function roleText({ role }: SourceColumn, kind: Source["kind"]): string {
+function roleText({ role }: SourceColumn, kind: DataSource["kind"]): string {
   if (role === "value") return "";
   if (role === "key") return kind === "TABLE" ? " PRIMARY KEY" : " KEY";
-  return role === "headers" ? " HEADERS" : ` HEADER(${printText(role.header)})`;
+  return role === "headers" ? " HEADERS" : ` HEADER(${printTextLiteral(role.header)})`;
 }
 
 /** The WITH properties, with their values as SQL. */
-function propertiesOf({ topic, keyFormat, valueFormat, envelope, timestamp, window }: Source): [string, string][] {
+function propertiesOf({ topic, keyFormat, valueFormat, envelope, timestamp, window }: DataSource): [string, string][] {
   const texts: [string, string | undefined][] = [
     ["KAFKA_TOPIC", topic],
     ["KEY_FORMAT", keyFormat.name],
@@ -41,10 +43,10 @@ function propertiesOf({ topic, keyFormat, valueFormat, envelope, timestamp, wind
     ["TIMESTAMP", timestamp === undefined ? undefined : `\`${timestamp.column.replaceAll("`", "``")}\``],
     ["TIMESTAMP_FORMAT", timestamp?.format],
     ["WINDOW_TYPE", window?.type],
-    ["WINDOW_SIZE", window !== undefined && "sizeMs" in window ? durationText(window.sizeMs) : undefined],
+    ["WINDOW_SIZE", window !== undefined && "sizeMs" in window ? formatDuration(window.sizeMs) : undefined],
   ];
   const written = texts.flatMap(([name, value]): [string, string][] =>
-    value === undefined ? [] : [[name, printText(value)]],
+    value === undefined ? [] : [[name, printTextLiteral(value)]],
   );
   const { isWrapped } = valueFormat;
   return isWrapped === undefined ? written : [...written, ["WRAP_SINGLE_VALUE", String(isWrapped).toUpperCase()]];

@@ -1,13 +1,13 @@
 /** The WITH properties of streams and tables. */
-import { readFormatName } from "../formats/format-of.ts";
+import { parseFormatName } from "../formats/create-format.ts";
 import type { FormatName } from "../formats/row-format.ts";
 import type { NullableRepresentation } from "../formats/typed/generated-schema.ts";
 import { printLiteral } from "../parser/names.ts";
-import { nearestName } from "../parser/nearest-name.ts";
-import type { Property } from "../parser/tree.ts";
-import { StatementError } from "../refusal.ts";
-import { millisecondsOfText } from "../values/durations.ts";
-import type { Envelope, KeyWindow } from "./source.ts";
+import { findClosestName } from "../parser/nearest-name.ts";
+import type { WithClauseProperty } from "../parser/tree.ts";
+import { StatementError } from "../statement-error.ts";
+import { parseDurationMs } from "../values/durations.ts";
+import type { ChangeEnvelopeKind, KeyWindow } from "./source.ts";
 
 export interface SourceProperties {
   readonly topic?: string;
@@ -26,13 +26,13 @@ export interface SourceProperties {
   readonly valueFullName?: string;
   readonly keyNullable?: NullableRepresentation;
   readonly valueNullable?: NullableRepresentation;
-  readonly envelope?: Envelope;
+  readonly envelope?: ChangeEnvelopeKind;
   readonly timestampColumn?: string;
   readonly timestampFormat?: string;
   readonly window?: KeyWindow;
 }
 
-type Reader = (property: Property) => Partial<SourceProperties>;
+type Reader = (property: WithClauseProperty) => Partial<SourceProperties>;
 
 const readers: ReadonlyMap<string, Reader> = new Map<string, Reader>([
   ["KAFKA_TOPIC", (property) => ({ topic: textOf(property) })],
@@ -65,8 +65,8 @@ const readers: ReadonlyMap<string, Reader> = new Map<string, Reader>([
 const windowProperties = ["WINDOW_TYPE", "WINDOW_SIZE"] as const;
 
 /** Throws StatementError for unknown or invalid properties. */
-export function readSourceProperties(properties: readonly Property[]): SourceProperties {
-  const given = new Map<string, Property>();
+export function readSourceProperties(properties: readonly WithClauseProperty[]): SourceProperties {
+  const given = new Map<string, WithClauseProperty>();
   for (const property of properties) {
     const name = property.name.name.toUpperCase();
     if (given.has(name)) throw new StatementError(property, `${name} is specified twice.`);
@@ -76,18 +76,18 @@ export function readSourceProperties(properties: readonly Property[]): SourcePro
   refuseBoth(given, "FORMAT", "VALUE_FORMAT");
   if (given.has("VALUE_AVRO_SCHEMA_FULL_NAME") && given.has("VALUE_SCHEMA_FULL_NAME"))
     throw new StatementError(
-      properties[0] as Property,
+      properties[0] as WithClauseProperty,
       "VALUE_AVRO_SCHEMA_FULL_NAME is the old name of VALUE_SCHEMA_FULL_NAME. Use only one.",
     );
   const results = [...given].map(([name, property]) => readProperty(name, property));
   return Object.assign({}, ...results, readWindow(given)) as SourceProperties;
 }
 
-function readProperty(name: string, property: Property): Partial<SourceProperties> {
+function readProperty(name: string, property: WithClauseProperty): Partial<SourceProperties> {
   const reader = readers.get(name);
   if (reader !== undefined) return reader(property);
   if ((windowProperties as readonly string[]).includes(name)) return {};
-  const nearest = nearestName(name, [...readers.keys(), ...windowProperties]);
+  const nearest = findClosestName(name, [...readers.keys(), ...windowProperties]);
   throw new StatementError(
     property,
     nearest === undefined
@@ -96,13 +96,13 @@ function readProperty(name: string, property: Property): Partial<SourcePropertie
   );
 }
 
-function refuseBoth(given: ReadonlyMap<string, Property>, one: string, other: string): void {
+function refuseBoth(given: ReadonlyMap<string, WithClauseProperty>, one: string, other: string): void {
   const property = given.get(other);
   if (given.has(one) && property !== undefined)
     throw new StatementError(property, `Use either ${one}, which sets both key and value, or ${other}.`);
 }
 
-function readWindow(given: ReadonlyMap<string, Property>): Partial<SourceProperties> {
+function readWindow(given: ReadonlyMap<string, WithClauseProperty>): Partial<SourceProperties> {
   const [type, size] = windowProperties.map((name) => given.get(name));
   if (type === undefined) {
     if (size !== undefined) throw new StatementError(size, "WINDOW_SIZE needs a WINDOW_TYPE, such as 'TUMBLING'.");
@@ -116,55 +116,55 @@ function readWindow(given: ReadonlyMap<string, Property>): Partial<SourcePropert
   if (word !== "TUMBLING" && word !== "HOPPING")
     throw new StatementError(type, "WINDOW_TYPE must be 'TUMBLING', 'HOPPING' or 'SESSION'.");
   if (size === undefined) throw new StatementError(type, `${word} windows need a WINDOW_SIZE, such as '1 HOUR'.`);
-  return { window: { type: word, sizeMs: millisecondsOfText(textOf(size), size) } };
+  return { window: { type: word, sizeMs: parseDurationMs(textOf(size), size) } };
 }
 
-function textOf({ name, value }: Property): string {
+function textOf({ name, value }: WithClauseProperty): string {
   if (value.type === "text") return value.value;
   throw new StatementError(value, `${name.name} must be a quoted text, not ${printLiteral(value)}.`);
 }
 
-function wordOf<const Word extends string>(property: Property, ...words: readonly Word[]): Word {
+function wordOf<const Word extends string>(property: WithClauseProperty, ...words: readonly Word[]): Word {
   const text = textOf(property).trim().toUpperCase();
   const word = words.find((each) => each === text);
   if (word !== undefined) return word;
   throw new StatementError(property.value, `${property.name.name} must be '${words.join("' or '")}'.`);
 }
 
-function fullNameOf(property: Property): string {
+function fullNameOf(property: WithClauseProperty): string {
   const name = textOf(property).trim();
   if (name !== "") return name;
   throw new StatementError(property.value, `${property.name.name} must not be empty.`);
 }
 
 /** Column names in strings are also case-insensitive unless they are in backticks. */
-function columnOf(property: Property): string {
+function columnOf(property: WithClauseProperty): string {
   const text = textOf(property).trim();
   const quoted = /^`(.+)`$/.exec(text)?.[1];
   return quoted?.replaceAll("``", "`") ?? text.toUpperCase();
 }
 
-function formatNameOf(property: Property): FormatName {
+function formatNameOf(property: WithClauseProperty): FormatName {
   try {
-    return readFormatName(textOf(property));
+    return parseFormatName(textOf(property));
   } catch (error) {
     if (error instanceof StatementError || !Error.isError(error)) throw error;
     throw new StatementError(property.value, error.message);
   }
 }
 
-function booleanOf({ name, value }: Property): boolean {
+function booleanOf({ name, value }: WithClauseProperty): boolean {
   if (value.type === "boolean") return value.value;
   const word = value.type === "text" ? value.value.trim().toLowerCase() : "";
   if (word === "true" || word === "false") return word === "true";
   throw new StatementError(value, `${name.name} must be true or false.`);
 }
 
-function countOf(property: Property): number {
+function countOf(property: WithClauseProperty): number {
   return wholeNumberOf(property, 1);
 }
 
-function wholeNumberOf({ name, value }: Property, least: number): number {
+function wholeNumberOf({ name, value }: WithClauseProperty, least: number): number {
   const digits = value.type === "number" ? value.digits : value.type === "text" ? value.value.trim() : "";
   const number = /^-?\d+$/.test(digits) ? Number(digits) : Number.NaN;
   if (Number.isSafeInteger(number) && number >= least) return number;

@@ -1,10 +1,10 @@
 /** A stream or a table: a topic, and how its records are decoded. */
 import type { FormatSettings } from "../formats/row-format.ts";
 import type { SourceKind } from "../parser/statements/create-source.ts";
-import type { Author } from "../users/user.ts";
+import type { StatementAuthor } from "../users/user.ts";
 import type { SqlType } from "../values/sql-type.ts";
 
-export interface Source {
+export interface DataSource {
   readonly name: string;
   readonly kind: SourceKind;
   /** CREATE SOURCE STREAM or TABLE: SQL cannot write to it. */
@@ -14,7 +14,7 @@ export interface Source {
   readonly keyFormat: FormatSettings;
   readonly valueFormat: FormatSettings;
   /** Set if the records are changes of a database's table. SQL cannot write to such a topic. */
-  readonly envelope?: Envelope | undefined;
+  readonly envelope?: ChangeEnvelopeKind | undefined;
   /** The source has an envelope, or is the result of a query over such a source, directly or not. */
   readonly isOfDatabase?: true;
   /** Set if the keys are windowed. */
@@ -22,11 +22,11 @@ export interface Source {
   /** The column with the timestamp of a row; by default that of the record. */
   readonly timestamp?: TimestampColumn;
   /** Undefined if it was created without authentication. */
-  readonly author?: Author;
+  readonly author?: StatementAuthor;
 }
 
 /** DEBEZIUM: the row is in `before` and `after`. UNWRAPPED: the value is the row. Keys are structs in both. */
-export type Envelope = "DEBEZIUM" | "UNWRAPPED";
+export type ChangeEnvelopeKind = "DEBEZIUM" | "UNWRAPPED";
 
 export interface SourceColumn {
   readonly name: string;
@@ -47,6 +47,6 @@ export interface TimestampColumn {
   readonly format?: string;
 }
 
-export function columnsOf({ columns }: Pick<Source, "columns">, role: "key" | "value"): SourceColumn[] {
+export function columnsWithRole({ columns }: Pick<DataSource, "columns">, role: "key" | "value"): SourceColumn[] {
   return columns.filter((column) => column.role === role);
 }

@@ -8,4 +8,4 @@
  */
 export type StatementVersion = 1 | 2 | 3;
 
-export const newestVersion: StatementVersion = 3;
+export const newestStatementVersion: StatementVersion = 3;

@@ -1,12 +1,12 @@
 /** For tests: calls an aggregate function as a query does. */
 
 import { FunctionRegistry } from "../expressions/calls/registry.ts";
-import { columnsOf } from "../formats/columns-of.ts";
-import { rowBytes } from "../formats/row-bytes.ts";
+import { parseFormatColumns } from "../formats/parse-columns.ts";
+import { rowValueType } from "../formats/row-bytes.ts";
 import { builtInFunctions } from "../functions/built-in.ts";
 import type { Aggregator } from "../functions/sql-function.ts";
 import { parseStatements } from "../parser/read-statements.ts";
-import { aggregateCall as plannedCall } from "../plan/plan-calls.ts";
+import { planAggregateCall as plannedCall } from "../plan/plan-calls.ts";
 import type { PlanContext } from "../plan/plan-context.ts";
 import { resolveType } from "../values/resolve-type.ts";
 import type { SqlType } from "../values/sql-type.ts";
@@ -17,7 +17,7 @@ const clock = { nowMs: () => nowMs++ } as Parameters<typeof builtInFunctions>[0]
 const random = {} as Parameters<typeof builtInFunctions>[0]["random"];
 const functions = new FunctionRegistry(builtInFunctions({ clock, random }));
 
-export interface AggregateCall {
+export interface TestAggregate {
   readonly type: SqlType;
   readonly canSubtract: boolean;
   /** Serializes the state after each step, as stores do. */
@@ -28,8 +28,8 @@ export interface AggregateCall {
 }
 
 /** For example `SUM(v)` over the columns `v INT`. */
-export function aggregateCall(text: string, columns: string): AggregateCall {
-  const slots = columnsOf(columns);
+export function compileTestAggregate(text: string, columns: string): TestAggregate {
+  const slots = parseFormatColumns(columns);
   const [statement] = parseStatements(`SELECT ${text} FROM s;`);
   const item = statement?.type === "select" ? statement.items[0] : undefined;
   if (item?.type !== "value" || item.value.type !== "call") throw new Error(`no call: ${text}`);
@@ -50,7 +50,7 @@ export function aggregateCall(text: string, columns: string): AggregateCall {
   const changed = (state: SqlValue, rows: readonly Row[], change: Aggregator<SqlValue, SqlValue[]>["add"]) =>
     rows.reduce<SqlValue>((before, row) => {
       const after = change(before, ...values.map(({ evaluate }) => evaluate(row)));
-      return rowBytes.decode(Buffer.from(rowBytes.encode([after])))[0] ?? null;
+      return rowValueType.decode(Buffer.from(rowValueType.encode([after])))[0] ?? null;
     }, state);
   const { add, subtract, merge, result } = aggregator;
   return {

@@ -1,13 +1,13 @@
 /** Streams and tables over the topics of database connectors, with inferred formats and columns. */
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
-import { defaultPlaceholder, typesHeaderName } from "@samsa/values";
-import { queryGraph } from "../graph/query-graph.ts";
+import { defaultUnavailablePlaceholder, typesHeaderName } from "@samsa/values";
+import { buildQueryTopology } from "../graph/query-graph.ts";
 import { rowsOfRecords } from "../queries/pull/record-rows.ts";
-import { columnWarnings } from "../service/schemas/column-warnings.ts";
-import { printSource } from "../sources/print-source.ts";
+import { findColumnWarnings } from "../service/schemas/column-warnings.ts";
+import { printSourceDefinition } from "../sources/print-source.ts";
 import { executeStatements, openTestService } from "./open-test-service.ts";
-import { avroRecord, rowTexts, serializerOf } from "./schema-records.ts";
+import { avroRecordSchema, queryRowsAsJson, registerTestSerializer } from "./schema-records.ts";
 import type { TestService } from "./test-service.ts";
 
 const rowType =
@@ -39,7 +39,7 @@ function open(context: TestContext): TestService {
 function definition(service: TestService, name: string): string {
   const source = service.catalogue.sources.get(name);
   assert(source !== undefined);
-  return printSource(source);
+  return printSourceDefinition(source);
 }
 
 const createTable = "CREATE TABLE orders WITH (KAFKA_TOPIC = 'orders');";
@@ -54,10 +54,10 @@ test("a table over Debezium's envelope gets the key, the types and the deletions
       "WITH (KAFKA_TOPIC = 'orders', KEY_FORMAT = 'JSON', VALUE_FORMAT = 'JSON', ENVELOPE = 'DEBEZIUM')",
   );
   change(service, "c", 2, order(2, "100.00"));
-  change(service, "u", 2, order(2, "12.30", { note: defaultPlaceholder }));
+  change(service, "u", 2, order(2, "12.30", { note: defaultUnavailablePlaceholder }));
   change(service, "d", 1, null);
   for (const table of ["orders", "copy"])
-    assert.deepEqual(await rowTexts(service, `SELECT * FROM ${table};`), [
+    assert.deepEqual(await queryRowsAsJson(service, `SELECT * FROM ${table};`), [
       '[2,"Oslo",12.30,"2026-01-05T10:15:32.299","2026-02-28","long"]',
     ]);
   assert.deepEqual(service.problems, []);
@@ -70,13 +70,16 @@ test("SQL rejects or reports MongoDB documents that are JSON strings, and names 
   write(service, { id: "1" }, event, null);
   await assert.rejects(executeStatements(service, createTable), /document.format=row/);
   await executeStatements(service, createTable.replace("WITH", "(id VARCHAR PRIMARY KEY, city VARCHAR) WITH"));
-  assert.deepEqual(await rowTexts(service, "SELECT * FROM orders;"), []);
+  assert.deepEqual(await queryRowsAsJson(service, "SELECT * FROM orders;"), []);
   assert.match(JSON.stringify(service.problems), /document.format=row/);
   const source = service.catalogue.sources.get("ORDERS");
   assert(source !== undefined);
   const records = [{ key: json({ id: "1" }), value: json(event) as Buffer, headers: [] }];
   for (const envelope of ["DEBEZIUM", "UNWRAPPED"] as const)
-    assert.match(String(await columnWarnings({ ...source, envelope }, service.registry, async () => records)), /=row/);
+    assert.match(
+      String(await findColumnWarnings({ ...source, envelope }, service.registry, async () => records)),
+      /=row/,
+    );
 });
 
 test("a CDC value that does not fit its column is NULL and reported, and the rest of the change is applied", async (context) => {
@@ -84,9 +87,9 @@ test("a CDC value that does not fit its column is NULL and reported, and the res
   change(service, "c", 1, order(1, "9.00"));
   await executeStatements(service, createTable);
   change(service, "u", 1, order(1, "NaN", { city: "Bergen", placed: "infinity" }));
-  change(service, "u", 7, order(7, "1.00", { note: defaultPlaceholder }));
+  change(service, "u", 7, order(7, "1.00", { note: defaultUnavailablePlaceholder }));
   write(service, { id: 8 }, { id: 8 });
-  assert.deepEqual(await rowTexts(service, "SELECT id, city, price, placed, note FROM orders;"), [
+  assert.deepEqual(await queryRowsAsJson(service, "SELECT id, city, price, placed, note FROM orders;"), [
     '[1,"Bergen",null,null,"long"]',
     '[7,"Oslo",1.00,"2026-01-05T10:15:32.299",null]',
   ]);
@@ -156,10 +159,13 @@ test("a stream over Debezium's envelope has a row with __op for each change", as
     service,
     "CREATE STREAM changes WITH (KAFKA_TOPIC = 'orders', VALUE_FORMAT = 'JSON', TIMESTAMP = 'placed');",
   );
-  assert.deepEqual(await rowTexts(service, "SELECT __op, id, price FROM changes;"), ['["c",1,9.00]', '["d",1,null]']);
+  assert.deepEqual(await queryRowsAsJson(service, "SELECT __op, id, price FROM changes;"), [
+    '["c",1,9.00]',
+    '["d",1,null]',
+  ]);
   write(service, { id: 2 }, { after: order(2, "1.00", { added: true }), source: {}, op: "c" });
   await executeStatements(service, "CREATE OR REPLACE STREAM changes WITH (KAFKA_TOPIC = 'orders');");
-  assert.deepEqual(await rowTexts(service, "SELECT added FROM changes WHERE id = 2;"), ["[true]"]);
+  assert.deepEqual(await queryRowsAsJson(service, "SELECT added FROM changes WHERE id = 2;"), ["[true]"]);
 });
 
 test("a truncate record deletes the rows of a table", async (context) => {
@@ -170,7 +176,7 @@ test("a truncate record deletes the rows of a table", async (context) => {
   write(service, null, { source: {}, op: "t" });
   change(service, "c", 3, order(3, "9.00"));
   for (const table of ["orders", "copy"])
-    assert.deepEqual(await rowTexts(service, `SELECT id FROM ${table};`), ["[3]"]);
+    assert.deepEqual(await queryRowsAsJson(service, `SELECT id FROM ${table};`), ["[3]"]);
 });
 
 test("a truncate record does not delete rows of other partitions with the same timestamp, and reports them", async (context) => {
@@ -228,11 +234,11 @@ test("a join with a CDC table repartitions it, because the connector serializes 
   );
   change(service, "u", 1, order(1, "12.30"));
   await executeStatements(service, "INSERT INTO clicks (ROWTIME, id, page) VALUES (5, 1, 'home');");
-  assert.deepEqual(await rowTexts(service, "SELECT * FROM joined;"), ['[1,"home",12.30]']);
+  assert.deepEqual(await queryRowsAsJson(service, "SELECT * FROM joined;"), ['[1,"home",12.30]']);
   const [query] = service.catalogue.queries.values();
   const target = service.catalogue.sources.get("JOINED");
   assert(query !== undefined && target !== undefined);
-  assert.match(queryGraph(query, target, () => {}).builder.describe(), /TOTABLE-\d+-repartition/);
+  assert.match(buildQueryTopology(query, target, () => {}).builder.describe(), /TOTABLE-\d+-repartition/);
 });
 
 test("the samsa.types header sets units and encodings of columns, and keys with high precision stay distinct", async (context) => {
@@ -250,17 +256,17 @@ test("the samsa.types header sets units and encodings of columns, and keys with 
     `${createTable} CREATE STREAM listed (seen TIMESTAMP, at BIGINT, price DECIMAL(4, 2)) WITH (KAFKA_TOPIC = 'orders', VALUE_FORMAT = 'JSON');`,
   );
   assert.match(definition(service, "ORDERS"), /AT STRING PRIMARY KEY.*ENVELOPE = 'UNWRAPPED'/);
-  assert.deepEqual(await rowTexts(service, "SELECT * FROM orders;"), [
+  assert.deepEqual(await queryRowsAsJson(service, "SELECT * FROM orders;"), [
     '["1001","1970-01-01T00:00:02.000",12.30]',
     '["1002","1970-01-01T00:00:02.000",12.30]',
   ]);
-  assert.equal((await rowTexts(service, "SELECT * FROM listed;"))[0], '["1970-01-01T00:00:02.000",1001,12.30]');
+  assert.equal((await queryRowsAsJson(service, "SELECT * FROM listed;"))[0], '["1970-01-01T00:00:02.000",1001,12.30]');
   const source = service.catalogue.sources.get("ORDERS");
   assert(source !== undefined);
   const records = service
     .records("orders")
     .map(({ key, value, headers = [] }) => ({ key: key as Buffer, value: value as Buffer, headers }));
-  assert.deepEqual(await columnWarnings(source, service.registry, async () => records), [
+  assert.deepEqual(await findColumnWarnings(source, service.registry, async () => records), [
     "Times are cut to milliseconds in SEEN. A VARCHAR column keeps all digits.",
   ]);
 });
@@ -282,7 +288,7 @@ test("column types are inferred from Debezium's JSON with schema and payload, an
   const payload = { before: null, after: { id: 1, price: "BM4=" }, source: {}, op: "c" };
   write(service, { schema: struct(undefined, id), payload: { id: 1 } }, { schema, payload }, null);
   await executeStatements(service, createTable);
-  assert.deepEqual(await rowTexts(service, "SELECT * FROM orders;"), ["[1,12.30]"]);
+  assert.deepEqual(await queryRowsAsJson(service, "SELECT * FROM orders;"), ["[1,12.30]"]);
   const source = { columns: "bigint|numeric(10,2)|date" };
   write(service, { id: 2 }, { before: null, after: { id: 2, price: "1.50", day: null }, source, op: "c" }, null);
   await executeStatements(service, "CREATE TABLE older WITH (KAFKA_TOPIC = 'orders');");
@@ -291,14 +297,19 @@ test("column types are inferred from Debezium's JSON with schema and payload, an
 
 test("a Debezium envelope in Avro is unwrapped by default, but not with VALUE_FORMAT = 'AVRO'", async (context) => {
   const service = open(context);
-  const row = avroRecord({ id: "long", price: "string", note: "string" }, "Value");
-  const envelope = avroRecord({ before: ["null", row], after: ["null", "Value"], source: "string", op: "string" });
-  const key = await serializerOf(service, "orders-key", "AVRO", avroRecord({ id: "long" }));
-  const value = await serializerOf(service, "orders-value", "AVRO", envelope);
+  const row = avroRecordSchema({ id: "long", price: "string", note: "string" }, "Value");
+  const envelope = avroRecordSchema({
+    before: ["null", row],
+    after: ["null", "Value"],
+    source: "string",
+    op: "string",
+  });
+  const key = await registerTestSerializer(service, "orders-key", "AVRO", avroRecordSchema({ id: "long" }));
+  const value = await registerTestSerializer(service, "orders-value", "AVRO", envelope);
   const headers = [{ key: typesHeaderName, value: JSON.stringify(types) }];
   for (const [price, note] of [
     ["9.00", "long"],
-    ["12.30", defaultPlaceholder],
+    ["12.30", defaultUnavailablePlaceholder],
   ]) {
     const after = { id: 1, price, note };
     service.write("orders", {
@@ -312,8 +323,8 @@ test("a Debezium envelope in Avro is unwrapped by default, but not with VALUE_FO
     service,
     `${createTable} CREATE STREAM kept WITH (KAFKA_TOPIC = 'orders', VALUE_FORMAT = 'AVRO');`,
   );
-  assert.deepEqual(await rowTexts(service, "SELECT * FROM orders;"), ['[1,12.30,"long"]']);
-  assert.deepEqual(await rowTexts(service, "SELECT op, after->price FROM kept;"), ['["u",9.00]', '["u",12.30]']);
+  assert.deepEqual(await queryRowsAsJson(service, "SELECT * FROM orders;"), ['[1,12.30,"long"]']);
+  assert.deepEqual(await queryRowsAsJson(service, "SELECT op, after->price FROM kept;"), ['["u",9.00]', '["u",12.30]']);
 });
 
 test("schemaless JSON is inferred with JSON's types only, and inference from an empty topic is rejected", async (context) => {
@@ -332,7 +343,7 @@ test("schemaless JSON is inferred with JSON's types only, and inference from an 
     /\(ROWKEY STRING KEY, N BIGINT, RATIO DOUBLE, AT STRING, MORE STRING, `a` BIGINT, A BIGINT\)/,
   );
   send('{"n":2.5}');
-  assert.deepEqual((await rowTexts(service, "SELECT * FROM s;")).slice(1), [
+  assert.deepEqual((await queryRowsAsJson(service, "SELECT * FROM s;")).slice(1), [
     '["7",2,1.0,"2026-01-05","{\\"a\\":1.10}",1,2]',
     '["7",2,null,null,null,null,null]',
   ]);

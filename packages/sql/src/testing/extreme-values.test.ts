@@ -1,24 +1,24 @@
 /** The extremes of each type, through each format into SQL and out again: equal, or reported. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type AnnotatedType, schemaText, typeOfSchema } from "@samsa/registry/types";
+import { type AnnotatedType, generateSchemaText, typeOfSchema } from "@samsa/registry/types";
 import {
-  convert,
-  encoder,
-  Misfit,
+  createConverter,
+  createEncoder,
   printJson,
   printTypesHeader,
   type Type,
   typesHeaderName,
+  UnconvertibleValue,
   type Value,
 } from "@samsa/values";
-import { type Extremes, extremes } from "@samsa/values/testing";
-import { typeOfSql } from "../formats/typed/sql-types.ts";
-import { columnsOf } from "../sources/source.ts";
+import { type BoundaryValueSet, boundaryValueSets } from "@samsa/values/testing";
+import { valueTypeOfSqlType } from "../formats/typed/sql-types.ts";
+import { columnsWithRole } from "../sources/source.ts";
 import type { SqlType } from "../values/sql-type.ts";
-import { queryFinalRows } from "./finished-rows.ts";
+import { queryFinalRows } from "./final-rows.ts";
 import { executeStatements, openTestService } from "./open-test-service.ts";
-import { serializerOf } from "./schema-records.ts";
+import { registerTestSerializer } from "./schema-records.ts";
 import type { TestService, TestTopicRecord } from "./test-service.ts";
 
 const structOf = (type: Type): Type => ({ kind: "struct", fields: [{ name: "v", type }] });
@@ -30,28 +30,28 @@ async function inputOf(service: TestService, format: string, type: Type): Promis
   const struct = structOf(type);
   if (format === "JSON") {
     const headers = [{ key: typesHeaderName, value: printTypesHeader({ topic: "in", value: struct }) }];
-    return (value) => ({ value: Buffer.from(printJson(encoder(struct)([value]))), headers });
+    return (value) => ({ value: Buffer.from(printJson(createEncoder(struct)([value]))), headers });
   }
   const schemaType = format === "JSON_SR" ? "JSON" : (format as "AVRO" | "PROTOBUF");
   let schema: string;
   try {
-    schema = schemaText(schemaType, struct, { dialect: "ksqldb" });
+    schema = generateSchemaText(schemaType, struct, { dialect: "ksqldb" });
   } catch {
     return undefined;
   }
-  const serialize = await serializerOf(service, "in-value", schemaType, schema);
+  const serialize = await registerTestSerializer(service, "in-value", schemaType, schema);
   const written: AnnotatedType = typeOfSchema({ schemaType, schema, references: [], dependencies: new Map() });
   return (value) => {
-    const converted = convert(struct, written)([value]);
-    if (converted instanceof Misfit) throw new Error(converted.message);
-    return { value: serialize(encoder(written)(converted)) };
+    const converted = createConverter(struct, written)([value]);
+    if (converted instanceof UnconvertibleValue) throw new Error(converted.message);
+    return { value: serialize(createEncoder(written)(converted)) };
   };
 }
 
 /** The value that the column must have, unless it is reported. Times are cut to milliseconds. */
 function expectedIn(column: SqlType, type: Type, value: Value): unknown {
-  const converted = convert(type, typeOfSql(column))(value);
-  return converted instanceof Misfit ? converted : comparable(converted);
+  const converted = createConverter(type, valueTypeOfSqlType(column))(value);
+  return converted instanceof UnconvertibleValue ? converted : comparable(converted);
 }
 
 const comparable = (value: unknown): string => printJson(value);
@@ -59,7 +59,7 @@ const comparable = (value: unknown): string => printJson(value);
 const outputs = ["JSON", "AVRO", "JSON_SR", "PROTOBUF", "PROTOBUF_NOSR", "DELIMITED"];
 
 /** Returns the name of the type once for each value that was reported. */
-async function send(format: string, { name, type, values }: Extremes): Promise<string[]> {
+async function send(format: string, { name, type, values }: BoundaryValueSet): Promise<string[]> {
   const service = openTestService();
   const input = await inputOf(service, format, type);
   const sent = values.flatMap((value) => {
@@ -74,7 +74,7 @@ async function send(format: string, { name, type, values }: Extremes): Promise<s
   service.write("in", sent[0].record);
   await executeStatements(service, "CREATE STREAM s WITH (KAFKA_TOPIC = 'in');");
   const source = service.catalogue.sources.get("S");
-  const column = source && columnsOf(source, "value")[0]?.type;
+  const column = source && columnsWithRole(source, "value")[0]?.type;
   assert(source?.valueFormat.name === format && column !== undefined);
   const streams: string[] = [];
   // The formats for results matter only once.
@@ -125,6 +125,6 @@ const reportedTypes: Readonly<Record<string, readonly string[]>> = {
 for (const [format, expected] of Object.entries(reportedTypes))
   test(`extreme values in ${format} arrive equal in the results of a query, or are reported`, async () => {
     const reported: string[] = [];
-    for (const each of extremes) reported.push(...(await send(format, each)));
+    for (const each of boundaryValueSets) reported.push(...(await send(format, each)));
     assert.deepEqual([...new Set(reported)], expected);
   });

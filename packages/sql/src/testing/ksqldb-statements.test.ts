@@ -1,8 +1,8 @@
 /** Statements with their results in ksqlDB, for cases that are easy to get wrong. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { rowJson } from "../values/json-text.ts";
-import { queryFinalRows } from "./finished-rows.ts";
+import { rowToJson } from "../values/json-text.ts";
+import { queryFinalRows } from "./final-rows.ts";
 import { openTestService, runStatements } from "./open-test-service.ts";
 import type { TestService } from "./test-service.ts";
 
@@ -28,7 +28,7 @@ function shown(bytes: Uint8Array | null): string {
 async function found(service: TestService, query: string): Promise<string[]> {
   const { rows, columns } = await queryFinalRows(service, query);
   const types = columns.map(({ type }) => type);
-  return rows.map((row) => rowJson(row, types));
+  return rows.map((row) => rowToJson(row, types));
 }
 
 test("INSERT without column names expects the key first, wherever it was declared", async () => {

@@ -1,7 +1,7 @@
 /** The schema registry of tests without a broker. It does not check compatibility. */
 import type { SchemaSource } from "@samsa/registry/schemas";
 import type { StoredSchema } from "@samsa/registry/values";
-import type { SchemaKey, SchemaRegistry } from "../formats/registry/schema-registry.ts";
+import type { SchemaIdOrGuid, SchemaRegistry } from "../formats/registry/schema-registry.ts";
 
 export class MemoryRegistry implements SchemaRegistry {
   readonly isConfigured = true;
@@ -13,13 +13,13 @@ export class MemoryRegistry implements SchemaRegistry {
     return undefined;
   }
 
-  get(key: SchemaKey): StoredSchema {
+  get(key: SchemaIdOrGuid): StoredSchema {
     const stored = this.#schemas[Number(key) - 1];
     if (stored === undefined) throw new Error(`the schema ${key} is not in the registry`);
     return stored;
   }
 
-  async fetch(key: SchemaKey): Promise<StoredSchema> {
+  async fetch(key: SchemaIdOrGuid): Promise<StoredSchema> {
     return this.get(key);
   }
 

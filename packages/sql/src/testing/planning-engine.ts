@@ -1,21 +1,21 @@
 /** An engine for tests of requests: it parses and plans everything, and executes nothing. */
-import type { Engine, Inserter, QueryResult, Session } from "../service/engine.ts";
-import { inserterOf } from "../service/inserter.ts";
+import type { QueryResult, RowInserter, Session, SqlEngine } from "../service/engine.ts";
+import { createRowInserter } from "../service/inserter.ts";
 import type { ServiceState } from "../service/service-state.ts";
-import { withVariables } from "../service/variables.ts";
-import { fuzzCatalogue, planStatements } from "./damaged-statements.ts";
+import { substituteVariables } from "../service/variables.ts";
+import { fuzzCatalogue, planStatements } from "./fuzzed-statements.ts";
 
-export class PlanningEngine implements Engine {
+export class PlanningEngine implements SqlEngine {
   readonly serviceId = "default_";
   readonly clusterId = "none";
 
   async execute(text: string, { variables }: Session): Promise<readonly never[]> {
-    planStatements(withVariables(text, variables));
+    planStatements(substituteVariables(text, variables));
     return [];
   }
 
   async query(text: string, { variables }: Session): Promise<QueryResult> {
-    planStatements(withVariables(text, variables));
+    planStatements(substituteVariables(text, variables));
     return { type: "rows", queryId: "query", kind: "pull", columns: [], isTable: false, rows: noRows() };
   }
 
@@ -23,9 +23,9 @@ export class PlanningEngine implements Engine {
     return false;
   }
 
-  async inserter(target: string): Promise<Inserter> {
+  async inserter(target: string): Promise<RowInserter> {
     const state = { catalogue: fuzzCatalogue } as ServiceState;
-    return inserterOf(target, { log: () => {}, state, producer: { send: async () => {} } });
+    return createRowInserter(target, { log: () => {}, state, producer: { send: async () => {} } });
   }
 
   async caughtUp(): Promise<void> {}

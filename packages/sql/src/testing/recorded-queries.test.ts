@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { type RecordedQuery, runRecordedQuery, statementsOf } from "./recorded-queries.ts";
+import { type RecordedQuery, runRecordedQuery, sqlOfRecordedQuery } from "./recorded-queries.ts";
 
 test("queries produce the same records as the equivalent Kafka Streams topologies", async () => {
   const lines = readFileSync(join(import.meta.dirname, "testdata", "kafka-streams.jsonl"), "utf8")
@@ -14,6 +14,6 @@ test("queries produce the same records as the equivalent Kafka Streams topologie
     .split("\n");
   for (const line of lines) {
     const recorded = JSON.parse(line) as RecordedQuery;
-    assert.deepEqual(await runRecordedQuery(recorded), recorded.output, statementsOf(recorded.query));
+    assert.deepEqual(await runRecordedQuery(recorded), recorded.output, sqlOfRecordedQuery(recorded.query));
   }
 });

@@ -38,7 +38,7 @@ export async function runRecordedQuery({
   input,
 }: Omit<RecordedQuery, "output">): Promise<RecordedQuery["output"]> {
   const service = openTestService();
-  runStatements(service, statementsOf(query));
+  runStatements(service, sqlOfRecordedQuery(query));
   for (const [topic, key, value, timestamp] of input)
     service.write(topic, { key: longBytes(key), value: value === null ? null : longBytes(value), timestamp });
   const rows = service.records("out").map(({ key, value, timestamp }) => {
@@ -52,7 +52,7 @@ export async function runRecordedQuery({
   return rows;
 }
 
-export function statementsOf(query: RecordedQuery["query"]): string {
+export function sqlOfRecordedQuery(query: RecordedQuery["query"]): string {
   const [left, right] = "sources" in query ? query.sources.toUpperCase().split("-") : [];
   const leftKind = left ?? ("groupTable" in query ? "TABLE" : "STREAM");
   const create = (name: string, kind: string) =>

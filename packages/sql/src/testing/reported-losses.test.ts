@@ -1,10 +1,10 @@
 /** Values that lose a part in INSERT, and schemas that no longer match the columns, are reported. */
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
-import { inserterOf } from "../service/inserter.ts";
+import { createRowInserter } from "../service/inserter.ts";
 import type { StatementState } from "../users/visible-state.ts";
 import { executeStatements, openTestService } from "./open-test-service.ts";
-import { avroRecord, rowTexts, serializerOf } from "./schema-records.ts";
+import { avroRecordSchema, queryRowsAsJson, registerTestSerializer } from "./schema-records.ts";
 import type { TestService } from "./test-service.ts";
 
 function open(context: TestContext): TestService {
@@ -47,7 +47,7 @@ test("INSERT reports the digits and fields that it loses, and refuses invalid Ba
 test("inserted objects report the fractions, digits and fields that they lose", async (context) => {
   const service = open(context);
   await executeStatements(service, createStream);
-  const inserter = inserterOf("s", {
+  const inserter = createRowInserter("s", {
     state: { catalogue: service.catalogue } as StatementState,
     producer: { send: async () => {} },
     log: (problem) => void service.problems.push(problem),
@@ -63,7 +63,7 @@ test("inserted objects report the fractions, digits and fields that they lose", 
 });
 
 const keySchemas = {
-  AVRO: ["ROWKEY STRUCT<id INT> PRIMARY KEY", "AVRO", avroRecord({ id: "int", region: "string" })],
+  AVRO: ["ROWKEY STRUCT<id INT> PRIMARY KEY", "AVRO", avroRecordSchema({ id: "int", region: "string" })],
   PROTOBUF: ["id INT PRIMARY KEY", "PROTOBUF", 'syntax = "proto3"; message K { int32 id = 1; string region = 2; }'],
   JSON_SR: [
     "ROWKEY STRUCT<id INT> PRIMARY KEY",
@@ -81,21 +81,21 @@ for (const [format, [column, schemaType, schema]] of Object.entries(keySchemas))
       `CREATE TABLE t (${column}, n INT) WITH (KAFKA_TOPIC = 't', KEY_FORMAT = '${format}', VALUE_FORMAT = 'JSON', PARTITIONS = 1);
       CREATE TABLE copy AS SELECT * FROM t;`,
     );
-    const serialize = schemaType && (await serializerOf(service, "t-key", schemaType, schema));
+    const serialize = schemaType && (await registerTestSerializer(service, "t-key", schemaType, schema));
     const plain = { id: 1, region: "north" };
     const key = serialize?.(plain) ?? Buffer.from(JSON.stringify(plain));
     service.write("t", { key, value: Buffer.from('{"n":1}'), timestamp: 0 });
     assert.match(takeReasons(service), /^The key also has region, which the PRIMARY KEY lacks/);
-    await rowTexts(service, "SELECT * FROM t;");
+    await queryRowsAsJson(service, "SELECT * FROM t;");
     assert.match(takeReasons(service), /^The key also has region/);
-    await rowTexts(service, "SELECT * FROM copy;");
+    await queryRowsAsJson(service, "SELECT * FROM copy;");
     assert.equal(takeReasons(service), "");
   });
 
 test("a running query reports a renamed field, but not an added or a removed one", async (context) => {
   const service = open(context);
   const serializer = (fields: string) =>
-    serializerOf(service, "t-value", "PROTOBUF", `syntax = "proto3"; message M { ${fields} }`);
+    registerTestSerializer(service, "t-value", "PROTOBUF", `syntax = "proto3"; message M { ${fields} }`);
   const write = async (fields: string): Promise<string> => {
     service.write("t", { key: null, value: (await serializer(fields))({ n: 1 }), timestamp: 0 });
     return takeReasons(service);
@@ -118,7 +118,7 @@ test("a JSON field fills only its own column if another column differs from it i
   );
   for (const json of ['{"id":1}', '{"ID":2}'])
     service.write("t", { key: null, value: Buffer.from(json), timestamp: 0 });
-  assert.deepEqual(await rowTexts(service, "SELECT * FROM s;"), ["[1,null]", "[null,2]"]);
+  assert.deepEqual(await queryRowsAsJson(service, "SELECT * FROM s;"), ["[1,null]", "[null,2]"]);
 });
 
 test("INSERT INTO … SELECT reports the fields that a STRUCT of its target lacks", async (context) => {

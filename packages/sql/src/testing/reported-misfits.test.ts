@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { aggregate, scalar, tableFunction } from "../functions/sql-function.ts";
 import { executeStatements, openTestService } from "./open-test-service.ts";
-import { avroRecord, rowTexts, serializerOf } from "./schema-records.ts";
+import { avroRecordSchema, queryRowsAsJson, registerTestSerializer } from "./schema-records.ts";
 import type { TestService } from "./test-service.ts";
 
 const cents = { initial: () => 0, add: () => 12.5, merge: () => 0, result: (state: number) => state };
@@ -125,7 +125,7 @@ test("expressions report the values that they change or replace by NULL", async 
   const service = await open(context, "STREAM t (i INT, b BIGINT, n INT, nan DOUBLE)");
   reasonsAfter(service, '{"i":2147483647,"b":9223372036854775807,"nan":"NaN"}');
   for (const [expression, json, reasons] of expressions) {
-    assert.deepEqual(await rowTexts(service, `SELECT ${expression} FROM t;`), [`[${json}]`], expression);
+    assert.deepEqual(await queryRowsAsJson(service, `SELECT ${expression} FROM t;`), [`[${json}]`], expression);
     assert.match(takeReasons(service), reasons, expression);
   }
 });
@@ -143,10 +143,10 @@ test("aggregates report the values beyond their limit", async (context) => {
   const service = await open(context, "STREAM t (s VARCHAR)");
   for (let n = 0; n <= 1_000; n++) reasonsAfter(service, { s: `${n}` });
   for (const name of ["COLLECT_LIST", "COLLECT_SET", "HISTOGRAM", "ATTR"]) {
-    await rowTexts(service, `SELECT ${name}(s) FROM t;`);
+    await queryRowsAsJson(service, `SELECT ${name}(s) FROM t;`);
     assert.match(takeReasons(service), /^A group keeps at most 1000 values[^\n]*$/, name);
   }
-  await rowTexts(service, "SELECT COUNT_DISTINCT(s) FROM t;");
+  await queryRowsAsJson(service, "SELECT COUNT_DISTINCT(s) FROM t;");
   assert.match(takeReasons(service), /^A group has more than 256 values[^\n]*$/);
 });
 
@@ -163,7 +163,7 @@ test("GROUP BY skips and reports a row whose grouping column is NULL, also for k
   const query = "CREATE TABLE counts AS SELECT k, COUNT(*) FROM t GROUP BY k;";
   const service = await open(context, "STREAM t (k VARCHAR KEY, n INT)", "", query);
   assert.equal(reasonsAfter(service, {}), "a GROUP BY value is NULL");
-  assert.deepEqual(await rowTexts(service, "SELECT n, COUNT(*) FROM t GROUP BY n;"), []);
+  assert.deepEqual(await queryRowsAsJson(service, "SELECT n, COUNT(*) FROM t GROUP BY n;"), []);
   assert.equal(takeReasons(service), "a GROUP BY value is NULL");
 });
 
@@ -171,7 +171,7 @@ test("a table reports a record without a key", async (context) => {
   const query = "CREATE TABLE copy AS SELECT * FROM t;";
   const service = await open(context, "TABLE t (k VARCHAR PRIMARY KEY, n INT)", "", query);
   assert.match(reasonsAfter(service, { n: 1 }), /^The record has no key[^\n]*$/);
-  assert.deepEqual(await rowTexts(service, "SELECT * FROM t;"), []);
+  assert.deepEqual(await queryRowsAsJson(service, "SELECT * FROM t;"), []);
   assert.match(takeReasons(service), /^The record has no key/);
 });
 
@@ -202,12 +202,15 @@ for (const format of ["KAFKA", "DELIMITED", "JSON"])
     assert.match(write("caf\xe9", "a"), /not valid UTF-8.*caf\ufffd/);
   });
 
-const textSchemas = { AVRO: avroRecord({ s: "string" }), PROTOBUF: 'syntax = "proto3"; message M { string s = 1; }' };
+const textSchemas = {
+  AVRO: avroRecordSchema({ s: "string" }),
+  PROTOBUF: 'syntax = "proto3"; message M { string s = 1; }',
+};
 
 for (const format of ["AVRO", "PROTOBUF"] as const)
   test(`reading ${format} reports invalid UTF-8`, async (context) => {
     const service = await open(context, "STREAM t (s VARCHAR)", `VALUE_FORMAT = '${format}'`, copy);
-    const serialize = await serializerOf(service, "t-value", format, textSchemas[format]);
+    const serialize = await registerTestSerializer(service, "t-value", format, textSchemas[format]);
     const write = (s: string): string =>
       reasonsAfter(service, serialize({ s }).toString("latin1").replace("?", "\xe9"));
     assert.equal(write("café \ufffd"), "");
@@ -242,21 +245,21 @@ test("a stream reports a renamed field of its JSON keys", async (context) => {
   const service = await open(context, "STREAM t (a INT KEY, b INT KEY, n INT)", "FORMAT = 'JSON'", copy);
   assert.equal(reasonsAfter(service, {}, '{"a":1,"b":2,"c":3}'), "");
   assert.match(reasonsAfter(service, {}, '{"a":1,"c":2}'), /^The key has no field for B/);
-  assert.deepEqual(await rowTexts(service, "SELECT a, b FROM t;"), ["[1,2]", "[1,null]"]);
+  assert.deepEqual(await queryRowsAsJson(service, "SELECT a, b FROM t;"), ["[1,2]", "[1,null]"]);
   assert.match(takeReasons(service), /^The key has no field for B[^\n]*$/);
 });
 
 test("a column reads the JSON field with its exact name, even if a field that differs only in case comes first", async (context) => {
   const service = await open(context, "STREAM t (E BIGINT, `t` INT)");
   reasonsAfter(service, { e: "trade", E: 1, T: 2, t: 3 });
-  assert.deepEqual(await rowTexts(service, "SELECT * FROM t;"), ["[1,3]"]);
+  assert.deepEqual(await queryRowsAsJson(service, "SELECT * FROM t;"), ["[1,3]"]);
 });
 
 test("JSON numbers with more digits than a DOUBLE are inferred as VARCHAR", async (context) => {
   const service = await open(context, "STREAM t (n INT)");
   reasonsAfter(service, '{"long":1234567890.1234567891,"short":-0.00030000000000000004,"large":1.5e300}');
   await executeStatements(service, "CREATE STREAM inferred WITH (KAFKA_TOPIC = 't');");
-  const rows = await rowTexts(service, "SELECT * FROM inferred;");
+  const rows = await queryRowsAsJson(service, "SELECT * FROM inferred;");
   assert.deepEqual(rows, ['["1234567890.1234567891",-3.0000000000000003E-4,1.5E300]']);
 });
 
@@ -266,5 +269,5 @@ test("a LEFT JOIN keeps a row whose join key is NULL", async (context) => {
   const joins = ["k", "s"].map((on) => `CREATE STREAM by_${on} AS SELECT * FROM t LEFT JOIN u ON t.${on} = u.k;`);
   const service = await open(context, "STREAM t (k VARCHAR KEY, s VARCHAR, n INT)", "", table + joins.join(""));
   reasonsAfter(service, { n: 1 });
-  for (const on of ["k", "s"]) assert.deepEqual(await rowTexts(service, `SELECT t_n FROM by_${on};`), ["[1]"]);
+  for (const on of ["k", "s"]) assert.deepEqual(await queryRowsAsJson(service, `SELECT t_n FROM by_${on};`), ["[1]"]);
 });

@@ -1,29 +1,29 @@
 /** Runs one test of a test file: its statements in order, without a broker. */
 
 import { messageOf } from "@samsa/env";
-import { planContext } from "../catalogue/apply-statement.ts";
+import { createPlanContext } from "../catalogue/apply-statement.ts";
 import { findSource } from "../catalogue/catalogue.ts";
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
-import { hasSchema } from "../formats/format-of.ts";
-import { keyBytes, rowReader } from "../graph/row-reader.ts";
+import { formatHasSchema } from "../formats/create-format.ts";
+import { createRowReader, keyValueType } from "../graph/row-reader.ts";
 import type { ColumnDefinition } from "../parser/columns.ts";
 import { printExpression } from "../parser/print-expression.ts";
 import { parseStatements } from "../parser/read-statements.ts";
 import type { Statement } from "../parser/statement.ts";
-import type { AssertSource, AssertValues } from "../parser/statements/assert-content.ts";
-import { windowColumns } from "../plan/read-source.ts";
-import { evaluateForColumn, timeColumn } from "../queries/insert-values.ts";
-import { StatementError, withSqlErrors } from "../refusal.ts";
-import { columnsOf, type Source, type SourceColumn } from "../sources/source.ts";
+import type { AssertSourceStatement, AssertValuesStatement } from "../parser/statements/assert-content.ts";
+import { windowColumnNames } from "../plan/read-source.ts";
+import { evaluateForColumn, rowTimeColumn } from "../queries/insert-values.ts";
+import { columnsWithRole, type DataSource, type SourceColumn } from "../sources/source.ts";
 import { readSourceProperties } from "../sources/source-properties.ts";
+import { StatementError, withSqlErrors } from "../statement-error.ts";
 import { isSameValue } from "../values/comparing.ts";
-import { bigint, typeText } from "../values/sql-type.ts";
+import { bigintType, formatSqlType } from "../values/sql-type.ts";
 import type { SqlValue } from "../values/sql-value.ts";
-import { valueText } from "../values/value-text.ts";
+import { formatSqlValue } from "../values/value-text.ts";
 import type { SqlTest } from "./test-file.ts";
 import { TestService, type TestTopicRecord } from "./test-service.ts";
 
-export interface TestOutcome {
+export interface SqlTestOutcome {
   readonly name: string;
   /** Undefined if the test has passed. */
   readonly failure: string | undefined;
@@ -35,11 +35,11 @@ export interface TestOutcome {
 const scriptDepthMax = 10;
 
 /** `readScript` returns the text of the file that RUN SCRIPT names. */
-export async function runTest(
+export async function runSqlTest(
   test: SqlTest,
   functions: FunctionRegistry,
   readScript: (path: string) => string,
-): Promise<TestOutcome> {
+): Promise<SqlTestOutcome> {
   const { name, text, failure: expected } = test;
   const service = new TestService(functions);
   const read = new Map<string, number>();
@@ -75,7 +75,7 @@ export async function runTest(
 
 /** Throws StatementError unless the next record of the topic has these values. `read` counts the records read by topic. */
 function assertValues(
-  statement: AssertValues,
+  statement: AssertValuesStatement,
   service: TestService,
   functions: FunctionRegistry,
   read: Map<string, number>,
@@ -96,14 +96,14 @@ function assertValues(
       `Record ${position + 1} of ${source.name} ${isDeletion ? "is no deletion" : "has no value"}.`,
     );
   const row = valuesOf(record, source);
-  const context = planContext(service.catalogue, functions);
+  const context = createPlanContext(service.catalogue, functions);
   for (const [index, column] of columns.entries()) {
     const expression = values[index];
     if (expression === undefined) continue;
     const expected = evaluateForColumn(expression, column, context);
     const actual = row.get(column.name) ?? null;
     if (isSameValue(expected, actual)) continue;
-    const shown = actual === null ? "NULL" : valueText(actual, column.type);
+    const shown = actual === null ? "NULL" : formatSqlValue(actual, column.type);
     throw new StatementError(
       expression,
       `${column.name} of record ${position + 1} of ${source.name} is ${shown}, not ${printExpression(expression)}.`,
@@ -113,12 +113,12 @@ function assertValues(
 
 /** Columns that can be named besides those of the source. */
 const furtherColumns: readonly SourceColumn[] = [
-  timeColumn,
-  ...windowColumns.map((name) => ({ name, type: bigint, role: "key" as const })),
+  rowTimeColumn,
+  ...windowColumnNames.map((name) => ({ name, type: bigintType, role: "key" as const })),
 ];
 
-function columnsOfAssertion({ columns, isDeletion }: AssertValues, source: Source): SourceColumn[] {
-  if (columns.length === 0) return isDeletion ? columnsOf(source, "key") : [...source.columns];
+function columnsOfAssertion({ columns, isDeletion }: AssertValuesStatement, source: DataSource): SourceColumn[] {
+  if (columns.length === 0) return isDeletion ? columnsWithRole(source, "key") : [...source.columns];
   return columns.map((name) => {
     const column = [...source.columns, ...furtherColumns].find((each) => each.name === name.name);
     if (column === undefined) throw new StatementError(name, `${source.name} has no column ${name.name}.`);
@@ -126,32 +126,38 @@ function columnsOfAssertion({ columns, isDeletion }: AssertValues, source: Sourc
   });
 }
 
-function valuesOf({ key, value, timestamp, headers = [] }: TestTopicRecord, source: Source): Map<string, SqlValue> {
-  const reader = rowReader(source);
-  const keyOfRow = key === null ? null : keyBytes(source.window).decode(Buffer.from(key));
+function valuesOf({ key, value, timestamp, headers = [] }: TestTopicRecord, source: DataSource): Map<string, SqlValue> {
+  const reader = createRowReader(source);
+  const keyOfRow = key === null ? null : keyValueType(source.window).decode(Buffer.from(key));
   const row = reader.read(keyOfRow, value ?? undefined, headers);
   reader.complete(row, { timestamp, headers, partition: 0, offset: undefined });
   const named = [
-    ...columnsOf(source, "value"),
+    ...columnsWithRole(source, "value"),
     ...source.columns.filter(({ role }) => role !== "key" && role !== "value"),
   ].map(({ name }) => name);
-  const names = [...named, "ROWTIME", "ROWPARTITION", "ROWOFFSET", ...columnsOf(source, "key").map(({ name }) => name)];
-  return new Map([...names, ...windowColumns].map((name, index) => [name, row[index] ?? null]));
+  const names = [
+    ...named,
+    "ROWTIME",
+    "ROWPARTITION",
+    "ROWOFFSET",
+    ...columnsWithRole(source, "key").map(({ name }) => name),
+  ];
+  return new Map([...names, ...windowColumnNames].map((name, index) => [name, row[index] ?? null]));
 }
 
 /** Throws StatementError unless the stream or table has these columns and properties. */
-function assertSource(statement: AssertSource, service: TestService, functions: FunctionRegistry): void {
+function assertSource(statement: AssertSourceStatement, service: TestService, functions: FunctionRegistry): void {
   const { kind, name, columns, properties } = statement;
   const source = findSource(name, service.catalogue);
   if (source.kind !== kind) throw new StatementError(statement, `${source.name} is a ${source.kind.toLowerCase()}.`);
-  const { resolveType } = planContext(service.catalogue, functions);
+  const { resolveType } = createPlanContext(service.catalogue, functions);
   const isKey = ({ role }: ColumnDefinition): boolean => role === "KEY" || role === "PRIMARY KEY";
   const inOrder = [...columns.filter(isKey), ...columns.filter((column) => !isKey(column))];
   const expected = inOrder.map(({ name: column, dataType, role }) => {
-    return `${column.name} ${typeText(resolveType(dataType))}${role === undefined ? "" : " KEY"}`;
+    return `${column.name} ${formatSqlType(resolveType(dataType))}${role === undefined ? "" : " KEY"}`;
   });
   const actual = source.columns.map(({ name: column, type, role }) => {
-    return `${column} ${typeText(type)}${role === "value" ? "" : " KEY"}`;
+    return `${column} ${formatSqlType(type)}${role === "value" ? "" : " KEY"}`;
   });
   if (columns.length > 0 && expected.join(", ") !== actual.join(", "))
     throw new StatementError(
@@ -162,7 +168,7 @@ function assertSource(statement: AssertSource, service: TestService, functions: 
   const { topic = source.topic, keyFormat = source.keyFormat.name, valueFormat = source.valueFormat.name } = given;
   const { timestampColumn, timestampFormat, isWrapped } = given;
   const isWrappedHere =
-    source.valueFormat.isWrapped ?? (source.valueFormat.name === "JSON" || hasSchema(source.valueFormat.name));
+    source.valueFormat.isWrapped ?? (source.valueFormat.name === "JSON" || formatHasSchema(source.valueFormat.name));
   if (isWrapped !== undefined && isWrapped !== isWrappedHere)
     throw new StatementError(statement, `WRAP_SINGLE_VALUE of ${source.name} is ${isWrappedHere}.`);
   if (topic !== source.topic)

@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
 import { createFunctionRegistry } from "../expressions/calls/registry.ts";
-import { printSource } from "../sources/print-source.ts";
+import { printSourceDefinition } from "../sources/print-source.ts";
 import { executeStatements, openTestService } from "./open-test-service.ts";
-import { runTest } from "./run-test.ts";
-import { avroRecord, rowTexts, serializerOf } from "./schema-records.ts";
+import { runSqlTest } from "./run-test.ts";
+import { avroRecordSchema, queryRowsAsJson, registerTestSerializer } from "./schema-records.ts";
 import type { TestService } from "./test-service.ts";
 
 function open(context: TestContext): TestService {
@@ -22,7 +22,7 @@ async function produce(
   schema: string | object,
   ...values: unknown[]
 ) {
-  const serialize = await serializerOf(service, "t-value", type, schema);
+  const serialize = await registerTestSerializer(service, "t-value", type, schema);
   for (const value of values) service.write("t", { key: null, value: serialize(value), timestamp: 0 });
 }
 
@@ -32,7 +32,7 @@ async function read(service: TestService, columns: string, format: string, more 
     service,
     `DROP STREAM IF EXISTS s; CREATE STREAM s ${columns} WITH (KAFKA_TOPIC = 't', VALUE_FORMAT = '${format}'${more});`,
   );
-  return rowTexts(service, "SELECT * FROM s;");
+  return queryRowsAsJson(service, "SELECT * FROM s;");
 }
 
 const schemaOf = async ({ registry }: TestService, subject: string) =>
@@ -44,7 +44,13 @@ const proto = (text: string): string => `syntax = "proto3"; ${text}`;
 test("schema fields without a column are ignored, and numbers and times are converted to the declared columns", async (context) => {
   const service = open(context);
   const made = { type: "long", logicalType: "timestamp-micros" };
-  const schema = avroRecord({ id: "int", made, big: "long", extra: ["null", "string", "int"], next: ["null", "R"] });
+  const schema = avroRecordSchema({
+    id: "int",
+    made,
+    big: "long",
+    extra: ["null", "string", "int"],
+    next: ["null", "R"],
+  });
   await produce(service, "AVRO", schema, { id: 1, made: 2500, big: 2n ** 53n + 1n, extra: "x", next: null });
   assert.deepEqual(await read(service, "(id VARCHAR, made BIGINT, big DOUBLE)", "AVRO"), [
     '["1",2500,9.007199254740992E15]',
@@ -92,7 +98,10 @@ test("JSON_SR resolves $ref, reads an open object as a string, and rejects a row
   );
   await read(service, "", "JSON_SR");
   await executeStatements(service, "INSERT INTO s (id) VALUES (2);");
-  assert.deepEqual(await rowTexts(service, "SELECT * FROM s;"), ['[1,{"CITY":"Oslo"},"{\\"a\\":1}"]', "[2,null,null]"]);
+  assert.deepEqual(await queryRowsAsJson(service, "SELECT * FROM s;"), [
+    '[1,{"CITY":"Oslo"},"{\\"a\\":1}"]',
+    "[2,null,null]",
+  ]);
   for (const id of ["NULL", "0"])
     await assert.rejects(executeStatements(service, `INSERT INTO s (id) VALUES (${id});`), /^Refusal: .*\bid\b/);
 });
@@ -109,27 +118,27 @@ test("INSERT without a column writes the default of its Avro field", async (cont
   });
   await read(service, "", "AVRO");
   await executeStatements(service, "INSERT INTO s (id) VALUES (1);");
-  assert.deepEqual(await rowTexts(service, "SELECT * FROM s;"), ["[1,7]"]);
+  assert.deepEqual(await queryRowsAsJson(service, "SELECT * FROM s;"), ["[1,7]"]);
 });
 
 test("adding a column leaves the producer's subject unchanged, but evolves a subject that SQL registered", async (context) => {
   const service = open(context);
-  await produce(service, "AVRO", avroRecord({ id: "int" }), { id: 1 });
+  await produce(service, "AVRO", avroRecordSchema({ id: "int" }), { id: 1 });
   await read(service, "", "AVRO");
-  await produce(service, "AVRO", avroRecord({ id: "int", city: ["null", "string"] }), { id: 2, city: "x" });
+  await produce(service, "AVRO", avroRecordSchema({ id: "int", city: ["null", "string"] }), { id: 2, city: "x" });
   const schema = await schemaOf(service, "t-value");
   await executeStatements(
     service,
     "CREATE OR REPLACE STREAM s WITH (KAFKA_TOPIC = 't', VALUE_FORMAT = 'AVRO'); ALTER STREAM s ADD COLUMN more INT;",
   );
-  assert.deepEqual(await rowTexts(service, "SELECT * FROM s;"), ["[1,null,null]", '[2,"x",null]']);
+  assert.deepEqual(await queryRowsAsJson(service, "SELECT * FROM s;"), ["[1,null,null]", '[2,"x",null]']);
   assert.equal(await schemaOf(service, "t-value"), schema);
   await executeStatements(
     service,
     `CREATE STREAM own (a STRUCT<b STRUCT<x INT>>, a_b STRUCT<y INT>) WITH (KAFKA_TOPIC = 'own', VALUE_FORMAT = 'AVRO');
     ALTER STREAM own ADD COLUMN n INT; INSERT INTO own (a_b, n) VALUES (STRUCT(y := 1), 2);`,
   );
-  assert.deepEqual(await rowTexts(service, "SELECT * FROM own;"), ['[null,{"Y":1},2]']);
+  assert.deepEqual(await queryRowsAsJson(service, "SELECT * FROM own;"), ['[null,{"Y":1},2]']);
 });
 
 test("a query continues with the schema that ksqlDB has registered for its result", async (context) => {
@@ -137,7 +146,7 @@ test("a query continues with the schema that ksqlDB has registered for its resul
   const schema = proto(
     "message ConnectDefault1 { int32 N = 1; repeated ConnectDefault2Entry M = 2; message ConnectDefault2Entry { string key = 1; int32 value = 2; } }",
   );
-  await serializerOf(service, "OUT-value", "PROTOBUF", schema);
+  await registerTestSerializer(service, "OUT-value", "PROTOBUF", schema);
   await executeStatements(
     service,
     `CREATE STREAM s (n INT) WITH (KAFKA_TOPIC = 's', VALUE_FORMAT = 'JSON');
@@ -149,10 +158,10 @@ test("a query continues with the schema that ksqlDB has registered for its resul
 
 test("key schemas are inferred, and keys are equal regardless of their schema id", async (context) => {
   const service = open(context);
-  const value = await serializerOf(service, "t-value", "AVRO", avroRecord({ n: "int" }));
+  const value = await registerTestSerializer(service, "t-value", "AVRO", avroRecordSchema({ n: "int" }));
   const keys = [
-    await serializerOf(service, "t-key", "AVRO", '"string"'),
-    await serializerOf(service, "t-key", "AVRO", ["null", "string"]),
+    await registerTestSerializer(service, "t-key", "AVRO", '"string"'),
+    await registerTestSerializer(service, "t-key", "AVRO", ["null", "string"]),
   ];
   await executeStatements(
     service,
@@ -161,33 +170,33 @@ test("key schemas are inferred, and keys are equal regardless of their schema id
     CREATE TABLE pairs AS SELECT ROWKEY, n, COUNT(*) AS c FROM s GROUP BY ROWKEY, n;`,
   );
   for (const key of keys) service.write("t", { key: key("k1"), value: value({ n: 2 }), timestamp: 0 });
-  assert.deepEqual(await rowTexts(service, "SELECT * FROM page_sums;"), ['["k1",4]']);
-  assert.deepEqual(await rowTexts(service, "SELECT * FROM pairs;"), ['["k1",2,2]']);
+  assert.deepEqual(await queryRowsAsJson(service, "SELECT * FROM page_sums;"), ['["k1",4]']);
+  assert.deepEqual(await queryRowsAsJson(service, "SELECT * FROM pairs;"), ['["k1",2,2]']);
   assert.equal(await schemaOf(service, "PAGE_SUMS-key"), '"string"');
   assert.match(await schemaOf(service, "PAIRS-key"), /"name":"PairsKey","namespace":"io.confluent.ksql.avro_schemas"/);
-  await serializerOf(service, "p-key", "PROTOBUF", proto("message K { int32 a = 1; string b = 2; }"));
+  await registerTestSerializer(service, "p-key", "PROTOBUF", proto("message K { int32 a = 1; string b = 2; }"));
   await executeStatements(
     service,
     "CREATE TABLE p (v INT) WITH (KAFKA_TOPIC = 'p', FORMAT = 'PROTOBUF'); INSERT INTO p VALUES (1, 'x', 5);",
   );
-  assert.deepEqual(await rowTexts(service, "SELECT a, b, v FROM p;"), ['[1,"x",5]']);
+  assert.deepEqual(await queryRowsAsJson(service, "SELECT a, b, v FROM p;"), ['[1,"x",5]']);
 });
 
 test("VALUE_SCHEMA_ID and VALUE_SCHEMA_FULL_NAME select a schema and a message, whose names keep their case", async (context) => {
   const service = open(context);
-  await serializerOf(
+  await registerTestSerializer(
     service,
     "other",
     "PROTOBUF",
     proto("package shop; message A { bool x = 1; } message B { int32 n = 1; }"),
   );
   await read(service, "", "PROTOBUF", ", VALUE_SCHEMA_ID = 1, VALUE_SCHEMA_FULL_NAME = 'shop.B'");
-  await serializerOf(service, "t-value", "PROTOBUF", proto("message Newer { string s = 1; }"));
+  await registerTestSerializer(service, "t-value", "PROTOBUF", proto("message Newer { string s = 1; }"));
   await executeStatements(service, "INSERT INTO s (`n`) VALUES (3);");
   assert.deepEqual(hexOf(service, "t", "value"), ["0000000001" + "0202" + "0803"]);
   const source = service.catalogue.sources.get("S");
   assert.match(
-    source ? printSource(source) : "",
+    source ? printSourceDefinition(source) : "",
     /\(`n` INTEGER\).*VALUE_SCHEMA_ID = '1', VALUE_SCHEMA_FULL_NAME = 'shop.B'/,
   );
   await assert.rejects(
@@ -208,7 +217,7 @@ test("WRAP_SINGLE_VALUE = FALSE reads and writes a schema without fields", async
     service,
     "CREATE STREAM j WITH (VALUE_FORMAT = 'JSON_SR', WRAP_SINGLE_VALUE = FALSE) AS SELECT * FROM s; INSERT INTO s (ROWVAL) VALUES (2);",
   );
-  assert.deepEqual(await rowTexts(service, "SELECT * FROM s;"), ["[1]", "[2]"]);
+  assert.deepEqual(await queryRowsAsJson(service, "SELECT * FROM s;"), ["[1]", "[2]"]);
   assert.deepEqual(hexOf(service, "J", "value"), ["000000000232"]);
 });
 
@@ -225,7 +234,7 @@ test("PROTOBUF_NOSR has no schema id, and writes NULL by its nullable representa
       `CREATE STREAM s (k INT KEY, n INT, t STRING) WITH (KAFKA_TOPIC = 't', FORMAT = 'PROTOBUF_NOSR'${property}); INSERT INTO s (k, n) VALUES (1, 1);`,
     );
     assert.deepEqual([hexOf(service, "t", "key"), hexOf(service, "t", "value")], [["0801"], [hex]]);
-    assert.deepEqual(await rowTexts(service, "SELECT * FROM s;"), [row]);
+    assert.deepEqual(await queryRowsAsJson(service, "SELECT * FROM s;"), [row]);
   }
 });
 
@@ -237,15 +246,15 @@ test("a SQL test file can use schema registry formats", async () => {
     CREATE TABLE inferred WITH (KAFKA_TOPIC = 'T', FORMAT = 'PROTOBUF');
     INSERT INTO s VALUES ('a', 19.99); ASSERT VALUES inferred (k, total) VALUES ('a', ${total});`;
   const run = (total: string) =>
-    runTest({ name: "formats", text: text(total), failure: undefined }, functions, () => "");
+    runSqlTest({ name: "formats", text: text(total), failure: undefined }, functions, () => "");
   assert.equal((await run("19.99")).failure, undefined);
   assert.match((await run("1.00")).failure ?? "", /TOTAL of record 1 of INFERRED is 19\.99/);
 });
 
 test("a NULL that the output format cannot store is reported with its path", async (context) => {
   const service = open(context);
-  await serializerOf(service, "own-value", "AVRO", {
-    ...avroRecord({}),
+  await registerTestSerializer(service, "own-value", "AVRO", {
+    ...avroRecordSchema({}),
     fields: [{ name: "N", type: "int", default: 7 }],
   });
   await executeStatements(

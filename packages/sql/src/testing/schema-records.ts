@@ -1,12 +1,12 @@
 /** For tests: writes records as other producers do, with their own schemas and headers. */
 import type { SchemaType } from "@samsa/registry/schemas";
-import { Slab, schemaWriterOf } from "@samsa/registry/values";
-import { rowJson } from "../values/json-text.ts";
-import { queryFinalRows } from "./finished-rows.ts";
+import { createSchemaWriter, SlabAllocator } from "@samsa/registry/values";
+import { rowToJson } from "../values/json-text.ts";
+import { queryFinalRows } from "./final-rows.ts";
 import type { TestService } from "./test-service.ts";
 
 /** Registers the schema, and returns the function that serializes its plain values. */
-export async function serializerOf(
+export async function registerTestSerializer(
   { registry }: TestService,
   subject: string,
   schemaType: SchemaType,
@@ -17,18 +17,18 @@ export async function serializerOf(
   await registry.register(subject, { schemaType, schema: text, references: [], dependencies: new Map() });
   const stored = await registry.latest(subject);
   if (stored === undefined) throw new Error(`${subject} has no schema`);
-  const { encoder, prefix } = schemaWriterOf(stored, { message });
-  return (plain) => encoder.encode(plain, prefix, new Slab());
+  const { encoder, prefix } = createSchemaWriter(stored, { message });
+  return (plain) => encoder.encode(plain, prefix, new SlabAllocator());
 }
 
 /** An Avro record with these fields and their types. */
-export function avroRecord(fields: Readonly<Record<string, unknown>>, name = "R"): object {
+export function avroRecordSchema(fields: Readonly<Record<string, unknown>>, name = "R"): object {
   return { type: "record", name, fields: Object.entries(fields).map(([field, type]) => ({ name: field, type })) };
 }
 
 /** The rows of a pull query as JSON arrays. */
-export async function rowTexts(service: TestService, query: string): Promise<string[]> {
+export async function queryRowsAsJson(service: TestService, query: string): Promise<string[]> {
   const { rows, columns } = await queryFinalRows(service, query);
   const types = columns.map(({ type }) => type);
-  return rows.map((row) => rowJson(row, types));
+  return rows.map((row) => rowToJson(row, types));
 }

@@ -5,7 +5,7 @@
  *     --@expected.error: …      The test ends with an error.
  *     --@expected.message: …    Its message has these words.
  */
-import { nearestName } from "../parser/nearest-name.ts";
+import { findClosestName } from "../parser/nearest-name.ts";
 import { SqlError } from "../parser/sql-error.ts";
 
 export interface SqlTest {
@@ -25,12 +25,12 @@ export interface ExpectedFailure {
 const names = ["test", "expected.error", "expected.message"];
 
 /** Throws an SqlError if a directive is unknown, or comes before the first test. */
-export function readTestFile(text: string): SqlTest[] {
+export function parseSqlTestFile(text: string): SqlTest[] {
   const tests: { name: string; start: number; directives: Map<string, string> }[] = [];
   for (const { index, groups } of text.matchAll(/^[ \t]*--@(?<name>[\w.]+)[ \t]*:(?<value>.*)$/gm)) {
     const { name = "", value = "" } = groups ?? {};
     if (!names.includes(name)) {
-      const nearest = nearestName(name, names);
+      const nearest = findClosestName(name, names);
       const hint = nearest === undefined ? `Expected one of ${names.join(", ")}` : `Did you mean ${nearest}?`;
       throw new SqlError(text, index, `unknown directive --@${name}. ${hint}`);
     }

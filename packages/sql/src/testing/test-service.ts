@@ -2,31 +2,31 @@
 import { bytes, type TestDriver, test, type ValueType } from "@samsa/streams";
 import { bufferOf } from "@samsa/values";
 import {
-  type ApplyOptions,
+  type ApplyStatementOptions,
   applyStatement,
+  createPlanContext,
   isCatalogueStatement,
-  planContext,
   type StatementOutcome,
 } from "../catalogue/apply-statement.ts";
 import { type Catalogue, emptyCatalogue, findSource } from "../catalogue/catalogue.ts";
-import { sourcesOf } from "../catalogue/new-query.ts";
+import { sourcesReadByStep } from "../catalogue/new-query.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
 import { defaultFormats } from "../catalogue/settings.ts";
 import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import type { ProcessingError } from "../graph/graph-context.ts";
-import { queryGraph } from "../graph/query-graph.ts";
+import { buildQueryTopology } from "../graph/query-graph.ts";
 import type { Statement } from "../parser/statement.ts";
 import type { PlanContext } from "../plan/plan-context.ts";
-import { type NewRecord, recordOf } from "../queries/insert-values.ts";
-import { StatementError } from "../refusal.ts";
-import { inferSource } from "../service/schemas/infer-source.ts";
+import { type RecordToInsert, recordOfInsert } from "../queries/insert-values.ts";
+import { inferSourceColumns } from "../service/schemas/infer-source.ts";
 import type { SampleRecord } from "../service/schemas/newest-records.ts";
 import { registerSchemas } from "../service/schemas/register-schemas.ts";
-import { fetchWriterSchemas } from "../sources/ready-to-write.ts";
-import { newestVersion, type StatementVersion } from "../sources/statement-version.ts";
+import { newestStatementVersion, type StatementVersion } from "../sources/statement-version.ts";
+import { fetchWriterSchemas } from "../sources/writer-schemas.ts";
+import { StatementError } from "../statement-error.ts";
 import { MemoryRegistry } from "./memory-registry.ts";
 
-export interface TestTopicRecord extends Pick<NewRecord, "key" | "value"> {
+export interface TestTopicRecord extends Pick<RecordToInsert, "key" | "value"> {
   readonly timestamp: number;
   readonly headers?: readonly { readonly key: string; readonly value: string | Uint8Array | null }[];
 }
@@ -44,7 +44,7 @@ export class TestService {
   /** Rows that could not be read or written. */
   readonly problems: ProcessingError[] = [];
   /** The version of further statements. */
-  version: StatementVersion = newestVersion;
+  version: StatementVersion = newestStatementVersion;
   readonly registry: MemoryRegistry = new MemoryRegistry();
   readonly #functions: FunctionRegistry;
   readonly #queries = new Map<string, RunningQuery>();
@@ -58,7 +58,7 @@ export class TestService {
 
   /** The context for planning statements. */
   get context(): PlanContext {
-    return planContext(this.catalogue, this.#functions);
+    return createPlanContext(this.catalogue, this.#functions);
   }
 
   set(name: string, value: string): void {
@@ -69,7 +69,7 @@ export class TestService {
   async execute(given: Statement): Promise<void> {
     const { catalogue } = this;
     const recordsOf = async (topic: string) => this.#newestRecords(topic);
-    const statement = await inferSource(given, { catalogue, formats: this.#formats, recordsOf });
+    const statement = await inferSourceColumns(given, { catalogue, formats: this.#formats, recordsOf });
     const isInsert = statement.type === "insert values" || statement.type === "insert select";
     if (isInsert) await fetchWriterSchemas(findSource(statement.into, catalogue));
     const { queryId, deletedSubjects = [] } = this.run(statement) ?? {};
@@ -89,7 +89,7 @@ export class TestService {
     else if (statement.type === "unset") this.#properties.delete(statement.name.value);
     else if (statement.type === "insert values") {
       const source = findSource(statement.into, this.catalogue);
-      const { misfits, ...record } = recordOf(statement, source, this.context);
+      const { misfits, ...record } = recordOfInsert(statement, source, this.context);
       for (const reason of misfits) this.problems.push({ doing: `writing a row to ${source.topic}`, reason });
       this.write(source.topic, { ...record, timestamp: record.timestamp ?? 0 });
     } else throw new StatementError(statement, "This statement is not allowed in a test.");
@@ -116,7 +116,7 @@ export class TestService {
     for (const { driver } of this.#queries.values()) await driver.close();
   }
 
-  get #formats(): ApplyOptions["formats"] {
+  get #formats(): ApplyStatementOptions["formats"] {
     return { ...defaultFormats(this.#properties), registry: this.registry };
   }
 
@@ -128,7 +128,7 @@ export class TestService {
   }
 
   #apply(statement: Parameters<typeof applyStatement>[0]): StatementOutcome {
-    const options: ApplyOptions = {
+    const options: ApplyStatementOptions = {
       functions: this.#functions,
       number: this.#number,
       formats: this.#formats,
@@ -147,8 +147,8 @@ export class TestService {
   #start(query: PersistentQuery): void {
     const target = this.catalogue.sources.get(query.into);
     if (target === undefined) throw new Error(`${query.id} writes to ${query.into}, which does not exist`);
-    const { builder } = queryGraph(query, target, (problem) => this.problems.push(problem));
-    const reads = new Set(sourcesOf(query.plan.step).map(({ topic }) => topic));
+    const { builder } = buildQueryTopology(query, target, (problem) => this.problems.push(problem));
+    const reads = new Set(sourcesReadByStep(query.plan.step).map(({ topic }) => topic));
     const old = this.#queries.get(query.id)?.driver;
     const driver = test(builder, { applicationId: query.id, ...(old === undefined ? {} : { continues: old }) });
     this.#queries.set(query.id, { driver, reads, writes: target.topic });

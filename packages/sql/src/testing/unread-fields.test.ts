@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { executeStatements, openTestService } from "./open-test-service.ts";
-import { avroRecord, serializerOf } from "./schema-records.ts";
+import { avroRecordSchema, registerTestSerializer } from "./schema-records.ts";
 import type { TestService } from "./test-service.ts";
 
 async function open(context: TestContext, source: string, properties: string): Promise<TestService> {
@@ -26,7 +26,8 @@ function reasonsAfter(service: TestService, key: Buffer | null, value: Buffer): 
 
 /** Each schema has a field `geo` with these integer fields. */
 const nestedSchemas = {
-  AVRO: (names: string[]) => avroRecord({ geo: avroRecord(Object.fromEntries(names.map((n) => [n, "int"])), "G") }),
+  AVRO: (names: string[]) =>
+    avroRecordSchema({ geo: avroRecordSchema(Object.fromEntries(names.map((n) => [n, "int"])), "G") }),
   PROTOBUF: (names: string[]) =>
     `syntax = "proto3"; message M { G geo = 1; } message G { ${names.map((n, at) => `int32 ${n} = ${at + 1};`).join("")} }`,
   JSON_SR: (names: string[]) => jsonObject({ geo: jsonObject(Object.fromEntries(names.map((n) => [n, integer]))) }),
@@ -35,7 +36,7 @@ const nestedSchemas = {
 for (const format of ["AVRO", "PROTOBUF", "JSON_SR"] as const) {
   const nested = async (service: TestService, subject: string, geo: object): Promise<Buffer> => {
     const schema = nestedSchemas[format](Object.keys(geo));
-    return (await serializerOf(service, subject, format === "JSON_SR" ? "JSON" : format, schema))({ geo });
+    return (await registerTestSerializer(service, subject, format === "JSON_SR" ? "JSON" : format, schema))({ geo });
   };
   const keyColumn = format === "PROTOBUF" ? "geo STRUCT<x INT>" : "ROWKEY STRUCT<geo STRUCT<x INT>>";
   const keyFormats = `KEY_FORMAT = '${format}', VALUE_FORMAT = 'JSON'`;
@@ -66,7 +67,11 @@ for (const format of ["AVRO", "PROTOBUF", "JSON_SR"] as const) {
 test("a JSON_SR query warns of a property renamed in the schema, but not of one that a record omits or adds", async (context) => {
   const service = await open(context, "STREAM t (n INT, x INT)", "VALUE_FORMAT = 'JSON_SR'");
   const write = async (properties: object, plain: object) =>
-    reasonsAfter(service, null, (await serializerOf(service, "t-value", "JSON", jsonObject(properties)))(plain));
+    reasonsAfter(
+      service,
+      null,
+      (await registerTestSerializer(service, "t-value", "JSON", jsonObject(properties)))(plain),
+    );
   assert.equal(await write({ n: integer, x: integer, y: integer }, { n: 1, y: 2 }), "");
   assert.equal(await write({ n: integer, y: integer }, { n: 1, x: 1, y: 2 }), "");
   assert.match(await write({ n: integer, y: integer }, { n: 1, y: 2 }), /^The row has no field for X.*reads y/);
@@ -75,7 +80,7 @@ test("a JSON_SR query warns of a property renamed in the schema, but not of one 
 test("a table reports a property of its JSON_SR keys that their schema does not list", async (context) => {
   const formats = "KEY_FORMAT = 'JSON_SR', VALUE_FORMAT = 'JSON'";
   const service = await open(context, "TABLE t (ROWKEY STRUCT<id INT> PRIMARY KEY, n INT)", formats);
-  const serialize = await serializerOf(service, "t-key", "JSON", jsonObject({ id: integer }));
+  const serialize = await registerTestSerializer(service, "t-key", "JSON", jsonObject({ id: integer }));
   assert.match(reasonsAfter(service, serialize({ id: 1, region: "north" }), json({})), /also has region/);
 });
 
@@ -118,7 +123,10 @@ test("a stream over a CDC topic reports a renamed key column", async (context) =
 test("a table reports Avro keys that differ only beyond milliseconds", async (context) => {
   const formats = "KEY_FORMAT = 'AVRO', VALUE_FORMAT = 'JSON'";
   const service = await open(context, "TABLE t (k TIMESTAMP PRIMARY KEY, n INT)", formats);
-  const serialize = await serializerOf(service, "t-key", "AVRO", { type: "long", logicalType: "timestamp-micros" });
+  const serialize = await registerTestSerializer(service, "t-key", "AVRO", {
+    type: "long",
+    logicalType: "timestamp-micros",
+  });
   assert.equal(reasonsAfter(service, serialize(1000), json({})), "");
   assert.match(
     reasonsAfter(service, serialize(1001), json({})),

@@ -1,7 +1,7 @@
 /** Valid statements of every kind, for fuzzing. */
 
 /** The streams and tables that the others use. */
-export const sourceStatements = `
+export const createSourceStatements = `
 CREATE TYPE place AS STRUCT<city VARCHAR, floor INT>;
 CREATE STREAM orders (id BIGINT KEY, customer VARCHAR, cents BIGINT, price DECIMAL(10, 2), rate DOUBLE, day DATE,
   paid BOOLEAN, tags ARRAY<VARCHAR>, prices MAP<VARCHAR, INT>, address place, \`__proto__\` INT, raw BYTES)

@@ -1,12 +1,12 @@
 /** The authors of streams, tables and queries. */
 import type { Catalogue } from "../catalogue/catalogue.ts";
-import { sourcesOf } from "../catalogue/new-query.ts";
+import { sourcesReadByStep } from "../catalogue/new-query.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
-import type { Source } from "../sources/source.ts";
-import type { Author, TopicAccess } from "./user.ts";
+import type { DataSource } from "../sources/source.ts";
+import type { StatementAuthor, TopicAccess } from "./user.ts";
 
 /** Sets the author of what the statement has created. Changed streams and tables keep their original author. */
-export function withAuthor(author: Author | undefined, before: Catalogue, after: Catalogue): Catalogue {
+export function withAuthor(author: StatementAuthor | undefined, before: Catalogue, after: Catalogue): Catalogue {
   if (author === undefined) return after;
   const sources = new Map(after.sources);
   for (const [name, source] of after.sources) {
@@ -22,7 +22,7 @@ export function withAuthor(author: Author | undefined, before: Catalogue, after:
 
 /** The topics of everything that a statement changes or terminates and that another principal has created. */
 export function topicsOfOtherAuthors(before: Catalogue, after: Catalogue, principal: string): string[] {
-  const isOfOther = ({ author }: Source | PersistentQuery) => author?.principal !== principal;
+  const isOfOther = ({ author }: DataSource | PersistentQuery) => author?.principal !== principal;
   const sources = [...before.sources.values()].filter(
     (source) => after.sources.get(source.name) !== source && isOfOther(source),
   );
@@ -33,7 +33,7 @@ export function topicsOfOtherAuthors(before: Catalogue, after: Catalogue, princi
   return [...new Set([...sources, ...targets].map(({ topic }) => topic))];
 }
 
-export function topicAccessOf({ plan, isKeeper }: PersistentQuery, target: Source): TopicAccess {
-  const reads = [...new Set(sourcesOf(plan.step).map(({ topic }) => topic))];
+export function topicAccessOf({ plan, isKeeper }: PersistentQuery, target: DataSource): TopicAccess {
+  const reads = [...new Set(sourcesReadByStep(plan.step).map(({ topic }) => topic))];
   return { reads, writes: isKeeper === true ? [] : [target.topic] };
 }

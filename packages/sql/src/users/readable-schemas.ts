@@ -1,17 +1,20 @@
 /** The schema registry as an authenticated user sees it. The server's own login there may read all schemas. */
-import { schemasTopicDefault, topicOfSubject } from "@samsa/registry/api";
-import type { SchemaKey, SchemaRegistry } from "../formats/registry/schema-registry.ts";
+import { defaultSchemasTopic, topicOfSubject } from "@samsa/registry/api";
+import type { SchemaIdOrGuid, SchemaRegistry } from "../formats/registry/schema-registry.ts";
 import type { AuthenticatedUser } from "./user.ts";
 
 /**
  * `fetch` requires DESCRIBE on the topic of one of the schema's subjects, as the registry does. A GUID is a hash of the
  * schema, so it cannot be guessed. The result caches the permissions, and is meant for one request.
  */
-export function readableSchemas(registry: SchemaRegistry, { principal, kafka }: AuthenticatedUser): SchemaRegistry {
-  const verdicts = new Map<SchemaKey, Promise<boolean>>();
+export function withSchemaAuthorization(
+  registry: SchemaRegistry,
+  { principal, kafka }: AuthenticatedUser,
+): SchemaRegistry {
+  const verdicts = new Map<SchemaIdOrGuid, Promise<boolean>>();
   const isReadable = async (id: number): Promise<boolean> => {
     const subjects = await registry.subjectsOf(id);
-    const topics = new Set(subjects.map((subject) => topicOfSubject(subject) ?? schemasTopicDefault));
+    const topics = new Set(subjects.map((subject) => topicOfSubject(subject) ?? defaultSchemasTopic));
     const own = topics.size === 0 ? [] : await kafka.admin().acls.ownOperations([...topics]);
     // Only users who may describe a topic learn that it does not exist.
     return own.some(

@@ -10,7 +10,7 @@ export interface AuthenticatedUser {
 }
 
 /** The creator of a stream, a table or a query. The user may no longer exist. */
-export interface Author {
+export interface StatementAuthor {
   readonly principal: string;
   /**
    * Why the brokers allow operations without an ACL: the user is in `super.users`, or everybody is allowed what has no
@@ -26,10 +26,10 @@ export interface TopicAccess {
 }
 
 /** Returns why the author may not do that, as a sentence; undefined if it is allowed. */
-export type AuthorAuthorizer = (author: Author, use: TopicAccess) => string | undefined;
+export type TopicAccessAuthorizer = (author: StatementAuthor, use: TopicAccess) => string | undefined;
 
 /**
  * Reads the cluster's ACLs. Authors are checked against these, since they have no connection on which the brokers could
  * authorize them.
  */
-export type AclLoader = (kafka: Kafka) => Promise<AuthorAuthorizer>;
+export type AclLoader = (kafka: Kafka) => Promise<TopicAccessAuthorizer>;

@@ -4,7 +4,7 @@
  */
 import type { Catalogue } from "../catalogue/catalogue.ts";
 import type { ServiceState } from "../service/service-state.ts";
-import { readableSchemas } from "./readable-schemas.ts";
+import { withSchemaAuthorization } from "./readable-schemas.ts";
 import type { AuthenticatedUser } from "./user.ts";
 
 /** The parts of the state that statements use. */
@@ -13,7 +13,7 @@ export type StatementState = Pick<ServiceState, "catalogue" | "queries" | "apply
 };
 
 /** Streams and tables over deleted topics stay visible. */
-export async function visibleState(state: ServiceState, user: AuthenticatedUser): Promise<StatementState> {
+export async function stateVisibleToUser(state: ServiceState, user: AuthenticatedUser): Promise<StatementState> {
   const visible = new Set((await user.kafka.admin().topics.list()).map(({ name }) => name));
   const unseen = Array.from(state.catalogue.sources.values(), ({ topic }) => topic).filter(
     (name) => !visible.has(name),
@@ -36,7 +36,7 @@ export async function visibleState(state: ServiceState, user: AuthenticatedUser)
       const options = state.applyOptions(properties);
       const { registry } = options.formats;
       if (registry === undefined) return options;
-      return { ...options, formats: { ...options.formats, registry: readableSchemas(registry, user) } };
+      return { ...options, formats: { ...options.formats, registry: withSchemaAuthorization(registry, user) } };
     },
     change: (statement, properties) => state.change(statement, properties, user),
   };

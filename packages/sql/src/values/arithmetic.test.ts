@@ -1,10 +1,10 @@
 /** Properties of BIGINT and DECIMAL arithmetic, compared with BigInt and with fractions. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { decimalText, integerOf } from "@samsa/values";
+import { formatDecimal, normalizeInteger } from "@samsa/values";
 import fc from "fast-check";
 import { bigintOperators } from "./bigints.ts";
-import { divideRounded, parseDecimal, type Rounding } from "./decimals.ts";
+import { divideRounded, parseDecimal, type RoundingMode } from "./decimals.ts";
 
 const settings = { seed: Number(process.env.SAMSA_SEED ?? 39), numRuns: 5_000 };
 
@@ -30,7 +30,7 @@ test("BIGINT arithmetic wraps at 64 bits, and equal values have one representati
   const operators = fc.constantFrom("+", "-", "*", "/", "%");
   const property = fc.property(operators, anyBigint, anyBigint, (operator, left, right) => {
     if (right === 0n && (operator === "/" || operator === "%")) return;
-    const result = bigintOperators[operator](integerOf(left), integerOf(right));
+    const result = bigintOperators[operator](normalizeInteger(left), normalizeInteger(right));
     const expected = BigInt.asIntN(64, exact[operator](left, right));
     assert.equal(BigInt(result), expected);
     assert(!Object.is(result, -0));
@@ -41,14 +41,14 @@ test("BIGINT arithmetic wraps at 64 bits, and equal values have one representati
 
 test("decimals round-trip through strings without losing digits", () => {
   const property = fc.property(fc.bigInt({ min: -(10n ** 40n), max: 10n ** 40n }), fc.nat(50), (digits, scale) => {
-    assert.deepEqual(parseDecimal(decimalText(digits, scale)), { digits, scale });
+    assert.deepEqual(parseDecimal(formatDecimal(digits, scale)), { digits, scale });
   });
   fc.assert(property, settings);
 });
 
 test("each decimal rounding mode rounds to the adjacent integer in its direction", () => {
   const small = fc.bigInt({ min: -60n, max: 60n });
-  const roundings = fc.constantFrom<Rounding[]>("half up", "half towards positive", "down", "floor", "ceiling");
+  const roundings = fc.constantFrom<RoundingMode[]>("half up", "half towards positive", "down", "floor", "ceiling");
   const property = fc.property(roundings, small, small, (rounding, dividend, divisor) => {
     if (divisor === 0n) return;
     const exact = Number(dividend) / Number(divisor);

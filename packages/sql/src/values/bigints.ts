@@ -1,25 +1,25 @@
 /** BIGINT values: a number up to 2^53, a bigint beyond. Arithmetic overflows and divides like Java's `long`. */
 
-import { integerOf } from "@samsa/values";
-import { overflowed } from "./misfits.ts";
+import { normalizeInteger } from "@samsa/values";
+import { reportOverflow } from "./value-losses.ts";
 
 export type BigintValue = number | bigint;
 
 /** The lowest 64 bits, as after an overflow. */
-export function wrappedBigint(value: bigint): BigintValue {
-  return integerOf(BigInt.asIntN(64, value));
+export function wrapToInt64(value: bigint): BigintValue {
+  return normalizeInteger(BigInt.asIntN(64, value));
 }
 
-/** Like `wrappedBigint`, but an overflow is reported. */
-export function fittedBigint(value: bigint): BigintValue {
+/** Like `wrapToInt64`, but an overflow is reported. */
+export function toBigintReportingOverflow(value: bigint): BigintValue {
   const wrapped = BigInt.asIntN(64, value);
-  return wrapped === value ? integerOf(value) : overflowed(value, "BIGINT", integerOf(wrapped));
+  return wrapped === value ? normalizeInteger(value) : reportOverflow(value, "BIGINT", normalizeInteger(wrapped));
 }
 
-/** Like `intOfBigint`, but an overflow is reported. A number must be exact. */
-export function fittedInt(value: BigintValue): number {
-  const wrapped = intOfBigint(value);
-  return wrapped === value ? wrapped : overflowed(value, "INT", wrapped);
+/** Like `wrapToInt32`, but an overflow is reported. A number must be exact. */
+export function toIntReportingOverflow(value: BigintValue): number {
+  const wrapped = wrapToInt32(value);
+  return wrapped === value ? wrapped : reportOverflow(value, "INT", wrapped);
 }
 
 export const bigintOperators: Readonly<
@@ -27,23 +27,24 @@ export const bigintOperators: Readonly<
 > = {
   "+": (left, right) => {
     const sum = Number(left) + Number(right);
-    return isExact(left, right, sum) ? sum : fittedBigint(BigInt(left) + BigInt(right));
+    return isExact(left, right, sum) ? sum : toBigintReportingOverflow(BigInt(left) + BigInt(right));
   },
   "-": (left, right) => {
     const difference = Number(left) - Number(right);
-    return isExact(left, right, difference) ? difference : fittedBigint(BigInt(left) - BigInt(right));
+    return isExact(left, right, difference) ? difference : toBigintReportingOverflow(BigInt(left) - BigInt(right));
   },
   "*": (left, right) => {
     // Adding zero turns -0 into 0.
     const product = Number(left) * Number(right) + 0;
-    return isExact(left, right, product) ? product : fittedBigint(BigInt(left) * BigInt(right));
+    return isExact(left, right, product) ? product : toBigintReportingOverflow(BigInt(left) * BigInt(right));
   },
   "/": (left, right) => {
-    if (typeof left !== "number" || typeof right !== "number") return fittedBigint(BigInt(left) / BigInt(right));
+    if (typeof left !== "number" || typeof right !== "number")
+      return toBigintReportingOverflow(BigInt(left) / BigInt(right));
     return (left - (left % right)) / right + 0;
   },
   "%": (left, right) => {
-    if (typeof left !== "number" || typeof right !== "number") return integerOf(BigInt(left) % BigInt(right));
+    if (typeof left !== "number" || typeof right !== "number") return normalizeInteger(BigInt(left) % BigInt(right));
     return (left % right) + 0;
   },
 };
@@ -53,6 +54,6 @@ function isExact(left: BigintValue, right: BigintValue, result: number): boolean
 }
 
 /** The lowest 32 bits, like Java's cast from `long` to `int`. */
-export function intOfBigint(value: BigintValue): number {
+export function wrapToInt32(value: BigintValue): number {
   return typeof value === "number" ? value | 0 : Number(BigInt.asIntN(32, value));
 }

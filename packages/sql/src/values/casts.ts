@@ -1,35 +1,35 @@
 /** CAST between all supported pairs of types. Values are never NULL here. */
 
-import { type Decimal, integerOf } from "@samsa/values";
-import { type BigintValue, fittedBigint, fittedInt } from "./bigints.ts";
-import { decimalOfDouble, doubleOfDecimal, parseDecimal, rescale, toDecimalType } from "./decimals.ts";
+import { type Decimal, normalizeInteger } from "@samsa/values";
+import { type BigintValue, toBigintReportingOverflow, toIntReportingOverflow } from "./bigints.ts";
+import { decimalOfDouble, doubleOfDecimal, parseDecimal, rescaleDecimal, toDecimalType } from "./decimals.ts";
 import { mapOfEntries } from "./maps.ts";
-import { overflowed, reportMisfit } from "./misfits.ts";
 import type { SqlType, StructSqlType } from "./sql-type.ts";
 import type { Row, SqlValue } from "./sql-value.ts";
 import { parseDate, parseTime, parseTimestamp } from "./time-text.ts";
-import { valueText } from "./value-text.ts";
+import { reportOverflow, reportValueLoss } from "./value-losses.ts";
+import { formatSqlValue } from "./value-text.ts";
 
-export type Conversion = (value: SqlValue) => SqlValue;
+export type ValueConversion = (value: SqlValue) => SqlValue;
 
 /** For types with the same representation. */
-export const identityConversion: Conversion = (value) => value;
+export const identityConversion: ValueConversion = (value) => value;
 
 const dayMs = 86_400_000;
 
 /** Returns undefined if there is no such cast. `castPlain` converts values without parts. */
-export function castOf(
+export function findCast(
   from: SqlType,
   to: SqlType,
-  castPlain: typeof scalarCastOf = scalarCastOf,
-): Conversion | undefined {
+  castPlain: typeof findScalarCast = findScalarCast,
+): ValueConversion | undefined {
   if (from.kind === "ARRAY" && to.kind === "ARRAY") {
-    const castItem = castOf(from.items, to.items, castPlain);
+    const castItem = findCast(from.items, to.items, castPlain);
     return castItem && unlessUnchanged([castItem], (value) => (value as Row).map((item) => orNull(castItem, item)));
   }
   if (from.kind === "MAP" && to.kind === "MAP") {
-    const castKey = castOf(from.keys, to.keys, castPlain);
-    const castValue = castOf(from.values, to.values, castPlain);
+    const castKey = findCast(from.keys, to.keys, castPlain);
+    const castValue = findCast(from.values, to.values, castPlain);
     if (castKey === undefined || castValue === undefined) return undefined;
     return unlessUnchanged([castKey, castValue], (value) => {
       const entries = [...(value as ReadonlyMap<SqlValue, SqlValue>)];
@@ -41,16 +41,21 @@ export function castOf(
 }
 
 /** Fields are matched by name. Missing ones are NULL. */
-function castOfStruct(from: StructSqlType, to: StructSqlType, castPlain: typeof scalarCastOf): Conversion | undefined {
-  const casts: { readonly index: number; readonly cast: Conversion }[] = [];
+function castOfStruct(
+  from: StructSqlType,
+  to: StructSqlType,
+  castPlain: typeof findScalarCast,
+): ValueConversion | undefined {
+  const casts: { readonly index: number; readonly cast: ValueConversion }[] = [];
   for (const field of to.fields) {
     const index = from.fields.findIndex(({ name }) => name === field.name);
     const source = from.fields[index];
-    const cast = source === undefined ? identityConversion : castOf(source.type, field.type, castPlain);
+    const cast = source === undefined ? identityConversion : findCast(source.type, field.type, castPlain);
     if (cast === undefined) return undefined;
     casts.push({ index, cast });
   }
-  const convert: Conversion = (value) => casts.map(({ index, cast }) => orNull(cast, (value as Row)[index] ?? null));
+  const convert: ValueConversion = (value) =>
+    casts.map(({ index, cast }) => orNull(cast, (value as Row)[index] ?? null));
   const isInOrder = casts.length === from.fields.length && casts.every(({ index }, position) => index === position);
   return isInOrder
     ? unlessUnchanged(
@@ -60,18 +65,18 @@ function castOfStruct(from: StructSqlType, to: StructSqlType, castPlain: typeof 
     : convert;
 }
 
-function unlessUnchanged(parts: readonly Conversion[], convert: Conversion): Conversion {
+function unlessUnchanged(parts: readonly ValueConversion[], convert: ValueConversion): ValueConversion {
   return parts.every((part) => part === identityConversion) ? identityConversion : convert;
 }
 
-function orNull(convert: Conversion, value: SqlValue): SqlValue {
+function orNull(convert: ValueConversion, value: SqlValue): SqlValue {
   return value === null ? null : convert(value);
 }
 
-export function scalarCastOf(from: SqlType, to: SqlType): Conversion | undefined {
+export function findScalarCast(from: SqlType, to: SqlType): ValueConversion | undefined {
   if (to.kind === "VARCHAR") {
     if (from.kind === "VARCHAR") return identityConversion;
-    return from.kind === "BYTES" ? undefined : (value) => valueText(value, from);
+    return from.kind === "BYTES" ? undefined : (value) => formatSqlValue(value, from);
   }
   if (from.kind === "VARCHAR") return castOfText(to);
   if (from.kind === to.kind && from.kind !== "DECIMAL") return identityConversion;
@@ -83,7 +88,7 @@ export function scalarCastOf(from: SqlType, to: SqlType): Conversion | undefined
   return castOfNumber(from, to);
 }
 
-function castOfText(to: SqlType): Conversion | undefined {
+function castOfText(to: SqlType): ValueConversion | undefined {
   switch (to.kind) {
     case "BOOLEAN":
       return (value) => booleanOfText(value as string);
@@ -109,7 +114,7 @@ function castOfText(to: SqlType): Conversion | undefined {
 /** Any text but `true` is false, as in ksqlDB. */
 function booleanOfText(text: string): boolean {
   const word = text.toLowerCase();
-  if (word !== "true" && word !== "false") reportMisfit(`'${text}' is neither true nor false, so it is false.`);
+  if (word !== "true" && word !== "false") reportValueLoss(`'${text}' is neither true nor false, so it is false.`);
   return word === "true";
 }
 
@@ -121,10 +126,10 @@ export function decimalOfText(text: string): Decimal {
 
 function wholeNumber(text: string, bits: 32 | 64): BigintValue {
   const { digits, scale } = decimalOfText(text);
-  const whole = rescale(digits, scale, 0, "down");
-  if (rescale(whole, 0, scale) !== digits) throw new Error(`'${text}' is not a whole number.`);
+  const whole = rescaleDecimal(digits, scale, 0, "down");
+  if (rescaleDecimal(whole, 0, scale) !== digits) throw new Error(`'${text}' is not a whole number.`);
   if (BigInt.asIntN(bits, whole) !== whole) throw new Error(`'${text}' does not fit into ${bits} bits.`);
-  return integerOf(whole);
+  return normalizeInteger(whole);
 }
 
 function doubleOfText(text: string): number {
@@ -134,7 +139,7 @@ function doubleOfText(text: string): number {
   return number;
 }
 
-function castOfNumber(from: SqlType, to: SqlType): Conversion | undefined {
+function castOfNumber(from: SqlType, to: SqlType): ValueConversion | undefined {
   switch (from.kind) {
     case "INT":
     case "BIGINT":
@@ -145,8 +150,10 @@ function castOfNumber(from: SqlType, to: SqlType): Conversion | undefined {
       return to.kind === "DECIMAL" ? (value) => toDecimalType(decimalOfDouble(value as number), to) : undefined;
     case "DECIMAL": {
       const { scale } = from;
-      if (to.kind === "INT") return (value) => fittedInt(integerOf(rescale(value as bigint, scale, 0, "down")));
-      if (to.kind === "BIGINT") return (value) => fittedBigint(rescale(value as bigint, scale, 0, "down"));
+      if (to.kind === "INT")
+        return (value) => toIntReportingOverflow(normalizeInteger(rescaleDecimal(value as bigint, scale, 0, "down")));
+      if (to.kind === "BIGINT")
+        return (value) => toBigintReportingOverflow(rescaleDecimal(value as bigint, scale, 0, "down"));
       if (to.kind === "DOUBLE") return (value) => doubleOfDecimal(value as bigint, scale);
       if (to.kind !== "DECIMAL") return undefined;
       const isWider = to.scale === scale && to.precision >= from.precision;
@@ -157,10 +164,10 @@ function castOfNumber(from: SqlType, to: SqlType): Conversion | undefined {
   }
 }
 
-function castOfWhole(from: "INT" | "BIGINT", to: SqlType): Conversion | undefined {
+function castOfWhole(from: "INT" | "BIGINT", to: SqlType): ValueConversion | undefined {
   switch (to.kind) {
     case "INT":
-      return (value) => fittedInt(value as BigintValue);
+      return (value) => toIntReportingOverflow(value as BigintValue);
     case "BIGINT":
       return identityConversion;
     case "DOUBLE":
@@ -175,9 +182,9 @@ function castOfWhole(from: "INT" | "BIGINT", to: SqlType): Conversion | undefine
 /** Like Java's cast: drops the fraction, clamps to the range, and returns 0 for NaN. The last two are reported. */
 export function truncateDouble(value: number, bits: 32 | 64): BigintValue {
   const type = bits === 32 ? "INT" : "BIGINT";
-  if (Number.isNaN(value)) return overflowed(value, type, 0);
+  if (Number.isNaN(value)) return reportOverflow(value, type, 0);
   const limit = 2 ** (bits - 1);
-  if (value >= limit) return overflowed(value, type, integerOf(2n ** BigInt(bits - 1) - 1n));
-  if (Math.trunc(value) < -limit) return overflowed(value, type, integerOf(BigInt(-limit)));
-  return integerOf(BigInt(Math.trunc(value)));
+  if (value >= limit) return reportOverflow(value, type, normalizeInteger(2n ** BigInt(bits - 1) - 1n));
+  if (Math.trunc(value) < -limit) return reportOverflow(value, type, normalizeInteger(BigInt(-limit)));
+  return normalizeInteger(BigInt(Math.trunc(value)));
 }

@@ -1,16 +1,16 @@
 /** The arithmetic of DECIMAL values, which are all their digits as a bigint. Nothing is rounded unless requested. */
-import { type Decimal, decimalText, parseDecimal as parseAnyDecimal, powerOfTen } from "@samsa/values";
-import { precisionMax } from "./limits.ts";
-import { reportMisfit } from "./misfits.ts";
+import { type Decimal, formatDecimal, parseDecimal as parseAnyDecimal, powerOfTen } from "@samsa/values";
+import { decimalPrecisionMax } from "./limits.ts";
 import type { DecimalSqlType } from "./sql-type.ts";
+import { reportValueLoss } from "./value-losses.ts";
 
 /** Rounding modes. Half up rounds away from zero, half towards positive to the next higher number. */
-export type Rounding = "half up" | "half towards positive" | "down" | "floor" | "ceiling";
+export type RoundingMode = "half up" | "half towards positive" | "down" | "floor" | "ceiling";
 
 /** Parses `-12.50` and `1.25e3`, with a scale of at least 0; returns undefined if the text is not a number. */
 export function parseDecimal(text: string): Decimal | undefined {
-  const decimal = text.length > precisionMax ? undefined : parseAnyDecimal(text);
-  if (decimal === undefined || Math.abs(decimal.scale) > 2 * precisionMax) return undefined;
+  const decimal = text.length > decimalPrecisionMax ? undefined : parseAnyDecimal(text);
+  if (decimal === undefined || Math.abs(decimal.scale) > 2 * decimalPrecisionMax) return undefined;
   return decimal.scale >= 0 ? decimal : { digits: decimal.digits * powerOfTen(-decimal.scale), scale: 0 };
 }
 
@@ -22,16 +22,16 @@ export function decimalOfDouble(value: number): Decimal {
 }
 
 export function doubleOfDecimal(digits: bigint, scale: number): number {
-  return Number(decimalText(digits, scale));
+  return Number(formatDecimal(digits, scale));
 }
 
 /** Changes the number of decimal places to `to`. */
-export function rescale(digits: bigint, from: number, to: number, rounding: Rounding = "half up"): bigint {
+export function rescaleDecimal(digits: bigint, from: number, to: number, rounding: RoundingMode = "half up"): bigint {
   if (to >= from) return digits * powerOfTen(to - from);
   return divideRounded(digits, powerOfTen(from - to), rounding);
 }
 
-export function divideRounded(dividend: bigint, divisor: bigint, rounding: Rounding): bigint {
+export function divideRounded(dividend: bigint, divisor: bigint, rounding: RoundingMode): bigint {
   const quotient = dividend / divisor;
   const rest = dividend % divisor;
   if (rest === 0n) return quotient;
@@ -52,18 +52,22 @@ function absolute(value: bigint): bigint {
 
 /** Converts to the type's scale. Throws if the number has too many digits before the decimal point. */
 export function toDecimalType({ digits, scale }: Decimal, type: DecimalSqlType): bigint {
-  const fitted = rescale(digits, scale, type.scale);
+  const fitted = rescaleDecimal(digits, scale, type.scale);
   if (absolute(fitted) >= powerOfTen(type.precision)) {
-    throw new Error(`${decimalText(digits, scale)} has too many digits for DECIMAL(${type.precision}, ${type.scale}).`);
+    throw new Error(
+      `${formatDecimal(digits, scale)} has too many digits for DECIMAL(${type.precision}, ${type.scale}).`,
+    );
   }
   return fitted;
 }
 
 /** Like `toDecimalType`, for conversions that nobody has requested: rounding is reported. */
-export function fittedDecimal(decimal: Decimal, type: DecimalSqlType): bigint {
+export function toDecimalReportingRounding(decimal: Decimal, type: DecimalSqlType): bigint {
   const fitted = toDecimalType(decimal, type);
-  if (decimal.scale > type.scale && rescale(fitted, type.scale, decimal.scale) !== decimal.digits)
-    reportMisfit(`${decimalText(decimal.digits, decimal.scale)} is rounded to ${decimalText(fitted, type.scale)}.`);
+  if (decimal.scale > type.scale && rescaleDecimal(fitted, type.scale, decimal.scale) !== decimal.digits)
+    reportValueLoss(
+      `${formatDecimal(decimal.digits, decimal.scale)} is rounded to ${formatDecimal(fitted, type.scale)}.`,
+    );
   return fitted;
 }
 

@@ -1,9 +1,9 @@
 /** Converts durations in statements to milliseconds. */
 import { SqlError } from "../parser/sql-error.ts";
 import { TokenReader } from "../parser/token-reader.ts";
-import type { Node } from "../parser/tree.ts";
+import type { SyntaxNode } from "../parser/tree.ts";
 import { type Duration, printDuration, readDuration, type TimeUnit } from "../parser/windows.ts";
-import { StatementError } from "../refusal.ts";
+import { StatementError } from "../statement-error.ts";
 
 const dayMs = 86_400_000;
 
@@ -18,7 +18,7 @@ const unitsMs: Readonly<Record<TimeUnit, number>> = {
   YEAR: 31_556_952_000,
 };
 
-export function milliseconds(duration: Duration): number {
+export function durationToMs(duration: Duration): number {
   const result = Number(duration.count) * unitsMs[duration.unit];
   if (Number.isSafeInteger(result)) return result;
   throw new StatementError(
@@ -28,9 +28,9 @@ export function milliseconds(duration: Duration): number {
 }
 
 /** Parses a text such as `1 HOUR`. Throws StatementError at `node` if it is invalid. */
-export function millisecondsOfText(text: string, node: Node): number {
+export function parseDurationMs(text: string, node: SyntaxNode): number {
   try {
-    return milliseconds(readDuration(new TokenReader(text)));
+    return durationToMs(readDuration(new TokenReader(text)));
   } catch (error) {
     if (!(error instanceof SqlError)) throw error;
     throw new StatementError(node, `'${text}' is not a duration. Expected for example '1 HOUR'.`);
@@ -38,7 +38,7 @@ export function millisecondsOfText(text: string, node: Node): number {
 }
 
 /** Formats a duration in the largest unit that divides it: `1 HOUR`. */
-export function durationText(ms: number): string {
+export function formatDuration(ms: number): string {
   const units = ["DAY", "HOUR", "MINUTE", "SECOND"] as const;
   const unit = units.find((each) => ms > 0 && ms % unitsMs[each] === 0) ?? "MILLISECOND";
   return printDuration({ count: String(ms / unitsMs[unit]), unit });

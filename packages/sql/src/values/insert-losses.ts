@@ -1,6 +1,6 @@
 /** Finds what an inserted value loses when it is converted to the type of its column. */
-import { parseDecimal, rescale } from "./decimals.ts";
-import { type SqlType, typeText } from "./sql-type.ts";
+import { parseDecimal, rescaleDecimal } from "./decimals.ts";
+import { formatSqlType, type SqlType } from "./sql-type.ts";
 import type { Row, SqlValue } from "./sql-value.ts";
 
 /** `from` can be converted to `to`. `path` names the value. */
@@ -31,6 +31,6 @@ export function* lossyTextWarnings(text: string, to: SqlType, path: string): Gen
     yield `${path} stores only milliseconds, so '${text}' is truncated.`;
   if (to.kind !== "DECIMAL") return;
   const { digits = 0n, scale = 0 } = parseDecimal(text.trim()) ?? {};
-  if (scale > to.scale && rescale(rescale(digits, scale, to.scale), to.scale, scale) !== digits)
-    yield `${path} is ${typeText(to)}, so '${text}' is rounded.`;
+  if (scale > to.scale && rescaleDecimal(rescaleDecimal(digits, scale, to.scale), to.scale, scale) !== digits)
+    yield `${path} is ${formatSqlType(to)}, so '${text}' is rounded.`;
 }

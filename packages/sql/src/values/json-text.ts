@@ -4,39 +4,39 @@
  */
 import type { SqlType } from "./sql-type.ts";
 import type { Row, SqlValue } from "./sql-value.ts";
-import { valueText } from "./value-text.ts";
+import { formatSqlValue } from "./value-text.ts";
 
 /** Writes a row as an array; `types` are those of its columns. */
-export function rowJson(row: Row, types: readonly SqlType[]): string {
-  return `[${types.map((type, column) => valueJson(row[column] ?? null, type)).join(",")}]`;
+export function rowToJson(row: Row, types: readonly SqlType[]): string {
+  return `[${types.map((type, column) => valueToJson(row[column] ?? null, type)).join(",")}]`;
 }
 
-export function valueJson(value: SqlValue, type: SqlType): string {
+export function valueToJson(value: SqlValue, type: SqlType): string {
   if (value === null) return "null";
   switch (type.kind) {
     case "BOOLEAN":
     case "INT":
     case "BIGINT":
     case "DECIMAL":
-      return valueText(value, type);
+      return formatSqlValue(value, type);
     case "DOUBLE":
       // JSON has no Infinity and no NaN, so they are strings.
-      return Number.isFinite(value) ? valueText(value, type) : JSON.stringify(String(value));
+      return Number.isFinite(value) ? formatSqlValue(value, type) : JSON.stringify(String(value));
     case "ARRAY":
-      return `[${(value as Row).map((item) => valueJson(item, type.items)).join(",")}]`;
+      return `[${(value as Row).map((item) => valueToJson(item, type.items)).join(",")}]`;
     case "MAP": {
       const entries = Array.from(value as ReadonlyMap<SqlValue, SqlValue>, ([key, item]) => {
-        return `${JSON.stringify(valueText(key, type.keys))}:${valueJson(item, type.values)}`;
+        return `${JSON.stringify(formatSqlValue(key, type.keys))}:${valueToJson(item, type.values)}`;
       });
       return `{${entries.join(",")}}`;
     }
     case "STRUCT": {
       const fields = type.fields.map(({ name, type: fieldType }, index) => {
-        return `${JSON.stringify(name)}:${valueJson((value as Row)[index] ?? null, fieldType)}`;
+        return `${JSON.stringify(name)}:${valueToJson((value as Row)[index] ?? null, fieldType)}`;
       });
       return `{${fields.join(",")}}`;
     }
     default:
-      return JSON.stringify(valueText(value, type));
+      return JSON.stringify(formatSqlValue(value, type));
   }
 }

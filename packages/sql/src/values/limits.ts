@@ -2,21 +2,21 @@
 import type { SqlValue } from "./sql-value.ts";
 
 /** The maximum precision of a DECIMAL: far more than any amount needs, and fast to calculate with. */
-export const precisionMax = 1_000;
+export const decimalPrecisionMax = 1_000;
 
 /** Characters in the text result of an expression: sixteen times the default size limit of a record. */
 const textLengthMax = 16 * 1024 * 1024;
 
 /** Items in the array result of an expression. */
-export const itemsMax = 1_000_000;
+export const arrayItemsMax = 1_000_000;
 
 /** Returns the value; throws if it is too large. */
-export function withinLimits<Value extends SqlValue>(value: Value): Value {
+export function checkValueSize<Value extends SqlValue>(value: Value): Value {
   if (typeof value === "string" && value.length > textLengthMax) {
     throw new Error(`The text would have ${value.length} characters, but the limit is ${textLengthMax}.`);
   }
-  if (Array.isArray(value) && value.length > itemsMax) {
-    throw new Error(`The array would have ${value.length} items, but the limit is ${itemsMax}.`);
+  if (Array.isArray(value) && value.length > arrayItemsMax) {
+    throw new Error(`The array would have ${value.length} items, but the limit is ${arrayItemsMax}.`);
   }
   return value;
 }

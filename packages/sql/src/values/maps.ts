@@ -1,23 +1,23 @@
 /** Builds and searches MAP values. A JavaScript Map compares BYTES, ARRAY and STRUCT keys by identity. */
 import { isSameValue } from "./comparing.ts";
-import { reportMisfit } from "./misfits.ts";
 import type { SqlValue } from "./sql-value.ts";
+import { reportValueLoss } from "./value-losses.ts";
 
 /** The last of several entries with the same key wins. Reports lost entries, and NULL keys, which formats lack. */
 export function mapOfEntries(entries: Iterable<readonly [SqlValue, SqlValue]>): Map<SqlValue, SqlValue> {
   const map = new Map<SqlValue, SqlValue>();
   for (const [given, value] of entries) {
-    if (given === null) reportMisfit("A key of the MAP is NULL, which JSON writes as the text 'null'.");
-    const key = ownKeyOf(map, given);
+    if (given === null) reportValueLoss("A key of the MAP is NULL, which JSON writes as the text 'null'.");
+    const key = findEqualMapKey(map, given);
     if (map.has(key) && !isSameValue(map.get(key) ?? null, value))
-      reportMisfit(`The MAP has the key ${String(key)} twice, so only its last value is kept.`);
+      reportValueLoss(`The MAP has the key ${String(key)} twice, so only its last value is kept.`);
     map.set(key, value);
   }
   return map;
 }
 
 /** Returns the key of the map that equals `key`, or else `key` itself. */
-export function ownKeyOf(map: ReadonlyMap<SqlValue, SqlValue>, key: SqlValue): SqlValue {
+export function findEqualMapKey(map: ReadonlyMap<SqlValue, SqlValue>, key: SqlValue): SqlValue {
   if (typeof key !== "object" || key === null) return key;
   return [...map.keys()].find((own) => isSameValue(own, key)) ?? key;
 }

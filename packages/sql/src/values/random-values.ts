@@ -31,4 +31,4 @@ const { value } = fc.letrec<{ value: SqlValue }>((tie) => ({
   ),
 }));
 
-export const anyRow: Arbitrary<SqlValue[]> = fc.array(value, { maxLength: 6 });
+export const arbitraryRow: Arbitrary<SqlValue[]> = fc.array(value, { maxLength: 6 });

@@ -1,8 +1,8 @@
 /** Resolves the types in statements, including own types. */
 import type { DataType, DecimalType } from "../parser/data-types.ts";
-import { nearestName } from "../parser/nearest-name.ts";
-import { StatementError } from "../refusal.ts";
-import { precisionMax } from "./limits.ts";
+import { findClosestName } from "../parser/nearest-name.ts";
+import { StatementError } from "../statement-error.ts";
+import { decimalPrecisionMax } from "./limits.ts";
 import type { SqlType } from "./sql-type.ts";
 
 export function resolveType(dataType: DataType, customTypes: ReadonlyMap<string, SqlType>): SqlType {
@@ -29,7 +29,14 @@ export function resolveType(dataType: DataType, customTypes: ReadonlyMap<string,
       const { name } = dataType.name;
       const type = customTypes.get(name);
       if (type !== undefined) return type;
-      const nearest = nearestName(name, [...customTypes.keys(), "VARCHAR", "BIGINT", "DOUBLE", "BOOLEAN", "TIMESTAMP"]);
+      const nearest = findClosestName(name, [
+        ...customTypes.keys(),
+        "VARCHAR",
+        "BIGINT",
+        "DOUBLE",
+        "BOOLEAN",
+        "TIMESTAMP",
+      ]);
       throw new StatementError(
         dataType,
         `Type ${name} does not exist.${nearest === undefined ? "" : ` Did you mean ${nearest}?`}`,
@@ -43,10 +50,10 @@ export function resolveType(dataType: DataType, customTypes: ReadonlyMap<string,
 function resolveDecimal(dataType: DecimalType): SqlType {
   const precision = Number(dataType.precision);
   const scale = Number(dataType.scale);
-  if (!Number.isInteger(precision) || precision < 1 || precision > precisionMax) {
+  if (!Number.isInteger(precision) || precision < 1 || precision > decimalPrecisionMax) {
     throw new StatementError(
       dataType,
-      `The precision of a DECIMAL must be from 1 to ${precisionMax}, not ${dataType.precision}.`,
+      `The precision of a DECIMAL must be from 1 to ${decimalPrecisionMax}, not ${dataType.precision}.`,
     );
   }
   if (!Number.isInteger(scale) || scale > precision) {

@@ -1,8 +1,8 @@
 /** The types of values. Own types are already resolved. */
 
-export type SqlType = PlainSqlType | DecimalSqlType | ArraySqlType | MapSqlType | StructSqlType;
+export type SqlType = PrimitiveSqlType | DecimalSqlType | ArraySqlType | MapSqlType | StructSqlType;
 
-export interface PlainSqlType {
+export interface PrimitiveSqlType {
   readonly kind: "BOOLEAN" | "INT" | "BIGINT" | "DOUBLE" | "VARCHAR" | "BYTES" | "DATE" | "TIME" | "TIMESTAMP";
 }
 
@@ -35,40 +35,40 @@ export interface StructField {
   readonly type: SqlType;
 }
 
-export const boolean: SqlType = { kind: "BOOLEAN" };
-export const int: SqlType = { kind: "INT" };
-export const bigint: SqlType = { kind: "BIGINT" };
-export const double: SqlType = { kind: "DOUBLE" };
-export const varchar: SqlType = { kind: "VARCHAR" };
-export const timestamp: SqlType = { kind: "TIMESTAMP" };
+export const booleanType: SqlType = { kind: "BOOLEAN" };
+export const intType: SqlType = { kind: "INT" };
+export const bigintType: SqlType = { kind: "BIGINT" };
+export const doubleType: SqlType = { kind: "DOUBLE" };
+export const varcharType: SqlType = { kind: "VARCHAR" };
+export const timestampType: SqlType = { kind: "TIMESTAMP" };
 
 /** ksqlDB's names where they differ. */
 const shownWords: Partial<Record<SqlType["kind"], string>> = { INT: "INTEGER", VARCHAR: "STRING" };
 
 /** The name of the type as in ksqlDB: `ARRAY<STRING>`. */
-export function typeText(type: SqlType): string {
+export function formatSqlType(type: SqlType): string {
   switch (type.kind) {
     case "DECIMAL":
       return `DECIMAL(${type.precision}, ${type.scale})`;
     case "ARRAY":
-      return `ARRAY<${typeText(type.items)}>`;
+      return `ARRAY<${formatSqlType(type.items)}>`;
     case "MAP":
-      return `MAP<${typeText(type.keys)}, ${typeText(type.values)}>`;
+      return `MAP<${formatSqlType(type.keys)}, ${formatSqlType(type.values)}>`;
     case "STRUCT":
-      return `STRUCT<${type.fields.map((field) => `\`${field.name}\` ${typeText(field.type)}`).join(", ")}>`;
+      return `STRUCT<${type.fields.map((field) => `\`${field.name}\` ${formatSqlType(field.type)}`).join(", ")}>`;
     default:
       return shownWords[type.kind] ?? type.kind;
   }
 }
 
 export function isSameType(one: SqlType, other: SqlType): boolean {
-  return typeText(one) === typeText(other);
+  return formatSqlType(one) === formatSqlType(other);
 }
 
 /** Whether JSON has several forms for values of the type, so that only a schema says how to read them. */
-export function needsEncoding(type: SqlType): boolean {
-  if (type.kind === "ARRAY") return needsEncoding(type.items);
-  if (type.kind === "MAP") return needsEncoding(type.values);
-  if (type.kind === "STRUCT") return type.fields.some((field) => needsEncoding(field.type));
+export function hasAmbiguousJsonForm(type: SqlType): boolean {
+  if (type.kind === "ARRAY") return hasAmbiguousJsonForm(type.items);
+  if (type.kind === "MAP") return hasAmbiguousJsonForm(type.values);
+  if (type.kind === "STRUCT") return type.fields.some((field) => hasAmbiguousJsonForm(field.type));
   return ["DATE", "TIME", "TIMESTAMP", "DECIMAL", "BYTES"].includes(type.kind);
 }

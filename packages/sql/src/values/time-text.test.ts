@@ -1,8 +1,8 @@
 /** Dates and times as text: formatting, parsing, and invalid input. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { dateText } from "@samsa/values";
-import { parseDate, parseTime, parseTimestamp, timestampText, timeText } from "./time-text.ts";
+import { formatIsoDate } from "@samsa/values";
+import { formatTime, formatTimestamp, parseDate, parseTime, parseTimestamp } from "./time-text.ts";
 
 test("dates, times and timestamps round-trip through strings", () => {
   for (const [ms, text] of [
@@ -11,7 +11,7 @@ test("dates, times and timestamps round-trip through strings", () => {
     [-1, "1969-12-31T23:59:59.999"],
     [-62_135_596_800_000, "0001-01-01T00:00:00.000"],
   ] as const) {
-    assert.equal(timestampText(ms), text);
+    assert.equal(formatTimestamp(ms), text);
     assert.equal(parseTimestamp(text), ms);
   }
   for (const [days, text] of [
@@ -19,7 +19,7 @@ test("dates, times and timestamps round-trip through strings", () => {
     [-1, "1969-12-31"],
     [11_016, "2000-02-29"],
   ] as const) {
-    assert.equal(dateText(days), text);
+    assert.equal(formatIsoDate(days), text);
     assert.equal(parseDate(text), days);
   }
   for (const [ms, text] of [
@@ -27,7 +27,7 @@ test("dates, times and timestamps round-trip through strings", () => {
     [5000, "00:00:05"],
     [86_399_990, "23:59:59.990"],
   ] as const) {
-    assert.equal(timeText(ms), text);
+    assert.equal(formatTime(ms), text);
     assert.equal(parseTime(text), ms);
   }
 });
@@ -46,7 +46,7 @@ test("a timestamp string can be partial and can have a time zone", () => {
     ["2019-01-01T00:00:00+0445", "2018-12-31T19:15:00.000"],
     ["2018-12-31T23-03:30", "2019-01-01T02:30:00.000"],
   ] as const)
-    assert.equal(timestampText(parseTimestamp(text)), sameMoment, text);
+    assert.equal(formatTimestamp(parseTimestamp(text)), sameMoment, text);
 });
 
 test("an invalid date or time string is rejected with an example of the format", () => {

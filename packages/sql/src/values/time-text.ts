@@ -2,7 +2,7 @@
  * Dates and times as ISO 8601 text, for casts, comparisons and formats. The default zone is UTC. Missing trailing
  * fields have their minimum, so `2021` is the start of that year.
  */
-import { epochDayOf, timeText as isoTime, timestampText as isoTimestamp } from "@samsa/values";
+import { epochDayOf, formatIsoTime as isoTime, formatIsoTimestamp as isoTimestamp } from "@samsa/values";
 
 const dayMs = 86_400_000;
 
@@ -11,12 +11,12 @@ const timePart = /^(?<hour>\d\d)(?::(?<minute>\d\d)(?::(?<second>\d\d)(?:[.,](?<
 const zonePart = /^(?<sign>[+-])(?<hours>\d\d)(?::?(?<minutes>\d\d))?$/;
 
 /** For example `2021-03-17T08:06:05.120`. */
-export function timestampText(ms: number): string {
+export function formatTimestamp(ms: number): string {
   return isoTimestamp(ms, 3);
 }
 
 /** For example `08:06:05.120`. Zero seconds and milliseconds are omitted. */
-export function timeText(ms: number): string {
+export function formatTime(ms: number): string {
   if (!(ms >= 0 && ms < dayMs)) throw new Error(`${ms} milliseconds are outside the range of TIME, which is one day.`);
   return isoTime(ms, 3).replace(/(?::00)?\.000$/, "");
 }

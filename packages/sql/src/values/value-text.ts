@@ -1,34 +1,34 @@
 /** Values as text for CAST AS VARCHAR, in Java's format as in ksqlDB. */
-import { dateText, decimalText } from "@samsa/values";
+import { formatDecimal, formatIsoDate } from "@samsa/values";
 import type { SqlType } from "./sql-type.ts";
 import type { Row, SqlValue } from "./sql-value.ts";
-import { timestampText, timeText } from "./time-text.ts";
+import { formatTime, formatTimestamp } from "./time-text.ts";
 
-export function valueText(value: SqlValue, type: SqlType): string {
+export function formatSqlValue(value: SqlValue, type: SqlType): string {
   if (value === null) return "null";
   switch (type.kind) {
     case "DOUBLE":
-      return doubleText(value as number);
+      return formatDouble(value as number);
     case "DECIMAL":
-      return decimalText(value as bigint, type.scale);
+      return formatDecimal(value as bigint, type.scale);
     case "DATE":
-      return dateText(value as number);
+      return formatIsoDate(value as number);
     case "TIME":
-      return timeText(value as number);
+      return formatTime(value as number);
     case "TIMESTAMP":
-      return timestampText(value as number);
+      return formatTimestamp(value as number);
     case "BYTES":
       return Buffer.from(value as Uint8Array).toString("base64");
     case "ARRAY":
-      return `[${(value as Row).map((item) => valueText(item, type.items)).join(", ")}]`;
+      return `[${(value as Row).map((item) => formatSqlValue(item, type.items)).join(", ")}]`;
     case "MAP": {
       const entries = [...(value as ReadonlyMap<SqlValue, SqlValue>)];
-      return `{${entries.map(([key, item]) => `${valueText(key, type.keys)}=${valueText(item, type.values)}`).join(", ")}}`;
+      return `{${entries.map(([key, item]) => `${formatSqlValue(key, type.keys)}=${formatSqlValue(item, type.values)}`).join(", ")}}`;
     }
     case "STRUCT": {
       const fields = type.fields.flatMap((field, index) => {
         const item = (value as Row)[index] ?? null;
-        return item === null ? [] : [`${field.name}=${valueText(item, field.type)}`];
+        return item === null ? [] : [`${field.name}=${formatSqlValue(item, field.type)}`];
       });
       return `Struct{${fields.join(",")}}`;
     }
@@ -38,7 +38,7 @@ export function valueText(value: SqlValue, type: SqlType): string {
 }
 
 /** `1.0`, `1.0E10` and `1.5E-5`, where JavaScript has `1`, `10000000000` and `0.000015`. */
-export function doubleText(value: number): string {
+export function formatDouble(value: number): string {
   if (!Number.isFinite(value)) return String(value);
   if (value === 0) return Object.is(value, -0) ? "-0.0" : "0.0";
   const size = Math.abs(value);

@@ -1,15 +1,15 @@
 /** Implicit widening: INT → BIGINT → DECIMAL → DOUBLE, and the same for their ARRAY, MAP and STRUCT types. */
-import { type Conversion, castOf, scalarCastOf } from "./casts.ts";
+import { findCast, findScalarCast, type ValueConversion } from "./casts.ts";
 import type { DecimalSqlType, SqlType, StructField, StructSqlType } from "./sql-type.ts";
 
 const numbers: readonly SqlType["kind"][] = ["INT", "BIGINT", "DECIMAL", "DOUBLE"];
 
-export function isNumber(type: SqlType): boolean {
+export function isNumericType(type: SqlType): boolean {
   return numbers.includes(type.kind);
 }
 
 /** The DECIMAL type that holds all values of an integer type. */
-export function asDecimal(type: SqlType): DecimalSqlType | undefined {
+export function asDecimalType(type: SqlType): DecimalSqlType | undefined {
   if (type.kind === "DECIMAL") return type;
   if (type.kind === "INT") return { kind: "DECIMAL", precision: 10, scale: 0 };
   return type.kind === "BIGINT" ? { kind: "DECIMAL", precision: 19, scale: 0 } : undefined;
@@ -17,7 +17,7 @@ export function asDecimal(type: SqlType): DecimalSqlType | undefined {
 
 /** Returns the type that holds the values of both; undefined if there is none. */
 export function widerType(one: SqlType, other: SqlType): SqlType | undefined {
-  if (isNumber(one) && isNumber(other)) return widerNumber(one, other);
+  if (isNumericType(one) && isNumericType(other)) return widerNumber(one, other);
   if (one.kind === "ARRAY" && other.kind === "ARRAY") {
     const items = widerType(one.items, other.items);
     return items && { kind: "ARRAY", items };
@@ -33,7 +33,7 @@ export function widerType(one: SqlType, other: SqlType): SqlType | undefined {
 
 function widerNumber(one: SqlType, other: SqlType): SqlType {
   if (one.kind === other.kind && one.kind !== "DECIMAL") return one;
-  const [first, second] = [asDecimal(one), asDecimal(other)];
+  const [first, second] = [asDecimalType(one), asDecimalType(other)];
   if (first === undefined || second === undefined) return { kind: "DOUBLE" };
   if (one.kind !== "DECIMAL" && other.kind !== "DECIMAL") return { kind: "BIGINT" };
   const scale = Math.max(first.scale, second.scale);
@@ -55,14 +55,14 @@ function widerStruct(one: StructSqlType, other: StructSqlType): SqlType | undefi
 }
 
 /** Returns the conversion to a wider type; undefined if it needs a CAST. */
-export function wideningConversion(from: SqlType, to: SqlType): Conversion | undefined {
-  return castOf(from, to, (plain, wider) => (isWider(plain, wider) ? scalarCastOf(plain, wider) : undefined));
+export function wideningConversion(from: SqlType, to: SqlType): ValueConversion | undefined {
+  return findCast(from, to, (plain, wider) => (isWider(plain, wider) ? findScalarCast(plain, wider) : undefined));
 }
 
 function isWider(from: SqlType, to: SqlType): boolean {
-  if (!isNumber(from) || !isNumber(to)) return from.kind === to.kind;
+  if (!isNumericType(from) || !isNumericType(to)) return from.kind === to.kind;
   if (to.kind !== "DECIMAL") return numbers.indexOf(from.kind) <= numbers.indexOf(to.kind);
-  const decimal = asDecimal(from);
+  const decimal = asDecimalType(from);
   return (
     decimal !== undefined && decimal.scale <= to.scale && decimal.precision - decimal.scale <= to.precision - to.scale
   );

@@ -76,12 +76,6 @@ export const methodsOfSessionAggregations: Readonly<Record<"count" | "reduce" | 
   "aggregate": {"place":"sessionAggregations.aggregate","parameters":[{"name":"initial","shape":"function","isOptional":false},{"name":"add","shape":"function","isOptional":false},{"name":"merge","shape":"function","isOptional":false},{"name":"options","shape":{"fields":{"name?":"text","key?":"valueType","value?":"valueType","changelog?":{"oneOf":[{"words":[false]},{"values":"text"}]},"kind?":{"words":["disk","memory"]},"store?":"text"}},"isOptional":true}],"isPromise":false},
 };
 
-export const methodsOfStoreWatchers: Readonly<Record<"add" | "remove" | "beforeWrite", FunctionShape>> = {
-  "add": {"place":"storeWatchers.add","parameters":[{"name":"watcher","shape":"function","isOptional":false}],"isPromise":false},
-  "remove": {"place":"storeWatchers.remove","parameters":[{"name":"watcher","shape":"function","isOptional":false}],"isPromise":false},
-  "beforeWrite": {"place":"storeWatchers.beforeWrite","parameters":[{"name":"key","shape":"any","isOptional":false},{"name":"store","shape":{"fields":{"get":"function"}},"isOptional":false}],"isPromise":false},
-};
-
 export const methodsOfStream: Readonly<Record<"filter" | "mapValues" | "mapAsync" | "process" | "processValues" | "flatMapValues" | "map" | "flatMap" | "rekey" | "peek" | "forEach" | "print" | "merge" | "split" | "repartition" | "join" | "leftJoin" | "outerJoin" | "groupByKey" | "groupBy" | "toTable" | "to", FunctionShape>> = {
   "filter": {"place":"stream.filter","parameters":[{"name":"test","shape":"function","isOptional":false},{"name":"options","shape":{"fields":{"name?":"text"}},"isOptional":true}],"isPromise":false},
   "mapValues": {"place":"stream.mapValues","parameters":[{"name":"map","shape":"function","isOptional":false},{"name":"options","shape":{"fields":{"name?":"text","key?":"valueType","value?":"valueType"}},"isOptional":true}],"isPromise":false},

@@ -4,10 +4,10 @@
  */
 import { type ObjectStore, objectContentFromBytes } from "@samsa/env";
 import type { ClosedSegment } from "@samsa/log";
-import { type DescribedSegment, formatManifest, type IndexName } from "../layout/manifest.ts";
-import { segmentObjects } from "../layout/object-names.ts";
+import { formatSegmentManifest, type SegmentIndexName, type SegmentMetadata } from "../layout/manifest.ts";
+import { segmentObjectKeys } from "../layout/object-names.ts";
 
-export interface CopyOptions {
+export interface CopySegmentOptions {
   readonly store: ObjectStore;
   /** The prefix of all keys. */
   readonly prefix: string;
@@ -15,12 +15,12 @@ export interface CopyOptions {
 
 /** Rejects with `ObjectStoreError`, or with `FileSystemError` if the segment cannot be read. */
 export async function copySegment(
-  { store, prefix }: CopyOptions,
-  described: DescribedSegment,
+  { store, prefix }: CopySegmentOptions,
+  described: SegmentMetadata,
   segment: ClosedSegment,
 ): Promise<void> {
-  const objects = segmentObjects(prefix, described.partition, described);
-  const indexes = new Map<IndexName, Buffer>([
+  const objects = segmentObjectKeys(prefix, described.partition, described);
+  const indexes = new Map<SegmentIndexName, Buffer>([
     ["offset", segment.offsetIndex],
     ["timestamp", segment.timeIndex],
     ["producerSnapshot", segment.producerSnapshot],
@@ -31,6 +31,6 @@ export async function copySegment(
   await store.put(objects.indexes, objectContentFromBytes(Buffer.concat([...indexes.values()])));
   await store.put(
     objects.manifest,
-    objectContentFromBytes(Buffer.from(formatManifest(described, indexes, segment.committedLater))),
+    objectContentFromBytes(Buffer.from(formatSegmentManifest(described, indexes, segment.committedLater))),
   );
 }

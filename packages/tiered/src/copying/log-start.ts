@@ -1,13 +1,13 @@
 /** Where a tiered log has to start: after the segments that retention removes, and after those that are deleted. */
 import type { SegmentDescription } from "@samsa/log";
-import { segmentState } from "../metadata/remote-segment.ts";
+import { remoteSegmentState } from "../metadata/remote-segment.ts";
 import type { RemotePartition } from "../remote-partition.ts";
 
 /**
  * Returns the end offset (exclusive) of the oldest segments that are over `retention.ms` or `retention.bytes`, and that
  * nobody holds. `local`: the segments in the log's files.
  */
-export function expiredEndOffset(
+export function endOffsetOfExpiredSegments(
   { log, remote }: RemotePartition,
   local: readonly SegmentDescription[],
   nowMs: number,
@@ -41,6 +41,6 @@ export function firstStoredOffset({ log, remote }: RemotePartition): number {
   const { deletedUpTo } = remote;
   let firstKnown = log.leaderEpochs[0]?.startOffset ?? log.logEndOffset;
   for (const { state, startOffset, endOffset } of remote.all)
-    if (state === segmentState.copied && endOffset >= deletedUpTo) firstKnown = Math.min(firstKnown, startOffset);
+    if (state === remoteSegmentState.copied && endOffset >= deletedUpTo) firstKnown = Math.min(firstKnown, startOffset);
   return Math.min(readableFrom, Math.max(deletedUpTo, firstKnown));
 }

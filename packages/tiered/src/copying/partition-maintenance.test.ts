@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSimulation, SimulatedBucket } from "@samsa/env/simulated";
-import { segmentObjects } from "../layout/object-names.ts";
+import { segmentObjectKeys } from "../layout/object-names.ts";
 import { RemoteLog } from "../metadata/remote-log.ts";
 import {
   decodeRemoteLogRecord,
@@ -10,8 +10,13 @@ import {
   headersOfRemoteLogRecord,
   type RemoteLogRecord,
 } from "../metadata/remote-log-record.ts";
-import { segmentState } from "../metadata/remote-segment.ts";
-import { type MaintenanceOptions, recordOf, removeSegments, writeFence } from "./partition-maintenance.ts";
+import { remoteSegmentState } from "../metadata/remote-segment.ts";
+import {
+  cancelPendingSegmentDeletions,
+  deleteRemoteSegments,
+  type RemoteMaintenanceOptions,
+  segmentMetadataRecord,
+} from "./partition-maintenance.ts";
 
 const identity = { topic: "orders", topicId: "k6EFdqF1SeSUB4lpgtoMyw", partition: 0 };
 const segment = { id: "xrD4nxuVRc2F5uBXhC7pTg", startOffset: 0, endOffset: 9, maxTimestamp: 1, sizeInBytes: 1 };
@@ -20,36 +25,36 @@ test("a remote segment deletion that was decided before a fence record has no ef
   const simulation = createSimulation({ seed: 1 });
   const world = simulation.world("node");
   const bucket = new SimulatedBucket();
-  bucket.objects.set(segmentObjects("", identity, segment).log, Buffer.of(1));
+  bucket.objects.set(segmentObjectKeys("", identity, segment).log, Buffer.of(1));
   const partition = { ...identity, remote: new RemoteLog() };
   const replay = (record: RemoteLogRecord): void => {
     const decoded = decodeRemoteLogRecord(encodeRemoteLogRecord(record), headersOfRemoteLogRecord(record));
     if (decoded.type !== "partition") partition.remote.replay(decoded);
   };
-  const options: MaintenanceOptions = {
+  const options: RemoteMaintenanceOptions = {
     ...{ world, store: bucket.from(world.clock), prefix: "", brokerId: 1, copied() {}, beforeCopy: async () => {} },
     write: async (_, record) => replay(record),
   };
   const copying = { ...segment, partition: identity, brokerId: 1, createdMs: 1, hasAbortedTransactions: false };
-  replay(recordOf({ ...copying, epochs: [] }));
-  assert.equal(await writeFence(options, partition), false);
+  replay(segmentMetadataRecord({ ...copying, epochs: [] }));
+  assert.equal(await cancelPendingSegmentDeletions(options, partition), false);
   const remoteLogSegmentId = {
     topicIdPartition: { name: "orders", id: identity.topicId, partition: 0 },
     id: segment.id,
   };
   const message = { remoteLogSegmentId, brokerId: 1, eventTimestampMs: 1, customMetadata: null };
-  replay({ type: "update", message: { ...message, remoteLogSegmentState: segmentState.copied } });
+  replay({ type: "update", message: { ...message, remoteLogSegmentState: remoteSegmentState.copied } });
 
   const removal = { segments: [...partition.remote.all], isOver: () => false, beforeEach: async () => {} };
-  const late: MaintenanceOptions["write"] = async (_, record) => {
-    assert.equal(await writeFence(options, partition), true);
+  const late: RemoteMaintenanceOptions["write"] = async (_, record) => {
+    assert.equal(await cancelPendingSegmentDeletions(options, partition), true);
     replay(record);
   };
   await assert.rejects(
-    simulation.settle(removeSegments({ ...options, write: late }, partition, removal), { eventsMax: 100 }),
+    simulation.settle(deleteRemoteSegments({ ...options, write: late }, partition, removal), { eventsMax: 100 }),
     /not recorded/,
   );
-  assert.deepEqual([partition.remote.get(segment.id)?.state, bucket.objects.size], [segmentState.copied, 1]);
-  await simulation.settle(removeSegments(options, partition, removal), { eventsMax: 100 });
+  assert.deepEqual([partition.remote.get(segment.id)?.state, bucket.objects.size], [remoteSegmentState.copied, 1]);
+  await simulation.settle(deleteRemoteSegments(options, partition, removal), { eventsMax: 100 });
   assert.deepEqual([partition.remote.isEmpty, bucket.objects.size], [true, 0]);
 });

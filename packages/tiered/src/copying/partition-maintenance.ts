@@ -9,18 +9,18 @@
 import { type ObjectStore, ObjectStoreError, type World } from "@samsa/env";
 import type { ClosedSegment } from "@samsa/log";
 import { randomUuid } from "@samsa/protocol";
-import type { DescribedSegment } from "../layout/manifest.ts";
-import { segmentObjects, type TieredPartition } from "../layout/object-names.ts";
+import type { SegmentMetadata } from "../layout/manifest.ts";
+import { segmentObjectKeys, type TieredPartition } from "../layout/object-names.ts";
 import type { RemoteLogRecord } from "../metadata/remote-log-record.ts";
-import { type RemoteSegment, segmentState } from "../metadata/remote-segment.ts";
+import { type RemoteSegment, remoteSegmentState } from "../metadata/remote-segment.ts";
 import type { RemotePartition } from "../remote-partition.ts";
 import { copySegment } from "./copy-segment.ts";
-import { expiredEndOffset } from "./log-start.ts";
+import { endOffsetOfExpiredSegments } from "./log-start.ts";
 
 /** How many failures end a run. */
 const problemsMax = 3;
 
-export interface MaintenanceOptions {
+export interface RemoteMaintenanceOptions {
   readonly world: World;
   readonly store: ObjectStore;
   /** The prefix of all keys. */
@@ -42,8 +42,8 @@ type KnownSegments = TieredPartition & Pick<RemotePartition, "remote">;
  * the node stops. Rejects with `ObjectStoreError`, with `FileSystemError`, or with the error of `write`; the next run
  * continues.
  */
-export async function maintainPartition(
-  options: MaintenanceOptions,
+export async function maintainRemotePartition(
+  options: RemoteMaintenanceOptions,
   partition: RemotePartition,
   isOver: () => boolean,
 ): Promise<void> {
@@ -65,7 +65,7 @@ export async function maintainPartition(
   await steps.run(async () => {
     const segments = [...remote.all].filter((segment) => isDone(options, partition, segment));
     await log.checkpointLogStartOffset();
-    await removeSegments(options, partition, { segments, isOver });
+    await deleteRemoteSegments(options, partition, { segments, isOver });
   });
   steps.end();
 }
@@ -77,9 +77,9 @@ interface Removal {
   readonly beforeEach?: () => Promise<void>;
 }
 
-/** Removes the objects of the segments. Rejects like `maintainPartition`. */
-export async function removeSegments(
-  options: MaintenanceOptions,
+/** Removes the objects of the segments. Rejects like `maintainRemotePartition`. */
+export async function deleteRemoteSegments(
+  options: RemoteMaintenanceOptions,
   partition: KnownSegments,
   { segments, isOver, beforeEach }: Removal,
 ): Promise<void> {
@@ -98,8 +98,11 @@ export async function removeSegments(
  * Cancels the removals that were decided while remote storage was disabled. Resolves to false if there is no copy yet,
  * which the record needs; otherwise, when all earlier records were replayed. Rejects with the error of `write`.
  */
-export async function writeFence(options: MaintenanceOptions, partition: KnownSegments): Promise<boolean> {
-  const last = [...partition.remote.all].findLast(({ state }) => state === segmentState.copied);
+export async function cancelPendingSegmentDeletions(
+  options: RemoteMaintenanceOptions,
+  partition: KnownSegments,
+): Promise<boolean> {
+  const last = [...partition.remote.all].findLast(({ state }) => state === remoteSegmentState.copied);
   if (last === undefined) return false;
   const fence = randomUuid(options.world.random.bytes(16));
   await options.write(partition, stateRecord(options, partition, { id: last.id, state: last.state, fence }));
@@ -139,21 +142,25 @@ export function copiedEndOffset({ remote, log }: RemotePartition): number {
  * Whether the segment's objects have to go. A copy that another leader has begun may still become complete, and other
  * replicas would rely on it: it stays until its records are copied again, or expired.
  */
-function isDone({ brokerId }: MaintenanceOptions, { remote, log }: RemotePartition, segment: RemoteSegment): boolean {
-  if (segment.state === segmentState.deleting || segment.endOffset < log.logStartOffset) return true;
-  if (segment.state !== segmentState.copying) return false;
+function isDone(
+  { brokerId }: RemoteMaintenanceOptions,
+  { remote, log }: RemotePartition,
+  segment: RemoteSegment,
+): boolean {
+  if (segment.state === remoteSegmentState.deleting || segment.endOffset < log.logStartOffset) return true;
+  if (segment.state !== remoteSegmentState.copying) return false;
   return segment.brokerId === brokerId || remote.endFrom(segment.startOffset, log) > segment.endOffset;
 }
 
 async function copyOne(
-  options: MaintenanceOptions,
+  options: RemoteMaintenanceOptions,
   partition: RemotePartition,
   { segment, isOver }: { readonly segment: ClosedSegment; readonly isOver: () => boolean },
 ): Promise<void> {
   const { world, brokerId, write } = options;
   const { topic, topicId, remote } = partition;
   const identity = { topic, topicId, partition: partition.partition };
-  const described: DescribedSegment = {
+  const described: SegmentMetadata = {
     partition: identity,
     id: randomUuid(world.random.bytes(16)),
     startOffset: segment.baseOffset,
@@ -166,7 +173,7 @@ async function copyOne(
     hasAbortedTransactions: segment.transactionIndex.length > 0,
   };
   const before = copiedEndOffset(partition);
-  await write(identity, recordOf(described));
+  await write(identity, segmentMetadataRecord(described));
   // All earlier records are known now, perhaps also that the previous leader has copied the segment.
   if (copiedEndOffset(partition) > before) return;
   const content: ClosedSegment = {
@@ -177,34 +184,35 @@ async function copyOne(
     },
   };
   await copySegment(options, described, content);
-  await write(identity, stateRecord(options, identity, { id: described.id, state: segmentState.copied }));
-  if (remote.get(described.id)?.state === segmentState.copied) options.copied(identity, segment.sizeInBytes);
+  await write(identity, stateRecord(options, identity, { id: described.id, state: remoteSegmentState.copied }));
+  if (remote.get(described.id)?.state === remoteSegmentState.copied) options.copied(identity, segment.sizeInBytes);
   // The next leader has removed the segment while its objects were still being written.
   else await removeObjects(options, identity, described);
 }
 
 async function removeSegment(
-  options: MaintenanceOptions,
+  options: RemoteMaintenanceOptions,
   partition: KnownSegments,
   { segment, fence }: { readonly segment: RemoteSegment; readonly fence: string | undefined },
 ): Promise<void> {
   const { id } = segment;
   const change = (update: Omit<StateUpdate, "id">): Promise<void> =>
     options.write(partition, stateRecord(options, partition, { id, ...update }));
-  const stateNow = (): number => partition.remote.get(segment.id)?.state ?? segmentState.deleted;
-  if (stateNow() < segmentState.deleting) await change({ state: segmentState.deleting, fence });
+  const stateNow = (): number => partition.remote.get(segment.id)?.state ?? remoteSegmentState.deleted;
+  if (stateNow() < remoteSegmentState.deleting) await change({ state: remoteSegmentState.deleting, fence });
   // Without that record, readers would still look for the objects.
-  if (stateNow() < segmentState.deleting) throw new Error(`the deletion of segment ${segment.id} was not recorded`);
+  if (stateNow() < remoteSegmentState.deleting)
+    throw new Error(`the deletion of segment ${segment.id} was not recorded`);
   await removeObjects(options, partition, segment);
-  await change({ state: segmentState.deleted });
+  await change({ state: remoteSegmentState.deleted });
 }
 
 async function removeObjects(
-  { store, prefix }: MaintenanceOptions,
+  { store, prefix }: RemoteMaintenanceOptions,
   partition: TieredPartition,
   segment: { readonly id: string; readonly startOffset: number },
 ): Promise<void> {
-  const { log, indexes, manifest } = segmentObjects(prefix, partition, segment);
+  const { log, indexes, manifest } = segmentObjectKeys(prefix, partition, segment);
   // Without its manifest, a segment is incomplete.
   await store.delete([manifest]);
   await store.delete([indexes, log]);
@@ -212,13 +220,13 @@ async function removeObjects(
 
 /** Applies the topic's retention to both parts of the log. */
 async function raiseStart(
-  { world }: MaintenanceOptions,
+  { world }: RemoteMaintenanceOptions,
   partition: RemotePartition,
   isOver: () => boolean,
 ): Promise<void> {
   const { log } = partition;
   const hasSizeLimit = log.config.retentionBytes !== Number.POSITIVE_INFINITY;
-  const startOffset = expiredEndOffset(
+  const startOffset = endOffsetOfExpiredSegments(
     partition,
     hasSizeLimit ? await log.describeSegments() : [],
     world.clock.nowMs(),
@@ -226,7 +234,7 @@ async function raiseStart(
   if (startOffset > log.logStartOffset && !isOver()) await log.incrementLogStartOffset(startOffset);
 }
 
-export function recordOf(segment: DescribedSegment): RemoteLogRecord {
+export function segmentMetadataRecord(segment: SegmentMetadata): RemoteLogRecord {
   const { partition } = segment;
   return {
     type: "segment",
@@ -246,7 +254,7 @@ export function recordOf(segment: DescribedSegment): RemoteLogRecord {
       })),
       segmentSizeInBytes: segment.sizeInBytes,
       customMetadata: null,
-      remoteLogSegmentState: segmentState.copying,
+      remoteLogSegmentState: remoteSegmentState.copying,
       txnIndexEmpty: !segment.hasAbortedTransactions,
     },
   };
@@ -259,7 +267,7 @@ interface StateUpdate {
 }
 
 function stateRecord(
-  { brokerId, world }: MaintenanceOptions,
+  { brokerId, world }: RemoteMaintenanceOptions,
   { topic, topicId, partition }: TieredPartition,
   { id, state, fence }: StateUpdate,
 ): RemoteLogRecord {

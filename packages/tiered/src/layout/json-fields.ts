@@ -2,7 +2,7 @@
 import { ProtocolError } from "@samsa/protocol";
 
 /** The fields of an object. */
-export class JsonFields {
+export class JsonFieldReader {
   readonly #name: string;
   readonly #values: ReadonlyMap<string, unknown>;
 
@@ -12,16 +12,16 @@ export class JsonFields {
     this.#values = new Map(Object.entries(value));
   }
 
-  static parse(name: string, text: string): JsonFields {
-    return new JsonFields(name, jsonOf(name, text));
+  static parse(name: string, text: string): JsonFieldReader {
+    return new JsonFieldReader(name, jsonOf(name, text));
   }
 
   get(name: string): unknown {
     return this.#values.get(name);
   }
 
-  fields(name: string): JsonFields {
-    return new JsonFields(`${this.#name}.${name}`, this.get(name));
+  fields(name: string): JsonFieldReader {
+    return new JsonFieldReader(`${this.#name}.${name}`, this.get(name));
   }
 
   entries(): IterableIterator<[string, unknown]> {

@@ -5,17 +5,17 @@
 import { type Int64, ProtocolError } from "@samsa/protocol";
 import type { SegmentEpoch } from "../metadata/remote-segment.ts";
 import { type ByteRange, type ChunkIndex, fixedSizeChunkIndex, variableSizeChunkIndex } from "./chunk-index.ts";
-import { JsonFields } from "./json-fields.ts";
+import { JsonFieldReader } from "./json-fields.ts";
 import type { TieredPartition } from "./object-names.ts";
 
 /** The parts of the object with the indexes, in order. */
-export const indexNames = ["offset", "timestamp", "producerSnapshot", "leaderEpoch", "transaction"] as const;
-export type IndexName = (typeof indexNames)[number];
+export const segmentIndexNames = ["offset", "timestamp", "producerSnapshot", "leaderEpoch", "transaction"] as const;
+export type SegmentIndexName = (typeof segmentIndexNames)[number];
 
 export interface SegmentManifest {
   readonly chunks: ChunkIndex;
   /** The byte ranges of the indexes in their object; a segment without aborted transactions has no index of them. */
-  readonly indexes: ReadonlyMap<IndexName, ByteRange>;
+  readonly indexes: ReadonlyMap<SegmentIndexName, ByteRange>;
   readonly isCompressed: boolean;
   /** Undefined if the segment is not encrypted. */
   readonly encryption: SegmentEncryption | undefined;
@@ -31,7 +31,7 @@ export interface SegmentEncryption {
 }
 
 /** The fields of a new segment's manifest other than the byte ranges. */
-export interface DescribedSegment {
+export interface SegmentMetadata {
   readonly partition: TieredPartition;
   readonly id: string;
   readonly startOffset: number;
@@ -53,14 +53,14 @@ const chunkBytes = 4 * 1024 * 1024;
 /** A field of Samsa alone. It is in `remoteLogSegmentMetadata`, which the plug-in does not read. */
 const committedLaterField = "samsaCommittedLater";
 
-export function formatManifest(
-  segment: DescribedSegment,
-  indexes: ReadonlyMap<IndexName, Buffer>,
+export function formatSegmentManifest(
+  segment: SegmentMetadata,
+  indexes: ReadonlyMap<SegmentIndexName, Buffer>,
   committedLater?: readonly number[],
 ): string {
   const { sizeInBytes, partition } = segment;
   let position = 0;
-  const ranges = indexNames.map((name) => {
+  const ranges = segmentIndexNames.map((name) => {
     const size = indexes.get(name)?.length;
     const range = size === undefined ? null : { position, size };
     position += size ?? 0;
@@ -98,13 +98,13 @@ export function formatManifest(
 }
 
 /** Throws `ProtocolError`. */
-export function parseManifest(text: string): SegmentManifest {
-  const manifest = JsonFields.parse("manifest", text);
+export function parseSegmentManifest(text: string): SegmentManifest {
+  const manifest = JsonFieldReader.parse("manifest", text);
   const version = manifest.get("version");
   if (version !== "1") throw new ProtocolError("manifest.version", `unknown version ${JSON.stringify(version)}`);
   const ranges = manifest.fields("segmentIndexes");
-  const indexes = new Map<IndexName, ByteRange>();
-  for (const name of indexNames) {
+  const indexes = new Map<SegmentIndexName, ByteRange>();
+  for (const name of segmentIndexNames) {
     // A segment without this index has null.
     if (typeof ranges.get(name) !== "object" || ranges.get(name) === null) continue;
     const range = ranges.fields(name);
@@ -120,7 +120,7 @@ export function parseManifest(text: string): SegmentManifest {
   };
 }
 
-function committedLaterOf(manifest: JsonFields): readonly number[] | undefined {
+function committedLaterOf(manifest: JsonFieldReader): readonly number[] | undefined {
   if ((manifest.get("remoteLogSegmentMetadata") ?? undefined) === undefined) return undefined;
   const offsets = manifest.fields("remoteLogSegmentMetadata").get(committedLaterField) ?? undefined;
   if (offsets === undefined) return undefined;
@@ -128,13 +128,13 @@ function committedLaterOf(manifest: JsonFields): readonly number[] | undefined {
   throw new ProtocolError(`manifest.remoteLogSegmentMetadata.${committedLaterField}`, "is not a list of offsets");
 }
 
-function encryptionOf(manifest: JsonFields): SegmentEncryption | undefined {
+function encryptionOf(manifest: JsonFieldReader): SegmentEncryption | undefined {
   if ((manifest.get("encryption") ?? undefined) === undefined) return undefined;
   const encryption = manifest.fields("encryption");
   return { dataKey: String(encryption.get("dataKey")), aad: String(encryption.get("aad")) };
 }
 
-function chunksOf(index: JsonFields): ChunkIndex {
+function chunksOf(index: JsonFieldReader): ChunkIndex {
   const sizes = {
     chunkBytes: index.wholeNumber("originalChunkSize"),
     segmentBytes: index.wholeNumber("originalFileSize"),

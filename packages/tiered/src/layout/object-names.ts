@@ -8,7 +8,7 @@ export interface TieredPartition {
   readonly partition: number;
 }
 
-export interface SegmentObjects {
+export interface SegmentObjectKeys {
   /** The segment as it is. */
   readonly log: string;
   /** Its offset index, time index, producer snapshot, epochs and aborted transactions, one after the other. */
@@ -19,11 +19,11 @@ export interface SegmentObjects {
 
 const offsetDigits = 20;
 
-export function segmentObjects(
+export function segmentObjectKeys(
   prefix: string,
   { topic, topicId, partition }: TieredPartition,
   segment: { readonly id: string; readonly startOffset: number },
-): SegmentObjects {
+): SegmentObjectKeys {
   const offset = String(segment.startOffset).padStart(offsetDigits, "0");
   const name = `${prefix}${topic}-${topicId}/${partition}/${offset}-${segment.id}`;
   return { log: `${name}.log`, indexes: `${name}.indexes`, manifest: `${name}.rsm-manifest` };

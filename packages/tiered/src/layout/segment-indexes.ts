@@ -16,14 +16,14 @@ export interface SegmentIndexes {
 }
 
 /** Returns a position at or before the batch that contains `offset`. */
-export function positionOf({ offsets, startOffset }: SegmentIndexes, offset: number): number {
+export function lookUpPositionOfOffset({ offsets, startOffset }: SegmentIndexes, offset: number): number {
   const relative = offset - startOffset;
   const after = countEntries(offsets, offsetEntryBytes, (at) => offsets.readInt32BE(at) <= relative);
   return after === 0 ? 0 : offsets.readInt32BE((after - 1) * offsetEntryBytes + 4);
 }
 
 /** Returns an offset below which all records are older than `timestamp`. */
-export function offsetBefore({ times, startOffset }: SegmentIndexes, timestamp: Int64): number {
+export function lookUpOffsetBeforeTimestamp({ times, startOffset }: SegmentIndexes, timestamp: Int64): number {
   const after = countEntries(times, timeEntryBytes, (at) => timestampAt(times, at) < timestamp);
   return startOffset + (after === 0 ? 0 : times.readInt32BE((after - 1) * timeEntryBytes + 8));
 }
@@ -32,7 +32,7 @@ export function offsetBefore({ times, startOffset }: SegmentIndexes, timestamp: 
  * Adds the aborted transactions that overlap [from, to) and end at or below `lastMarker`. Returns true if no later index
  * can have one: its markers come after the last stable offset of the entry.
  */
-export function collectAborted(
+export function collectAbortedTransactions(
   { transactions }: SegmentIndexes,
   { from, to, lastMarker }: { readonly from: number; readonly to: number; readonly lastMarker: number },
   found: AbortedTransaction[],
@@ -58,11 +58,11 @@ function timestampAt(bytes: Buffer, at: number): Int64 {
 }
 
 function countEntries(index: Buffer, entryBytes: number, matches: (at: number) => boolean): number {
-  return binarySearchBoundary(Math.floor(index.length / entryBytes), (entry) => matches(entry * entryBytes));
+  return countMatchingPrefix(Math.floor(index.length / entryBytes), (entry) => matches(entry * entryBytes));
 }
 
 /** Returns how many of `count` entries match; those that do come first. */
-export function binarySearchBoundary(count: number, matches: (index: number) => boolean): number {
+export function countMatchingPrefix(count: number, matches: (index: number) => boolean): number {
   let low = 0;
   let high = count;
   while (low < high) {

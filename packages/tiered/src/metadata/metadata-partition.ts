@@ -1,7 +1,7 @@
 /** Which partition of `__remote_log_metadata` has the records of a tiered partition, as Apache Kafka chooses it. */
 import { partitionOfKey, uuidToBytes } from "@samsa/protocol";
 
-export function metadataPartition(topicId: string, partition: number, partitionCount: number): number {
+export function remoteLogMetadataPartitionFor(topicId: string, partition: number, partitionCount: number): number {
   const id = uuidToBytes(topicId);
   const hashOfHalf = (at: number): number => id.readInt32BE(at) ^ id.readInt32BE(at + 4);
   // Java's `Objects.hash` of the low half of the id, the high half and the partition.

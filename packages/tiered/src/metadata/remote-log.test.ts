@@ -1,21 +1,21 @@
 /** The records of `__remote_log_metadata` that Apache Kafka wrote, and which segments a log may read. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { recordedMetadata } from "../testing/recorded-files.ts";
-import { metadataPartition } from "./metadata-partition.ts";
+import { readFixtureMetadataRecords } from "../testing/recorded-files.ts";
+import { remoteLogMetadataPartitionFor } from "./metadata-partition.ts";
 import { RemoteLog } from "./remote-log.ts";
 import { decodeRemoteLogRecord, encodeRemoteLogRecord, type RemoteLogRecord } from "./remote-log-record.ts";
-import { segmentState } from "./remote-segment.ts";
+import { remoteSegmentState } from "./remote-segment.ts";
 
 test("remote log metadata records of Apache Kafka are decoded, encoded to the same bytes, and placed in the same partition", () => {
-  const recorded = recordedMetadata();
+  const recorded = readFixtureMetadataRecords();
   assert.equal(recorded.length, 64);
   for (const { hex, partition } of recorded) {
     const record = decodeRemoteLogRecord(Buffer.from(hex, "hex"));
     assert.equal(encodeRemoteLogRecord(record).toString("hex"), hex);
     assert(record.type !== "partition");
     const { id, partition: index } = record.message.remoteLogSegmentId.topicIdPartition;
-    assert.equal(metadataPartition(id, index, 50), partition);
+    assert.equal(remoteLogMetadataPartitionFor(id, index, 50), partition);
   }
 });
 
@@ -42,12 +42,12 @@ function copy(remote: RemoteLog, { id, from, to, epochs = { 0: from } }: Copy): 
     ...{
       segmentSizeInBytes: 10,
       customMetadata: null,
-      remoteLogSegmentState: segmentState.copying,
+      remoteLogSegmentState: remoteSegmentState.copying,
       txnIndexEmpty: true,
     },
   };
   assert(remote.replay({ type: "segment", message }));
-  assert(remote.replay(update(id, segmentState.copied)));
+  assert(remote.replay(update(id, remoteSegmentState.copied)));
 }
 
 const ids = (remote: RemoteLog, epochs: Readonly<Record<number, number>>): string[] => {
@@ -59,13 +59,13 @@ test("a remote segment never returns to an earlier state, and unfinished copies 
   const remote = new RemoteLog();
   copy(remote, { id: "a", from: 0, to: 9 });
   assert.deepEqual(ids(remote, { 0: 0 }), ["a"]);
-  assert(remote.replay(update("a", segmentState.copied)), "a repeated state is fine");
-  assert(!remote.replay(update("a", segmentState.copying)));
-  assert(!remote.replay(update("a", segmentState.deleted)));
-  assert(!remote.replay(update("b", segmentState.deleting)));
-  assert(remote.replay(update("a", segmentState.deleting)));
+  assert(remote.replay(update("a", remoteSegmentState.copied)), "a repeated state is fine");
+  assert(!remote.replay(update("a", remoteSegmentState.copying)));
+  assert(!remote.replay(update("a", remoteSegmentState.deleted)));
+  assert(!remote.replay(update("b", remoteSegmentState.deleting)));
+  assert(remote.replay(update("a", remoteSegmentState.deleting)));
   assert.deepEqual(ids(remote, { 0: 0 }), []);
-  assert(remote.replay(update("a", segmentState.deleted)));
+  assert(remote.replay(update("a", remoteSegmentState.deleted)));
   assert.deepEqual([...remote.all], []);
 });
 

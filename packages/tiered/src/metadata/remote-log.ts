@@ -5,9 +5,9 @@
  * log's own history; after an unclean election, the copies of the lost records are not.
  */
 import assert from "node:assert";
-import { binarySearchBoundary } from "../layout/segment-indexes.ts";
+import { countMatchingPrefix } from "../layout/segment-indexes.ts";
 import type { RemoteLogRecord } from "./remote-log-record.ts";
-import { type RemoteSegment, type SegmentEpoch, segmentState } from "./remote-segment.ts";
+import { type RemoteSegment, remoteSegmentState, type SegmentEpoch } from "./remote-segment.ts";
 
 /** The log whose segments these are. */
 export interface LeaderEpochHistory {
@@ -17,9 +17,9 @@ export interface LeaderEpochHistory {
 
 /** The states that may follow each state. A repeated state is ignored. */
 const nextStates: readonly (readonly number[])[] = [
-  [segmentState.copied, segmentState.deleting],
-  [segmentState.deleting],
-  [segmentState.deleted],
+  [remoteSegmentState.copied, remoteSegmentState.deleting],
+  [remoteSegmentState.deleting],
+  [remoteSegmentState.deleted],
   [],
 ];
 
@@ -65,7 +65,7 @@ export class RemoteLog {
   copyWith(offset: number, epoch: number): RemoteSegment | undefined {
     return [...this.#segments.values()].findLast(
       ({ state, startOffset, endOffset, epochs }) =>
-        state === segmentState.copied &&
+        state === remoteSegmentState.copied &&
         startOffset <= offset &&
         endOffset >= offset &&
         epochs.findLast((each) => each.startOffset <= offset)?.epoch === epoch,
@@ -81,15 +81,15 @@ export class RemoteLog {
     } else {
       const { remoteLogSegmentId, remoteLogSegmentState: state, eventTimestampMs } = record.message;
       const { fence = this.#fence } = record;
-      if (state === segmentState.copied) this.#fence = fence;
+      if (state === remoteSegmentState.copied) this.#fence = fence;
       else if (fence !== this.#fence) return false;
       const known = this.#segments.get(remoteLogSegmentId.id);
       if (known === undefined || nextStates[known.state]?.includes(state) !== true) return known?.state === state;
       const changed = { ...known, state, changedMs: Number(eventTimestampMs) };
-      if (state === segmentState.deleted) this.#segments.delete(known.id);
+      if (state === remoteSegmentState.deleted) this.#segments.delete(known.id);
       else this.#segments.set(known.id, changed);
-      if (state === segmentState.copied) this.#addReadable(changed);
-      else if (known.state === segmentState.copied) this.#removeReadable(known);
+      if (state === remoteSegmentState.copied) this.#addReadable(changed);
+      else if (known.state === remoteSegmentState.copied) this.#removeReadable(known);
     }
     return true;
   }
@@ -117,7 +117,7 @@ export class RemoteLog {
    */
   readable({ leaderEpochs }: LeaderEpochHistory): readonly RemoteSegment[] {
     if (this.#readable?.epochs !== leaderEpochs) {
-      const copied = [...this.#segments.values()].filter(({ state }) => state === segmentState.copied);
+      const copied = [...this.#segments.values()].filter(({ state }) => state === remoteSegmentState.copied);
       const shared = copied.flatMap((segment) => sharedPart(segment, leaderEpochs) ?? []);
       this.#readable = { epochs: leaderEpochs, segments: withoutReplaced(shared) };
     }
@@ -158,7 +158,7 @@ export class RemoteLog {
 
 /** Returns the index of the first readable segment that ends at or above `offset`. */
 function indexAt(segments: readonly RemoteSegment[], offset: number): number {
-  return binarySearchBoundary(segments.length, (index) => (segments[index]?.endOffset ?? offset) < offset);
+  return countMatchingPrefix(segments.length, (index) => (segments[index]?.endOffset ?? offset) < offset);
 }
 
 function segmentOf(message: Extract<RemoteLogRecord, { type: "segment" }>["message"]): RemoteSegment {

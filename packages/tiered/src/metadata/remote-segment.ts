@@ -2,7 +2,7 @@
 import type { Int64 } from "@samsa/protocol";
 
 /** The states of a segment, with their numbers in the records. */
-export const segmentState = { copying: 0, copied: 1, deleting: 2, deleted: 3 } as const;
+export const remoteSegmentState = { copying: 0, copied: 1, deleting: 2, deleted: 3 } as const;
 
 /** The `brokerId` of a recovered segment. Its producers belong to another cluster. */
 export const recoveredSegmentBrokerId = -1;

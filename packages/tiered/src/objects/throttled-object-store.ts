@@ -8,7 +8,7 @@ import type { Clock, ObjectContent, ObjectStore, StoredObject } from "@samsa/env
 import { Throttle } from "@samsa/log";
 
 /** Return the bytes per second. */
-export interface StoreQuotas {
+export interface ObjectStoreQuotas {
   readonly copies: () => number;
   readonly reads: () => number;
 }
@@ -16,13 +16,13 @@ export interface StoreQuotas {
 export class ThrottledObjectStore implements ObjectStore {
   readonly #store: ObjectStore;
   readonly #clock: Clock;
-  readonly #quotas: StoreQuotas;
+  readonly #quotas: ObjectStoreQuotas;
   readonly #copies: Throttle;
   readonly #reads: Throttle;
   readonly #waiting = new Set<() => void>();
   #isClosed = false;
 
-  constructor(store: ObjectStore, clock: Clock, quotas: StoreQuotas) {
+  constructor(store: ObjectStore, clock: Clock, quotas: ObjectStoreQuotas) {
     this.#store = store;
     this.#clock = clock;
     this.#quotas = quotas;

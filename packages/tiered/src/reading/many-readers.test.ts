@@ -4,7 +4,7 @@ import { test } from "node:test";
 import type { ObjectStore } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
 import type { ReadRequest } from "@samsa/log";
-import { formatManifest } from "../layout/manifest.ts";
+import { formatSegmentManifest } from "../layout/manifest.ts";
 import type { RemoteSegment } from "../metadata/remote-segment.ts";
 import type { RemotePartition } from "../remote-partition.ts";
 import { ObjectCache } from "./object-cache.ts";
@@ -42,7 +42,7 @@ function openReader() {
     index.writeInt32BE(offset, 8 * offset);
     index.writeInt32BE(offset * batchBytes, 8 * offset + 4);
   }
-  const manifest = formatManifest(
+  const manifest = formatSegmentManifest(
     { ...segment, partition: remotePartition, createdMs: 0 },
     new Map([["offset", index]]),
   );

@@ -8,7 +8,7 @@ import type { Clock } from "@samsa/env";
 const expiresMs = 30_000;
 const readsMax = 1000;
 
-export interface RemoteRead {
+export interface RecentRemoteRead {
   readonly topicId: string;
   readonly partition: number;
   readonly offset: number;
@@ -16,13 +16,13 @@ export interface RemoteRead {
   readonly endOffset: number;
 }
 
-interface RecentRead extends RemoteRead {
+interface RecentRead extends RecentRemoteRead {
   readonly atMs: number;
   /** The number of reads in order before it. */
   readonly streak: number;
 }
 
-export class RecentReads {
+export class RecentRemoteReads {
   readonly #clock: Clock;
   /** The oldest first. */
   #reads: readonly RecentRead[] = [];
@@ -36,7 +36,7 @@ export class RecentReads {
   }
 
   /** Returns the number of earlier reads that it continues. Share groups continue within the last one. */
-  add(read: RemoteRead): number {
+  add(read: RecentRemoteRead): number {
     const atMs = this.#clock.monotonicMs();
     const recent = this.#reads.filter((each) => each.atMs > atMs - expiresMs).slice(-readsMax);
     const before = recent.find(

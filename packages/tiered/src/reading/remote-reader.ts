@@ -14,27 +14,31 @@ import {
 } from "@samsa/env";
 import {
   type AbortedTransaction,
-  emptyRead,
-  openTransactionsOf,
+  emptyReadResult,
+  openTransactionsInSnapshot,
   parseEpochEntries,
   type ReadRequest,
   type ReadResult,
   type StateAfterRemoteLog,
-  withOnlyOpenTransactions,
+  snapshotOfOpenTransactions,
 } from "@samsa/log";
 import { errorCode, type Int64 } from "@samsa/protocol";
 import type { TieredPartition } from "../layout/object-names.ts";
-import { collectAborted } from "../layout/segment-indexes.ts";
+import { collectAbortedTransactions } from "../layout/segment-indexes.ts";
 import { type RemoteSegment, recoveredSegmentBrokerId } from "../metadata/remote-segment.ts";
 import type { OpenTransactions } from "../recovery/lost-log.ts";
 import type { RemotePartition } from "../remote-partition.ts";
-import { RecentReads } from "./recent-reads.ts";
-import { collectBatches, loadAndRetry } from "./segment-batches.ts";
+import { RecentRemoteReads } from "./recent-reads.ts";
+import { collectCachedBatches, retryAfterCacheMisses } from "./segment-batches.ts";
 import { CacheMiss, type SegmentStoreOptions, StoredSegment, UnreadableObjectError } from "./stored-segment.ts";
-import { type FoundRecord, findByTimestamp, findMaxTimestamp } from "./timestamp-search.ts";
+import {
+  findRemoteOffsetByTimestamp,
+  findRemoteOffsetOfMaxTimestamp,
+  type TimestampedOffset,
+} from "./timestamp-search.ts";
 
 /** Only an offset if the next record is in the log's files, because compaction has removed those before it. */
-export type RemoteRead = ReadResult | { readonly offset: number };
+export type RemoteReadResult = ReadResult | { readonly offset: number };
 
 const retryMs = { min: 250, max: 30_000 };
 /** How long a read that failed for good is not retried: Java's consumer retries at once. */
@@ -56,13 +60,13 @@ export class RemoteReader {
   readonly #loading = new Map<string, (() => void)[]>();
   /** Until when a read that failed for good fails again without a request, by partition and offset. */
   readonly #unreadable = new BoundedMap<string, number>(unreadableMax);
-  readonly #recent: RecentReads;
+  readonly #recent: RecentRemoteReads;
   #isClosed = false;
 
   constructor(world: World, options: RemoteReaderOptions) {
     this.#options = options;
     this.#clock = world.clock;
-    this.#recent = new RecentReads(world.clock);
+    this.#recent = new RecentRemoteReads(world.clock);
     this.#logger = world.logger.child("RemoteStorage");
   }
 
@@ -74,9 +78,9 @@ export class RemoteReader {
    * Returns undefined if the records must be loaded first; `arrived` is called when the next attempt will find them, or
    * an error. While the store is unavailable, the loading continues, and no error is returned.
    */
-  read(partition: RemotePartition, request: ReadRequest, arrived: () => void): RemoteRead | undefined {
+  read(partition: RemotePartition, request: ReadRequest, arrived: () => void): RemoteReadResult | undefined {
     const unreadableUntilMs = this.#unreadable.get(keyOf(partition, request)) ?? 0;
-    if (this.#clock.monotonicMs() < unreadableUntilMs) return emptyRead(errorCode.CORRUPT_MESSAGE);
+    if (this.#clock.monotonicMs() < unreadableUntilMs) return emptyReadResult(errorCode.CORRUPT_MESSAGE);
     try {
       const result = this.#attempt(partition, request);
       if (!(result instanceof CacheMiss)) return result();
@@ -84,7 +88,7 @@ export class RemoteReader {
       return undefined;
     } catch (error) {
       this.#noteUnreadable(partition, request, error);
-      return emptyRead(errorCode.CORRUPT_MESSAGE);
+      return emptyReadResult(errorCode.CORRUPT_MESSAGE);
     }
   }
 
@@ -92,13 +96,13 @@ export class RemoteReader {
    * Finds the first record with at least this timestamp that is only in the object store. Rejects with
    * `ObjectStoreError`, `UnreadableObjectError` or `ProtocolError`.
    */
-  findByTimestamp(partition: RemotePartition, timestamp: Int64): Promise<FoundRecord | undefined> {
-    return findByTimestamp(this.#options, partition, timestamp);
+  findByTimestamp(partition: RemotePartition, timestamp: Int64): Promise<TimestampedOffset | undefined> {
+    return findRemoteOffsetByTimestamp(this.#options, partition, timestamp);
   }
 
-  /** Like `findByTimestamp`, for the first record with the largest timestamp, if that is at least `timestampMin`. */
-  findMaxTimestamp(partition: RemotePartition, timestampMin: Int64): Promise<FoundRecord | undefined> {
-    return findMaxTimestamp(this.#options, partition, timestampMin);
+  /** Like `findRemoteOffsetByTimestamp`, for the first record with the largest timestamp, if that is at least `timestampMin`. */
+  findMaxTimestamp(partition: RemotePartition, timestampMin: Int64): Promise<TimestampedOffset | undefined> {
+    return findRemoteOffsetOfMaxTimestamp(this.#options, partition, timestampMin);
   }
 
   /**
@@ -110,11 +114,11 @@ export class RemoteReader {
     segment: RemoteSegment,
   ): Promise<Omit<StateAfterRemoteLog, "logStartOffset">> {
     const stored = new StoredSegment(this.#options, partition, segment);
-    const { epochCheckpoint, producerSnapshot: all } = await loadAndRetry(() => stored.head());
+    const { epochCheckpoint, producerSnapshot: all } = await retryAfterCacheMisses(() => stored.head());
     const epochs = parseEpochEntries(epochCheckpoint.toString("utf8"));
     const leaderEpochs = epochs.filter(({ startOffset }) => startOffset <= segment.endOffset);
     // A new producer with the id of an old one would be fenced, or its first batch dropped as a duplicate.
-    const producerSnapshot = segment.brokerId === recoveredSegmentBrokerId ? withOnlyOpenTransactions(all) : all;
+    const producerSnapshot = segment.brokerId === recoveredSegmentBrokerId ? snapshotOfOpenTransactions(all) : all;
     return { offset: segment.endOffset + 1, leaderEpochs, producerSnapshot };
   }
 
@@ -122,11 +126,11 @@ export class RemoteReader {
   async openTransactions(partition: TieredPartition, segment: RemoteSegment): Promise<OpenTransactions | undefined> {
     const stored = new StoredSegment(this.#options, partition, segment);
     try {
-      const { manifest, producerSnapshot } = await loadAndRetry(() => stored.head());
+      const { manifest, producerSnapshot } = await retryAfterCacheMisses(() => stored.head());
       const { committedLater } = manifest;
-      const unknown = committedLater === undefined ? openTransactionsOf(producerSnapshot) : [];
+      const unknown = committedLater === undefined ? openTransactionsInSnapshot(producerSnapshot) : [];
       return {
-        producerSnapshot: withOnlyOpenTransactions(producerSnapshot),
+        producerSnapshot: snapshotOfOpenTransactions(producerSnapshot),
         committedLater: committedLater ?? [],
         unknown: unknown.map(({ transactionFirstOffset }) => transactionFirstOffset),
       };
@@ -202,7 +206,7 @@ export class RemoteReader {
   }
 
   /** Returns a function that serves the reader, and reads ahead for it. Throws `UnreadableObjectError`. */
-  #attempt(partition: RemotePartition, request: ReadRequest): (() => RemoteRead) | CacheMiss {
+  #attempt(partition: RemotePartition, request: ReadRequest): (() => RemoteReadResult) | CacheMiss {
     const { log, remote } = partition;
     let { offset } = request;
     do {
@@ -225,7 +229,7 @@ export class RemoteReader {
     const stored = new StoredSegment(this.#options, partition, segment);
     const head = stored.head();
     if (head instanceof CacheMiss) return head;
-    const batches = collectBatches(stored, head, request);
+    const batches = collectCachedBatches(stored, head, request);
     if (batches instanceof CacheMiss) return batches;
     const { parts, sizeInBytes, cutShort, endOffset, position } = batches;
     if (parts.length === 0 && cutShort === "segment") return undefined;
@@ -261,7 +265,7 @@ export class RemoteReader {
       if (!segment.hasAbortedTransactions) continue;
       const head = new StoredSegment(this.#options, partition, segment).head();
       if (head instanceof CacheMiss) return head;
-      if (collectAborted(head.indexes, { ...range, lastMarker: segment.endOffset }, found)) return found;
+      if (collectAbortedTransactions(head.indexes, { ...range, lastMarker: segment.endOffset }, found)) return found;
     }
     found.push(...log.abortedTransactions(range.from, range.to));
     return found;

@@ -1,7 +1,7 @@
 /** Finds the batches of a segment in the object store. */
 import type { ReadRequest } from "@samsa/log";
 import { recordBatch, recordBatchHeaderBytes } from "@samsa/protocol/records";
-import { positionOf } from "../layout/segment-indexes.ts";
+import { lookUpPositionOfOffset } from "../layout/segment-indexes.ts";
 import {
   appendCoalescedBuffer,
   CacheMiss,
@@ -13,7 +13,7 @@ import {
 /** The smallest batch of any message format, with the fields that are read here. */
 const headerBytesMin = 27;
 
-export async function loadAndRetry<T>(attempt: () => T | CacheMiss): Promise<T> {
+export async function retryAfterCacheMisses<T>(attempt: () => T | CacheMiss): Promise<T> {
   for (;;) {
     const result = attempt();
     if (!(result instanceof CacheMiss)) return result;
@@ -22,7 +22,7 @@ export async function loadAndRetry<T>(attempt: () => T | CacheMiss): Promise<T> 
 }
 
 /** Returns at least the fields up to the last offset. Throws `UnreadableObjectError` if there is no whole batch. */
-export function headerAt(stored: StoredSegment, head: ManifestAndIndexes, position: number): Buffer | CacheMiss {
+export function readBatchHeader(stored: StoredSegment, head: ManifestAndIndexes, position: number): Buffer | CacheMiss {
   const { sizeInBytes } = stored.segment;
   const header = stored.bytes(head, position, Math.min(sizeInBytes, position + recordBatchHeaderBytes));
   if (header instanceof CacheMiss) return header;
@@ -43,7 +43,7 @@ interface Batches {
 }
 
 /** Collects whole batches from the one that contains the offset on, as far as they are loaded. */
-export function collectBatches(
+export function collectCachedBatches(
   stored: StoredSegment,
   head: ManifestAndIndexes,
   request: ReadRequest,
@@ -52,9 +52,9 @@ export function collectBatches(
   const parts: Buffer[] = [];
   let sizeInBytes = 0;
   let endOffset = request.offset;
-  let position = positionOf(head.indexes, request.offset);
+  let position = lookUpPositionOfOffset(head.indexes, request.offset);
   while (position < segmentBytes) {
-    const header = headerAt(stored, head, position);
+    const header = readBatchHeader(stored, head, position);
     if (header instanceof CacheMiss) return parts.length === 0 ? header : cut("size");
     const batchBytes = recordBatch.sizeInBytes(header, 0);
     const lastOffset = lastOffsetOf(header);

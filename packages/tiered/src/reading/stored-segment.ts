@@ -8,8 +8,13 @@ import { messageOf, type ObjectStore, ObjectStoreError, type World } from "@sams
 import { ProtocolError } from "@samsa/protocol";
 import { compression, decompressTask } from "@samsa/protocol/records";
 import type { ByteRange } from "../layout/chunk-index.ts";
-import { type IndexName, parseManifest, type SegmentEncryption, type SegmentManifest } from "../layout/manifest.ts";
-import { segmentObjects, type TieredPartition } from "../layout/object-names.ts";
+import {
+  parseSegmentManifest,
+  type SegmentEncryption,
+  type SegmentIndexName,
+  type SegmentManifest,
+} from "../layout/manifest.ts";
+import { segmentObjectKeys, type TieredPartition } from "../layout/object-names.ts";
 import type { SegmentIndexes } from "../layout/segment-indexes.ts";
 import type { RemoteSegment } from "../metadata/remote-segment.ts";
 import type { CacheItem, ObjectCache } from "./object-cache.ts";
@@ -54,13 +59,13 @@ export interface SegmentStoreOptions {
   readonly prefix: string;
   readonly cache: ObjectCache;
   /** Undefined if no keys are configured. */
-  readonly decryption?: Decryption | undefined;
+  readonly decryption?: SegmentDecryptorFactory | undefined;
 }
 
 /** Returns a function that decrypts a chunk or an index of the segment. Both throw an `Error` with the reason. */
-export type Decryption = (encryption: SegmentEncryption) => (bytes: Buffer) => Buffer;
+export type SegmentDecryptorFactory = (encryption: SegmentEncryption) => (bytes: Buffer) => Buffer;
 
-export interface SequentialReader {
+export interface ReadAheadState {
   /** The number of its reads so far. */
   readonly streak: number;
   /** Its share of the cache. */
@@ -79,7 +84,7 @@ export class StoredSegment {
   }
 
   get #objects() {
-    return segmentObjects(this.#options.prefix, this.#partition, this.segment);
+    return segmentObjectKeys(this.#options.prefix, this.#partition, this.segment);
   }
 
   /** Names the segment's object, for messages. */
@@ -111,7 +116,7 @@ export class StoredSegment {
   }
 
   /** Loads what a reader that continues at `position` will need next: more with each read, up to its share. */
-  readAhead(head: ManifestAndIndexes, position: number, { streak, shareBytes }: SequentialReader): void {
+  readAhead(head: ManifestAndIndexes, position: number, { streak, shareBytes }: ReadAheadState): void {
     const { rangeBytes } = head;
     const count = Math.min(
       streak,
@@ -158,7 +163,7 @@ export class StoredSegment {
   async #loadHead(): Promise<CacheItem<ManifestAndIndexes>> {
     const objects = this.#objects;
     const manifest = await this.#readable(objects.manifest, async () =>
-      parseManifest((await this.#options.store.get(objects.manifest)).toString("utf8")),
+      parseSegmentManifest((await this.#options.store.get(objects.manifest)).toString("utf8")),
     );
     const decrypt = this.#decrypterOf(manifest);
     if (manifest.chunks.segmentBytes !== this.segment.sizeInBytes) {
@@ -167,7 +172,7 @@ export class StoredSegment {
       );
     }
     const bytes = await this.#readable(objects.indexes, () => this.#options.store.get(objects.indexes));
-    const part = (name: IndexName): Buffer => {
+    const part = (name: SegmentIndexName): Buffer => {
       const { from, to } = manifest.indexes.get(name) ?? { from: 0, to: 0 };
       if (to > bytes.length) throw new UnreadableObjectError(`${objects.indexes} is truncated`);
       const stored = bytes.subarray(from, to);

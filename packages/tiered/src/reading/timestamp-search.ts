@@ -4,24 +4,24 @@
  */
 import type { Int64 } from "@samsa/protocol";
 import { recordBatch } from "@samsa/protocol/records";
-import { offsetBefore, positionOf } from "../layout/segment-indexes.ts";
+import { lookUpOffsetBeforeTimestamp, lookUpPositionOfOffset } from "../layout/segment-indexes.ts";
 import type { RemoteSegment } from "../metadata/remote-segment.ts";
 import type { RemotePartition } from "../remote-partition.ts";
-import { headerAt, loadAndRetry } from "./segment-batches.ts";
+import { readBatchHeader, retryAfterCacheMisses } from "./segment-batches.ts";
 import { type SegmentStoreOptions, StoredSegment } from "./stored-segment.ts";
 
-export interface FoundRecord {
+export interface TimestampedOffset {
   readonly offset: number;
   readonly timestamp: Int64;
   readonly leaderEpoch: number;
 }
 
 /** Finds the first record with at least this timestamp. */
-export async function findByTimestamp(
+export async function findRemoteOffsetByTimestamp(
   options: SegmentStoreOptions,
   partition: RemotePartition,
   timestamp: Int64,
-): Promise<FoundRecord | undefined> {
+): Promise<TimestampedOffset | undefined> {
   for (const segment of onlyRemote(partition)) {
     if (segment.maxTimestamp < timestamp) continue;
     const found = await firstIn(new StoredSegment(options, partition, segment), partition, { timestamp, offset: 0 });
@@ -31,13 +31,13 @@ export async function findByTimestamp(
 }
 
 /** Finds the first record with the largest timestamp, if that is at least `timestampMin`. */
-export async function findMaxTimestamp(
+export async function findRemoteOffsetOfMaxTimestamp(
   options: SegmentStoreOptions,
   partition: RemotePartition,
   timestampMin: Int64,
-): Promise<FoundRecord | undefined> {
+): Promise<TimestampedOffset | undefined> {
   const newestFirst = onlyRemote(partition).sort((one, other) => Number(other.maxTimestamp) - Number(one.maxTimestamp));
-  let best: FoundRecord | undefined;
+  let best: TimestampedOffset | undefined;
   for (const segment of newestFirst) {
     const timestamp =
       best === undefined ? timestampMin : segment.startOffset < best.offset ? best.timestamp : after(best.timestamp);
@@ -51,7 +51,7 @@ async function newestIn(
   stored: StoredSegment,
   partition: RemotePartition,
   timestampMin: Int64,
-): Promise<FoundRecord | undefined> {
+): Promise<TimestampedOffset | undefined> {
   let newest = await firstIn(stored, partition, { timestamp: stored.segment.maxTimestamp, offset: 0 });
   if (newest !== undefined) return newest;
   // The log does not have the segment's newest record: it is below the start, or an unclean election has dropped it.
@@ -79,19 +79,25 @@ async function firstIn(
   stored: StoredSegment,
   { log }: RemotePartition,
   { timestamp, offset }: { readonly timestamp: Int64; readonly offset: number },
-): Promise<FoundRecord | undefined> {
+): Promise<TimestampedOffset | undefined> {
   const { segment } = stored;
-  const head = await loadAndRetry(() => stored.head());
-  let position = positionOf(head.indexes, Math.max(offset, log.logStartOffset, offsetBefore(head.indexes, timestamp)));
+  const head = await retryAfterCacheMisses(() => stored.head());
+  let position = lookUpPositionOfOffset(
+    head.indexes,
+    Math.max(offset, log.logStartOffset, lookUpOffsetBeforeTimestamp(head.indexes, timestamp)),
+  );
   while (position < segment.sizeInBytes) {
     const from = position;
-    const header = await loadAndRetry(() => headerAt(stored, head, from));
+    const header = await retryAfterCacheMisses(() => readBatchHeader(stored, head, from));
     if (recordBatch.baseOffset(header, 0) > segment.endOffset) break;
     position += recordBatch.sizeInBytes(header, 0);
     const isNewEnough = recordBatch.magic(header, 0) !== 2 || recordBatch.maxTimestamp(header, 0) >= timestamp;
     if (!isNewEnough) continue;
     const end = position;
-    const found = await log.findInRemoteBatch(await loadAndRetry(() => stored.bytes(head, from, end)), timestamp);
+    const found = await log.findInRemoteBatch(
+      await retryAfterCacheMisses(() => stored.bytes(head, from, end)),
+      timestamp,
+    );
     if (found !== undefined) return found;
   }
   return undefined;

@@ -3,8 +3,8 @@
  * store.
  */
 import { type ObjectStore, objectContentFromBytes } from "@samsa/env";
-import { JsonFields } from "../layout/json-fields.ts";
-import { readIfExists } from "./topic-manifest.ts";
+import { JsonFieldReader } from "../layout/json-fields.ts";
+import { readObjectIfExists } from "./topic-manifest.ts";
 
 /** How often a broker renews its lease. */
 export const leaseRenewalMs = 60_000;
@@ -15,23 +15,28 @@ function folderOf(prefix: string, clusterId: string): string {
   return `${prefix}samsa-brokers/${clusterId}/`;
 }
 
-export interface BrokerName {
+export interface BrokerIdentity {
   readonly clusterId: string;
   readonly brokerId: number;
 }
 
-function leaseKey(prefix: string, { clusterId, brokerId }: BrokerName): string {
+function leaseKey(prefix: string, { clusterId, brokerId }: BrokerIdentity): string {
   return `${folderOf(prefix, clusterId)}${brokerId}.json`;
 }
 
 /** Rejects with `ObjectStoreError`. */
-export function renewLease(store: ObjectStore, prefix: string, broker: BrokerName, nowMs: number): Promise<void> {
+export function renewBrokerLease(
+  store: ObjectStore,
+  prefix: string,
+  broker: BrokerIdentity,
+  nowMs: number,
+): Promise<void> {
   const content = Buffer.from(`${JSON.stringify({ version: 1, renewedMs: nowMs })}\n`);
   return store.put(leaseKey(prefix, broker), objectContentFromBytes(content));
 }
 
 /** The broker stops. Rejects with `ObjectStoreError`. */
-export function removeLease(store: ObjectStore, prefix: string, broker: BrokerName): Promise<void> {
+export function removeBrokerLease(store: ObjectStore, prefix: string, broker: BrokerIdentity): Promise<void> {
   return store.delete([leaseKey(prefix, broker)]);
 }
 
@@ -39,16 +44,16 @@ export function removeLease(store: ObjectStore, prefix: string, broker: BrokerNa
  * Resolves to the time of the cluster's newest lease; undefined if none of its brokers left one. Rejects with
  * `ObjectStoreError` or `ProtocolError`.
  */
-export async function newestLeaseMs(
+export async function readNewestLeaseTimeMs(
   store: ObjectStore,
   prefix: string,
   clusterId: string,
 ): Promise<number | undefined> {
   let newest: number | undefined;
   for await (const { key } of store.list(folderOf(prefix, clusterId))) {
-    const content = await readIfExists(store, key);
+    const content = await readObjectIfExists(store, key);
     if (content === undefined) continue;
-    newest = Math.max(newest ?? 0, JsonFields.parse("sign", content).wholeNumber("renewedMs"));
+    newest = Math.max(newest ?? 0, JsonFieldReader.parse("sign", content).wholeNumber("renewedMs"));
   }
   return newest;
 }

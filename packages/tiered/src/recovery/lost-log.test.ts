@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { RemoteLog } from "../metadata/remote-log.ts";
-import { segmentState } from "../metadata/remote-segment.ts";
+import { remoteSegmentState } from "../metadata/remote-segment.ts";
 import { recoveredLogStart } from "./lost-log.ts";
 
 type Copy = readonly [from: number, to: number, epochs: Readonly<Record<number, number>>];
 
-function remoteLogOf(copies: readonly Copy[], state: number = segmentState.copied): RemoteLog {
+function remoteLogOf(copies: readonly Copy[], state: number = remoteSegmentState.copied): RemoteLog {
   const remote = new RemoteLog();
   for (const [index, [startOffset, endOffset, epochs]] of copies.entries()) {
     remote.replay({
@@ -66,5 +66,5 @@ test("a partition whose local log is lost keeps the beginning of a remote segmen
 
 test("a partition whose local log is lost has no offset to continue from without finished remote segments", () => {
   assert.equal(recoveredLogStart(new RemoteLog()), undefined);
-  assert.equal(recoveredLogStart(remoteLogOf([[0, 9, { 0: 0 }]], segmentState.copying)), undefined);
+  assert.equal(recoveredLogStart(remoteLogOf([[0, 9, { 0: 0 }]], remoteSegmentState.copying)), undefined);
 });

@@ -8,7 +8,7 @@
 import type { PartitionLog } from "@samsa/log";
 import { buildControlBatch } from "@samsa/protocol/records";
 import type { RemoteLog } from "../metadata/remote-log.ts";
-import { type RemoteSegment, type SegmentEpoch, segmentState } from "../metadata/remote-segment.ts";
+import { type RemoteSegment, remoteSegmentState, type SegmentEpoch } from "../metadata/remote-segment.ts";
 
 export interface RecoveredLogStart {
   /** The offset of the next append. */
@@ -28,7 +28,7 @@ export interface OpenTransactions {
 
 /** Returns undefined if nothing was copied. */
 export function recoveredLogStart(remote: RemoteLog): RecoveredLogStart | undefined {
-  const leaderEpochs = historyOf([...remote.all].filter(({ state }) => state === segmentState.copied));
+  const leaderEpochs = historyOf([...remote.all].filter(({ state }) => state === remoteSegmentState.copied));
   const readable = remote.readable({ leaderEpochs });
   const [first] = readable;
   const last = readable.at(-1);
@@ -50,13 +50,16 @@ function historyOf(copied: readonly RemoteSegment[]): SegmentEpoch[] {
   return Array.from(starts, ([epoch, startOffset]) => ({ epoch, startOffset })).reverse();
 }
 
-export interface MarkerOptions extends Pick<OpenTransactions, "committedLater"> {
+export interface TransactionMarkerOptions extends Pick<OpenTransactions, "committedLater"> {
   readonly leaderEpoch: number;
   readonly nowMs: number;
 }
 
 /** Returns the batches that end all open transactions of the log. Their epochs are 0, so that they fence nobody. */
-export function replacementMarkers(log: PartitionLog, { committedLater, leaderEpoch, nowMs }: MarkerOptions): Buffer[] {
+export function markersForOpenTransactions(
+  log: PartitionLog,
+  { committedLater, leaderEpoch, nowMs }: TransactionMarkerOptions,
+): Buffer[] {
   const open = log.activeProducers.filter(({ currentTxnStartOffset }) => currentTxnStartOffset >= 0);
   return open.map(({ producerId, currentTxnStartOffset }, index) => {
     const type = committedLater.includes(currentTxnStartOffset) ? "COMMIT" : "ABORT";

@@ -4,8 +4,8 @@
  */
 import { type Clock, type Logger, ObjectStoreError, type Timer } from "@samsa/env";
 import { ProtocolError } from "@samsa/protocol";
-import { leaseDurationMs, leaseRenewalMs, removeLease, renewLease } from "./broker-leases.ts";
-import type { StoreContext } from "./stored-topic-state.ts";
+import { leaseDurationMs, leaseRenewalMs, removeBrokerLease, renewBrokerLease } from "./broker-leases.ts";
+import type { StoreAndPrefix } from "./stored-topic-state.ts";
 import {
   formatTopicManifest,
   readTopicManifest,
@@ -14,7 +14,7 @@ import {
   writeTopicManifest,
 } from "./topic-manifest.ts";
 
-export interface RecoveryMetadataWriterOptions extends StoreContext {
+export interface RecoveryMetadataWriterOptions extends StoreAndPrefix {
   readonly clusterId: string;
   readonly brokerId: number;
   readonly clock: Clock;
@@ -47,7 +47,7 @@ export class RecoveryMetadataWriter {
     // Another cluster may have recovered the topics while this one could not reach the store.
     if (clock.monotonicMs() - this.#renewedMs >= leaseDurationMs) this.#written.clear();
     try {
-      await renewLease(store, prefix, this.#options, clock.nowMs());
+      await renewBrokerLease(store, prefix, this.#options, clock.nowMs());
       this.#renewedMs = clock.monotonicMs();
     } catch (error) {
       if (!(error instanceof ObjectStoreError)) throw error;
@@ -59,7 +59,7 @@ export class RecoveryMetadataWriter {
     if (this.#timer === undefined) return;
     this.#timer.cancel();
     const { store, prefix, clock } = this.#options;
-    const removed = removeLease(store, prefix, this.#options).catch(() => {});
+    const removed = removeBrokerLease(store, prefix, this.#options).catch(() => {});
     await new Promise<void>((resolve) => {
       const late = clock.setTimer(goodbyeMsMax, resolve, { background: true });
       void removed.then(() => {

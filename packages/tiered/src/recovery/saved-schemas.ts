@@ -6,10 +6,10 @@
  */
 import { objectContentFromBytes } from "@samsa/env";
 import { ProtocolError } from "@samsa/protocol";
-import { JsonFields } from "../layout/json-fields.ts";
-import type { StoreContext } from "./stored-topic-state.ts";
+import { JsonFieldReader } from "../layout/json-fields.ts";
+import type { StoreAndPrefix } from "./stored-topic-state.ts";
 
-export interface SavedSchemas {
+export interface SchemasBackupContent {
   /** The id of the registry's topic. */
   readonly topicId: string;
   /** The offset after the last record. */
@@ -23,23 +23,30 @@ function folderOf(prefix: string, topicId: string): string {
 }
 
 /** Rejects with `ObjectStoreError`. */
-export function writeSchemas({ store, prefix }: StoreContext, brokerId: number, schemas: SavedSchemas): Promise<void> {
+export function writeSchemasBackup(
+  { store, prefix }: StoreAndPrefix,
+  brokerId: number,
+  schemas: SchemasBackupContent,
+): Promise<void> {
   const content = Buffer.from(`${JSON.stringify({ version: 1, ...schemas })}\n`);
   return store.put(`${folderOf(prefix, schemas.topicId)}${brokerId}.json`, objectContentFromBytes(content));
 }
 
 /** Resolves to the newest copy; undefined if there is none. Rejects with `ObjectStoreError` or `ProtocolError`. */
-export async function readSchemas({ store, prefix }: StoreContext, topicId: string): Promise<SavedSchemas | undefined> {
-  let newest: SavedSchemas | undefined;
+export async function readSchemasBackup(
+  { store, prefix }: StoreAndPrefix,
+  topicId: string,
+): Promise<SchemasBackupContent | undefined> {
+  let newest: SchemasBackupContent | undefined;
   for await (const { key } of store.list(folderOf(prefix, topicId))) {
     if (!key.endsWith(".json")) continue;
-    const saved = JsonFields.parse(key, (await store.get(key)).toString("utf8"));
+    const saved = JsonFieldReader.parse(key, (await store.get(key)).toString("utf8"));
     const endOffset = saved.wholeNumber("endOffset");
     if (endOffset <= (newest?.endOffset ?? -1)) continue;
     const list = saved.get("records");
     if (!Array.isArray(list)) throw new ProtocolError(`${key}.records`, "is not a list");
     const records = list.map((each) => {
-      const record = new JsonFields(`${key}.records`, each);
+      const record = new JsonFieldReader(`${key}.records`, each);
       return { key: record.text("key"), value: record.text("value") };
     });
     newest = { topicId, endOffset, records };

@@ -2,14 +2,14 @@
 import { type ObjectStore, ObjectStoreError } from "@samsa/env";
 import { forEachConcurrently } from "@samsa/log";
 import { type Int64, ProtocolError } from "@samsa/protocol";
-import type { DescribedSegment } from "../layout/manifest.ts";
-import { segmentObjects } from "../layout/object-names.ts";
-import { leaseDurationMs, newestLeaseMs } from "./broker-leases.ts";
-import { describedSegment } from "./described-segment.ts";
+import type { SegmentMetadata } from "../layout/manifest.ts";
+import { segmentObjectKeys } from "../layout/object-names.ts";
+import { leaseDurationMs, readNewestLeaseTimeMs } from "./broker-leases.ts";
+import { parseSegmentMetadata } from "./parse-segment-metadata.ts";
 import type { StoredPartition, StoredSegmentName, StoredTopic } from "./stored-topics.ts";
 import { readTopicManifest, type TopicManifest } from "./topic-manifest.ts";
 
-export interface StoreContext {
+export interface StoreAndPrefix {
   readonly store: ObjectStore;
   /** The prefix of all keys. */
   readonly prefix: string;
@@ -37,7 +37,7 @@ export interface StoredTopicState {
 export const concurrentReadsMax = 32;
 
 /** Rejects with `ObjectStoreError` or `ProtocolError`. */
-export async function storedTopicState(context: StoreContext, stored: StoredTopic): Promise<StoredTopicState> {
+export async function readStoredTopicState(context: StoreAndPrefix, stored: StoredTopic): Promise<StoredTopicState> {
   const manifest = await readTopicManifest(context.store, context.prefix, stored);
   const partitions: RecoverablePartition[] = [];
   let copiedMs = 0;
@@ -57,25 +57,25 @@ export async function storedTopicState(context: StoreContext, stored: StoredTopi
   return { stored, manifest, partitions, copiedMs };
 }
 
-async function lastSegment(context: StoreContext, partition: StoredPartition): Promise<DescribedSegment | undefined> {
+async function lastSegment(context: StoreAndPrefix, partition: StoredPartition): Promise<SegmentMetadata | undefined> {
   for (const segment of partition.segments.toReversed()) {
-    const described = segment.isComplete ? await readSegmentDescription(context, partition, segment) : undefined;
+    const described = segment.isComplete ? await readSegmentMetadata(context, partition, segment) : undefined;
     if (described !== undefined) return described;
   }
   return undefined;
 }
 
 /** Resolves to undefined if the manifest is damaged or gone. Rejects with `ObjectStoreError`. */
-export async function readSegmentDescription(
-  { store, prefix }: StoreContext,
+export async function readSegmentMetadata(
+  { store, prefix }: StoreAndPrefix,
   partition: StoredPartition,
   segment: StoredSegmentName,
-): Promise<DescribedSegment | undefined> {
+): Promise<SegmentMetadata | undefined> {
   const { topic, topicId, partition: index } = partition;
   const identity = { topic, topicId, partition: index };
   try {
-    const text = (await store.get(segmentObjects(prefix, identity, segment).manifest)).toString("utf8");
-    return describedSegment(text, { ...segment, partition: identity });
+    const text = (await store.get(segmentObjectKeys(prefix, identity, segment).manifest)).toString("utf8");
+    return parseSegmentMetadata(text, { ...segment, partition: identity });
   } catch (error) {
     const isRemoved = error instanceof ObjectStoreError && error.problem === "missing";
     if (isRemoved || error instanceof ProtocolError) return undefined;
@@ -87,13 +87,13 @@ export async function readSegmentDescription(
  * Resolves to a sentence if another cluster may still write to the topic. Rejects with `ObjectStoreError` or
  * `ProtocolError`.
  */
-export async function activeWriterError(
-  { store, prefix }: StoreContext,
+export async function otherClusterWritingError(
+  { store, prefix }: StoreAndPrefix,
   { manifest, copiedMs }: StoredTopicState,
   { clusterId, nowMs }: { readonly clusterId: string; readonly nowMs: number },
 ): Promise<string | undefined> {
   if (manifest?.clusterId === clusterId) return undefined;
-  const lastMs = manifest === undefined ? copiedMs : await newestLeaseMs(store, prefix, manifest.clusterId);
+  const lastMs = manifest === undefined ? copiedMs : await readNewestLeaseTimeMs(store, prefix, manifest.clusterId);
   if (lastMs === undefined || nowMs - lastMs >= leaseDurationMs) return undefined;
   const owner = manifest === undefined ? "Another cluster" : `Cluster ${manifest.clusterId}`;
   const seconds = Math.max(0, Math.round((nowMs - lastMs) / 1000));

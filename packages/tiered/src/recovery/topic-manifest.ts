@@ -6,7 +6,7 @@
  */
 import { type ObjectStore, ObjectStoreError, objectContentFromBytes } from "@samsa/env";
 import { ProtocolError } from "@samsa/protocol";
-import { JsonFields } from "../layout/json-fields.ts";
+import { JsonFieldReader } from "../layout/json-fields.ts";
 
 export interface TopicManifest {
   readonly topic: string;
@@ -37,7 +37,7 @@ export function formatTopicManifest(manifest: TopicManifest): string {
 
 /** Throws `ProtocolError`. */
 function parseTopicManifest(text: string): TopicManifest {
-  const manifest = JsonFields.parse("topic", text);
+  const manifest = JsonFieldReader.parse("topic", text);
   const settings = manifest.fields("settings");
   return {
     topic: manifest.text("topic"),
@@ -51,7 +51,7 @@ function parseTopicManifest(text: string): TopicManifest {
 }
 
 /** It becomes a part of a key. */
-function schemasTopicIdOf(manifest: JsonFields): string {
+function schemasTopicIdOf(manifest: JsonFieldReader): string {
   const id = manifest.text("schemasTopicId");
   if (!/^[\w-]{22}$/.test(id)) throw new ProtocolError("topic.schemasTopicId", "is not a topic id");
   return id;
@@ -71,12 +71,12 @@ export async function readTopicManifest(
   prefix: string,
   topic: TopicName,
 ): Promise<TopicManifest | undefined> {
-  const content = await readIfExists(store, topicManifestKey(prefix, topic));
+  const content = await readObjectIfExists(store, topicManifestKey(prefix, topic));
   return content === undefined ? undefined : parseTopicManifest(content);
 }
 
 /** Resolves to undefined if there is no such object. Rejects with `ObjectStoreError`. */
-export async function readIfExists(store: ObjectStore, key: string): Promise<string | undefined> {
+export async function readObjectIfExists(store: ObjectStore, key: string): Promise<string | undefined> {
   try {
     return (await store.get(key)).toString("utf8");
   } catch (error) {

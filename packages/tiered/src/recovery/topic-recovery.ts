@@ -8,15 +8,15 @@
  */
 import type { Clock } from "@samsa/env";
 import { forEachConcurrently } from "@samsa/log";
-import { recordOf } from "../copying/partition-maintenance.ts";
-import type { DescribedSegment } from "../layout/manifest.ts";
-import { segmentObjects, type TieredPartition } from "../layout/object-names.ts";
+import { segmentMetadataRecord } from "../copying/partition-maintenance.ts";
+import type { SegmentMetadata } from "../layout/manifest.ts";
+import { segmentObjectKeys, type TieredPartition } from "../layout/object-names.ts";
 import type { RemoteLogRecord } from "../metadata/remote-log-record.ts";
-import { recoveredSegmentBrokerId, segmentState } from "../metadata/remote-segment.ts";
+import { recoveredSegmentBrokerId, remoteSegmentState } from "../metadata/remote-segment.ts";
 import {
   concurrentReadsMax,
-  readSegmentDescription,
-  type StoreContext,
+  readSegmentMetadata,
+  type StoreAndPrefix,
   type StoredTopicState,
 } from "./stored-topic-state.ts";
 import type { StoredPartition } from "./stored-topics.ts";
@@ -30,7 +30,7 @@ export interface TopicToCreate {
   readonly settings: Readonly<Record<string, string>>;
 }
 
-export interface RecoveryContext extends StoreContext {
+export interface RecoveryContext extends StoreAndPrefix {
   readonly clock: Clock;
   readonly clusterId: string;
   /** Resolves to the controller's reason if it refuses the topic. */
@@ -83,7 +83,7 @@ export async function recoverTopic(
     const segments = await readSegments(tools, partition, progress);
     for (const segment of segments) {
       latestEpoch = Math.max(latestEpoch, ...segment.epochs.map(({ epoch }) => epoch));
-      await tools.write(segment.partition, recordOf({ ...segment, brokerId: recoveredSegmentBrokerId }));
+      await tools.write(segment.partition, segmentMetadataRecord({ ...segment, brokerId: recoveredSegmentBrokerId }));
       await tools.write(segment.partition, copiedRecord(segment));
     }
     const identity = { topic, topicId, partition: partition.partition };
@@ -112,15 +112,15 @@ async function readSegments(
   tools: RecoveryContext,
   partition: StoredPartition,
   progress: RecoveryProgress,
-): Promise<DescribedSegment[]> {
-  const segments: DescribedSegment[] = [];
+): Promise<SegmentMetadata[]> {
+  const segments: SegmentMetadata[] = [];
   await forEachConcurrently(concurrentReadsMax, partition.segments, async (segment) => {
     if (segment.isComplete) {
-      const described = await readSegmentDescription(tools, partition, segment);
+      const described = await readSegmentMetadata(tools, partition, segment);
       if (described === undefined) progress.segmentsDamaged++;
       else segments.push(described);
     } else {
-      const { log, indexes } = segmentObjects(tools.prefix, partition, segment);
+      const { log, indexes } = segmentObjectKeys(tools.prefix, partition, segment);
       await tools.store.delete([indexes, log]);
     }
     progress.segmentsRead++;
@@ -128,14 +128,14 @@ async function readSegments(
   return segments.sort((one, other) => one.createdMs - other.createdMs || one.startOffset - other.startOffset);
 }
 
-function copiedRecord({ partition, id, createdMs }: DescribedSegment): RemoteLogRecord {
+function copiedRecord({ partition, id, createdMs }: SegmentMetadata): RemoteLogRecord {
   const { topic: name, topicId, partition: index } = partition;
   return {
     type: "update",
     message: {
       remoteLogSegmentId: { topicIdPartition: { name, id: topicId, partition: index }, id },
       brokerId: recoveredSegmentBrokerId,
-      ...{ eventTimestampMs: createdMs, customMetadata: null, remoteLogSegmentState: segmentState.copied },
+      ...{ eventTimestampMs: createdMs, customMetadata: null, remoteLogSegmentState: remoteSegmentState.copied },
     },
   };
 }

@@ -12,7 +12,7 @@ const testdata = join(import.meta.dirname, "testdata");
 const blockBytes = 512;
 
 /** The files by path. */
-export function recordedFiles(): Map<string, Buffer> {
+export function readTieredFixtureFiles(): Map<string, Buffer> {
   const archive = gunzipSync(readFileSync(join(testdata, "apache-kafka.tar.gz")));
   const files = new Map<string, Buffer>();
   for (let at = 0; at + blockBytes <= archive.length; ) {
@@ -28,8 +28,8 @@ export function recordedFiles(): Map<string, Buffer> {
 }
 
 /** Writes the recorded files whose paths begin with `prefix` to `folder`. */
-export async function writeRecorded(files: FileSystem, prefix: string, folder: string): Promise<void> {
-  for (const [name, content] of recordedFiles()) {
+export async function writeTieredFixtureFiles(files: FileSystem, prefix: string, folder: string): Promise<void> {
+  for (const [name, content] of readTieredFixtureFiles()) {
     if (!name.startsWith(prefix)) continue;
     const path = `${folder}/${name.slice(prefix.length)}`;
     await files.makeDirectory(path.slice(0, path.lastIndexOf("/")));
@@ -37,7 +37,7 @@ export async function writeRecorded(files: FileSystem, prefix: string, folder: s
   }
 }
 
-export interface RecordedRecord {
+export interface FixtureMetadataRecord {
   /** `plug-in` is the run whose bucket this is. */
   readonly run: string;
   /** The partition of the 50 of `__remote_log_metadata`. */
@@ -47,7 +47,7 @@ export interface RecordedRecord {
 }
 
 /** The records of `__remote_log_metadata` from two runs. */
-export function recordedMetadata(): RecordedRecord[] {
+export function readFixtureMetadataRecords(): FixtureMetadataRecord[] {
   const lines = readFileSync(join(testdata, "remote-log-metadata.jsonl"), "utf8").trim().split("\n");
-  return lines.map((line) => JSON.parse(line) as RecordedRecord);
+  return lines.map((line) => JSON.parse(line) as FixtureMetadataRecord);
 }

@@ -1,13 +1,14 @@
 /** What the conversions share. Each is compiled once for a type, so a shared type is never expanded. */
-import { Misfit } from "../misfit.ts";
+
 import type { NestedType, Type, Value } from "../type.ts";
+import { UnconvertibleValue } from "../unconvertible-value.ts";
 
 export type ScalarType = Exclude<Type, NestedType>;
 
-export type Decode = (plain: unknown) => Value | Misfit;
-export type Convert = (value: Value) => Value | Misfit;
+export type ValueDecoder = (plain: unknown) => Value | UnconvertibleValue;
+export type ValueConverter = (value: Value) => Value | UnconvertibleValue;
 
-export function oncePerType<T>(compile: (type: Type) => T): (type: Type) => T {
+export function memoizeByType<T>(compile: (type: Type) => T): (type: Type) => T {
   const compiled = new WeakMap<Type, T>();
   return (type) => {
     const result = compiled.get(type) ?? compile(type);
@@ -19,32 +20,32 @@ export function oncePerType<T>(compile: (type: Type) => T): (type: Type) => T {
 /** Converts the items of a list or the fields of a struct, up to the first misfit. */
 export function convertEach<In, Out>(
   items: readonly In[],
-  convert: (item: In, index: number) => Out | Misfit,
+  convert: (item: In, index: number) => Out | UnconvertibleValue,
   stepOf: (item: In, index: number) => string | number = (_, index) => index,
-): Out[] | Misfit {
+): Out[] | UnconvertibleValue {
   const results: Out[] = [];
   for (let index = 0; index < items.length; index++) {
     const item = items[index] as In;
     const result = convert(item, index);
-    if (result instanceof Misfit) return result.within(stepOf(item, index));
+    if (result instanceof UnconvertibleValue) return result.within(stepOf(item, index));
     results.push(result);
   }
   return results;
 }
 
 /** Two keys that become equal are a misfit, because one of their values would be lost. */
-export function convertEntries<In>(
+export function convertMapEntries<In>(
   entries: Iterable<readonly [In, In]>,
-  convertKey: (key: In) => Value | Misfit,
-  convertValue: (value: In) => Value | Misfit,
-): Value | Misfit {
+  convertKey: (key: In) => Value | UnconvertibleValue,
+  convertValue: (value: In) => Value | UnconvertibleValue,
+): Value | UnconvertibleValue {
   const map = new Map<Value, Value>();
   for (const [original, item] of entries) {
     const key = convertKey(original);
-    if (key instanceof Misfit) return key;
-    if (map.has(key)) return new Misfit(original, "occurs twice as a key of the map");
+    if (key instanceof UnconvertibleValue) return key;
+    if (map.has(key)) return new UnconvertibleValue(original, "occurs twice as a key of the map");
     const value = convertValue(item);
-    if (value instanceof Misfit) return value.within(String(original));
+    if (value instanceof UnconvertibleValue) return value.within(String(original));
     map.set(key, value);
   }
   return map;

@@ -3,28 +3,29 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
 import {
-  convert,
-  decoder,
-  encoder,
+  createConverter,
+  createDecoder,
+  createEncoder,
+  createValuePrinter,
   findTypeMismatch,
-  isNested,
+  isNestedType,
   limitTypeSize,
-  Misfit,
   parseExactJson,
   parseType,
   printJson,
   printType,
+  shortTypeName,
   type Type,
-  textPrinter,
-  typeName,
+  UnconvertibleValue,
   type Value,
   withReadableEncodings,
 } from "../index.ts";
-import { arbitraryValue, extremes } from "../testing/index.ts";
+import { arbitraryValue, boundaryValueSets } from "../testing/index.ts";
 
-const shown = (result: Value | Misfit): unknown => (result instanceof Misfit ? result.message : result);
+const shown = (result: Value | UnconvertibleValue): unknown =>
+  result instanceof UnconvertibleValue ? result.message : result;
 const read = (json: string, from: string, to = from): unknown =>
-  shown(decoder(parseType(from), parseType(to))(parseExactJson(json)));
+  shown(createDecoder(parseType(from), parseType(to))(parseExactJson(json)));
 
 function withEncodings(type: Type): Type[] {
   const encodings = ["text", "number", "bytes", "message", "hex", "base64url", "wrapper", "entries", "pairs", "named"];
@@ -45,18 +46,18 @@ const samples = (type: Type, values: readonly Value[]): Value[] => [
 ];
 
 test("extreme and random values survive JSON in every encoding", () => {
-  for (const { type, values } of extremes) {
+  for (const { type, values } of boundaryValueSets) {
     for (const encoded of withEncodings(type)) {
       for (const value of samples(type, values)) {
-        const json = printJson(encoder(encoded)(value));
-        assert.deepEqual(shown(decoder(encoded)(parseExactJson(json))), value, `${printType(encoded)} ${json}`);
+        const json = printJson(createEncoder(encoded)(value));
+        assert.deepEqual(shown(createDecoder(encoded)(parseExactJson(json))), value, `${printType(encoded)} ${json}`);
       }
     }
   }
 });
 
 test("a conversion between any two scalar types either reports that the value does not fit, or is reversible", () => {
-  const scalars = extremes.filter(({ type }) => !isNested(type) && type.kind !== "json");
+  const scalars = boundaryValueSets.filter(({ type }) => !isNestedType(type) && type.kind !== "json");
   let converted = 0;
   for (const { type: from, values } of scalars) {
     for (const { type: to } of scalars) {
@@ -70,10 +71,10 @@ test("a conversion between any two scalar types either reports that the value do
       )
         continue;
       for (const value of samples(from, values)) {
-        const result = convert(from, to)(value);
-        if (result instanceof Misfit) continue;
-        const back = shown(convert(to, from)(result));
-        assert.equal(printJson(back === 0 ? 0 : back), printJson(value === 0 ? 0 : value), typeName(to));
+        const result = createConverter(from, to)(value);
+        if (result instanceof UnconvertibleValue) continue;
+        const back = shown(createConverter(to, from)(result));
+        assert.equal(printJson(back === 0 ? 0 : back), printJson(value === 0 ? 0 : value), shortTypeName(to));
         converted++;
       }
     }
@@ -122,24 +123,24 @@ test("decoding to the string type keeps the record's text, or else formats the v
     read('{"p":"BM4=","d":0}', "struct<p decimal(9,2) as bytes,d date>", "string"),
     '{"p":12.30,"d":"1970-01-01"}',
   );
-  assert.equal(textPrinter({ kind: "float32" })(Math.fround(12.3)), "12.3");
+  assert.equal(createValuePrinter({ kind: "float32" })(Math.fround(12.3)), "12.3");
 });
 
 test("a field that the target lacks is ignored, unless the decoder is strict", () => {
   assert.deepEqual(read('{"id":1,"at":"never"}', "struct<id int32,at date>", "struct<ID int64,other date>"), [1, null]);
   const type = parseType("struct<city string>");
   assert.equal(
-    shown(decoder(type, type, { isStrict: true })({ zip: 7 })),
+    shown(createDecoder(type, type, { isStrict: true })({ zip: 7 })),
     "zip: 7 is in a field that the struct does not have",
   );
 });
 
 test("a union converts to a struct of its branches and back", () => {
   const [union, struct] = [parseType("union<a int32,b string>"), parseType("struct<A int64,B string>")];
-  assert.deepEqual(convert(union, struct)([1, "x"]), [null, "x"]);
-  assert.deepEqual(convert(struct, union)([7, null]), [0, 7]);
-  assert(convert(struct, union)([7, "x"]) instanceof Misfit);
-  assert(convert(union, parseType("struct<a int32>"))([1, "x"]) instanceof Misfit);
+  assert.deepEqual(createConverter(union, struct)([1, "x"]), [null, "x"]);
+  assert.deepEqual(createConverter(struct, union)([7, null]), [0, 7]);
+  assert(createConverter(struct, union)([7, "x"]) instanceof UnconvertibleValue);
+  assert(createConverter(union, parseType("struct<a int32>"))([1, "x"]) instanceof UnconvertibleValue);
 });
 
 test("findTypeMismatch names a field of which no value can be converted", () => {
@@ -161,12 +162,12 @@ test("a type that doubles at each of 60 levels is compiled and limited without e
   }
   const limited = limitTypeSize(type, 100, 50);
   assert(printType(limited).length < 2_000);
-  assert.match(printJson(decoder(type, limited)(plain)), /\\"a\\":7/);
+  assert.match(printJson(createDecoder(type, limited)(plain)), /\\"a\\":7/);
 });
 
 test("an encoder throws for null in a required field", () => {
   assert.throws(
-    () => encoder(parseType("struct<id int32 not null>"))([null]),
+    () => createEncoder(parseType("struct<id int32 not null>"))([null]),
     /id: null is not allowed in a required field/,
   );
 });

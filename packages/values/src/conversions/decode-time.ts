@@ -1,12 +1,12 @@
 /** Decodes dates and times from ISO text, a number of their unit, or Google's messages, whichever the value is. */
 import { isPlainObject, type PlainObject } from "../json/exact-number.ts";
-import { Misfit } from "../misfit.ts";
 import { epochDayOf } from "../scalars/calendar.ts";
-import { divide, type Integer, isInRange, multiplyAdd } from "../scalars/integers.ts";
-import { parseDate, parseTime, parseTimestamp, secondsPerDay, unitsPerSecond } from "../scalars/iso-times.ts";
-import type { DateType, TimeDigits, TimeType } from "../type.ts";
-import { typeName } from "../types/type-text.ts";
-import type { Decode } from "./compiled.ts";
+import { floorDivide, type Integer, isInIntegerRange, multiplyAdd } from "../scalars/integers.ts";
+import { parseIsoDate, parseIsoTime, parseIsoTimestamp, secondsPerDay, unitsPerSecond } from "../scalars/iso-times.ts";
+import type { DateType, FractionalSecondDigits, TimeType } from "../type.ts";
+import { shortTypeName } from "../types/type-text.ts";
+import { UnconvertibleValue } from "../unconvertible-value.ts";
+import type { ValueDecoder } from "./compiled.ts";
 import { decodeInteger } from "./decode-number.ts";
 
 /** Debezium's numbers for PostgreSQL's infinities, in its several versions. */
@@ -21,16 +21,18 @@ const infiniteTimestamps: ReadonlyMap<Integer, string> = new Map([
   [-9_223_372_036_832_400_000n, "-infinity"],
 ]);
 
-export function timeDecoder(type: DateType | TimeType): Decode {
+export function timeDecoder(type: DateType | TimeType): ValueDecoder {
   const infinities =
     type.encoding !== "debezium" ? undefined : type.kind === "date" ? infiniteDays : infiniteTimestamps;
   const invalid = `is not a valid ${type.kind === "timestamptz" ? "timestamp" : type.kind}`;
   return (plain) => {
     const value = readTime(plain, type);
-    if (value === undefined) return new Misfit(plain, invalid);
+    if (value === undefined) return new UnconvertibleValue(plain, invalid);
     const infinity = infinities?.get(value);
-    if (infinity !== undefined) return new Misfit(infinity, invalid);
-    return isValidTime(value, type) ? value : new Misfit(plain, `is outside the range of ${typeName(type)}`);
+    if (infinity !== undefined) return new UnconvertibleValue(infinity, invalid);
+    return isValidTime(value, type)
+      ? value
+      : new UnconvertibleValue(plain, `is outside the range of ${shortTypeName(type)}`);
   };
 }
 
@@ -38,18 +40,18 @@ export function isValidTime(value: Integer, type: DateType | TimeType): boolean 
   if (type.kind === "time") return value >= 0 && value < secondsPerDay * unitsPerSecond[type.digits];
   // A message counts seconds, so its nanoseconds are not limited to the years 1677 to 2262.
   if (type.kind !== "date" && type.encoding === "message")
-    return isInRange(divide(value, unitsPerSecond[type.digits])[0], "int64");
-  return isInRange(value, type.kind === "date" ? "int32" : "int64");
+    return isInIntegerRange(floorDivide(value, unitsPerSecond[type.digits])[0], "int64");
+  return isInIntegerRange(value, type.kind === "date" ? "int32" : "int64");
 }
 
 function readTime(plain: unknown, type: DateType | TimeType): Integer | undefined {
   if (typeof plain === "string") {
-    if (type.kind === "date") return parseDate(plain);
-    return type.kind === "time" ? parseTime(plain, type.digits) : parseTimestamp(plain, type.digits);
+    if (type.kind === "date") return parseIsoDate(plain);
+    return type.kind === "time" ? parseIsoTime(plain, type.digits) : parseIsoTimestamp(plain, type.digits);
   }
   if (isPlainObject(plain)) return type.encoding === "message" ? readMessage(plain, type) : undefined;
   const value = decodeInteger(plain, "int64");
-  return value instanceof Misfit ? undefined : value;
+  return value instanceof UnconvertibleValue ? undefined : value;
 }
 
 /** Protobuf omits fields that are 0. */
@@ -57,14 +59,14 @@ function readMessage(message: PlainObject, type: DateType | TimeType): Integer |
   const part = (name: string): number => Number(message[name] ?? 0);
   if (type.kind === "date") return epochDayOf(part("year"), part("month"), part("day"));
   const seconds = decodeInteger(message.seconds ?? 0, "int64");
-  if (seconds instanceof Misfit) return undefined;
+  if (seconds instanceof UnconvertibleValue) return undefined;
   if (type.kind !== "time") return withNanos(seconds, part("nanos"), type.digits);
   const [hours, minutes] = [part("hours"), part("minutes")];
   const isValid = hours >= 0 && minutes >= 0 && minutes < 60 && seconds >= 0 && seconds < 60;
   return isValid ? withNanos(hours * 3600 + minutes * 60 + Number(seconds), part("nanos"), type.digits) : undefined;
 }
 
-function withNanos(seconds: Integer, nanos: number, digits: TimeDigits): Integer | undefined {
+function withNanos(seconds: Integer, nanos: number, digits: FractionalSecondDigits): Integer | undefined {
   if (!(nanos >= 0 && nanos < 1e9)) return undefined;
   return multiplyAdd(seconds, unitsPerSecond[digits], Math.floor(nanos / 10 ** (9 - digits)));
 }

@@ -1,10 +1,11 @@
 /** Decodes plain values of one type straight into another. */
-import { Misfit } from "../misfit.ts";
-import { isNested, type Type } from "../type.ts";
-import { matchingFields } from "../types/matching-fields.ts";
-import type { Decode } from "./compiled.ts";
-import { convert } from "./convert.ts";
-import { decoderOf, strictDecoderOf } from "./decode.ts";
+
+import { isNestedType, type Type } from "../type.ts";
+import { matchFieldIndexes } from "../types/matching-fields.ts";
+import { UnconvertibleValue } from "../unconvertible-value.ts";
+import type { ValueDecoder } from "./compiled.ts";
+import { createConverter } from "./convert.ts";
+import { decoderOfType, strictDecoderOfType } from "./decode.ts";
 import { withReadableEncodings } from "./encode.ts";
 
 export interface DecoderOptions {
@@ -16,14 +17,14 @@ export interface DecoderOptions {
  * `from` describes the plain value. Only the fields that `to` has are decoded, so the others cannot be misfits. A string
  * gets the text of the record where the record has text, also if that is not valid for `from`, such as "NaN".
  */
-export function decoder(from: Type, to: Type = from, { isStrict = false }: DecoderOptions = {}): Decode {
+export function createDecoder(from: Type, to: Type = from, { isStrict = false }: DecoderOptions = {}): ValueDecoder {
   const source = narrowed(from, to);
-  const decode = (isStrict ? strictDecoderOf : decoderOf)(source);
+  const decode = (isStrict ? strictDecoderOfType : decoderOfType)(source);
   if (source === to) return decode;
-  const conversion = convert(source, to);
+  const conversion = createConverter(source, to);
   return (plain) => {
     const value = decode(plain);
-    return value instanceof Misfit ? value : conversion(value);
+    return value instanceof UnconvertibleValue ? value : conversion(value);
   };
 }
 
@@ -34,14 +35,14 @@ function narrowed(from: Type, to: Type): Type {
   if (from.kind === "map" && to.kind === "map")
     return { ...from, keys: narrowed(from.keys, to.keys), values: narrowed(from.values, to.values) };
   if (from.kind === "struct" && to.kind === "struct") {
-    const indexes = matchingFields(from.fields, to.fields);
+    const indexes = matchFieldIndexes(from.fields, to.fields);
     const fields = to.fields.flatMap(({ name, type }, index) => {
       const field = from.fields[indexes[index] ?? -1];
       return field ? [{ name, property: field.property ?? field.name, type: narrowed(field.type, type) }] : [];
     });
     return { kind: "struct", fields };
   }
-  if (isNested(from) || from.encoding === "wrapper") return from;
+  if (isNestedType(from) || from.encoding === "wrapper") return from;
   if (from.encoding === "inline") return to.kind === "json" ? from : withReadableEncodings(to);
   if (to.kind === "string" && isText(from)) return { kind: "string" };
   if (from.kind === "float32" && to.kind === "float64") return { kind: "float64" };

@@ -1,17 +1,16 @@
 /** Encodes values of a type into plain values, for printers and codecs. */
-import { exactNumber, setField } from "../json/exact-number.ts";
+import { exactNumber, setOwnField } from "../json/exact-number.ts";
 import { parseExactJson } from "../json/parse-json.ts";
-import { printUnquoted } from "../json/print-json.ts";
-import { Misfit, orThrow } from "../misfit.ts";
-import { bufferOf, twosComplementOf } from "../scalars/bytes.ts";
+import { printUnquotedJson } from "../json/print-json.ts";
+import { bufferOf, toTwosComplement } from "../scalars/bytes.ts";
 import { dateOfEpochDay } from "../scalars/calendar.ts";
-import { type Decimal, decimalText, parseDecimal } from "../scalars/decimals.ts";
+import { type Decimal, formatDecimal, parseDecimal } from "../scalars/decimals.ts";
 import { shortestFloat32 } from "../scalars/floats.ts";
-import { divide, type Integer } from "../scalars/integers.ts";
-import { dateText, timestampText, timeText, unitsPerSecond } from "../scalars/iso-times.ts";
+import { floorDivide, type Integer } from "../scalars/integers.ts";
+import { formatIsoDate, formatIsoTime, formatIsoTimestamp, unitsPerSecond } from "../scalars/iso-times.ts";
 import {
   type DateType,
-  isNested,
+  isNestedType,
   type MapType,
   type StructType,
   type TimeType,
@@ -19,28 +18,29 @@ import {
   type Value,
 } from "../type.ts";
 import { mapTypeMembers } from "../types/limit-type-size.ts";
-import { convertEach, oncePerType, type ScalarType } from "./compiled.ts";
+import { throwIfUnconvertible, UnconvertibleValue } from "../unconvertible-value.ts";
+import { convertEach, memoizeByType, type ScalarType } from "./compiled.ts";
 
 type Encode = (value: Value) => unknown;
 
 /** The value must be valid for the type, as results of `decoder` and `convert` are. Throws MisfitError. */
-export function encoder(type: Type): (value: Value) => unknown {
+export function createEncoder(type: Type): (value: Value) => unknown {
   const encode = encoderOf(type);
-  return (value) => orThrow(encode(value));
+  return (value) => throwIfUnconvertible(encode(value));
 }
 
 /** Prints values for people: decimals and times as such, bytes in base64, nested values as JSON. Strings stay. */
-export function textPrinter(type: Type): (value: Value) => string {
+export function createValuePrinter(type: Type): (value: Value) => string {
   if (type.kind === "json") return String;
   const encode = encoderOf(withReadableEncodings(type));
   return (value) => {
     const plain = encode(value);
-    return printUnquoted(plain instanceof Misfit ? plain.original : plain);
+    return printUnquotedJson(plain instanceof UnconvertibleValue ? plain.original : plain);
   };
 }
 
 /** The type with the encodings that JSON is best read in: exact numbers, ISO text, base64, and no wrappers. */
-export const withReadableEncodings: (type: Type) => Type = oncePerType((type): Type => {
+export const withReadableEncodings: (type: Type) => Type = memoizeByType((type): Type => {
   if (type.kind === "struct") {
     return {
       kind: "struct",
@@ -48,7 +48,7 @@ export const withReadableEncodings: (type: Type) => Type = oncePerType((type): T
     };
   }
   if (type.kind === "map") {
-    const encoding = isNested(type.keys) ? "entries" : undefined;
+    const encoding = isNestedType(type.keys) ? "entries" : undefined;
     return {
       kind: "map",
       keys: withReadableEncodings(type.keys),
@@ -63,7 +63,7 @@ export const withReadableEncodings: (type: Type) => Type = oncePerType((type): T
   return type.kind === "json" ? type : { kind: type.kind };
 });
 
-const encoderOf: (type: Type) => Encode = oncePerType((type) => {
+const encoderOf: (type: Type) => Encode = memoizeByType((type) => {
   const encode = nonNullEncoder(type);
   return (value) => (value === null ? null : encode(value));
 });
@@ -82,9 +82,9 @@ function nonNullEncoder(type: Type): Encode {
       return (value) => {
         const [index, item] = value as [number, Value];
         const branch = type.branches[index];
-        if (branch === undefined) return new Misfit(index, "is not the index of a branch of the union");
+        if (branch === undefined) return new UnconvertibleValue(index, "is not the index of a branch of the union");
         const plain = encoderOf(branch.type)(item);
-        if (plain instanceof Misfit) return plain.within(branch.name);
+        if (plain instanceof UnconvertibleValue) return plain.within(branch.name);
         return type.encoding === "named" ? { [branch.property ?? branch.name]: plain } : plain;
       };
     default: {
@@ -100,14 +100,15 @@ function mapEncoder({ keys, values, encoding }: MapType): Encode {
     const pairs: [unknown, unknown][] = [];
     for (const [original, item] of map as Map<Value, Value>) {
       const [key, value] = [encodeKey(original), encodeValue(item)];
-      if (key instanceof Misfit) return key;
-      if (value instanceof Misfit) return value.within(printUnquoted(key));
+      if (key instanceof UnconvertibleValue) return key;
+      if (value instanceof UnconvertibleValue) return value.within(printUnquotedJson(key));
       pairs.push([key, value]);
     }
     if (encoding === "entries") return pairs.map(({ 0: key, 1: value }) => ({ key, value }));
     if (encoding === "pairs") return pairs;
-    if (pairs.some(([key]) => key === null)) return new Misfit(pairs, "has the key null, which an object cannot have");
-    return Object.fromEntries(pairs.map(([key, value]) => [printUnquoted(key), value]));
+    if (pairs.some(([key]) => key === null))
+      return new UnconvertibleValue(pairs, "has the key null, which an object cannot have");
+    return Object.fromEntries(pairs.map(([key, value]) => [printUnquotedJson(key), value]));
   };
 }
 
@@ -118,9 +119,9 @@ function structEncoder(type: StructType): Encode {
     for (const { name, property = name, isRequired, index, encode } of fields) {
       const value = (struct as Value[])[index] ?? null;
       const plain =
-        value === null && isRequired === true ? new Misfit(null, "is not allowed in a required field") : encode(value);
-      if (plain instanceof Misfit) return plain.within(name);
-      setField(object, property, plain);
+        value === null && isRequired === true ? new UnconvertibleValue(null, "is not allowed in a required field") : encode(value);
+      if (plain instanceof UnconvertibleValue) return plain.within(name);
+      setOwnField(object, property, plain);
     }
     return object;
   };
@@ -138,7 +139,9 @@ function scalarEncoder(type: ScalarType): Encode {
     case "numeric":
       return (value) => {
         const decimal = parseDecimal(value as string);
-        return decimal === undefined ? new Misfit(value, "is not a decimal") : plainDecimal(decimal, type.encoding);
+        return decimal === undefined
+          ? new UnconvertibleValue(value, "is not a decimal")
+          : plainDecimal(decimal, type.encoding);
       };
     case "bytes": {
       const { encoding } = type;
@@ -162,34 +165,35 @@ function parsedJson(value: Value): unknown {
   try {
     return parseExactJson(value as string);
   } catch {
-    return new Misfit(value, "is not valid JSON");
+    return new UnconvertibleValue(value, "is not valid JSON");
   }
 }
 
 function fixedDecimalEncoder(scale: number, size: number): Encode {
   return (value) => {
     const digits = value as bigint;
-    const bytes = twosComplementOf(digits);
-    if (bytes.length > size) return new Misfit(decimalText(digits, scale), `needs more than ${size} bytes`);
+    const bytes = toTwosComplement(digits);
+    if (bytes.length > size)
+      return new UnconvertibleValue(formatDecimal(digits, scale), `needs more than ${size} bytes`);
     return Buffer.concat([Buffer.alloc(size - bytes.length, digits < 0n ? 255 : 0), bytes]);
   };
 }
 
 function plainDecimal({ digits, scale }: Decimal, encoding: string | undefined, precision?: number): unknown {
-  if (encoding === "bytes") return twosComplementOf(digits);
-  if (encoding === "message") return { scale, value: twosComplementOf(digits), ...(precision && { precision }) };
-  return encoding === "number" ? exactNumber(decimalText(digits, scale)) : decimalText(digits, scale);
+  if (encoding === "bytes") return toTwosComplement(digits);
+  if (encoding === "message") return { scale, value: toTwosComplement(digits), ...(precision && { precision }) };
+  return encoding === "number" ? exactNumber(formatDecimal(digits, scale)) : formatDecimal(digits, scale);
 }
 
 function isoText(value: Integer, type: DateType | TimeType): string {
-  if (type.kind === "date") return dateText(Number(value));
-  if (type.kind === "time") return timeText(Number(value), type.digits);
-  return timestampText(value, type.digits) + (type.kind === "timestamptz" ? "Z" : "");
+  if (type.kind === "date") return formatIsoDate(Number(value));
+  if (type.kind === "time") return formatIsoTime(Number(value), type.digits);
+  return formatIsoTimestamp(value, type.digits) + (type.kind === "timestamptz" ? "Z" : "");
 }
 
 function timeMessage(value: Integer, type: DateType | TimeType): unknown {
   if (type.kind === "date") return dateOfEpochDay(Number(value));
-  const [seconds, fraction] = divide(value, unitsPerSecond[type.digits]);
+  const [seconds, fraction] = floorDivide(value, unitsPerSecond[type.digits]);
   const nanos = fraction * 10 ** (9 - type.digits);
   if (type.kind !== "time") return { seconds, nanos };
   const minutes = Math.floor(Number(seconds) / 60);

@@ -24,11 +24,11 @@ export const isMap = (value: unknown): value is ReadonlyMap<unknown, unknown> =>
 const tagOf = (value: unknown): string => Object.prototype.toString.call(value);
 
 /** An inherited property, such as `constructor`, is not a field. */
-export const fieldOf = (object: PlainObject, name: string): unknown =>
+export const getOwnField = (object: PlainObject, name: string): unknown =>
   Object.hasOwn(object, name) ? object[name] : undefined;
 
 /** A plain assignment to `__proto__` would change the prototype. */
-export function setField(object: Record<string, unknown>, name: string, value: unknown): void {
+export function setOwnField(object: Record<string, unknown>, name: string, value: unknown): void {
   if (name !== "__proto__") object[name] = value;
   else Object.defineProperty(object, name, { value, enumerable: true, writable: true, configurable: true });
 }

@@ -4,14 +4,14 @@
  * Invariant: it accepts exactly the texts that `JSON.parse` accepts, up to `nestingMax`. All methods throw SyntaxError.
  */
 import { roundTripsAsDouble } from "../scalars/floats.ts";
-import { exactNumber, setField } from "./exact-number.ts";
+import { exactNumber, setOwnField } from "./exact-number.ts";
 
 /**
  * `bigint`: integers beyond 2^53 become bigints, and other numbers doubles. `exact`: a number whose text JavaScript
  * would print differently becomes an ExactNumber. `text`: all numbers do. `lossless`: like `bigint`, but a number that
  * a double would round becomes an ExactNumber.
  */
-export type NumberMode = "bigint" | "exact" | "text" | "lossless";
+export type JsonNumberMode = "bigint" | "exact" | "text" | "lossless";
 
 export type JsonKind = "object" | "array" | "string" | "number" | "boolean" | "null";
 
@@ -185,7 +185,7 @@ export class JsonScanner {
     return this.textFrom(start);
   }
 
-  readValue(numbers: NumberMode, depth = 0): unknown {
+  readValue(numbers: JsonNumberMode, depth = 0): unknown {
     switch (this.nextKind()) {
       case "string":
         return this.readString();
@@ -200,7 +200,7 @@ export class JsonScanner {
       case "object": {
         const object: Record<string, unknown> = {};
         for (let more = this.#below(depth).enterObject(); more; more = this.nextMember())
-          setField(object, this.readName(), this.readValue(numbers, depth + 1));
+          setOwnField(object, this.readName(), this.readValue(numbers, depth + 1));
         return object;
       }
       default:
@@ -216,7 +216,7 @@ export class JsonScanner {
     return text;
   }
 
-  #readNumber(numbers: NumberMode): unknown {
+  #readNumber(numbers: JsonNumberMode): unknown {
     const { bytes, at: start } = this;
     this.skipNumber();
     if (this.isInteger && this.at - start <= safeDigits && numbers !== "text") {

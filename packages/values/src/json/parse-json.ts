@@ -1,8 +1,8 @@
 /** Parses JSON without the losses of `JSON.parse`. All functions throw SyntaxError. */
 import { bufferOf } from "../scalars/bytes.ts";
-import { integerOf } from "../scalars/integers.ts";
-import { setField } from "./exact-number.ts";
-import { JsonScanner, type NumberMode } from "./json-scanner.ts";
+import { normalizeInteger } from "../scalars/integers.ts";
+import { setOwnField } from "./exact-number.ts";
+import { type JsonNumberMode, JsonScanner } from "./json-scanner.ts";
 
 /** V8 searches several times faster for this than for `\d{16}`. */
 const longNumber = new RegExp("\\d".repeat(16));
@@ -44,13 +44,13 @@ const needsScanner = /\\u0000|\d[eE][+-]?\d\d\d+(?![^,\]}\s])/;
 function unmarked(value: unknown): unknown {
   if (typeof value === "string" && value.charCodeAt(0) === 0) {
     const text = value.slice(1);
-    return /^-?[1-9]\d*$/.test(text) ? integerOf(BigInt(text)) : scan(text, "lossless");
+    return /^-?[1-9]\d*$/.test(text) ? normalizeInteger(BigInt(text)) : scan(text, "lossless");
   }
   if (typeof value !== "object" || value === null) return value;
   const members = value as Record<string, unknown>;
   for (const name of Object.keys(members)) {
     const member = unmarked(members[name]);
-    if (member !== members[name]) setField(members, name, member);
+    if (member !== members[name]) setOwnField(members, name, member);
   }
   return value;
 }
@@ -58,7 +58,7 @@ function unmarked(value: unknown): unknown {
 /** Halves of surrogate pairs have no UTF-8, so they are escaped. */
 const loneSurrogate = /\p{Surrogate}/gu;
 
-function scan(json: string | Uint8Array, numbers: NumberMode): unknown {
+function scan(json: string | Uint8Array, numbers: JsonNumberMode): unknown {
   const bytes = typeof json === "string" ? Buffer.from(wellFormed(json)) : bufferOf(json);
   const scanner = new JsonScanner().reset(bytes);
   const value = scanner.readValue(numbers);

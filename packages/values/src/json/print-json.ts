@@ -1,6 +1,6 @@
 /** Prints JSON without the losses of `JSON.stringify`. */
 import { bufferOf } from "../scalars/bytes.ts";
-import { floatText } from "../scalars/floats.ts";
+import { formatFloat } from "../scalars/floats.ts";
 import { isExactNumber, isMap } from "./exact-number.ts";
 
 /**
@@ -27,7 +27,7 @@ function printValue(value: unknown): string {
     case "string":
       return JSON.stringify(value);
     case "number":
-      return Number.isFinite(value) ? floatText(value, "float64") : `"${value}"`;
+      return Number.isFinite(value) ? formatFloat(value, "float64") : `"${value}"`;
     case "bigint":
     case "boolean":
       return String(value);
@@ -39,7 +39,7 @@ function printValue(value: unknown): string {
 }
 
 /** Like `printJson`, but a string has no quotes. */
-export function printUnquoted(plain: unknown): string {
+export function printUnquotedJson(plain: unknown): string {
   if (typeof plain === "string") return plain;
   const json = printJson(plain);
   return json.startsWith('"') ? JSON.parse(json) : json;

@@ -4,14 +4,14 @@ import type { Field, StructType, Type } from "../type.ts";
 import { parseType } from "../types/type-text.ts";
 
 /** `r` is a row of a snapshot, `c`, `u` and `d` create, update and delete, and `t` truncates the table. */
-export type Operation = "r" | "c" | "u" | "d" | "t";
+export type ChangeOperation = "r" | "c" | "u" | "d" | "t";
 
 const operations: ReadonlySet<unknown> = new Set(["r", "c", "u", "d", "t"]);
 
-export const isOperation = (op: unknown): op is Operation => operations.has(op);
+export const isChangeOperation = (op: unknown): op is ChangeOperation => operations.has(op);
 
 /** Codecs may omit `before` or `after` if it is null, and a truncate record has neither. */
-export function isEnvelope(plain: unknown): plain is PlainObject {
+export function isDebeziumEnvelope(plain: unknown): plain is PlainObject {
   if (!isPlainObject(plain) || typeof plain.op !== "string" || !("source" in plain)) return false;
   return "after" in plain || "before" in plain || (plain.op === "t" && isPlainObject(plain.source));
 }
@@ -25,7 +25,7 @@ export function rowTypeOfEnvelope(type: Type): StructType | undefined {
 }
 
 /** The type of an envelope without a schema. Its other fields, such as `source`, are plain JSON. */
-export function envelopeType(row: Type): StructType {
+export function debeziumEnvelopeType(row: Type): StructType {
   const rows = ["before", "after"].map((name) => ({ name, type: row }));
   return { kind: "struct", fields: [...rows, { name: "op", type: { kind: "string" } }] };
 }

@@ -4,9 +4,8 @@ import { test } from "node:test";
 import {
   type Cell,
   JsonScanner,
-  Misfit,
   type PlainObject,
-  parseColumns,
+  parseColumnList,
   parseExactJson,
   parseType,
   placeholderPredicate,
@@ -15,13 +14,14 @@ import {
   RowReader,
   rowTypeOfSourceColumns,
   TypesHeaderReader,
-  unchanged,
+  UnconvertibleValue,
+  unchangedValueMarker,
   withDeclaredTypes,
 } from "../index.ts";
-import { extremes } from "../testing/index.ts";
+import { boundaryValueSets } from "../testing/index.ts";
 
 test("the samsa.types header round-trips every type and field name, and is ignored in another topic", () => {
-  const fields = [...extremes, { name: 'a "b", <2024>', type: parseType("date as text") }];
+  const fields = [...boundaryValueSets, { name: 'a "b", <2024>', type: parseType("date as text") }];
   const value = { kind: "struct", fields: fields.map(({ name, type }) => ({ name, type })) } as const;
   const header = Buffer.from(printTypesHeader({ topic: "orders", envelope: "debezium", value }));
   const reader = new TypesHeaderReader();
@@ -33,16 +33,16 @@ test("the samsa.types header round-trips every type and field name, and is ignor
 
 test("column lists are parsed with SQL type names in any case, and an error names what was expected", () => {
   assert.equal(
-    printType(parseColumns("Placed TIMESTAMPTZ, address: STRUCT<city varchar>, n Numeric(5)")),
+    printType(parseColumnList("Placed TIMESTAMPTZ, address: STRUCT<city varchar>, n Numeric(5)")),
     "struct<Placed timestamptz(6),address struct<city string>,n decimal(5,0)>",
   );
-  assert.throws(() => parseColumns("placed timestmp"), /Expected a type, such as .*, but found timestmp/);
+  assert.throws(() => parseColumnList("placed timestmp"), /Expected a type, such as .*, but found timestmp/);
   assert.throws(() => parseType("list<".repeat(1_000)), /nested more than 100 levels/);
 });
 
 test("the samsa.types header adds logical types to a schema's plain fields, and keeps its encodings", () => {
-  const schema = parseColumns("unit_price string, total decimal(9,2) as bytes, note string");
-  const declared = parseColumns('"unit price" decimal(9,2) as text, total decimal(9,2) as number');
+  const schema = parseColumnList("unit_price string, total decimal(9,2) as bytes, note string");
+  const declared = parseColumnList('"unit price" decimal(9,2) as text, total decimal(9,2) as number');
   assert.equal(
     printType(withDeclaredTypes(schema, declared)),
     "struct<unit_price decimal(9,2) as text,total decimal(9,2) as bytes,note string>",
@@ -59,14 +59,14 @@ test("source.columns gives column types by position, unless a column name is a n
 });
 
 test("RowReader returns the same column values for JSON bytes and objects, and a type mismatch affects only its column", () => {
-  const from = parseColumns("id int64, price decimal(9,2) as text, note string, skipped date");
-  const to = parseColumns("ID int64, PRICE decimal(9,2), NOTE string, extra string");
+  const from = parseColumnList("id int64, price decimal(9,2) as text, note string, skipped date");
+  const to = parseColumnList("ID int64, PRICE decimal(9,2), NOTE string, extra string");
   const reader = new RowReader(from, to, { isPlaceholder: placeholderPredicate() });
   const cases: [string, unknown[]][] = [
     ['{"id":9007199254740993,"price":"1.5","skipped":"x","extra":[1.10]}', [9007199254740993n, 150n, null, "[1.10]"]],
     [
       '{"note":"__debezium_unavailable_value", "price":"NaN","id":1}',
-      [1, 'PRICE: "NaN" is not a decimal', unchanged, null],
+      [1, 'PRICE: "NaN" is not a decimal', unchangedValueMarker, null],
     ],
   ];
   for (const [json, expected] of cases) {
@@ -75,7 +75,7 @@ test("RowReader returns the same column values for JSON bytes and objects, and a
     reader.readObject(parseExactJson(json) as PlainObject, rows[1]);
     for (const row of rows)
       assert.deepEqual(
-        row.map((cell) => (cell instanceof Misfit ? cell.message : cell)),
+        row.map((cell) => (cell instanceof UnconvertibleValue ? cell.message : cell)),
         expected,
       );
   }

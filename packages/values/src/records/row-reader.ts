@@ -1,15 +1,15 @@
 /** Reads the fields of a record into the cells of a row. A misfit takes only its own cell. */
-import type { Decode } from "../conversions/compiled.ts";
-import { type DecoderOptions, decoder } from "../conversions/decoder.ts";
-import { fieldOf, type PlainObject } from "../json/exact-number.ts";
+import type { ValueDecoder } from "../conversions/compiled.ts";
+import { createDecoder, type DecoderOptions } from "../conversions/decoder.ts";
+import { getOwnField, type PlainObject } from "../json/exact-number.ts";
 import type { JsonScanner } from "../json/json-scanner.ts";
 import { parseExactJson } from "../json/parse-json.ts";
-import { Misfit } from "../misfit.ts";
 import type { Field, StructType, Type, Value } from "../type.ts";
-import { matchingFields } from "../types/matching-fields.ts";
-import { unchanged } from "./unchanged.ts";
+import { matchFieldIndexes } from "../types/matching-fields.ts";
+import { UnconvertibleValue } from "../unconvertible-value.ts";
+import { unchangedValueMarker } from "./unchanged.ts";
 
-export type Cell = Value | Misfit | typeof unchanged;
+export type Cell = Value | UnconvertibleValue | typeof unchangedValueMarker;
 
 export interface RowReaderOptions extends DecoderOptions {
   /** From `placeholderPredicate`. Without it no cell is `unchanged`. */
@@ -20,7 +20,7 @@ interface Column {
   readonly index: number;
   readonly name: string;
   readonly property: string;
-  readonly decode: Decode;
+  readonly decode: ValueDecoder;
   /** Whether objects, arrays and numbers are taken as they are written. */
   readonly keepsText: boolean;
 }
@@ -46,13 +46,13 @@ export class RowReader {
 
   /** A column that `from` lacks reads the field of exactly its name as plain JSON. */
   constructor(from: StructType | undefined, to: StructType, options: RowReaderOptions = {}) {
-    const indexes = matchingFields(from?.fields ?? [], to.fields);
+    const indexes = matchFieldIndexes(from?.fields ?? [], to.fields);
     this.#columns = to.fields.map(({ name, type }, index) => {
       const source: Field = from?.fields[indexes[index] ?? -1] ?? { name, type: anyJson };
       const isUntyped = source.type.kind === "json" && source.type.encoding === "inline";
       const keepsText = isUntyped && (type.kind === "string" || type.kind === "json");
       const property = source.property ?? source.name;
-      return { index, name, property, decode: decoder(source.type, type, options), keepsText };
+      return { index, name, property, decode: createDecoder(source.type, type, options), keepsText };
     });
     this.#byProperty = new Map(this.#columns.map((column) => [column.property, column]));
     this.#isPlaceholder = options.isPlaceholder;
@@ -61,7 +61,7 @@ export class RowReader {
   /** Writes one cell for each column, from `row[start]` on. Missing fields are null. */
   readObject(object: PlainObject, row: Cell[], start = 0): void {
     for (const column of this.#columns)
-      row[start + column.index] = this.#cell(column, fieldOf(object, column.property));
+      row[start + column.index] = this.#cell(column, getOwnField(object, column.property));
   }
 
   /**
@@ -92,12 +92,12 @@ export class RowReader {
     if (kind !== "object" && kind !== "array" && kind !== "number")
       return this.#cell(column, scanner.readValue("exact"));
     const text = scanner.readText();
-    return kind !== "number" && this.#isPlaceholder?.(parseExactJson(text)) === true ? unchanged : text;
+    return kind !== "number" && this.#isPlaceholder?.(parseExactJson(text)) === true ? unchangedValueMarker : text;
   }
 
   #cell({ name, decode }: Column, plain: unknown): Cell {
-    if (this.#isPlaceholder?.(plain) === true) return unchanged;
+    if (this.#isPlaceholder?.(plain) === true) return unchangedValueMarker;
     const value = decode(plain);
-    return value instanceof Misfit ? value.within(name) : value;
+    return value instanceof UnconvertibleValue ? value.within(name) : value;
   }
 }

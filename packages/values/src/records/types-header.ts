@@ -2,7 +2,7 @@
 import { isPlainObject } from "../json/exact-number.ts";
 import { bufferOf } from "../scalars/bytes.ts";
 import { isIntegerKind } from "../scalars/integers.ts";
-import { type Field, isNested, type Type } from "../type.ts";
+import { type Field, isNestedType, type Type } from "../type.ts";
 import { parseType, printType } from "../types/type-text.ts";
 
 export const typesHeaderName = "samsa.types";
@@ -72,7 +72,7 @@ export class TypesHeaderReader {
 
 /**
  * Adds the types of a header to the type of the record's schema. The schema decides the structure, and keeps what has
- * its own encoding there, such as Avro's decimal. For an envelope, `declared` is `envelopeType(types.value)`.
+ * its own encoding there, such as Avro's decimal. For an envelope, `declared` is `debeziumEnvelopeType(types.value)`.
  */
 export function withDeclaredTypes(schema: Type, declared: Type): Type {
   if (schema.kind === "struct" && declared.kind === "struct") {
@@ -89,7 +89,7 @@ export function withDeclaredTypes(schema: Type, declared: Type): Type {
     return { ...schema, items: withDeclaredTypes(schema.items, declared.items) };
   if (schema.kind === "map" && declared.kind === "map")
     return { ...schema, values: withDeclaredTypes(schema.values, declared.values) };
-  if (isNested(schema) || isNested(declared)) return schema;
+  if (isNestedType(schema) || isNestedType(declared)) return schema;
   const isBare = schema.kind === "string" || isIntegerKind(schema.kind) || schema.kind === "float64";
   return schema.encoding === "text" || (isBare && schema.encoding === undefined) ? declared : schema;
 }

@@ -4,15 +4,15 @@ import { printJson } from "../json/print-json.ts";
 import { bufferOf } from "../scalars/bytes.ts";
 
 /** Stands in a row for the key's previous value. */
-export const unchanged: unique symbol = Symbol("unchanged");
+export const unchangedValueMarker: unique symbol = Symbol("unchanged");
 
-export const defaultPlaceholder = "__debezium_unavailable_value";
+export const defaultUnavailablePlaceholder = "__debezium_unavailable_value";
 
 /** What Debezium derives from the default placeholder for a list of UUIDs. */
 const uuid = "b68a35a7-17ad-35b3-af2a-ae46edb4545a";
 
 /** Returns a test for the placeholder in the forms that it has in columns of each type. */
-export function placeholderPredicate(placeholder: string = defaultPlaceholder): (plain: unknown) => boolean {
+export function placeholderPredicate(placeholder: string = defaultUnavailablePlaceholder): (plain: unknown) => boolean {
   const bytes = Buffer.from(placeholder);
   const encoded = (["base64", "base64url", "hex"] as const).map((encoding) => bytes.toString(encoding));
   const texts = new Set([placeholder, ...encoded, printJson({ [placeholder]: placeholder })]);

@@ -4,7 +4,7 @@ export const bufferOf = (view: ArrayBufferView): Buffer =>
   Buffer.isBuffer(view) ? view : Buffer.from(view.buffer, view.byteOffset, view.byteLength);
 
 /** Returns undefined if the text is not valid. Base64 may have either alphabet, with or without padding. */
-export function bytesOfText(text: string, encoding: "hex" | "base64" | "base64url"): Buffer | undefined {
+export function decodeTextToBytes(text: string, encoding: "hex" | "base64" | "base64url"): Buffer | undefined {
   if (encoding === "hex")
     return text.length % 2 === 0 && !/[^\da-f]/i.test(text) ? Buffer.from(text, "hex") : undefined;
   const digits = text.endsWith("==") ? text.slice(0, -2) : text.endsWith("=") ? text.slice(0, -1) : text;
@@ -12,7 +12,7 @@ export function bytesOfText(text: string, encoding: "hex" | "base64" | "base64ur
 }
 
 /** The shortest big-endian two's complement, as Java's BigInteger has it. */
-export function twosComplementOf(value: bigint): Buffer {
+export function toTwosComplement(value: bigint): Buffer {
   const magnitude = value < 0n ? -value - 1n : value;
   const length = ((magnitude === 0n ? 0 : magnitude.toString(2).length) >> 3) + 1;
   const hex = BigInt.asUintN(length * 8, value).toString(16);

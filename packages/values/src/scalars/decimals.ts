@@ -25,14 +25,14 @@ export function parseDecimal(text: string): Decimal | undefined {
 }
 
 /** Without an exponent, such as `-0.50`. */
-export function decimalText(digits: bigint, scale: number): string {
+export function formatDecimal(digits: bigint, scale: number): string {
   if (scale <= 0) return String(digits * powerOfTen(-scale));
   const text = String(digits < 0n ? -digits : digits).padStart(scale + 1, "0");
   return `${digits < 0n ? "-" : ""}${text.slice(0, -scale)}.${text.slice(-scale)}`;
 }
 
 /** The digits at another scale; undefined if digits other than 0 would be lost. */
-export function digitsAtScale({ digits, scale }: Decimal, to: number): bigint | undefined {
+export function rescaleDecimalExactly({ digits, scale }: Decimal, to: number): bigint | undefined {
   if (to === scale || digits === 0n) return digits;
   if (to > scale) return digits * powerOfTen(to - scale);
   const divisor = powerOfTen(scale - to);
@@ -40,6 +40,6 @@ export function digitsAtScale({ digits, scale }: Decimal, to: number): bigint | 
 }
 
 /** Whether an exponent alone puts the number outside every type with this many digits. It saves computing 10^100000. */
-export function exceedsDigits({ digits, scale }: Decimal, digitsMax: number): boolean {
+export function exceedsDecimalDigits({ digits, scale }: Decimal, digitsMax: number): boolean {
   return digits !== 0n && (-scale > digitsMax || (scale > 2 * digitsMax && scale - String(digits).length > digitsMax));
 }

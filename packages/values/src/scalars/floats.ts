@@ -13,7 +13,7 @@ const significantDigits = (text: string): string => {
 };
 
 /** Returns undefined if the text is not a number, or has digits that the float would lose. */
-export function floatOfText(text: string, kind: "float32" | "float64"): number | undefined {
+export function parseFloatExactly(text: string, kind: "float32" | "float64"): number | undefined {
   if (specials.has(text)) return Number(text);
   if (!floatPattern.test(text)) return undefined;
   const value = kind === "float32" ? Math.fround(Number(text)) : Number(text);
@@ -21,7 +21,7 @@ export function floatOfText(text: string, kind: "float32" | "float64"): number |
   if (digits === "") return value;
   if (!Number.isFinite(value) || digits.length > precisionMax) return undefined;
   // C and Java write more digits than the shortest text has, such as 0.10000000000000001.
-  const texts = [floatText(value, kind), value.toPrecision(digits.length)];
+  const texts = [formatFloat(value, kind), value.toPrecision(digits.length)];
   return texts.some((each) => significantDigits(each) === digits) ? value : undefined;
 }
 
@@ -32,7 +32,7 @@ export function roundTripsAsDouble(value: number, text: string): boolean {
 }
 
 /** The shortest text that reads as this float again: 12.3, not 12.300000190734863. */
-export function floatText(value: number, kind: "float32" | "float64"): string {
+export function formatFloat(value: number, kind: "float32" | "float64"): string {
   if (Object.is(value, -0)) return "-0.0";
   return String(kind === "float32" ? shortestFloat32(value) : value);
 }

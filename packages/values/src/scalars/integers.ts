@@ -3,7 +3,7 @@ import type { IntegerKind } from "../type.ts";
 
 export type Integer = number | bigint;
 
-export function integerOf(value: bigint): Integer {
+export function normalizeInteger(value: bigint): Integer {
   const number = Number(value);
   return Number.isSafeInteger(number) ? number : value;
 }
@@ -19,7 +19,7 @@ export const integerRanges: Readonly<Record<IntegerKind, readonly [min: Integer,
 
 export const isIntegerKind = (kind: string): kind is IntegerKind => Object.hasOwn(integerRanges, kind);
 
-export function isInRange(value: Integer, kind: IntegerKind): boolean {
+export function isInIntegerRange(value: Integer, kind: IntegerKind): boolean {
   // Comparing a number with a bigint is slow.
   if (kind === "int64" && typeof value === "number") return true;
   const [min, max] = integerRanges[kind];
@@ -30,12 +30,12 @@ export function isInRange(value: Integer, kind: IntegerKind): boolean {
 export function multiplyAdd(value: Integer, factor: number, addend: number): Integer {
   const product = Number(value) * factor;
   if (Number.isSafeInteger(product) && Number.isSafeInteger(product + addend)) return product + addend;
-  return integerOf(BigInt(value) * BigInt(factor) + BigInt(addend));
+  return normalizeInteger(BigInt(value) * BigInt(factor) + BigInt(addend));
 }
 
 /** The quotient is rounded down, so the remainder is never negative. */
-export function divide(value: Integer, divisor: number): [quotient: Integer, remainder: number] {
+export function floorDivide(value: Integer, divisor: number): [quotient: Integer, remainder: number] {
   const signed = typeof value === "number" ? value % divisor : Number(value % BigInt(divisor));
-  const whole = typeof value === "number" ? (value - signed) / divisor : integerOf(value / BigInt(divisor));
+  const whole = typeof value === "number" ? (value - signed) / divisor : normalizeInteger(value / BigInt(divisor));
   return signed < 0 ? [multiplyAdd(whole, 1, -1), signed + divisor] : [whole, signed + 0];
 }

@@ -2,15 +2,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import { parseTimestamp, timestampText } from "./iso-times.ts";
+import { formatIsoTimestamp, parseIsoTimestamp } from "./iso-times.ts";
 
 test("ISO timestamps are formatted and parsed as JavaScript's Date does", () => {
   fc.assert(
     fc.property(fc.date({ noInvalidDate: true }), (date) => {
       const text = date.toISOString();
-      assert.equal(parseTimestamp(text, 3), date.getTime());
+      assert.equal(parseIsoTimestamp(text, 3), date.getTime());
       // Date pads years with a sign to six digits.
-      assert.equal(`${timestampText(date.getTime(), 3)}Z`, text.replace(/^([+-])0{1,2}(?=\d{4})/, "$1"));
+      assert.equal(`${formatIsoTimestamp(date.getTime(), 3)}Z`, text.replace(/^([+-])0{1,2}(?=\d{4})/, "$1"));
     }),
     { seed: 1, numRuns: 2_000 },
   );

@@ -1,11 +1,11 @@
 /** Extreme and random values of each type, for the tests of everything that carries values. */
 import fc from "fast-check";
-import { decimalText, powerOfTen } from "../scalars/decimals.ts";
-import { type Integer, integerOf, integerRanges } from "../scalars/integers.ts";
+import { formatDecimal, powerOfTen } from "../scalars/decimals.ts";
+import { type Integer, integerRanges, normalizeInteger } from "../scalars/integers.ts";
 import type { IntegerKind, Type, Value } from "../type.ts";
 import { parseType } from "../types/type-text.ts";
 
-export interface Extremes {
+export interface BoundaryValueSet {
   /** A valid name of a column in every format. */
   readonly name: string;
   readonly type: Type;
@@ -13,7 +13,7 @@ export interface Extremes {
   readonly values: readonly Value[];
 }
 
-const row = (name: string, type: string, values: readonly Value[]): Extremes => ({
+const row = (name: string, type: string, values: readonly Value[]): BoundaryValueSet => ({
   name: `c_${name}`,
   type: parseType(type),
   values,
@@ -21,14 +21,14 @@ const row = (name: string, type: string, values: readonly Value[]): Extremes => 
 
 const around53Bits: readonly Integer[] = [2 ** 53 - 1, 2n ** 53n, 2n ** 53n + 1n];
 const negative53Bits: readonly Integer[] = [-5_000_000_000_000_001, 1 - 2 ** 53, -(2n ** 53n) - 1n];
-const integers = (kind: IntegerKind, ...more: Integer[]): Extremes =>
+const integers = (kind: IntegerKind, ...more: Integer[]): BoundaryValueSet =>
   row(kind, kind, [...new Set([...integerRanges[kind], 0, 1, ...more])]);
 const specialFloats = [0, -0, Number.NaN, Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
 /** 0001-01-01 and the end of 9999, in milliseconds. */
 const [firstMs, lastMs] = [-62_135_596_800_000, 253_402_300_799_999];
 const micros = [0, -1, 1_772_265_965_123_456, BigInt(firstMs) * 1000n, BigInt(lastMs) * 1000n + 999n];
 
-export const extremes: readonly Extremes[] = [
+export const boundaryValueSets: readonly BoundaryValueSet[] = [
   row("boolean", "boolean", [true, false]),
   integers("int8", -1),
   integers("int16", -1),
@@ -73,7 +73,7 @@ export const extremes: readonly Extremes[] = [
 export function arbitraryValue(type: Type): fc.Arbitrary<Value> {
   const member = (each: Type): fc.Arbitrary<Value> => fc.option(arbitraryValue(each));
   const integer = (kind: IntegerKind): fc.Arbitrary<Value> =>
-    fc.bigInt(BigInt(integerRanges[kind][0]), BigInt(integerRanges[kind][1])).map(integerOf);
+    fc.bigInt(BigInt(integerRanges[kind][0]), BigInt(integerRanges[kind][1])).map(normalizeInteger);
   switch (type.kind) {
     case "boolean":
       return fc.boolean();
@@ -92,7 +92,7 @@ export function arbitraryValue(type: Type): fc.Arbitrary<Value> {
     case "decimal":
       return fc.bigInt(1n - powerOfTen(type.precision), powerOfTen(type.precision) - 1n);
     case "numeric":
-      return fc.tuple(fc.bigInt(), fc.nat(30)).map(([digits, scale]) => decimalText(digits, scale));
+      return fc.tuple(fc.bigInt(), fc.nat(30)).map(([digits, scale]) => formatDecimal(digits, scale));
     case "date":
       return integer("int32");
     case "time":

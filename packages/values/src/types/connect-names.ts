@@ -3,7 +3,7 @@ import { decimalDigitsMax } from "../scalars/decimals.ts";
 import type { Type } from "../type.ts";
 
 const connect = "org.apache.kafka.connect.data";
-export const connectDecimalName: string = `${connect}.Decimal`;
+export const connectDecimalSchemaName: string = `${connect}.Decimal`;
 
 const types: ReadonlyMap<string, Type> = new Map<string, Type>([
   [`${connect}.Date`, { kind: "date" }],
@@ -36,7 +36,7 @@ export function typeOfConnectName(
   name: string | undefined,
   parameters?: Readonly<Record<string, string>>,
 ): Type | undefined {
-  if (name !== connectDecimalName) return types.get(name ?? "");
+  if (name !== connectDecimalSchemaName) return types.get(name ?? "");
   const precision = Number(parameters?.["connect.decimal.precision"] ?? defaultPrecision);
   const scale = Number(parameters?.scale ?? 0);
   const isValid = [precision, scale].every((each) => Number.isInteger(each) && Math.abs(each) <= decimalDigitsMax);

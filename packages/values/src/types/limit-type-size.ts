@@ -1,5 +1,5 @@
 /** Bounds a type for those who must expand it, such as SQL and Iceberg. Shared types can double at each level. */
-import { isNested, type NestedType, type Type } from "../type.ts";
+import { isNestedType, type NestedType, type Type } from "../type.ts";
 
 const jsonText: Type = { kind: "json", encoding: "inline" };
 
@@ -8,19 +8,19 @@ const jsonText: Type = { kind: "json", encoding: "inline" };
  * the outermost level always stays. The result is a target for `decoder` and `convert`.
  */
 export function limitTypeSize(type: Type, membersMax: number, depthMax: number): Type {
-  if (!isNested(type)) return type;
+  if (!isNestedType(type)) return type;
   let levels = 1;
   let count = 0;
-  for (let level = membersOf(type).filter(isNested); level.length > 0 && levels < depthMax; levels++) {
+  for (let level = membersOf(type).filter(isNestedType); level.length > 0 && levels < depthMax; levels++) {
     for (const each of level) count += membersOf(each).length;
     if (count > membersMax) break;
-    level = level.flatMap(membersOf).filter(isNested);
+    level = level.flatMap(membersOf).filter(isNestedType);
   }
   return cut(type, levels);
 }
 
 function cut(type: Type, levels: number): Type {
-  if (!isNested(type)) return type;
+  if (!isNestedType(type)) return type;
   return levels === 0 ? jsonText : mapTypeMembers(type, (member) => cut(member, levels - 1));
 }
 

@@ -5,7 +5,7 @@ import type { Field } from "../type.ts";
  * Returns the index in `from` for each field of `to`, or -1. A name in another case matches if the exact one is
  * missing, and no other field of `to` has that field's exact name.
  */
-export function matchingFields(from: readonly Field[], to: readonly Field[]): number[] {
+export function matchFieldIndexes(from: readonly Field[], to: readonly Field[]): number[] {
   const exact = new Map(from.map(({ name }, index) => [name, index]));
   const taken = new Set(to.map(({ name }) => name));
   const folded = new Map<string, number>();

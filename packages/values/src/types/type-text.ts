@@ -1,6 +1,6 @@
 /** Types as text, such as `struct<id int64,price decimal(10,2) as text>`: for headers, `--columns` and messages. */
 import { decimalDigitsMax } from "../scalars/decimals.ts";
-import type { Field, StructType, TimeDigits, Type } from "../type.ts";
+import type { Field, FractionalSecondDigits, StructType, Type } from "../type.ts";
 
 /** Shared types are expanded, so apply `limitTypeSize` to a type from a schema first. `property` is not printed. */
 export function printType(type: Type): string {
@@ -15,12 +15,12 @@ export function printType(type: Type): string {
     case "union":
       return `union<${type.branches.map(printField).join(",")}>${encoding}`;
     default:
-      return typeName(type) + encoding;
+      return shortTypeName(type) + encoding;
   }
 }
 
 /** The type without its members and its encoding, for messages. */
-export function typeName(type: Type): string {
+export function shortTypeName(type: Type): string {
   if (type.kind === "decimal") return `decimal(${type.precision},${type.scale})`;
   return "digits" in type ? `${type.kind}(${type.digits})` : type.kind;
 }
@@ -37,7 +37,7 @@ export function parseType(text: string): Type {
 }
 
 /** Parses `placed timestamptz, address struct<city string>`. Throws SyntaxError. */
-export function parseColumns(text: string): StructType {
+export function parseColumnList(text: string): StructType {
   const parser = new TypeParser(text);
   return parser.whole({ kind: "struct", fields: parser.fields(0) });
 }
@@ -149,7 +149,7 @@ class TypeParser {
     return this.#expect(")") && { kind: "decimal", precision, scale };
   }
 
-  #digits(): TimeDigits {
+  #digits(): FractionalSecondDigits {
     if (!this.#skip("(")) return 6;
     const digits = this.#integer("the digits of a second", 0, 9);
     return this.#expect(")") && (digits <= 3 ? 3 : digits <= 6 ? 6 : 9);

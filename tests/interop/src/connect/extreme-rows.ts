@@ -1,15 +1,23 @@
 /** Rows with one extreme value each, as a source yields them, and their comparison with what a sink has stored. */
 import { isDeepStrictEqual } from "node:util";
 import type { Schema, SourceRecord } from "@samsa/connect/connector";
-import { convert, decoder, encoder, parseExactJson, printJson, type Type, type Value } from "@samsa/values";
-import { extremes } from "@samsa/values/testing";
+import {
+  createConverter,
+  createDecoder,
+  createEncoder,
+  parseExactJson,
+  printJson,
+  type Type,
+  type Value,
+} from "@samsa/values";
+import { boundaryValueSets } from "@samsa/values/testing";
 
 /** The database sources write decimals, times and bytes as text by default, and Debezium's class as numbers and bytes. */
 export type Encodings = "text" | "binary";
 
 /** Connect has no unions, and Protobuf refuses a schema with a list of lists. */
 const columnsFor = (converter: string) =>
-  extremes.filter(({ name }) => name !== "c_union" && (name !== "c_lists" || converter !== "protobuf"));
+  boundaryValueSets.filter(({ name }) => name !== "c_union" && (name !== "c_lists" || converter !== "protobuf"));
 
 export interface ExtremeRow {
   readonly id: number;
@@ -67,7 +75,7 @@ export function extremeRecords(topic: string, encodings: Encodings, converter: s
   const schema: Schema = { type: "struct", name: "Row", fields: [id, ...fields] };
   const empty = Object.fromEntries(columns.map(({ name }) => [name, null]));
   return extremeRows(converter).map(({ id, name, type, value }) => {
-    const plain = type.kind === "uint64" ? String(value) : encoder(encoded(type, encodings))(value);
+    const plain = type.kind === "uint64" ? String(value) : createEncoder(encoded(type, encodings))(value);
     return {
       topic,
       key: { schema: keySchema, value: { id } },
@@ -85,7 +93,7 @@ export function isEqual(
   if (type.kind === "json")
     return printJson(parseExactJson(String(stored))) === printJson(parseExactJson(String(value)));
   const own: Type = "digits" in type && type.digits > timeDigitsMax ? { ...type, digits: timeDigitsMax } : type;
-  const expected = own === type ? value : convert(type, own)(value);
-  const found = decoder(own.kind === "bytes" && isHex ? { ...own, encoding: "hex" } : own)(stored);
+  const expected = own === type ? value : createConverter(type, own)(value);
+  const found = createDecoder(own.kind === "bytes" && isHex ? { ...own, encoding: "hex" } : own)(stored);
   return isDeepStrictEqual(found, expected);
 }

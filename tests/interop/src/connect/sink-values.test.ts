@@ -13,7 +13,7 @@ import { source } from "@samsa/connect/connector";
 import { openTestWorker, type TestWorker } from "@samsa/connect/testing";
 import { createRealWorld, type ObjectStore, silentLogger } from "@samsa/env";
 import { FakeRegistry } from "@samsa/registry/testing";
-import { isNested, type PlainObject, parseExactJson, printJson, typesHeaderName } from "@samsa/values";
+import { isNestedType, type PlainObject, parseExactJson, printJson, typesHeaderName } from "@samsa/values";
 import type { Sql } from "postgres";
 import { startNode } from "samsa";
 import { eventuallyEquals } from "./conditions.ts";
@@ -63,7 +63,7 @@ async function rowsInPostgres(sql: Sql, table: string): Promise<PlainObject[]> {
   const existing = (await sql.unsafe(`TABLE ${table} LIMIT 0`)).columns.map(({ name }) => name);
   const types = new Map(extremeRows("").map(({ name, type }) => [name, type]));
   const columns = [...types].filter(([name]) => existing.includes(name));
-  const texts = columns.map(([name, type]) => `${isNested(type) ? `to_jsonb(${name})` : name}::text AS ${name}`);
+  const texts = columns.map(([name, type]) => `${isNestedType(type) ? `to_jsonb(${name})` : name}::text AS ${name}`);
   const rows = await sql.unsafe<Record<string, string | null>[]>(`SELECT id, ${texts.join()} FROM ${table}`);
   const plainOf = (stored: string): string =>
     stored
@@ -72,7 +72,7 @@ async function rowsInPostgres(sql: Sql, table: string): Promise<PlainObject[]> {
   return rows.map((row) => {
     const values = columns.map(([name, type]) => {
       const stored = row[name] ?? null;
-      return [name, stored === null ? null : isNested(type) ? parseExactJson(stored) : plainOf(stored)];
+      return [name, stored === null ? null : isNestedType(type) ? parseExactJson(stored) : plainOf(stored)];
     });
     return { ...Object.fromEntries(values), id: row.id };
   });

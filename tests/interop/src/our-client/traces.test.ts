@@ -9,7 +9,7 @@ import { metrics, SpanStatusCode, trace } from "@opentelemetry/api";
 import { MeterProvider, MetricReader } from "@opentelemetry/sdk-metrics";
 import { InMemorySpanExporter, NodeTracerProvider, SimpleSpanProcessor } from "@opentelemetry/sdk-trace-node";
 import { Kafka, silentLogger, text } from "@samsa/client";
-import { openTestWorker, until } from "@samsa/connect/testing";
+import { openTestWorker, waitUntil } from "@samsa/connect/testing";
 import { Builder, run } from "@samsa/streams";
 import { startNode } from "samsa";
 
@@ -75,7 +75,7 @@ test("each record has one trace through the client, a stream with mapAsync and t
   await using connect = await openTestWorker(brokers);
   const url = `http://127.0.0.1:${(service.address() as AddressInfo).port}`;
   await connect.worker.configure("notify", { "connector.class": "http", topics: "prices", url });
-  await until(kafka, () => spansNamed("process prices").length === 2);
+  await waitUntil(kafka, () => spansNamed("process prices").length === 2);
 
   const inStream = ["first", "second"].map((root) => `${root} > send orders > process orders`);
   assert.deepEqual(

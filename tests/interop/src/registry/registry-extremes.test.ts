@@ -4,9 +4,17 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { Registry } from "@samsa/registry";
 import type { SchemaType } from "@samsa/registry/schemas";
-import { schemaText, typeOfSchema } from "@samsa/registry/types";
-import { convert, decoder, encoder, orThrow, type Type, textPrinter, type Value } from "@samsa/values";
-import { type Extremes, extremes } from "@samsa/values/testing";
+import { generateSchemaText, typeOfSchema } from "@samsa/registry/types";
+import {
+  createConverter,
+  createDecoder,
+  createEncoder,
+  createValuePrinter,
+  type Type,
+  throwIfUnconvertible,
+  type Value,
+} from "@samsa/values";
+import { type BoundaryValueSet, boundaryValueSets } from "@samsa/values/testing";
 import { paths } from "../install.ts";
 import { run } from "../processes.ts";
 import { freePorts, type NodeSetup, type RunningBroker, removeSetup, setUpNode, startBroker } from "../targets.ts";
@@ -37,7 +45,7 @@ const skipped: Readonly<Record<SchemaType, RegExp>> = {
 /** Python's years are 1 to 9999. JSON has no NaN, and Protobuf's lists have no null. */
 function isPossible(format: SchemaType, type: Type, value: Value): boolean {
   if (type.kind === "date" || type.kind.startsWith("timestamp"))
-    return /^(?!0000)\d{4}-/.test(textPrinter(type)(value));
+    return /^(?!0000)\d{4}-/.test(createValuePrinter(type)(value));
   if (format === "JSON" && typeof value === "number") return Number.isFinite(value);
   return format !== "PROTOBUF" || type.kind !== "list" || !(value as Value[]).includes(null);
 }
@@ -49,22 +57,26 @@ function withTexts(type: Type, value: Value): unknown {
     return type.fields.map((field, at) => withTexts(field.type, (value as Value[])[at] ?? null));
   if (type.kind === "map")
     return Array.from(value as Map<Value, Value>, ([key, item]) => [String(key), withTexts(type.values, item)]);
-  return textPrinter(type.kind === "float32" ? { kind: "float64" } : type)(value);
+  return createValuePrinter(type.kind === "float32" ? { kind: "float64" } : type)(value);
 }
 
-async function casesOf(registry: Registry, format: SchemaType, { name, type, values }: Extremes) {
+async function casesOf(registry: Registry, format: SchemaType, { name, type, values }: BoundaryValueSet) {
   const topic = `${format}_${name}`;
   const row: Type = { kind: "struct", fields: [{ name: "a", type }] };
-  const schema = schemaText(format, row, { dialect: "ksqldb", fullName: `${topic}.Row` });
+  const schema = generateSchemaText(format, row, { dialect: "ksqldb", fullName: `${topic}.Row` });
   const method = format === "AVRO" ? "avro" : format === "JSON" ? "json" : "protobuf";
   const codec = await registry[method](`${topic}-value`, schema);
   const written = typeOfSchema({ schemaType: format, schema, references: [], dependencies: new Map() });
   return values
     .filter((value) => isPossible(format, type, value))
     .map((value) => {
-      const bytes = Buffer.from(codec.encode(encoder(written)(orThrow(convert(row, written)([value])))) as Uint8Array);
+      const bytes = Buffer.from(
+        codec.encode(
+          createEncoder(written)(throwIfUnconvertible(createConverter(row, written)([value]))),
+        ) as Uint8Array,
+      );
       const task = { format, topic, type, value: withTexts(type, value), bytes: bytes.toString("hex") };
-      return { task, value, decode: decoder(written, row) };
+      return { task, value, decode: createDecoder(written, row) };
     });
 }
 
@@ -75,7 +87,7 @@ for (const format of ["AVRO", "JSON", "PROTOBUF"] as const)
   test(`${format}: Python's client reads each extreme value, and writes it identically`, async () => {
     const registry = new Registry({ url });
     const cases = [];
-    for (const row of extremes)
+    for (const row of boundaryValueSets)
       if (!skipped[format].test(row.name)) cases.push(...(await casesOf(registry, format, row)));
     const input = JSON.stringify(cases.map(({ task }) => task));
     const { stdout } = await run(paths.python, [join(import.meta.dirname, "../../clients/extremes.py"), url], {

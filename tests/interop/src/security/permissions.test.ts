@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { authorizerDecisions } from "../../../../packages/broker/src/authorization/recorded-decisions.ts";
+import { formatAuthorizerDecisions } from "../../../../packages/broker/src/authorization/recorded-decisions.ts";
 import { run } from "../processes.ts";
 import { javaClient } from "../targets.ts";
 import { randomPermissions } from "./random-permissions.ts";
@@ -27,7 +27,7 @@ test("a million random authorization requests get the same decisions as from Apa
   let allowed = 0;
   for (const [index, permissions] of all.entries()) {
     const expected = answers[index] ?? "";
-    const ours = authorizerDecisions(permissions);
+    const ours = formatAuthorizerDecisions(permissions);
     if (ours !== expected) {
       const first = [...expected].findIndex((answer, at) => answer !== ours[at]);
       const { settings, acls } = permissions;

@@ -4,15 +4,15 @@ import type { Acl } from "@samsa/metadata/image";
 import {
   type AclOperation,
   type AclResourceType,
+  aclAllOperationsCode,
   aclOperation,
   aclPatternType,
   aclPermissionType,
   aclResourceType,
-  allOperations,
 } from "@samsa/protocol/acl-codes";
 import type {
   AuthorizationQuery,
-  RecordedPermissions,
+  RecordedAclDecisions,
 } from "../../../../packages/broker/src/authorization/recorded-decisions.ts";
 
 const aclsMax = 40;
@@ -29,7 +29,7 @@ const names = ["a", "ab", "abc", "abd", "b", "ba", "hard", "hardcode", "+", "-a"
 export function* randomPermissions(
   seed: number,
   { clusters, questions }: { readonly clusters: number; readonly questions: number },
-): IterableIterator<RecordedPermissions> {
+): IterableIterator<RecordedAclDecisions> {
   const { random } = createSimulation({ seed }).world("permissions");
   const oneOf = <Item>(items: readonly Item[]): Item => items[random.integer(items.length)] as Item;
   const happens = (share: number) => random.integer(100) < share;
@@ -40,7 +40,7 @@ export function* randomPermissions(
     patternType: happens(40) ? aclPatternType.PREFIXED : aclPatternType.LITERAL,
     principal: happens(25) ? "User:*" : oneOf(users),
     host: happens(70) ? "*" : oneOf(hosts),
-    operation: happens(15) ? allOperations : aclOperation[oneOf(operations)],
+    operation: happens(15) ? aclAllOperationsCode : aclOperation[oneOf(operations)],
     permissionType: happens(denied) ? aclPermissionType.DENY : aclPermissionType.ALLOW,
   });
 

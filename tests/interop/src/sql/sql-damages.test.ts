@@ -8,7 +8,7 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { createSimulation } from "@samsa/env/simulated";
 import { createSqlServer } from "@samsa/servers/sql";
-import { fuzzedStatement, PlanningEngine } from "@samsa/sql/testing";
+import { PlanningEngine, randomFuzzedStatement } from "@samsa/sql/testing";
 import { chosenSeed } from "../../../crash/src/random.ts";
 
 const requestCount = Number(process.env.SAMSA_REQUESTS ?? 100_000);
@@ -50,9 +50,9 @@ function requestBody(path: string): string {
     const target = JSON.stringify({ target: oneOf(["orders", "PAYMENTS", "customers", "nothing", "__proto__"]) });
     return [target, ...Array.from({ length: random.integer(4) }, () => oneOf(rows))].join("\n");
   }
-  const text = fuzzedStatement(random);
+  const text = randomFuzzedStatement(random);
   const properties = oneOf(["{}", '{"auto.offset.reset": "earliest"}', '{"a": {}}', "[]", "null", '{"__proto__": 1}']);
-  const variables = `{"a": ${JSON.stringify(fuzzedStatement(random).slice(0, 20))}}`;
+  const variables = `{"a": ${JSON.stringify(randomFuzzedStatement(random).slice(0, 20))}}`;
   return `{"${path === "/query-stream" ? "sql" : "ksql"}": ${JSON.stringify(text)}, "streamsProperties": ${properties}, "sessionVariables": ${variables}}`;
 }
 

@@ -5,12 +5,12 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import {
+  formatSqlValue,
   openTestService,
   queryFinalRows,
   runStatements,
   type TestService,
-  valueJson,
-  valueText,
+  valueToJson,
 } from "@samsa/sql/testing";
 import { chosenSeed, createRandom } from "../../../crash/src/random.ts";
 import { finishedInput } from "./finished-input.ts";
@@ -50,7 +50,7 @@ async function ask(
     columns.map(({ type }, index) => {
       const value = row[index] ?? null;
       if (value === null) return null;
-      return type.kind === "ARRAY" ? valueJson(value, type) : valueText(value, type);
+      return type.kind === "ARRAY" ? valueToJson(value, type) : formatSqlValue(value, type);
     }),
   );
   return { rows: texts, isDouble: columns.map(({ type }) => type.kind === "DOUBLE") };

@@ -7,7 +7,7 @@ import { writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
-import { type RecordedQuery, randomRecordedQuery, runRecordedQuery, statementsOf } from "@samsa/sql/testing";
+import { type RecordedQuery, randomRecordedQuery, runRecordedQuery, sqlOfRecordedQuery } from "@samsa/sql/testing";
 import { chosenSeed } from "../../../crash/src/random.ts";
 import { paths } from "../install.ts";
 import { run } from "../processes.ts";
@@ -31,7 +31,7 @@ test(`${queryCount} queries write the same records as equivalent Kafka Streams t
   assert.equal(lines.length, queryCount);
   for (const line of lines) {
     const recorded = JSON.parse(line) as RecordedQuery;
-    const what = `${statementsOf(recorded.query)}\n${JSON.stringify(recorded.input)}`;
+    const what = `${sqlOfRecordedQuery(recorded.query)}\n${JSON.stringify(recorded.input)}`;
     assert.deepEqual(await runRecordedQuery(recorded), recorded.output, what);
   }
   if (isRecording) writeFileSync(join(room, "src", "testing", "testdata", "kafka-streams.jsonl"), stdout);

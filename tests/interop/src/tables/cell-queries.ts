@@ -1,5 +1,5 @@
 /** SQL that returns the values of a type without losses, in DuckDB and in PostgreSQL, and the parser of its results. */
-import { decoder, isNested, orThrow, type Type, type Value } from "@samsa/values";
+import { createDecoder, isNestedType, type Type, throwIfUnconvertible, type Value } from "@samsa/values";
 
 export type Dialect = "duckdb" | "postgresql";
 
@@ -11,7 +11,7 @@ export function cellSql(dialect: Dialect, type: Type, cell: string, depth = 0): 
     dialect === "duckdb"
       ? `to_json(list_transform(${list}, lambda ${item}: ${sql}))`
       : `to_json(ARRAY(SELECT ${sql} FROM unnest(${list}) AS ${item}))`;
-  let sql = isNested(type) ? "" : `to_json(${scalarSql(dialect, type, cell)}::VARCHAR)`;
+  let sql = isNestedType(type) ? "" : `to_json(${scalarSql(dialect, type, cell)}::VARCHAR)`;
   if (type.kind === "list") sql = each(cell, inner(type.items, item));
   if (type.kind === "struct")
     sql = `${array}(${type.fields.map((field) => inner(field.type, `(${cell})."${field.name}"`)).join()})`;
@@ -45,5 +45,5 @@ export function cellOf(type: Type, json: unknown): Value {
     const number = Number(String(json).replace(/inf$/, "Infinity"));
     return type.kind === "float32" ? Math.fround(number) : number;
   }
-  return orThrow(decoder(type.kind === "date" || "digits" in type ? { kind: "int64" } : type)(json));
+  return throwIfUnconvertible(createDecoder(type.kind === "date" || "digits" in type ? { kind: "int64" } : type)(json));
 }

@@ -1,8 +1,11 @@
 /** DuckDB and pyiceberg find each value as it was written: the extremes of each format, and a database's table. */
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { Misfit, parseColumns, parseType, type StructType, type Type, type Value } from "@samsa/values";
-import { extremeRecords, formats } from "../../../../packages/lake/src/testing/extreme-records.ts";
+import { parseColumnList, parseType, type StructType, type Type, UnconvertibleValue, type Value } from "@samsa/values";
+import {
+  createBoundaryValueRecords,
+  testedRecordFormats,
+} from "../../../../packages/lake/src/testing/extreme-records.ts";
 import { eventuallyEquals } from "../connect/conditions.ts";
 import { PostgresServer } from "../connect/postgres-server.ts";
 import { startSamsaWorker } from "../connect/workers.ts";
@@ -55,15 +58,19 @@ async function read(engine: (typeof engines)[number], table: string, type: Struc
 /** DuckDB takes the ends of the ranges of dates and timestamps for infinity, also when it gets them from pyiceberg. */
 function isReserved(type: Type, cell: unknown): boolean {
   const limit = type.kind === "date" ? 2 ** 31 - 1 : type.kind.startsWith("timestamp") ? 2n ** 63n - 1n : undefined;
-  return limit !== undefined && !(cell instanceof Misfit) && ((cell as number) >= limit || (cell as number) <= -limit);
+  return (
+    limit !== undefined &&
+    !(cell instanceof UnconvertibleValue) &&
+    ((cell as number) >= limit || (cell as number) <= -limit)
+  );
 }
 
-for (const format of formats)
+for (const format of testedRecordFormats)
   test(`extreme values of each type in ${format} are equal in DuckDB and pyiceberg, also after a merge`, async () => {
     const topic = `extremes-${format.toLowerCase()}`;
     await place.topics("create", topic, "--table", "--partitions", "1");
     let subjects = 0;
-    const all = await extremeRecords(format, topic, async ({ schemaType, schema }) => {
+    const all = await createBoundaryValueRecords(format, topic, async ({ schemaType, schema }) => {
       const request = {
         method: "POST",
         headers: { "content-type": "application/json" },
@@ -79,7 +86,7 @@ for (const format of formats)
       await place.commit(topic);
     }
     const fields = [...new Map(records.map(({ name, type }) => [name, { name, type }])).values()];
-    const expected = records.map(({ name, cell }) => (cell instanceof Misfit ? {} : { [name]: cell }));
+    const expected = records.map(({ name, cell }) => (cell instanceof UnconvertibleValue ? {} : { [name]: cell }));
     const check = async () => {
       for (const engine of engines)
         assert.deepEqual(await read(engine, topic, { kind: "struct", fields }, "kafka_offset"), expected, engine);
@@ -89,7 +96,7 @@ for (const format of formats)
       (await (await fetch(`${place.catalog}/samsa/topics/${topic}`)).json()) as { files: number; unfitRows: number };
     await eventuallyEquals(async () => (await state()).files, 1);
     await check();
-    assert.equal((await state()).unfitRows, records.filter(({ cell }) => cell instanceof Misfit).length);
+    assert.equal((await state()).unfitRows, records.filter(({ cell }) => cell instanceof UnconvertibleValue).length);
   });
 
 test("--columns declares the types of JSON fields, and --replace-table applies them to a table that exists", async () => {
@@ -105,7 +112,9 @@ test("--columns declares the types of JSON fields, and --replace-table applies t
   assert.match(await place.tables("visits"), /do not have the types of --columns: at, home/);
   await place.topics("alter", "visits", "--table", "--replace-table");
   for (const engine of engines)
-    assert.deepEqual(await read(engine, "visits", parseColumns(listed), "kafka_offset"), [{ at: 1e6, home: ["Oslo"] }]);
+    assert.deepEqual(await read(engine, "visits", parseColumnList(listed), "kafka_offset"), [
+      { at: 1e6, home: ["Oslo"] },
+    ]);
 });
 
 test("the results of SQL queries have their keys as columns, in JSON and in Avro", async () => {
@@ -119,7 +128,7 @@ test("the results of SQL queries have their keys as columns, in JSON and in Avro
   for (const topic of ["CITIES", "SHOPS"]) await place.topics("alter", topic, "--table", "--latest");
   for (const price of ["12.30", "0.05"])
     await place.kafka.producer().send("sales", { value: `{"city":"Oslo","shop":7,"price":${price}}` });
-  const rows = (table: string, listed: string) => read("duckdb", table, parseColumns(listed), "1").catch(String);
+  const rows = (table: string, listed: string) => read("duckdb", table, parseColumnList(listed), "1").catch(String);
   await eventuallyEquals(() => rows("CITIES", "CITY string, TOTAL decimal(38,2)"), [{ CITY: "Oslo", TOTAL: 1235n }]);
   await eventuallyEquals(
     () => rows("SHOPS", "CITY string, SHOP long, TOTAL decimal(38,2)"),

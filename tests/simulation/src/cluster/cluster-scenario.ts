@@ -5,7 +5,7 @@
  * The invariants are in `invariants/`, one file each. Two runs of a seed have the same trace hash.
  */
 import assert from "node:assert";
-import { hostOf, SimulatedCluster } from "@samsa/broker/simulated";
+import { SimulatedCluster, simulatedHostName } from "@samsa/broker/simulated";
 import { type Kafka, KafkaError } from "@samsa/client";
 import { type Logger, silentLogger, type World } from "@samsa/env";
 import { createSimulation, type Simulation } from "@samsa/env/simulated";
@@ -89,7 +89,7 @@ class ClusterScenario {
       settings: this.#settings,
     });
     for (const id of this.#cluster.ids)
-      this.#simulation.skewClock(hostOf(id), random.integer(2 * clockErrorMsMax) - clockErrorMsMax);
+      this.#simulation.skewClock(simulatedHostName(id), random.integer(2 * clockErrorMsMax) - clockErrorMsMax);
   }
 
   async run(): Promise<ClusterResult> {
@@ -227,10 +227,11 @@ class ClusterScenario {
         kill: (id) => cluster.kill(id),
         losePower: (id) => cluster.losePower(id),
         loseDisk: (id) => cluster.loseDisk(id),
-        copyDisk: (id) => simulation.files(hostOf(id)).copy(),
+        copyDisk: (id) => simulation.files(simulatedHostName(id)).copy(),
         stop: (id) => cluster.stop(id),
         start: (id) => cluster.start([id]),
-        cut: (from, to, oneWay) => simulation.network.partition(hostOf(from), hostOf(to), { oneWay }),
+        cut: (from, to, oneWay) =>
+          simulation.network.partition(simulatedHostName(from), simulatedHostName(to), { oneWay }),
         slow: () => Object.assign(conditions, slowNetwork),
         heal: () => {
           simulation.network.healAll();

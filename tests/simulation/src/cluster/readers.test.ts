@@ -1,7 +1,7 @@
 /** Where a consumer fetches: from the replica in its own rack, and from a leader elected after it started. */
 import assert from "node:assert";
 import { test } from "node:test";
-import { hostOf, SimulatedCluster } from "@samsa/broker/simulated";
+import { SimulatedCluster, simulatedHostName } from "@samsa/broker/simulated";
 import { type Kafka, text } from "@samsa/client";
 import { createSimulation, type Simulation } from "@samsa/env/simulated";
 import { connect, topic } from "./clients.ts";
@@ -44,7 +44,7 @@ test("a consumer in a follower's rack continues while the leader is unavailable"
     let read = 0;
     for await (const _ of kafka.consumer({ topics: topic, from: "earliest", rack, partitionBytes: 1 })) {
       // Each fetch returns one batch, so there are many left.
-      if (++read === 3) simulation.network.partition("client", hostOf(leader));
+      if (++read === 3) simulation.network.partition("client", simulatedHostName(leader));
       if (read === count) break;
     }
     simulation.network.healAll();

@@ -4,7 +4,7 @@ import { SimulatedCluster } from "@samsa/broker/simulated";
 import { Kafka, silentLogger } from "@samsa/client";
 import { Deadline } from "@samsa/client/internals";
 import { SimulatedBucket, type Simulation } from "@samsa/env/simulated";
-import { MetadataFileVersions, type Tables } from "@samsa/lake";
+import { FileMetadataStore, type TableService } from "@samsa/lake";
 import { readTableRows } from "@samsa/lake/testing";
 import { recoverTopicsRequest } from "@samsa/protocol/messages/recover-topics-request";
 import { recoverTopicsResponse } from "@samsa/protocol/messages/recover-topics-response";
@@ -116,7 +116,7 @@ export class LakeCluster {
     }
   }
 
-  tablesAt(id: number): Tables {
+  tablesAt(id: number): TableService {
     const writer = this.#writers.get(id);
     assert(writer !== undefined);
     return writer.tables;
@@ -126,8 +126,8 @@ export class LakeCluster {
     return readTableRows(warehouseIn(this.tableStore.calm), table);
   }
 
-  versionOf(table: string): ReturnType<MetadataFileVersions["load"]> {
-    return new MetadataFileVersions(warehouseIn(this.tableStore.calm), table).load();
+  versionOf(table: string): ReturnType<FileMetadataStore["load"]> {
+    return new FileMetadataStore(warehouseIn(this.tableStore.calm), table).load();
   }
 
   async stop(): Promise<void> {

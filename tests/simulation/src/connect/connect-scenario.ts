@@ -7,7 +7,7 @@
  * each task has one worker, the shares are even, and the states say so.
  */
 import assert from "node:assert";
-import { hostOf, SimulatedCluster } from "@samsa/broker/simulated";
+import { SimulatedCluster, simulatedHostName } from "@samsa/broker/simulated";
 import { KafkaError } from "@samsa/client";
 import type { Worker } from "@samsa/connect";
 import { type Logger, silentLogger, type World } from "@samsa/env";
@@ -184,7 +184,11 @@ class ConnectScenario {
       ["stopped", () => worker.close(), () => worker.start()],
       ["frozen", () => worker.freeze(), () => worker.thaw()],
       ["without brokers", () => network.isolate(worker.host), () => network.healAll()],
-      [`without node ${broker}`, () => network.partition(worker.host, hostOf(broker)), () => network.healAll()],
+      [
+        `without node ${broker}`,
+        () => network.partition(worker.host, simulatedHostName(broker)),
+        () => network.healAll(),
+      ],
       ["at a broker that restarts", () => this.#cluster.kill(broker), () => this.#cluster.start([broker])],
     ];
     const [name = "", begin, end] = fates[random.integer(fates.length)] ?? [];

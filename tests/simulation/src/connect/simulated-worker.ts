@@ -1,5 +1,5 @@
 /** One Connect worker on its host, through all restarts. */
-import { Plugins, Worker } from "@samsa/connect";
+import { PluginRegistry, Worker } from "@samsa/connect";
 import { ConfigurationRefused } from "@samsa/connect/connector";
 import type { Simulation } from "@samsa/env/simulated";
 import type { OutsideSystem } from "./outside-system.ts";
@@ -47,7 +47,7 @@ export class SimulatedWorker {
     const worker = new Worker({
       connection: { brokers, requestTimeoutMs: 3000, connectTimeoutMs: 1000, timeoutMs: 120_000 },
       world: this.#simulation.world(host),
-      plugins: new Plugins(plugins, "1"),
+      plugins: new PluginRegistry(plugins, "1"),
       secrets: { env: () => undefined, file: async () => undefined },
       defaults: {},
       groupId: "connect-cluster",

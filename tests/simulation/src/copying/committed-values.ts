@@ -2,7 +2,7 @@
  * The values that a reader of committed records gets from a partition: like every client, it skips the transactions
  * that the broker lists as aborted.
  */
-import { decodeControlRecord, endOfBatch, forEachRecord, recordBatch } from "@samsa/protocol/records";
+import { decodeControlRecord, findBatchEndPosition, forEachRecord, recordBatch } from "@samsa/protocol/records";
 import type { Client } from "../client.ts";
 import { copyApis } from "./copy-apis.ts";
 import { assertNoError } from "./refused-error.ts";
@@ -48,7 +48,7 @@ function takeCommitted(bytes: Buffer, aborted: readonly Aborted[], values: strin
   const waiting = aborted.toSorted((a, b) => a.firstOffset - b.firstOffset);
   const open = new Set<number>();
   let end: number | undefined;
-  for (let at = 0; at < bytes.length; at = endOfBatch(bytes, at)) {
+  for (let at = 0; at < bytes.length; at = findBatchEndPosition(bytes, at)) {
     const lastOffset = recordBatch.lastOffset(bytes, at);
     const producerId = recordBatch.producerId(bytes, at);
     while (waiting[0] !== undefined && waiting[0].firstOffset <= lastOffset) {

@@ -2,7 +2,7 @@
  * A typical exactly-once job: it reads its group's partitions, writes the records to another topic, and commits the
  * offsets in the same transaction. After any error it starts again from the committed state.
  */
-import { buildRecordBatch, endOfBatch, forEachRecord } from "@samsa/protocol/records";
+import { buildRecordBatch, findBatchEndPosition, forEachRecord } from "@samsa/protocol/records";
 import { type Client, NoResponseError } from "../client.ts";
 import { copyApis, type TransactionApis } from "./copy-apis.ts";
 import type { Membership } from "./membership.ts";
@@ -129,7 +129,7 @@ export class CopyJob {
         assertNoError("Fetch", data?.errorCode);
         const values: string[] = [];
         const bytes = data?.records ?? Buffer.alloc(0);
-        for (let at = 0; at < bytes.length; at = endOfBatch(bytes, at)) {
+        for (let at = 0; at < bytes.length; at = findBatchEndPosition(bytes, at)) {
           forEachRecord(bytes, at, { decompressedBytesMax: bytes.length }, ({ offset, value }) => {
             if (offset >= position) values.push(value?.toString() ?? "");
           });

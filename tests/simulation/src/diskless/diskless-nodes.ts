@@ -1,6 +1,11 @@
 /** Diskless nodes with the same id on two hosts, which share a bucket. Each start has an empty disk. */
 import { createNode, type Node } from "@samsa/broker";
-import { clientPort, controllerPort, formatSimulatedNode, simulatedNodeConfig } from "@samsa/broker/simulated";
+import {
+  formatSimulatedNode,
+  simulatedClientPort,
+  simulatedControllerPort,
+  simulatedNodeConfig,
+} from "@samsa/broker/simulated";
 import { Kafka } from "@samsa/client";
 import { type DisklessDirectory, openDisklessDirectory } from "@samsa/diskless";
 import { silentLogger, sleep } from "@samsa/env";
@@ -40,7 +45,7 @@ export class DisklessNodes {
 
   constructor(seed: number) {
     this.simulation = createSimulation({ seed });
-    const brokers = hosts.map((host) => `${host}:${clientPort}`);
+    const brokers = hosts.map((host) => `${host}:${simulatedClientPort}`);
     const world = this.simulation.world("client");
     this.kafka = new Kafka({ brokers, world, logger: silentLogger, timeoutMs: 120_000, requestTimeoutMs: 5000 });
   }
@@ -59,7 +64,7 @@ export class DisklessNodes {
   /** Starts an ordinary broker whose controller is the node on the first host. */
   async startOtherBroker(): Promise<void> {
     const world = this.simulation.world("other");
-    const voters = [{ nodeId: 1, host: hosts[0], port: controllerPort }];
+    const voters = [{ nodeId: 1, host: hosts[0], port: simulatedControllerPort }];
     const config = simulatedNodeConfig({ nodeId: 2, host: "other", roles: ["broker"], voters });
     await formatSimulatedNode(world, config, { clusterId });
     await (await createNode(world, config)).start();
@@ -69,7 +74,11 @@ export class DisklessNodes {
   async startOrdinary(): Promise<Node> {
     const [host] = hosts;
     const world = this.simulation.world(host);
-    const config = simulatedNodeConfig({ nodeId: 1, host, voters: [{ nodeId: 1, host, port: controllerPort }] });
+    const config = simulatedNodeConfig({
+      nodeId: 1,
+      host,
+      voters: [{ nodeId: 1, host, port: simulatedControllerPort }],
+    });
     await formatSimulatedNode(world, config, { clusterId });
     const node = await createNode(world, config);
     await node.start();
@@ -83,7 +92,7 @@ export class DisklessNodes {
       ...{ intervalMs: 100, checkpointObjects: 20, beforeFence: async () => {} },
     });
     const { world } = directory;
-    const voters = [{ nodeId: 1, host, port: controllerPort }];
+    const voters = [{ nodeId: 1, host, port: simulatedControllerPort }];
     const base = simulatedNodeConfig({ nodeId: 1, host, voters, settings });
     const config = {
       ...base,

@@ -1,7 +1,7 @@
 /** Replicas of logs that pass offset 2^31 and 2^32: a follower catches up past that offset, and then leads. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { hostOf, SimulatedCluster } from "@samsa/broker/simulated";
+import { SimulatedCluster, simulatedHostName } from "@samsa/broker/simulated";
 import { Kafka, text } from "@samsa/client";
 import { createSimulation } from "@samsa/env/simulated";
 import { numbers } from "../client/one-node.ts";
@@ -24,7 +24,7 @@ for (const bits of [31, 32]) {
       const { topics, records } = kafka.admin();
       await topics.create([{ name: topic, partitions: 1, replicationFactor: 3 }]);
       await cluster.stopAll();
-      for (const id of cluster.ids) await ageLogs(simulation.world(hostOf(id)), "/data", () => firstOffset);
+      for (const id of cluster.ids) await ageLogs(simulation.world(simulatedHostName(id)), "/data", () => firstOffset);
       for (const id of cluster.ids) cluster.kill(id);
       await cluster.start();
 

@@ -1,6 +1,6 @@
 /** A small cluster, clients whose links refuse requests, and the time limits that are checked for all of them. */
 import assert from "node:assert";
-import { hostOf, SimulatedCluster } from "@samsa/broker/simulated";
+import { SimulatedCluster, simulatedHostName } from "@samsa/broker/simulated";
 import { Kafka, type KafkaOptions } from "@samsa/client";
 import { Deadline } from "@samsa/client/internals";
 import { type Logger, silentLogger, type World } from "@samsa/env";
@@ -152,7 +152,8 @@ export class FaultInjectionCluster {
     for (const { error } of await kafka.admin().topics.create(wanted)) assert.equal(error, undefined);
     for (const name of Object.keys(topics)) {
       const { partitions } = await kafka.cluster.topic(name, new Deadline(this.director.clock, 10_000));
-      for (const { partition, leader } of partitions) this.leaders.set(`${name}-${partition}`, hostOf(leader));
+      for (const { partition, leader } of partitions)
+        this.leaders.set(`${name}-${partition}`, simulatedHostName(leader));
     }
   }
 
@@ -197,5 +198,5 @@ export class FaultInjectionCluster {
 }
 
 export function hostsOf({ cluster }: FaultInjectionCluster): string[] {
-  return cluster.ids.map(hostOf);
+  return cluster.ids.map(simulatedHostName);
 }

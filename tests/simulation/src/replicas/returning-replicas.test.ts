@@ -4,7 +4,7 @@
  * find the same records. `SAMSA_SEED=7` runs one seed, `SAMSA_SEEDS=100` that many.
  */
 import { test } from "node:test";
-import { hostOf } from "@samsa/broker/simulated";
+import { simulatedHostName } from "@samsa/broker/simulated";
 import { createSimulation } from "@samsa/env/simulated";
 import { chosenSeeds } from "../chosen-seeds.ts";
 import { CompactedCluster, compactedConfigs } from "./compacted-cluster.ts";
@@ -26,8 +26,9 @@ const absences: Readonly<Record<string, Absence>> = {
   },
   async "is disconnected"({ cluster }, id) {
     const { network } = cluster.simulation;
-    for (const other of cluster.ids) if (other !== id) network.partition(hostOf(id), hostOf(other));
-    network.partition(hostOf(id), "client");
+    for (const other of cluster.ids)
+      if (other !== id) network.partition(simulatedHostName(id), simulatedHostName(other));
+    network.partition(simulatedHostName(id), "client");
     return async () => network.healAll();
   },
   async "is added and copies slowly"(t, id) {

@@ -6,7 +6,7 @@
  * with at-least-once none is lost. No instance stops by itself, and every request settles.
  */
 import assert from "node:assert";
-import { hostOf, SimulatedCluster } from "@samsa/broker/simulated";
+import { SimulatedCluster, simulatedHostName } from "@samsa/broker/simulated";
 import { Kafka } from "@samsa/client";
 import { type Logger, silentLogger, type World } from "@samsa/env";
 import { createSimulation, type Simulation } from "@samsa/env/simulated";
@@ -196,7 +196,7 @@ class StreamsScenario {
         return this.#cluster.start([broker]);
       case 5:
         for (const id of random.integer(2) === 0 ? this.#cluster.ids : [broker])
-          network.partition(instance.host, hostOf(id));
+          network.partition(instance.host, simulatedHostName(id));
         await this.#sleep(random.integer(10_000));
         return network.healAll();
       case 6:

@@ -2,7 +2,7 @@
 import type { SimulatedCluster } from "@samsa/broker/simulated";
 import { Kafka, silentLogger } from "@samsa/client";
 import type { Clock, ObjectStore } from "@samsa/env";
-import { jsonValues, MetadataFileVersions, Tables, type TopicTable, Warehouse } from "@samsa/lake";
+import { FileMetadataStore, jsonOnlyValueReader, TableService, type TopicTable, Warehouse } from "@samsa/lake";
 
 const commitIntervalMs = 1000;
 
@@ -16,7 +16,7 @@ export class SimulatedWriter {
   readonly #nodeId: number;
   readonly #openStore: (clock: Clock) => ObjectStore;
   #topics: readonly TopicTable[] = [];
-  #running: { readonly tables: Tables; readonly kafka: Kafka } | undefined;
+  #running: { readonly tables: TableService; readonly kafka: Kafka } | undefined;
   #wasKilled = false;
 
   constructor(cluster: SimulatedCluster, nodeId: number, openStore: (clock: Clock) => ObjectStore) {
@@ -26,7 +26,7 @@ export class SimulatedWriter {
     this.#openStore = openStore;
   }
 
-  get tables(): Tables {
+  get tables(): TableService {
     if (this.#running === undefined) throw new Error(`${this.host} is not running`);
     return this.#running.tables;
   }
@@ -45,10 +45,10 @@ export class SimulatedWriter {
     const world = this.#wasKilled ? cluster.simulation.restart(this.host) : cluster.simulation.world(this.host);
     const kafka = new Kafka({ brokers: cluster.bootstrapServers, world, logger: silentLogger });
     const warehouse = warehouseIn(this.#openStore(world.clock));
-    const tables = new Tables({
+    const tables = new TableService({
       ...{ world, kafka, commitIntervalMs },
-      versionsOf: (table) => new MetadataFileVersions(warehouse, table),
-      values: jsonValues,
+      versionsOf: (table) => new FileMetadataStore(warehouse, table),
+      values: jsonOnlyValueReader,
       committed: ({ topicId }, offsets) => {
         if (cluster.inspect(this.#nodeId) !== undefined) cluster.tablesOf(this.#nodeId).written(topicId, offsets);
       },

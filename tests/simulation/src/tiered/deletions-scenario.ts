@@ -6,7 +6,7 @@
  * than DeleteRecords, retention or disabling remote storage allow; in the end no object is left below the log start.
  */
 import assert from "node:assert/strict";
-import { hostOf, SimulatedCluster } from "@samsa/broker/simulated";
+import { SimulatedCluster, simulatedHostName } from "@samsa/broker/simulated";
 import { Kafka, silentLogger } from "@samsa/client";
 import type { ObjectStore, Random, World } from "@samsa/env";
 import { SimulatedBucket, type Simulation } from "@samsa/env/simulated";
@@ -215,7 +215,7 @@ export class DeletionsScenario {
 
   #storeOf({ clock }: World): ObjectStore {
     const store = this.#bucket.from(clock);
-    const broker = brokers.find((id) => this.#cluster.simulation.world(hostOf(id)).clock === clock);
+    const broker = brokers.find((id) => this.#cluster.simulation.world(simulatedHostName(id)).clock === clock);
     assert(broker !== undefined);
     const changed = (kind: string, key: string): Promise<void> => {
       if (!key.endsWith(".json")) this.#afterChange?.(broker, `${kind} ${key}`);

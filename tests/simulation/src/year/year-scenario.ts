@@ -7,7 +7,7 @@
  * leave no throttle.
  */
 import assert from "node:assert";
-import { hostOf, SimulatedCluster } from "@samsa/broker/simulated";
+import { SimulatedCluster, simulatedHostName } from "@samsa/broker/simulated";
 import type { Kafka } from "@samsa/client";
 import { type Logger, silentLogger, sleep, type World } from "@samsa/env";
 import { createSimulation, type Simulation } from "@samsa/env/simulated";
@@ -82,7 +82,7 @@ class YearScenario {
   }
 
   async #run(weeks: number): Promise<void> {
-    for (const id of this.#brokers) this.#simulation.files(hostOf(id)).capacityBytes = diskBytes;
+    for (const id of this.#brokers) this.#simulation.files(simulatedHostName(id)).capacityBytes = diskBytes;
     await this.#cluster.start();
     const world = this.#simulation.world("client");
     const kafka = this.#kafka;
@@ -134,7 +134,7 @@ class YearScenario {
 
   async #join(isInterrupted: boolean): Promise<void> {
     const id = Math.max(...this.#cluster.ids) + 1;
-    this.#simulation.files(hostOf(id)).capacityBytes = diskBytes;
+    this.#simulation.files(simulatedHostName(id)).capacityBytes = diskBytes;
     await this.#cluster.join(id);
     this.#brokers.push(id);
     await this.#until(`broker ${id} gets replicas`, () => this.#replicasOn(id) > 0);
@@ -159,7 +159,7 @@ class YearScenario {
 
   /** Another program leaves less of the disk than the balancer tolerates. */
   async #fillUp(id: number): Promise<void> {
-    const { files } = this.#simulation.world(hostOf(id));
+    const { files } = this.#simulation.world(simulatedHostName(id));
     const usableBytes = async () => (await files.space("/data")).usableBytes;
     const before = this.#replicasOn(id, archive.name);
     await files.replace("/ballast", Buffer.alloc((await usableBytes()) - Math.floor(0.145 * diskBytes)));

@@ -6,8 +6,8 @@ import {
   type CoordinatorOperation,
   CoordinatorRuntime,
   type RequestContext,
+  ShareCoordinatorState,
   type SharePartitionKey,
-  ShareState,
   type ShareStateRecord,
   type ShareStateStore,
   shareCoordinatorKey,
@@ -19,12 +19,12 @@ import type { ConnectionSecurity } from "../../other-nodes/connection-options.ts
 import { InterBrokerClient } from "../../other-nodes/inter-broker-client.ts";
 import { internalReplicationFactor } from "../../topics/internal-replication-factor.ts";
 import { CoordinatorTopic } from "../coordinator-topic.ts";
-import { type CoordinatorOptions, compressionOf } from "../group-coordinator.ts";
-import { ShareStateRequests } from "./share-state-requests.ts";
+import { compressionOfCode, type GroupCoordinatorOptions } from "../group-coordinator.ts";
+import { ShareStateClient } from "./share-state-requests.ts";
 
 const shareStateTopic = "__share_group_state";
 
-export interface ShareCoordinatorOptions extends CoordinatorOptions {
+export interface ShareCoordinatorOptions extends GroupCoordinatorOptions {
   /** The connections to other brokers. */
   readonly security: ConnectionSecurity;
 }
@@ -32,9 +32,9 @@ export interface ShareCoordinatorOptions extends CoordinatorOptions {
 export class ShareCoordinator {
   readonly topic: CoordinatorTopic;
   readonly states: ShareStateStore;
-  readonly #requests: ShareStateRequests;
+  readonly #requests: ShareStateClient;
   readonly brokers: InterBrokerClient;
-  readonly #runtime: CoordinatorRuntime<ShareState, ShareStateRecord>;
+  readonly #runtime: CoordinatorRuntime<ShareCoordinatorState, ShareStateRecord>;
   readonly #options: ShareCoordinatorOptions;
 
   constructor(options: ShareCoordinatorOptions) {
@@ -47,13 +47,14 @@ export class ShareCoordinator {
     this.#runtime = new CoordinatorRuntime({
       ...{ clock, random, logger, image },
       serde: shareStateRecordSerde,
-      compression: () => compressionOf(configuration.current.number("share.coordinator.state.topic.compression.codec")),
+      compression: () =>
+        compressionOfCode(configuration.current.number("share.coordinator.state.topic.compression.codec")),
       commitTimeoutMs: () => configuration.current.number("share.coordinator.write.timeout.ms"),
       // Partition leaders continue from the state that they have read, and what lies before a snapshot is deleted for
       // good.
       needsCommittedLog: true,
       createState: (services, partition) =>
-        new ShareState(services, {
+        new ShareCoordinatorState(services, {
           settings: () => stateSettings(configuration.current),
           deleteRecordsBefore: (offset) => void this.#deleteRecords(partition, offset),
         }),
@@ -76,7 +77,7 @@ export class ShareCoordinator {
       }),
     });
     this.brokers = new InterBrokerClient(world, config, { image, security, subject: "share-groups" });
-    this.#requests = new ShareStateRequests({
+    this.#requests = new ShareStateClient({
       ...{ world, nodeId, logger, image, brokers: this.brokers, topic: this.topic },
       run: (operation, request, context) => this.run(operation, request, context),
     });
@@ -88,7 +89,7 @@ export class ShareCoordinator {
    * here, the response has the error.
    */
   run<Request extends SharePartitionKey, Response>(
-    operation: CoordinatorOperation<ShareState, ShareStateRecord, Request, Response>,
+    operation: CoordinatorOperation<ShareCoordinatorState, ShareStateRecord, Request, Response>,
     request: Request,
     context: RequestContext,
   ): Promise<Response> {

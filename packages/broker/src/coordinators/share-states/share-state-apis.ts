@@ -1,6 +1,6 @@
 /**
  * The five APIs for the state of share partitions (KIP-932), each with its coordinator operation: handlers serve them,
- * and `ShareStateRequests` sends them. All have the same form: a group, and a request for each of its partitions.
+ * and `ShareStateClient` sends them. All have the same form: a group, and a request for each of its partitions.
  */
 import {
   type CoordinatorOperation,
@@ -9,15 +9,15 @@ import {
   initializeShareState,
   readShareState,
   readShareStateSummary,
+  type ShareCoordinatorState,
   type SharePartitionKey,
-  type ShareState,
   type ShareStateInitialization,
-  type ShareStateRead,
+  type ShareStateReadRequest,
   type ShareStateRecord,
   type ShareStateSummary,
-  type ShareStateWrite,
+  type ShareStateWriteRequest,
   type StoredShareState,
-  toOffset,
+  toSafeOffset,
   toShareStateBatches,
   writeShareState,
 } from "@samsa/coordinator";
@@ -63,32 +63,32 @@ import {
   writeShareGroupStateResponse,
 } from "@samsa/protocol/messages/write-share-group-state-response";
 
-export interface PartitionRequest {
+export interface SharePartitionStateRequest {
   readonly partition: number;
 }
 
-export interface PartitionResponse extends PartitionRequest {
+export interface SharePartitionStateResponse extends SharePartitionStateRequest {
   readonly errorCode: number;
 }
 
-export interface GroupStateRequest<RequestItem> {
+export interface ShareGroupStateRequest<RequestItem> {
   groupId: string;
   topics: { topicId: string; partitions: RequestItem[] }[];
 }
 
-export interface GroupStateResponse<ResponseItem> {
+export interface ShareGroupStateResponse<ResponseItem> {
   results: { topicId: string; partitions: ResponseItem[] }[];
 }
 
 export interface ShareStateApi<
   Request extends SharePartitionKey,
   Response,
-  RequestItem extends PartitionRequest,
-  ResponseItem extends PartitionResponse,
+  RequestItem extends SharePartitionStateRequest,
+  ResponseItem extends SharePartitionStateResponse,
 > {
-  readonly operation: CoordinatorOperation<ShareState, ShareStateRecord, Request, Response>;
-  readonly request: MessageCodec<GroupStateRequest<RequestItem>>;
-  readonly response: MessageCodec<GroupStateResponse<ResponseItem>>;
+  readonly operation: CoordinatorOperation<ShareCoordinatorState, ShareStateRecord, Request, Response>;
+  readonly request: MessageCodec<ShareGroupStateRequest<RequestItem>>;
+  readonly response: MessageCodec<ShareGroupStateResponse<ResponseItem>>;
   toPartitionRequest(request: Request): Encodable<RequestItem>;
   fromPartitionRequest(requested: RequestItem): Omit<Request, keyof SharePartitionKey>;
   toPartitionResponse(response: Response): Encodable<ResponseItem>;
@@ -97,10 +97,10 @@ export interface ShareStateApi<
 
 const errorAlone = {
   toPartitionResponse: (errorCode: number): { readonly errorCode: number } => ({ errorCode }),
-  fromPartitionResponse: ({ errorCode }: PartitionResponse): number => errorCode,
+  fromPartitionResponse: ({ errorCode }: SharePartitionStateResponse): number => errorCode,
 };
 
-export const initializeApi: ShareStateApi<
+export const initializeShareStateApi: ShareStateApi<
   ShareStateInitialization,
   number,
   InitializeShareGroupStateRequestPartitionData,
@@ -110,12 +110,12 @@ export const initializeApi: ShareStateApi<
   request: initializeShareGroupStateRequest,
   response: initializeShareGroupStateResponse,
   toPartitionRequest: ({ partition, stateEpoch, startOffset }) => ({ partition, stateEpoch, startOffset }),
-  fromPartitionRequest: ({ stateEpoch, startOffset }) => ({ stateEpoch, startOffset: toOffset(startOffset) }),
+  fromPartitionRequest: ({ stateEpoch, startOffset }) => ({ stateEpoch, startOffset: toSafeOffset(startOffset) }),
   ...errorAlone,
 };
 
-export const readApi: ShareStateApi<
-  ShareStateRead,
+export const readShareStateApi: ShareStateApi<
+  ShareStateReadRequest,
   StoredShareState,
   ReadShareGroupStateRequestPartitionData,
   ReadShareGroupStateResponsePartitionResult
@@ -128,13 +128,13 @@ export const readApi: ShareStateApi<
   toPartitionResponse: ({ batches, ...state }) => ({ ...state, stateBatches: fromShareStateBatches(batches) }),
   fromPartitionResponse: ({ errorCode, stateEpoch, startOffset, stateBatches }) => ({
     ...{ errorCode, stateEpoch },
-    startOffset: toOffset(startOffset),
+    startOffset: toSafeOffset(startOffset),
     batches: toShareStateBatches(stateBatches),
   }),
 };
 
-export const readSummaryApi: ShareStateApi<
-  ShareStateRead,
+export const readShareStateSummaryApi: ShareStateApi<
+  ShareStateReadRequest,
   ShareStateSummary,
   ReadShareGroupStateSummaryRequestPartitionData,
   ReadShareGroupStateSummaryResponsePartitionResult
@@ -142,17 +142,17 @@ export const readSummaryApi: ShareStateApi<
   operation: readShareStateSummary,
   request: readShareGroupStateSummaryRequest,
   response: readShareGroupStateSummaryResponse,
-  toPartitionRequest: readApi.toPartitionRequest,
-  fromPartitionRequest: readApi.fromPartitionRequest,
+  toPartitionRequest: readShareStateApi.toPartitionRequest,
+  fromPartitionRequest: readShareStateApi.fromPartitionRequest,
   toPartitionResponse: ({ finishedCount, ...summary }) => ({ ...summary, deliveryCompleteCount: finishedCount }),
   fromPartitionResponse: ({ errorCode, stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount }) => ({
     ...{ errorCode, stateEpoch, leaderEpoch, finishedCount: deliveryCompleteCount },
-    startOffset: toOffset(startOffset),
+    startOffset: toSafeOffset(startOffset),
   }),
 };
 
-export const writeApi: ShareStateApi<
-  ShareStateWrite,
+export const writeShareStateApi: ShareStateApi<
+  ShareStateWriteRequest,
   number,
   WriteShareGroupStateRequestPartitionData,
   WriteShareGroupStateResponsePartitionResult
@@ -166,13 +166,13 @@ export const writeApi: ShareStateApi<
   }),
   fromPartitionRequest: ({ stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount, stateBatches }) => ({
     ...{ stateEpoch, leaderEpoch, finishedCount: deliveryCompleteCount },
-    startOffset: toOffset(startOffset),
+    startOffset: toSafeOffset(startOffset),
     batches: toShareStateBatches(stateBatches),
   }),
   ...errorAlone,
 };
 
-export const deleteApi: ShareStateApi<
+export const deleteShareStateApi: ShareStateApi<
   SharePartitionKey,
   number,
   DeleteShareGroupStateRequestPartitionData,

@@ -5,8 +5,8 @@
 import {
   type CoordinatorOperation,
   type RequestContext,
+  type ShareCoordinatorState,
   type SharePartitionKey,
-  type ShareState,
   type ShareStateRecord,
   type ShareStateStore,
   type ShareStateSummary,
@@ -22,16 +22,16 @@ import type { InterBrokerClient } from "../../other-nodes/inter-broker-client.ts
 import { PerBrokerRequestBatcher } from "../../other-nodes/per-broker-request-batcher.ts";
 import type { CoordinatorTopic } from "../coordinator-topic.ts";
 import {
-  deleteApi,
-  type GroupStateRequest,
-  type GroupStateResponse,
-  initializeApi,
-  type PartitionRequest,
-  type PartitionResponse,
-  readApi,
-  readSummaryApi,
+  deleteShareStateApi,
+  initializeShareStateApi,
+  readShareStateApi,
+  readShareStateSummaryApi,
+  type ShareGroupStateRequest,
+  type ShareGroupStateResponse,
+  type SharePartitionStateRequest,
+  type SharePartitionStateResponse,
   type ShareStateApi,
-  writeApi,
+  writeShareStateApi,
 } from "./share-state-apis.ts";
 
 const triesMax = 5;
@@ -51,7 +51,7 @@ const passing: ReadonlySet<number> = new Set([
 /** The result of an operation: an error code, or an object with one. */
 type Outcome = number | { readonly errorCode: number };
 
-export interface ShareStateRequestsOptions {
+export interface ShareStateClientOptions {
   readonly world: World;
   readonly nodeId: number;
   readonly logger: Logger;
@@ -60,7 +60,7 @@ export interface ShareStateRequestsOptions {
   readonly brokers: InterBrokerClient;
   /** Runs an operation at a coordinator on this broker. */
   readonly run: <Request extends SharePartitionKey, Response>(
-    operation: CoordinatorOperation<ShareState, ShareStateRecord, Request, Response>,
+    operation: CoordinatorOperation<ShareCoordinatorState, ShareStateRecord, Request, Response>,
     request: Request,
     context: RequestContext,
   ) => Promise<Response>;
@@ -68,22 +68,22 @@ export interface ShareStateRequestsOptions {
 
 /** A request for one partition to another broker, through any of the APIs. */
 interface PendingRequest {
-  readonly request: MessageCodec<GroupStateRequest<PartitionRequest>>;
-  readonly response: MessageCodec<GroupStateResponse<PartitionResponse>>;
+  readonly request: MessageCodec<ShareGroupStateRequest<SharePartitionStateRequest>>;
+  readonly response: MessageCodec<ShareGroupStateResponse<SharePartitionStateResponse>>;
   readonly key: SharePartitionKey;
-  readonly requested: PartitionRequest;
+  readonly requested: SharePartitionStateRequest;
   /** Gets an error code if there is no response. */
-  readonly respond: (response: PartitionResponse | number) => void;
+  readonly respond: (response: SharePartitionStateResponse | number) => void;
 }
 
-export class ShareStateRequests implements ShareStateStore {
-  readonly #options: ShareStateRequestsOptions;
+export class ShareStateClient implements ShareStateStore {
+  readonly #options: ShareStateClientOptions;
   readonly #batches: PerBrokerRequestBatcher<PendingRequest>;
   /** End the pauses in progress. */
   readonly #wakers = new Set<() => void>();
   #isClosed = false;
 
-  constructor(options: ShareStateRequestsOptions) {
+  constructor(options: ShareStateClientOptions) {
     this.#options = options;
     this.#batches = new PerBrokerRequestBatcher({
       clock: options.world.clock,
@@ -93,23 +93,23 @@ export class ShareStateRequests implements ShareStateStore {
   }
 
   initialize(key: SharePartitionKey, stateEpoch: number, startOffset: number): Promise<number> {
-    return this.#request(initializeApi, { ...key, stateEpoch, startOffset });
+    return this.#request(initializeShareStateApi, { ...key, stateEpoch, startOffset });
   }
 
   read(key: SharePartitionKey, leaderEpoch: number): Promise<StoredShareState> {
-    return this.#request(readApi, { ...key, leaderEpoch });
+    return this.#request(readShareStateApi, { ...key, leaderEpoch });
   }
 
   readSummary(key: SharePartitionKey, leaderEpoch: number): Promise<ShareStateSummary> {
-    return this.#request(readSummaryApi, { ...key, leaderEpoch });
+    return this.#request(readShareStateSummaryApi, { ...key, leaderEpoch });
   }
 
   write(key: SharePartitionKey, update: ShareStateUpdate): Promise<number> {
-    return this.#request(writeApi, { ...key, ...update });
+    return this.#request(writeShareStateApi, { ...key, ...update });
   }
 
   delete(key: SharePartitionKey): Promise<number> {
-    return this.#request(deleteApi, key);
+    return this.#request(deleteShareStateApi, key);
   }
 
   /** Pending requests end with the last error that they got. */
@@ -121,8 +121,8 @@ export class ShareStateRequests implements ShareStateStore {
   async #request<
     Request extends SharePartitionKey,
     Response extends Outcome,
-    RequestItem extends PartitionRequest,
-    ResponseItem extends PartitionResponse,
+    RequestItem extends SharePartitionStateRequest,
+    ResponseItem extends SharePartitionStateResponse,
   >(api: ShareStateApi<Request, Response, RequestItem, ResponseItem>, request: Request): Promise<Response> {
     for (let tries = 1; ; tries++) {
       const response = await this.#requestOnce(api, request);
@@ -135,8 +135,8 @@ export class ShareStateRequests implements ShareStateStore {
   async #requestOnce<
     Request extends SharePartitionKey,
     Response extends Outcome,
-    RequestItem extends PartitionRequest,
-    ResponseItem extends PartitionResponse,
+    RequestItem extends SharePartitionStateRequest,
+    ResponseItem extends SharePartitionStateResponse,
   >(api: ShareStateApi<Request, Response, RequestItem, ResponseItem>, request: Request): Promise<Response> {
     const { topic, nodeId, run } = this.#options;
     const { operation } = api;
@@ -145,9 +145,9 @@ export class ShareStateRequests implements ShareStateStore {
     if (coordinator === nodeId) return run(operation, request, itself);
     if (coordinator === undefined || coordinator < 0)
       return operation.refuse(request, errorCode.COORDINATOR_NOT_AVAILABLE, itself);
-    const response = await new Promise<PartitionResponse | number>((respond) => {
+    const response = await new Promise<SharePartitionStateResponse | number>((respond) => {
       const codecs = api as unknown as Pick<PendingRequest, "request" | "response">;
-      const requested = api.toPartitionRequest(request) as PartitionRequest;
+      const requested = api.toPartitionRequest(request) as SharePartitionStateRequest;
       this.#batches.add(coordinator, { ...codecs, key: request, requested, respond });
     });
     if (typeof response === "number") return operation.refuse(request, response, itself);
@@ -185,7 +185,7 @@ export class ShareStateRequests implements ShareStateStore {
       Map.groupBy(questions, (pending) => pending.key.topicId),
       ([topicId, its]) => ({ topicId, partitions: its.map(({ requested }) => requested) }),
     );
-    const responses = new Map<string, PartitionResponse>();
+    const responses = new Map<string, SharePartitionStateResponse>();
     let missing: number = errorCode.UNKNOWN_SERVER_ERROR;
     try {
       const message = { groupId: key.groupId, topics };

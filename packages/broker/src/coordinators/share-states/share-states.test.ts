@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Kafka } from "@samsa/client";
-import { partitionFor, type SharePartitionKey, shareCoordinatorKey } from "@samsa/coordinator";
+import { coordinatorPartitionFor, type SharePartitionKey, shareCoordinatorKey } from "@samsa/coordinator";
 import { errorCode } from "@samsa/protocol";
 import { findCoordinatorRequest } from "@samsa/protocol/messages/find-coordinator-request";
 import { findCoordinatorResponse } from "@samsa/protocol/messages/find-coordinator-response";
@@ -15,7 +15,7 @@ import { writeShareGroupStateResponse } from "@samsa/protocol/messages/write-sha
 import { combinedRoles, TestCluster } from "../../node/test-cluster.ts";
 import { InterBrokerClient } from "../../other-nodes/inter-broker-client.ts";
 import { simulatedNodeConfig } from "../../simulated/index.ts";
-import { ShareStateRequests } from "./share-state-requests.ts";
+import { ShareStateClient } from "./share-state-requests.ts";
 
 const topicName = "__share_group_state";
 const share = 2;
@@ -23,19 +23,19 @@ const share = 2;
 const partitionCount = 12;
 
 /** Sends requests to the cluster as one of its brokers does, but coordinates nothing itself. */
-function otherStore(cluster: TestCluster): ShareStateRequests {
+function otherStore(cluster: TestCluster): ShareStateClient {
   const nodeId = 9;
   const world = cluster.simulation.world("asking");
   const image = () => cluster.imageOf(1);
   const leaderOf = (key: string) => {
     const partitions = image().topics.topic(topicName)?.partitions;
-    return partitions?.get(partitionFor(key, partitions.size))?.leader;
+    return partitions?.get(coordinatorPartitionFor(key, partitions.size))?.leader;
   };
   const config = simulatedNodeConfig({ nodeId, host: "asking", voters: [] });
   const brokers = new InterBrokerClient(world, config, { subject: "share-groups", image, security: {} });
   const topic = { ensure: async () => {}, leaderOf };
   const run = () => assert.fail("nothing is coordinated here");
-  return new ShareStateRequests({ world, nodeId, logger: world.logger, image, topic, brokers, run });
+  return new ShareStateClient({ world, nodeId, logger: world.logger, image, topic, brokers, run });
 }
 
 test("share partition state survives a coordinator failover, and pending requests go to the new coordinator", async () => {

@@ -5,12 +5,12 @@
  * Errors are converted as Kafka's brokers do it.
  */
 import {
-  addPartitions,
+  addPartitionsToTransaction,
   type PartitionSet,
-  partitionSet,
+  type PartitionVerificationResult,
   type TransactionPartitions,
-  type Verification,
-  verifyPartitions,
+  toPartitionSet,
+  verifyPartitionsInTransaction,
 } from "@samsa/coordinator";
 import type { Clock, Logger } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
@@ -28,7 +28,7 @@ import type { TransactionCoordinator } from "./transaction-coordinator.ts";
 const api = { request: addPartitionsToTxnRequest, response: addPartitionsToTxnResponse, lowestVersion: 4 };
 const none: PartitionSet = new Map();
 
-export interface AddPartitionsRequestsOptions {
+export interface AddPartitionsToTxnOptions {
   readonly nodeId: number;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -44,17 +44,17 @@ type PartitionsRequest = Omit<TransactionPartitions, "version">;
 interface PendingRequest {
   readonly requested: PartitionsRequest;
   readonly verifyOnly: boolean;
-  readonly respond: (verification: Verification) => void;
+  readonly respond: (verification: PartitionVerificationResult) => void;
 }
 
 /** The context of a request that this broker itself makes. */
 const itself = { apiVersion: 0, clientId: "", clientHost: "" };
 
-export class AddPartitionsRequests {
-  readonly #options: AddPartitionsRequestsOptions;
+export class AddPartitionsToTxnClient {
+  readonly #options: AddPartitionsToTxnOptions;
   readonly #batches: PerBrokerRequestBatcher<PendingRequest>;
 
-  constructor(options: AddPartitionsRequestsOptions) {
+  constructor(options: AddPartitionsToTxnOptions) {
     this.#options = options;
     this.#batches = new PerBrokerRequestBatcher({
       clock: options.clock,
@@ -68,16 +68,16 @@ export class AddPartitionsRequests {
     const { transactionalId } = requested;
     const coordinator = this.#options.coordinatorOf(transactionalId);
     if (coordinator === this.#options.nodeId)
-      return this.#options.run(transactionalId, addPartitions, requested, itself);
+      return this.#options.run(transactionalId, addPartitionsToTransaction, requested, itself);
     const { errorCode: error } = await this.#request(coordinator, requested, { verifyOnly: false });
     return error;
   }
 
-  async verify(requested: PartitionsRequest): Promise<Verification> {
+  async verify(requested: PartitionsRequest): Promise<PartitionVerificationResult> {
     const { transactionalId } = requested;
     const coordinator = this.#options.coordinatorOf(transactionalId);
     if (coordinator === this.#options.nodeId)
-      return this.#options.run(transactionalId, verifyPartitions, requested, itself);
+      return this.#options.run(transactionalId, verifyPartitionsInTransaction, requested, itself);
     return this.#request(coordinator, requested, { verifyOnly: true });
   }
 
@@ -85,7 +85,7 @@ export class AddPartitionsRequests {
     coordinator: number | undefined,
     requested: PartitionsRequest,
     { verifyOnly }: { readonly verifyOnly: boolean },
-  ): Promise<Verification> {
+  ): Promise<PartitionVerificationResult> {
     if (coordinator === undefined || coordinator < 0)
       return Promise.resolve({ errorCode: errorCode.COORDINATOR_NOT_AVAILABLE, absent: none });
     return new Promise((respond) => this.#batches.add(coordinator, { requested, verifyOnly, respond }));
@@ -97,7 +97,7 @@ export class AddPartitionsRequests {
       verifyOnly,
       topics: Array.from(requested.partitions, ([name, indexes]) => ({ name, partitions: [...indexes] })),
     }));
-    let verificationOf: (at: number) => Verification;
+    let verificationOf: (at: number) => PartitionVerificationResult;
     try {
       const response = await this.#options.brokers.call(brokerId, "transactions", api, { transactions });
       verificationOf = (at) => verificationIn(response, at, questions[at]);
@@ -116,7 +116,7 @@ function verificationIn(
   { errorCode: wholeError, resultsByTransaction }: AddPartitionsToTxnResponse,
   at: number,
   pending: PendingRequest | undefined,
-): Verification {
+): PartitionVerificationResult {
   const result = resultsByTransaction[at];
   if (wholeError !== errorCode.NONE) return { errorCode: asKnownToClients(wholeError), absent: none };
   if (result?.transactionalId !== pending?.requested.transactionalId || result === undefined)
@@ -131,7 +131,7 @@ function verificationIn(
       else if (code !== errorCode.NONE && code !== errorCode.OPERATION_NOT_ATTEMPTED) error = asKnownToClients(code);
     }
   }
-  return { errorCode: error, absent: partitionSet(absent) };
+  return { errorCode: error, absent: toPartitionSet(absent) };
 }
 
 function asKnownToClients(error: number): number {

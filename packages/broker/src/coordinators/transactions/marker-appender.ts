@@ -6,31 +6,31 @@ import type { TopicPartition, TransactionMarker } from "@samsa/coordinator";
 import type { Clock } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
 import { buildControlBatch } from "@samsa/protocol/records";
-import type { Partitions } from "../../partitions/partitions.ts";
+import type { HostedPartitions } from "../../partitions/partitions.ts";
 import type { GroupCoordinator } from "../group-coordinator.ts";
-import type { TransactionAdmission } from "./transaction-admission.ts";
+import type { TransactionVerifier } from "./transaction-verifier.ts";
 
-export interface CoordinatorMarker extends TransactionMarker {
+export interface MarkerWithCoordinatorEpoch extends TransactionMarker {
   /** A partition refuses markers with a lower coordinator epoch than it has seen. */
   readonly coordinatorEpoch: number;
 }
 
-export interface MarkerAppenderOptions {
+export interface TransactionMarkerAppenderOptions {
   readonly clock: Clock;
-  readonly partitions: Partitions;
+  readonly partitions: HostedPartitions;
   readonly groups: GroupCoordinator;
-  readonly admission: TransactionAdmission;
+  readonly admission: TransactionVerifier;
 }
 
-export class MarkerAppender {
-  readonly #options: MarkerAppenderOptions;
+export class TransactionMarkerAppender {
+  readonly #options: TransactionMarkerAppenderOptions;
 
-  constructor(options: MarkerAppenderOptions) {
+  constructor(options: TransactionMarkerAppenderOptions) {
     this.#options = options;
   }
 
   /** Resolves with an error code. */
-  async append(marker: CoordinatorMarker, at: TopicPartition): Promise<number> {
+  async append(marker: MarkerWithCoordinatorEpoch, at: TopicPartition): Promise<number> {
     const { partitions, groups, admission } = this.#options;
     const partition = partitions.get(at.topic, at.partition);
     if (partition === undefined) {
@@ -61,7 +61,7 @@ export class MarkerAppender {
     });
   }
 
-  #batchOf({ producerId, producerEpoch, isCommit, coordinatorEpoch }: CoordinatorMarker): Buffer {
+  #batchOf({ producerId, producerEpoch, isCommit, coordinatorEpoch }: MarkerWithCoordinatorEpoch): Buffer {
     return buildControlBatch({
       records: [{ type: isCommit ? "COMMIT" : "ABORT", message: { coordinatorEpoch } }],
       timestamp: this.#options.clock.nowMs(),

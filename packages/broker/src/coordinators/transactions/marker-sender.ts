@@ -2,7 +2,7 @@
  * Delivers markers to the leaders of partitions: appends them where this broker leads, and sends WriteTxnMarkers to the
  * others.
  */
-import { partitionSet, type TopicPartition } from "@samsa/coordinator";
+import { type TopicPartition, toPartitionSet } from "@samsa/coordinator";
 import type { Clock, Logger } from "@samsa/env";
 import type { MetadataImage } from "@samsa/metadata/image";
 import { errorCode } from "@samsa/protocol";
@@ -11,7 +11,7 @@ import { writeTxnMarkersResponse } from "@samsa/protocol/messages/write-txn-mark
 import { markersPerRequestMax } from "../../limits.ts";
 import type { InterBrokerClient } from "../../other-nodes/inter-broker-client.ts";
 import { PerBrokerRequestBatcher } from "../../other-nodes/per-broker-request-batcher.ts";
-import type { CoordinatorMarker, MarkerAppender } from "./marker-appender.ts";
+import type { MarkerWithCoordinatorEpoch, TransactionMarkerAppender } from "./marker-appender.ts";
 
 const api = { request: writeTxnMarkersRequest, response: writeTxnMarkersResponse };
 
@@ -19,25 +19,25 @@ const api = { request: writeTxnMarkersRequest, response: writeTxnMarkersResponse
 type MarkerDone = (at: TopicPartition, error: number) => void;
 
 interface SentMarker {
-  readonly marker: CoordinatorMarker;
+  readonly marker: MarkerWithCoordinatorEpoch;
   readonly at: TopicPartition;
   readonly done: MarkerDone;
 }
 
-export interface MarkerSenderOptions {
+export interface TransactionMarkerSenderOptions {
   readonly nodeId: number;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly image: () => MetadataImage;
-  readonly appender: MarkerAppender;
+  readonly appender: TransactionMarkerAppender;
   readonly brokers: InterBrokerClient;
 }
 
-export class MarkerSender {
-  readonly #options: MarkerSenderOptions;
+export class TransactionMarkerSender {
+  readonly #options: TransactionMarkerSenderOptions;
   readonly #batches: PerBrokerRequestBatcher<SentMarker>;
 
-  constructor(options: MarkerSenderOptions) {
+  constructor(options: TransactionMarkerSenderOptions) {
     this.#options = options;
     this.#batches = new PerBrokerRequestBatcher({
       clock: options.clock,
@@ -47,7 +47,7 @@ export class MarkerSender {
   }
 
   /** Tries once. `done` is called once for each partition, and never synchronously. */
-  send(marker: CoordinatorMarker, partitions: readonly TopicPartition[], done: MarkerDone): void {
+  send(marker: MarkerWithCoordinatorEpoch, partitions: readonly TopicPartition[], done: MarkerDone): void {
     const { nodeId, clock, appender, image } = this.#options;
     const { topics } = image();
     for (const at of partitions) {
@@ -81,6 +81,6 @@ export class MarkerSender {
 }
 
 function topicsOf(sent: readonly SentMarker[]) {
-  const partitions = partitionSet(sent.map(({ at }) => ({ name: at.topic, partitions: [at.partition] })));
+  const partitions = toPartitionSet(sent.map(({ at }) => ({ name: at.topic, partitions: [at.partition] })));
   return Array.from(partitions, ([name, indexes]) => ({ name, partitionIndexes: [...indexes] }));
 }

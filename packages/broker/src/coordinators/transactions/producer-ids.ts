@@ -7,7 +7,7 @@
  */
 import type { ControllerRequests } from "@samsa/metadata";
 import { errorCode } from "@samsa/protocol";
-import { producerIdPrefetchShare, producerIdWaitersMax } from "../../limits.ts";
+import { producerIdPrefetchRatio, producerIdWaitersMax } from "../../limits.ts";
 
 const requestVersion = 0;
 
@@ -21,7 +21,7 @@ interface Block {
   readonly prefetchAt: number;
 }
 
-export class ProducerIds {
+export class ProducerIdAllocator {
   readonly #controller: ControllerRequests;
   readonly #brokerId: number;
   readonly #brokerEpoch: () => number;
@@ -90,7 +90,7 @@ export class ProducerIds {
     const { producerIdStart: start, producerIdLen: length } = response;
     if (response.errorCode !== errorCode.NONE) return response.errorCode;
     if (typeof start !== "number" || !Number.isSafeInteger(start + length)) return errorCode.UNKNOWN_SERVER_ERROR;
-    const block = { end: start + length, prefetchAt: start + Math.floor(length * producerIdPrefetchShare) };
+    const block = { end: start + length, prefetchAt: start + Math.floor(length * producerIdPrefetchRatio) };
     this.#prefetched = { start, block };
     return errorCode.NONE;
   }

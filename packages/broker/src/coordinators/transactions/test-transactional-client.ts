@@ -14,7 +14,7 @@ import { produceResponse } from "@samsa/protocol/messages/produce-response";
 import { buildRecordBatch } from "@samsa/protocol/records";
 import type { TestClient } from "../../node/test-node.ts";
 
-export const transactionalId = "x";
+export const testTransactionalId = "x";
 
 interface Producer {
   readonly producerId: number;
@@ -22,7 +22,7 @@ interface Producer {
 }
 
 /** A client with one transaction version; each call returns the name of its error. */
-export class TransactionalClient {
+export class TestTransactionalClient {
   readonly #client: TestClient;
   readonly #leader: TestClient;
   readonly #isRaised: boolean;
@@ -36,9 +36,9 @@ export class TransactionalClient {
   }
 
   async begin(): Promise<void> {
-    const find = { keyType: 1, coordinatorKeys: [transactionalId] };
+    const find = { keyType: 1, coordinatorKeys: [testTransactionalId] };
     await this.#client.call(findCoordinatorRequest, findCoordinatorResponse, 6, find);
-    const request = { transactionalId, transactionTimeoutMs: 60_000 };
+    const request = { transactionalId: testTransactionalId, transactionTimeoutMs: 60_000 };
     const send = () => this.#client.call(initProducerIdRequest, initProducerIdResponse, 5, request);
     let response = await send();
     // The previous transaction is still ending.
@@ -49,12 +49,12 @@ export class TransactionalClient {
 
   async add(): Promise<string> {
     const response = await this.#client.call(addPartitionsToTxnRequest, addPartitionsToTxnResponse, 3, {
-      v3AndBelowTransactionalId: transactionalId,
+      v3AndBelowTransactionalId: testTransactionalId,
       v3AndBelowProducerId: this.producer.producerId,
       v3AndBelowProducerEpoch: this.producer.producerEpoch,
       v3AndBelowTopics: [{ name: "t", partitions: [0] }],
     });
-    return nameOf(response.resultsByTopicV3AndBelow[0]?.resultsByPartition[0]?.partitionErrorCode);
+    return errorCodeName(response.resultsByTopicV3AndBelow[0]?.resultsByPartition[0]?.partitionErrorCode);
   }
 
   async write(value: string, { baseSequence = 0, version = this.#isRaised ? 12 : 9 } = {}): Promise<string> {
@@ -63,20 +63,20 @@ export class TransactionalClient {
       records: [{ timestamp: 0, key: null, value: Buffer.from(value) }],
     });
     const topicData = [{ name: "t", partitionData: [{ index: 0, records }] }];
-    const request = { transactionalId, acks: -1, timeoutMs: 1000, topicData };
+    const request = { transactionalId: testTransactionalId, acks: -1, timeoutMs: 1000, topicData };
     const response = await this.#leader.call(produceRequest, produceResponse, version, request);
-    return nameOf(response.responses[0]?.partitionResponses[0]?.errorCode);
+    return errorCodeName(response.responses[0]?.partitionResponses[0]?.errorCode);
   }
 
   async end(committed: boolean): Promise<string> {
-    const request = { transactionalId, ...this.producer, committed };
+    const request = { transactionalId: testTransactionalId, ...this.producer, committed };
     const response = await this.#client.call(endTxnRequest, endTxnResponse, this.#isRaised ? 5 : 4, request);
     if (this.#isRaised && response.errorCode === errorCode.NONE)
       this.producer = { producerId: Number(response.producerId), producerEpoch: response.producerEpoch };
-    return nameOf(response.errorCode);
+    return errorCodeName(response.errorCode);
   }
 }
 
-export function nameOf(error: number | undefined): string {
+export function errorCodeName(error: number | undefined): string {
   return errorByCode(error ?? errorCode.UNKNOWN_SERVER_ERROR).name;
 }

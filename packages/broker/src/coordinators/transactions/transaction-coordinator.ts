@@ -7,10 +7,10 @@ import {
   CoordinatorRuntime,
   initTransactionalProducerId,
   type RequestContext,
+  TransactionCoordinatorState,
   type TransactionRecord,
   type TransactionServices,
   type TransactionSettings,
-  TransactionState,
   transactionRecordSerde,
 } from "@samsa/coordinator";
 import type { BrokerConfig } from "@samsa/metadata/configuration";
@@ -21,31 +21,36 @@ import type { ConnectionSecurity } from "../../other-nodes/connection-options.ts
 import { InterBrokerClient } from "../../other-nodes/inter-broker-client.ts";
 import { internalReplicationFactor } from "../../topics/internal-replication-factor.ts";
 import { CoordinatorTopic } from "../coordinator-topic.ts";
-import type { CoordinatorOptions, GroupCoordinator } from "../group-coordinator.ts";
-import { AddPartitionsRequests } from "./add-partitions-requests.ts";
-import { MarkerAppender } from "./marker-appender.ts";
-import { MarkerSender } from "./marker-sender.ts";
-import type { ProducerIds } from "./producer-ids.ts";
-import { TransactionAdmission } from "./transaction-admission.ts";
+import type { GroupCoordinator, GroupCoordinatorOptions } from "../group-coordinator.ts";
+import { AddPartitionsToTxnClient } from "./add-partitions-requests.ts";
+import { TransactionMarkerAppender } from "./marker-appender.ts";
+import { TransactionMarkerSender } from "./marker-sender.ts";
+import type { ProducerIdAllocator } from "./producer-ids.ts";
+import { TransactionVerifier } from "./transaction-verifier.ts";
 
 const transactionsTopic = "__transaction_state";
 
-export interface TransactionCoordinatorOptions extends CoordinatorOptions {
+export interface TransactionCoordinatorOptions extends GroupCoordinatorOptions {
   readonly groups: GroupCoordinator;
-  readonly producerIds: ProducerIds;
+  readonly producerIds: ProducerIdAllocator;
   /** The connections to other brokers. */
   readonly security: ConnectionSecurity;
 }
 
-type Operation<Request, Response> = CoordinatorOperation<TransactionState, TransactionRecord, Request, Response>;
+type Operation<Request, Response> = CoordinatorOperation<
+  TransactionCoordinatorState,
+  TransactionRecord,
+  Request,
+  Response
+>;
 
 export class TransactionCoordinator {
   readonly topic: CoordinatorTopic;
-  readonly markers: MarkerAppender;
-  readonly admission: TransactionAdmission;
+  readonly markers: TransactionMarkerAppender;
+  readonly admission: TransactionVerifier;
   readonly #brokers: InterBrokerClient;
-  readonly #sender: MarkerSender;
-  readonly #runtime: CoordinatorRuntime<TransactionState, TransactionRecord>;
+  readonly #sender: TransactionMarkerSender;
+  readonly #runtime: CoordinatorRuntime<TransactionCoordinatorState, TransactionRecord>;
   readonly #options: TransactionCoordinatorOptions;
 
   constructor(options: TransactionCoordinatorOptions) {
@@ -62,7 +67,7 @@ export class TransactionCoordinator {
       compression: () => compression.NONE,
       commitTimeoutMs: () => config.requestTimeoutMs,
       needsCommittedLog: true,
-      createState: (services, partition) => new TransactionState(services, this.#servicesOf(partition)),
+      createState: (services, partition) => new TransactionCoordinatorState(services, this.#servicesOf(partition)),
     });
     this.topic = new CoordinatorTopic({
       topic: transactionsTopic,
@@ -94,9 +99,9 @@ export class TransactionCoordinator {
       security: options.security,
     });
     const together = { nodeId, clock, logger, brokers: this.#brokers };
-    this.admission = new TransactionAdmission({
+    this.admission = new TransactionVerifier({
       clock,
-      coordinator: new AddPartitionsRequests({
+      coordinator: new AddPartitionsToTxnClient({
         ...together,
         coordinatorOf: (transactionalId) => this.topic.leaderOf(transactionalId),
         run: (transactionalId, operation, request, context) => this.run(transactionalId, operation, request, context),
@@ -108,8 +113,8 @@ export class TransactionCoordinator {
         retryDelayMsMax: configuration.current.number("add.partitions.to.txn.retry.backoff.ms"),
       }),
     });
-    this.markers = new MarkerAppender({ clock, partitions, groups, admission: this.admission });
-    this.#sender = new MarkerSender({ ...together, image, appender: this.markers });
+    this.markers = new TransactionMarkerAppender({ clock, partitions, groups, admission: this.admission });
+    this.#sender = new TransactionMarkerSender({ ...together, image, appender: this.markers });
   }
 
   /**

@@ -5,11 +5,11 @@ import { zeroUuid } from "@samsa/protocol";
 import { fetchRequest } from "@samsa/protocol/messages/fetch-request";
 import { fetchResponse } from "@samsa/protocol/messages/fetch-response";
 import { forEachRecord, recordBatch } from "@samsa/protocol/records";
-import { type TestNode, testNodeConfig, withNode } from "../../node/test-node.ts";
-import { TransactionalClient } from "./test-transactional-client.ts";
+import { type TestNode, testNodeConfig, withTestNode } from "../../node/test-node.ts";
+import { TestTransactionalClient } from "./test-transactional-client.ts";
 
-async function clientOf({ connect }: TestNode, version: 1 | 2): Promise<TransactionalClient> {
-  const client = new TransactionalClient(await connect(), version);
+async function clientOf({ connect }: TestNode, version: 1 | 2): Promise<TestTransactionalClient> {
+  const client = new TestTransactionalClient(await connect(), version);
   await client.begin();
   return client;
 }
@@ -34,7 +34,7 @@ async function committed({ connect }: TestNode, count: number): Promise<string[]
 }
 
 test("a producer's transactions run back to back, and read_committed consumers see the committed ones", () =>
-  withNode(async (node) => {
+  withTestNode(async (node) => {
     await node.createTopic("t");
     const client = await clientOf(node, 2);
     for (const value of ["a", "b", "c"]) {
@@ -46,7 +46,7 @@ test("a producer's transactions run back to back, and read_committed consumers s
   }));
 
 test("Produce to a partition that the client has not added with AddPartitionsToTxn is rejected", () =>
-  withNode(async (node) => {
+  withTestNode(async (node) => {
     await node.createTopic("t");
     const client = await clientOf(node, 1);
     assert.equal(await client.write("a"), "INVALID_TXN_STATE");
@@ -60,7 +60,7 @@ test("Produce to a partition that the client has not added with AddPartitionsToT
   }));
 
 test("a fenced producer can no longer write", () =>
-  withNode(async (node) => {
+  withTestNode(async (node) => {
     await node.createTopic("t");
     const fenced = await clientOf(node, 2);
     const client = await clientOf(node, 2);
@@ -72,7 +72,7 @@ test("a fenced producer can no longer write", () =>
   }));
 
 test("committed transactions survive a restart, and the producer continues", () =>
-  withNode(async (node) => {
+  withTestNode(async (node) => {
     await node.createTopic("t");
     const client = await clientOf(node, 2);
     assert.equal(await client.write("a"), "NONE");
@@ -85,10 +85,10 @@ test("committed transactions survive a restart, and the producer continues", () 
   }));
 
 test("transaction.partition.verification.enable=false skips the verification", () =>
-  withNode(
+  withTestNode(
     async (node) => {
       await node.createTopic("t");
-      const client = new TransactionalClient(await node.connect(), 1);
+      const client = new TestTransactionalClient(await node.connect(), 1);
       client.producer = { producerId: 7, producerEpoch: 0 };
       assert.equal(await client.write("a"), "NONE");
     },

@@ -11,7 +11,7 @@ import type { Partition, PartitionWaiter } from "../../partitions/partition.ts";
 import { type WaiterEntry, WaiterList } from "../../partitions/waiter-list.ts";
 import type { CachedPartitionState, FetchTarget } from "./fetch-session.ts";
 import { type FetchContext, FetchSessions } from "./fetch-sessions.ts";
-import { type FetchRequestOptions, fetchRequestOf } from "./test-fetch-request.ts";
+import { buildTestFetchRequest, type TestFetchRequestOptions } from "./test-fetch-request.ts";
 
 const readCommitted = 1;
 const partitionCount = 4;
@@ -122,9 +122,9 @@ class Client {
   request({
     offsets,
     ...requested
-  }: Omit<FetchRequestOptions, "sessionId" | "epoch"> & { offsets: ReadonlyMap<number, number> }) {
+  }: Omit<TestFetchRequestOptions, "sessionId" | "epoch"> & { offsets: ReadonlyMap<number, number> }) {
     const partitions = Object.fromEntries(offsets);
-    const request = fetchRequestOf({ sessionId: this.sessionId, epoch: this.epoch++, partitions, ...requested });
+    const request = buildTestFetchRequest({ sessionId: this.sessionId, epoch: this.epoch++, partitions, ...requested });
     return this.sessions.resolve(request, 12, () => undefined);
   }
 
@@ -249,7 +249,7 @@ test("a closed fetch session and its forgotten partitions leave no listeners on 
   assert.strictEqual(client.watched, 2);
   const late = client.request({ offsets: new Map([[0, 0]]) });
   const results = client.read(late);
-  client.sessions.resolve(fetchRequestOf({ sessionId: client.sessionId, epoch: -1 }), 12, () => "t");
+  client.sessions.resolve(buildTestFetchRequest({ sessionId: client.sessionId, epoch: -1 }), 12, () => "t");
   assert.strictEqual(client.watched, 0);
   late.finish(results);
   assert.strictEqual(client.watched, 0, "an answer that comes after its session");

@@ -28,7 +28,7 @@ export interface FetchTarget {
 }
 
 /** The state of a partition at a read that found too little, as a waiting fetch needs it. */
-export interface PartitionWaitState {
+export interface DelayedFetchPartition {
   /** One of the targets of the `FetchContext`. */
   readonly target: FetchTarget;
   /** Undefined if this node does not host it. */
@@ -51,7 +51,7 @@ export interface PartitionWaitState {
  * The part of a partition's result that decides whether an incremental response includes it, and whether there is more
  * to send.
  */
-export interface CachedPartitionState extends PartitionWaitState {
+export interface CachedPartitionState extends DelayedFetchPartition {
   readonly errorCode: number;
   readonly highWatermark: Int64;
   readonly lastStableOffset: Int64;
@@ -64,9 +64,9 @@ export interface CachedPartitionState extends PartitionWaitState {
 type HereFetchedState = CachedPartitionState & { readonly partition: Partition };
 
 /** Notified of changes, possibly in the middle of an append. */
-export interface SessionWaiter {
+export interface FetchSessionWaiter {
   /** A partition has changed. `before` is its state when the client had received everything. */
-  sessionChanged(before: PartitionWaitState): void;
+  sessionChanged(before: DelayedFetchPartition): void;
   sessionOver(): void;
 }
 
@@ -190,7 +190,7 @@ export class FetchSession {
   readonly #targets = new Map<string, SessionTarget>();
   /** In the order in which they are served. */
   #due: SessionTarget[] = [];
-  readonly #waiters = new WaiterList<SessionWaiter>();
+  readonly #waiters = new WaiterList<FetchSessionWaiter>();
   /** The isolation level of the last request. With another level, each log has another end. */
   #isolationLevel = -1;
   #permissions: unknown;
@@ -230,7 +230,7 @@ export class FetchSession {
     this.#isolationLevel = isolationLevel;
     this.#permissions = permissions;
     for (const target of targets) {
-      const key = targetKey(target, this.usesTopicIds);
+      const key = fetchTargetKey(target, this.usesTopicIds);
       const known = this.#targets.get(key);
       if (known === undefined) {
         const added = new SessionTarget(this, target);
@@ -246,7 +246,7 @@ export class FetchSession {
   /** The client no longer reads these partitions. */
   forget(targets: readonly { readonly topic: string; readonly topicId: string; readonly partition: number }[]): void {
     for (const target of targets) {
-      const key = targetKey(target, this.usesTopicIds);
+      const key = fetchTargetKey(target, this.usesTopicIds);
       this.#targets.get(key)?.leave();
       this.#targets.delete(key);
     }
@@ -288,21 +288,21 @@ export class FetchSession {
   }
 
   #targetOf(target: FetchTarget): SessionTarget | undefined {
-    return this.#targets.get(targetKey(target, this.usesTopicIds));
+    return this.#targets.get(fetchTargetKey(target, this.usesTopicIds));
   }
 
   /** Called by a `SessionTarget` when the partition that it watches has changed. */
-  changed(target: SessionTarget, before: PartitionWaitState): void {
+  changed(target: SessionTarget, before: DelayedFetchPartition): void {
     this.#becomeDue(target);
     this.changes++;
     this.#waiters.notifyEach((waiter) => waiter.sessionChanged(before));
   }
 
-  addWaiter(waiter: SessionWaiter): WaiterEntry<SessionWaiter> {
+  addWaiter(waiter: FetchSessionWaiter): WaiterEntry<FetchSessionWaiter> {
     return this.#waiters.add(waiter);
   }
 
-  removeWaiter(entry: WaiterEntry<SessionWaiter>): void {
+  removeWaiter(entry: WaiterEntry<FetchSessionWaiter>): void {
     this.#waiters.remove(entry);
   }
 
@@ -316,7 +316,7 @@ export class FetchSession {
   }
 }
 
-export function targetKey(
+export function fetchTargetKey(
   target: { readonly topic: string; readonly topicId: string; readonly partition: number },
   usesTopicIds: boolean,
 ): string {

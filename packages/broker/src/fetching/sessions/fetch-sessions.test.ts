@@ -9,7 +9,7 @@ import { createSimulation } from "@samsa/env/simulated";
 import { errorCode } from "@samsa/protocol";
 import type { FetchRequest } from "@samsa/protocol/messages/fetch-request";
 import { type FetchContext, FetchSessions } from "./fetch-sessions.ts";
-import { type FetchRequestOptions, fetchRequestOf } from "./test-fetch-request.ts";
+import { buildTestFetchRequest, type TestFetchRequestOptions } from "./test-fetch-request.ts";
 
 const version = 12;
 
@@ -46,8 +46,8 @@ function sessions(slots: number, clock?: Clock): FetchSessions {
   return new FetchSessions({ clock: clock ?? world.clock, random: world.random, slots });
 }
 
-function resolve(all: FetchSessions, requested: FetchRequestOptions): FetchContext {
-  return all.resolve(fetchRequestOf(requested), version, () => undefined);
+function resolve(all: FetchSessions, requested: TestFetchRequestOptions): FetchContext {
+  return all.resolve(buildTestFetchRequest(requested), version, () => undefined);
 }
 
 test("an incremental fetch response has only changed partitions, and those with records move to the session's end", () => {
@@ -82,8 +82,8 @@ test("at the partition limit of the fetch session cache, no new session is creat
 });
 
 test("for a duplicate partition in a fetch, the last entry wins at the position of the first", () => {
-  const twice = fetchRequestOf({ epoch: -1, partitions: { 3: 30, 1: 10 } });
-  const again = fetchRequestOf({ epoch: -1, partitions: { 1: 11, 2: 20 } });
+  const twice = buildTestFetchRequest({ epoch: -1, partitions: { 3: 30, 1: 10 } });
+  const again = buildTestFetchRequest({ epoch: -1, partitions: { 1: 11, 2: 20 } });
   const offsets = (topics: FetchRequest["topics"]) => {
     const { targets } = sessions(10).resolve({ ...twice, topics }, version, () => undefined);
     return targets.map(({ topic, partition, fetchOffset }) => [topic, partition, fetchOffset]);
@@ -135,7 +135,7 @@ test("a fetch is rejected for a wrong session epoch, an unknown session id, or t
   const { sessionId } = finish(resolve(all, { epoch: 0, partitions: { 0: 0 } }));
   assert.strictEqual(resolve(all, { sessionId, epoch: 5 }).error, errorCode.INVALID_FETCH_SESSION_EPOCH);
   assert.strictEqual(resolve(all, { sessionId: sessionId + 1, epoch: 1 }).error, errorCode.FETCH_SESSION_ID_NOT_FOUND);
-  const withIds = all.resolve(fetchRequestOf({ sessionId, epoch: 1 }), 13, () => undefined);
+  const withIds = all.resolve(buildTestFetchRequest({ sessionId, epoch: 1 }), 13, () => undefined);
   assert.strictEqual(withIds.error, errorCode.FETCH_SESSION_TOPIC_ID_ERROR);
 });
 

@@ -11,8 +11,8 @@
 import type { Clock, Random } from "@samsa/env";
 import { errorCode, nextSessionEpoch, zeroUuid } from "@samsa/protocol";
 import type { FetchRequest } from "@samsa/protocol/messages/fetch-request";
-import { allSessionsPartitionsMax, fetchSessionEvictionMs, fetchSessionPartitionsMax } from "../../limits.ts";
-import { type CachedPartitionState, FetchSession, type FetchTarget, targetKey } from "./fetch-session.ts";
+import { cachedFetchPartitionsMax, fetchSessionEvictionMs, fetchSessionPartitionsMax } from "../../limits.ts";
+import { type CachedPartitionState, FetchSession, type FetchTarget, fetchTargetKey } from "./fetch-session.ts";
 
 /** A resolved fetch request. */
 export interface FetchContext {
@@ -74,7 +74,7 @@ export class FetchSessions {
     permissions?: () => unknown;
   }) {
     this.#permissions = options.permissions ?? (() => undefined);
-    this.#partitionsMax = options.partitionsMax ?? allSessionsPartitionsMax;
+    this.#partitionsMax = options.partitionsMax ?? cachedFetchPartitionsMax;
     this.#clock = options.clock;
     this.#random = options.random;
     this.#slots = options.slots;
@@ -93,7 +93,7 @@ export class FetchSessions {
       this.#end(sessionId);
       if (sessionEpoch === finalEpoch) return sessionless(targets);
       const { isolationLevel } = request;
-      return this.#fullContext(targets, { usesTopicIds, isolationLevel, replicaId: replicaIdOf(request) });
+      return this.#fullContext(targets, { usesTopicIds, isolationLevel, replicaId: replicaIdOfFetch(request) });
     }
     const session = this.#sessions.get(sessionId);
     if (session === undefined) return failed(errorCode.FETCH_SESSION_ID_NOT_FOUND);
@@ -196,7 +196,7 @@ function mayReplace(session: FetchSession, privileged: boolean, size: number): b
   return size > session.size;
 }
 
-export function replicaIdOf(request: FetchRequest): number {
+export function replicaIdOfFetch(request: FetchRequest): number {
   return request.replicaId === -1 ? request.replicaState.replicaId : request.replicaId;
 }
 
@@ -227,7 +227,7 @@ function requestedTargets(
     }
   }
   if (targets.length < 2 || !namesTwice(request, usesTopicIds)) return targets;
-  return [...new Map(targets.map((target) => [targetKey(target, usesTopicIds), target])).values()];
+  return [...new Map(targets.map((target) => [fetchTargetKey(target, usesTopicIds), target])).values()];
 }
 
 /** Whether a topic, or a partition within a topic, is named twice. */

@@ -14,7 +14,7 @@ import { fetchResponse } from "@samsa/protocol/messages/fetch-response";
 import { produceRequest } from "@samsa/protocol/messages/produce-request";
 import { produceResponse } from "@samsa/protocol/messages/produce-response";
 import type { Authorizer } from "../../authorization/authorizer.ts";
-import { batchOf, type TestClient, type TestNode, withNode } from "../../node/test-node.ts";
+import { buildTestBatch, type TestClient, type TestNode, withTestNode } from "../../node/test-node.ts";
 
 const longMs = 60_000;
 const topics = [{ topic: "t", partitions: [0, 1, 2] }];
@@ -90,14 +90,14 @@ function at(partition: number, fetchOffset: number) {
 const records = (partition: number, logStartOffset = 0) => ({ partition, error: 0, hasRecords: true, logStartOffset });
 
 async function produce(client: TestClient, index: number): Promise<void> {
-  const topicData = [{ name: "t", partitionData: [{ index, records: batchOf("value") }] }];
+  const topicData = [{ name: "t", partitionData: [{ index, records: buildTestBatch("value") }] }];
   const { responses } = await client.call(produceRequest, produceResponse, 9, { acks: -1, timeoutMs: 1000, topicData });
   assert.strictEqual(responses[0]?.partitionResponses[0]?.errorCode, errorCode.NONE);
 }
 
 /** `body` gets a session that has read all partitions to their end, and another client. */
 function withSession(body: (session: Session, other: TestClient, test: TestNode) => Promise<void>): Promise<void> {
-  return withNode(async (test) => {
+  return withTestNode(async (test) => {
     await test.createTopic("t", { partitions: 3 });
     const session = await Session.open(test);
     assert.deepStrictEqual(await session.fetch({ maxWaitMs: 0 }), []);
@@ -120,7 +120,7 @@ test("a record wakes a waiting session fetch, and unchanged partitions are omitt
 
 test("a session fetch returns when all its partitions together reach min.bytes", () =>
   withSession(async (session, producer, { simulation }) => {
-    const minBytes = 2 * batchOf("value").length;
+    const minBytes = 2 * buildTestBatch("value").length;
     const waiting = session.fetch({ maxWaitMs: longMs, minBytes });
     await produce(producer, 1);
     await produce(producer, 0);
@@ -159,7 +159,7 @@ test("a deleted topic's partitions get an error at once, and in every fetch that
   }));
 
 test("a waiting fetch reports a deleted topic at once, also if another topic is created at the same time", () =>
-  withNode(async (test) => {
+  withTestNode(async (test) => {
     await test.createTopic("t", { partitions: 3 });
     const session = await Session.open(test, [...topics, { topic: "late", partitions: [0] }]);
     const late = (await session.fetchAll({ maxWaitMs: 0 })).map(({ topic }) => topic);
@@ -180,7 +180,7 @@ test("a caught-up session gets an authorization error in the next fetch after RE
     },
     allows: (_requester, operation) => operation !== "READ" || rules.mayRead,
   };
-  await withNode(
+  await withTestNode(
     async (test) => {
       await test.createTopic("t", { partitions: 3 });
       const session = await Session.open(test);
@@ -198,7 +198,7 @@ test("a caught-up session gets an authorization error in the next fetch after RE
 });
 
 test("a session that reads a topic by id does not read a recreated topic with the same name", () =>
-  withNode(async (test) => {
+  withTestNode(async (test) => {
     const [client, admin] = [await test.connect(), await test.connect()];
     await test.createTopic("t");
     const topicId = test.node.inspect()?.image.topics.topic("t")?.id ?? "";

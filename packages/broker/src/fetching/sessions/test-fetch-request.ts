@@ -2,7 +2,7 @@
 import { zeroUuid } from "@samsa/protocol";
 import type { FetchRequest } from "@samsa/protocol/messages/fetch-request";
 
-export interface FetchRequestOptions {
+export interface TestFetchRequestOptions {
   readonly sessionId?: number;
   readonly epoch: number;
   /** partition → offset */
@@ -13,14 +13,14 @@ export interface FetchRequestOptions {
 }
 
 /** The partitions belong to one topic. */
-export function fetchRequestOf({
+export function buildTestFetchRequest({
   sessionId = 0,
   epoch,
   partitions = {},
   forget = [],
   isolationLevel = 0,
   replicaId = -1,
-}: FetchRequestOptions): FetchRequest {
+}: TestFetchRequestOptions): FetchRequest {
   return {
     clusterId: null,
     replicaId,

@@ -14,7 +14,7 @@ import { envelopeResponse } from "@samsa/protocol/messages/envelope-response";
 import { metadataRequest } from "@samsa/protocol/messages/metadata-request";
 import { metadataResponse } from "@samsa/protocol/messages/metadata-response";
 import { unwrapEnvelopeResponse, wrapInEnvelope } from "../../controller-channel/envelope.ts";
-import { type TestClient, testNodeConfig, withNode } from "../../node/test-node.ts";
+import { type TestClient, testNodeConfig, withTestNode } from "../../node/test-node.ts";
 
 const authorizer = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
 
@@ -62,7 +62,7 @@ const bits = (...operations: number[]) => operations.reduce((sum, operation) => 
 
 for (const listener of ["broker", "controller"] as const) {
   test(`ACLs created on the ${listener} listener apply at once and after a restart`, () =>
-    withNode(
+    withTestNode(
       async ({ connect, createTopic, restart }) => {
         await createTopic("orders");
         await createTopic("secrets");
@@ -94,7 +94,7 @@ for (const listener of ["broker", "controller"] as const) {
 test("a forwarded request is authorized as its client, not as the forwarding broker", () => {
   const properties = new Map([...config.properties, ["super.users", "User:ANONYMOUS;User:admin"]]);
   properties.delete("allow.everyone.if.no.acl.found");
-  return withNode(
+  return withTestNode(
     async ({ connect }) => {
       const broker = await connect("controller");
       const requested = async (name: string) => {
@@ -112,7 +112,7 @@ test("a forwarded request is authorized as its client, not as the forwarding bro
 });
 
 test("without an authorizer, DescribeAcls gets SECURITY_DISABLED", () =>
-  withNode(async ({ connect }) => {
+  withTestNode(async ({ connect }) => {
     const client = await connect();
     const { errorCode: code } = await client.call(describeAclsRequest, describeAclsResponse, 3, anything);
     assert.equal(code, errorCode.SECURITY_DISABLED);

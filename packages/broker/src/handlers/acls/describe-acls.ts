@@ -11,7 +11,7 @@ import { describeAclsResponse } from "@samsa/protocol/messages/describe-acls-res
 import { clusterResource } from "../../authorization/authorizer.ts";
 import { defineHandler } from "../handler.ts";
 
-export const describeAcls = defineHandler({
+export const describeAclsHandler = defineHandler({
   name: "DESCRIBE_ACLS",
   request: describeAclsRequest,
   response: describeAclsResponse,

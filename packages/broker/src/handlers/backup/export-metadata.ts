@@ -9,7 +9,7 @@ import { exportMetadataResponse } from "@samsa/protocol/messages/export-metadata
 import { clusterResource } from "../../authorization/authorizer.ts";
 import { defineHandler } from "../handler.ts";
 
-export const exportMetadata = defineHandler({
+export const exportMetadataHandler = defineHandler({
   name: "EXPORT_METADATA",
   request: exportMetadataRequest,
   response: exportMetadataResponse,

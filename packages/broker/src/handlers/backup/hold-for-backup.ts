@@ -3,13 +3,13 @@
  *
  * With `pauseCommits`, the response waits until every commit of this broker's coordinators has all its markers.
  */
-import { listTransactions, transactionFilter } from "@samsa/coordinator";
+import { compileTransactionFilter, listTransactions } from "@samsa/coordinator";
 import { sleep } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
 import { holdForBackupRequest } from "@samsa/protocol/messages/hold-for-backup-request";
 import { holdForBackupResponse } from "@samsa/protocol/messages/hold-for-backup-response";
 import { clusterResource } from "../../authorization/authorizer.ts";
-import { requestContextOf } from "../../coordinators/request-context.ts";
+import { coordinatorRequestContext } from "../../coordinators/request-context.ts";
 import { defineHandler } from "../handler.ts";
 
 const pollMs = 2;
@@ -20,7 +20,7 @@ const committing = {
   transactionalIdPattern: null,
 };
 
-export const holdForBackup = defineHandler({
+export const holdForBackupHandler = defineHandler({
   name: "HOLD_FOR_BACKUP",
   request: holdForBackupRequest,
   response: holdForBackupResponse,
@@ -40,10 +40,10 @@ export const holdForBackup = defineHandler({
     const isPausing = pauseCommits && topics?.length !== 0;
     if (isPausing) backupHolds.pauseCommits(backupId);
     else backupHolds.resumeCommits(backupId);
-    const filter = isPausing ? await transactionFilter(committing) : undefined;
+    const filter = isPausing ? await compileTransactionFilter(committing) : undefined;
     while (filter !== undefined) {
       if (!backupHolds.hasRunningCommits) {
-        const lists = await transactions.runAll(listTransactions, filter, requestContextOf(exchange));
+        const lists = await transactions.runAll(listTransactions, filter, coordinatorRequestContext(exchange));
         if (lists.every((list) => list.errorCode === errorCode.NONE && list.transactionStates.length === 0)) break;
       }
       if (!backupHolds.stateOf(backupId).isPaused) {

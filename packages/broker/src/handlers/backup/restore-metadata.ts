@@ -1,8 +1,8 @@
 /** RestoreMetadata (key 1012, Samsa's own): adds the SCRAM credentials of a backup, and reserves producer ids. Version 0. */
-import { controllerHandler } from "../controller-handler.ts";
-import type { Handler } from "../handler.ts";
+import { defineControllerHandler } from "../controller-handler.ts";
+import type { RequestHandler } from "../handler.ts";
 
-export const restoreMetadata: Handler = controllerHandler("restoreMetadata", {
+export const restoreMetadataHandler: RequestHandler = defineControllerHandler("restoreMetadata", {
   name: "RESTORE_METADATA",
   versions: { lowest: 0, highest: 0 },
   operation: "ALTER",

@@ -9,14 +9,14 @@ import type { SharedBuffer } from "@samsa/env";
 import { errorCode, ProtocolError } from "@samsa/protocol";
 import { type RestoreRecordsRequest, restoreRecordsRequest } from "@samsa/protocol/messages/restore-records-request";
 import { restoreRecordsResponse } from "@samsa/protocol/messages/restore-records-response";
-import { recordBatch, storedBatches } from "@samsa/protocol/records";
+import { iterateStoredBatches, recordBatch } from "@samsa/protocol/records";
 import { clusterResource } from "../../authorization/authorizer.ts";
 import type { Partition } from "../../partitions/partition.ts";
 import { defineHandler } from "../handler.ts";
 import { DelayedProduce } from "../records/delayed-produce.ts";
 import { storeLogStartOffsets } from "../records/store-log-start-offsets.ts";
 
-export const restoreRecords = defineHandler({
+export const restoreRecordsHandler = defineHandler({
   name: "RESTORE_RECORDS",
   request: restoreRecordsRequest,
   response: restoreRecordsResponse,
@@ -68,7 +68,7 @@ function missingBatches(batches: Buffer, { log, leaderEpoch }: Partition): Buffe
   let skippedBytes = 0;
   let isMissing = false;
   try {
-    for (const { bytes, lastOffset, isLegacy } of storedBatches(batches)) {
+    for (const { bytes, lastOffset, isLegacy } of iterateStoredBatches(batches)) {
       isMissing ||= lastOffset >= log.logEndOffset;
       if (!isMissing) skippedBytes += bytes.length;
       else if (!isLegacy) recordBatch.setPartitionLeaderEpoch(bytes, 0, leaderEpoch);

@@ -24,7 +24,7 @@ interface RequestedMove {
   readonly path: string;
 }
 
-export const alterReplicaLogDirs = defineHandler({
+export const alterReplicaLogDirsHandler = defineHandler({
   name: "ALTER_REPLICA_LOG_DIRS",
   request: alterReplicaLogDirsRequest,
   response: alterReplicaLogDirsResponse,

@@ -8,12 +8,12 @@ import { describeClusterRequest } from "@samsa/protocol/messages/describe-cluste
 import { describeClusterResponse } from "@samsa/protocol/messages/describe-cluster-response";
 import { incrementalAlterConfigsRequest } from "@samsa/protocol/messages/incremental-alter-configs-request";
 import { incrementalAlterConfigsResponse } from "@samsa/protocol/messages/incremental-alter-configs-response";
-import { testNodeConfig, withNode } from "../../node/test-node.ts";
+import { testNodeConfig, withTestNode } from "../../node/test-node.ts";
 
 const telemetryApis: readonly number[] = [apiKey.GET_TELEMETRY_SUBSCRIPTIONS, apiKey.PUSH_TELEMETRY];
 
 test("ApiVersions lists the telemetry APIs only while there is a client metrics subscription", async () => {
-  await withNode(async ({ connect }) => {
+  await withTestNode(async ({ connect }) => {
     const client = await connect();
     const offered = async () => {
       const { apiKeys } = await client.call(apiVersionsRequest, apiVersionsResponse, 0, {});
@@ -34,7 +34,7 @@ test("ApiVersions lists the telemetry APIs only while there is a client metrics 
 });
 
 test("ApiVersions checks the cluster id and node id that the client expects", async () => {
-  await withNode(async ({ connect }) => {
+  await withTestNode(async ({ connect }) => {
     const client = await connect();
     const { clusterId } = await client.call(describeClusterRequest, describeClusterResponse, 2, {});
     const { nodeId } = testNodeConfig;

@@ -7,13 +7,13 @@
  */
 import { apiVersionsCodec, pendingLoginUsername, verifyForwardedFor } from "@samsa/client/connections";
 import { supportedFeatures } from "@samsa/metadata";
-import { hostAddress } from "@samsa/metadata/acls";
+import { normalizeHostAddress } from "@samsa/metadata/acls";
 import { apiKey, errorCode } from "@samsa/protocol";
 import type { ApiVersionsRequest } from "@samsa/protocol/messages/api-versions-request";
 import { type ApiVersionsResponse, apiVersionsResponse } from "@samsa/protocol/messages/api-versions-response";
-import { hasSubscriptions } from "../../telemetry/metric-subscriptions.ts";
+import { hasMetricSubscriptions } from "../../telemetry/metric-subscriptions.ts";
 import type { ClientConnection } from "../client-connection.ts";
-import { decodeRequest, Exchange, type Handler } from "../handler.ts";
+import { decodeRequest, RequestExchange, type RequestHandler } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
 
 const lowestVersion = 0;
@@ -24,7 +24,7 @@ const zeroFeatureVersion = 4;
 const softwareName = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/;
 
 /** Not made by `defineHandler`, because it responds to versions that it cannot decode. */
-export const apiVersions: Handler = {
+export const apiVersionsHandler: RequestHandler = {
   apiKey: apiKey.API_VERSIONS,
   name: "API_VERSIONS",
   response: apiVersionsResponse,
@@ -35,13 +35,13 @@ export const apiVersions: Handler = {
     const { apiVersion } = slot.header;
     if (apiVersion < lowestVersion || apiVersion > highestVersion) {
       const empty = { clientSoftwareName: "", clientSoftwareVersion: "", clusterId: null, nodeId: -1 };
-      const exchange = new Exchange(slot, empty, apiVersionsResponse);
+      const exchange = new RequestExchange(slot, empty, apiVersionsResponse);
       exchange.respondInVersion(0, { errorCode: errorCode.UNSUPPORTED_VERSION, apiKeys: [ownRow] });
       return;
     }
     const request = decodeRequest(slot, apiVersionsCodec);
     if (request === undefined) return;
-    const exchange = new Exchange(slot, request, apiVersionsResponse);
+    const exchange = new RequestExchange(slot, request, apiVersionsResponse);
     if (apiVersion >= softwareVersion) {
       const { clientSoftwareName: name, clientSoftwareVersion: version } = request;
       if (!softwareName.test(name) || !softwareName.test(version)) {
@@ -67,7 +67,7 @@ export const apiVersions: Handler = {
         slot.close("a forwarded address without proof from a node of the cluster");
         return;
       }
-      slot.connection.client.address = hostAddress(address);
+      slot.connection.client.address = normalizeHostAddress(address);
     }
     slot.connection.login?.versionsWereSent();
     exchange.respond(describeListener(exchange, services));
@@ -79,7 +79,7 @@ export const apiVersions: Handler = {
  * its bootstrap servers. Controllers do not check, as in Kafka.
  */
 function identityError(
-  { request: { clusterId, nodeId }, connection }: Exchange<ApiVersionsRequest, ApiVersionsResponse>,
+  { request: { clusterId, nodeId }, connection }: RequestExchange<ApiVersionsRequest, ApiVersionsResponse>,
   { clusterId: ownClusterId, config }: NodeServices,
 ): number {
   if ((clusterId === null) !== (nodeId === -1)) return errorCode.INVALID_REQUEST;
@@ -90,7 +90,7 @@ function identityError(
 
 const ownRow = { apiKey: apiKey.API_VERSIONS, minVersion: lowestVersion, maxVersion: highestVersion };
 
-function describeListener(exchange: Exchange<unknown, ApiVersionsResponse>, services: NodeServices) {
+function describeListener(exchange: RequestExchange<unknown, ApiVersionsResponse>, services: NodeServices) {
   const { connection, version } = exchange;
   const { features, provenance } = services.partitions.visible;
   const shown = supportedFeatures.filter(
@@ -127,11 +127,14 @@ const backupApis: ReadonlySet<number> = new Set([
  * Clients log a line when they may push metrics, so these APIs are offered only while there are subscriptions.
  * RecoverTopics is offered only by brokers with remote storage, and the APIs for backups only to Samsa's client.
  */
-function offered({ role, client }: ClientConnection, { handlers, partitions, recoveries }: NodeServices): Handler[] {
-  const isOffered = ({ apiKey: key }: Handler) =>
+function offered(
+  { role, client }: ClientConnection,
+  { handlers, partitions, recoveries }: NodeServices,
+): RequestHandler[] {
+  const isOffered = ({ apiKey: key }: RequestHandler) =>
     backupApis.has(key) ? client.name === "samsa" : key !== apiKey.RECOVER_TOPICS || recoveries !== undefined;
   const all = [...handlers[role].values()].filter(isOffered);
-  if (hasSubscriptions(partitions.visible.configurations)) return all;
+  if (hasMetricSubscriptions(partitions.visible.configurations)) return all;
   return all.filter((handler) => !telemetryApis.has(handler.apiKey));
 }
 

@@ -3,10 +3,10 @@
  * (KIP-858). Version 0.
  */
 
-import { controllerHandler } from "../controller-handler.ts";
-import type { Handler } from "../handler.ts";
+import { defineControllerHandler } from "../controller-handler.ts";
+import type { RequestHandler } from "../handler.ts";
 
-export const assignReplicasToDirs: Handler = controllerHandler("assignReplicasToDirs", {
+export const assignReplicasToDirsHandler: RequestHandler = defineControllerHandler("assignReplicasToDirs", {
   name: "ASSIGN_REPLICAS_TO_DIRS",
   versions: { lowest: 0, highest: 0 },
   operation: "CLUSTER_ACTION",

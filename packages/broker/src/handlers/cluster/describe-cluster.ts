@@ -11,13 +11,13 @@ import type { DescribeClusterRequest } from "@samsa/protocol/messages/describe-c
 import type { DescribeClusterResponse } from "@samsa/protocol/messages/describe-cluster-response";
 import { authorizedClusterOperations, authorizedOperationsOmitted } from "../../authorization/authorized-operations.ts";
 import { clusterResource } from "../../authorization/authorizer.ts";
-import { defineHandler, type Exchange } from "../handler.ts";
+import { defineHandler, type RequestExchange } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
 
 const endpointType = { broker: 1, controller: 2 } as const;
 const endpointTypeVersion = 1;
 
-export const describeCluster = defineHandler({
+export const describeClusterHandler = defineHandler({
   name: "DESCRIBE_CLUSTER",
   request: describeServersRequest,
   response: describeServersResponse,
@@ -60,7 +60,7 @@ export const describeCluster = defineHandler({
   },
 });
 
-type DescribeClusterExchange = Exchange<DescribeClusterRequest, DescribeClusterResponse>;
+type DescribeClusterExchange = RequestExchange<DescribeClusterRequest, DescribeClusterResponse>;
 
 function endpointTypeError({ request, connection, version }: DescribeClusterExchange) {
   if (version < endpointTypeVersion && connection.role === "broker") return undefined;

@@ -19,7 +19,7 @@ import type { NodeServices } from "../node-services.ts";
 
 const unknownOffsetLag = -1;
 
-export const describeLogDirs = defineHandler({
+export const describeLogDirsHandler = defineHandler({
   name: "DESCRIBE_LOG_DIRS",
   request: describeLogDirsRequest,
   response: describeLogDirsResponse,

@@ -14,7 +14,7 @@ import {
 import { authorizationErrors, clusterResource, type RequiredPermission } from "../../authorization/authorizer.ts";
 import type { CoordinatorTopic } from "../../coordinators/coordinator-topic.ts";
 import { reachableBrokers } from "../../topics/topic-description.ts";
-import { defineHandler, type Exchange } from "../handler.ts";
+import { defineHandler, type RequestExchange } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
 
 const keyType = { group: 0, transaction: 1, share: 2 } as const;
@@ -31,7 +31,7 @@ interface Coordinator {
   readonly port: number;
 }
 
-export const findCoordinator = defineHandler({
+export const findCoordinatorHandler = defineHandler({
   name: "FIND_COORDINATOR",
   request: findCoordinatorRequest,
   response: findCoordinatorResponse,
@@ -67,7 +67,7 @@ function topicOf(type: number, services: NodeServices): CoordinatorTopic | undef
   }
 }
 
-type FindCoordinatorExchange = Exchange<FindCoordinatorRequest, FindCoordinatorResponse>;
+type FindCoordinatorExchange = RequestExchange<FindCoordinatorRequest, FindCoordinatorResponse>;
 
 function keyError({ request, version, connection }: FindCoordinatorExchange, key: string): number {
   const isShare = request.keyType === keyType.share;

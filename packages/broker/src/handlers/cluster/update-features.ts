@@ -4,10 +4,10 @@
  * 1: upgrade types, and validation only (KIP-778); 2: no results for single features (KIP-1022).
  */
 
-import { controllerHandler } from "../controller-handler.ts";
-import type { Handler } from "../handler.ts";
+import { defineControllerHandler } from "../controller-handler.ts";
+import type { RequestHandler } from "../handler.ts";
 
-export const updateFeatures: Handler = controllerHandler("updateFeatures", {
+export const updateFeaturesHandler: RequestHandler = defineControllerHandler("updateFeatures", {
   name: "UPDATE_FEATURES",
   versions: { lowest: 0, highest: 2 },
   operation: "ALTER",

@@ -4,10 +4,10 @@ import { test } from "node:test";
 import { configResourceType, errorCode } from "@samsa/protocol";
 import { alterConfigsRequest } from "@samsa/protocol/messages/alter-configs-request";
 import { alterConfigsResponse } from "@samsa/protocol/messages/alter-configs-response";
-import { withNode } from "../../node/test-node.ts";
+import { withTestNode } from "../../node/test-node.ts";
 
 test("AlterConfigs resets omitted keys to their defaults", () =>
-  withNode(async ({ node, connect, createTopic }) => {
+  withTestNode(async ({ node, connect, createTopic }) => {
     await createTopic("t", { configs: { "retention.ms": "1000", "segment.ms": "2000" } });
     const properties = () => Object.fromEntries(node.inspect()?.image.configurations.properties(2, "t") ?? []);
     for (const [listener, value] of [

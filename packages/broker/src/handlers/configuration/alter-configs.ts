@@ -6,9 +6,9 @@ import { toIncrementalAlterConfigs } from "@samsa/metadata";
 import { alterConfigsRequest } from "@samsa/protocol/messages/alter-configs-request";
 import { alterConfigsResponse } from "@samsa/protocol/messages/alter-configs-response";
 import { defineHandler } from "../handler.ts";
-import { alterResources } from "./altered-resources.ts";
+import { alterConfigResources } from "./altered-resources.ts";
 
-export const alterConfigs = defineHandler({
+export const alterConfigsHandler = defineHandler({
   name: "ALTER_CONFIGS",
   request: alterConfigsRequest,
   response: alterConfigsResponse,
@@ -31,6 +31,6 @@ export const alterConfigs = defineHandler({
         return services.controller.alterConfigs({ ...request, resources }, context);
       },
     };
-    exchange.respond(await alterResources(altered, services));
+    exchange.respond(await alterConfigResources(altered, services));
   },
 });

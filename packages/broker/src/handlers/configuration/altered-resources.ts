@@ -9,12 +9,12 @@ import { configResourceType, errorCode } from "@samsa/protocol";
 import type { IncrementalAlterConfigsRequestAlterConfigsResource as Resource } from "@samsa/protocol/messages/incremental-alter-configs-request";
 import type { IncrementalAlterConfigsResponse } from "@samsa/protocol/messages/incremental-alter-configs-response";
 import { authorizationErrors } from "../../authorization/authorizer.ts";
-import { authorizedResource } from "../../authorization/configuration-access.ts";
+import { aclResourceOfConfig } from "../../authorization/configuration-access.ts";
 import { splitByPermission } from "../../authorization/permitted-items.ts";
 import type { ClientConnection } from "../client-connection.ts";
 import type { NodeServices } from "../node-services.ts";
 
-export interface ConfigAlteration {
+export interface AlterConfigsInput {
   readonly resources: Resource[];
   readonly validateOnly: boolean;
   readonly connection: ClientConnection;
@@ -22,8 +22,8 @@ export interface ConfigAlteration {
   send(valid: readonly Resource[]): Promise<IncrementalAlterConfigsResponse>;
 }
 
-export async function alterResources(
-  { resources, validateOnly, connection, send }: ConfigAlteration,
+export async function alterConfigResources(
+  { resources, validateOnly, connection, send }: AlterConfigsInput,
   { partitions, config, tls }: NodeServices,
 ): Promise<IncrementalAlterConfigsResponse> {
   if (connection.role === "controller") {
@@ -55,12 +55,12 @@ function notDone({ resourceType: type, resourceName }: Resource, errorMessage: s
 }
 
 function mayAlter(connection: ClientConnection, resource: Resource): boolean {
-  return connection.allows("ALTER_CONFIGS", authorizedResource(resource));
+  return connection.allows("ALTER_CONFIGS", aclResourceOfConfig(resource));
 }
 
 function refusalOf(resource: Resource) {
   const { resourceType: type, resourceName } = resource;
-  return { ...authorizationErrors[authorizedResource(resource).type], resourceType: type, resourceName };
+  return { ...authorizationErrors[aclResourceOfConfig(resource).type], resourceType: type, resourceName };
 }
 
 /**

@@ -4,7 +4,7 @@
  *
  * 3: types and documentation, in our own words; 4: flexible.
  */
-import { invalidTopicName, nodeConfiguration } from "@samsa/metadata";
+import { effectiveNodeConfig, invalidTopicNameReason } from "@samsa/metadata";
 import { isBalancerKey } from "@samsa/metadata/balancing";
 import {
   type BrokerConfig,
@@ -28,13 +28,13 @@ import {
   describeConfigsResponse,
 } from "@samsa/protocol/messages/describe-configs-response";
 import { authorizationErrors } from "../../authorization/authorizer.ts";
-import { authorizedResource } from "../../authorization/configuration-access.ts";
+import { aclResourceOfConfig } from "../../authorization/configuration-access.ts";
 import { unknownTopicError } from "../../topics/unknown-topic.ts";
 import { defineHandler } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
 import { describeLoggerLevels } from "./logger-levels.ts";
 
-export const describeConfigs = defineHandler({
+export const describeConfigsHandler = defineHandler({
   name: "DESCRIBE_CONFIGS",
   request: describeConfigsRequest,
   response: describeConfigsResponse,
@@ -46,7 +46,7 @@ export const describeConfigs = defineHandler({
     const strange = resources.find((resource) => !knownTypes.has(resource.resourceType));
     const results = resources.map((resource) => {
       if (strange !== undefined) return failed(resource, unsupported(strange));
-      const authorized = authorizedResource(resource);
+      const authorized = aclResourceOfConfig(resource);
       return connection.allows("DESCRIBE_CONFIGS", authorized)
         ? describeResource(resource, request, services)
         : failed(resource, authorizationErrors[authorized.type]);
@@ -133,7 +133,7 @@ type Described = Failure | { readonly configs: readonly DescribedConfig[] };
 
 function configsOf(resource: Resource, services: NodeServices): Described {
   const { configurations } = services.partitions.visible;
-  const broker = nodeConfiguration(configurations, {
+  const broker = effectiveNodeConfig(configurations, {
     nodeId: services.config.nodeId,
     staticProperties: services.config.properties,
   });
@@ -164,7 +164,7 @@ function overridesOf({ resourceType: type, resourceName: name }: Resource, { par
 function topicConfigs(topic: string, broker: BrokerConfig, services: NodeServices): Described {
   const { topics, configurations } = services.partitions.visible;
   if (topics.topic(topic) === undefined) {
-    return { errorCode: unknownTopicError(topic), errorMessage: invalidTopicName(topic) ?? "" };
+    return { errorCode: unknownTopicError(topic), errorMessage: invalidTopicNameReason(topic) ?? "" };
   }
   return { configs: describeTopicConfigs(configurations.properties(configResourceType.topic, topic), broker) };
 }

@@ -5,10 +5,10 @@
 import { incrementalAlterConfigsRequest } from "@samsa/protocol/messages/incremental-alter-configs-request";
 import { incrementalAlterConfigsResponse } from "@samsa/protocol/messages/incremental-alter-configs-response";
 import { defineHandler } from "../handler.ts";
-import { alterResources } from "./altered-resources.ts";
-import { alterLevels } from "./logger-levels.ts";
+import { alterConfigResources } from "./altered-resources.ts";
+import { alterLoggerLevels } from "./logger-levels.ts";
 
-export const incrementalAlterConfigs = defineHandler({
+export const incrementalAlterConfigsHandler = defineHandler({
   name: "INCREMENTAL_ALTER_CONFIGS",
   request: incrementalAlterConfigsRequest,
   response: incrementalAlterConfigsResponse,
@@ -18,12 +18,12 @@ export const incrementalAlterConfigs = defineHandler({
     const { request, context, connection } = exchange;
     const send = (resources: typeof request.resources) =>
       services.controller.incrementalAlterConfigs({ ...request, resources }, context);
-    const { results: responses, others } = alterLevels(request, connection, services);
+    const { results: responses, others } = alterLoggerLevels(request, connection, services);
     // A request with loggers alone is not sent to the controller.
     const altered =
       others.length === 0 && responses.length > 0
         ? { throttleTimeMs: 0, responses: [] }
-        : await alterResources({ ...request, resources: others, connection, send }, services);
+        : await alterConfigResources({ ...request, resources: others, connection, send }, services);
     exchange.respond({ ...altered, responses: [...responses, ...altered.responses] });
   },
 });

@@ -14,7 +14,7 @@ import type { NodeServices } from "../node-services.ts";
 
 const everyKindVersion = 1;
 
-export const listConfigResources = defineHandler({
+export const listConfigResourcesHandler = defineHandler({
   name: "LIST_CONFIG_RESOURCES",
   request: listConfigResourcesRequest,
   response: listConfigResourcesResponse,

@@ -7,10 +7,10 @@ import { type LoggerLevel, rootLoggerName, silentLogger } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
 import { describeConfigsRequest } from "@samsa/protocol/messages/describe-configs-request";
 import { describeConfigsResponse } from "@samsa/protocol/messages/describe-configs-response";
-import { withNode } from "../../node/test-node.ts";
+import { withTestNode } from "../../node/test-node.ts";
 import type { ClientConnection, ListenerRole } from "../client-connection.ts";
 import type { NodeServices } from "../node-services.ts";
-import { alterLevels, describeLoggerLevels } from "./logger-levels.ts";
+import { alterLoggerLevels, describeLoggerLevels } from "./logger-levels.ts";
 
 const brokerLogger = 8;
 const [set, remove, append] = [0, 1, 2];
@@ -33,7 +33,7 @@ function nodeWithLevels() {
     client: Pick<ClientConnection, "role" | "allows"> = { role: "broker", allows: () => true },
   ) => {
     const resource = { resourceType: brokerLogger, resourceName: node, configs: [{ name, configOperation, value }] };
-    return alterLevels({ resources: [resource], validateOnly }, client as ClientConnection, services).results[0]
+    return alterLoggerLevels({ resources: [resource], validateOnly }, client as ClientConnection, services).results[0]
       ?.errorCode;
   };
   return { alter, levels: () => new Map(describeLoggerLevels(services).map(({ name, value }) => [name, value])) };
@@ -78,7 +78,7 @@ test("invalid changes of logger levels get Kafka's error codes and change nothin
 });
 
 test("DescribeConfigs lists no loggers if the node's logger has no adjustable levels", () =>
-  withNode(async ({ connect }) => {
+  withTestNode(async ({ connect }) => {
     const client = await connect();
     const resources = ["1", "2", ""].map((resourceName) => ({ resourceType: brokerLogger, resourceName }));
     const { results } = await client.call(describeConfigsRequest, describeConfigsResponse, 4, { resources });

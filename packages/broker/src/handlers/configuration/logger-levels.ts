@@ -11,7 +11,7 @@ import type {
 } from "@samsa/protocol/messages/incremental-alter-configs-request";
 import type { IncrementalAlterConfigsResponse } from "@samsa/protocol/messages/incremental-alter-configs-response";
 import { authorizationErrors } from "../../authorization/authorizer.ts";
-import { authorizedResource } from "../../authorization/configuration-access.ts";
+import { aclResourceOfConfig } from "../../authorization/configuration-access.ts";
 import type { ClientConnection } from "../client-connection.ts";
 import type { NodeServices } from "../node-services.ts";
 
@@ -51,7 +51,7 @@ function otherNode(name: string, { config: { nodeId } }: NodeServices): Failure 
 }
 
 /** Changes log levels. Returns the results for these, and in `others` the remaining resources. */
-export function alterLevels(
+export function alterLoggerLevels(
   { resources, validateOnly }: Pick<IncrementalAlterConfigsRequest, "resources" | "validateOnly">,
   connection: ClientConnection,
   services: NodeServices,
@@ -60,7 +60,7 @@ export function alterLevels(
   // As in Kafka, this needs CLUSTER_ACTION on a controller's listener, which only other nodes and super users have.
   const operation = connection.role === "controller" ? "CLUSTER_ACTION" : "ALTER_CONFIGS";
   const responses = resources.filter(isLogger).map((resource) => {
-    const authorized = authorizedResource(resource);
+    const authorized = aclResourceOfConfig(resource);
     const failure = connection.allows(operation, authorized)
       ? (otherNode(resource.resourceName, services) ?? changeFailure(resource, services))
       : authorizationErrors[authorized.type];

@@ -8,12 +8,12 @@ import { describeConfigsRequest } from "@samsa/protocol/messages/describe-config
 import { describeConfigsResponse } from "@samsa/protocol/messages/describe-configs-response";
 import { describeProducersRequest } from "@samsa/protocol/messages/describe-producers-request";
 import { describeProducersResponse } from "@samsa/protocol/messages/describe-producers-response";
-import { withNode } from "../../node/test-node.ts";
+import { withTestNode } from "../../node/test-node.ts";
 
 const [topic, broker] = [2, 4];
 
 test("DescribeConfigs returns a duplicate topic or broker once, however the broker id is spelled", () =>
-  withNode(async ({ connect, createTopic }) => {
+  withTestNode(async ({ connect, createTopic }) => {
     await createTopic("t");
     const client = await connect();
     const named: [number, string][] = [
@@ -47,7 +47,7 @@ test("DescribeConfigs returns a duplicate topic or broker once, however the brok
   }));
 
 test("DescribeProducers returns a duplicate partition once", () =>
-  withNode(async ({ connect, createTopic }) => {
+  withTestNode(async ({ connect, createTopic }) => {
     await createTopic("t", { partitions: 2 });
     const client = await connect();
     const topics = [

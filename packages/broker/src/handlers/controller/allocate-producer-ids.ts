@@ -1,9 +1,9 @@
 /** AllocateProducerIds (key 67): allocates the next block of producer ids to a broker (KIP-730). Version 0. */
 
-import { controllerHandler } from "../controller-handler.ts";
-import type { Handler } from "../handler.ts";
+import { defineControllerHandler } from "../controller-handler.ts";
+import type { RequestHandler } from "../handler.ts";
 
-export const allocateProducerIds: Handler = controllerHandler("allocateProducerIds", {
+export const allocateProducerIdsHandler: RequestHandler = defineControllerHandler("allocateProducerIds", {
   name: "ALLOCATE_PRODUCER_IDS",
   versions: { lowest: 0, highest: 0 },
   operation: "CLUSTER_ACTION",

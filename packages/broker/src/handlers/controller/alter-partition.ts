@@ -5,10 +5,10 @@
  * (KIP-903).
  */
 
-import { controllerHandler } from "../controller-handler.ts";
-import type { Handler } from "../handler.ts";
+import { defineControllerHandler } from "../controller-handler.ts";
+import type { RequestHandler } from "../handler.ts";
 
-export const alterPartition: Handler = controllerHandler("alterPartition", {
+export const alterPartitionHandler: RequestHandler = defineControllerHandler("alterPartition", {
   name: "ALTER_PARTITION",
   versions: { lowest: 2, highest: 3 },
   operation: "CLUSTER_ACTION",

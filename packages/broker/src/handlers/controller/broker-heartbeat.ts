@@ -9,12 +9,12 @@
 import { controllerApis } from "@samsa/metadata";
 import { clusterResource } from "../../authorization/authorizer.ts";
 import type { ClientConnection } from "../client-connection.ts";
-import { defineHandler, type Handler } from "../handler.ts";
+import { defineHandler, type RequestHandler } from "../handler.ts";
 
 const { request, response, operation } = controllerApis.brokerHeartbeat;
 const watchedConnections = new WeakSet<ClientConnection>();
 
-export const brokerHeartbeat: Handler = defineHandler({
+export const brokerHeartbeatHandler: RequestHandler = defineHandler({
   name: "BROKER_HEARTBEAT",
   request,
   response,

@@ -6,10 +6,10 @@
  * minimum level 0.
  */
 
-import { controllerHandler } from "../controller-handler.ts";
-import type { Handler } from "../handler.ts";
+import { defineControllerHandler } from "../controller-handler.ts";
+import type { RequestHandler } from "../handler.ts";
 
-export const brokerRegistration: Handler = controllerHandler("registerBroker", {
+export const brokerRegistrationHandler: RequestHandler = defineControllerHandler("registerBroker", {
   name: "BROKER_REGISTRATION",
   versions: { lowest: 0, highest: 4 },
   operation: "CLUSTER_ACTION",

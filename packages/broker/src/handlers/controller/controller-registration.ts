@@ -3,10 +3,10 @@
  * (KIP-919). Version 0.
  */
 
-import { controllerHandler } from "../controller-handler.ts";
-import type { Handler } from "../handler.ts";
+import { defineControllerHandler } from "../controller-handler.ts";
+import type { RequestHandler } from "../handler.ts";
 
-export const controllerRegistration: Handler = controllerHandler("registerController", {
+export const controllerRegistrationHandler: RequestHandler = defineControllerHandler("registerController", {
   name: "CONTROLLER_REGISTRATION",
   versions: { lowest: 0, highest: 0 },
   operation: "CLUSTER_ACTION",

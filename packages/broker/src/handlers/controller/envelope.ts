@@ -6,18 +6,18 @@
  * envelope itself gets the error, and the broker retries elsewhere.
  */
 import type { ForwardedClient } from "@samsa/metadata";
-import { hostAddressOf } from "@samsa/metadata/acls";
+import { hostAddressFromBytes } from "@samsa/metadata/acls";
 import { apis, decodeRequestHeader, errorCode, ProtocolError, type RequestHeader } from "@samsa/protocol";
 import { type EnvelopeRequest, envelopeRequest } from "@samsa/protocol/messages/envelope-request";
 import { envelopeResponse } from "@samsa/protocol/messages/envelope-response";
 import { clusterResource } from "../../authorization/authorizer.ts";
-import { principalOf } from "../../controller-channel/forwarded-client.ts";
+import { decodePrincipal } from "../../controller-channel/forwarded-client.ts";
 import { defineHandler } from "../handler.ts";
 import { EnvelopedRequest } from "./enveloped-request.ts";
 
 const forwardable: ReadonlySet<number> = new Set(apis.filter((api) => api.forwardable).map(({ key }) => key));
 
-export const envelope = defineHandler({
+export const envelopeHandler = defineHandler({
   name: "ENVELOPE",
   request: envelopeRequest,
   response: envelopeResponse,
@@ -42,9 +42,9 @@ export const envelope = defineHandler({
 
 /** Returns Kafka's error code if the client cannot be decoded. */
 function clientOf({ requestPrincipal, clientHostAddress }: EnvelopeRequest): ForwardedClient | number {
-  const remoteAddress = hostAddressOf(clientHostAddress);
+  const remoteAddress = hostAddressFromBytes(clientHostAddress);
   try {
-    const principal = principalOf(requestPrincipal);
+    const principal = decodePrincipal(requestPrincipal);
     return remoteAddress === undefined ? errorCode.INVALID_REQUEST : { principal, remoteAddress };
   } catch (error) {
     if (error instanceof ProtocolError) return errorCode.PRINCIPAL_DESERIALIZATION_FAILURE;

@@ -12,16 +12,16 @@ import type { EnvelopeResponse } from "@samsa/protocol/messages/envelope-respons
 import { unwrapEnvelopeResponse } from "../../controller-channel/envelope.ts";
 import { isNotControllerResponse } from "../../controller-channel/not-controller.ts";
 import type { ClientConnection } from "../client-connection.ts";
-import type { Exchange, Handler, RequestSlot } from "../handler.ts";
+import type { RequestExchange, RequestHandler, RequestSlot } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
 
 const lengthBytes = 4;
 
 export interface EnvelopedRequestOptions {
-  readonly exchange: Exchange<EnvelopeRequest, EnvelopeResponse>;
+  readonly exchange: RequestExchange<EnvelopeRequest, EnvelopeResponse>;
   readonly header: RequestHeader;
   readonly client: ForwardedClient;
-  readonly handler: Handler;
+  readonly handler: RequestHandler;
   readonly services: NodeServices;
 }
 

@@ -16,15 +16,15 @@ import {
 } from "@samsa/protocol/messages/consumer-group-describe-response";
 import { authorizedGroupOperations, authorizedOperationsOmitted } from "../../authorization/authorized-operations.ts";
 import { authorizationErrors } from "../../authorization/authorizer.ts";
-import { hasGroupProtocol, noGroupProtocol } from "../../coordinators/group-protocols.ts";
-import { requestContextOf } from "../../coordinators/request-context.ts";
+import { groupProtocolDisabledError, isGroupProtocolEnabled } from "../../coordinators/group-protocols.ts";
+import { coordinatorRequestContext } from "../../coordinators/request-context.ts";
 import type { ClientConnection } from "../client-connection.ts";
-import { defineHandler, type Exchange } from "../handler.ts";
+import { defineHandler, type RequestExchange } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
 
 type DescribedGroup = Partial<ConsumerGroupDescribeResponseDescribedGroup>;
 
-export const consumerGroupDescribe = defineHandler({
+export const consumerGroupDescribeHandler = defineHandler({
   name: "CONSUMER_GROUP_DESCRIBE",
   request: consumerGroupDescribeRequest,
   response: consumerGroupDescribeResponse,
@@ -37,17 +37,17 @@ export const consumerGroupDescribe = defineHandler({
 });
 
 async function describe(
-  exchange: Exchange<ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse>,
+  exchange: RequestExchange<ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse>,
   groupId: string,
   services: NodeServices,
 ): Promise<DescribedGroup> {
   const { request, connection } = exchange;
-  if (!hasGroupProtocol(services, "consumer")) return { groupId, ...noGroupProtocol };
+  if (!isGroupProtocolEnabled(services, "consumer")) return { groupId, ...groupProtocolDisabledError };
   if (!connection.allows("DESCRIBE", { type: "GROUP", name: groupId })) {
     return { groupId, errorCode: authorizationErrors.GROUP.errorCode };
   }
   if (groupId === "") return { groupId, errorCode: errorCode.INVALID_GROUP_ID };
-  const group = await services.groups.run(groupId, describeGroup, groupId, requestContextOf(exchange));
+  const group = await services.groups.run(groupId, describeGroup, groupId, coordinatorRequestContext(exchange));
   if (group.members.some((member) => readsSecretTopic(member, connection))) return { groupId, ...secretTopic };
   const isRequested = request.includeAuthorizedOperations && group.errorCode === errorCode.NONE;
   return {

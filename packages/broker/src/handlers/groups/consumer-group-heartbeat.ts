@@ -7,12 +7,12 @@
 import { consumerGroupHeartbeat as heartbeat } from "@samsa/coordinator";
 import { consumerGroupHeartbeatRequest } from "@samsa/protocol/messages/consumer-group-heartbeat-request";
 import { consumerGroupHeartbeatResponse } from "@samsa/protocol/messages/consumer-group-heartbeat-response";
-import type { RequiredPermission, Resource } from "../../authorization/authorizer.ts";
-import { hasGroupProtocol, noGroupProtocol } from "../../coordinators/group-protocols.ts";
-import { requestContextOf } from "../../coordinators/request-context.ts";
+import type { AuthorizedResource, RequiredPermission } from "../../authorization/authorizer.ts";
+import { groupProtocolDisabledError, isGroupProtocolEnabled } from "../../coordinators/group-protocols.ts";
+import { coordinatorRequestContext } from "../../coordinators/request-context.ts";
 import { defineHandler } from "../handler.ts";
 
-export const consumerGroupHeartbeat = defineHandler({
+export const consumerGroupHeartbeatHandler = defineHandler({
   name: "CONSUMER_GROUP_HEARTBEAT",
   request: consumerGroupHeartbeatRequest,
   response: consumerGroupHeartbeatResponse,
@@ -25,17 +25,17 @@ export const consumerGroupHeartbeat = defineHandler({
   ],
   refuse: (_exchange, refusal) => refusal,
   async handle(exchange, services) {
-    if (!hasGroupProtocol(services, "consumer")) {
-      exchange.respond(noGroupProtocol);
+    if (!isGroupProtocolEnabled(services, "consumer")) {
+      exchange.respond(groupProtocolDisabledError);
       return;
     }
     const { request, connection } = exchange;
     const mayDescribe = (name: string): boolean => connection.allows("DESCRIBE", topic(name), "choice");
-    const context = { ...requestContextOf(exchange), mayDescribe };
+    const context = { ...coordinatorRequestContext(exchange), mayDescribe };
     exchange.respond(await services.groups.run(request.groupId, heartbeat, request, context));
   },
 });
 
-function topic(name: string): Resource {
+function topic(name: string): AuthorizedResource {
   return { type: "TOPIC", name };
 }

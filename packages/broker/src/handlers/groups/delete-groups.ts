@@ -5,10 +5,10 @@
 import { deleteGroupsRequest } from "@samsa/protocol/messages/delete-groups-request";
 import { deleteGroupsResponse } from "@samsa/protocol/messages/delete-groups-response";
 import { authorizationErrors } from "../../authorization/authorizer.ts";
-import { requestContextOf } from "../../coordinators/request-context.ts";
+import { coordinatorRequestContext } from "../../coordinators/request-context.ts";
 import { defineHandler } from "../handler.ts";
 
-export const deleteGroups = defineHandler({
+export const deleteGroupsHandler = defineHandler({
   name: "DELETE_GROUPS",
   request: deleteGroupsRequest,
   response: deleteGroupsResponse,
@@ -19,7 +19,7 @@ export const deleteGroups = defineHandler({
     const results = [...new Set(request.groupsNames)].map(async (groupId) => ({
       groupId,
       errorCode: connection.allows("DELETE", { type: "GROUP", name: groupId })
-        ? await services.shareGroupRequests.deleteGroup(groupId, requestContextOf(exchange))
+        ? await services.shareGroupRequests.deleteGroup(groupId, coordinatorRequestContext(exchange))
         : authorizationErrors.GROUP.errorCode,
     }));
     exchange.respond({ results: await Promise.all(results) });

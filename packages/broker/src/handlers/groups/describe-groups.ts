@@ -10,11 +10,11 @@ import { type DescribeGroupsRequest, describeGroupsRequest } from "@samsa/protoc
 import { type DescribeGroupsResponse, describeGroupsResponse } from "@samsa/protocol/messages/describe-groups-response";
 import { authorizedGroupOperations, authorizedOperationsOmitted } from "../../authorization/authorized-operations.ts";
 import { authorizationErrors } from "../../authorization/authorizer.ts";
-import { requestContextOf } from "../../coordinators/request-context.ts";
-import { defineHandler, type Exchange } from "../handler.ts";
+import { coordinatorRequestContext } from "../../coordinators/request-context.ts";
+import { defineHandler, type RequestExchange } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
 
-export const describeGroups = defineHandler({
+export const describeGroupsHandler = defineHandler({
   name: "DESCRIBE_GROUPS",
   request: describeGroupsRequest,
   response: describeGroupsResponse,
@@ -27,7 +27,7 @@ export const describeGroups = defineHandler({
 });
 
 async function describe(
-  exchange: Exchange<DescribeGroupsRequest, DescribeGroupsResponse>,
+  exchange: RequestExchange<DescribeGroupsRequest, DescribeGroupsResponse>,
   groupId: string,
   { groups }: NodeServices,
 ): Promise<DescribedGroup> {
@@ -35,7 +35,7 @@ async function describe(
   if (!connection.allows("DESCRIBE", { type: "GROUP", name: groupId })) {
     return { groupId, errorCode: authorizationErrors.GROUP.errorCode };
   }
-  const group = await groups.run(groupId, describeGroup, groupId, requestContextOf(exchange));
+  const group = await groups.run(groupId, describeGroup, groupId, coordinatorRequestContext(exchange));
   const isRequested = request.includeAuthorizedOperations && group.errorCode === errorCode.NONE;
   return {
     ...group,

@@ -8,14 +8,14 @@ import { joinGroup as join } from "@samsa/coordinator";
 import { errorCode } from "@samsa/protocol";
 import { joinGroupRequest } from "@samsa/protocol/messages/join-group-request";
 import { joinGroupResponse } from "@samsa/protocol/messages/join-group-response";
-import { requestContextOf } from "../../coordinators/request-context.ts";
+import { coordinatorRequestContext } from "../../coordinators/request-context.ts";
 import { defineHandler } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
 
 const rebalanceTimeoutVersion = 1;
 const noProtocolVersion = 7;
 
-export const joinGroup = defineHandler({
+export const joinGroupHandler = defineHandler({
   name: "JOIN_GROUP",
   request: joinGroupRequest,
   response: joinGroupResponse,
@@ -30,7 +30,7 @@ export const joinGroup = defineHandler({
       version < rebalanceTimeoutVersion ? request.sessionTimeoutMs : request.rebalanceTimeoutMs;
     exchange.releaseFrame();
     const requested = { ...request, rebalanceTimeoutMs };
-    const context = requestContextOf(exchange);
+    const context = coordinatorRequestContext(exchange);
     const response =
       groupId === "" || isSessionTimeout(sessionTimeoutMs, services)
         ? await services.groups.runNamed(groupId, join, requested, context)

@@ -6,12 +6,12 @@ import { leaveGroup as leave } from "@samsa/coordinator";
 import { errorCode } from "@samsa/protocol";
 import { leaveGroupRequest } from "@samsa/protocol/messages/leave-group-request";
 import { leaveGroupResponse } from "@samsa/protocol/messages/leave-group-response";
-import { requestContextOf } from "../../coordinators/request-context.ts";
+import { coordinatorRequestContext } from "../../coordinators/request-context.ts";
 import { defineHandler } from "../handler.ts";
 
 const severalMembersVersion = 3;
 
-export const leaveGroup = defineHandler({
+export const leaveGroupHandler = defineHandler({
   name: "LEAVE_GROUP",
   request: leaveGroupRequest,
   response: leaveGroupResponse,
@@ -23,7 +23,12 @@ export const leaveGroup = defineHandler({
     const isAlone = version < severalMembersVersion;
     const alone = { memberId: request.memberId, groupInstanceId: null, reason: null };
     const requested = isAlone ? { ...request, members: [alone] } : request;
-    const response = await services.groups.runNamed(request.groupId, leave, requested, requestContextOf(exchange));
+    const response = await services.groups.runNamed(
+      request.groupId,
+      leave,
+      requested,
+      coordinatorRequestContext(exchange),
+    );
     const error = response.errorCode || response.members?.[0]?.errorCode || errorCode.NONE;
     exchange.respond(isAlone ? { errorCode: error } : response);
   },

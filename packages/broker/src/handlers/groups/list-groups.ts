@@ -7,10 +7,10 @@ import { errorCode } from "@samsa/protocol";
 import { listGroupsRequest } from "@samsa/protocol/messages/list-groups-request";
 import { listGroupsResponse } from "@samsa/protocol/messages/list-groups-response";
 import { clusterResource } from "../../authorization/authorizer.ts";
-import { requestContextOf } from "../../coordinators/request-context.ts";
+import { coordinatorRequestContext } from "../../coordinators/request-context.ts";
 import { defineHandler } from "../handler.ts";
 
-export const listGroups = defineHandler({
+export const listGroupsHandler = defineHandler({
   name: "LIST_GROUPS",
   request: listGroupsRequest,
   response: listGroupsResponse,
@@ -18,7 +18,7 @@ export const listGroups = defineHandler({
   authorize: "each item",
   async handle(exchange, services) {
     const { request, connection } = exchange;
-    const partitions = await services.groups.runAll(list, request, requestContextOf(exchange));
+    const partitions = await services.groups.runAll(list, request, coordinatorRequestContext(exchange));
     // A partition that has moved to another broker lists its groups there.
     const isWhole = (error: number): boolean => error === errorCode.NONE || error === errorCode.NOT_COORDINATOR;
     const failed = partitions.find((partition) => !isWhole(partition.errorCode));

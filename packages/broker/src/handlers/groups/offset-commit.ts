@@ -7,13 +7,13 @@
 import { offsetCommit as commit, topicErrorResponses } from "@samsa/coordinator";
 import { offsetCommitRequest } from "@samsa/protocol/messages/offset-commit-request";
 import { offsetCommitResponse } from "@samsa/protocol/messages/offset-commit-response";
-import { mergeResults, validateTopics } from "../../coordinators/known-topics.ts";
-import { requestContextOf } from "../../coordinators/request-context.ts";
+import { mergeTopicResponses, validateOffsetTopics } from "../../coordinators/known-topics.ts";
+import { coordinatorRequestContext } from "../../coordinators/request-context.ts";
 import { defineHandler } from "../handler.ts";
 
 const topicIdVersion = 10;
 
-export const offsetCommit = defineHandler({
+export const offsetCommitHandler = defineHandler({
   name: "OFFSET_COMMIT",
   request: offsetCommitRequest,
   response: offsetCommitResponse,
@@ -23,13 +23,13 @@ export const offsetCommit = defineHandler({
   async handle(exchange, services) {
     const { request, version, connection } = exchange;
     const requester = { connection, usesTopicIds: version >= topicIdVersion };
-    const { known, refused } = validateTopics(request.topics, services, requester);
+    const { known, refused } = validateOffsetTopics(request.topics, services, requester);
     if (known.length === 0) {
       exchange.respond({ topics: refused });
       return;
     }
     const requested = { ...request, topics: known };
-    const result = await services.groups.run(request.groupId, commit, requested, requestContextOf(exchange));
-    exchange.respond({ topics: mergeResults(refused, result) });
+    const result = await services.groups.run(request.groupId, commit, requested, coordinatorRequestContext(exchange));
+    exchange.respond({ topics: mergeTopicResponses(refused, result) });
   },
 });

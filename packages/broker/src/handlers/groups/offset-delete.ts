@@ -5,11 +5,11 @@ import { offsetDelete as deleteOffsets } from "@samsa/coordinator";
 import { errorCode } from "@samsa/protocol";
 import { offsetDeleteRequest } from "@samsa/protocol/messages/offset-delete-request";
 import { offsetDeleteResponse } from "@samsa/protocol/messages/offset-delete-response";
-import { mergeResults, validateTopics } from "../../coordinators/known-topics.ts";
-import { requestContextOf } from "../../coordinators/request-context.ts";
+import { mergeTopicResponses, validateOffsetTopics } from "../../coordinators/known-topics.ts";
+import { coordinatorRequestContext } from "../../coordinators/request-context.ts";
 import { defineHandler } from "../handler.ts";
 
-export const offsetDelete = defineHandler({
+export const offsetDeleteHandler = defineHandler({
   name: "OFFSET_DELETE",
   request: offsetDeleteRequest,
   response: offsetDeleteResponse,
@@ -18,15 +18,17 @@ export const offsetDelete = defineHandler({
   refuse: (_exchange, refusal) => ({ errorCode: refusal.errorCode }),
   async handle(exchange, services) {
     const { request, connection } = exchange;
-    const { known, refused } = validateTopics(request.topics, services, { connection, usesTopicIds: false });
+    const { known, refused } = validateOffsetTopics(request.topics, services, { connection, usesTopicIds: false });
     // Runs even if no topic is left: the response must say if the group does not exist.
     const requested = { ...request, topics: known };
     const { errorCode: error, topics } = await services.groups.runNamed(
       request.groupId,
       deleteOffsets,
       requested,
-      requestContextOf(exchange),
+      coordinatorRequestContext(exchange),
     );
-    exchange.respond(error === errorCode.NONE ? { topics: mergeResults(refused, topics) } : { errorCode: error });
+    exchange.respond(
+      error === errorCode.NONE ? { topics: mergeTopicResponses(refused, topics) } : { errorCode: error },
+    );
   },
 });

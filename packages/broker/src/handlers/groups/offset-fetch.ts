@@ -16,18 +16,18 @@ import {
 import { type OffsetFetchResponse, offsetFetchResponse } from "@samsa/protocol/messages/offset-fetch-response";
 import { authorizationErrors } from "../../authorization/authorizer.ts";
 import { splitByPermission } from "../../authorization/permitted-items.ts";
-import { requestContextOf } from "../../coordinators/request-context.ts";
-import { defineHandler, type Exchange } from "../handler.ts";
+import { coordinatorRequestContext } from "../../coordinators/request-context.ts";
+import { defineHandler, type RequestExchange } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
 
-type OffsetFetchExchange = Exchange<OffsetFetchRequest, OffsetFetchResponse>;
+type OffsetFetchExchange = RequestExchange<OffsetFetchRequest, OffsetFetchResponse>;
 type FetchedTopic = FetchedOffsets["topics"][number];
 
 const groupErrorVersion = 2;
 const severalGroupsVersion = 8;
 const topicIdVersion = 10;
 
-export const offsetFetch = defineHandler({
+export const offsetFetchHandler = defineHandler({
   name: "OFFSET_FETCH",
   request: offsetFetchRequest,
   response: offsetFetchResponse,
@@ -81,7 +81,7 @@ async function fetchGroup(
   }
   const { known, refused } = sortFetched(exchange, group, services);
   const requested = { ...group, topics: known, requireStable: request.requireStable };
-  const fetched = await services.groups.run(groupId, fetchOffsets, requested, requestContextOf(exchange));
+  const fetched = await services.groups.run(groupId, fetchOffsets, requested, coordinatorRequestContext(exchange));
   if (fetched.errorCode !== errorCode.NONE) return fetched;
   const topics = known === null ? shownOf(exchange, fetched.topics, services) : fetched.topics;
   return { ...fetched, topics: [...topics, ...refused] };

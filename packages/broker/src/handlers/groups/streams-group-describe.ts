@@ -17,14 +17,14 @@ import {
 } from "@samsa/protocol/messages/streams-group-describe-response";
 import { authorizedGroupOperations, authorizedOperationsOmitted } from "../../authorization/authorized-operations.ts";
 import { authorizationErrors } from "../../authorization/authorizer.ts";
-import { hasGroupProtocol, noGroupProtocol } from "../../coordinators/group-protocols.ts";
-import { requestContextOf } from "../../coordinators/request-context.ts";
-import { defineHandler, type Exchange } from "../handler.ts";
+import { groupProtocolDisabledError, isGroupProtocolEnabled } from "../../coordinators/group-protocols.ts";
+import { coordinatorRequestContext } from "../../coordinators/request-context.ts";
+import { defineHandler, type RequestExchange } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
 
 type DescribedGroup = Partial<StreamsGroupDescribeResponseDescribedGroup>;
 
-export const streamsGroupDescribe = defineHandler({
+export const streamsGroupDescribeHandler = defineHandler({
   name: "STREAMS_GROUP_DESCRIBE",
   request: streamsGroupDescribeRequest,
   response: streamsGroupDescribeResponse,
@@ -37,17 +37,17 @@ export const streamsGroupDescribe = defineHandler({
 });
 
 async function describe(
-  exchange: Exchange<StreamsGroupDescribeRequest, StreamsGroupDescribeResponse>,
+  exchange: RequestExchange<StreamsGroupDescribeRequest, StreamsGroupDescribeResponse>,
   groupId: string,
   services: NodeServices,
 ): Promise<DescribedGroup> {
   const { request, connection } = exchange;
-  if (!hasGroupProtocol(services, "streams")) return { groupId, ...noGroupProtocol };
+  if (!isGroupProtocolEnabled(services, "streams")) return { groupId, ...groupProtocolDisabledError };
   if (!connection.allows("DESCRIBE", { type: "GROUP", name: groupId })) {
     return { groupId, errorCode: authorizationErrors.GROUP.errorCode };
   }
   if (groupId === "") return { groupId, errorCode: errorCode.INVALID_GROUP_ID };
-  const group = await services.groups.run(groupId, describeGroup, groupId, requestContextOf(exchange));
+  const group = await services.groups.run(groupId, describeGroup, groupId, coordinatorRequestContext(exchange));
   const isSecret = (name: string) => !connection.allows("DESCRIBE", { type: "TOPIC", name });
   if (topicsOf(group).some(isSecret)) return { groupId, ...secretTopic };
   if (group.errorCode !== errorCode.NONE) return { ...group, authorizedOperations: authorizedOperationsOmitted };

@@ -5,7 +5,7 @@
  * The internal topics of the application are created here, with the client's permissions.
  */
 import { streamsGroupHeartbeat as heartbeat, type StreamsHeartbeatResponse, streamsStatus } from "@samsa/coordinator";
-import { invalidTopicName } from "@samsa/metadata";
+import { invalidTopicNameReason } from "@samsa/metadata";
 import { errorCode } from "@samsa/protocol";
 import {
   type StreamsGroupHeartbeatRequest,
@@ -16,14 +16,14 @@ import {
   streamsGroupHeartbeatResponse,
 } from "@samsa/protocol/messages/streams-group-heartbeat-response";
 import { clusterResource, type RequiredPermission } from "../../authorization/authorizer.ts";
-import { hasGroupProtocol, noGroupProtocol } from "../../coordinators/group-protocols.ts";
-import { requestContextOf } from "../../coordinators/request-context.ts";
+import { groupProtocolDisabledError, isGroupProtocolEnabled } from "../../coordinators/group-protocols.ts";
+import { coordinatorRequestContext } from "../../coordinators/request-context.ts";
 import { isInternalTopic } from "../../topics/internal-topics.ts";
 import type { StreamsInternalTopicCreator } from "../../topics/streams-internal-topic-creator.ts";
 import type { ClientConnection } from "../client-connection.ts";
 import { defineHandler } from "../handler.ts";
 
-export const streamsGroupHeartbeat = defineHandler({
+export const streamsGroupHeartbeatHandler = defineHandler({
   name: "STREAMS_GROUP_HEARTBEAT",
   request: streamsGroupHeartbeatRequest,
   response: streamsGroupHeartbeatResponse,
@@ -36,8 +36,8 @@ export const streamsGroupHeartbeat = defineHandler({
   ],
   refuse: (_exchange, refusal) => refusal,
   async handle(exchange, services) {
-    if (!hasGroupProtocol(services, "streams")) {
-      exchange.respond(noGroupProtocol);
+    if (!isGroupProtocolEnabled(services, "streams")) {
+      exchange.respond(groupProtocolDisabledError);
       return;
     }
     const { request, connection } = exchange;
@@ -46,7 +46,12 @@ export const streamsGroupHeartbeat = defineHandler({
       exchange.respond({ errorCode: errorCode.STREAMS_INVALID_TOPOLOGY, errorMessage: topicError });
       return;
     }
-    const response = await services.groups.run(request.groupId, heartbeat, request, requestContextOf(exchange));
+    const response = await services.groups.run(
+      request.groupId,
+      heartbeat,
+      request,
+      coordinatorRequestContext(exchange),
+    );
     exchange.respond(withTopics(response, connection, services.applicationTopics));
   },
 });
@@ -66,7 +71,7 @@ function topicNameError(topics: readonly string[]): string | undefined {
   if (internal.length > 0) {
     return `Use of Kafka internal topics ${internal.join(",")} in a Kafka Streams topology is prohibited.`;
   }
-  const invalid = topics.filter((name) => invalidTopicName(name) !== undefined);
+  const invalid = topics.filter((name) => invalidTopicNameReason(name) !== undefined);
   return invalid.length > 0 ? `Topic names ${invalid.join(",")} are not valid topic names.` : undefined;
 }
 

@@ -9,7 +9,7 @@ import { streamsGroupTopologyDescriptionUpdateRequest } from "@samsa/protocol/me
 import { streamsGroupTopologyDescriptionUpdateResponse } from "@samsa/protocol/messages/streams-group-topology-description-update-response";
 import { defineHandler } from "../handler.ts";
 
-export const streamsGroupTopologyDescriptionUpdate = defineHandler({
+export const streamsGroupTopologyDescriptionUpdateHandler = defineHandler({
   name: "STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE",
   request: streamsGroupTopologyDescriptionUpdateRequest,
   response: streamsGroupTopologyDescriptionUpdateResponse,

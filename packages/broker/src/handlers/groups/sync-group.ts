@@ -8,12 +8,12 @@ import { syncGroup as sync } from "@samsa/coordinator";
 import { errorCode } from "@samsa/protocol";
 import { syncGroupRequest } from "@samsa/protocol/messages/sync-group-request";
 import { syncGroupResponse } from "@samsa/protocol/messages/sync-group-response";
-import { requestContextOf } from "../../coordinators/request-context.ts";
+import { coordinatorRequestContext } from "../../coordinators/request-context.ts";
 import { defineHandler } from "../handler.ts";
 
 const protocolVersion = 5;
 
-export const syncGroup = defineHandler({
+export const syncGroupHandler = defineHandler({
   name: "SYNC_GROUP",
   request: syncGroupRequest,
   response: syncGroupResponse,
@@ -28,6 +28,8 @@ export const syncGroup = defineHandler({
       return;
     }
     exchange.releaseFrame();
-    exchange.respond(await services.groups.runNamed(request.groupId, sync, request, requestContextOf(exchange)));
+    exchange.respond(
+      await services.groups.runNamed(request.groupId, sync, request, coordinatorRequestContext(exchange)),
+    );
   },
 });

@@ -6,7 +6,7 @@ import { apiKey, type RequestHeader } from "@samsa/protocol";
 import { saslAuthenticateResponse } from "@samsa/protocol/messages/sasl-authenticate-response";
 import { LoginRefusedError } from "../../logins/conversation.ts";
 import { effectiveListenerLogins } from "../../logins/login-conversation.ts";
-import type { Handler } from "../handler.ts";
+import type { RequestHandler } from "../handler.ts";
 import { refuseLogin } from "./refuse-login.ts";
 
 /** Stands in for the header that such a frame does not have. */
@@ -20,7 +20,7 @@ export const rawSaslFrameHeader: RequestHeader = {
 
 const lengthBytes = 4;
 
-export const rawSaslFrameHandler: Handler = {
+export const rawSaslFrameHandler: RequestHandler = {
   apiKey: apiKey.SASL_AUTHENTICATE,
   name: "SASL_AUTHENTICATE",
   response: saslAuthenticateResponse,

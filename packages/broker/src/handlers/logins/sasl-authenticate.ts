@@ -4,16 +4,16 @@
  * 1: the lifetime of the session (KIP-368); 2: flexible.
  */
 import { saslAuthenticateCodec, verifyForwardedFor } from "@samsa/client/connections";
-import { hostAddress } from "@samsa/metadata/acls";
+import { normalizeHostAddress } from "@samsa/metadata/acls";
 import type { MetadataImage } from "@samsa/metadata/image";
 import { errorCode } from "@samsa/protocol";
 import { saslAuthenticateResponse } from "@samsa/protocol/messages/sasl-authenticate-response";
 import { LoginRefusedError } from "../../logins/conversation.ts";
 import { effectiveListenerLogins } from "../../logins/login-conversation.ts";
-import { defineHandler, type Handler } from "../handler.ts";
+import { defineHandler, type RequestHandler } from "../handler.ts";
 import { refuseLogin } from "./refuse-login.ts";
 
-export const saslAuthenticate: Handler = defineHandler({
+export const saslAuthenticateHandler: RequestHandler = defineHandler({
   name: "SASL_AUTHENTICATE",
   request: saslAuthenticateCodec,
   response: saslAuthenticateResponse,
@@ -48,7 +48,7 @@ export const saslAuthenticate: Handler = defineHandler({
 function addressIn(text: string | undefined, user: string, { cluster }: MetadataImage): string | undefined {
   if (text === undefined) return undefined;
   const address = verifyForwardedFor(text, user, (nodeId) => cluster.broker(nodeId)?.incarnationId);
-  if (address !== undefined) return hostAddress(address);
+  if (address !== undefined) return normalizeHostAddress(address);
   throw new LoginRefusedError(
     "the client forwards a user's address, but cannot prove that it is a node of this cluster",
   );

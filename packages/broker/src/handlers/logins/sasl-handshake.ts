@@ -4,15 +4,15 @@
  * 0: the login's messages follow without headers; 1: each is a SaslAuthenticate (KIP-152).
  */
 
-import { tokenSecretKey } from "@samsa/metadata";
+import { delegationTokenSecretKey } from "@samsa/metadata";
 import { errorCode } from "@samsa/protocol";
 import { saslHandshakeRequest } from "@samsa/protocol/messages/sasl-handshake-request";
 import { saslHandshakeResponse } from "@samsa/protocol/messages/sasl-handshake-response";
-import { effectiveListenerLogins, saslConversationFor } from "../../logins/login-conversation.ts";
-import { defineHandler, type Handler } from "../handler.ts";
+import { createSaslConversation, effectiveListenerLogins } from "../../logins/login-conversation.ts";
+import { defineHandler, type RequestHandler } from "../handler.ts";
 import { refuseLogin } from "./refuse-login.ts";
 
-export const saslHandshake: Handler = defineHandler({
+export const saslHandshakeHandler: RequestHandler = defineHandler({
   name: "SASL_HANDSHAKE",
   request: saslHandshakeRequest,
   response: saslHandshakeResponse,
@@ -35,8 +35,8 @@ export const saslHandshake: Handler = defineHandler({
       return;
     }
     const { security } = partitions.visible;
-    const secretKey = tokenSecretKey(configuration.current);
-    const conversation = saslConversationFor(mechanism, logins, { security, secretKey, world, tokenChecks });
+    const secretKey = delegationTokenSecretKey(configuration.current);
+    const conversation = createSaslConversation(mechanism, logins, { security, secretKey, world, tokenChecks });
     login.begin({ mechanism, conversation, isBare: version === 0 });
     exchange.respond({ errorCode: errorCode.NONE, mechanisms });
   },

@@ -5,11 +5,14 @@
  * 1: whether the replication factor may change (KIP-860).
  */
 
-import { controllerHandler } from "../controller-handler.ts";
-import type { Handler } from "../handler.ts";
+import { defineControllerHandler } from "../controller-handler.ts";
+import type { RequestHandler } from "../handler.ts";
 
-export const alterPartitionReassignments: Handler = controllerHandler("alterPartitionReassignments", {
-  name: "ALTER_PARTITION_REASSIGNMENTS",
-  versions: { lowest: 0, highest: 1 },
-  operation: "ALTER",
-});
+export const alterPartitionReassignmentsHandler: RequestHandler = defineControllerHandler(
+  "alterPartitionReassignments",
+  {
+    name: "ALTER_PARTITION_REASSIGNMENTS",
+    versions: { lowest: 0, highest: 1 },
+    operation: "ALTER",
+  },
+);

@@ -5,10 +5,10 @@
  * 1: the election type; 2: flexible.
  */
 
-import { controllerHandler } from "../controller-handler.ts";
-import type { Handler } from "../handler.ts";
+import { defineControllerHandler } from "../controller-handler.ts";
+import type { RequestHandler } from "../handler.ts";
 
-export const electLeaders: Handler = controllerHandler("electLeaders", {
+export const electLeadersHandler: RequestHandler = defineControllerHandler("electLeaders", {
   name: "ELECT_LEADERS",
   versions: { lowest: 0, highest: 2 },
   operation: "ALTER",

@@ -9,7 +9,7 @@ import { addRaftVoterResponse } from "@samsa/protocol/messages/add-raft-voter-re
 import { clusterResource } from "../../authorization/authorizer.ts";
 import { defineHandler } from "../handler.ts";
 
-export const addRaftVoter = defineHandler({
+export const addRaftVoterHandler = defineHandler({
   name: "ADD_RAFT_VOTER",
   request: addRaftVoterRequest,
   response: addRaftVoterResponse,

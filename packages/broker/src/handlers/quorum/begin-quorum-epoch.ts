@@ -7,9 +7,9 @@ import { beginQuorumEpochRequest } from "@samsa/protocol/messages/begin-quorum-e
 import { beginQuorumEpochResponse } from "@samsa/protocol/messages/begin-quorum-epoch-response";
 import { clusterResource } from "../../authorization/authorizer.ts";
 import { defineHandler } from "../handler.ts";
-import { quorumContextOf } from "./quorum-context.ts";
+import { quorumRequestContext } from "./quorum-context.ts";
 
-export const beginQuorumEpoch = defineHandler({
+export const beginQuorumEpochHandler = defineHandler({
   name: "BEGIN_QUORUM_EPOCH",
   request: beginQuorumEpochRequest,
   response: beginQuorumEpochResponse,
@@ -17,6 +17,6 @@ export const beginQuorumEpoch = defineHandler({
   authorize: () => [{ operation: "CLUSTER_ACTION", resource: clusterResource }],
   refuse: (_exchange, { errorCode }) => ({ errorCode }),
   async handle(exchange, { raft }) {
-    exchange.respond(await raft.requests.beginQuorumEpoch(exchange.request, quorumContextOf(exchange)));
+    exchange.respond(await raft.requests.beginQuorumEpoch(exchange.request, quorumRequestContext(exchange)));
   },
 });

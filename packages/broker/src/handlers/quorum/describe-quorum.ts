@@ -8,7 +8,7 @@ import { describeQuorumResponse } from "@samsa/protocol/messages/describe-quorum
 import { clusterResource } from "../../authorization/authorizer.ts";
 import { defineHandler } from "../handler.ts";
 
-export const describeQuorum = defineHandler({
+export const describeQuorumHandler = defineHandler({
   name: "DESCRIBE_QUORUM",
   request: describeQuorumRequest,
   response: describeQuorumResponse,

@@ -8,9 +8,9 @@ import { endQuorumEpochRequest } from "@samsa/protocol/messages/end-quorum-epoch
 import { endQuorumEpochResponse } from "@samsa/protocol/messages/end-quorum-epoch-response";
 import { clusterResource } from "../../authorization/authorizer.ts";
 import { defineHandler } from "../handler.ts";
-import { quorumContextOf } from "./quorum-context.ts";
+import { quorumRequestContext } from "./quorum-context.ts";
 
-export const endQuorumEpoch = defineHandler({
+export const endQuorumEpochHandler = defineHandler({
   name: "END_QUORUM_EPOCH",
   request: endQuorumEpochRequest,
   response: endQuorumEpochResponse,
@@ -18,6 +18,6 @@ export const endQuorumEpoch = defineHandler({
   authorize: () => [{ operation: "CLUSTER_ACTION", resource: clusterResource }],
   refuse: (_exchange, { errorCode }) => ({ errorCode }),
   async handle(exchange, { raft }) {
-    exchange.respond(await raft.requests.endQuorumEpoch(exchange.request, quorumContextOf(exchange)));
+    exchange.respond(await raft.requests.endQuorumEpoch(exchange.request, quorumRequestContext(exchange)));
   },
 });

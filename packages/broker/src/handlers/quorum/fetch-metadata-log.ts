@@ -6,9 +6,9 @@ import { fetchRequest } from "@samsa/protocol/messages/fetch-request";
 import { fetchResponse } from "@samsa/protocol/messages/fetch-response";
 import { clusterResource } from "../../authorization/authorizer.ts";
 import { defineHandler } from "../handler.ts";
-import { quorumContextOf } from "./quorum-context.ts";
+import { quorumRequestContext } from "./quorum-context.ts";
 
-export const fetchMetadataLog = defineHandler({
+export const fetchMetadataLogHandler = defineHandler({
   name: "FETCH",
   request: fetchRequest,
   response: fetchResponse,
@@ -16,6 +16,6 @@ export const fetchMetadataLog = defineHandler({
   authorize: () => [{ operation: "CLUSTER_ACTION", resource: clusterResource }],
   refuse: (_exchange, { errorCode }) => ({ errorCode }),
   async handle(exchange, { raft }) {
-    exchange.respond(await raft.requests.fetch(exchange.request, quorumContextOf(exchange)));
+    exchange.respond(await raft.requests.fetch(exchange.request, quorumRequestContext(exchange)));
   },
 });

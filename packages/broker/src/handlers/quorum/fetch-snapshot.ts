@@ -8,9 +8,9 @@ import { fetchSnapshotRequest } from "@samsa/protocol/messages/fetch-snapshot-re
 import { fetchSnapshotResponse } from "@samsa/protocol/messages/fetch-snapshot-response";
 import { clusterResource } from "../../authorization/authorizer.ts";
 import { defineHandler } from "../handler.ts";
-import { quorumContextOf } from "./quorum-context.ts";
+import { quorumRequestContext } from "./quorum-context.ts";
 
-export const fetchSnapshot = defineHandler({
+export const fetchSnapshotHandler = defineHandler({
   name: "FETCH_SNAPSHOT",
   request: fetchSnapshotRequest,
   response: fetchSnapshotResponse,
@@ -18,6 +18,6 @@ export const fetchSnapshot = defineHandler({
   authorize: () => [{ operation: "CLUSTER_ACTION", resource: clusterResource }],
   refuse: (_exchange, { errorCode }) => ({ errorCode }),
   async handle(exchange, { raft }) {
-    exchange.respond(await raft.requests.fetchSnapshot(exchange.request, quorumContextOf(exchange)));
+    exchange.respond(await raft.requests.fetchSnapshot(exchange.request, quorumRequestContext(exchange)));
   },
 });

@@ -4,7 +4,7 @@ import { removeRaftVoterResponse } from "@samsa/protocol/messages/remove-raft-vo
 import { clusterResource } from "../../authorization/authorizer.ts";
 import { defineHandler } from "../handler.ts";
 
-export const removeRaftVoter = defineHandler({
+export const removeRaftVoterHandler = defineHandler({
   name: "REMOVE_RAFT_VOTER",
   request: removeRaftVoterRequest,
   response: removeRaftVoterResponse,

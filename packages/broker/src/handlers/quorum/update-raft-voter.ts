@@ -3,9 +3,9 @@ import { updateRaftVoterRequest } from "@samsa/protocol/messages/update-raft-vot
 import { updateRaftVoterResponse } from "@samsa/protocol/messages/update-raft-voter-response";
 import { clusterResource } from "../../authorization/authorizer.ts";
 import { defineHandler } from "../handler.ts";
-import { quorumContextOf } from "./quorum-context.ts";
+import { quorumRequestContext } from "./quorum-context.ts";
 
-export const updateRaftVoter = defineHandler({
+export const updateRaftVoterHandler = defineHandler({
   name: "UPDATE_RAFT_VOTER",
   request: updateRaftVoterRequest,
   response: updateRaftVoterResponse,
@@ -13,6 +13,6 @@ export const updateRaftVoter = defineHandler({
   authorize: () => [{ operation: "CLUSTER_ACTION", resource: clusterResource }],
   refuse: (_exchange, { errorCode }) => ({ errorCode }),
   async handle(exchange, { raft }) {
-    exchange.respond(await raft.requests.updateRaftVoter(exchange.request, quorumContextOf(exchange)));
+    exchange.respond(await raft.requests.updateRaftVoter(exchange.request, quorumRequestContext(exchange)));
   },
 });

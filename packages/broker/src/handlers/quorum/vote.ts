@@ -7,9 +7,9 @@ import { voteRequest } from "@samsa/protocol/messages/vote-request";
 import { voteResponse } from "@samsa/protocol/messages/vote-response";
 import { clusterResource } from "../../authorization/authorizer.ts";
 import { defineHandler } from "../handler.ts";
-import { quorumContextOf } from "./quorum-context.ts";
+import { quorumRequestContext } from "./quorum-context.ts";
 
-export const vote = defineHandler({
+export const voteHandler = defineHandler({
   name: "VOTE",
   request: voteRequest,
   response: voteResponse,
@@ -17,6 +17,6 @@ export const vote = defineHandler({
   authorize: () => [{ operation: "CLUSTER_ACTION", resource: clusterResource }],
   refuse: (_exchange, { errorCode }) => ({ errorCode }),
   async handle(exchange, { raft }) {
-    exchange.respond(await raft.requests.vote(exchange.request, quorumContextOf(exchange)));
+    exchange.respond(await raft.requests.vote(exchange.request, quorumRequestContext(exchange)));
   },
 });

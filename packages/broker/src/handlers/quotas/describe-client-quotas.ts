@@ -5,9 +5,9 @@ import { describeClientQuotas as describe } from "@samsa/metadata";
 import { describeClientQuotasRequest } from "@samsa/protocol/messages/describe-client-quotas-request";
 import { describeClientQuotasResponse } from "@samsa/protocol/messages/describe-client-quotas-response";
 import { clusterResource } from "../../authorization/authorizer.ts";
-import { defineHandler, type Handler } from "../handler.ts";
+import { defineHandler, type RequestHandler } from "../handler.ts";
 
-export const describeClientQuotas: Handler = defineHandler({
+export const describeClientQuotasHandler: RequestHandler = defineHandler({
   name: "DESCRIBE_CLIENT_QUOTAS",
   request: describeClientQuotasRequest,
   response: describeClientQuotasResponse,

@@ -5,12 +5,12 @@
  */
 import type { Clock, Timer } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
-import type { OffsetWait } from "../../partitions/offset-waits.ts";
+import type { OffsetWaiter } from "../../partitions/offset-waits.ts";
 import type { Partition } from "../../partitions/partition.ts";
 
 interface Awaited {
   readonly partition: Partition;
-  readonly wait: OffsetWait;
+  readonly wait: OffsetWaiter;
   readonly done: (error: number) => void;
 }
 

@@ -22,7 +22,7 @@ const unknownLowWatermark = -1;
 
 type PartitionDeletion = DeleteRecordsRequest["topics"][number]["partitions"][number];
 
-export const deleteRecords = defineHandler({
+export const deleteRecordsHandler = defineHandler({
   name: "DELETE_RECORDS",
   request: deleteRecordsRequest,
   response: deleteRecordsResponse,

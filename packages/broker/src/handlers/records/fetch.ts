@@ -18,17 +18,17 @@
 import { fetchRequest } from "@samsa/protocol/messages/fetch-request";
 import { fetchResponse } from "@samsa/protocol/messages/fetch-response";
 import { FetchOperation } from "../../fetching/fetch-operation.ts";
-import { replicaIdOf } from "../../fetching/sessions/fetch-sessions.ts";
+import { replicaIdOfFetch } from "../../fetching/sessions/fetch-sessions.ts";
 import { defineHandler } from "../handler.ts";
 
-export const fetch = defineHandler({
+export const fetchHandler = defineHandler({
   name: "FETCH",
   request: fetchRequest,
   response: fetchResponse,
   versions: { lowest: 4, highest: 18 },
   authorize: "each item",
   handle(exchange, services) {
-    exchange.countAs(replicaIdOf(exchange.request) >= 0 ? "FETCH_FOLLOWER" : "FETCH_CONSUMER");
+    exchange.countAs(replicaIdOfFetch(exchange.request) >= 0 ? "FETCH_FOLLOWER" : "FETCH_CONSUMER");
     const { topics } = services.partitions.visible;
     const context = services.fetchSessions.resolve(
       exchange.request,

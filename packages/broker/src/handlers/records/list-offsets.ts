@@ -20,7 +20,7 @@ import {
 import { authorizationErrors } from "../../authorization/authorizer.ts";
 import type { Partition } from "../../partitions/partition.ts";
 import { missingPartitionError } from "../../topics/missing-partition.ts";
-import { defineHandler, type Exchange } from "../handler.ts";
+import { defineHandler, type RequestExchange } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
 
 const latestTimestamp = -1;
@@ -43,7 +43,7 @@ const specialTimestamps: ReadonlyMap<Int64, { name: SpecialTimestamp; since: num
 
 type PartitionResult = ListOffsetsResponseListOffsetsPartitionResponse;
 
-export const listOffsets = defineHandler({
+export const listOffsetsHandler = defineHandler({
   name: "LIST_OFFSETS",
   request: listOffsetsRequest,
   response: listOffsetsResponse,
@@ -77,7 +77,7 @@ class OffsetLookup {
   readonly #services: NodeServices;
   readonly #twice: ReadonlySet<string>;
 
-  constructor(exchange: Exchange<ListOffsetsRequest, ListOffsetsResponse>, services: NodeServices) {
+  constructor(exchange: RequestExchange<ListOffsetsRequest, ListOffsetsResponse>, services: NodeServices) {
     this.#request = exchange.request;
     this.#version = exchange.version;
     this.#services = services;

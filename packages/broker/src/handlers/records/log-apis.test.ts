@@ -19,10 +19,10 @@ import { produceRequest } from "@samsa/protocol/messages/produce-request";
 import { produceResponse } from "@samsa/protocol/messages/produce-response";
 import { writeTxnMarkersRequest } from "@samsa/protocol/messages/write-txn-markers-request";
 import { writeTxnMarkersResponse } from "@samsa/protocol/messages/write-txn-markers-response";
-import { batchOf, type TestClient, withNode } from "../../node/test-node.ts";
+import { buildTestBatch, type TestClient, withTestNode } from "../../node/test-node.ts";
 
 async function produce(client: TestClient, ...values: string[]): Promise<void> {
-  const topicData = [{ name: "t", partitionData: [{ index: 0, records: batchOf(...values) }] }];
+  const topicData = [{ name: "t", partitionData: [{ index: 0, records: buildTestBatch(...values) }] }];
   const response = await client.call(produceRequest, produceResponse, 9, { acks: -1, timeoutMs: 1000, topicData });
   assert.strictEqual(response.responses[0]?.partitionResponses[0]?.errorCode, 0);
 }
@@ -41,7 +41,7 @@ async function earliest(client: TestClient): Promise<unknown> {
 }
 
 test("the log start offset from DeleteRecords survives a restart, and DescribeLogDirs reports the log's size", () =>
-  withNode(async ({ connect, createTopic, restart }) => {
+  withTestNode(async ({ connect, createTopic, restart }) => {
     await createTopic("t");
     const client = await connect();
     await produce(client, "a", "b", "c");
@@ -59,7 +59,7 @@ test("the log start offset from DeleteRecords survives a restart, and DescribeLo
   }));
 
 test("DeleteRecords on a compacted topic gets POLICY_VIOLATION", () =>
-  withNode(async ({ connect, createTopic }) => {
+  withTestNode(async ({ connect, createTopic }) => {
     await createTopic("t", { configs: { "cleanup.policy": "compact" } });
     assert.deepStrictEqual(await deleteBefore(await connect(), 0), {
       error: errorCode.POLICY_VIOLATION,
@@ -68,7 +68,7 @@ test("DeleteRecords on a compacted topic gets POLICY_VIOLATION", () =>
   }));
 
 test("WriteTxnMarkers writes one marker to a partition that is listed twice", () =>
-  withNode(async ({ connect, createTopic }) => {
+  withTestNode(async ({ connect, createTopic }) => {
     await createTopic("t");
     const client = await connect();
     const topic = { name: "t", partitionIndexes: [0, 0] };
@@ -85,7 +85,7 @@ test("WriteTxnMarkers writes one marker to a partition that is listed twice", ()
   }));
 
 test("WriteTxnMarkers validates the producer's state, and its fencing survives a restart", () =>
-  withNode(async ({ connect, createTopic, restart }) => {
+  withTestNode(async ({ connect, createTopic, restart }) => {
     await createTopic("t");
     const mark = async (client: TestClient, producerEpoch: number, coordinatorEpoch: number) => {
       const topics = [{ name: "t", partitionIndexes: [0, 5] }];
@@ -107,7 +107,7 @@ test("WriteTxnMarkers validates the producer's state, and its fencing survives a
   }));
 
 test("OffsetForLeaderEpoch returns the end of an epoch, and rejects a wrong current leader epoch", () =>
-  withNode(async ({ connect, createTopic }) => {
+  withTestNode(async ({ connect, createTopic }) => {
     await createTopic("t");
     const client = await connect();
     await produce(client, "a", "b");

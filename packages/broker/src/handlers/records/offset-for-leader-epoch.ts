@@ -19,7 +19,7 @@ type RequestedPartition = OffsetForLeaderEpochRequest["topics"][number]["partiti
 
 const unknown = -1;
 
-export const offsetForLeaderEpoch = defineHandler({
+export const offsetForLeaderEpochHandler = defineHandler({
   name: "OFFSET_FOR_LEADER_EPOCH",
   request: offsetForLeaderEpochRequest,
   response: offsetForLeaderEpochResponse,

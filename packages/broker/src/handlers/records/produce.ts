@@ -6,9 +6,9 @@
  * transactions, part two (KIP-890); 13: topic ids (KIP-516).
  *
  * The first records of a transaction in a partition wait until its coordinator has verified or added the partition
- * (`produce-admission.ts`).
+ * (`produce-verification.ts`).
  */
-import { type AppendResult, refusedAppend } from "@samsa/log";
+import { type AppendResult, refusedAppendResult } from "@samsa/log";
 import { errorByCode, errorCode, zeroUuid } from "@samsa/protocol";
 import {
   type ProduceRequest,
@@ -19,27 +19,27 @@ import {
 import { type ProduceResponse, produceResponse } from "@samsa/protocol/messages/produce-response";
 import { isLeaderMoving } from "../../partitions/leader-move.ts";
 import type { Partition } from "../../partitions/partition.ts";
-import { areRemoteLogRecords, remoteLogMetadataTopic } from "../../remote-storage/remote-log-records.ts";
-import { CurrentLeaders } from "../../topics/current-leaders.ts";
+import { isRemoteLogMetadataBatch, remoteLogMetadataTopic } from "../../remote-storage/remote-log-records.ts";
+import { CurrentLeaderHints } from "../../topics/current-leaders.ts";
 import { isInternalTopic } from "../../topics/internal-topics.ts";
 import { missingPartitionError } from "../../topics/missing-partition.ts";
-import { defineHandler, type Exchange } from "../handler.ts";
+import { defineHandler, type RequestExchange } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
 import { DelayedProduce } from "./delayed-produce.ts";
-import {
-  admitRecords,
-  needsTransactionCheck,
-  type RecordsAwaitingVerification,
-  transactionVersionOf,
-} from "./produce-admission.ts";
 import { isTransactionalBatch, produceRecordsError } from "./produce-validation.ts";
+import {
+  needsTransactionVerification,
+  type RecordsAwaitingVerification,
+  transactionVersionOfProduce,
+  verifyTransactionalRecords,
+} from "./produce-verification.ts";
 
 const topicIdVersion = 13;
 const currentLeaderVersion = 10;
 /** Clients with this id may append to internal topics. */
 const adminClientId = "__admin_client";
 
-export const produce = defineHandler({
+export const produceHandler = defineHandler({
   name: "PRODUCE",
   request: produceRequest,
   response: produceResponse,
@@ -68,7 +68,7 @@ interface WaitingAppend extends RecordsAwaitingVerification {
 
 /** The appends of one request; it responds when all are done. */
 class ProduceOperation {
-  readonly #exchange: Exchange<ProduceRequest, ProduceResponse>;
+  readonly #exchange: RequestExchange<ProduceRequest, ProduceResponse>;
   readonly #services: NodeServices;
   readonly #outcomes: TopicOutcome[] = [];
   /**
@@ -83,7 +83,7 @@ class ProduceOperation {
   /** Undefined if no append waits for other replicas. */
   #replication: DelayedProduce | undefined;
 
-  constructor(exchange: Exchange<ProduceRequest, ProduceResponse>, services: NodeServices) {
+  constructor(exchange: RequestExchange<ProduceRequest, ProduceResponse>, services: NodeServices) {
     this.#exchange = exchange;
     this.#services = services;
     const { request, connection } = exchange;
@@ -102,7 +102,7 @@ class ProduceOperation {
       const error = this.#authorizationError(name);
       for (const [at, data] of topic.partitionData.entries()) {
         if (error === errorCode.NONE) this.#append(outcome, at, name, data);
-        else outcome.partitions[at] = { partition: undefined, result: refusedAppend(error) };
+        else outcome.partitions[at] = { partition: undefined, result: refusedAppendResult(error) };
       }
     }
     if (this.#unadmitted !== undefined) return this.#admit(this.#unadmitted);
@@ -113,7 +113,7 @@ class ProduceOperation {
   async #admit(waiting: readonly WaitingAppend[]): Promise<void> {
     const exchange = this.#exchange;
     const services = this.#services;
-    const refusalOf = await admitRecords(exchange, services, waiting);
+    const refusalOf = await verifyTransactionalRecords(exchange, services, waiting);
     for (const { outcome, at, topic, data } of waiting) {
       const refusal = refusalOf(topic, data.index);
       if (refusal === undefined) {
@@ -121,7 +121,7 @@ class ProduceOperation {
         continue;
       }
       const partition = services.partitions.get(topic, data.index);
-      const result = { ...refusedAppend(refusal.error), errorMessage: refusal.message };
+      const result = { ...refusedAppendResult(refusal.error), errorMessage: refusal.message };
       outcome.partitions[at] = { partition, result };
       noteRefused(partition, data.records, refusal.error);
     }
@@ -151,18 +151,18 @@ class ProduceOperation {
     const error = this.#refusal(partition, topic, data);
     if (error !== errorCode.NONE || partition === undefined || data.records === null) {
       const logStartOffset = error === errorCode.NOT_ENOUGH_REPLICAS ? (partition?.log.logStartOffset ?? -1) : -1;
-      outcome.partitions[at] = { partition, result: refusedAppend(error, logStartOffset) };
+      outcome.partitions[at] = { partition, result: refusedAppendResult(error, logStartOffset) };
       noteRefused(partition, data.records, error);
       return;
     }
-    if (!isAdmitted && needsTransactionCheck(this.#services, partition, data.records)) {
+    if (!isAdmitted && needsTransactionVerification(this.#services, partition, data.records)) {
       this.#unadmitted ??= [];
       this.#unadmitted.push({ outcome, at, topic, data, partition: data.index, records: data.records });
       return;
     }
     this.#pending++;
     const { frame, version } = this.#exchange;
-    const transactionVersion = transactionVersionOf(version);
+    const transactionVersion = transactionVersionOfProduce(version);
     const needsCommit = this.#needsCommit(partition);
     const wasMoving = this.#wouldLoseRecords(partition);
     partition.append({ records: data.records, owner: frame, origin: "client", transactionVersion }, (result) => {
@@ -191,7 +191,7 @@ class ProduceOperation {
   #awaitReplicas(partition: Partition, outcome: TopicOutcome, at: number): void {
     this.#exchange.waitsForOthers();
     this.#replication ??= new DelayedProduce(this.#services.world.clock, this.#exchange.request.timeoutMs);
-    const result = outcome.partitions[at]?.result ?? refusedAppend(errorCode.UNKNOWN_SERVER_ERROR);
+    const result = outcome.partitions[at]?.result ?? refusedAppendResult(errorCode.UNKNOWN_SERVER_ERROR);
     const ended = (error: number): void => {
       // Records that are in the log keep their offsets in the response, even if the write counts as failed.
       if (error !== errorCode.NONE) outcome.partitions[at] = { partition, result: { ...result, error } };
@@ -208,7 +208,7 @@ class ProduceOperation {
     if (recordsError !== errorCode.NONE) return recordsError;
     if (acks < -1 || acks > 1) return errorCode.INVALID_REQUIRED_ACKS;
     if (isInternalTopic(topic) && this.#exchange.clientId !== adminClientId) return errorCode.INVALID_TOPIC_EXCEPTION;
-    if (topic === remoteLogMetadataTopic && !areRemoteLogRecords(data.records)) return errorCode.INVALID_RECORD;
+    if (topic === remoteLogMetadataTopic && !isRemoteLogMetadataBatch(data.records)) return errorCode.INVALID_RECORD;
     if (partition === undefined) return missing;
     const leaderError = partition.checkLeader(-1) || partition.checkRestored();
     if (leaderError !== errorCode.NONE) return leaderError;
@@ -234,7 +234,7 @@ class ProduceOperation {
   }
 
   #respond(): void {
-    const leaders = new CurrentLeaders(this.#services, this.#exchange.connection.listenerName);
+    const leaders = new CurrentLeaderHints(this.#services, this.#exchange.connection.listenerName);
     const responses = this.#outcomes.map(({ topic, partitions }) => ({
       name: topic.name,
       topicId: topic.topicId,
@@ -248,9 +248,9 @@ class ProduceOperation {
   #partitionResponse(
     data: ProduceRequestPartitionProduceData | undefined,
     outcome: PartitionOutcome | undefined,
-    leaders: CurrentLeaders,
+    leaders: CurrentLeaderHints,
   ) {
-    const result = outcome?.result ?? refusedAppend(errorCode.UNKNOWN_SERVER_ERROR);
+    const result = outcome?.result ?? refusedAppendResult(errorCode.UNKNOWN_SERVER_ERROR);
     const moved = this.#exchange.version >= currentLeaderVersion && result.error === errorCode.NOT_LEADER_OR_FOLLOWER;
     const response = {
       index: data?.index ?? -1,

@@ -5,13 +5,13 @@ import { errorByCode } from "@samsa/protocol";
 import { produceRequest } from "@samsa/protocol/messages/produce-request";
 import { produceResponse } from "@samsa/protocol/messages/produce-response";
 import { buildRecordBatch } from "@samsa/protocol/records";
-import { TestCluster, topic, topicId } from "../../replication/test-cluster.ts";
+import { ReplicationTestCluster, testTopic, testTopicId } from "../../replication/test-cluster.ts";
 
 test("after a new producer's first batch gets NOT_ENOUGH_REPLICAS, its later batches are rejected until the retry", async () => {
-  const cluster = new TestCluster(1);
+  const cluster = new ReplicationTestCluster(1);
   await cluster.start(1);
   await cluster.start(2);
-  cluster.configure({ type: 2, name: topic }, "min.insync.replicas", "2");
+  cluster.configure({ type: 2, name: testTopic }, "min.insync.replicas", "2");
   cluster.createTopic([1, 2]);
   cluster.change(0, { isr: [1] });
   await cluster.until(() => cluster.brokers.get(1)?.get()?.underMinInSyncReplicas === true);
@@ -19,7 +19,7 @@ test("after a new producer's first batch gets NOT_ENOUGH_REPLICAS, its later bat
   const send = async (baseSequence: number): Promise<string> => {
     const records = [{ timestamp: 0, key: null, value: null }];
     const batch = buildRecordBatch({ records, producerId: 7, producerEpoch: 0, baseSequence });
-    const topicData = [{ topicId, partitionData: [{ index: 0, records: batch }] }];
+    const topicData = [{ topicId: testTopicId, partitionData: [{ index: 0, records: batch }] }];
     const request = { transactionalId: null, acks: -1, timeoutMs: 10_000, topicData };
     const response = await cluster.settle(client.call(produceRequest, produceResponse, 13, request));
     return errorByCode(response.responses[0]?.partitionResponses[0]?.errorCode ?? -1).name;

@@ -6,15 +6,15 @@
 import { errorCode } from "@samsa/protocol";
 import { shareAcknowledgeRequest } from "@samsa/protocol/messages/share-acknowledge-request";
 import { shareAcknowledgeResponse } from "@samsa/protocol/messages/share-acknowledge-response";
-import { acknowledgePartitions } from "../../share-groups/acknowledge-partitions.ts";
+import { acknowledgeSharePartitions } from "../../share-groups/acknowledge-partitions.ts";
 import { shareRequestError } from "../../share-groups/share-request-error.ts";
-import { sessionEpoch } from "../../share-groups/share-sessions.ts";
-import { CurrentLeaders } from "../../topics/current-leaders.ts";
+import { specialShareSessionEpoch } from "../../share-groups/share-sessions.ts";
+import { CurrentLeaderHints } from "../../topics/current-leaders.ts";
 import { defineHandler } from "../handler.ts";
 
 const renewVersion = 2;
 
-export const shareAcknowledge = defineHandler({
+export const shareAcknowledgeHandler = defineHandler({
   name: "SHARE_ACKNOWLEDGE",
   request: shareAcknowledgeRequest,
   response: shareAcknowledgeResponse,
@@ -32,14 +32,14 @@ export const shareAcknowledge = defineHandler({
     }
     const epoch = request.shareSessionEpoch;
     const session =
-      epoch === sessionEpoch.first
+      epoch === specialShareSessionEpoch.first
         ? errorCode.INVALID_SHARE_SESSION_EPOCH
         : shareGroups.sessions.use(groupId, memberId, epoch);
     if (typeof session === "number") {
       exchange.respond({ errorCode: session });
       return;
     }
-    const acknowledged = await acknowledgePartitions(
+    const acknowledged = await acknowledgeSharePartitions(
       {
         ...{ groupId, memberId, connection },
         topics: request.topics,
@@ -48,11 +48,11 @@ export const shareAcknowledge = defineHandler({
       },
       services,
     );
-    if (epoch === sessionEpoch.last) {
+    if (epoch === specialShareSessionEpoch.last) {
       shareGroups.sessions.close(session);
       shareGroups.leave(session);
     }
-    const leaders = new CurrentLeaders(services, connection.listenerName);
+    const leaders = new CurrentLeaderHints(services, connection.listenerName);
     const topics = Map.groupBy(acknowledged, ({ topicId }) => topicId);
     exchange.respond({
       acquisitionLockTimeoutMs: shareGroups.settingsOf(groupId).lockMs,

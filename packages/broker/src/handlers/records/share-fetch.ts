@@ -12,11 +12,11 @@ import { type ShareFetchRequest, shareFetchRequest } from "@samsa/protocol/messa
 import { shareFetchResponse } from "@samsa/protocol/messages/share-fetch-response";
 import { ShareFetchExchange } from "../../share-groups/share-fetch-exchange.ts";
 import { shareRequestError } from "../../share-groups/share-request-error.ts";
-import { type ShareSession, type ShareSessions, sessionEpoch } from "../../share-groups/share-sessions.ts";
+import { type ShareSession, type ShareSessions, specialShareSessionEpoch } from "../../share-groups/share-sessions.ts";
 import type { ClientConnection } from "../client-connection.ts";
 import { defineHandler } from "../handler.ts";
 
-export const shareFetch = defineHandler({
+export const shareFetchHandler = defineHandler({
   name: "SHARE_FETCH",
   request: shareFetchRequest,
   response: shareFetchResponse,
@@ -60,14 +60,14 @@ function sessionOf(
   const requested = topics.flatMap(({ topicId, partitions }) =>
     partitions.map(({ partitionIndex }) => ({ topicId, partition: partitionIndex })),
   );
-  if (epoch === sessionEpoch.first) {
+  if (epoch === specialShareSessionEpoch.first) {
     const hasAcknowledgements = topics.some(({ partitions }) =>
       partitions.some((each) => each.acknowledgementBatches.length > 0),
     );
     return hasAcknowledgements ? errorCode.INVALID_REQUEST : sessions.open(groupId, memberId, requested, connection);
   }
   const session = sessions.use(groupId, memberId, epoch);
-  if (typeof session === "number" || epoch === sessionEpoch.last) return session;
+  if (typeof session === "number" || epoch === specialShareSessionEpoch.last) return session;
   session.add(requested);
   session.forget(
     request.forgottenTopicsData.flatMap(({ topicId, partitions }) =>

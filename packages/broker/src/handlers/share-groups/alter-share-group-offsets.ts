@@ -7,11 +7,11 @@ import {
 import { alterShareGroupOffsetsResponse } from "@samsa/protocol/messages/alter-share-group-offsets-response";
 import { authorizationErrors } from "../../authorization/authorizer.ts";
 import { splitByPermission } from "../../authorization/permitted-items.ts";
-import { requestContextOf } from "../../coordinators/request-context.ts";
+import { coordinatorRequestContext } from "../../coordinators/request-context.ts";
 import { defineHandler } from "../handler.ts";
 import { shareOffsetChangeError } from "./share-offset-change-error.ts";
 
-export const alterShareGroupOffsets = defineHandler({
+export const alterShareGroupOffsetsHandler = defineHandler({
   name: "ALTER_SHARE_GROUP_OFFSETS",
   request: alterShareGroupOffsetsRequest,
   response: alterShareGroupOffsetsResponse,
@@ -29,7 +29,7 @@ export const alterShareGroupOffsets = defineHandler({
       connection.allows("READ", { type: "TOPIC", name }),
     );
     const requested = { ...request, topics };
-    const response = await services.shareGroupRequests.alterOffsets(requested, requestContextOf(exchange));
+    const response = await services.shareGroupRequests.alterOffsets(requested, coordinatorRequestContext(exchange));
     const isWhole = response.errorCode !== errorCode.NONE;
     exchange.respond(isWhole ? response : { responses: [...refused.map(refusedTopic), ...response.responses] });
   },

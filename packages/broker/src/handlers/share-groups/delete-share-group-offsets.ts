@@ -7,11 +7,11 @@ import { deleteShareGroupOffsetsRequest } from "@samsa/protocol/messages/delete-
 import { deleteShareGroupOffsetsResponse } from "@samsa/protocol/messages/delete-share-group-offsets-response";
 import { authorizationErrors } from "../../authorization/authorizer.ts";
 import { splitByPermission } from "../../authorization/permitted-items.ts";
-import { requestContextOf } from "../../coordinators/request-context.ts";
+import { coordinatorRequestContext } from "../../coordinators/request-context.ts";
 import { defineHandler } from "../handler.ts";
 import { shareOffsetChangeError } from "./share-offset-change-error.ts";
 
-export const deleteShareGroupOffsets = defineHandler({
+export const deleteShareGroupOffsetsHandler = defineHandler({
   name: "DELETE_SHARE_GROUP_OFFSETS",
   request: deleteShareGroupOffsetsRequest,
   response: deleteShareGroupOffsetsResponse,
@@ -29,7 +29,7 @@ export const deleteShareGroupOffsets = defineHandler({
       connection.allows("READ", { type: "TOPIC", name }),
     );
     const requested = { ...request, topics };
-    const response = await services.shareGroupRequests.deleteOffsets(requested, requestContextOf(exchange));
+    const response = await services.shareGroupRequests.deleteOffsets(requested, coordinatorRequestContext(exchange));
     const secret = refused.map(({ topicName }) => ({ topicName, errorCode: authorizationErrors.TOPIC.errorCode }));
     const isWhole = response.errorCode !== errorCode.NONE;
     exchange.respond(isWhole ? response : { responses: [...secret, ...response.responses] });

@@ -18,18 +18,18 @@ import {
 } from "@samsa/protocol/messages/describe-share-group-offsets-response";
 import { authorizationErrors } from "../../authorization/authorizer.ts";
 import { splitByPermission } from "../../authorization/permitted-items.ts";
-import { hasGroupProtocol, noGroupProtocol } from "../../coordinators/group-protocols.ts";
-import { requestContextOf } from "../../coordinators/request-context.ts";
+import { groupProtocolDisabledError, isGroupProtocolEnabled } from "../../coordinators/group-protocols.ts";
+import { coordinatorRequestContext } from "../../coordinators/request-context.ts";
 import { HighWatermarkLookup, type RequestedHighWatermark } from "../../metrics/high-watermark-lookup.ts";
-import { defineHandler, type Exchange } from "../handler.ts";
+import { defineHandler, type RequestExchange } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
 
 type RequestedGroup = DescribeShareGroupOffsetsRequest["groups"][number];
 type RequestedTopic = NonNullable<RequestedGroup["topics"]>[number];
 type DescribedTopic = DescribeShareGroupOffsetsResponseTopic;
-type DescribeExchange = Exchange<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse>;
+type DescribeExchange = RequestExchange<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse>;
 
-export const describeShareGroupOffsets = defineHandler({
+export const describeShareGroupOffsetsHandler = defineHandler({
   name: "DESCRIBE_SHARE_GROUP_OFFSETS",
   request: describeShareGroupOffsetsRequest,
   response: describeShareGroupOffsetsResponse,
@@ -50,7 +50,7 @@ async function describe(
   services: NodeServices,
 ): Promise<Partial<DescribeShareGroupOffsetsResponseGroup>> {
   const { connection } = exchange;
-  if (!hasGroupProtocol(services, "share")) return noGroupProtocol;
+  if (!isGroupProtocolEnabled(services, "share")) return groupProtocolDisabledError;
   if (!connection.allows("DESCRIBE", { type: "GROUP", name: groupId })) return authorizationErrors.GROUP;
   const images = services.partitions.visible.topics;
   const { permitted, refused } = splitByPermission(topics ?? [], ({ topicName: name }) =>
@@ -64,7 +64,7 @@ async function describe(
     const topicId = images.topic(topicName)?.id ?? zeroUuid;
     return Array.from(new Set(partitions), (partition): SharePartitionKey => ({ groupId, topicId, partition }));
   });
-  const context = requestContextOf(exchange);
+  const context = coordinatorRequestContext(exchange);
   const described = await services.shareGroupRequests.describeOffsets(groupId, topics === null ? null : keys, context);
   if (described.errorCode !== errorCode.NONE) return { errorCode: described.errorCode };
   const found = await withLags(described.partitions, services);

@@ -17,14 +17,14 @@ import {
 } from "@samsa/protocol/messages/share-group-describe-response";
 import { authorizedGroupOperations, authorizedOperationsOmitted } from "../../authorization/authorized-operations.ts";
 import { authorizationErrors } from "../../authorization/authorizer.ts";
-import { hasGroupProtocol, noGroupProtocol } from "../../coordinators/group-protocols.ts";
-import { requestContextOf } from "../../coordinators/request-context.ts";
-import { defineHandler, type Exchange } from "../handler.ts";
+import { groupProtocolDisabledError, isGroupProtocolEnabled } from "../../coordinators/group-protocols.ts";
+import { coordinatorRequestContext } from "../../coordinators/request-context.ts";
+import { defineHandler, type RequestExchange } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
 
 type DescribedGroup = Partial<ShareGroupDescribeResponseDescribedGroup>;
 
-export const shareGroupDescribe = defineHandler({
+export const shareGroupDescribeHandler = defineHandler({
   name: "SHARE_GROUP_DESCRIBE",
   request: shareGroupDescribeRequest,
   response: shareGroupDescribeResponse,
@@ -37,17 +37,17 @@ export const shareGroupDescribe = defineHandler({
 });
 
 async function describe(
-  exchange: Exchange<ShareGroupDescribeRequest, ShareGroupDescribeResponse>,
+  exchange: RequestExchange<ShareGroupDescribeRequest, ShareGroupDescribeResponse>,
   groupId: string,
   services: NodeServices,
 ): Promise<DescribedGroup> {
   const { request, connection } = exchange;
-  if (!hasGroupProtocol(services, "share")) return { groupId, ...noGroupProtocol };
+  if (!isGroupProtocolEnabled(services, "share")) return { groupId, ...groupProtocolDisabledError };
   if (!connection.allows("DESCRIBE", { type: "GROUP", name: groupId })) {
     return { groupId, errorCode: authorizationErrors.GROUP.errorCode };
   }
   if (groupId === "") return { groupId, errorCode: errorCode.INVALID_GROUP_ID };
-  const group = await services.groups.run(groupId, describeGroup, groupId, requestContextOf(exchange));
+  const group = await services.groups.run(groupId, describeGroup, groupId, coordinatorRequestContext(exchange));
   const isSecret = (name: string) => !connection.allows("DESCRIBE", { type: "TOPIC", name });
   if ([...topicsOf(group)].some(isSecret)) return { groupId, ...secretTopic };
   const isRequested = request.includeAuthorizedOperations && group.errorCode === errorCode.NONE;

@@ -5,11 +5,11 @@
 import { shareGroupHeartbeatRequest } from "@samsa/protocol/messages/share-group-heartbeat-request";
 import { shareGroupHeartbeatResponse } from "@samsa/protocol/messages/share-group-heartbeat-response";
 import type { RequiredPermission } from "../../authorization/authorizer.ts";
-import { hasGroupProtocol, noGroupProtocol } from "../../coordinators/group-protocols.ts";
-import { requestContextOf } from "../../coordinators/request-context.ts";
+import { groupProtocolDisabledError, isGroupProtocolEnabled } from "../../coordinators/group-protocols.ts";
+import { coordinatorRequestContext } from "../../coordinators/request-context.ts";
 import { defineHandler } from "../handler.ts";
 
-export const shareGroupHeartbeat = defineHandler({
+export const shareGroupHeartbeatHandler = defineHandler({
   name: "SHARE_GROUP_HEARTBEAT",
   request: shareGroupHeartbeatRequest,
   response: shareGroupHeartbeatResponse,
@@ -23,9 +23,9 @@ export const shareGroupHeartbeat = defineHandler({
   refuse: (_exchange, refusal) => refusal,
   async handle(exchange, services) {
     exchange.respond(
-      hasGroupProtocol(services, "share")
-        ? await services.shareGroupRequests.heartbeat(exchange.request, requestContextOf(exchange))
-        : noGroupProtocol,
+      isGroupProtocolEnabled(services, "share")
+        ? await services.shareGroupRequests.heartbeat(exchange.request, coordinatorRequestContext(exchange))
+        : groupProtocolDisabledError,
     );
   },
 });

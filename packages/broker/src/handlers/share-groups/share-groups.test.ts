@@ -26,7 +26,7 @@ import {
   shareGroupHeartbeatRequest,
 } from "@samsa/protocol/messages/share-group-heartbeat-request";
 import { shareGroupHeartbeatResponse } from "@samsa/protocol/messages/share-group-heartbeat-response";
-import { batchOf, type TestNode, withNode } from "../../node/test-node.ts";
+import { buildTestBatch, type TestNode, withTestNode } from "../../node/test-node.ts";
 
 const groupId = "q";
 const memberId = "m";
@@ -50,7 +50,7 @@ async function joinedMember({ connect, simulation }: TestNode) {
 }
 
 test("a share group member gets its assignment, is described and leaves, and the group is deleted", async () => {
-  await withNode(async (node) => {
+  await withTestNode(async (node) => {
     await node.createTopic("t", { partitions: 3 });
     const { client, beat, respond: response } = await joinedMember(node);
     assert.deepEqual(response.assignment?.topicPartitions[0]?.partitions, [0, 1, 2]);
@@ -78,10 +78,10 @@ test("a share group member gets its assignment, is described and leaves, and the
 });
 
 test("share group offsets are altered, described with their lag, and deleted while the group is empty", async () => {
-  await withNode(async (node) => {
+  await withTestNode(async (node) => {
     await node.createTopic("t", { partitions: 2 });
     const { client, beat } = await joinedMember(node);
-    const topicData = [{ name: "t", partitionData: [{ index: 0, records: batchOf("a", "b", "c") }] }];
+    const topicData = [{ name: "t", partitionData: [{ index: 0, records: buildTestBatch("a", "b", "c") }] }];
     await client.call(produceRequest, produceResponse, 12, { transactionalId: null, acks: 1, topicData });
     const alter = async (topicName: string) => {
       const partitions = [{ partitionIndex: 0, startOffset: 1 }];

@@ -1,12 +1,12 @@
 /** Finds what prevents a change of a share group's offsets, whatever the state of the group. */
 import { errorCode } from "@samsa/protocol";
 import type { AuthorizationError } from "../../authorization/authorizer.ts";
-import { hasGroupProtocol, noGroupProtocol } from "../../coordinators/group-protocols.ts";
+import { groupProtocolDisabledError, isGroupProtocolEnabled } from "../../coordinators/group-protocols.ts";
 import type { NodeServices } from "../node-services.ts";
 
 const unnamed = { errorCode: errorCode.INVALID_GROUP_ID, errorMessage: "The group id is invalid." };
 
 export function shareOffsetChangeError(groupId: string, services: NodeServices): AuthorizationError | undefined {
-  if (!hasGroupProtocol(services, "share")) return noGroupProtocol;
+  if (!isGroupProtocolEnabled(services, "share")) return groupProtocolDisabledError;
   return groupId === "" ? unnamed : undefined;
 }

@@ -3,8 +3,11 @@
  *
  * 1: the number of finished records after the start offset (KIP-1226).
  */
-import { readSummaryApi } from "../../coordinators/share-states/share-state-apis.ts";
-import type { Handler } from "../handler.ts";
-import { shareStateHandler } from "./share-state-handler.ts";
+import { readShareStateSummaryApi } from "../../coordinators/share-states/share-state-apis.ts";
+import type { RequestHandler } from "../handler.ts";
+import { defineShareStateHandler } from "./share-state-handler.ts";
 
-export const readShareGroupStateSummary: Handler = shareStateHandler("READ_SHARE_GROUP_STATE_SUMMARY", readSummaryApi);
+export const readShareGroupStateSummaryHandler: RequestHandler = defineShareStateHandler(
+  "READ_SHARE_GROUP_STATE_SUMMARY",
+  readShareStateSummaryApi,
+);

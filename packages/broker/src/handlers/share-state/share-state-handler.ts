@@ -6,24 +6,24 @@
  */
 import type { SharePartitionKey } from "@samsa/coordinator";
 import { clusterResource } from "../../authorization/authorizer.ts";
-import { requestContextOf } from "../../coordinators/request-context.ts";
+import { coordinatorRequestContext } from "../../coordinators/request-context.ts";
 import type {
-  GroupStateRequest,
-  PartitionRequest,
-  PartitionResponse,
+  ShareGroupStateRequest,
+  SharePartitionStateRequest,
+  SharePartitionStateResponse,
   ShareStateApi,
 } from "../../coordinators/share-states/share-state-apis.ts";
-import { defineHandler, type Handler } from "../handler.ts";
+import { defineHandler, type RequestHandler } from "../handler.ts";
 
 /** What the five APIs have in common. */
-type AnyApi = ShareStateApi<SharePartitionKey, unknown, PartitionRequest, PartitionResponse>;
+type AnyApi = ShareStateApi<SharePartitionKey, unknown, SharePartitionStateRequest, SharePartitionStateResponse>;
 
-export function shareStateHandler<
+export function defineShareStateHandler<
   Request extends SharePartitionKey,
   Response,
-  RequestItem extends PartitionRequest,
-  ResponseItem extends PartitionResponse,
->(name: string, api: ShareStateApi<Request, Response, RequestItem, ResponseItem>): Handler {
+  RequestItem extends SharePartitionStateRequest,
+  ResponseItem extends SharePartitionStateResponse,
+>(name: string, api: ShareStateApi<Request, Response, RequestItem, ResponseItem>): RequestHandler {
   const { operation, request: codec, response, fromPartitionRequest, toPartitionResponse } = api as unknown as AnyApi;
   return defineHandler({
     ...{ name, request: codec, response },
@@ -32,7 +32,7 @@ export function shareStateHandler<
     refuse: ({ request }, refusal) => ({ results: refused(request, refusal) }),
     async handle(exchange, { shareCoordinator }) {
       const { groupId, topics } = exchange.request;
-      const context = requestContextOf(exchange);
+      const context = coordinatorRequestContext(exchange);
       const isComplete = groupId !== "" && topics.every(({ partitions }) => partitions.length > 0);
       const results = (isComplete ? topics : []).map(async ({ topicId, partitions }) => {
         const responses = partitions.map(async (requested) => {
@@ -47,7 +47,7 @@ export function shareStateHandler<
   });
 }
 
-function refused({ topics }: GroupStateRequest<PartitionRequest>, refusal: object) {
+function refused({ topics }: ShareGroupStateRequest<SharePartitionStateRequest>, refusal: object) {
   return topics.map(({ topicId, partitions }) => ({
     topicId,
     partitions: partitions.map(({ partition }) => ({ partition, ...refusal })),

@@ -3,8 +3,11 @@
  *
  * 1: the number of finished records after the start offset (KIP-1226).
  */
-import { writeApi } from "../../coordinators/share-states/share-state-apis.ts";
-import type { Handler } from "../handler.ts";
-import { shareStateHandler } from "./share-state-handler.ts";
+import { writeShareStateApi } from "../../coordinators/share-states/share-state-apis.ts";
+import type { RequestHandler } from "../handler.ts";
+import { defineShareStateHandler } from "./share-state-handler.ts";
 
-export const writeShareGroupState: Handler = shareStateHandler("WRITE_SHARE_GROUP_STATE", writeApi);
+export const writeShareGroupStateHandler: RequestHandler = defineShareStateHandler(
+  "WRITE_SHARE_GROUP_STATE",
+  writeShareStateApi,
+);

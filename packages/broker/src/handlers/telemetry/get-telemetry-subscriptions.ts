@@ -4,13 +4,13 @@
 import { getTelemetrySubscriptionsRequest } from "@samsa/protocol/messages/get-telemetry-subscriptions-request";
 import { getTelemetrySubscriptionsResponse } from "@samsa/protocol/messages/get-telemetry-subscriptions-response";
 import { compression } from "@samsa/protocol/records";
-import { telemetryClientProperties } from "../../telemetry/pushing-client.ts";
+import { telemetryClientProperties } from "../../telemetry/client-properties.ts";
 import { defineHandler } from "../handler.ts";
 
 /** Best compression first: clients use the first codec that they support. */
 const { ZSTD, LZ4, GZIP, SNAPPY } = compression;
 
-export const getTelemetrySubscriptions = defineHandler({
+export const getTelemetrySubscriptionsHandler = defineHandler({
   name: "GET_TELEMETRY_SUBSCRIPTIONS",
   request: getTelemetrySubscriptionsRequest,
   response: getTelemetrySubscriptionsResponse,

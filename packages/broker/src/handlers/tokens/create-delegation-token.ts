@@ -2,14 +2,14 @@
  * CreateDelegationToken (key 38): creates a token that authenticates as its owner (KIP-48). Versions 1 to 3. 2:
  * flexible; 3: an owner other than the requester (KIP-373).
  */
-import { principalText, tokenOwnerAndRequester, tokenPrincipalFields } from "@samsa/metadata";
+import { formatPrincipal, tokenOwnerAndRequester, tokenPrincipalFields } from "@samsa/metadata";
 import { errorCode } from "@samsa/protocol";
 import { createDelegationTokenRequest } from "@samsa/protocol/messages/create-delegation-token-request";
 import { createDelegationTokenResponse } from "@samsa/protocol/messages/create-delegation-token-response";
-import { defineHandler, type Handler } from "../handler.ts";
-import { mayRequestTokens, noTimestamp } from "./token-requests.ts";
+import { defineHandler, type RequestHandler } from "../handler.ts";
+import { mayRequestDelegationTokens, noTimestamp } from "./token-requests.ts";
 
-export const createDelegationToken: Handler = defineHandler({
+export const createDelegationTokenHandler: RequestHandler = defineHandler({
   name: "CREATE_DELEGATION_TOKEN",
   request: createDelegationTokenRequest,
   response: createDelegationTokenResponse,
@@ -18,7 +18,7 @@ export const createDelegationToken: Handler = defineHandler({
   async handle(exchange, { controller }) {
     const { request, connection, context, version } = exchange;
     const parties = tokenOwnerAndRequester(request, context);
-    const [owner, requester] = [principalText(parties.owner), principalText(parties.requester)];
+    const [owner, requester] = [formatPrincipal(parties.owner), formatPrincipal(parties.requester)];
     const refuse = (code: number) =>
       exchange.respond({
         ...tokenPrincipalFields(parties, version),
@@ -27,7 +27,7 @@ export const createDelegationToken: Handler = defineHandler({
         expiryTimestampMs: noTimestamp,
         maxTimestampMs: noTimestamp,
       });
-    if (!mayRequestTokens(connection)) refuse(errorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED);
+    if (!mayRequestDelegationTokens(connection)) refuse(errorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED);
     else if (owner !== requester && !connection.allows("CREATE_TOKENS", { type: "USER", name: owner }))
       refuse(errorCode.DELEGATION_TOKEN_AUTHORIZATION_FAILED);
     else if (request.renewers.some(({ principalType }) => principalType !== "User"))

@@ -2,17 +2,17 @@
  * DescribeDelegationToken (key 41): the tokens that the client may see, with their secrets. Versions 1 to 3. 2:
  * flexible; 3: the requester of each (KIP-373).
  */
-import { describeDelegationTokens, principalText, tokenSecretKey } from "@samsa/metadata";
+import { delegationTokenSecretKey, describeDelegationTokens, formatPrincipal } from "@samsa/metadata";
 import { errorCode } from "@samsa/protocol";
 import { describeDelegationTokenRequest } from "@samsa/protocol/messages/describe-delegation-token-request";
 import { describeDelegationTokenResponse } from "@samsa/protocol/messages/describe-delegation-token-response";
-import { defineHandler, type Handler } from "../handler.ts";
-import { mayRequestTokens } from "./token-requests.ts";
+import { defineHandler, type RequestHandler } from "../handler.ts";
+import { mayRequestDelegationTokens } from "./token-requests.ts";
 
 /** From this version on the response names the requester too. */
 const requesterVersion = 3;
 
-export const describeDelegationToken: Handler = defineHandler({
+export const describeDelegationTokenHandler: RequestHandler = defineHandler({
   name: "DESCRIBE_DELEGATION_TOKEN",
   request: describeDelegationTokenRequest,
   response: describeDelegationTokenResponse,
@@ -20,8 +20,8 @@ export const describeDelegationToken: Handler = defineHandler({
   authorize: "each item",
   handle(exchange, { configuration, partitions }) {
     const { request, connection, version } = exchange;
-    const secretKey = tokenSecretKey(configuration.current);
-    if (!mayRequestTokens(connection)) {
+    const secretKey = delegationTokenSecretKey(configuration.current);
+    if (!mayRequestDelegationTokens(connection)) {
       exchange.respond({ errorCode: errorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED });
     } else if (secretKey === undefined) {
       exchange.respond({ errorCode: errorCode.DELEGATION_TOKEN_AUTH_DISABLED });
@@ -30,7 +30,7 @@ export const describeDelegationToken: Handler = defineHandler({
       const tokens = describeDelegationTokens(partitions.visible.security, request, {
         secretKey,
         reader: {
-          principal: principalText({ principalType, principalName }),
+          principal: formatPrincipal({ principalType, principalName }),
           mayDescribe: ({ tokenId, owner }) =>
             connection.allows("DESCRIBE", { type: "DELEGATION_TOKEN", name: tokenId }, "choice") ||
             connection.allows("DESCRIBE_TOKENS", { type: "USER", name: owner }, "choice"),

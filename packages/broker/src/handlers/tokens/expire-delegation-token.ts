@@ -2,10 +2,10 @@
 import { errorCode } from "@samsa/protocol";
 import { expireDelegationTokenRequest } from "@samsa/protocol/messages/expire-delegation-token-request";
 import { expireDelegationTokenResponse } from "@samsa/protocol/messages/expire-delegation-token-response";
-import { defineHandler, type Handler } from "../handler.ts";
-import { mayRequestTokens, noTimestamp } from "./token-requests.ts";
+import { defineHandler, type RequestHandler } from "../handler.ts";
+import { mayRequestDelegationTokens, noTimestamp } from "./token-requests.ts";
 
-export const expireDelegationToken: Handler = defineHandler({
+export const expireDelegationTokenHandler: RequestHandler = defineHandler({
   name: "EXPIRE_DELEGATION_TOKEN",
   request: expireDelegationTokenRequest,
   response: expireDelegationTokenResponse,
@@ -13,7 +13,8 @@ export const expireDelegationToken: Handler = defineHandler({
   authorize: "each item",
   async handle(exchange, { controller }) {
     const { request, connection, context } = exchange;
-    if (mayRequestTokens(connection)) exchange.respond(await controller.expireDelegationToken(request, context));
+    if (mayRequestDelegationTokens(connection))
+      exchange.respond(await controller.expireDelegationToken(request, context));
     else
       exchange.respond({ errorCode: errorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, expiryTimestampMs: noTimestamp });
   },

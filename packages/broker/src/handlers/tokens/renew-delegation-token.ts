@@ -2,10 +2,10 @@
 import { errorCode } from "@samsa/protocol";
 import { renewDelegationTokenRequest } from "@samsa/protocol/messages/renew-delegation-token-request";
 import { renewDelegationTokenResponse } from "@samsa/protocol/messages/renew-delegation-token-response";
-import { defineHandler, type Handler } from "../handler.ts";
-import { mayRequestTokens, noTimestamp } from "./token-requests.ts";
+import { defineHandler, type RequestHandler } from "../handler.ts";
+import { mayRequestDelegationTokens, noTimestamp } from "./token-requests.ts";
 
-export const renewDelegationToken: Handler = defineHandler({
+export const renewDelegationTokenHandler: RequestHandler = defineHandler({
   name: "RENEW_DELEGATION_TOKEN",
   request: renewDelegationTokenRequest,
   response: renewDelegationTokenResponse,
@@ -13,7 +13,8 @@ export const renewDelegationToken: Handler = defineHandler({
   authorize: "each item",
   async handle(exchange, { controller }) {
     const { request, connection, context } = exchange;
-    if (mayRequestTokens(connection)) exchange.respond(await controller.renewDelegationToken(request, context));
+    if (mayRequestDelegationTokens(connection))
+      exchange.respond(await controller.renewDelegationToken(request, context));
     else
       exchange.respond({ errorCode: errorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, expiryTimestampMs: noTimestamp });
   },

@@ -1,13 +1,13 @@
 /** Who may request delegation tokens: authenticated clients, unless they authenticated with a token themselves. */
-import { anonymous } from "../../authorization/authorizer.ts";
+import { anonymousPrincipal } from "../../authorization/authorizer.ts";
 import type { ClientConnection } from "../client-connection.ts";
 
 /** The timestamp in error responses. */
 export const noTimestamp = -1;
 
 /** A broker that forwards a request has already checked everything but the token. */
-export function mayRequestTokens({ principal, login, isForwarded }: ClientConnection): boolean {
+export function mayRequestDelegationTokens({ principal, login, isForwarded }: ClientConnection): boolean {
   if (principal.isTokenAuthenticated === true) return false;
-  const isAnonymous = principal.type === anonymous.type && principal.name === anonymous.name;
+  const isAnonymous = principal.type === anonymousPrincipal.type && principal.name === anonymousPrincipal.name;
   return isForwarded === true || login !== undefined || !isAnonymous;
 }

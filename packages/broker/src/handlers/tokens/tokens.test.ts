@@ -19,8 +19,8 @@ import { saslAuthenticateResponse } from "@samsa/protocol/messages/sasl-authenti
 import { saslHandshakeRequest } from "@samsa/protocol/messages/sasl-handshake-request";
 import { saslHandshakeResponse } from "@samsa/protocol/messages/sasl-handshake-response";
 import type { Authorizer } from "../../authorization/authorizer.ts";
-import { nodeHost, type TestNode, testNodeConfig, withNode } from "../../node/test-node.ts";
-import { clientPort } from "../../simulated/index.ts";
+import { type TestNode, testNodeConfig, testNodeHost, withTestNode } from "../../node/test-node.ts";
+import { simulatedClientPort } from "../../simulated/index.ts";
 
 const createApi = { request: createDelegationTokenRequest, response: createDelegationTokenResponse };
 const renewApi = { request: renewDelegationTokenRequest, response: renewDelegationTokenResponse };
@@ -48,7 +48,7 @@ function withTokens(body: (node: TestNode) => Promise<void>, authorizer?: Author
   const listeners = testNodeConfig.listeners.map((listener) =>
     listener.name === "PLAINTEXT" ? ({ ...listener, securityProtocol: "SASL_PLAINTEXT" } as const) : listener,
   );
-  return withNode(body, { config: { listeners, properties }, ...(authorizer === undefined ? {} : { authorizer }) });
+  return withTestNode(body, { config: { listeners, properties }, ...(authorizer === undefined ? {} : { authorizer }) });
 }
 
 /** Sends a request as that user, on a connection of its own. */
@@ -65,7 +65,7 @@ async function as<Result>(
     authenticate: createSaslAuthenticator(login),
   });
   try {
-    return await send(await connections.to({ host: nodeHost, port: clientPort }));
+    return await send(await connections.to({ host: testNodeHost, port: simulatedClientPort }));
   } finally {
     await connections.close();
   }

@@ -5,7 +5,7 @@ import { authorizationErrors } from "../../authorization/authorizer.ts";
 import { splitByPermission } from "../../authorization/permitted-items.ts";
 import { defineHandler } from "../handler.ts";
 
-export const createPartitions = defineHandler({
+export const createPartitionsHandler = defineHandler({
   name: "CREATE_PARTITIONS",
   request: createPartitionsRequest,
   response: createPartitionsResponse,

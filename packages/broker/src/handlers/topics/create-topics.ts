@@ -18,7 +18,7 @@ import { defineHandler } from "../handler.ts";
 /** Opening this many partitions takes a few milliseconds each. */
 const awaitedPartitionsMax = 100;
 
-export const createTopics = defineHandler({
+export const createTopicsHandler = defineHandler({
   name: "CREATE_TOPICS",
   request: createTopicsRequest,
   response: createTopicsResponse,

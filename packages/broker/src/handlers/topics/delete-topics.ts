@@ -12,7 +12,7 @@ import { authorizationErrors, clusterResource } from "../../authorization/author
 import type { ClientConnection } from "../client-connection.ts";
 import { defineHandler } from "../handler.ts";
 
-export const deleteTopics = defineHandler({
+export const deleteTopicsHandler = defineHandler({
   name: "DELETE_TOPICS",
   request: deleteTopicsRequest,
   response: deleteTopicsResponse,

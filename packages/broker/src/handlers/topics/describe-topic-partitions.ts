@@ -19,12 +19,16 @@ import { authorizedOperationsOmitted, authorizedTopicOperations } from "../../au
 import { authorizationErrors } from "../../authorization/authorizer.ts";
 import { splitByPermission } from "../../authorization/permitted-items.ts";
 import { isInternalTopic } from "../../topics/internal-topics.ts";
-import { type DescribeOptions, describePartition, reachableBrokerIds } from "../../topics/topic-description.ts";
+import {
+  type DescribePartitionOptions,
+  describePartition,
+  reachableBrokerIds,
+} from "../../topics/topic-description.ts";
 import { unknownTopicError } from "../../topics/unknown-topic.ts";
 import type { ClientConnection } from "../client-connection.ts";
 import { defineHandler } from "../handler.ts";
 
-export const describeTopicPartitions = defineHandler({
+export const describeTopicPartitionsHandler = defineHandler({
   name: "DESCRIBE_TOPIC_PARTITIONS",
   request: describeTopicPartitionsRequest,
   response: describeTopicPartitionsResponse,
@@ -38,7 +42,7 @@ export const describeTopicPartitions = defineHandler({
     }
     const limit = Math.max(1, Math.min(services.config.topics.describePartitionsMax, request.responsePartitionLimit));
     const image = services.partitions.visible;
-    const options: DescribeOptions = {
+    const options: DescribePartitionOptions = {
       image,
       reachable: reachableBrokerIds(image, connection.listenerName),
       leaveOutUnavailable: false,
@@ -83,11 +87,11 @@ function requestedNames({ topics, cursor }: DescribeTopicPartitionsRequest, imag
 class Page {
   readonly #topics: DescribeTopicPartitionsResponseTopic[] = [];
   readonly #connection: ClientConnection;
-  readonly #options: DescribeOptions;
+  readonly #options: DescribePartitionOptions;
   #remaining: number;
   #nextCursor: DescribeTopicPartitionsResponseCursor | null = null;
 
-  constructor(connection: ClientConnection, options: DescribeOptions, limit: number) {
+  constructor(connection: ClientConnection, options: DescribePartitionOptions, limit: number) {
     this.#connection = connection;
     this.#options = options;
     this.#remaining = limit;

@@ -28,13 +28,13 @@ import { authorizationErrors, clusterResource } from "../../authorization/author
 import { splitByPermission } from "../../authorization/permitted-items.ts";
 import { isInternalTopic } from "../../topics/internal-topics.ts";
 import {
-  type DescribeOptions,
+  type DescribePartitionOptions,
   describePartition,
   reachableBrokerIds,
   reachableBrokers,
 } from "../../topics/topic-description.ts";
 import { unknownTopicError } from "../../topics/unknown-topic.ts";
-import { defineHandler, type Exchange } from "../handler.ts";
+import { defineHandler, type RequestExchange } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
 
 /** The first version that may name topics by id alone. */
@@ -44,7 +44,7 @@ const missingListenerVersion = 6;
 /** The number of cached responses about all topics: one for each version, listener and whatever else they depend on. */
 const cachedResponsesMax = 4;
 
-export const metadata = defineHandler({
+export const metadataHandler = defineHandler({
   name: "METADATA",
   request: metadataRequest,
   response: metadataResponse,
@@ -57,7 +57,7 @@ export const metadata = defineHandler({
   },
 });
 
-type MetadataExchange = Exchange<MetadataRequest, MetadataResponse>;
+type MetadataExchange = RequestExchange<MetadataRequest, MetadataResponse>;
 
 function isMalformed({ request, version }: MetadataExchange): boolean {
   if (version >= byTopicIdVersion || request.topics === null) return false;
@@ -138,7 +138,7 @@ function describe(exchange: MetadataExchange, services: NodeServices, controller
 function describeTopics(exchange: MetadataExchange, services: NodeServices): MetadataResponseTopic[] {
   const { request, version, connection } = exchange;
   const image = services.partitions.visible;
-  const options: DescribeOptions = {
+  const options: DescribePartitionOptions = {
     image,
     reachable: reachableBrokerIds(image, connection.listenerName),
     leaveOutUnavailable: version === 0,
@@ -210,7 +210,11 @@ function createMissing(names: readonly string[], exchange: MetadataExchange, ser
   return sorted;
 }
 
-function describeTopic(topic: TopicImage, operations: number, options: DescribeOptions): MetadataResponseTopic {
+function describeTopic(
+  topic: TopicImage,
+  operations: number,
+  options: DescribePartitionOptions,
+): MetadataResponseTopic {
   return {
     errorCode: errorCode.NONE,
     name: topic.name,

@@ -23,7 +23,7 @@ const states: Readonly<Record<RecoveryState, number>> = {
 /** Topics without segments in the store have none. */
 const noTopicId = "AAAAAAAAAAAAAAAAAAAAAA";
 
-export const recoverTopics = defineHandler({
+export const recoverTopicsHandler = defineHandler({
   name: "RECOVER_TOPICS",
   request: recoverTopicsRequest,
   response: recoverTopicsResponse,

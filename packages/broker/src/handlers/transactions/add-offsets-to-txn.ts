@@ -4,16 +4,16 @@
  *
  * 2: PRODUCER_FENCED; 3: flexible; 4: TRANSACTION_ABORTABLE. Clients of transaction version 2 do not need it.
  */
-import { addPartitions, fencedErrorFor, partitionSet } from "@samsa/coordinator";
+import { addPartitionsToTransaction, fencedErrorForVersion, toPartitionSet } from "@samsa/coordinator";
 import { errorCode } from "@samsa/protocol";
 import { addOffsetsToTxnRequest } from "@samsa/protocol/messages/add-offsets-to-txn-request";
 import { addOffsetsToTxnResponse } from "@samsa/protocol/messages/add-offsets-to-txn-response";
-import { requestContextOf } from "../../coordinators/request-context.ts";
+import { coordinatorRequestContext } from "../../coordinators/request-context.ts";
 import { defineHandler } from "../handler.ts";
 
 const knowsFencedVersion = 2;
 
-export const addOffsetsToTxn = defineHandler({
+export const addOffsetsToTxnHandler = defineHandler({
   name: "ADD_OFFSETS_TO_TXN",
   request: addOffsetsToTxnRequest,
   response: addOffsetsToTxnResponse,
@@ -31,9 +31,16 @@ export const addOffsetsToTxn = defineHandler({
       exchange.respond({ errorCode: errorCode.COORDINATOR_NOT_AVAILABLE });
       return;
     }
-    const partitions = partitionSet([{ name: groups.topic.name, partitions: [partition] }]);
+    const partitions = toPartitionSet([{ name: groups.topic.name, partitions: [partition] }]);
     const request = { transactionalId, producerId: Number(producerId), producerEpoch, partitions, version: 0 };
-    const error = await transactions.run(transactionalId, addPartitions, request, requestContextOf(exchange));
-    exchange.respond({ errorCode: fencedErrorFor(error, { knowsFenced: exchange.version >= knowsFencedVersion }) });
+    const error = await transactions.run(
+      transactionalId,
+      addPartitionsToTransaction,
+      request,
+      coordinatorRequestContext(exchange),
+    );
+    exchange.respond({
+      errorCode: fencedErrorForVersion(error, { knowsFenced: exchange.version >= knowsFencedVersion }),
+    });
   },
 });

@@ -6,12 +6,12 @@
  * flexible; 5: TRANSACTION_ABORTABLE.
  */
 import {
-  addPartitions,
-  eachPartition,
-  fencedErrorFor,
+  addPartitionsToTransaction,
+  fencedErrorForVersion,
+  iteratePartitions,
   type PartitionSet,
-  partitionSet,
-  verifyPartitions,
+  toPartitionSet,
+  verifyPartitionsInTransaction,
 } from "@samsa/coordinator";
 import { errorCode, type Int64 } from "@samsa/protocol";
 import {
@@ -24,16 +24,16 @@ import {
   addPartitionsToTxnResponse,
 } from "@samsa/protocol/messages/add-partitions-to-txn-response";
 import { clusterResource } from "../../authorization/authorizer.ts";
-import { requestContextOf } from "../../coordinators/request-context.ts";
+import { coordinatorRequestContext } from "../../coordinators/request-context.ts";
 import { isInternalTopic } from "../../topics/internal-topics.ts";
-import { defineHandler, type Exchange } from "../handler.ts";
+import { defineHandler, type RequestExchange } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
 
 const knowsFencedVersion = 2;
 const ofBrokersVersion = 4;
 const raisedEpochVersion = 2;
 
-type AddExchange = Exchange<AddPartitionsToTxnRequest, AddPartitionsToTxnResponse>;
+type AddExchange = RequestExchange<AddPartitionsToTxnRequest, AddPartitionsToTxnResponse>;
 
 interface Addition {
   readonly transactionalId: string;
@@ -45,7 +45,7 @@ interface Addition {
 
 type ErrorOf = (topic: string, partition: number) => number;
 
-export const addPartitionsToTxn = defineHandler({
+export const addPartitionsToTxnHandler = defineHandler({
   name: "ADD_PARTITIONS_TO_TXN",
   request: addPartitionsToTxnRequest,
   response: addPartitionsToTxnResponse,
@@ -57,7 +57,7 @@ export const addPartitionsToTxn = defineHandler({
   ],
   refuse({ version, request }, { errorCode: error }) {
     if (version >= ofBrokersVersion) return { errorCode: error };
-    return { resultsByTopicV3AndBelow: resultsOf(partitionSet(request.v3AndBelowTopics), () => error) };
+    return { resultsByTopicV3AndBelow: resultsOf(toPartitionSet(request.v3AndBelowTopics), () => error) };
   },
   async handle(exchange, services) {
     const { request, version } = exchange;
@@ -83,9 +83,11 @@ function ofClient(request: AddPartitionsToTxnRequest): Addition {
 }
 
 async function add(exchange: AddExchange, services: NodeServices, addition: Addition) {
-  const partitions = partitionSet(addition.topics);
+  const partitions = toPartitionSet(addition.topics);
   const objection = objectionTo(exchange, services);
-  const isFaulty = [...eachPartition(partitions)].some((at) => objection(at.topic, at.partition) !== errorCode.NONE);
+  const isFaulty = [...iteratePartitions(partitions)].some(
+    (at) => objection(at.topic, at.partition) !== errorCode.NONE,
+  );
   if (!isFaulty) return resultsOf(partitions, await send(exchange, services, addition, partitions));
   return resultsOf(partitions, (topic, partition) => objection(topic, partition) || errorCode.OPERATION_NOT_ATTEMPTED);
 }
@@ -108,15 +110,20 @@ async function send(
   { transactionalId, producerId, producerEpoch, verifyOnly }: Addition,
   partitions: PartitionSet,
 ): Promise<ErrorOf> {
-  const context = requestContextOf(exchange);
+  const context = coordinatorRequestContext(exchange);
   const requested = { transactionalId, producerId: Number(producerId), producerEpoch, partitions };
   if (verifyOnly) {
-    const { errorCode: error, absent } = await transactions.run(transactionalId, verifyPartitions, requested, context);
+    const { errorCode: error, absent } = await transactions.run(
+      transactionalId,
+      verifyPartitionsInTransaction,
+      requested,
+      context,
+    );
     return (topic, partition) => (absent.get(topic)?.has(partition) ? errorCode.TRANSACTION_ABORTABLE : error);
   }
   const version = exchange.version >= ofBrokersVersion ? raisedEpochVersion : 0;
-  const error = await transactions.run(transactionalId, addPartitions, { ...requested, version }, context);
-  return () => fencedErrorFor(error, { knowsFenced: exchange.version >= knowsFencedVersion });
+  const error = await transactions.run(transactionalId, addPartitionsToTransaction, { ...requested, version }, context);
+  return () => fencedErrorForVersion(error, { knowsFenced: exchange.version >= knowsFencedVersion });
 }
 
 function resultsOf(partitions: PartitionSet, errorOf: ErrorOf) {

@@ -3,7 +3,7 @@
  *
  * A duplicate partition is described once: each may have many thousands of producers.
  */
-import { invalidTopicName } from "@samsa/metadata";
+import { invalidTopicNameReason } from "@samsa/metadata";
 import { errorCode } from "@samsa/protocol";
 import {
   type DescribeProducersRequest,
@@ -16,7 +16,7 @@ import type { ClientConnection } from "../client-connection.ts";
 import { defineHandler } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
 
-export const describeProducers = defineHandler({
+export const describeProducersHandler = defineHandler({
   name: "DESCRIBE_PRODUCERS",
   request: describeProducersRequest,
   response: describeProducersResponse,
@@ -52,7 +52,7 @@ function topicProblem(
   connection: ClientConnection,
   name: string,
 ): AuthorizationError | undefined {
-  const invalid = invalidTopicName(name);
+  const invalid = invalidTopicNameReason(name);
   if (invalid !== undefined) return { errorCode: errorCode.INVALID_TOPIC_EXCEPTION, errorMessage: invalid };
   if (!connection.allows("READ", { type: "TOPIC", name })) return authorizationErrors.TOPIC;
   if (services.partitions.visible.topics.topic(name) !== undefined) return undefined;

@@ -3,10 +3,10 @@ import { describeTransaction } from "@samsa/coordinator";
 import { describeTransactionsRequest } from "@samsa/protocol/messages/describe-transactions-request";
 import { describeTransactionsResponse } from "@samsa/protocol/messages/describe-transactions-response";
 import { authorizationErrors } from "../../authorization/authorizer.ts";
-import { requestContextOf } from "../../coordinators/request-context.ts";
+import { coordinatorRequestContext } from "../../coordinators/request-context.ts";
 import { defineHandler } from "../handler.ts";
 
-export const describeTransactions = defineHandler({
+export const describeTransactionsHandler = defineHandler({
   name: "DESCRIBE_TRANSACTIONS",
   request: describeTransactionsRequest,
   response: describeTransactionsResponse,
@@ -14,7 +14,7 @@ export const describeTransactions = defineHandler({
   authorize: "each item",
   async handle(exchange, { transactions }) {
     const { request, connection } = exchange;
-    const context = requestContextOf(exchange);
+    const context = coordinatorRequestContext(exchange);
     const describe = async (id: string) => {
       if (!connection.allows("DESCRIBE", { type: "TRANSACTIONAL_ID", name: id }))
         return describeTransaction.refuse(id, authorizationErrors.TRANSACTIONAL_ID.errorCode, context);

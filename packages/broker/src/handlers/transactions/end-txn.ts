@@ -7,10 +7,10 @@
 import { endTransaction } from "@samsa/coordinator";
 import { endTxnRequest } from "@samsa/protocol/messages/end-txn-request";
 import { endTxnResponse } from "@samsa/protocol/messages/end-txn-response";
-import { requestContextOf } from "../../coordinators/request-context.ts";
+import { coordinatorRequestContext } from "../../coordinators/request-context.ts";
 import { defineHandler } from "../handler.ts";
 
-export const endTxn = defineHandler({
+export const endTxnHandler = defineHandler({
   name: "END_TXN",
   request: endTxnRequest,
   response: endTxnResponse,
@@ -21,7 +21,8 @@ export const endTxn = defineHandler({
   refuse: (_exchange, { errorCode }) => ({ errorCode }),
   async handle(exchange, { transactions, backupHolds }) {
     const { request } = exchange;
-    const end = () => transactions.run(request.transactionalId, endTransaction, request, requestContextOf(exchange));
+    const end = () =>
+      transactions.run(request.transactionalId, endTransaction, request, coordinatorRequestContext(exchange));
     exchange.respond(await (request.committed ? backupHolds.commitUnlessPaused(end) : end()));
   },
 });

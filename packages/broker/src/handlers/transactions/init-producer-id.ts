@@ -9,13 +9,13 @@ import { errorCode } from "@samsa/protocol";
 import { initProducerIdRequest } from "@samsa/protocol/messages/init-producer-id-request";
 import { initProducerIdResponse } from "@samsa/protocol/messages/init-producer-id-response";
 import { clusterResource, type RequiredPermission } from "../../authorization/authorizer.ts";
-import { requestContextOf } from "../../coordinators/request-context.ts";
+import { coordinatorRequestContext } from "../../coordinators/request-context.ts";
 import { defineHandler } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
 
 const none = -1;
 
-export const initProducerId = defineHandler({
+export const initProducerIdHandler = defineHandler({
   name: "INIT_PRODUCER_ID",
   request: initProducerIdRequest,
   response: initProducerIdResponse,
@@ -34,7 +34,7 @@ export const initProducerId = defineHandler({
     else if (timeoutMs <= 0 || timeoutMs > timeoutMsMax)
       exchange.respond(failed(errorCode.INVALID_TRANSACTION_TIMEOUT));
     else {
-      const context = requestContextOf(exchange);
+      const context = coordinatorRequestContext(exchange);
       exchange.respond(await services.transactions.initProducerId(transactionalId, request, context));
     }
   },

@@ -3,14 +3,14 @@
  *
  * 1: filter by duration (KIP-994); 2: filter by a regular expression (KIP-1152).
  */
-import { listTransactions as listOfPartition, transactionFilter, unknownStateFilters } from "@samsa/coordinator";
+import { compileTransactionFilter, listTransactions as listOfPartition, unknownStateFilters } from "@samsa/coordinator";
 import { errorCode } from "@samsa/protocol";
 import { listTransactionsRequest } from "@samsa/protocol/messages/list-transactions-request";
 import { listTransactionsResponse } from "@samsa/protocol/messages/list-transactions-response";
-import { requestContextOf } from "../../coordinators/request-context.ts";
+import { coordinatorRequestContext } from "../../coordinators/request-context.ts";
 import { defineHandler } from "../handler.ts";
 
-export const listTransactions = defineHandler({
+export const listTransactionsHandler = defineHandler({
   name: "LIST_TRANSACTIONS",
   request: listTransactionsRequest,
   response: listTransactionsResponse,
@@ -18,7 +18,7 @@ export const listTransactions = defineHandler({
   authorize: "each item",
   async handle(exchange, { transactions }) {
     const { request, connection } = exchange;
-    const filter = await transactionFilter(request);
+    const filter = await compileTransactionFilter(request);
     if (filter === undefined) {
       exchange.respond({
         errorCode: errorCode.INVALID_REGULAR_EXPRESSION,
@@ -27,7 +27,7 @@ export const listTransactions = defineHandler({
       });
       return;
     }
-    const lists = await transactions.runAll(listOfPartition, filter, requestContextOf(exchange));
+    const lists = await transactions.runAll(listOfPartition, filter, coordinatorRequestContext(exchange));
     const failed = lists.find((list) => list.errorCode !== errorCode.NONE);
     const isShown = ({ transactionalId: name }: { transactionalId: string }) =>
       connection.allows("DESCRIBE", { type: "TRANSACTIONAL_ID", name }, "choice");

@@ -4,7 +4,12 @@
  * 2: leader epochs; 3: flexible, and the group member (KIP-447); 4: TRANSACTION_ABORTABLE; 5: the broker adds the
  * partition to the transaction (KIP-890); 6: topic ids, member epochs (KIP-1319).
  */
-import { txnOffsetCommit as commit, partitionSet, type TopicResponse, topicErrorResponses } from "@samsa/coordinator";
+import {
+  txnOffsetCommit as commit,
+  type OffsetCommitTopicResponse,
+  toPartitionSet,
+  topicErrorResponses,
+} from "@samsa/coordinator";
 import { errorCode } from "@samsa/protocol";
 import {
   type TxnOffsetCommitRequest,
@@ -15,9 +20,9 @@ import {
   type TxnOffsetCommitResponse,
   txnOffsetCommitResponse,
 } from "@samsa/protocol/messages/txn-offset-commit-response";
-import { mergeResults, type TopicWithId, validateTopics } from "../../coordinators/known-topics.ts";
-import { requestContextOf } from "../../coordinators/request-context.ts";
-import { defineHandler, type Exchange } from "../handler.ts";
+import { mergeTopicResponses, type TopicWithId, validateOffsetTopics } from "../../coordinators/known-topics.ts";
+import { coordinatorRequestContext } from "../../coordinators/request-context.ts";
+import { defineHandler, type RequestExchange } from "../handler.ts";
 import type { NodeServices } from "../node-services.ts";
 
 type Topics = readonly TopicWithId<TxnOffsetCommitRequestPartition>[];
@@ -27,7 +32,7 @@ const knowsAbortableVersion = 4;
 const isAddedHereVersion = 5;
 const topicIdVersion = 6;
 
-export const txnOffsetCommit = defineHandler({
+export const txnOffsetCommitHandler = defineHandler({
   name: "TXN_OFFSET_COMMIT",
   request: txnOffsetCommitRequest,
   response: txnOffsetCommitResponse,
@@ -39,21 +44,29 @@ export const txnOffsetCommit = defineHandler({
   refuse: ({ request }, refusal) => ({ topics: topicErrorResponses(request.topics, refusal.errorCode) }),
   async handle(exchange, services) {
     const { request, version, connection } = exchange;
-    const sorted = validateTopics(request.topics, services, { connection, usesTopicIds: version >= topicIdVersion });
+    const sorted = validateOffsetTopics(request.topics, services, {
+      connection,
+      usesTopicIds: version >= topicIdVersion,
+    });
     const result = sorted.known.length === 0 ? [] : await commitKnown(exchange, services, sorted.known);
-    exchange.respond({ topics: mergeResults(sorted.refused, result) });
+    exchange.respond({ topics: mergeTopicResponses(sorted.refused, result) });
   },
 });
 
 async function commitKnown(
-  exchange: Exchange<TxnOffsetCommitRequest, TxnOffsetCommitResponse>,
+  exchange: RequestExchange<TxnOffsetCommitRequest, TxnOffsetCommitResponse>,
   services: NodeServices,
   topics: Topics,
-): Promise<readonly TopicResponse[]> {
+): Promise<readonly OffsetCommitTopicResponse[]> {
   const { request, version } = exchange;
   const error = request.groupId === "" ? errorCode.INVALID_GROUP_ID : await admissionError(exchange, services);
   if (error !== errorCode.NONE) return topicErrorResponses(topics, errorForClient(error, version));
-  const result = await services.groups.run(request.groupId, commit, { ...request, topics }, requestContextOf(exchange));
+  const result = await services.groups.run(
+    request.groupId,
+    commit,
+    { ...request, topics },
+    coordinatorRequestContext(exchange),
+  );
   return result.map((topic) => ({
     ...topic,
     partitions: topic.partitions.map((each) => ({ ...each, errorCode: errorForClient(each.errorCode, version) })),
@@ -62,7 +75,7 @@ async function commitKnown(
 
 /** The offsets must belong to the open transaction, like any of its records. */
 async function admissionError(
-  { request, version }: Exchange<TxnOffsetCommitRequest, TxnOffsetCommitResponse>,
+  { request, version }: RequestExchange<TxnOffsetCommitRequest, TxnOffsetCommitResponse>,
   { groups, transactions, partitions }: NodeServices,
 ): Promise<number> {
   const { name } = groups.topic;
@@ -75,7 +88,7 @@ async function admissionError(
   if (here.log.hasOpenTransaction(producerId, producerEpoch)) return errorCode.NONE;
   const admission = await transactions.admission.admit({
     ...{ transactionalId, producerId, producerEpoch },
-    partitions: partitionSet([{ name, partitions: [partition] }]),
+    partitions: toPartitionSet([{ name, partitions: [partition] }]),
     isAddedHere: version >= isAddedHereVersion,
     knowsAbortable: version >= knowsAbortableVersion,
   });

@@ -4,7 +4,7 @@
  *
  * 2: the transaction version (KIP-1228).
  */
-import { eachPartition, partitionSet, type TopicPartition } from "@samsa/coordinator";
+import { iteratePartitions, type TopicPartition, toPartitionSet } from "@samsa/coordinator";
 import { errorCode, type Int64 } from "@samsa/protocol";
 import {
   type WriteTxnMarkersRequest,
@@ -19,7 +19,7 @@ type Marker = WriteTxnMarkersRequest["markers"][number];
 /** The error codes by topic and partition index. */
 type Outcomes = Map<string, Map<number, number>>;
 
-export const writeTxnMarkers = defineHandler({
+export const writeTxnMarkersHandler = defineHandler({
   name: "WRITE_TXN_MARKERS",
   request: writeTxnMarkersRequest,
   response: writeTxnMarkersResponse,
@@ -64,14 +64,14 @@ const alterOrClusterAction: RequiredPermission = {
 
 /** A duplicate partition gets the marker once. */
 async function writeMarker({ transactions }: NodeServices, marker: Marker, outcomes: Outcomes): Promise<void> {
-  const named = partitionSet(marker.topics.map((topic) => ({ ...topic, partitions: topic.partitionIndexes })));
+  const named = toPartitionSet(marker.topics.map((topic) => ({ ...topic, partitions: topic.partitionIndexes })));
   const write = async (at: TopicPartition): Promise<number> => {
     const { producerId, transactionResult: isCommit } = marker;
     if (typeof producerId !== "number") return errorCode.INVALID_REQUEST;
     return transactions.markers.append({ ...marker, producerId, isCommit }, at);
   };
   await Promise.all(
-    Array.from(eachPartition(named), async (at) => {
+    Array.from(iteratePartitions(named), async (at) => {
       const partitions = outcomes.get(at.topic) ?? new Map<number, number>();
       outcomes.set(at.topic, partitions);
       // Set before the write, to keep the order of the request.

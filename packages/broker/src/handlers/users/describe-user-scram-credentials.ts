@@ -3,9 +3,9 @@ import { describeUserScramCredentials as describe } from "@samsa/metadata";
 import { describeUserScramCredentialsRequest } from "@samsa/protocol/messages/describe-user-scram-credentials-request";
 import { describeUserScramCredentialsResponse } from "@samsa/protocol/messages/describe-user-scram-credentials-response";
 import { clusterResource } from "../../authorization/authorizer.ts";
-import { defineHandler, type Handler } from "../handler.ts";
+import { defineHandler, type RequestHandler } from "../handler.ts";
 
-export const describeUserScramCredentials: Handler = defineHandler({
+export const describeUserScramCredentialsHandler: RequestHandler = defineHandler({
   name: "DESCRIBE_USER_SCRAM_CREDENTIALS",
   request: describeUserScramCredentialsRequest,
   response: describeUserScramCredentialsResponse,

@@ -10,7 +10,7 @@ import type { TokenValidator } from "./token-claims.ts";
 const separator = "\x01";
 const scheme = "bearer ";
 
-export function oauthBearerConversation(check: TokenValidator): SaslConversation {
+export function createOauthBearerConversation(check: TokenValidator): SaslConversation {
   return async (message) => {
     const [header = "", ...pairs] = message.toString("utf8").split(separator);
     const identity = /^n,(?:a=([^,]+))?,$/.exec(header);

@@ -3,12 +3,12 @@ import assert from "node:assert/strict";
 import { createHmac, createPublicKey } from "node:crypto";
 import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
-import type { SignedTokenCheck } from "@samsa/metadata/configuration";
+import type { SignedTokenValidationConfig } from "@samsa/metadata/configuration";
 import { CompactSign, type CryptoKey, exportJWK, exportSPKI, generateKeyPair, type JWK } from "jose";
-import { unknownKeyReadsMsMin } from "../../limits.ts";
-import { TokenChecks, tokenSettingsWarnings } from "./token-checks.ts";
+import { jwksReloadIntervalMsMin } from "../../limits.ts";
+import { OauthTokenValidators, tokenSettingsWarnings } from "./token-checks.ts";
 
-const check: SignedTokenCheck = {
+const check: SignedTokenValidationConfig = {
   kind: "signed",
   keys: {
     url: "https://provider/keys",
@@ -33,7 +33,7 @@ async function provider() {
   const world = simulation.world("node");
   const published: JWK[] = [];
   const state = { reads: 0, isAway: false };
-  const checks = new TokenChecks(world, async () => {
+  const checks = new OauthTokenValidators(world, async () => {
     state.reads++;
     if (state.isAway) throw new Error("nobody answers");
     return JSON.stringify({ keys: published });
@@ -65,7 +65,7 @@ async function provider() {
     newKey,
     nowSeconds,
     sign,
-    judge: async (token: string, by: SignedTokenCheck = check) => checks.checkBy(by)(token),
+    judge: async (token: string, by: SignedTokenValidationConfig = check) => checks.checkBy(by)(token),
     wait: (forMs: number) => simulation.run({ forMs, eventsMax: 10_000 }),
     close: () => checks.close(),
   };
@@ -131,7 +131,7 @@ test("an unknown key id reloads the JWKS, at a rate that unauthenticated clients
   const token = await sign(privateKey, { kid: "new" });
   await assert.rejects(judge(token), /unknown key/);
   assert.equal(state.reads, 1);
-  await wait(unknownKeyReadsMsMin);
+  await wait(jwksReloadIntervalMsMin);
   assert.equal((await judge(token)).user, "shop");
   const unknown = await sign(privateKey, { kid: "other" });
   await Promise.all([1, 2, 3].map(() => assert.rejects(judge(unknown), /unknown key/)));

@@ -14,10 +14,10 @@ const algorithms = [
   ...["ES256", "ES384", "ES512", "EdDSA", "Ed25519"],
 ];
 
-export type PublicKeys = CompactVerifyGetKey;
+export type JwksPublicKeys = CompactVerifyGetKey;
 
 /** `text`: a JSON Web Key Set. Throws if it is invalid. */
-export function parseKeys(text: string): PublicKeys {
+export function parseJwks(text: string): JwksPublicKeys {
   return createLocalJWKSet(JSON.parse(text));
 }
 
@@ -25,7 +25,7 @@ export function parseKeys(text: string): PublicKeys {
  * Returns the payload of a token that one of these keys has signed; undefined if the key that it names is missing.
  * Rejects with `LoginRefusedError`.
  */
-export async function verifiedPayload(token: string, keys: PublicKeys): Promise<string | undefined> {
+export async function verifyJwtSignature(token: string, keys: JwksPublicKeys): Promise<string | undefined> {
   try {
     return textOf(await compactVerify(token, keys, { algorithms }));
   } catch (error) {

@@ -1,15 +1,15 @@
 /** Verifies tokens for all listeners of a node. Listeners with the same source of keys share them. */
 import type { World } from "@samsa/env";
-import type { SignedTokenCheck, TokenCheck } from "@samsa/metadata/configuration";
-import type { PublicKeys } from "./signed-tokens.ts";
-import { invalidTokenError, type TokenValidator, type ValidatedToken, validateClaims } from "./token-claims.ts";
-import { type JwksLoader, TokenKeys } from "./token-keys.ts";
+import type { SignedTokenValidationConfig, TokenValidationConfig } from "@samsa/metadata/configuration";
+import type { JwksPublicKeys } from "./signed-tokens.ts";
+import { invalidTokenError, type TokenValidator, type ValidatedToken, validateJwtClaims } from "./token-claims.ts";
+import { JwksKeyCache, type JwksLoader } from "./token-keys.ts";
 import { checkUnsignedToken } from "./unsigned-tokens.ts";
 
-export class TokenChecks {
+export class OauthTokenValidators {
   readonly #world: World;
   readonly #read: JwksLoader;
-  readonly #keys = new Map<string, TokenKeys<PublicKeys>>();
+  readonly #keys = new Map<string, JwksKeyCache<JwksPublicKeys>>();
 
   constructor(world: World, read: JwksLoader) {
     this.#world = world;
@@ -17,7 +17,7 @@ export class TokenChecks {
   }
 
   /** Starts loading the keys. */
-  checkBy(check: TokenCheck): TokenValidator {
+  checkBy(check: TokenValidationConfig): TokenValidator {
     const { clock } = this.#world;
     if (check.kind === "unsigned") return (token) => checkUnsignedToken(token, check, clock.nowMs());
     const keys = this.#keysOf(check);
@@ -28,29 +28,33 @@ export class TokenChecks {
     for (const keys of this.#keys.values()) keys.close();
   }
 
-  async #checkSigned(token: string, check: SignedTokenCheck, keys: TokenKeys<PublicKeys>): Promise<ValidatedToken> {
-    const { verifiedPayload } = await import("./signed-tokens.ts");
-    const signedBy = async (known: PublicKeys | undefined) =>
+  async #checkSigned(
+    token: string,
+    check: SignedTokenValidationConfig,
+    keys: JwksKeyCache<JwksPublicKeys>,
+  ): Promise<ValidatedToken> {
+    const { verifyJwtSignature: verifiedPayload } = await import("./signed-tokens.ts");
+    const signedBy = async (known: JwksPublicKeys | undefined) =>
       known === undefined ? undefined : verifiedPayload(token, known);
     const text = (await signedBy(await keys.current())) ?? (await signedBy(await keys.renewed()));
     if (text === undefined) throw invalidTokenError("is signed with an unknown key");
-    return validateClaims(text, { ...check, needsIssuedAt: true }, this.#world.clock.nowMs());
+    return validateJwtClaims(text, { ...check, needsIssuedAt: true }, this.#world.clock.nowMs());
   }
 
-  #keysOf({ keys: endpoint }: SignedTokenCheck): TokenKeys<PublicKeys> {
+  #keysOf({ keys: endpoint }: SignedTokenValidationConfig): JwksKeyCache<JwksPublicKeys> {
     const id = JSON.stringify([endpoint, ...endpoint.tls]);
     const known = this.#keys.get(id);
     if (known !== undefined) return known;
     const { clock, logger } = this.#world;
-    const parse = async (text: string) => (await import("./signed-tokens.ts")).parseKeys(text);
-    const keys = new TokenKeys({ clock, logger: logger.child("Logins"), endpoint, read: this.#read, parse });
+    const parse = async (text: string) => (await import("./signed-tokens.ts")).parseJwks(text);
+    const keys = new JwksKeyCache({ clock, logger: logger.child("Logins"), endpoint, read: this.#read, parse });
     this.#keys.set(id, keys);
     return keys;
   }
 }
 
 /** Warnings about settings that the operator has probably forgotten. */
-export function tokenSettingsWarnings(check: TokenCheck): readonly string[] {
+export function tokenSettingsWarnings(check: TokenValidationConfig): readonly string[] {
   if (check.kind === "unsigned")
     return ["unsigned tokens are accepted, so anybody can log in as any user; use this only for tests"];
   const { issuer, audiences } = check;

@@ -10,7 +10,7 @@ export interface ValidatedToken {
 /** Throws `LoginRefusedError`, or rejects with it. */
 export type TokenValidator = (token: string) => ValidatedToken | Promise<ValidatedToken>;
 
-export interface ClaimRules {
+export interface JwtClaimRules {
   readonly clockSkewMs: number;
   readonly subjectClaim: string;
   readonly scopeClaim: string;
@@ -25,7 +25,7 @@ export interface ClaimRules {
 }
 
 /** Validates the claims in `text` (JSON). `nowMs` is the wall clock's time. */
-export function validateClaims(text: string, rules: ClaimRules, nowMs: number): ValidatedToken {
+export function validateJwtClaims(text: string, rules: JwtClaimRules, nowMs: number): ValidatedToken {
   const claims = claimsOf(text);
   const endsMs = endOf(claims, rules, nowMs);
   const { issuer, audiences, requiredScopes = [] } = rules;
@@ -61,7 +61,7 @@ function claimsOf(text: string): ReadonlyMap<string, unknown> {
 
 function endOf(
   claims: ReadonlyMap<string, unknown>,
-  { clockSkewMs, needsIssuedAt = false }: ClaimRules,
+  { clockSkewMs, needsIssuedAt = false }: JwtClaimRules,
   nowMs: number,
 ): number {
   const timeMs = (name: string, isNeeded: boolean) => {

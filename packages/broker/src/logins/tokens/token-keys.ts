@@ -2,16 +2,16 @@
  * The keys that verify tokens, reloaded periodically.
  *
  * If loading fails, the old ones stay in effect. A token may name an unknown key because its issuer has a new one: then
- * the keys are reloaded at once, but at most every `unknownKeyReadsMsMin`, as any client can name unknown keys.
+ * the keys are reloaded at once, but at most every `jwksReloadIntervalMsMin`, as any client can name unknown keys.
  */
 import { backoffMs, type Clock, type Logger, messageOf, type Timer } from "@samsa/env";
 import type { JwksEndpoint } from "@samsa/metadata/configuration";
-import { unknownKeyReadsMsMin } from "../../limits.ts";
+import { jwksReloadIntervalMsMin } from "../../limits.ts";
 
 /** Rejects with the reason. Has a timeout. */
 export type JwksLoader = (endpoint: JwksEndpoint) => Promise<string>;
 
-export interface TokenKeysOptions<Keys> {
+export interface JwksKeyCacheOptions<Keys> {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly endpoint: JwksEndpoint;
@@ -19,8 +19,8 @@ export interface TokenKeysOptions<Keys> {
   readonly parse: (text: string) => Keys | Promise<Keys>;
 }
 
-export class TokenKeys<Keys> {
-  readonly #options: TokenKeysOptions<Keys>;
+export class JwksKeyCache<Keys> {
+  readonly #options: JwksKeyCacheOptions<Keys>;
   #keys: Keys | undefined;
   #reading: Promise<void> | undefined;
   #readMs = Number.NEGATIVE_INFINITY;
@@ -28,7 +28,7 @@ export class TokenKeys<Keys> {
   #timer: Timer | undefined;
   #isClosed = false;
 
-  constructor(options: TokenKeysOptions<Keys>) {
+  constructor(options: JwksKeyCacheOptions<Keys>) {
     this.#options = options;
     void this.#read();
   }
@@ -41,7 +41,7 @@ export class TokenKeys<Keys> {
 
   /** Reloads the keys after a token that none of the current ones has signed. */
   async renewed(): Promise<Keys | undefined> {
-    const isDue = this.#options.clock.monotonicMs() - this.#readMs >= unknownKeyReadsMsMin;
+    const isDue = this.#options.clock.monotonicMs() - this.#readMs >= jwksReloadIntervalMsMin;
     await (isDue ? this.#read() : this.#reading);
     return this.#keys;
   }

@@ -2,18 +2,18 @@
  * The groups that this node coordinates, and their lag. That needs the end offsets of partitions that other nodes lead:
  * their leaders are queried once for each page.
  */
-import type { GroupState } from "@samsa/coordinator";
+import type { GroupCoordinatorState } from "@samsa/coordinator";
 import type { Int64 } from "@samsa/protocol";
 import type { GroupCoordinator } from "../../coordinators/group-coordinator.ts";
 import type { HighWatermarkLookup } from "../high-watermark-lookup.ts";
 import {
-  gauge,
-  type Labelled,
-  labelsOf,
+  defineGauge,
+  formatMetricLabels,
+  type LabelledMetricSubject,
   type MetricFamily,
   type MetricsPageSteps,
-  type MetricsText,
-  unlabelled,
+  type PrometheusTextWriter,
+  withoutMetricLabels,
 } from "../metrics-text.ts";
 
 class GroupCounts {
@@ -29,18 +29,18 @@ class GroupCounts {
 
 const manager = "kafka_coordinator_group_groupmetadatamanager";
 const inState = (name: string, state: string) =>
-  gauge<GroupCounts>(
+  defineGauge<GroupCounts>(
     `${manager}_numgroups${name}`,
     `Groups in the state ${state}`,
     ({ byState }) => byState.get(state) ?? 0,
   );
 
 const ofManager: readonly MetricFamily<GroupCounts>[] = [
-  gauge(`${manager}_numgroups`, "Groups that this node coordinates", ({ groups }) => groups),
+  defineGauge(`${manager}_numgroups`, "Groups that this node coordinates", ({ groups }) => groups),
   inState("stable", "Stable"),
   inState("empty", "Empty"),
   inState("preparingrebalance", "PreparingRebalance"),
-  gauge(
+  defineGauge(
     `${manager}_numoffsets`,
     "Committed offsets of the groups that this node coordinates",
     ({ offsets }) => offsets,
@@ -56,19 +56,19 @@ interface Committed {
 }
 
 const ofOffsets: readonly MetricFamily<Committed>[] = [
-  gauge("kafka_consumergroup_current_offset", "The group's committed offset", ({ offset }) => Number(offset)),
-  gauge("kafka_consumergroup_lag", "Lag of the group in records", ({ offset, end }) => {
+  defineGauge("kafka_consumergroup_current_offset", "The group's committed offset", ({ offset }) => Number(offset)),
+  defineGauge("kafka_consumergroup_lag", "Lag of the group in records", ({ offset, end }) => {
     return end === undefined ? undefined : Math.max(0, end - Number(offset));
   }),
 ];
 
 export function* writeGroupMetrics(
-  text: MetricsText,
+  text: PrometheusTextWriter,
   groups: GroupCoordinator,
   logEnds: HighWatermarkLookup,
 ): MetricsPageSteps {
   const counts = new GroupCounts();
-  const committed: Labelled<Committed>[] = [];
+  const committed: LabelledMetricSubject<Committed>[] = [];
   for (const state of groups.states()) {
     for (const { stateName } of state.groups.values()) {
       counts.add(stateName);
@@ -80,18 +80,18 @@ export function* writeGroupMetrics(
     }
   }
   counts.offsets = committed.length;
-  yield* text.write(ofManager, unlabelled(counts));
+  yield* text.write(ofManager, withoutMetricLabels(counts));
   if (committed.length === 0) return;
   yield logEnds.find(committed.map(({ subject }) => subject));
   yield* text.write(ofOffsets, committed);
 }
 
-function* offsetsOf({ offsets: { stable } }: GroupState): Generator<Labelled<Committed>> {
+function* offsetsOf({ offsets: { stable } }: GroupCoordinatorState): Generator<LabelledMetricSubject<Committed>> {
   for (const consumergroup of stable.groupIds) {
     for (const [topic, partitions] of stable.ofGroup(consumergroup)) {
       for (const [partition, { offset }] of partitions) {
         const subject = { topic, partition, offset, end: undefined };
-        yield { labels: labelsOf({ consumergroup, topic, partition }), subject };
+        yield { labels: formatMetricLabels({ consumergroup, topic, partition }), subject };
       }
     }
   }

@@ -1,47 +1,60 @@
 /** What ends a node's work unless somebody acts in time: disks, certificates, and voters that fall behind. */
 import type { DiskHealth } from "@samsa/client/connections";
 import type { NodeServices } from "../../handlers/node-services.ts";
-import { gauge, labelsOf, type MetricFamily, type MetricsPageSteps, type MetricsText } from "../metrics-text.ts";
+import {
+  defineGauge,
+  formatMetricLabels,
+  type MetricFamily,
+  type MetricsPageSteps,
+  type PrometheusTextWriter,
+} from "../metrics-text.ts";
 
 const ofDisk: readonly MetricFamily<DiskHealth>[] = [
-  gauge("samsa_disk_usable_bytes", "Free space on the disk of a log directory", (disk) => disk.usableBytes),
-  gauge("samsa_disk_total_bytes", "Size of that disk", (disk) => disk.totalBytes),
-  gauge("samsa_disk_reserve_bytes", "Free space below which producers are refused", (disk) => disk.reserveBytes),
-  gauge(
+  defineGauge("samsa_disk_usable_bytes", "Free space on the disk of a log directory", (disk) => disk.usableBytes),
+  defineGauge("samsa_disk_total_bytes", "Size of that disk", (disk) => disk.totalBytes),
+  defineGauge("samsa_disk_reserve_bytes", "Free space below which producers are refused", (disk) => disk.reserveBytes),
+  defineGauge(
     "samsa_disk_seconds_left",
     "Seconds until the reserve is reached at the recent rate; absent unless the disk is filling",
     (disk) => disk.secondsLeft ?? undefined,
   ),
-  gauge("samsa_disk_low", "1 if the disk is full or will be full soon", ({ state }) => state !== "ok"),
-  gauge("samsa_disk_full", "1 while producers are refused", ({ state }) => state === "full"),
+  defineGauge("samsa_disk_low", "1 if the disk is full or will be full soon", ({ state }) => state !== "ok"),
+  defineGauge("samsa_disk_full", "1 while producers are refused", ({ state }) => state === "full"),
 ];
 
 const ofCertificate: readonly MetricFamily<number>[] = [
-  gauge("samsa_certificate_expiry_timestamp_seconds", "When a listener's certificate expires", (ms) => ms / 1000),
+  defineGauge("samsa_certificate_expiry_timestamp_seconds", "When a listener's certificate expires", (ms) => ms / 1000),
 ];
 
 const ofVoter: readonly MetricFamily<{ readonly records: number; readonly seconds: number }>[] = [
-  gauge(
+  defineGauge(
     "samsa_quorum_voter_lag_records",
     "Records of the leader's metadata log that a voter lacks",
     (lag) => lag.records,
   ),
-  gauge("samsa_quorum_voter_lag_seconds", "Seconds since a voter had the whole metadata log", (lag) => lag.seconds),
+  defineGauge(
+    "samsa_quorum_voter_lag_seconds",
+    "Seconds since a voter had the whole metadata log",
+    (lag) => lag.seconds,
+  ),
 ];
 
-export function* writeHealthMetrics(text: MetricsText, { health, raft, world }: NodeServices): MetricsPageSteps {
+export function* writeHealthMetrics(
+  text: PrometheusTextWriter,
+  { health, raft, world }: NodeServices,
+): MetricsPageSteps {
   const { disks, certificates } = health();
   yield* text.write(
     ofDisk,
-    disks.map((subject) => ({ labels: labelsOf({ directory: subject.path }), subject })),
+    disks.map((subject) => ({ labels: formatMetricLabels({ directory: subject.path }), subject })),
   );
   yield* text.write(
     ofCertificate,
-    certificates.map(({ listener, expiresMs }) => ({ labels: labelsOf({ listener }), subject: expiresMs })),
+    certificates.map(({ listener, expiresMs }) => ({ labels: formatMetricLabels({ listener }), subject: expiresMs })),
   );
   const nowMs = world.clock.nowMs();
   const voters = (raft.describeQuorum()?.voters ?? []).map(({ replicaId, logEndOffset, lastCaughtUpTimestampMs }) => ({
-    labels: labelsOf({ voter: replicaId }),
+    labels: formatMetricLabels({ voter: replicaId }),
     subject: {
       records: raft.logEndOffset - Math.max(0, logEndOffset),
       seconds:

@@ -3,47 +3,47 @@
  * partition's leader only, to avoid duplicates.
  */
 import type { Partition } from "../../partitions/partition.ts";
-import type { Partitions } from "../../partitions/partitions.ts";
+import type { HostedPartitions } from "../../partitions/partitions.ts";
 import type { Replication } from "../../replication/replication.ts";
 import {
-  counter,
-  gauge,
-  type Labelled,
-  labelsOf,
+  defineCounter,
+  defineGauge,
+  formatMetricLabels,
+  type LabelledMetricSubject,
   type MetricFamily,
   type MetricsPageSteps,
-  type MetricsText,
-  unlabelled,
+  type PrometheusTextWriter,
+  withoutMetricLabels,
 } from "../metrics-text.ts";
 
 const isUnderReplicated = (partition: Partition) =>
   partition.isLeader && partition.inSyncReplicas < partition.assignedReplicas;
 
 const ofEach: readonly MetricFamily<Partition>[] = [
-  gauge("kafka_log_log_size", "Bytes on disk", ({ log }) => log.sizeInBytes),
-  gauge("kafka_log_log_logstartoffset", "Log start offset", ({ log }) => log.logStartOffset),
-  gauge("kafka_log_log_logendoffset", "Log end offset", ({ log }) => log.logEndOffset),
-  gauge("kafka_log_log_numlogsegments", "Number of segments", ({ log }) => log.segmentCount),
-  gauge("kafka_cluster_partition_underreplicated", "1: led by this node and under-replicated", isUnderReplicated),
-  gauge(
+  defineGauge("kafka_log_log_size", "Bytes on disk", ({ log }) => log.sizeInBytes),
+  defineGauge("kafka_log_log_logstartoffset", "Log start offset", ({ log }) => log.logStartOffset),
+  defineGauge("kafka_log_log_logendoffset", "Log end offset", ({ log }) => log.logEndOffset),
+  defineGauge("kafka_log_log_numlogsegments", "Number of segments", ({ log }) => log.segmentCount),
+  defineGauge("kafka_cluster_partition_underreplicated", "1: led by this node and under-replicated", isUnderReplicated),
+  defineGauge(
     "kafka_cluster_partition_underminisr",
     "1: led by this node, with fewer in-sync replicas than min.insync.replicas",
     (partition) => partition.isLeader && partition.underMinInSyncReplicas,
   ),
-  gauge(
+  defineGauge(
     "kafka_cluster_partition_atminisr",
     "1: led by this node, with exactly min.insync.replicas in-sync replicas",
     (partition) => partition.isLeader && partition.isAtMinInSyncReplicas,
   ),
-  gauge("kafka_cluster_partition_replicascount", "Number of replicas, reported by the leader", (partition) =>
+  defineGauge("kafka_cluster_partition_replicascount", "Number of replicas, reported by the leader", (partition) =>
     partition.isLeader ? partition.assignedReplicas : 0,
   ),
-  gauge(
+  defineGauge(
     "kafka_cluster_partition_insyncreplicascount",
     "Number of in-sync replicas, reported by the leader",
     (partition) => (partition.isLeader ? partition.inSyncReplicas : 0),
   ),
-  gauge(
+  defineGauge(
     "kafka_cluster_partition_laststableoffsetlag",
     "Records between the last stable offset and the high watermark",
     ({ log }) => log.highWatermark - log.lastStableOffset,
@@ -51,20 +51,24 @@ const ofEach: readonly MetricFamily<Partition>[] = [
 ];
 
 const ofLed: readonly MetricFamily<Partition>[] = [
-  gauge("kafka_topic_partition_current_offset", "High watermark", ({ log }) => {
+  defineGauge("kafka_topic_partition_current_offset", "High watermark", ({ log }) => {
     return log.highWatermark;
   }),
-  gauge("kafka_topic_partition_oldest_offset", "Log start offset", ({ log }) => log.logStartOffset),
-  gauge("kafka_topic_partition_replicas", "Replicas", ({ assignedReplicas }) => assignedReplicas),
-  gauge("kafka_topic_partition_leader_is_preferred", "1: led by the preferred replica", (partition) => {
+  defineGauge("kafka_topic_partition_oldest_offset", "Log start offset", ({ log }) => log.logStartOffset),
+  defineGauge("kafka_topic_partition_replicas", "Replicas", ({ assignedReplicas }) => assignedReplicas),
+  defineGauge("kafka_topic_partition_leader_is_preferred", "1: led by the preferred replica", (partition) => {
     return partition.isLedByPreferredReplica;
   }),
-  gauge("kafka_topic_partition_in_sync_replica", "Number of in-sync replicas", ({ inSyncReplicas }) => inSyncReplicas),
-  gauge("kafka_topic_partition_under_replicated_partition", "1: under-replicated", isUnderReplicated),
+  defineGauge(
+    "kafka_topic_partition_in_sync_replica",
+    "Number of in-sync replicas",
+    ({ inSyncReplicas }) => inSyncReplicas,
+  ),
+  defineGauge("kafka_topic_partition_under_replicated_partition", "1: under-replicated", isUnderReplicated),
 ];
 
 const partitionsOfTopic: readonly MetricFamily<number>[] = [
-  gauge("kafka_topic_partitions", "Partitions of the topic", (count) => count),
+  defineGauge("kafka_topic_partitions", "Partitions of the topic", (count) => count),
 ];
 
 class ReplicaCounts {
@@ -90,23 +94,27 @@ class ReplicaCounts {
 
 const replicaManager = "kafka_server_replicamanager";
 const counted: readonly MetricFamily<ReplicaCounts>[] = [
-  gauge(`${replicaManager}_partitioncount`, "Replicas here", ({ partitions }) => partitions),
-  gauge(`${replicaManager}_leadercount`, "Partitions led by this node", ({ led }) => led),
-  gauge(`${replicaManager}_underreplicatedpartitions`, "Under-replicated partitions led by this node", (counts) => {
-    return counts.underReplicated;
-  }),
-  gauge(
+  defineGauge(`${replicaManager}_partitioncount`, "Replicas here", ({ partitions }) => partitions),
+  defineGauge(`${replicaManager}_leadercount`, "Partitions led by this node", ({ led }) => led),
+  defineGauge(
+    `${replicaManager}_underreplicatedpartitions`,
+    "Under-replicated partitions led by this node",
+    (counts) => {
+      return counts.underReplicated;
+    },
+  ),
+  defineGauge(
     `${replicaManager}_underminisrpartitioncount`,
     "Partitions led by this node with fewer in-sync replicas than min.insync.replicas",
     ({ underMinIsr }) => underMinIsr,
   ),
-  gauge(
+  defineGauge(
     `${replicaManager}_atminisrpartitioncount`,
     "Partitions led by this node with exactly min.insync.replicas in-sync replicas",
     ({ atMinIsr }) => atMinIsr,
   ),
-  gauge(`${replicaManager}_offlinereplicacount`, "Replicas in offline log directories", ({ offline }) => offline),
-  gauge(
+  defineGauge(`${replicaManager}_offlinereplicacount`, "Replicas in offline log directories", ({ offline }) => offline),
+  defineGauge(
     `${replicaManager}_reassigningpartitions`,
     "Partitions led by this node with a reassignment in progress",
     (counts) => {
@@ -116,17 +124,17 @@ const counted: readonly MetricFamily<ReplicaCounts>[] = [
 ];
 
 const ofReplication: readonly MetricFamily<Replication>[] = [
-  counter(
+  defineCounter(
     `${replicaManager}_isrshrinks_total`,
     "Replicas removed from in-sync sets, in partitions led by this node",
     ({ inSyncSetCounts }) => inSyncSetCounts.fewer,
   ),
-  counter(
+  defineCounter(
     `${replicaManager}_isrexpands_total`,
     "Replicas added to in-sync sets, in partitions led by this node",
     ({ inSyncSetCounts }) => inSyncSetCounts.more,
   ),
-  counter(
+  defineCounter(
     `${replicaManager}_failedisrupdates_total`,
     "Changes of in-sync sets that the controller rejected",
     ({ inSyncSetCounts }) => inSyncSetCounts.refused,
@@ -134,7 +142,7 @@ const ofReplication: readonly MetricFamily<Replication>[] = [
 ];
 
 const ofFetchers: readonly MetricFamily<Replication>[] = [
-  gauge(
+  defineGauge(
     "kafka_server_replicafetchermanager_maxlag",
     "Largest lag of a replica behind its leader, in records",
     ({ recordsBehindMax }) => recordsBehindMax,
@@ -142,20 +150,20 @@ const ofFetchers: readonly MetricFamily<Replication>[] = [
 ];
 
 export function* writePartitionMetrics(
-  text: MetricsText,
-  { partitions, replication }: { readonly partitions: Partitions; readonly replication: Replication },
+  text: PrometheusTextWriter,
+  { partitions, replication }: { readonly partitions: HostedPartitions; readonly replication: Replication },
 ): MetricsPageSteps {
-  const here: Labelled<Partition>[] = [];
+  const here: LabelledMetricSubject<Partition>[] = [];
   const counts = new ReplicaCounts();
   for (const subject of partitions.all()) {
-    here.push({ labels: labelsOf({ topic: subject.topic, partition: subject.index }), subject });
+    here.push({ labels: formatMetricLabels({ topic: subject.topic, partition: subject.index }), subject });
     counts.add(subject);
     yield;
   }
   counts.offline += partitions.offlineCount;
-  yield* text.write(counted, unlabelled(counts));
-  yield* text.write(ofReplication, unlabelled(replication));
-  yield* text.write(ofFetchers, [{ labels: labelsOf({ clientId: "Replica" }), subject: replication }]);
+  yield* text.write(counted, withoutMetricLabels(counts));
+  yield* text.write(ofReplication, withoutMetricLabels(replication));
+  yield* text.write(ofFetchers, [{ labels: formatMetricLabels({ clientId: "Replica" }), subject: replication }]);
   yield* text.write(ofEach, here);
   const led = here.filter(({ subject }) => subject.isLeader);
   yield* text.write(ofLed, led);
@@ -163,7 +171,7 @@ export function* writePartitionMetrics(
   const topics = led
     .filter(({ subject }) => subject.index === 0)
     .map(({ subject: { topic } }) => ({
-      labels: labelsOf({ topic }),
+      labels: formatMetricLabels({ topic }),
       subject: partitions.visible.topics.topic(topic)?.partitions.size ?? 0,
     }));
   yield* text.write(partitionsOfTopic, topics);

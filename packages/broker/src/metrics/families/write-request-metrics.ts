@@ -1,13 +1,13 @@
 /** Requests by API, with Kafka's metric names: their number, errors, and the time of each phase. */
 import { errorByCode } from "@samsa/protocol";
-import { inCamelCase } from "../../authorization/audit-log.ts";
+import { snakeToPascalCase } from "../../authorization/audit-log.ts";
 import {
-  counter,
-  type Labelled,
-  labelsOf,
+  defineCounter,
+  formatMetricLabels,
+  type LabelledMetricSubject,
   type MetricFamily,
   type MetricsPageSteps,
-  type MetricsText,
+  type PrometheusTextWriter,
 } from "../metrics-text.ts";
 import type { ApiCounters, RequestCounters, RequestTimes } from "../request-counters.ts";
 
@@ -29,19 +29,28 @@ const parts: readonly { readonly name: string; readonly time: keyof RequestTimes
 
 const prefix = "kafka_network_requestmetrics";
 const itself = (value: number) => value;
-const count = (name: string, help: string): MetricFamily<number>[] => [counter(`${prefix}_${name}`, help, itself)];
+const count = (name: string, help: string): MetricFamily<number>[] => [
+  defineCounter(`${prefix}_${name}`, help, itself),
+];
 
-export function* writeRequestMetrics(text: MetricsText, counters: RequestCounters, nowMs: number): MetricsPageSteps {
+export function* writeRequestMetrics(
+  text: PrometheusTextWriter,
+  counters: RequestCounters,
+  nowMs: number,
+): MetricsPageSteps {
   // APIs without requests are left out to keep the page short.
   const called = [...counters.all()]
     .filter(([, { requests }]) => requests.length > 0)
-    .map(([api, of]) => ({ request: inCamelCase(api), of }));
+    .map(([api, of]) => ({ request: snakeToPascalCase(api), of }));
   yield* text.write(count("requests_total", "Answered requests"), called.flatMap(byVersion));
   yield* text.write(count("errors_total", "Error codes in responses; NONE is a success"), called.flatMap(byError));
   for (const { name, time, help } of parts) {
     const samples = called.flatMap(({ request, of }) => {
       const times = of.times[time].quantiles(quantiles, nowMs);
-      return times.map((subject, at) => ({ labels: labelsOf({ request, quantile: quantiles[at] ?? 0 }), subject }));
+      return times.map((subject, at) => ({
+        labels: formatMetricLabels({ request, quantile: quantiles[at] ?? 0 }),
+        subject,
+      }));
     });
     const family = { name: `${prefix}_${name}`, type: "summary", help: `${help} (ms)` } as const;
     yield* text.write([{ ...family, value: itself }], samples);
@@ -53,13 +62,13 @@ interface Called {
   readonly of: ApiCounters;
 }
 
-function byVersion({ request, of }: Called): Labelled<number>[] {
-  return of.requests.flatMap((subject, version) => ({ labels: labelsOf({ request, version }), subject }));
+function byVersion({ request, of }: Called): LabelledMetricSubject<number>[] {
+  return of.requests.flatMap((subject, version) => ({ labels: formatMetricLabels({ request, version }), subject }));
 }
 
-function byError({ request, of }: Called): Labelled<number>[] {
+function byError({ request, of }: Called): LabelledMetricSubject<number>[] {
   return of.errors.flatMap((subject, at) => ({
-    labels: labelsOf({ request, error: errorByCode(at - 1).name }),
+    labels: formatMetricLabels({ request, error: errorByCode(at - 1).name }),
     subject,
   }));
 }

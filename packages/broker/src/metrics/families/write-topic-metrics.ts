@@ -1,9 +1,15 @@
 /** The rates of records and bytes: for each topic, and without a label for all together. */
-import { counter, labelsOf, type MetricFamily, type MetricsPageSteps, type MetricsText } from "../metrics-text.ts";
+import {
+  defineCounter,
+  formatMetricLabels,
+  type MetricFamily,
+  type MetricsPageSteps,
+  type PrometheusTextWriter,
+} from "../metrics-text.ts";
 import type { TopicCounters, TrafficCounters } from "../topic-counters.ts";
 
 const family = (name: string, help: string, value: MetricFamily<TopicCounters>["value"]): MetricFamily<TopicCounters> =>
-  counter(`kafka_server_brokertopicmetrics_${name}_total`, help, value);
+  defineCounter(`kafka_server_brokertopicmetrics_${name}_total`, help, value);
 
 /** Always 0: batches in older formats are refused when produced, and stored ones are sent unconverted. */
 const conversions = () => 0;
@@ -27,7 +33,10 @@ const families: readonly MetricFamily<TopicCounters>[] = [
   family("fetchmessageconversions", "Fetched messages that were converted", conversions),
 ];
 
-export function* writeTopicMetrics(text: MetricsText, traffic: TrafficCounters): MetricsPageSteps {
-  const topics = Array.from(traffic.topics(), ([topic, subject]) => ({ labels: labelsOf({ topic }), subject }));
+export function* writeTopicMetrics(text: PrometheusTextWriter, traffic: TrafficCounters): MetricsPageSteps {
+  const topics = Array.from(traffic.topics(), ([topic, subject]) => ({
+    labels: formatMetricLabels({ topic }),
+    subject,
+  }));
   yield* text.write(families, [{ labels: "", subject: traffic.sum() }, ...topics]);
 }

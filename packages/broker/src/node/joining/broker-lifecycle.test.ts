@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { silentLogger } from "@samsa/env";
 import { createSimulation, type Simulation } from "@samsa/env/simulated";
 import type { ControllerRequests } from "@samsa/metadata";
-import { emptyImage } from "@samsa/metadata/image";
+import { emptyMetadataImage } from "@samsa/metadata/image";
 import { errorCode } from "@samsa/protocol";
 import type { BrokerHeartbeatRequest } from "@samsa/protocol/messages/broker-heartbeat-request";
 import type { BrokerHeartbeatResponse } from "@samsa/protocol/messages/broker-heartbeat-response";
@@ -39,7 +39,7 @@ function lifecycleWith(simulation: Simulation, responses: Responses): BrokerLife
     cordonedDirectoryIds: () => null,
     previousBrokerEpoch: -1,
     intactSinceEpoch: () => -1,
-    image: () => emptyImage,
+    image: () => emptyMetadataImage,
   });
 }
 

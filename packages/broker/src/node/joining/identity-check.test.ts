@@ -7,10 +7,10 @@ import { test } from "node:test";
 import type { Simulation } from "@samsa/env/simulated";
 import type { NodeConfig } from "../../configuration/node-config.ts";
 import { NodeStartError } from "../../configuration/node-start-error.ts";
-import { nodeHost, testNodeConfig, withNode } from "../test-node.ts";
+import { testNodeConfig, testNodeHost, withTestNode } from "../test-node.ts";
 import { checkBrokerIdNotInUse, checkControllerIdentity } from "./identity-check.ts";
 
-const controller = { host: nodeHost, port: 9093 };
+const controller = { host: testNodeHost, port: 9093 };
 const clusterId = "testclustertestcluster";
 
 async function refusal(work: Promise<void>): Promise<string | undefined> {
@@ -30,7 +30,7 @@ function started(simulation: Simulation, changes: Partial<NodeConfig>, ofCluster
 }
 
 test("a node with another cluster id, or with the id of a running controller, is rejected before it starts", () =>
-  withNode(async ({ simulation }) => {
+  withTestNode(async ({ simulation }) => {
     const quorumBootstrapServers = [controller];
     assert.strictEqual(await started(simulation, { nodeId: 2, quorumBootstrapServers }), undefined);
     assert.strictEqual(
@@ -48,18 +48,18 @@ test("a node with another cluster id, or with the id of a running controller, is
   }));
 
 test("a node that is not authorized to query the controllers does not report a cluster id mismatch", () =>
-  withNode(
+  withTestNode(
     async ({ simulation }) =>
       assert.strictEqual(await started(simulation, { nodeId: 2, quorumBootstrapServers: [controller] }), undefined),
     { authorizer: { allows: () => false } },
   ));
 
 test("a broker is rejected while a broker with the same id responds at another address", () =>
-  withNode(async ({ simulation, node }) => {
+  withTestNode(async ({ simulation, node }) => {
     const image = node.inspect()?.image;
     assert(image !== undefined);
     const world = simulation.world("other");
-    const own = { host: nodeHost, port: 9092 };
+    const own = { host: testNodeHost, port: 9092 };
     const message = await refusal(checkBrokerIdNotInUse(world, testNodeConfig, image, [{ host: "other", port: 9092 }]));
     assert.match(String(message), /node.id=1 is already used by a running node .* at node:9092/);
     assert.strictEqual(await refusal(checkBrokerIdNotInUse(world, testNodeConfig, image, [own])), undefined);

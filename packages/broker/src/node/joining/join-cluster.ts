@@ -10,7 +10,7 @@ import type { Endpoint, RegisteredListener } from "../../configuration/node-conf
 import { isControllerListener } from "../../configuration/node-config-check.ts";
 import { NodeStartError } from "../../configuration/node-start-error.ts";
 import type { ReplicaDirectories } from "../../partitions/directories/replica-directories.ts";
-import type { Partitions } from "../../partitions/partitions.ts";
+import type { HostedPartitions } from "../../partitions/partitions.ts";
 import type { Replication } from "../../replication/replication.ts";
 import type { NodeStartup } from "../opening/node-startup.ts";
 import type { BrokerLifecycle } from "./broker-lifecycle.ts";
@@ -23,7 +23,7 @@ const quietWaitMs = 10_000;
 
 export interface ClusterJoinDependencies {
   readonly controller: ControllerRequests;
-  readonly partitions: Partitions;
+  readonly partitions: HostedPartitions;
   /** Gets each visible image. */
   readonly watch: MetadataImageWaiter;
 }

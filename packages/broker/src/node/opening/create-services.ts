@@ -5,45 +5,45 @@ import type { ControllerRequests, MetadataRecord } from "@samsa/metadata";
 import { usesSasl } from "@samsa/metadata/configuration";
 import type { MetadataImage } from "@samsa/metadata/image";
 import type { RaftClient } from "@samsa/raft";
-import type { Recoveries } from "@samsa/tiered";
+import type { TopicRecoveryService } from "@samsa/tiered";
 import type { EffectiveConfiguration } from "../../configuration/effective-configuration.ts";
 import type { RequestListener } from "../../connections/request-listener.ts";
 import type { QuorumAdministration } from "../../controller-channel/quorum-administration.ts";
 import { GroupCoordinator } from "../../coordinators/group-coordinator.ts";
 import { ShareCoordinator } from "../../coordinators/share-states/share-coordinator.ts";
-import { ProducerIds } from "../../coordinators/transactions/producer-ids.ts";
+import { ProducerIdAllocator } from "../../coordinators/transactions/producer-ids.ts";
 import { TransactionCoordinator } from "../../coordinators/transactions/transaction-coordinator.ts";
-import { ParkedFetches } from "../../fetching/parked-fetches.ts";
+import { DelayedFetches } from "../../fetching/delayed-fetches.ts";
 import { FetchSessions } from "../../fetching/sessions/fetch-sessions.ts";
 import { UnsentFetchBytes } from "../../fetching/unsent-fetch-bytes.ts";
-import { handlersByRole } from "../../handlers/handler-tables.ts";
+import { handlersByListenerRole } from "../../handlers/handler-tables.ts";
 import type { NodeServices } from "../../handlers/node-services.ts";
 import { fetchBytesUnsentMax } from "../../limits.ts";
 import { effectiveListenerLogins } from "../../logins/login-conversation.ts";
-import { TokenChecks, tokenSettingsWarnings } from "../../logins/tokens/token-checks.ts";
-import type { Partitions } from "../../partitions/partitions.ts";
+import { OauthTokenValidators, tokenSettingsWarnings } from "../../logins/tokens/token-checks.ts";
+import type { HostedPartitions } from "../../partitions/partitions.ts";
 import type { Replication } from "../../replication/replication.ts";
 import { ShareGroups, type ShareGroupsOptions } from "../../share-groups/share-groups.ts";
 import { ClientMetrics } from "../../telemetry/client-metrics.ts";
-import { AutoCreation } from "../../topics/auto-creation.ts";
-import { BackupHolds } from "../../topics/backup-holds.ts";
+import { AutoTopicCreator } from "../../topics/auto-creation.ts";
+import { BackupRetentionHolds } from "../../topics/backup-holds.ts";
 import { StreamsInternalTopicCreator } from "../../topics/streams-internal-topic-creator.ts";
 import type { NodeStartup } from "./node-startup.ts";
 
-export interface ServiceDependencies {
+export interface NodeServiceDependencies {
   readonly configuration: EffectiveConfiguration;
   readonly listeners: readonly RequestListener[];
   readonly raft: RaftClient<MetadataRecord>;
   readonly controller: ControllerRequests;
   readonly quorum: QuorumAdministration;
-  readonly partitions: Partitions;
+  readonly partitions: HostedPartitions;
   readonly replication: Replication;
   readonly brokerEpoch: () => number;
-  readonly recoveries: Recoveries | undefined;
+  readonly recoveries: TopicRecoveryService | undefined;
   readonly health: NodeServices["health"];
 }
 
-export function createNodeServices(startup: NodeStartup, parts: ServiceDependencies): NodeServices {
+export function createNodeServices(startup: NodeStartup, parts: NodeServiceDependencies): NodeServices {
   const { world, options } = startup;
   const { config, clusterId, authorizer, interNodeSecurity, tls } = options;
   const { configuration, listeners, raft, controller, quorum, partitions, replication, brokerEpoch, recoveries } =
@@ -52,8 +52,8 @@ export function createNodeServices(startup: NodeStartup, parts: ServiceDependenc
   const coordinated = { world, config, configuration, controller, partitions, brokerEpoch };
   const groups = new GroupCoordinator(coordinated);
   const shareCoordinator = new ShareCoordinator({ ...coordinated, security: interNodeSecurity.atBrokers });
-  const producerIds = new ProducerIds({ controller, brokerId: config.nodeId, brokerEpoch });
-  const backupHolds = new BackupHolds(clock, partitions);
+  const producerIds = new ProducerIdAllocator({ controller, brokerId: config.nodeId, brokerEpoch });
+  const backupHolds = new BackupRetentionHolds(clock, partitions);
   startup.closeWith(async () => backupHolds.close());
   return {
     world,
@@ -90,20 +90,20 @@ export function createNodeServices(startup: NodeStartup, parts: ServiceDependenc
     }),
     shareGroupRequests: new ShareGroupRequests(groups, shareCoordinator.states),
     producerIds,
-    parkedFetches: new ParkedFetches(clock),
+    parkedFetches: new DelayedFetches(clock),
     unsentFetchBytes: new UnsentFetchBytes({ clock, readers: listeners, bytesMax: fetchBytesUnsentMax }),
     fetchSessions: new FetchSessions({
       ...{ clock, random, slots: config.fetch.sessionCacheSlots },
       permissions: () => authorizer.acls,
     }),
-    autoCreation: new AutoCreation({ controller, config, logger: world.logger.child("AutoCreation") }),
+    autoCreation: new AutoTopicCreator({ controller, config, logger: world.logger.child("AutoCreation") }),
     applicationTopics: new StreamsInternalTopicCreator({
       clock,
       logger: world.logger.child("ApplicationTopics"),
       controller,
       requestTimeoutMs: config.requestTimeoutMs,
     }),
-    handlers: handlersByRole,
+    handlers: handlersByListenerRole,
     randomAliveBrokerId: () => randomAliveBrokerId(partitions.visible, random),
   };
 }
@@ -115,9 +115,9 @@ function openShareGroups(startup: NodeStartup, options: ShareGroupsOptions): Sha
 }
 
 /** Loads the keys now, so that they are available for the first login, and a wrong address is logged at the start. */
-function openTokenChecks(startup: NodeStartup, configuration: EffectiveConfiguration): TokenChecks {
+function openTokenChecks(startup: NodeStartup, configuration: EffectiveConfiguration): OauthTokenValidators {
   const { listeners, readTokenKeys = noTokenKeys } = startup.options.config;
-  const checks = new TokenChecks(startup.world, readTokenKeys);
+  const checks = new OauthTokenValidators(startup.world, readTokenKeys);
   startup.closeWith(async () => checks.close());
   for (const { name, securityProtocol } of listeners) {
     const tokens = usesSasl(securityProtocol) ? effectiveListenerLogins(configuration.current, name).tokens : undefined;

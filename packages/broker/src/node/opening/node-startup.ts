@@ -19,7 +19,7 @@ export interface OpenNodeOptions {
   onFault(error: unknown): void;
 }
 
-export interface Closeable {
+export interface NodeCloseOptions {
   readonly waitMsMax: number;
 }
 
@@ -29,7 +29,7 @@ export interface NodeStartupOptions extends OpenNodeOptions {
   readonly interNodeSecurity: InterNodeSecurity;
 }
 
-type Closer = (closing: Closeable) => Promise<void>;
+type Closer = (closing: NodeCloseOptions) => Promise<void>;
 
 export class NodeStartup {
   readonly world: World;
@@ -83,7 +83,7 @@ export class NodeStartup {
   }
 
   /** Closes all open parts, the last one first. If one fails to close, the others are closed all the same. */
-  async close(closing: Closeable): Promise<void> {
+  async close(closing: NodeCloseOptions): Promise<void> {
     this.#givenUp = true;
     for (let closer = this.#closers.pop(); closer !== undefined; closer = this.#closers.pop()) {
       try {

@@ -17,10 +17,10 @@ import {
   UnsupportedFeatureLevelError,
 } from "@samsa/metadata";
 import { type RaftClient, readBootstrapCheckpoint } from "@samsa/raft";
-import { controllerConfig } from "../../configuration/controller-options.ts";
+import { buildControllerConfig } from "../../configuration/controller-options.ts";
 import { ControllerChannel } from "../../controller-channel/controller-channel.ts";
 import { localQuorumAdministration } from "../../controller-channel/quorum-administration.ts";
-import { refusesConnections } from "../../other-nodes/refused-ports.ts";
+import { nodeRefusesConnections } from "../../other-nodes/refused-ports.ts";
 import { MetadataImageWaiter } from "../joining/metadata-image-waiter.ts";
 import type { NodeStartup } from "./node-startup.ts";
 
@@ -44,8 +44,8 @@ export async function openController(
     random: world.random,
     logger: world.logger,
     raft,
-    refusesConnections: (nodeId) => refusesConnections(world, config, controller.image.cluster, nodeId),
-    config: controllerConfig(config, {
+    refusesConnections: (nodeId) => nodeRefusesConnections(world, config, controller.image.cluster, nodeId),
+    config: buildControllerConfig(config, {
       clusterId,
       bootstrapRecords: bootstrap ?? defaultBootstrapRecords(),
       isDiskless: world.journal !== undefined,

@@ -5,11 +5,11 @@
 import { BrokerConfig, usesSasl } from "@samsa/metadata/configuration";
 import { ConnectionCounts } from "@samsa/transport";
 import { isControllerListener } from "../../configuration/node-config-check.ts";
-import { PartialRequests } from "../../connections/partial-requests.ts";
-import { RequestBudget } from "../../connections/request-budget.ts";
+import { PartialRequestLimiter } from "../../connections/partial-requests.ts";
+import { RequestMemoryBudget } from "../../connections/request-budget.ts";
 import { RequestListener } from "../../connections/request-listener.ts";
 import type { ListenerRole } from "../../handlers/client-connection.ts";
-import { handlersByRole } from "../../handlers/handler-tables.ts";
+import { handlersByListenerRole } from "../../handlers/handler-tables.ts";
 import type { NodeServices } from "../../handlers/node-services.ts";
 import { partialRequestBytesMax, requestBytesHeldMax, unauthenticatedBytesMax } from "../../limits.ts";
 import { RequestCounters } from "../../metrics/request-counters.ts";
@@ -17,27 +17,29 @@ import type { NodeQuotas } from "../../quotas/node-quotas.ts";
 import type { NodeStartup } from "./node-startup.ts";
 
 /** The services for the handlers of each kind of listener; undefined until the node's parts are put together. */
-export type ServicesByRole = Readonly<Record<ListenerRole, { current: NodeServices | undefined }>>;
+export type ServicesByListenerRole = Readonly<Record<ListenerRole, { current: NodeServices | undefined }>>;
 
 export async function openListeners(
   startup: NodeStartup,
-  services: ServicesByRole,
+  services: ServicesByListenerRole,
   quotas: NodeQuotas,
 ): Promise<RequestListener[]> {
   const { world, options } = startup;
   const { config, pool, tls } = options;
   const { network } = config;
-  const budget = new RequestBudget({
+  const budget = new RequestMemoryBudget({
     requestsMax: network.queuedRequestsMax,
     bytesMax: Number.isFinite(network.queuedRequestBytesMax) ? network.queuedRequestBytesMax : requestBytesHeldMax,
   });
-  const partialRequests = new PartialRequests({ bytesMax: Math.max(partialRequestBytesMax, network.requestBytesMax) });
+  const partialRequests = new PartialRequestLimiter({
+    bytesMax: Math.max(partialRequestBytesMax, network.requestBytesMax),
+  });
   const logins = {
     frameBytesMax: Math.min(
       BrokerConfig.ofFile(config.properties).number("sasl.server.max.receive.size"),
       network.requestBytesMax,
     ),
-    partialFrames: new PartialRequests({ bytesMax: unauthenticatedBytesMax }),
+    partialFrames: new PartialRequestLimiter({ bytesMax: unauthenticatedBytesMax }),
   };
   const counts = { broker: new ConnectionCounts(), controller: new ConnectionCounts() };
   const counters = new RequestCounters();
@@ -47,7 +49,7 @@ export async function openListeners(
     const listener = new RequestListener(listenerConfig, {
       name: listenerConfig.name,
       role,
-      handlers: handlersByRole[role],
+      handlers: handlersByListenerRole[role],
       logger: world.logger.child("RequestListener"),
       clock: world.clock,
       counters,

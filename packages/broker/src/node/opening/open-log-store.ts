@@ -1,12 +1,12 @@
 /** Locks and loads a node's log directories, and stops the node if a directory fails that it cannot do without. */
 import assert from "node:assert";
 import { type LogDirectory, LogStore, lockDirectory, readMetaProperties } from "@samsa/log";
-import { isTiered } from "@samsa/metadata/configuration";
-import { emptyImage, type MetadataImage } from "@samsa/metadata/image";
+import { isRemoteStorageEnabled } from "@samsa/metadata/configuration";
+import { emptyMetadataImage, type MetadataImage } from "@samsa/metadata/image";
 import { configResourceType } from "@samsa/protocol";
 import { NodeStartError } from "../../configuration/node-start-error.ts";
 import type { TopicLogConfigs } from "../../configuration/topic-log-configs.ts";
-import { publishCorruptBatch } from "../../connections/diagnostics-channels.ts";
+import { publishCorruptBatchEvent } from "../../connections/diagnostics-channels.ts";
 import type { BrokerLifecycle } from "../joining/broker-lifecycle.ts";
 import type { NodeStartup } from "./node-startup.ts";
 
@@ -35,7 +35,7 @@ export class LogStoreLoader {
     this.#locked.promise.catch(() => {});
     this.loaded.catch((error: unknown) => this.#locked.reject(error));
     startup.closeWith(async () => {
-      this.#metadata.resolve(emptyImage);
+      this.#metadata.resolve(emptyMetadataImage);
       // An aborted start waits too, so that nothing is read or written afterwards.
       await this.loaded.catch(() => {});
       await this.#current?.close({ brokerEpoch: lifecycle.current?.brokerEpoch ?? -1 });
@@ -87,19 +87,23 @@ export class LogStoreLoader {
       clusterId,
       tieredTopics: async () => {
         const { configurations } = await this.#metadata.promise;
-        return (topic) => isTiered(configurations.properties(configResourceType.topic, topic));
+        return (topic) => isRemoteStorageEnabled(configurations.properties(configResourceType.topic, topic));
       },
       hasRemoteStorage: config.remoteStorage !== undefined,
-      configFor: (topic) => logConfigs.for(topic, emptyImage),
+      configFor: (topic) => logConfigs.for(topic, emptyMetadataImage),
       pool,
-      limits: { ...config.logs, diskReserveBytes: config.diskReserveBytes, cleaner: logConfigs.cleaner(emptyImage) },
+      limits: {
+        ...config.logs,
+        diskReserveBytes: config.diskReserveBytes,
+        cleaner: logConfigs.cleaner(emptyMetadataImage),
+      },
       directoryFailed: ({ path }, error) => {
         world.logger.error(`Log directory ${path} failed and is offline`, { error });
         if (this.#current !== undefined) stopWithoutDirectories(startup, this.#current);
         lifecycle.current?.directoriesChanged();
       },
       foundNoRoom: (partition, isOnlyForProducers) => this.foundNoRoom(partition, isOnlyForProducers),
-      damageFound: publishCorruptBatch,
+      damageFound: publishCorruptBatchEvent,
     });
     this.#current = store;
     stopWithoutDirectories(startup, store);

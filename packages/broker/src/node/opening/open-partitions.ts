@@ -1,11 +1,11 @@
 /** The partitions of a node, and the parts that follow the images that become visible. */
 import type { MetadataImage } from "@samsa/metadata/image";
-import type { DynamicLimits } from "../../configuration/dynamic-limits.ts";
+import type { DynamicConnectionLimits } from "../../configuration/dynamic-limits.ts";
 import type { EffectiveConfiguration } from "../../configuration/effective-configuration.ts";
 import type { TopicLogConfigs } from "../../configuration/topic-log-configs.ts";
 import type { RequestListener } from "../../connections/request-listener.ts";
 import { ReplicaDirectories } from "../../partitions/directories/replica-directories.ts";
-import { Partitions } from "../../partitions/partitions.ts";
+import { HostedPartitions } from "../../partitions/partitions.ts";
 import { openReplication } from "../../replication/open-replication.ts";
 import type { Replication } from "../../replication/replication.ts";
 import { MetadataImageWaiter } from "../joining/metadata-image-waiter.ts";
@@ -15,13 +15,13 @@ import type { LogStoreLoader } from "./open-log-store.ts";
 export interface PartitionsDependencies {
   readonly configuration: EffectiveConfiguration;
   readonly logConfigs: TopicLogConfigs;
-  readonly limits: DynamicLimits;
+  readonly limits: DynamicConnectionLimits;
   readonly listeners: readonly RequestListener[];
   readonly logs: LogStoreLoader;
 }
 
 export interface OpenedPartitions {
-  readonly partitions: Partitions;
+  readonly partitions: HostedPartitions;
   readonly replication: Replication;
   readonly replicaDirectories: ReplicaDirectories;
   readonly watch: MetadataImageWaiter;
@@ -45,7 +45,7 @@ export function openPartitions({ world, options }: NodeStartup, parts: Partition
     (image) => logs.store.updateProducerIdExpiration(logConfigs.producerIdExpirationMs(image)),
   ];
   const replicaDirectories = new ReplicaDirectories({ nodeId, logger: world.logger.child("ReplicaDirectories") });
-  const partitions = new Partitions({
+  const partitions = new HostedPartitions({
     nodeId,
     get store() {
       return logs.store;

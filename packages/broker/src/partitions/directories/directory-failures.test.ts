@@ -10,7 +10,14 @@ import { errorCode } from "@samsa/protocol";
 import { produceRequest } from "@samsa/protocol/messages/produce-request";
 import { produceResponse } from "@samsa/protocol/messages/produce-response";
 import { createNode } from "../../node/node.ts";
-import { batchOf, nodeHost, type TestClient, type TestNode, testNodeConfig, withNode } from "../../node/test-node.ts";
+import {
+  buildTestBatch,
+  type TestClient,
+  type TestNode,
+  testNodeConfig,
+  testNodeHost,
+  withTestNode,
+} from "../../node/test-node.ts";
 
 /** The first one has the metadata. */
 const twoDirectories = { logDirectories: ["/data", "/other"] };
@@ -23,12 +30,12 @@ async function createTwoTopics({ createTopic }: TestNode): Promise<void> {
 
 /** The topic of the two that has its log in the directory. */
 async function topicIn({ simulation }: TestNode, directory: string): Promise<string> {
-  const names = await simulation.world(nodeHost).files.list(directory);
+  const names = await simulation.world(testNodeHost).files.list(directory);
   return ["t", "u"].find((topic) => names.includes(`${topic}-0`)) ?? assert.fail(`a topic lies in ${directory}`);
 }
 
 async function produceError(client: TestClient, topic: string): Promise<number | undefined> {
-  const topicData = [{ name: topic, partitionData: [{ index: 0, records: batchOf("x") }] }];
+  const topicData = [{ name: topic, partitionData: [{ index: 0, records: buildTestBatch("x") }] }];
   const response = await client.call(produceRequest, produceResponse, 9, { acks: -1, timeoutMs: 1000, topicData });
   return response.responses[0]?.partitionResponses[0]?.errorCode;
 }
@@ -58,13 +65,13 @@ async function until({ simulation }: TestNode, condition: () => boolean): Promis
 test("a failed log directory is reported at once, and only its partitions lose their leader", () => {
   // The next heartbeat would be sent after the test.
   const brokerLifecycle = { ...testNodeConfig.brokerLifecycle, heartbeatIntervalMs: 60_000, sessionTimeoutMs: 600_000 };
-  return withNode(
+  return withTestNode(
     async (running) => {
       await createTwoTopics(running);
       const [kept, lost] = [await topicIn(running, "/data"), await topicIn(running, "/other")];
       const both = registeredDirectories(running);
       assert.strictEqual(both?.length, 2);
-      running.simulation.files(nodeHost).failNext("write", { under: `/other/${lost}-0` });
+      running.simulation.files(testNodeHost).failNext("write", { under: `/other/${lost}-0` });
       const client = await running.connect();
       assert.strictEqual(await produceError(client, lost), errorCode.KAFKA_STORAGE_ERROR);
       await until(running, () => leaderOf(running, lost) === noLeader);
@@ -77,13 +84,13 @@ test("a failed log directory is reported at once, and only its partitions lose t
 });
 
 test("a broker that starts with an unreadable log directory registers the others and leads their partitions", () =>
-  withNode(
+  withTestNode(
     async (running) => {
       await createTwoTopics(running);
       const [kept, lost] = [await topicIn(running, "/data"), await topicIn(running, "/other")];
       const both = registeredDirectories(running);
       await running.restart(() => {
-        running.simulation.files(nodeHost).fail({ operations: ["list"], under: "/other" });
+        running.simulation.files(testNodeHost).fail({ operations: ["list"], under: "/other" });
         return Promise.resolve();
       });
       assert.ok(running.lines.some((line) => line.includes("Log directory /other failed and is offline")));
@@ -95,13 +102,13 @@ test("a broker that starts with an unreadable log directory registers the others
   ));
 
 test("a node stops when its last log directory fails, also with a separate metadata directory", () =>
-  withNode(
+  withTestNode(
     async (running) => {
       await createTwoTopics(running);
       const client = await running.connect();
       for (const directory of ["/a", "/b"]) {
         const topic = await topicIn(running, directory);
-        running.simulation.files(nodeHost).failNext("write", { under: `${directory}/${topic}-0` });
+        running.simulation.files(testNodeHost).failNext("write", { under: `${directory}/${topic}-0` });
         assert.strictEqual(await produceError(client, topic), errorCode.KAFKA_STORAGE_ERROR);
       }
       const fault = await running.node.stopped;
@@ -111,11 +118,15 @@ test("a node stops when its last log directory fails, also with a separate metad
   ));
 
 test("a node without a readable log directory does not start, also with a separate metadata directory", () =>
-  withNode(
+  withTestNode(
     async ({ simulation, node: first, pool }) => {
       await first.stop();
-      for (const under of ["/a", "/b"]) simulation.files(nodeHost).fail({ operations: ["list"], under });
-      const node = await createNode(simulation.world(nodeHost), { ...testNodeConfig, ...metadataElsewhere }, { pool });
+      for (const under of ["/a", "/b"]) simulation.files(testNodeHost).fail({ operations: ["list"], under });
+      const node = await createNode(
+        simulation.world(testNodeHost),
+        { ...testNodeConfig, ...metadataElsewhere },
+        { pool },
+      );
       await assert.rejects(node.start(), FileSystemError);
       assert.ok((await node.stopped) instanceof FileSystemError);
     },

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { Kafka } from "@samsa/client";
 import { silentLogger, sleep } from "@samsa/env";
 import { combinedRoles, TestCluster } from "../../node/test-cluster.ts";
-import { hostOf } from "../../simulated/index.ts";
+import { simulatedHostName } from "../../simulated/index.ts";
 
 const capacityBytes = 4_000_000;
 const reserveBytes = 1_000_000;
@@ -15,7 +15,7 @@ const configs = { "min.insync.replicas": "2", "segment.bytes": "1048576", "file.
 async function withSmallDisks(small: readonly number[], work: (cluster: TestCluster, kafka: Kafka) => Promise<void>) {
   const roles = { 1: combinedRoles, 2: combinedRoles, 3: combinedRoles };
   const cluster = new TestCluster(roles, 1, { "samsa.disk.reserve.bytes": String(reserveBytes) });
-  for (const id of small) cluster.simulation.files(hostOf(id)).capacityBytes = capacityBytes;
+  for (const id of small) cluster.simulation.files(simulatedHostName(id)).capacityBytes = capacityBytes;
   await cluster.settle(async () => {
     await cluster.start();
     const world = cluster.simulation.world("client");
@@ -31,7 +31,8 @@ async function withSmallDisks(small: readonly number[], work: (cluster: TestClus
 const record = (key: number) => ({ key: String(key), value: Buffer.alloc(valueBytes) });
 const partitionOf = (cluster: TestCluster) => cluster.imageOf(2).topics.topic("t")?.partitions.get(0) ?? assert.fail();
 const pause = (cluster: TestCluster, ms: number) => sleep(cluster.simulation.world("client").clock, ms);
-const spaceOf = (cluster: TestCluster, id: number) => cluster.simulation.world(hostOf(id)).files.space("/data");
+const spaceOf = (cluster: TestCluster, id: number) =>
+  cluster.simulation.world(simulatedHostName(id)).files.space("/data");
 
 test("on full disks, producers wait while commits and deletions work, and their retries store each record once", () =>
   withSmallDisks([1, 2, 3], async (cluster, kafka) => {
@@ -95,7 +96,7 @@ test("compaction pauses instead of using the last half of the disk reserve, and 
     await kafka.admin().topics.create([{ name: "keys", assignments: [[1]], configs: compacted }]);
     const producer = kafka.producer();
     for (let key = 0; key < 27; key++) await producer.send("keys", record(key));
-    const disk = cluster.simulation.files(hostOf(1));
+    const disk = cluster.simulation.files(simulatedHostName(1));
     const isCompacted = () => disk.list("/data/keys-0").some((name) => name.endsWith(".log.deleted"));
     await pause(cluster, 16_000);
     assert(!isCompacted());

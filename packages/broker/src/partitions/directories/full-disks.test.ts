@@ -6,9 +6,9 @@ import assert from "node:assert";
 import { mock, test } from "node:test";
 import { Kafka, text } from "@samsa/client";
 import { sleep, type World } from "@samsa/env";
-import { directoryOf, lostDirectory } from "@samsa/metadata/image";
+import { directoryIdOfReplica, lostDirectoryId } from "@samsa/metadata/image";
 import { TestCluster } from "../../node/test-cluster.ts";
-import { hostOf } from "../../simulated/index.ts";
+import { simulatedHostName } from "../../simulated/index.ts";
 
 /** Node 1 has room for its metadata, but for no record of a topic. */
 async function withFullDisk(work: (cluster: TestCluster, kafka: Kafka, makeRoom: () => void) => Promise<void>) {
@@ -28,7 +28,9 @@ async function withFullDisk(work: (cluster: TestCluster, kafka: Kafka, makeRoom:
     await kafka.producer().send("alone", { value: "before" });
     isFull = true;
     const faults = ["t-0", "alone-0"].map((name) =>
-      cluster.simulation.files(hostOf(1)).fail({ operations: ["write"], code: "ENOSPC", under: `/data/${name}` }),
+      cluster.simulation
+        .files(simulatedHostName(1))
+        .fail({ operations: ["write"], code: "ENOSPC", under: `/data/${name}` }),
     );
     await work(cluster, kafka, () => {
       isFull = false;
@@ -56,7 +58,7 @@ test("a leader with a full disk gives up its leadership within a second, and can
     assert.deepStrictEqual([partitionOf(cluster).leader, partitionOf(cluster).isr], [2, [2]]);
     makeRoom();
     await cluster.until(() => partitionOf(cluster).isr.length === 2);
-    await cluster.until(() => directoryOf(partitionOf(cluster), 1) !== lostDirectory);
+    await cluster.until(() => directoryIdOfReplica(partitionOf(cluster), 1) !== lostDirectoryId);
     cluster.kill(2);
     await producer.send("t", { value: "c" });
     assert.strictEqual(cluster.imageOf(1).topics.topic("t")?.partitions.get(0)?.leader, 1);
@@ -66,7 +68,9 @@ test("producers do not wait for a follower whose disk is full", () =>
   withFullDisk(async (cluster, kafka) => {
     const { clock } = cluster.simulation.world("client");
     await kafka.admin().topics.create([{ name: "led-elsewhere", assignments: [[2, 1]] }]);
-    cluster.simulation.files(hostOf(1)).fail({ operations: ["write"], code: "ENOSPC", under: "/data/led-elsewhere-0" });
+    cluster.simulation
+      .files(simulatedHostName(1))
+      .fail({ operations: ["write"], code: "ENOSPC", under: "/data/led-elsewhere-0" });
     const beganMs = clock.monotonicMs();
     await kafka.producer().send("led-elsewhere", { value: "a" });
     assert(clock.monotonicMs() - beganMs < 1000, `it took ${clock.monotonicMs() - beganMs} ms`);

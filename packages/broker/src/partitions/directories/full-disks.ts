@@ -8,9 +8,9 @@
  */
 import type { Logger, Timer, World } from "@samsa/env";
 import { isOnlineDirectory } from "@samsa/metadata";
-import { directoryOf, lostDirectory, noLeader, type PartitionImage } from "@samsa/metadata/image";
+import { directoryIdOfReplica, lostDirectoryId, noLeader, type PartitionImage } from "@samsa/metadata/image";
 import type { Partition } from "../partition.ts";
-import type { Partitions } from "../partitions.ts";
+import type { HostedPartitions } from "../partitions.ts";
 import type { ReplicaDirectories, ReplicaDirectory } from "./replica-directories.ts";
 
 /** How often the free space is checked. */
@@ -18,15 +18,15 @@ const checkIntervalMs = 1000;
 /** Without a reserve, there is room again when another segment fits, or when this share of a small volume is free. */
 const freeShare = 0.05;
 
-export interface FullDisksOptions {
+export interface FullDiskFailoverOptions {
   readonly world: World;
   readonly nodeId: number;
-  readonly partitions: Partitions;
+  readonly partitions: HostedPartitions;
   readonly replicaDirectories: Pick<ReplicaDirectories, "assign">;
 }
 
-export class FullDisks {
-  readonly #options: FullDisksOptions;
+export class FullDiskFailover {
+  readonly #options: FullDiskFailoverOptions;
   readonly #logger: Logger;
   /** Partitions whose disks are full, or whose directories the controller takes for lost. */
   readonly #full = new Set<Partition>();
@@ -35,7 +35,7 @@ export class FullDisks {
   #timer: Timer | undefined;
   #isClosed = false;
 
-  constructor(options: FullDisksOptions) {
+  constructor(options: FullDiskFailoverOptions) {
     this.#options = options;
     this.#logger = options.world.logger.child("FullDisks");
   }
@@ -54,7 +54,7 @@ export class FullDisks {
     const image = this.#imageOf(partition);
     if (image === undefined || (isOnlyForProducers && image.isr.length <= partition.log.config.minInSyncReplicas))
       return;
-    if (this.#mayBeReplaced(image)) this.#assign(partition, lostDirectory);
+    if (this.#mayBeReplaced(image)) this.#assign(partition, lostDirectoryId);
   }
 
   /** Called when another image is visible. */
@@ -78,7 +78,7 @@ export class FullDisks {
   }
 
   #isLost(image: PartitionImage): boolean {
-    return directoryOf(image, this.#options.nodeId) === lostDirectory;
+    return directoryIdOfReplica(image, this.#options.nodeId) === lostDirectoryId;
   }
 
   /** Whether this replica is in sync, and another in-sync replica may become the leader. */
@@ -87,7 +87,7 @@ export class FullDisks {
     const { cluster } = partitions.visible;
     const mayLead = (id: number): boolean => {
       const broker = id === nodeId ? undefined : cluster.broker(id);
-      return broker?.fenced === false && isOnlineDirectory(broker, directoryOf(image, id) ?? lostDirectory);
+      return broker?.fenced === false && isOnlineDirectory(broker, directoryIdOfReplica(image, id) ?? lostDirectoryId);
     };
     return image.isr.includes(nodeId) && image.isr.some(mayLead);
   }
@@ -148,7 +148,7 @@ export class FullDisks {
     const replicas: ReplicaDirectory[] = [];
     for (const [{ topicId, index, log }, directoryId] of requested) {
       replicas.push({ topicId, index, directoryId });
-      const isLost = directoryId === lostDirectory;
+      const isLost = directoryId === lostDirectoryId;
       const message = isLost
         ? "A disk is full: moving the leadership to another replica"
         : "The disk has space again: this replica can lead";

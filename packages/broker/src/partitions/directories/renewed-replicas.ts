@@ -6,7 +6,7 @@
  * is reported until another replica leads, or none is left that may have the records.
  */
 import { isOnlineDirectory } from "@samsa/metadata";
-import { directoryOf, type MetadataImage } from "@samsa/metadata/image";
+import { directoryIdOfReplica, type MetadataImage } from "@samsa/metadata/image";
 import type { Partition } from "../partition.ts";
 
 /** Whether the controller must not learn yet that the replica of `nodeId` is in `directoryId`. */
@@ -20,7 +20,7 @@ export function isDirectoryAssignmentDeferred(
   const others = partition.replicas.filter((id) => id !== nodeId);
   const isThere = (id: number): boolean => {
     const broker = cluster.broker(id);
-    const directory = directoryOf(partition, id);
+    const directory = directoryIdOfReplica(partition, id);
     return broker !== undefined && directory !== undefined && isOnlineDirectory(broker, directory);
   };
   if (!others.some(isThere)) return false;

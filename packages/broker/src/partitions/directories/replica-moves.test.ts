@@ -18,12 +18,12 @@ import { incrementalAlterConfigsResponse } from "@samsa/protocol/messages/increm
 import { produceRequest } from "@samsa/protocol/messages/produce-request";
 import { produceResponse } from "@samsa/protocol/messages/produce-response";
 import {
-  batchOf,
-  nodeHost,
+  buildTestBatch,
   replicaDirectoryId,
   type TestClient,
   type TestNode,
-  withNode,
+  testNodeHost,
+  withTestNode,
 } from "../../node/test-node.ts";
 
 const config = { logDirectories: ["/data", "/other"] };
@@ -47,7 +47,7 @@ async function replicaLocations(client: TestClient): Promise<string[]> {
 }
 
 async function produce(client: TestClient, value: string): Promise<unknown> {
-  const topicData = [{ name: "t", partitionData: [{ index: 0, records: batchOf(value) }] }];
+  const topicData = [{ name: "t", partitionData: [{ index: 0, records: buildTestBatch(value) }] }];
   const response = await client.call(produceRequest, produceResponse, 9, { acks: -1, timeoutMs: 1000, topicData });
   const result = response.responses[0]?.partitionResponses[0];
   assert.strictEqual(result?.errorCode, 0);
@@ -71,7 +71,7 @@ async function slowDown(client: TestClient, rate: string): Promise<void> {
 }
 
 test("a replica in use moves to another log directory, and the controller knows it, also after a restart", () =>
-  withNode(
+  withTestNode(
     async (node) => {
       await node.createTopic("t");
       const client = await node.connect();
@@ -106,7 +106,7 @@ test("a replica in use moves to another log directory, and the controller knows 
   ));
 
 test("a move between log directories that a shutdown interrupted is reported and resumed", () =>
-  withNode(
+  withTestNode(
     async (node) => {
       await node.createTopic("t");
       let client = await node.connect();
@@ -129,7 +129,7 @@ test("a move between log directories that a shutdown interrupted is reported and
   ));
 
 test("a future replica that can be neither resumed nor renamed does not fail the start", () =>
-  withNode(
+  withTestNode(
     async (node) => {
       await node.createTopic("t");
       const client = await node.connect();
@@ -138,10 +138,10 @@ test("a future replica that can be neither resumed nor renamed does not fail the
       const to = before === "/data t-0" ? "/other" : "/data";
       await slowDown(client, "10");
       assert.strictEqual(await move(client, to), 0);
-      const { files } = node.simulation.world(nodeHost);
+      const { files } = node.simulation.world(testNodeHost);
       const copy = `${to}/${(await files.list(to)).find((name) => name.startsWith("t-0."))}`;
       await files.replace(`${copy}/partition.metadata`, Buffer.from("version: 0\ntopic_id: AAAAAAAAAAAAAAAAAAAABw"));
-      node.simulation.files(nodeHost).fail({ operations: ["rename"], under: copy });
+      node.simulation.files(testNodeHost).fail({ operations: ["rename"], under: copy });
       await node.restart();
       assert(node.lines.some((line) => line.includes("cannot be resumed")));
       assert.strictEqual(await produce(await node.connect(), "d"), 3);
@@ -150,7 +150,7 @@ test("a future replica that can be neither resumed nor renamed does not fail the
   ));
 
 test("AlterReplicaLogDirs rejects invalid moves with Kafka's errors, and remembers the directory for a partition not yet created", () =>
-  withNode(
+  withTestNode(
     async (node) => {
       await node.createTopic("t");
       const client = await node.connect();

@@ -8,7 +8,7 @@
  */
 import { backoffMs, type Clock, type Logger, messageOf, sleep } from "@samsa/env";
 import type { ControllerRequests } from "@samsa/metadata";
-import { type BrokerConfig, topicConfig } from "@samsa/metadata/configuration";
+import { type BrokerConfig, buildTopicLogConfig } from "@samsa/metadata/configuration";
 import { configResourceType, errorByCode, errorCode } from "@samsa/protocol";
 import { produceRequest } from "@samsa/protocol/messages/produce-request";
 import { produceResponse } from "@samsa/protocol/messages/produce-response";
@@ -16,21 +16,21 @@ import { buildRecordBatch, compression, type RecordToWrite } from "@samsa/protoc
 import { RateLimitedLog } from "../../authorization/rate-limited-log.ts";
 import type { InterBrokerClient } from "../../other-nodes/inter-broker-client.ts";
 import type { Partition } from "../../partitions/partition.ts";
-import type { Partitions } from "../../partitions/partitions.ts";
+import type { HostedPartitions } from "../../partitions/partitions.ts";
 import type { OffsetRange } from "../partition-state/record-state-ranges.ts";
-import type { StateBatch } from "../partition-state/share-partition.ts";
+import type { RecordStateChange } from "../partition-state/share-partition.ts";
 import type { DeadLetterSettings } from "../share-settings.ts";
-import { type RecordsInRange, recordsBetween } from "./records-between.ts";
+import { type RecordsInRange, readRecordsInRange } from "./read-records-in-range.ts";
 
-export interface ArchivedRecords extends StateBatch, DeadLetterSettings {
+export interface ArchivedRecords extends RecordStateChange, DeadLetterSettings {
   readonly groupId: string;
 }
 
-export interface DeadLettersOptions {
+export interface DeadLetterQueueWriterOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly nodeId: number;
-  readonly partitions: Partitions;
+  readonly partitions: HostedPartitions;
   readonly brokers: InterBrokerClient;
   readonly controller: ControllerRequests;
   readonly broker: () => BrokerConfig;
@@ -65,11 +65,11 @@ const retriable: ReadonlySet<number> = new Set([
   errorCode.UNKNOWN_TOPIC_ID,
 ]);
 
-export class DeadLetters {
-  readonly #options: DeadLettersOptions;
+export class DeadLetterQueueWriter {
+  readonly #options: DeadLetterQueueWriterOptions;
   readonly #lines: RateLimitedLog;
 
-  constructor(options: DeadLettersOptions) {
+  constructor(options: DeadLetterQueueWriterOptions) {
     this.#options = options;
     this.#lines = new RateLimitedLog(options.clock, (line, fields) => options.logger.error(line, fields));
   }
@@ -112,7 +112,7 @@ export class DeadLetters {
 
   async #read(delivery: Delivery, range: OffsetRange): Promise<RecordsInRange> {
     for (let attempt = 1; ; attempt++) {
-      const found = await recordsBetween(delivery.source, range);
+      const found = await readRecordsInRange(delivery.source, range);
       if (found !== undefined) return found;
       await this.#backOff(delivery, attempt, `${delivery.source.log.name} cannot be read`);
     }
@@ -140,7 +140,7 @@ export class DeadLetters {
   #batchBytesMax({ given }: Delivery): number {
     const { partitions, broker } = this.#options;
     const overrides = partitions.visible.configurations.properties(configResourceType.topic, given.topic);
-    return topicConfig(overrides, broker()).maxMessageBytes;
+    return buildTopicLogConfig(overrides, broker()).maxMessageBytes;
   }
 
   close(): void {

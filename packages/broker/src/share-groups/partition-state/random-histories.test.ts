@@ -7,9 +7,20 @@ import { test } from "node:test";
 import fc from "fast-check";
 import type { AcquiredRecords } from "./acquired-records.ts";
 import type { OffsetRange } from "./record-state-ranges.ts";
-import { type AcquireRequest, SharePartition, type ShareSettings, type StateBatch } from "./share-partition.ts";
+import {
+  type AcquireRecordsRequest,
+  type RecordStateChange,
+  SharePartition,
+  type SharePartitionSettings,
+} from "./share-partition.ts";
 
-const settings: ShareSettings = { deliveriesMax: 4, locksMax: 40, lockMs: 100, mayRenew: true, hasDeadLetters: false };
+const settings: SharePartitionSettings = {
+  deliveriesMax: 4,
+  locksMax: 40,
+  lockMs: 100,
+  mayRenew: true,
+  hasDeadLetters: false,
+};
 const records = 120;
 const members = ["mia", "ben", "ada"];
 
@@ -43,7 +54,7 @@ function run(chance: readonly number[], make: Make): void {
   };
   const queue = make();
   let nowMs = 0;
-  let pending: StateBatch[][] = [];
+  let pending: RecordStateChange[][] = [];
 
   const taken = (member: string, acquired: readonly AcquiredRecords[]) => {
     for (const range of acquired)
@@ -62,7 +73,7 @@ function run(chance: readonly number[], make: Make): void {
     const read = batches.filter(({ last }) => last >= fetchOffset).slice(0, 1 + below(5));
     const isExact = below(2) === 0;
     const recordsMax = 1 + below(20);
-    const requested: AcquireRequest = {
+    const requested: AcquireRecordsRequest = {
       member,
       nowMs,
       fetchOffset,
@@ -85,11 +96,11 @@ function run(chance: readonly number[], make: Make): void {
     if (type === 4) modelOf(offset).lockEndsMs = nowMs + settings.lockMs;
     else begin(changed);
   };
-  const begin = (changed: StateBatch[]) => {
+  const begin = (changed: RecordStateChange[]) => {
     for (const range of changed) each(range, (record) => Object.assign(record, { isBeingStored: true }));
     pending.push(changed);
   };
-  const apply = (changed: readonly StateBatch[]) => {
+  const apply = (changed: readonly RecordStateChange[]) => {
     for (const range of changed)
       each(range, (record) =>
         Object.assign(record, { holder: "", isBeingStored: false, isFinished: range.state !== 0 }),
@@ -148,13 +159,13 @@ test("in random operations on a share partition, no record is lost, delivered to
 test("the share partition's invariant check detects a lock that never expires, a lowered delivery count and a skipped record", () => {
   const caught = (make: Make, message: RegExp) => assert.match(`${outcome(make).errorInstance}`, message);
   class EndlessLocks extends SharePartition {
-    override endLocks(): StateBatch[] {
+    override endLocks(): RecordStateChange[] {
       return [];
     }
   }
   caught(() => new EndlessLocks(() => settings, 0), /is held for ever/);
   class ForgettingRelease extends SharePartition {
-    override acquire(request: AcquireRequest): AcquiredRecords[] {
+    override acquire(request: AcquireRecordsRequest): AcquiredRecords[] {
       return super.acquire(request).map((range) => ({ ...range, deliveryCount: Math.max(1, range.deliveryCount - 1) }));
     }
   }

@@ -4,11 +4,11 @@
  */
 
 /**
- * Kafka's values of `RecordState`. `acknowledged` and `archived` are final; `archiving` records are being copied to the
+ * Kafka's values of `ShareRecordState`. `acknowledged` and `archived` are final; `archiving` records are being copied to the
  * dead letter topic.
  */
-export const recordState = { available: 0, acquired: 1, acknowledged: 2, archiving: 3, archived: 4 } as const;
-export type RecordState = (typeof recordState)[keyof typeof recordState];
+export const shareRecordState = { available: 0, acquired: 1, acknowledged: 2, archiving: 3, archived: 4 } as const;
+export type ShareRecordState = (typeof shareRecordState)[keyof typeof shareRecordState];
 
 export interface OffsetRange {
   readonly first: number;
@@ -16,26 +16,26 @@ export interface OffsetRange {
 }
 
 export interface RecordStateRange extends OffsetRange {
-  readonly state: RecordState;
+  readonly state: ShareRecordState;
   readonly deliveries: number;
   /** The member that has acquired the records; "" unless acquired. */
   readonly member: string;
   /** When the acquisition lock expires; 0 unless acquired. */
   readonly lockEndsMs: number;
   /** The new state while it is being stored. Until then no other member may acquire or acknowledge the records. */
-  readonly next: RecordState | undefined;
+  readonly next: ShareRecordState | undefined;
 }
 
-export const isFinal = (state: RecordState): boolean =>
-  state === recordState.acknowledged || state === recordState.archived;
+export const isFinalRecordState = (state: ShareRecordState): boolean =>
+  state === shareRecordState.acknowledged || state === shareRecordState.archived;
 
-export const lengthOf = ({ first, last }: OffsetRange): number => last - first + 1;
+export const offsetRangeLength = ({ first, last }: OffsetRange): number => last - first + 1;
 
 /** `deliveries`: how often the records were delivered. */
-export const availableRange = (range: OffsetRange, deliveries = 0): RecordStateRange => ({
+export const newAvailableRange = (range: OffsetRange, deliveries = 0): RecordStateRange => ({
   first: range.first,
   last: range.last,
-  state: recordState.available,
+  state: shareRecordState.available,
   deliveries,
   member: "",
   lockEndsMs: 0,

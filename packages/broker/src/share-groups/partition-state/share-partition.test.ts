@@ -3,17 +3,25 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { errorCode } from "@samsa/protocol";
 import type { OffsetRange } from "./record-state-ranges.ts";
-import { type AcquireRequest, SharePartition, type ShareSettings, type StateBatch } from "./share-partition.ts";
+import {
+  type AcquireRecordsRequest,
+  type RecordStateChange,
+  SharePartition,
+  type SharePartitionSettings,
+} from "./share-partition.ts";
 
-const defaults: ShareSettings = {
+const defaults: SharePartitionSettings = {
   deliveriesMax: 5,
   locksMax: 2000,
   lockMs: 30_000,
   mayRenew: true,
   hasDeadLetters: false,
 };
-const partition = (settings: Partial<ShareSettings> = {}, start = 0, stored: readonly StateBatch[] = []) =>
-  new SharePartition(() => ({ ...defaults, ...settings }), start, stored);
+const partition = (
+  settings: Partial<SharePartitionSettings> = {},
+  start = 0,
+  stored: readonly RecordStateChange[] = [],
+) => new SharePartition(() => ({ ...defaults, ...settings }), start, stored);
 
 /** The batches of a log, with ten records each. */
 const log = (first: number, last: number): OffsetRange[] => {
@@ -23,7 +31,7 @@ const log = (first: number, last: number): OffsetRange[] => {
 };
 
 /** Acquires records from the next offset on, in a log with 100 records. */
-function take(from: SharePartition, options: Partial<AcquireRequest> = {}): string[] {
+function take(from: SharePartition, options: Partial<AcquireRecordsRequest> = {}): string[] {
   const fetchOffset = from.nextFetchOffset();
   if (fetchOffset === undefined) return ["full"];
   const request = { member: "mia", nowMs: 0, fetchOffset, batches: log(fetchOffset, 99), aborted: [] };
@@ -32,7 +40,7 @@ function take(from: SharePartition, options: Partial<AcquireRequest> = {}): stri
     .map(({ first, last, deliveryCount }) => `${first}-${last} ×${deliveryCount}`);
 }
 
-function store(to: SharePartition, changed: StateBatch[] | number, isStored = true): StateBatch[] {
+function store(to: SharePartition, changed: RecordStateChange[] | number, isStored = true): RecordStateChange[] {
   assert(Array.isArray(changed), `error ${String(changed)}`);
   to.finish(changed, isStored);
   return changed;

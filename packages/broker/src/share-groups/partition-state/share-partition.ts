@@ -13,18 +13,18 @@ import type { ShareStateBatch } from "@samsa/coordinator";
 import { errorCode } from "@samsa/protocol";
 import { type AcquiredRecords, splitIntoBatchRanges, subtractRanges } from "./acquired-records.ts";
 import {
-  availableRange,
-  isFinal,
-  lengthOf,
+  isFinalRecordState,
+  newAvailableRange,
   type OffsetRange,
-  type RecordState,
+  offsetRangeLength,
   type RecordStateRange,
   RecordStateRanges,
-  recordState,
+  type ShareRecordState,
+  shareRecordState,
 } from "./record-state-ranges.ts";
 
 /** The group's current settings. */
-export interface ShareSettings {
+export interface SharePartitionSettings {
   /** `share.delivery.count.limit` */
   readonly deliveriesMax: number;
   /** `share.partition.max.record.locks` */
@@ -38,7 +38,7 @@ export interface ShareSettings {
 }
 
 /** The records that were read; at least one batch. */
-export interface AcquireRequest {
+export interface AcquireRecordsRequest {
   readonly member: string;
   readonly nowMs: number;
   /** The offset of the read; records between it and the first batch are no longer in the log. */
@@ -58,16 +58,16 @@ export interface Acknowledgement extends OffsetRange {
 }
 
 const acknowledgeType = { gap: 0, accept: 1, release: 2, reject: 3, renew: 4 } as const;
-const stateOfType = new Map<number, RecordState>([
-  [acknowledgeType.gap, recordState.archived],
-  [acknowledgeType.accept, recordState.acknowledged],
-  [acknowledgeType.release, recordState.available],
-  [acknowledgeType.reject, recordState.archived],
+const stateOfType = new Map<number, ShareRecordState>([
+  [acknowledgeType.gap, shareRecordState.archived],
+  [acknowledgeType.accept, shareRecordState.acknowledged],
+  [acknowledgeType.release, shareRecordState.available],
+  [acknowledgeType.reject, shareRecordState.archived],
 ]);
 
 /** A new state of records, to be stored. */
-export interface StateBatch extends OffsetRange {
-  readonly state: RecordState;
+export interface RecordStateChange extends OffsetRange {
+  readonly state: ShareRecordState;
   readonly deliveries: number;
   /** The member has rejected the records. */
   readonly isRejected?: true;
@@ -81,20 +81,20 @@ const deliveriesToBeAlone = 3;
 
 export class SharePartition {
   readonly #runs = new RecordStateRanges();
-  readonly #settings: () => ShareSettings;
+  readonly #settings: () => SharePartitionSettings;
   #startOffset: number;
   #endOffset: number;
 
   /** `stored` is sorted, without overlaps, from `start` on. Records that are not in it were never finished. */
-  constructor(settings: () => ShareSettings, start: number, stored: readonly ShareStateBatch[] = []) {
+  constructor(settings: () => SharePartitionSettings, start: number, stored: readonly ShareStateBatch[] = []) {
     this.#settings = settings;
     this.#startOffset = start;
     this.#endOffset = start;
     for (const batch of stored) {
       if (batch.first > this.#endOffset)
-        this.#append(availableRange({ first: this.#endOffset, last: batch.first - 1 }));
+        this.#append(newAvailableRange({ first: this.#endOffset, last: batch.first - 1 }));
       const state = storedState(batch.state, settings().hasDeadLetters);
-      this.#append({ ...availableRange(batch, batch.deliveries), state });
+      this.#append({ ...newAvailableRange(batch, batch.deliveries), state });
     }
     this.#moveStart();
   }
@@ -111,14 +111,14 @@ export class SharePartition {
   /** The number of records after the start offset that are finished, or will be when the current write is stored. */
   get finishedCount(): number {
     let count = 0;
-    for (const run of this.#runs.all()) if (isFinal(run.next ?? run.state)) count += lengthOf(run);
+    for (const run of this.#runs.all()) if (isFinalRecordState(run.next ?? run.state)) count += offsetRangeLength(run);
     return count;
   }
 
   /** The number of records that members are working on. */
   get acquiredCount(): number {
     let count = 0;
-    for (const run of this.#runs.all()) if (run.state === recordState.acquired) count += lengthOf(run);
+    for (const run of this.#runs.all()) if (run.state === shareRecordState.acquired) count += offsetRangeLength(run);
     return count;
   }
 
@@ -130,25 +130,25 @@ export class SharePartition {
     return this.#endOffset - this.#startOffset < this.#settings().locksMax ? this.#endOffset : undefined;
   }
 
-  acquire(request: AcquireRequest): AcquiredRecords[] {
+  acquire(request: AcquireRecordsRequest): AcquiredRecords[] {
     const [first] = request.batches;
     if (first === undefined || request.recordsMax <= 0) return [];
     this.#archive({ first: request.fetchOffset, last: first.first - 1 });
     const again = this.#acquireAgain(request);
-    const isRoomFor = request.recordsMax - again.reduce((sum, range) => sum + lengthOf(range), 0);
+    const isRoomFor = request.recordsMax - again.reduce((sum, range) => sum + offsetRangeLength(range), 0);
     const isAlone = again.some(({ deliveryCount }) => this.#togetherMax(deliveryCount - 1) !== undefined);
     const fresh = isAlone ? [] : this.#acquireFresh(request, isRoomFor);
     const acquired = subtractRanges([...again, ...fresh], request.aborted);
     for (const range of request.aborted)
       this.#runs.update(range, (run) =>
-        run.member === request.member && run.next === undefined ? finished(run, recordState.archived) : run,
+        run.member === request.member && run.next === undefined ? finished(run, shareRecordState.archived) : run,
       );
     this.#moveStart();
     return acquired;
   }
 
   /** Acquires records that were delivered before. */
-  #acquireAgain({ batches, fetchOffset, recordsMax, isExact, ...request }: AcquireRequest): AcquiredRecords[] {
+  #acquireAgain({ batches, fetchOffset, recordsMax, isExact, ...request }: AcquireRecordsRequest): AcquiredRecords[] {
     const acquired: AcquiredRecords[] = [];
     const last = batches.at(-1)?.last ?? -1;
     let room = recordsMax;
@@ -158,38 +158,38 @@ export class SharePartition {
       if (together !== undefined && acquired.length > 0) break;
       const requested = run.first + room - 1;
       const soft = isExact ? requested : lastOfBatch(batches, requested);
-      const few = together === undefined ? run.last : run.first + together(lengthOf(run)) - 1;
+      const few = together === undefined ? run.last : run.first + together(offsetRangeLength(run)) - 1;
       const range = { first: run.first, last: Math.min(run.last, soft, few) };
       this.#markAcquired(range, request);
       acquired.push({ ...range, deliveryCount: run.deliveries + 1 });
-      room -= lengthOf(range);
+      room -= offsetRangeLength(range);
       if (together !== undefined) break;
     }
     return acquired;
   }
 
   /** Acquires records for the first time. */
-  #acquireFresh({ batches, batchSize, isExact, ...request }: AcquireRequest, recordsMax: number) {
+  #acquireFresh({ batches, batchSize, isExact, ...request }: AcquireRecordsRequest, recordsMax: number) {
     const room = Math.min(recordsMax, this.#settings().locksMax - (this.#endOffset - this.#startOffset));
     const next = batches.find(({ last }) => last >= this.#endOffset);
     if (room <= 0 || next === undefined) return [];
     const first = Math.max(next.first, this.#endOffset);
     if (first > this.#endOffset) {
-      const gap = availableRange({ first: this.#endOffset, last: first - 1 });
-      this.#append(finished(gap, recordState.archived));
+      const gap = newAvailableRange({ first: this.#endOffset, last: first - 1 });
+      this.#append(finished(gap, shareRecordState.archived));
     }
     const requested = first + room - 1;
     const last = Math.min(batches.at(-1)?.last ?? -1, isExact ? requested : lastOfBatch(batches, requested));
-    this.#append(availableRange({ first, last }));
+    this.#append(newAvailableRange({ first, last }));
     this.#markAcquired({ first, last }, request);
     return splitIntoBatchRanges({ first, last }, { batches, size: isExact ? Number.POSITIVE_INFINITY : batchSize });
   }
 
-  #markAcquired(range: OffsetRange, { member, nowMs }: Pick<AcquireRequest, "member" | "nowMs">): void {
+  #markAcquired(range: OffsetRange, { member, nowMs }: Pick<AcquireRecordsRequest, "member" | "nowMs">): void {
     const lockEndsMs = nowMs + this.#settings().lockMs;
     this.#runs.update(range, (run) => ({
       ...run,
-      state: recordState.acquired,
+      state: shareRecordState.acquired,
       deliveries: run.deliveries + 1,
       member,
       lockEndsMs,
@@ -211,13 +211,17 @@ export class SharePartition {
    * Either accepts all acknowledgements and returns the changes to store before `finish`, or accepts none and returns
    * an error code.
    */
-  acknowledge(member: string, acknowledgements: readonly Acknowledgement[], nowMs: number): StateBatch[] | number {
+  acknowledge(
+    member: string,
+    acknowledgements: readonly Acknowledgement[],
+    nowMs: number,
+  ): RecordStateChange[] | number {
     const parts = acknowledgements.flatMap(rangesByType).filter(({ last }) => last >= this.#startOffset);
     for (const part of parts) {
       const error = this.#errorOf(member, part);
       if (error !== errorCode.NONE) return error;
     }
-    const changed: StateBatch[] = [];
+    const changed: RecordStateChange[] = [];
     for (const { type, ...range } of parts) {
       const state = type === acknowledgeType.reject ? this.#failedState : stateOfType.get(type);
       if (state === undefined) {
@@ -225,8 +229,8 @@ export class SharePartition {
         continue;
       }
       const begun = this.#begin(range, state);
-      const isRejected = type === acknowledgeType.reject && state === recordState.archiving;
-      changed.push(...(isRejected ? begun.map((each): StateBatch => ({ ...each, isRejected: true })) : begun));
+      const isRejected = type === acknowledgeType.reject && state === shareRecordState.archiving;
+      changed.push(...(isRejected ? begun.map((each): RecordStateChange => ({ ...each, isRejected: true })) : begun));
     }
     return changed;
   }
@@ -236,27 +240,28 @@ export class SharePartition {
     if (last >= this.#endOffset) return this.#runs.isEmpty ? errorCode.INVALID_RECORD_STATE : errorCode.INVALID_REQUEST;
     if (type === acknowledgeType.renew && !this.#settings().mayRenew) return errorCode.INVALID_RECORD_STATE;
     for (const run of this.#runs.within(this.#fromStart({ first, last })))
-      if (run.state !== recordState.acquired || run.member !== member || run.next !== undefined)
+      if (run.state !== shareRecordState.acquired || run.member !== member || run.next !== undefined)
         return errorCode.INVALID_RECORD_STATE;
     return errorCode.NONE;
   }
 
   /** A member has left: its records become available. Returns the changes to store before `finish`. */
-  release(member: string): StateBatch[] {
+  release(member: string): RecordStateChange[] {
     return this.#runs
       .all()
-      .filter((run) => run.state === recordState.acquired && run.member === member && run.next === undefined)
-      .flatMap((run) => this.#begin(run, recordState.available));
+      .filter((run) => run.state === shareRecordState.acquired && run.member === member && run.next === undefined)
+      .flatMap((run) => this.#begin(run, shareRecordState.available));
   }
 
   /** Releases records with expired locks. This takes effect at once, whether it can be stored or not. */
-  endLocks(nowMs: number): StateBatch[] {
+  endLocks(nowMs: number): RecordStateChange[] {
     const over = this.#runs
       .all()
       .filter(
-        ({ state, next, lockEndsMs }) => state === recordState.acquired && next === undefined && lockEndsMs <= nowMs,
+        ({ state, next, lockEndsMs }) =>
+          state === shareRecordState.acquired && next === undefined && lockEndsMs <= nowMs,
       );
-    const changed = over.flatMap((run) => this.#begin(run, recordState.available));
+    const changed = over.flatMap((run) => this.#begin(run, shareRecordState.available));
     this.finish(changed, true);
     return changed;
   }
@@ -270,7 +275,7 @@ export class SharePartition {
   }
 
   /** `changed` was stored, or could not be: then the members keep their records as before. */
-  finish(changed: readonly StateBatch[], isStored: boolean): void {
+  finish(changed: readonly RecordStateChange[], isStored: boolean): void {
     for (const range of changed)
       this.#runs.update(this.#fromStart(range), (run) => {
         if (run.next === undefined) return run;
@@ -288,10 +293,10 @@ export class SharePartition {
     this.#moveStart();
   }
 
-  #begin(range: OffsetRange, requested: RecordState): StateBatch[] {
-    const changed: StateBatch[] = [];
+  #begin(range: OffsetRange, requested: ShareRecordState): RecordStateChange[] {
+    const changed: RecordStateChange[] = [];
     this.#runs.update(this.#fromStart(range), (run) => {
-      const isTooOften = requested === recordState.available && run.deliveries >= this.#settings().deliveriesMax;
+      const isTooOften = requested === shareRecordState.available && run.deliveries >= this.#settings().deliveriesMax;
       const next = isTooOften ? this.#failedState : requested;
       changed.push({ first: run.first, last: run.last, state: next, deliveries: run.deliveries });
       return { ...run, next };
@@ -299,25 +304,25 @@ export class SharePartition {
     return changed;
   }
 
-  get #failedState(): RecordState {
-    return this.#settings().hasDeadLetters ? recordState.archiving : recordState.archived;
+  get #failedState(): ShareRecordState {
+    return this.#settings().hasDeadLetters ? shareRecordState.archiving : shareRecordState.archived;
   }
 
   /** Records that were being copied to the dead letter topic when the state was stored. */
-  archiving(): StateBatch[] {
+  archiving(): RecordStateChange[] {
     return this.#runs
       .all()
-      .filter(({ state }) => state === recordState.archiving)
+      .filter(({ state }) => state === shareRecordState.archiving)
       .map(({ first, last, state, deliveries }) => ({ first, last, state, deliveries }));
   }
 
   /** The records were copied to the dead letter topic, or never will be. Returns the changes to store. */
-  archived(range: OffsetRange): StateBatch[] {
-    const changed: StateBatch[] = [];
+  archived(range: OffsetRange): RecordStateChange[] {
+    const changed: RecordStateChange[] = [];
     this.#runs.update(this.#fromStart(range), (run) => {
-      if (run.state !== recordState.archiving) return run;
-      changed.push({ first: run.first, last: run.last, state: recordState.archived, deliveries: run.deliveries });
-      return finished(run, recordState.archived);
+      if (run.state !== shareRecordState.archiving) return run;
+      changed.push({ first: run.first, last: run.last, state: shareRecordState.archived, deliveries: run.deliveries });
+      return finished(run, shareRecordState.archived);
     });
     this.#moveStart();
     return changed;
@@ -325,7 +330,7 @@ export class SharePartition {
 
   /** Archives records that are no longer in the log, or never were. */
   #archive(range: OffsetRange): void {
-    this.#runs.update(this.#fromStart(range), (run) => (isFree(run) ? finished(run, recordState.archived) : run));
+    this.#runs.update(this.#fromStart(range), (run) => (isFree(run) ? finished(run, shareRecordState.archived) : run));
   }
 
   #append(run: RecordStateRange): void {
@@ -338,7 +343,7 @@ export class SharePartition {
   }
 
   #moveStart(): void {
-    const open = this.#runs.all().find((run) => run.next !== undefined || !isFinal(run.state));
+    const open = this.#runs.all().find((run) => run.next !== undefined || !isFinalRecordState(run.state));
     this.#startOffset = open === undefined ? this.#endOffset : open.first;
     if (open === undefined) this.#runs.clear();
     else this.#runs.dropBefore(open.first);
@@ -346,16 +351,16 @@ export class SharePartition {
 }
 
 /** The acquired state is never stored. */
-function storedState(state: number, hasDeadLetters: boolean): RecordState {
-  if (state === recordState.available || state === recordState.acquired) return recordState.available;
-  if (state === recordState.archiving && hasDeadLetters) return recordState.archiving;
-  return state === recordState.acknowledged ? recordState.acknowledged : recordState.archived;
+function storedState(state: number, hasDeadLetters: boolean): ShareRecordState {
+  if (state === shareRecordState.available || state === shareRecordState.acquired) return shareRecordState.available;
+  if (state === shareRecordState.archiving && hasDeadLetters) return shareRecordState.archiving;
+  return state === shareRecordState.acknowledged ? shareRecordState.acknowledged : shareRecordState.archived;
 }
 
-const isFree = (run: RecordStateRange): boolean => run.state === recordState.available && run.next === undefined;
+const isFree = (run: RecordStateRange): boolean => run.state === shareRecordState.available && run.next === undefined;
 
-const finished = (run: RecordStateRange, state: RecordState): RecordStateRange => ({
-  ...availableRange(run, run.deliveries),
+const finished = (run: RecordStateRange, state: ShareRecordState): RecordStateRange => ({
+  ...newAvailableRange(run, run.deliveries),
   state,
 });
 

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { nameOf } from "./distinguished-name.ts";
+import { formatDistinguishedName } from "./distinguished-name.ts";
 
 test("certificate subjects are formatted like X500Principal.getName() of Java 17", () => {
   const lines = readFileSync(join(import.meta.dirname, "testdata", "java-names.tsv"), "utf8")
@@ -14,10 +14,10 @@ test("certificate subjects are formatted like X500Principal.getName() of Java 17
     const [encoded = "", expected] = line.split("\t");
     const name = Buffer.from(encoded, "hex");
     // Without the tag and the length, which take one byte each here.
-    assert.equal(nameOf(name.subarray(2)), expected);
+    assert.equal(formatDistinguishedName(name.subarray(2)), expected);
   }
 });
 
 test("a truncated certificate is rejected", () => {
-  assert.throws(() => nameOf(Buffer.from("300d310b30090603", "hex")), RangeError);
+  assert.throws(() => formatDistinguishedName(Buffer.from("300d310b30090603", "hex")), RangeError);
 });

@@ -31,15 +31,15 @@ interface Element {
 }
 
 /** `certificate`: in DER. */
-export function subjectOf(certificate: Buffer): string {
+export function certificateSubject(certificate: Buffer): string {
   const [signed] = elements(contentOf(elements(certificate)[0]));
   const fields = elements(contentOf(signed)).filter(({ tag }) => tag !== versionTag);
   // The fields before it: serial number, algorithm, issuer, validity.
-  return nameOf(contentOf(fields[4]));
+  return formatDistinguishedName(contentOf(fields[4]));
 }
 
 /** `name`: the content of a Name in DER. */
-export function nameOf(name: Buffer): string {
+export function formatDistinguishedName(name: Buffer): string {
   const relativeNames = elements(name).map(({ content }) => elements(content).map(attribute).join("+"));
   return relativeNames.reverse().join(",");
 }

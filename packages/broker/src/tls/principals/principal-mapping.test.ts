@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { principalMapping } from "./principal-mapping.ts";
+import { parsePrincipalMappingRules } from "./principal-mapping.ts";
 
 const subjects = [
   "CN=kafka-server1,OU=KafkaUsers,O=x,C=DE",
@@ -17,10 +17,10 @@ test("ssl.principal.mapping.rules give the same results as in Kafka 4.3.1", () =
   for (const line of lines.split("\n")) {
     const [rules, expected] = JSON.parse(line) as [string, string | (string | null)[]];
     if (typeof expected === "string")
-      assert.throws(() => principalMapping(rules), /ssl\.principal\.mapping\.rules/, rules);
+      assert.throws(() => parsePrincipalMappingRules(rules), /ssl\.principal\.mapping\.rules/, rules);
     else
       assert.deepEqual(
-        subjects.map((subject) => principalMapping(rules)(subject) ?? null),
+        subjects.map((subject) => parsePrincipalMappingRules(rules)(subject) ?? null),
         expected,
         rules,
       );
@@ -28,10 +28,10 @@ test("ssl.principal.mapping.rules give the same results as in Kafka 4.3.1", () =
 });
 
 test("a mapping rule's reference to a missing capture group stays literal text", () => {
-  assert.equal(principalMapping("RULE:CN=([^,]*),.*/$1 $2/")("CN=a,O=b"), "a $2");
+  assert.equal(parsePrincipalMappingRules("RULE:CN=([^,]*),.*/$1 $2/")("CN=a,O=b"), "a $2");
 });
 
 test("a mapping rule with catastrophic backtracking runs in linear time", () => {
-  assert.equal(principalMapping("RULE:CN=(a+)+/$1/")(`CN=${"a".repeat(2000)}!`), undefined);
-  assert.throws(() => principalMapping("RULE:(?=CN)(.*)/$1/"), /invalid pattern/);
+  assert.equal(parsePrincipalMappingRules("RULE:CN=(a+)+/$1/")(`CN=${"a".repeat(2000)}!`), undefined);
+  assert.throws(() => parsePrincipalMappingRules("RULE:(?=CN)(.*)/$1/"), /invalid pattern/);
 });

@@ -22,7 +22,7 @@ const splitter = new RegExp(String.raw`\s*(${rule})\s*(?:,\s*|$)`, "g");
 const whole = new RegExp(`^(?:${rule})`);
 
 /** Throws `ConfigurationError` if the rules are invalid. */
-export function principalMapping(rules: string): PrincipalMapping {
+export function parsePrincipalMappingRules(rules: string): PrincipalMapping {
   const texts = [...rules.trim().matchAll(splitter)].map(([, text = ""]) => text).filter((text) => text !== "");
   const read = texts.map(ruleOf);
   return (subject) => {

@@ -1,10 +1,13 @@
 /** The operations that ACLs allow or deny, with their protocol codes. */
-import { type AclOperation, aclOperation, allOperations } from "@samsa/protocol/acl-codes";
+import { type AclOperation, aclAllOperationsCode, aclOperation } from "@samsa/protocol/acl-codes";
 
 /** An operation on a resource, as in ACLs. */
 export type Operation = AclOperation;
 
-export const aclOperationCodes: Readonly<Record<Operation | "ALL", number>> = { ALL: allOperations, ...aclOperation };
+export const aclOperationCodes: Readonly<Record<Operation | "ALL", number>> = {
+  ALL: aclAllOperationsCode,
+  ...aclOperation,
+};
 
 /** Decodes the bit field with the client's authorized operations. */
 export function decodeAuthorizedOperations(bits: number): ReadonlySet<Operation> {

@@ -1,6 +1,6 @@
 /** Shows the result of a SELECT: rows in a table as they arrive, or one JSON object per line. */
 import { parseStatements } from "@samsa/sql/statements";
-import { printUnquoted } from "@samsa/values";
+import { printUnquotedJson } from "@samsa/values";
 import { StartError } from "../../calling/start-error.ts";
 import { escapeControlsKeepingLines } from "../../terminal/readable.ts";
 import type { PromptScreen } from "../screen.ts";
@@ -110,7 +110,7 @@ class RowsAsText {
 export function throwIfErrorMessage(message: unknown): void {
   const error =
     getJsonField(message, "errorMessage") ?? (getJsonField(message, "error_code") === undefined ? null : message);
-  if (error !== null) throw new StartError(printUnquoted(getJsonField(error, "message") ?? error));
+  if (error !== null) throw new StartError(printUnquotedJson(getJsonField(error, "message") ?? error));
 }
 
 export function parseRowMessage(message: unknown): ResultRow | undefined {
@@ -144,7 +144,7 @@ function layoutByTypes(columns: readonly ResultColumn[], room: number): TableLay
 }
 
 function cellsOf({ values, isDeletion }: ResultRow): readonly string[] {
-  return values.map((value) => (isDeletion && value === null ? "deleted" : printUnquoted(value)));
+  return values.map((value) => (isDeletion && value === null ? "deleted" : printUnquotedJson(value)));
 }
 
 function jsonOf(columns: readonly ResultColumn[], { values, isDeletion }: ResultRow): string {

@@ -1,6 +1,6 @@
 /** Settings that Debezium's connectors for databases have in common. */
 
-export const databaseHostname = {
+export const databaseHostnameSetting = {
   type: "string",
   optional: true,
   importance: "high",
@@ -8,7 +8,7 @@ export const databaseHostname = {
   doc: "Host name or address of the server.",
 } as const;
 
-export const databasePassword = {
+export const databasePasswordSetting = {
   type: "password",
   optional: true,
   importance: "high",
@@ -16,7 +16,7 @@ export const databasePassword = {
   doc: "Password of the user.",
 } as const;
 
-export const snapshotMode = {
+export const snapshotModeSetting = {
   type: "string",
   default: "initial",
   values: ["initial", "no_data", "never", "initial_only"],
@@ -25,21 +25,21 @@ export const snapshotMode = {
   doc: "Whether existing rows are read at the first start (initial), skipped (no_data), or read without later changes (initial_only).",
 } as const;
 
-export const columnPropagateSourceType = {
+export const propagateSourceTypeSetting = {
   type: "string",
   default: "",
   group: "Values",
   doc: "If set, records name the SQL types of their columns in source.columns, so that sinks without a schema create equal tables.",
 } as const;
 
-export const tombstonesOnDelete = {
+export const tombstonesOnDeleteSetting = {
   type: "boolean",
   default: true,
   group: "Topics",
   doc: "Whether a tombstone follows each delete, so that compaction removes the key.",
 } as const;
 
-export const maxBatchSize = {
+export const maxBatchSizeSetting = {
   type: "int",
   default: 2048,
   min: 1,
@@ -48,7 +48,7 @@ export const maxBatchSize = {
   doc: "The maximum number of changes in one Kafka transaction.",
 } as const;
 
-export const skippedOperations = {
+export const skippedOperationsSetting = {
   type: "list",
   default: ["t"],
   values: ["c", "u", "d", "t", "none"],

@@ -1,39 +1,40 @@
 /** What decides whether new records of a table replace its earlier rows. */
 import type { Kafka } from "@samsa/client";
 import type { TopicRouting } from "../../connector/index.ts";
-import { hasRecords, partitionsOf } from "../../connector/topic-records.ts";
+import { listTopicPartitions, topicHasRecords } from "../../connector/topic-records.ts";
 
 /** False if the user may not read the topic's settings. */
-export async function isCompacted(kafka: Kafka, name: string): Promise<boolean> {
+export async function isTopicCompacted(kafka: Kafka, name: string): Promise<boolean> {
   const [found] = await kafka.admin().configs.describe([{ type: "topic", name }], { keys: ["cleanup.policy"] });
   if (found === undefined || found.error?.code === "TOPIC_AUTHORIZATION_FAILED") return false;
   if (found.error !== undefined) throw found.error;
   return found.configs.some((config) => config.name === "cleanup.policy" && config.value?.includes("compact"));
 }
 
-export type TopicContext = TopicRouting & { readonly kafka: Kafka };
+export type TopicRoutingContext = TopicRouting & { readonly kafka: Kafka };
 
 /**
  * Returns why a table's topic can get no truncate record. That has no key, so a compacted topic refuses it, and it has no
  * order with rows in other partitions.
  */
-export async function truncateObstacle(
-  { kafka, hasTransforms, routesOf }: TopicContext,
+export async function findTruncateProblem(
+  { kafka, hasTransforms, routesOf }: TopicRoutingContext,
   topic: string,
 ): Promise<string | undefined> {
   // The topic can remain from the time before a transform was added.
   if (hasTransforms && routesOf?.(topic).some((each) => each !== topic)) return "is routed to another topic";
-  const { length } = await partitionsOf(kafka, topic);
+  const { length } = await listTopicPartitions(kafka, topic);
   if (length === 0) return hasTransforms ? "does not exist yet, or is routed to another topic" : "does not exist";
   if (length > 1) return "has several partitions";
-  return (await isCompacted(kafka, topic)) ? "is compacted" : undefined;
+  return (await isTopicCompacted(kafka, topic)) ? "is compacted" : undefined;
 }
 
 export const changedKeyMessage = (table: string): string =>
   `The key of ${table} has changed, so copies may have its rows under the old and the new key. Delete its topic and its rows in the sinks, and reset the offsets.`;
 
 /** Whether a table's topic has records, or one to which its changes were routed. */
-export async function hasEarlierRows({ kafka, routesOf }: TopicContext, topic: string): Promise<boolean> {
-  for (const each of new Set([topic, ...(routesOf?.(topic) ?? [])])) if (await hasRecords(kafka, each)) return true;
+export async function topicHasEarlierRows({ kafka, routesOf }: TopicRoutingContext, topic: string): Promise<boolean> {
+  for (const each of new Set([topic, ...(routesOf?.(topic) ?? [])]))
+    if (await topicHasRecords(kafka, each)) return true;
   return false;
 }

@@ -1,7 +1,7 @@
 /** The schema of Debezium's envelope: the row before and after a change, and where it comes from. */
 import type { Schema, SchemaField } from "../../connector/index.ts";
 
-export const schemaField = (name: string, type: Schema["type"], optional: boolean): SchemaField => ({
+export const createSchemaField = (name: string, type: Schema["type"], optional: boolean): SchemaField => ({
   type,
   optional,
   field: name,
@@ -19,10 +19,10 @@ export const snapshotFieldValues = [
 
 /** The first fields of `source` in all connectors. */
 const commonSourceFields: readonly SchemaField[] = [
-  schemaField("version", "string", false),
-  schemaField("connector", "string", false),
-  schemaField("name", "string", false),
-  schemaField("ts_ms", "int64", false),
+  createSchemaField("version", "string", false),
+  createSchemaField("connector", "string", false),
+  createSchemaField("name", "string", false),
+  createSchemaField("ts_ms", "int64", false),
   {
     type: "string",
     optional: true,
@@ -32,18 +32,18 @@ const commonSourceFields: readonly SchemaField[] = [
     default: "false",
     field: "snapshot",
   },
-  schemaField("db", "string", false),
-  schemaField("sequence", "string", true),
-  schemaField("ts_us", "int64", true),
-  schemaField("ts_ns", "int64", true),
+  createSchemaField("db", "string", false),
+  createSchemaField("sequence", "string", true),
+  createSchemaField("ts_us", "int64", true),
+  createSchemaField("ts_ns", "int64", true),
 ];
 
 const transactionField: SchemaField = {
   type: "struct",
   fields: [
-    schemaField("id", "string", false),
-    schemaField("total_order", "int64", false),
-    schemaField("data_collection_order", "int64", false),
+    createSchemaField("id", "string", false),
+    createSchemaField("total_order", "int64", false),
+    createSchemaField("data_collection_order", "int64", false),
   ],
   optional: true,
   name: "event.block",
@@ -52,8 +52,12 @@ const transactionField: SchemaField = {
 };
 
 /** `namesTypes`: whether `source.columns` lists the SQL types. */
-export function sourceField(connector: string, own: readonly SchemaField[], namesTypes: boolean): SchemaField {
-  const types = namesTypes ? [schemaField("columns", "string", true)] : [];
+export function createSourceInfoField(
+  connector: string,
+  own: readonly SchemaField[],
+  namesTypes: boolean,
+): SchemaField {
+  const types = namesTypes ? [createSchemaField("columns", "string", true)] : [];
   return {
     type: "struct",
     fields: [...commonSourceFields, ...own, ...types],
@@ -65,17 +69,21 @@ export function sourceField(connector: string, own: readonly SchemaField[], name
 }
 
 /** Kafka allows letters, digits and . _ - in the names of topics. */
-export function topicName(text: string): string {
+export function sanitizeTopicName(text: string): string {
   return text.replaceAll(/[^\w.-]/g, "_");
 }
 
 /** `keys`: the names of the key's columns. Returns undefined if none of them is written. */
-export function keySchema(topic: string, columns: readonly SchemaField[], keys: readonly string[]): Schema | undefined {
+export function createKeySchema(
+  topic: string,
+  columns: readonly SchemaField[],
+  keys: readonly string[],
+): Schema | undefined {
   const fields = keys.flatMap((key) => columns.filter((column) => column.field === key));
   return fields.length === 0 ? undefined : { type: "struct", fields, optional: false, name: `${topic}.Key` };
 }
 
-export function envelopeSchema(topic: string, columns: readonly SchemaField[], source: SchemaField): Schema {
+export function createEnvelopeSchema(topic: string, columns: readonly SchemaField[], source: SchemaField): Schema {
   const row = (name: string): SchemaField => ({
     type: "struct",
     fields: columns,
@@ -90,10 +98,10 @@ export function envelopeSchema(topic: string, columns: readonly SchemaField[], s
       row("after"),
       source,
       transactionField,
-      schemaField("op", "string", false),
-      schemaField("ts_ms", "int64", true),
-      schemaField("ts_us", "int64", true),
-      schemaField("ts_ns", "int64", true),
+      createSchemaField("op", "string", false),
+      createSchemaField("ts_ms", "int64", true),
+      createSchemaField("ts_us", "int64", true),
+      createSchemaField("ts_ns", "int64", true),
     ],
     optional: false,
     name: `${topic}.Envelope`,

@@ -20,7 +20,7 @@ const uncompressed = (text: string): string =>
   decompress(compression.GZIP, Buffer.from(text, "base64"), { bytesMax }).toString();
 
 /** `Mark`: any JSON that the connector needs to recognize a table, such as its id. */
-export class KnownTables<Mark> {
+export class SnapshottedTables<Mark> {
   readonly #partition: SourcePartition;
   #stored: string | undefined;
   #tables: ReadonlyMap<string, Mark> | undefined;

@@ -1,7 +1,7 @@
 /** What the snapshots on request of all databases share. */
 import type { SnapshotRequest } from "../../connector/index.ts";
-import { hasRecords } from "../../connector/topic-records.ts";
-import { type TopicContext, truncateObstacle } from "./earlier-rows.ts";
+import { topicHasRecords } from "../../connector/topic-records.ts";
+import { findTruncateProblem, type TopicRoutingContext } from "./earlier-rows.ts";
 
 const listedMax = 10;
 
@@ -13,7 +13,7 @@ export function snapshotRequestProblem(mode: string, table: string, tables: read
   return `The connector does not read that table. It reads: ${listed || "none"}`;
 }
 
-export const droppedRequestMessage = (table: string): string =>
+export const droppedSnapshotRequestMessage = (table: string): string =>
   `The requested snapshot of ${table} is cancelled, because the connector no longer reads that table.`;
 
 interface TruncatePlan {
@@ -23,15 +23,15 @@ interface TruncatePlan {
 }
 
 /** Whether a truncate record precedes the requested rows of a table with a key. */
-export async function planTruncate(
-  context: TopicContext,
+export async function planTruncateRecord(
+  context: TopicRoutingContext,
   { table, truncate }: Pick<SnapshotRequest, "table" | "truncate">,
   topic: string,
 ): Promise<TruncatePlan> {
-  const obstacle = truncate ? await truncateObstacle(context, topic) : undefined;
+  const obstacle = truncate ? await findTruncateProblem(context, topic) : undefined;
   if (obstacle === undefined) return { truncates: truncate };
   // No copy has rows yet, as after snapshot.mode=no_data.
-  if (!context.hasTransforms && !context.routesOf?.(topic).length && !(await hasRecords(context.kafka, topic)))
+  if (!context.hasTransforms && !context.routesOf?.(topic).length && !(await topicHasRecords(context.kafka, topic)))
     return { truncates: false };
   return {
     truncates: false,

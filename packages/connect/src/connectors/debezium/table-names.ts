@@ -12,7 +12,7 @@ export function tableNameMatcher(include: readonly string[], exclude: readonly s
 }
 
 /** `message.key.columns`: "schema.table:a,b;other.table:c", where the tables are regular expressions. */
-export function keyColumns(text: string): (table: string) => readonly string[] | undefined {
+export function parseMessageKeyColumns(text: string): (table: string) => readonly string[] | undefined {
   const entries = text.split(";").flatMap((entry) => {
     const [table, columns] = entry.trim().split(":");
     if (!table || !columns) return [];

@@ -38,7 +38,7 @@ function cellsIn(row: string, delimiter: string): string[] {
 }
 
 /** `head`: the beginning of the file. Returns undefined if its header is not complete yet. */
-export function csvLayoutOf(
+export function detectCsvLayout(
   head: string,
   {
     isWhole,

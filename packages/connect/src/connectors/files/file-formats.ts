@@ -3,7 +3,7 @@
 export const fileFormats = ["lines", "json", "csv"] as const;
 export type FileFormat = (typeof fileFormats)[number];
 
-export function formatOf(setting: string, path: string): FileFormat {
+export function resolveFileFormat(setting: string, path: string): FileFormat {
   const named = fileFormats.find((format) => format === setting.toLowerCase());
   if (named !== undefined) return named;
   if (/\.(?:csv|tsv|tab)$/i.test(path)) return "csv";

@@ -9,7 +9,7 @@ export interface ListedFile extends FileStatus {
   readonly id: string | undefined;
 }
 
-export function isPattern(setting: string): boolean {
+export function isGlobPattern(setting: string): boolean {
   return setting.includes("*");
 }
 
@@ -34,13 +34,13 @@ export class FileGlob {
   }
 
   includes(filename: string): boolean {
-    if (!isPattern(this.#setting)) return filename === this.#setting;
+    if (!isGlobPattern(this.#setting)) return filename === this.#setting;
     return !/[/\\]/.test(filename.slice(this.#folder.length)) && matches(filename, this.#setting.split("*"));
   }
 
   /** Returns the names that the setting includes. A single file need not exist. */
   async names(): Promise<readonly string[]> {
-    if (!isPattern(this.#setting)) return [this.#setting];
+    if (!isGlobPattern(this.#setting)) return [this.#setting];
     return (await this.namesInFolder()).filter((filename) => this.includes(filename));
   }
 

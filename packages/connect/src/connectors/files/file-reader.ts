@@ -6,12 +6,12 @@ import {
   type SourceOffset,
   type SourceRecord,
 } from "../../connector/index.ts";
-import { type CsvLayout, csvLayoutOf } from "./csv-layout.ts";
-import { type FileFormat, formatOf, parseDelimiter } from "./file-formats.ts";
+import { type CsvLayout, detectCsvLayout } from "./csv-layout.ts";
+import { type FileFormat, parseDelimiter, resolveFileFormat } from "./file-formats.ts";
 import type { ListedFile } from "./file-glob.ts";
-import { FileChanged, type FilePosition, FollowedFile, fileStart, type TextChunk } from "./followed-file.ts";
+import { FileChanged, type FilePosition, FollowedFile, fileStartPosition, type TextChunk } from "./followed-file.ts";
 import { isLineLikelyComplete } from "./last-line.ts";
-import { type RecordParser, recordReaders } from "./read-records.ts";
+import { type RecordParser, recordParsersByFormat } from "./read-records.ts";
 import { csvRowEndPositions, lineEndPositions } from "./record-ends.ts";
 import { invalidEncodingMessage } from "./text-encoding.ts";
 
@@ -26,13 +26,13 @@ const comparedBytesPerMs = 1000;
 /** A log that the source has never seen growing is complete after so long. */
 const staticLogMsMin = 300_000;
 
-export interface ReadingOptions {
+export interface FileReaderOptions {
   readonly format: string;
   readonly key: string;
   readonly encoding: string;
   readonly delimiter: string;
   readonly hasHeader: boolean;
-  /** One of `lastLineSettings`. */
+  /** One of `lastLineModes`. */
   readonly lastLine: string;
   /** Invalid bytes make bad records and do not fail the task, so that one file does not block the others. */
   readonly isOneOfSeveral: boolean;
@@ -63,7 +63,7 @@ export class FileReader {
   hasGrown: boolean;
   /** The file's time when it was last seen, while nothing of it is read. */
   unreadSinceMs: number | undefined;
-  readonly #options: ReadingOptions;
+  readonly #options: FileReaderOptions;
   readonly #context: Context;
   readonly #format: FileFormat;
   readonly #recordsOf: RecordParser;
@@ -78,7 +78,7 @@ export class FileReader {
   #waiting: string | undefined;
 
   /** `stored`: the committed offset. */
-  constructor(filename: string, stored: SourceOffset | undefined, options: ReadingOptions, context: Context) {
+  constructor(filename: string, stored: SourceOffset | undefined, options: FileReaderOptions, context: Context) {
     const { position = 0, tail, checksum, id, origin, hasGrown, isGone, isBehind, unreadSinceMs } = stored ?? {};
     this.filename = filename;
     this.origin = typeof origin === "string" ? origin : filename;
@@ -87,8 +87,8 @@ export class FileReader {
     this.isOffsetDue = stored === undefined;
     this.#options = options;
     this.#context = context;
-    this.#format = formatOf(options.format, this.origin);
-    this.#recordsOf = recordReaders[this.#format](options.key);
+    this.#format = resolveFileFormat(options.format, this.origin);
+    this.#recordsOf = recordParsersByFormat[this.#format](options.key);
     this.hasGrown = hasGrown === true;
     this.isGone = isGone === true;
     this.isBehind = isBehind === true;
@@ -98,7 +98,7 @@ export class FileReader {
       tail: typeof tail === "string" ? tail : undefined,
       checksum: typeof checksum === "number" ? checksum : undefined,
     };
-    if (this.position === 0) this.#at = fileStart;
+    if (this.position === 0) this.#at = fileStartPosition;
   }
 
   get position(): number {
@@ -141,7 +141,7 @@ export class FileReader {
 
   /** Returns undefined unless the file begins with the bytes that were read. */
   async positionIn(file: ListedFile): Promise<FilePosition | undefined> {
-    if (this.position === 0) return fileStart;
+    if (this.position === 0) return fileStartPosition;
     const before = this.#compared;
     const isSame = file.id === this.id;
     const nowMs = this.#context.clock.monotonicMs();
@@ -286,9 +286,9 @@ export class FileReader {
   /** Returns undefined if the header is not complete yet. */
   async #skipHeader(file: FollowedFile, path: string, mayEnd: boolean): Promise<CsvLayout | undefined> {
     const { hasHeader, delimiter } = this.#options;
-    const head = await this.#text(file, path, fileStart, 1);
+    const head = await this.#text(file, path, fileStartPosition, 1);
     const isWhole = mayEnd && head.isAtEnd;
-    const layout = csvLayoutOf(head.text, { isWhole, delimiter: parseDelimiter(delimiter), hasHeader });
+    const layout = detectCsvLayout(head.text, { isWhole, delimiter: parseDelimiter(delimiter), hasHeader });
     if (layout === undefined || (layout.start === head.text.length && !/[\r\n]$/.test(head.text))) return undefined;
     if (!head.text.slice(0, layout.start).isWellFormed())
       throw new ConfigurationRefused(invalidEncodingMessage(path, 0, head));

@@ -1,16 +1,24 @@
 /** Topics into files: lines of text, JSON Lines and CSV. Records are appended. */
 import { type File, type FileSystem, messageOf } from "@samsa/env";
-import { fieldOf, isPlainObject, isUtf8, Misfit, type PlainObject, printJson, printUnquoted } from "@samsa/values";
+import {
+  getOwnField,
+  isPlainObject,
+  isUtf8,
+  type PlainObject,
+  printJson,
+  printUnquotedJson,
+  UnconvertibleValue,
+} from "@samsa/values";
 import { stringify } from "csv-stringify/sync";
 import type { OpenSink, SinkConnector, SinkRecord } from "../../connector/index.ts";
 import { ConfigurationRefused, RecordRefused, sink } from "../../connector/index.ts";
 import { toJsonValue } from "../../converters/json-values.ts";
-import { textBytesOf } from "../../converters/value-text.ts";
-import { type CsvLayout, csvLayoutOf } from "./csv-layout.ts";
-import { delimiterError, type FileFormat, fileFormats, formatOf, parseDelimiter } from "./file-formats.ts";
-import { chunkBytes } from "./followed-file.ts";
-import { escapeCsvFormula, unescapeCsvFormula } from "./safe-cell.ts";
-import { decodeText, encodingOf, invalidEncodingMessage } from "./text-encoding.ts";
+import { valueToTextBytes } from "../../converters/value-text.ts";
+import { escapeCsvFormula, unescapeCsvFormula } from "./csv-formulas.ts";
+import { type CsvLayout, detectCsvLayout } from "./csv-layout.ts";
+import { delimiterError, type FileFormat, fileFormats, parseDelimiter, resolveFileFormat } from "./file-formats.ts";
+import { fileChunkBytes } from "./followed-file.ts";
+import { decodeText, detectTextEncoding, invalidEncodingMessage } from "./text-encoding.ts";
 
 /** A CSV file that begins with the same bytes as before has the same header. */
 const comparedBytes = 4096;
@@ -57,7 +65,7 @@ function fileSinkFor(defaultFormat: "auto" | FileFormat): SinkConnector {
     },
     async open({ config, files, allowedPath }) {
       const path = await allowedPath(config.file);
-      const format = formatOf(config.format, path);
+      const format = resolveFileFormat(config.format, path);
       await (await files.open(path, "write")).close();
       if (format === "csv") return openCsv(files, path, config.columns, parseDelimiter(config.delimiter));
       const lineOf = format === "json" ? jsonLine : textLine;
@@ -67,7 +75,7 @@ function fileSinkFor(defaultFormat: "auto" | FileFormat): SinkConnector {
 }
 
 function textLine({ value: { schema, value } }: SinkRecord): Buffer {
-  return Buffer.concat([textBytesOf(schema, value ?? "null"), lineEnd]);
+  return Buffer.concat([valueToTextBytes(schema, value ?? "null"), lineEnd]);
 }
 
 function jsonLine({ value: { schema, value } }: SinkRecord): Buffer {
@@ -104,10 +112,10 @@ function headOf(file: File, size: number): Buffer {
 
 /** Returns undefined if the file has no header yet. */
 function layoutIn(file: File, delimiter: string | undefined): Header | undefined {
-  const bytes = headOf(file, chunkBytes);
-  const head = decodeText(bytes, encodingOf(bytes));
+  const bytes = headOf(file, fileChunkBytes);
+  const head = decodeText(bytes, detectTextEncoding(bytes));
   if (!head.text.isWellFormed()) throw new ConfigurationRefused(invalidEncodingMessage(file.path, 0, head));
-  const layout = csvLayoutOf(head.text, { isWhole: true, delimiter, hasHeader: true });
+  const layout = detectCsvLayout(head.text, { isWhole: true, delimiter, hasHeader: true });
   return layout && { delimiter: layout.delimiter, columns: layout.columns.map(unescapeCsvFormula) };
 }
 
@@ -146,12 +154,15 @@ function openCsv(files: FileSystem, path: string, chosen: readonly string[], del
 
 function cellOf(record: SinkRecord, name: string): string {
   const { schema, value: fields } = record.value;
-  const value = fieldOf(fields as PlainObject, name) ?? null;
+  const value = getOwnField(fields as PlainObject, name) ?? null;
   if (value === null) return "";
   if (typeof value === "string") return escapeCsvFormula(value);
   if (Buffer.isBuffer(value) && !isUtf8(value))
-    throw new RecordRefused(record, new Misfit(value, "is not UTF-8, which a CSV file needs", name).message);
+    throw new RecordRefused(
+      record,
+      new UnconvertibleValue(value, "is not UTF-8, which a CSV file needs", name).message,
+    );
   if (Buffer.isBuffer(value)) return escapeCsvFormula(value.toString());
   const fieldSchema = schema?.fields?.find(({ field }) => field === name);
-  return printUnquoted(typeof value === "object" ? toJsonValue(fieldSchema, value, "NUMERIC") : value);
+  return printUnquotedJson(typeof value === "object" ? toJsonValue(fieldSchema, value, "NUMERIC") : value);
 }

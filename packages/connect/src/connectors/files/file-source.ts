@@ -5,11 +5,11 @@
  */
 import { messageOf } from "@samsa/env";
 import { type SourceConnector, source } from "../../connector/index.ts";
-import { splitIntoTasks } from "../shared-work.ts";
+import { splitIntoTasks } from "../task-split.ts";
 import { delimiterError, type FileFormat, fileFormats } from "./file-formats.ts";
-import { isPattern } from "./file-glob.ts";
-import { lastLineSettings } from "./last-line.ts";
-import { FileReaders } from "./rotation/file-readers.ts";
+import { isGlobPattern } from "./file-glob.ts";
+import { lastLineModes } from "./last-line.ts";
+import { RotatingFileReaders } from "./rotation/file-readers.ts";
 import { encodingLabels } from "./text-encoding.ts";
 
 /** How often the files are looked at for more. */
@@ -63,7 +63,7 @@ function fileSourceFor(defaultFormat: "auto" | FileFormat): SourceConnector {
       "last.line": {
         type: "string",
         default: "auto",
-        values: lastLineSettings,
+        values: lastLineModes,
         importance: "low",
         doc: "A last line without a line break: wait for the break, or read the line after 5 s. auto waits in logs and in files that grow.",
       },
@@ -84,7 +84,7 @@ function fileSourceFor(defaultFormat: "auto" | FileFormat): SourceConnector {
         return [{ setting: "file", message: messageOf(error) }];
       }
     },
-    tasks: ({ config }, tasksMax) => (isPattern(config.file) ? splitIntoTasks(tasksMax) : [{}]),
+    tasks: ({ config }, tasksMax) => (isGlobPattern(config.file) ? splitIntoTasks(tasksMax) : [{}]),
     async *read({ config, ...context }) {
       const { signal, sleep, report } = context;
       const lastLine = config["last.line"].toLowerCase();
@@ -92,11 +92,11 @@ function fileSourceFor(defaultFormat: "auto" | FileFormat): SourceConnector {
       const options = {
         ...config,
         lastLine: lastLine === "auto" && isLikeKafka ? "wait" : lastLine,
-        isOneOfSeveral: isPattern(config.file),
+        isOneOfSeveral: isGlobPattern(config.file),
         hasHeader: config.header,
         recordsMax: config["batch.size"],
       };
-      const readings = new FileReaders(config.file, options, context);
+      const readings = new RotatingFileReaders(config.file, options, context);
       try {
         while (!signal.aborted) {
           for await (const batch of readings.available()) {

@@ -3,9 +3,9 @@ import { createHash } from "node:crypto";
 import { type File, type FileSystem, FileSystemError } from "@samsa/env";
 import { crc32c } from "@samsa/protocol/records";
 import { fileIdOf, type ListedFile } from "./file-glob.ts";
-import { type DecodedText, decodeText, encodingNamed, encodingOf } from "./text-encoding.ts";
+import { type DecodedText, decodeText, detectTextEncoding, findTextEncoding } from "./text-encoding.ts";
 
-export const chunkBytes = 256 * 1024;
+export const fileChunkBytes = 256 * 1024;
 const tailBytes = 64;
 
 /** Offsets of Kafka's FileStreamSource have only `position`, and those of earlier releases have no `checksum`. */
@@ -17,7 +17,7 @@ export interface FilePosition {
   readonly checksum?: number | undefined;
 }
 
-export const fileStart: FilePosition = { position: 0, checksum: 0 };
+export const fileStartPosition: FilePosition = { position: 0, checksum: 0 };
 
 export interface TextChunk extends DecodedText {
   /** Whether the text reaches to the end of the file. */
@@ -66,10 +66,10 @@ export class FollowedFile {
 
   /** Returns at most `chunks` chunks of text. Throws FileChanged if the bytes before the position have changed. */
   async text(from: FilePosition, label: string, chunks = 1): Promise<TextChunk> {
-    const encoding = encodingNamed(label) ?? encodingOf(await this.head(4));
+    const encoding = findTextEncoding(label) ?? detectTextEncoding(await this.head(4));
     // One read has the tail and the text, so both are of the same content.
     const before = Math.min(from.position, tailBytes);
-    const size = before + chunkBytes * chunks;
+    const size = before + fileChunkBytes * chunks;
     const bytes = await this.#read(from.position - before, size);
     if (before > 0 && tailOf(bytes, before) !== from.tail) throw new FileChanged(this.#file.path);
     const decoded = decodeText(bytes.subarray(before), encoding);
@@ -91,7 +91,7 @@ export class FollowedFile {
    */
   async verified(at: FilePosition, comparesAll: boolean): Promise<FilePosition | undefined> {
     const { position } = at;
-    if (position === 0) return fileStart;
+    if (position === 0) return fileStartPosition;
     const before = Math.min(position, tailBytes);
     const bytes = await this.#read(position - before, before);
     const tail = tailOf(bytes, before);
@@ -106,8 +106,8 @@ export class FollowedFile {
 
   async #checksum(end: number): Promise<number> {
     let checksum = 0;
-    for (let position = 0; position < end; position += chunkBytes)
-      checksum = crc32c(await this.#read(position, Math.min(chunkBytes, end - position)), checksum);
+    for (let position = 0; position < end; position += fileChunkBytes)
+      checksum = crc32c(await this.#read(position, Math.min(fileChunkBytes, end - position)), checksum);
     return checksum;
   }
 

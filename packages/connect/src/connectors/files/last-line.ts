@@ -3,7 +3,7 @@ import type { SourceRecord } from "../../connector/index.ts";
 import { type CsvLayout, parseCsvRows } from "./csv-layout.ts";
 import type { FileFormat } from "./file-formats.ts";
 
-export const lastLineSettings = ["auto", "wait", "read"] as const;
+export const lastLineModes = ["auto", "wait", "read"] as const;
 
 export interface UnterminatedLine {
   readonly text: string;

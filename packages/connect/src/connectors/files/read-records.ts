@@ -3,7 +3,7 @@
 import { BoundedMap, messageOf } from "@samsa/env";
 import { parseLosslessJson } from "@samsa/values";
 import type { Schema, SourceRecord } from "../../connector/index.ts";
-import { withKey } from "../record-key.ts";
+import { withKeyFromField } from "../record-key.ts";
 import { type CsvLayout, parseCsvRows } from "./csv-layout.ts";
 import type { FileFormat } from "./file-formats.ts";
 import { csvRowEndPositions } from "./record-ends.ts";
@@ -22,7 +22,7 @@ function linesIn(taken: string): string[] {
 }
 
 /** `key`: the column or field that becomes the key. */
-export const recordReaders: Readonly<Record<FileFormat, (key: string) => RecordParser>> = {
+export const recordParsersByFormat: Readonly<Record<FileFormat, (key: string) => RecordParser>> = {
   lines: () => (taken) => linesIn(taken).map((line) => ({ value: { schema: text, value: line } })),
   json: (key) => (taken) =>
     linesIn(taken)
@@ -52,7 +52,7 @@ function csvRecords(taken: string, layout: CsvLayout, key: string): SourceRecord
       const refused = `A row has ${row.length} cells, and the header names ${columns.length} columns: ${row.join(delimiter).slice(0, 200)}`;
       return { value: { value: row }, refused };
     }
-    return withKey({ value: { schema, value } }, key);
+    return withKeyFromField({ value: { schema, value } }, key);
   });
 }
 
@@ -74,7 +74,7 @@ function structOf(columns: readonly string[]): Schema {
 
 function jsonRecord(line: string, key: string): SourceRecord {
   try {
-    return withKey({ value: { value: parseLosslessJson(line) } }, key);
+    return withKeyFromField({ value: { value: parseLosslessJson(line) } }, key);
   } catch (error) {
     const reason = messageOf(error);
     const refused = `The line is not JSON: ${reason}. Each line must be one value: jq -c '.[]' makes lines of a list.`;

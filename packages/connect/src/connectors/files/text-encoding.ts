@@ -20,12 +20,12 @@ const encodings: readonly TextEncoding[] = [
 
 export const encodingLabels: readonly string[] = ["auto", ...encodings.map(({ label }) => label)];
 
-export function encodingNamed(label: string): TextEncoding | undefined {
+export function findTextEncoding(label: string): TextEncoding | undefined {
   return encodings.find((encoding) => encoding.label === label.toLowerCase());
 }
 
 /** By the byte-order mark; without one UTF-8, or UTF-16 if every other byte of the first line is zero. */
-export function encodingOf(start: Buffer): TextEncoding {
+export function detectTextEncoding(start: Buffer): TextEncoding {
   const isAscii = (at: number) => start[at] !== 0 && (start[at] ?? 0) < 0x80;
   const [first, second, third, fourth] = start;
   const label =
@@ -38,7 +38,7 @@ export function encodingOf(start: Buffer): TextEncoding {
           : first === 0 && third === 0 && isAscii(1) && isAscii(3)
             ? "utf-16be"
             : "utf-8";
-  return encodingNamed(label) ?? { label, bytesOf: oneByte };
+  return findTextEncoding(label) ?? { label, bytesOf: oneByte };
 }
 
 export function withoutByteOrderMark(text: string): string {

@@ -7,10 +7,10 @@ export interface HttpEndpoint {
 }
 
 /** The timeout for the complete response. */
-export const requestTimeoutMs = 60_000;
+export const httpRequestTimeoutMs = 60_000;
 
 /** Takes the login out of the URL, so that no message shows it. Throws if the text is not a URL. */
-export function httpEndpointOf(text: string): HttpEndpoint {
+export function parseHttpEndpoint(text: string): HttpEndpoint {
   const url = new URL(text.trim());
   const user = decodeURIComponent(url.username);
   const password = decodeURIComponent(url.password);
@@ -23,7 +23,7 @@ export function httpEndpointOf(text: string): HttpEndpoint {
 /** For the `check` of a setting. The message does not contain the URL, which may have a password. */
 export function httpUrlError(text: string): string | undefined {
   try {
-    if (["http:", "https:"].includes(httpEndpointOf(text).url.protocol)) return undefined;
+    if (["http:", "https:"].includes(parseHttpEndpoint(text).url.protocol)) return undefined;
   } catch {
     // The message below says what is expected.
   }

@@ -8,7 +8,7 @@ export interface HttpContent {
   readonly type: string;
 }
 
-export type HttpFormat = "value" | "record";
+export type HttpBodyFormat = "value" | "record";
 
 const json = "application/json";
 
@@ -32,7 +32,11 @@ export function idempotencyKey(records: readonly SinkRecord[]): string {
   return [first.originalTopic, first.partition, offsets, ...(first.topicId === "" ? [] : [first.topicId])].join("/");
 }
 
-export function requestBodyOf(records: readonly SinkRecord[], format: HttpFormat, isBatch: boolean): HttpContent {
+export function buildRequestBody(
+  records: readonly SinkRecord[],
+  format: HttpBodyFormat,
+  isBatch: boolean,
+): HttpContent {
   const [first] = records;
   if (isBatch || first === undefined) {
     const items = records.map((record) => jsonOf(record, format));
@@ -45,7 +49,7 @@ export function requestBodyOf(records: readonly SinkRecord[], format: HttpFormat
   return { body: jsonOf(first, format), type: json };
 }
 
-function jsonOf(record: SinkRecord, format: HttpFormat): string {
+function jsonOf(record: SinkRecord, format: HttpBodyFormat): string {
   const { originalTopic: topic, partition, offset, timestampMs: timestamp } = record;
   try {
     const value = toJsonValue(record.value.schema, record.value.value, "NUMERIC");

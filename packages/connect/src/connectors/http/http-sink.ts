@@ -7,8 +7,8 @@
 import type { HttpRequest, HttpStreamResponse } from "@samsa/env";
 import { messageWithCauses } from "../../connect-error.ts";
 import { RecordRefused, type SinkContext, type SinkRecord, sink } from "../../connector/index.ts";
-import { type HttpEndpoint, httpEndpointOf, httpUrlError, requestTimeoutMs } from "./http-endpoint.ts";
-import { groupRecordsIntoRequests, type HttpFormat, idempotencyKey, requestBodyOf } from "./http-requests.ts";
+import { type HttpEndpoint, httpRequestTimeoutMs, httpUrlError, parseHttpEndpoint } from "./http-endpoint.ts";
+import { buildRequestBody, groupRecordsIntoRequests, type HttpBodyFormat, idempotencyKey } from "./http-requests.ts";
 
 const definitions = {
   url: {
@@ -107,7 +107,7 @@ class HttpService {
 
   constructor(context: HttpContext) {
     this.#context = context;
-    this.#target = httpEndpointOf(context.config.url);
+    this.#target = parseHttpEndpoint(context.config.url);
   }
 
   /** Retries until the service accepts the records. Rejects with RecordRefused, or if the task has to give them up. */
@@ -148,7 +148,11 @@ class HttpService {
   #requestOf(records: readonly SinkRecord[]): Content {
     const { config } = this.#context;
     const { authorization } = this.#target;
-    const { body, type } = requestBodyOf(records, config.format.toLowerCase() as HttpFormat, config["batch.size"] > 1);
+    const { body, type } = buildRequestBody(
+      records,
+      config.format.toLowerCase() as HttpBodyFormat,
+      config["batch.size"] > 1,
+    );
     const headers = new Headers({ "content-type": type, ...(authorization === undefined ? {} : { authorization }) });
     for (const [name, value] of headersIn(config.headers)) headers.set(name, value);
     for (const [name, value] of traceHeadersOf(records)) headers.set(name, value);
@@ -162,10 +166,10 @@ class HttpService {
     const { url } = this.#target;
     const silence = `${url.host} has not responded for ${reportedSilenceMs / 1000} s.`;
     const timer = clock.setTimer(reportedSilenceMs, () =>
-      retrying(`${silence}\nThe request times out after ${requestTimeoutMs / 1000} s, and is then retried.`),
+      retrying(`${silence}\nThe request times out after ${httpRequestTimeoutMs / 1000} s, and is then retried.`),
     );
     try {
-      const request = { ...content, url, signal, timeoutMs: requestTimeoutMs, pool: "process" } as const;
+      const request = { ...content, url, signal, timeoutMs: httpRequestTimeoutMs, pool: "process" } as const;
       const response = await kafka.cluster.world.http.stream(request);
       const { status, headers } = response;
       const text = await startOf(response);

@@ -6,7 +6,7 @@ import { createServer, type IncomingHttpHeaders } from "node:http";
 import type { AddressInfo } from "node:net";
 import { after, before, test } from "node:test";
 import { type RunningNode, startNode } from "samsa";
-import { openTestWorker, until } from "../../testing/open-worker.ts";
+import { openTestWorker, waitUntil } from "../../testing/open-worker.ts";
 
 let node: RunningNode;
 before(async () => {
@@ -73,7 +73,7 @@ test("the HTTP sink sends each record with an idempotency key, and retries outag
     "errors.deadletterqueue.topic.name": "calls-letters",
   });
   assert.deepEqual(await opened.read("calls-letters", 1), [{ key: null, value: "bad" }]);
-  await until(opened.kafka, () => service.received.some(({ body }) => body === '{"id":4}'));
+  await waitUntil(opened.kafka, () => service.received.some(({ body }) => body === '{"id":4}'));
   const locations = [0, 1, 2, 2, 2, 3].map((offset) => `calls/0/${offset}`);
   assert.deepEqual(service.keys(), locations);
   const [first, last] = [service.received[0], service.received.at(-1)];
@@ -101,7 +101,7 @@ test("the HTTP sink honors Retry-After, reports the cause and resumes at the rej
   await worker.configure("quota", { "connector.class": "http", topics: "quota", url: `http://${service.host}` });
   for (const seconds of [600, 86_400, 1]) {
     const trace = `${service.host} responded with 429: no 429\nThe request is retried in ${seconds} s.`;
-    await until(kafka, () => worker.storage.statuses.tasks("quota").get(0)?.trace === trace);
+    await waitUntil(kafka, () => worker.storage.statuses.tasks("quota").get(0)?.trace === trace);
     assert.equal(worker.storage.statuses.tasks("quota").get(0)?.state, "RESTARTING");
     headers.shift();
     quota = 2;
@@ -142,7 +142,7 @@ test("an HTTP sink batch lists each record's topic, partition and offset; a reje
     service.received
       .filter(({ body }) => !body.includes("bad"))
       .flatMap(({ body }) => JSON.parse(body) as { offset: number; key: string; value: string; id: string }[]);
-  await until(opened.kafka, () => taken().length === 4);
+  await waitUntil(opened.kafka, () => taken().length === 4);
   assert.deepEqual(
     taken().map(({ offset, key, value }) => [offset, key, value]),
     [0, 1, 3, 4].map((offset) => [offset, `key ${values[offset]}`, values[offset]]),
@@ -164,7 +164,7 @@ test("the HTTP sink does not follow redirects, and rejects an invalid URL or hea
       return true;
     });
   await opened.worker.configure("moved", config);
-  await until(opened.kafka, () => service.received.length === 2);
+  await waitUntil(opened.kafka, () => service.received.length === 2);
   assert.deepEqual(service.keys(), ["moved/0/0", "moved/0/0"]);
   assert.deepEqual(
     service.received.map(({ body }) => body),
@@ -252,7 +252,7 @@ test("the webhook source verifies signatures and releases its port when it is re
   const seconds = Math.round(opened.kafka.cluster.world.clock.nowMs() / 1000);
   const postAt = (time: number, type?: string) =>
     post("a=1+2", `t=${time},v1=${sign(`${time}.a=1+2`).digest("hex")}`, type);
-  await until(opened.kafka, async () => (await postAt(seconds)) === 200);
+  await waitUntil(opened.kafka, async () => (await postAt(seconds)) === 200);
   assert.equal(await postAt(seconds - 400), 401);
   for (const type of ["multipart/form-data; boundary=x", "application/json"])
     assert.equal(await postAt(seconds, type), 400);

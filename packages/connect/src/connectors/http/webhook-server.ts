@@ -8,7 +8,13 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 // biome-ignore-end lint/style/noRestrictedImports: as above
 import type { ListenAddress } from "../../connector/index.ts";
-import { hasSecret, isSigned, type RequestHeaders, signatureError, type WebhookAuthRules } from "./sender-check.ts";
+import {
+  hasValidWebhookSecret,
+  type RequestHeaders,
+  requiresWebhookSignature,
+  type WebhookAuthRules,
+  webhookSignatureError,
+} from "./webhook-auth.ts";
 
 export interface WebhookRules extends WebhookAuthRules {
   readonly path: string;
@@ -89,7 +95,7 @@ export class WebhookServer {
     }
     const { headers } = request;
     const body = Buffer.concat(chunks);
-    const error = isSigned(this.#rules) ? signatureError(headers, body, this.#rules) : undefined;
+    const error = requiresWebhookSignature(this.#rules) ? webhookSignatureError(headers, body, this.#rules) : undefined;
     if (error !== undefined) return refuse(request, response, [401, error]);
     this.#received.push({ headers, body, respond: (status, reason) => result(response, [status, reason]) });
     this.#wake();
@@ -100,7 +106,7 @@ export class WebhookServer {
     const { path, bodyBytesMax } = this.#rules;
     if (url.replace(/\?.*$/s, "") !== path) return [404, "There is no webhook at this path."];
     if (!methods.has(method)) return [405, "A webhook accepts only POST and PUT."];
-    if (!isSigned(this.#rules) && !hasSecret(headers, this.#rules))
+    if (!requiresWebhookSignature(this.#rules) && !hasValidWebhookSecret(headers, this.#rules))
       return [401, `The header ${this.#rules.secretHeader} does not have the secret.`];
     if ((headers["content-encoding"] ?? "identity") !== "identity")
       return [415, "Compressed bodies are not supported."];

@@ -8,9 +8,9 @@
 import { parseLosslessJson } from "@samsa/values";
 import { messageWithCauses } from "../../connect-error.ts";
 import { type Header, type Schema, type Settings, type SourceRecord, source } from "../../connector/index.ts";
-import { withKey } from "../record-key.ts";
+import { withKeyFromField } from "../record-key.ts";
 import { parseFormBody } from "./form-body.ts";
-import { standardWebhooksKey } from "./sender-check.ts";
+import { parseStandardWebhooksKey } from "./webhook-auth.ts";
 import { type WebhookRequest, type WebhookRules, WebhookServer } from "./webhook-server.ts";
 
 const text: Schema = { type: "string", optional: false };
@@ -104,7 +104,7 @@ export const webhookSource = source({
   config: definitions,
   doc: "Writes HTTP requests from other systems to a topic.",
   check({ config, allowedAddress }) {
-    if (/^standard$/i.test(config["signature.scheme"]) && !secretsOf(config).every(standardWebhooksKey))
+    if (/^standard$/i.test(config["signature.scheme"]) && !secretsOf(config).every(parseStandardWebhooksKey))
       return [
         { setting: "secret", message: "A Standard Webhooks secret must be base64, optionally with the prefix whsec_." },
       ];
@@ -176,7 +176,7 @@ function recordOf(request: WebhookRequest, { format, key, headers: names }: Reco
       format === "form"
         ? parseFormBody(content, request.headers["content-type"]?.toString())
         : parseLosslessJson(content);
-    return withKey({ ...common, value: { value } }, key);
+    return withKeyFromField({ ...common, value: { value } }, key);
   } catch (error) {
     const refused = `The body is not ${formatNames[format] ?? "UTF-8"}: ${messageWithCauses(error)}`;
     return { ...common, value: { schema: bytes, value: body }, refused };

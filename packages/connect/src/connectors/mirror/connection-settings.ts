@@ -7,7 +7,7 @@ const mechanisms = ["PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"] as const;
 
 const pem = (doc: string) => ({ type: "password", default: "", group: "Source", doc: `${doc}, as PEM.` }) as const;
 
-export const connectionSettings = {
+export const sourceClusterSettings = {
   "source.cluster.bootstrap.servers": {
     type: "string",
     importance: "high",
@@ -48,7 +48,7 @@ export const connectionSettings = {
 
 const noFiles = "Connectors cannot name files of the worker.";
 
-export const connectionRules: SettingRules = {
+export const sourceClusterSettingRules: SettingRules = {
   ignored: [
     // Records always go to the worker's own cluster.
     ...["target.cluster.*", "target.producer.*", "target.consumer.*", "target.admin.*", "producer.*", "admin.*"],
@@ -61,10 +61,10 @@ export const connectionRules: SettingRules = {
   },
 };
 
-export type ConnectionSettings = Settings<typeof connectionSettings>;
+export type SourceClusterSettings = Settings<typeof sourceClusterSettings>;
 
 /** Throws if the login is missing. */
-export function connectionOf(config: ConnectionSettings): KafkaOptions {
+export function sourceClusterOptionsOf(config: SourceClusterSettings): KafkaOptions {
   const protocol = config["source.cluster.security.protocol"].toUpperCase();
   return {
     brokers: config["source.cluster.bootstrap.servers"],
@@ -74,7 +74,7 @@ export function connectionOf(config: ConnectionSettings): KafkaOptions {
   };
 }
 
-function tlsOf(config: ConnectionSettings): Exclude<KafkaOptions["tls"], boolean | undefined> {
+function tlsOf(config: SourceClusterSettings): Exclude<KafkaOptions["tls"], boolean | undefined> {
   const ca = config["source.cluster.ssl.truststore.certificates"];
   const cert = config["source.cluster.ssl.keystore.certificate.chain"];
   const key = config["source.cluster.ssl.keystore.key"];
@@ -86,7 +86,7 @@ function tlsOf(config: ConnectionSettings): Exclude<KafkaOptions["tls"], boolean
   };
 }
 
-function loginOf(config: ConnectionSettings): Exclude<KafkaOptions["sasl"], undefined> {
+function loginOf(config: SourceClusterSettings): Exclude<KafkaOptions["sasl"], undefined> {
   const name = config["source.cluster.sasl.mechanism"].toUpperCase();
   const mechanism = mechanisms.find((each) => each === name) ?? "PLAIN";
   const options = new Map<string, string>();

@@ -8,7 +8,7 @@ interface RawHeader {
 }
 
 /** Returns a function for the records of one topic, most of which have the same types. */
-export function headerCopier(topic: string, remoteTopic: string): (header: RawHeader) => Header {
+export function createHeaderCopier(topic: string, remoteTopic: string): (header: RawHeader) => Header {
   let last: { readonly original: Buffer; readonly copy: Buffer } | undefined;
   return ({ key, value }) => {
     if (key !== typesHeaderName || value === null || topic === remoteTopic) return { key, value };

@@ -7,10 +7,10 @@ import type { Kafka, Producer } from "@samsa/client";
 import type { RawRecord } from "@samsa/client/internals";
 import type { Clock, Logger } from "@samsa/env";
 import { messageWithCauses } from "../../connect-error.ts";
-import { createInternalTopic, InternalTopic } from "./internal-topics.ts";
-import { type Heartbeat, heartbeatRecord, type MirrorHop, readHeartbeat } from "./mirror-records.ts";
+import { createInternalTopic, MirrorInternalTopic } from "./internal-topics.ts";
+import { decodeHeartbeat, encodeHeartbeat, type MirrorHeartbeat, type MirrorHop } from "./mirror-records.ts";
 import { heartbeatsTopic } from "./replication-policy.ts";
-import { nameFilter } from "./settings.ts";
+import { createNameFilter } from "./settings.ts";
 
 const heartbeatMs = 5000;
 /** How often the source's heartbeats are read. A new route is forwarded then. */
@@ -41,10 +41,10 @@ export class MirrorCycleGuard {
   hasOtherRecords = false;
   readonly #options: MirrorCycleGuardOptions;
   readonly #producer: Producer<Uint8Array | null, Uint8Array | null>;
-  readonly #heartbeats: InternalTopic;
+  readonly #heartbeats: MirrorInternalTopic;
   /** The current heartbeats of the copies into the source, by their `source`. */
-  readonly #incoming = new Map<string, Heartbeat>();
-  #written: readonly Heartbeat[] = [];
+  readonly #incoming = new Map<string, MirrorHeartbeat>();
+  #written: readonly MirrorHeartbeat[] = [];
   #topics: readonly string[] = [];
   #from = "";
   #to = "";
@@ -53,7 +53,7 @@ export class MirrorCycleGuard {
   constructor(options: MirrorCycleGuardOptions) {
     this.#options = options;
     this.#producer = options.target.producer();
-    this.#heartbeats = new InternalTopic(options.source, heartbeatsTopic, (record) => this.#replay(record));
+    this.#heartbeats = new MirrorInternalTopic(options.source, heartbeatsTopic, (record) => this.#replay(record));
   }
 
   /** Rejects if the copy would close a cycle. `copiedTopics` returns the names of the topics that it would copy. */
@@ -78,7 +78,7 @@ export class MirrorCycleGuard {
       );
     for (const { route } of this.#incoming.values()) {
       if (route?.[0]?.cluster !== this.#to) continue;
-      const selections = route.map((hop) => nameFilter(hop.topics, hop.exclude));
+      const selections = route.map((hop) => createNameFilter(hop.topics, hop.exclude));
       const topic = topics.find((name) => selections.every((isSelected) => isSelected(name)));
       if (topic === undefined) continue;
       throw new Error(
@@ -120,19 +120,19 @@ export class MirrorCycleGuard {
       route === undefined || route.some(({ cluster }) => cluster === this.#to) ? [] : [[...route, own]],
     );
     const common = { target: this.#to, timestampMs: clock.nowMs() };
-    const heartbeats: Heartbeat[] = [{ ...common, source: this.#from }];
+    const heartbeats: MirrorHeartbeat[] = [{ ...common, source: this.#from }];
     for (const route of [[own], ...forwarded])
       heartbeats.push({ ...common, source: route.map((hop) => `${hop.cluster}/${hop.connector}`).join(" "), route });
-    const sourcesOf = (all: readonly Heartbeat[]): string => all.map(({ source }) => source).join();
+    const sourcesOf = (all: readonly MirrorHeartbeat[]): string => all.map(({ source }) => source).join();
     const isDue = common.timestampMs - (this.#written[0]?.timestampMs ?? 0) >= heartbeatMs;
     if (isDue || sourcesOf(heartbeats) !== sourcesOf(this.#written)) await this.#write(heartbeats);
   }
 
   /** Also ends the earlier heartbeats that are not among these, with the timestamp 0. */
-  async #write(heartbeats: readonly Heartbeat[]): Promise<void> {
+  async #write(heartbeats: readonly MirrorHeartbeat[]): Promise<void> {
     const ended = this.#written.filter(({ source }) => !heartbeats.some((each) => each.source === source));
     this.#written = heartbeats;
-    const records = [...heartbeats, ...ended.map((each) => ({ ...each, timestampMs: 0 }))].map(heartbeatRecord);
+    const records = [...heartbeats, ...ended.map((each) => ({ ...each, timestampMs: 0 }))].map(encodeHeartbeat);
     await Promise.all(records.map((record) => this.#producer.send(heartbeatsTopic, { ...record, partition: 0 })));
   }
 
@@ -149,7 +149,7 @@ export class MirrorCycleGuard {
 
   #replay({ key, value }: RawRecord): void {
     try {
-      const heartbeat = readHeartbeat({ key: key ?? Buffer.alloc(0), value: value ?? Buffer.alloc(0) });
+      const heartbeat = decodeHeartbeat({ key: key ?? Buffer.alloc(0), value: value ?? Buffer.alloc(0) });
       if (heartbeat.target !== this.#from) return;
       if (this.#isExpired(heartbeat)) this.#incoming.delete(heartbeat.source);
       else if (this.#incoming.size < routesMax || this.#incoming.has(heartbeat.source))
@@ -159,7 +159,7 @@ export class MirrorCycleGuard {
     }
   }
 
-  #isExpired({ timestampMs }: Heartbeat): boolean {
+  #isExpired({ timestampMs }: MirrorHeartbeat): boolean {
     return this.#options.clock.nowMs() - timestampMs > silenceMsMax;
   }
 }

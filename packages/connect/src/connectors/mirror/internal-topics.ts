@@ -58,7 +58,7 @@ async function offsetAt(
   return found.offset;
 }
 
-export class InternalTopic {
+export class MirrorInternalTopic {
   readonly #kafka: Kafka;
   readonly #name: string;
   readonly #replay: (record: RawRecord) => void;

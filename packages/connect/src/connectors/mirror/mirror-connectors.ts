@@ -10,27 +10,27 @@ import {
   type SourceContext,
   source,
 } from "../../connector/index.ts";
-import { MergedSources } from "../merged.ts";
-import { splitIntoTasks } from "../shared-work.ts";
+import { AsyncIteratorMerger } from "../async-iterator-merger.ts";
+import { splitIntoTasks } from "../task-split.ts";
 import { GroupMirror } from "./groups/group-mirror.ts";
 import { createInternalTopic } from "./internal-topics.ts";
-import { heartbeatRecord } from "./mirror-records.ts";
+import { encodeHeartbeat } from "./mirror-records.ts";
 import { heartbeatsTopic } from "./replication-policy.ts";
 import {
-  flowSettings,
-  groupSettings,
-  heartbeatSettings,
+  createNameFilter,
+  groupMirrorSettings,
+  mirrorHeartbeatSettings,
   mirrorSettingRules,
-  nameFilter,
-  topicSettings,
+  replicationFlowSettings,
+  topicMirrorSettings,
 } from "./settings.ts";
 import { connectToSourceCluster, validateSourceCluster } from "./source-cluster.ts";
 import { TopicMirror } from "./topic-mirror.ts";
 
 const copiesBytes = true;
 
-const topicConfig = { ...flowSettings, ...topicSettings } as const;
-export const mirrorSource: SourceConnector = source({
+const topicConfig = { ...replicationFlowSettings, ...topicMirrorSettings } as const;
+export const mirrorSourceConnector: SourceConnector = source({
   config: topicConfig,
   rules: mirrorSettingRules(topicConfig),
   copiesBytes,
@@ -44,8 +44,8 @@ export const mirrorSource: SourceConnector = source({
   },
 });
 
-const groupConfig = { ...flowSettings, ...groupSettings } as const;
-export const mirrorCheckpoint: SourceConnector = source({
+const groupConfig = { ...replicationFlowSettings, ...groupMirrorSettings } as const;
+export const mirrorCheckpointConnector: SourceConnector = source({
   config: groupConfig,
   rules: mirrorSettingRules(groupConfig),
   copiesBytes,
@@ -60,14 +60,14 @@ export const mirrorCheckpoint: SourceConnector = source({
   },
 });
 
-const { "source.cluster.alias": sourceAlias, "target.cluster.alias": targetAlias, enabled } = flowSettings;
+const { "source.cluster.alias": sourceAlias, "target.cluster.alias": targetAlias, enabled } = replicationFlowSettings;
 const heartbeatConfig = {
   "source.cluster.alias": sourceAlias,
   "target.cluster.alias": targetAlias,
   enabled,
-  ...heartbeatSettings,
+  ...mirrorHeartbeatSettings,
 } as const;
-export const mirrorHeartbeat: SourceConnector = source({
+export const mirrorHeartbeatConnector: SourceConnector = source({
   config: heartbeatConfig,
   rules: mirrorSettingRules(heartbeatConfig),
   copiesBytes,
@@ -79,7 +79,7 @@ export const mirrorHeartbeat: SourceConnector = source({
     while (!signal.aborted) {
       await sleep(Math.max(config["emit.heartbeats.interval.seconds"] * 1000, 100));
       const timestampMs = clock.nowMs();
-      const { key, value } = heartbeatRecord({ source: from, target: to, timestampMs });
+      const { key, value } = encodeHeartbeat({ source: from, target: to, timestampMs });
       yield {
         records: [{ topic: heartbeatsTopic, partition: 0, key: { value: key }, value: { value }, timestampMs }],
         partition: { sourceClusterAlias: from, targetClusterAlias: to },
@@ -104,7 +104,7 @@ const defaults: Readonly<Record<string, SettingDefinition["default"]>> = {
   "sync.group.offsets.enabled": true,
   "sync.group.offsets.interval.seconds": 5,
 };
-const bothConfig = { ...topicConfig, ...groupSettings } as const;
+const bothConfig = { ...topicConfig, ...groupMirrorSettings } as const;
 type BothConfig = typeof bothConfig;
 const mirrorConfig = Object.fromEntries(
   Object.entries<SettingDefinition>(bothConfig as never).map(([name, definition]) => {
@@ -114,7 +114,7 @@ const mirrorConfig = Object.fromEntries(
   }),
 ) as unknown as BothConfig;
 
-export const mirror: SourceConnector = source({
+export const mirrorConnector: SourceConnector = source({
   config: mirrorConfig as SettingDefinitions,
   rules: mirrorSettingRules(mirrorConfig),
   copiesBytes,
@@ -135,10 +135,10 @@ export const mirror: SourceConnector = source({
     const both = { ...context, signal, sleep, config: { ...context.config, "source.cluster.alias": alias } };
     await using other = await connectToSourceCluster(both);
     const move = {
-      isGroupSelected: nameFilter(context.config.groups, context.config["groups.exclude"]),
+      isGroupSelected: createNameFilter(context.config.groups, context.config["groups.exclude"]),
       copiesHeartbeats: context.config["heartbeats.replication.enabled"],
     };
-    const merged = new MergedSources<SourceBatch>();
+    const merged = new AsyncIteratorMerger<SourceBatch>();
     merged.add(new TopicMirror(both, other, move).run());
     merged.add(new GroupMirror(both, other, move).run());
     try {

@@ -4,9 +4,9 @@
  */
 import type { Kafka } from "@samsa/client";
 import { messageWithCauses } from "../../connect-error.ts";
-import { type MirroredPartition, partitionName } from "./mirrored-partitions.ts";
+import { formatTopicPartition, type MirroredPartition } from "./mirrored-partitions.ts";
 
-export const lagIntervalMs = 2000;
+export const mirrorLagIntervalMs = 2000;
 const requestTimeoutMs = 5000;
 /** A task whose source has not responded for so long fails, and is restarted. */
 const outageMsMax = 30_000;
@@ -27,7 +27,7 @@ export class MirrorLag {
     if (this.problem !== undefined) return null;
     let records = 0;
     for (const { state, position } of partitions) {
-      const end = this.#ends.get(partitionName(state));
+      const end = this.#ends.get(formatTopicPartition(state));
       if (end === undefined) return null;
       records += Math.max(0, Math.max(end, state.highWatermark) - position.next);
     }
@@ -61,14 +61,14 @@ export class MirrorLag {
         found?.error === undefined
           ? partition >= (found?.partitions.length ?? 0)
           : found.error.code === "UNKNOWN_TOPIC_OR_PARTITION";
-      if (isDeleted) ends.set(partitionName({ topic, partition }), 0);
+      if (isDeleted) ends.set(formatTopicPartition({ topic, partition }), 0);
       return isDeleted ? [] : [{ topic, partition }];
     });
     let problem: string | undefined;
     try {
       for (const found of await records.offsets(existing, "latest", options)) {
-        if (found.error === undefined) ends.set(partitionName(found), found.offset);
-        else problem ??= `${partitionName(found)} is unavailable in the source cluster: ${found.error.message}`;
+        if (found.error === undefined) ends.set(formatTopicPartition(found), found.offset);
+        else problem ??= `${formatTopicPartition(found)} is unavailable in the source cluster: ${found.error.message}`;
       }
     } catch (error) {
       // The cluster responds, so the other partitions are still copied.

@@ -1,5 +1,5 @@
 /** The records of MirrorMaker 2's own topics, in Kafka's binary types. */
-import { patternError } from "../../transforms/patterns.ts";
+import { regexSyntaxError } from "../../transforms/patterns.ts";
 
 interface TopicPartition {
   readonly topic: string;
@@ -21,7 +21,7 @@ export interface OffsetSync extends OffsetSyncPartition {
 }
 
 /** How far a group is, in both clusters. `topic` is the name in the target cluster. */
-export interface Checkpoint extends TopicPartition {
+export interface MirrorCheckpoint extends TopicPartition {
   readonly group: string;
   readonly upstream: number;
   readonly downstream: number;
@@ -36,7 +36,7 @@ export interface BinaryRecord {
 const version = int16(0);
 
 /** MirrorMaker 2 reads only the first two numbers of the value. */
-export function offsetSyncRecord(sync: OffsetSync): BinaryRecord {
+export function encodeOffsetSync(sync: OffsetSync): BinaryRecord {
   const { topic, partition, upstream, downstream, since, topicId = "", targetTopicId = "" } = sync;
   return {
     key: Buffer.concat([text(topic), int32(partition)]),
@@ -45,7 +45,7 @@ export function offsetSyncRecord(sync: OffsetSync): BinaryRecord {
 }
 
 /** Throws if the record is invalid. */
-export function readOffsetSync({ key, value }: BinaryRecord): OffsetSync {
+export function decodeOffsetSync({ key, value }: BinaryRecord): OffsetSync {
   const keys = new Reader(key);
   const values = new Reader(value);
   const location = { topic: keys.text(), partition: keys.int32() };
@@ -56,7 +56,7 @@ export function readOffsetSync({ key, value }: BinaryRecord): OffsetSync {
   return { ...location, upstream, downstream, since, topicId: id(), targetTopicId: id() };
 }
 
-export function checkpointRecord(checkpoint: Checkpoint): BinaryRecord {
+export function encodeCheckpoint(checkpoint: MirrorCheckpoint): BinaryRecord {
   const { group, topic, partition, upstream, downstream, metadata } = checkpoint;
   return {
     key: Buffer.concat([text(group), text(topic), int32(partition)]),
@@ -65,7 +65,7 @@ export function checkpointRecord(checkpoint: Checkpoint): BinaryRecord {
 }
 
 /** Throws if the record is invalid. */
-export function readCheckpoint({ key, value }: BinaryRecord): Checkpoint {
+export function decodeCheckpoint({ key, value }: BinaryRecord): MirrorCheckpoint {
   const keys = new Reader(key);
   const values = new Reader(value);
   const location = { group: keys.text(), topic: keys.text(), partition: keys.int32() };
@@ -82,7 +82,7 @@ export interface MirrorHop {
   readonly exclude: readonly string[];
 }
 
-export interface Heartbeat {
+export interface MirrorHeartbeat {
   readonly source: string;
   readonly target: string;
   readonly timestampMs: number;
@@ -90,7 +90,7 @@ export interface Heartbeat {
   readonly route?: readonly MirrorHop[];
 }
 
-export function heartbeatRecord({ source, target, timestampMs, route }: Heartbeat): BinaryRecord {
+export function encodeHeartbeat({ source, target, timestampMs, route }: MirrorHeartbeat): BinaryRecord {
   return {
     key: Buffer.concat([text(source), text(target)]),
     value: Buffer.concat([version, int64(timestampMs), Buffer.from(route === undefined ? "" : JSON.stringify(route))]),
@@ -98,7 +98,7 @@ export function heartbeatRecord({ source, target, timestampMs, route }: Heartbea
 }
 
 /** Throws if the record is invalid. */
-export function readHeartbeat({ key, value }: BinaryRecord): Heartbeat {
+export function decodeHeartbeat({ key, value }: BinaryRecord): MirrorHeartbeat {
   const keys = new Reader(key);
   const values = new Reader(value);
   const location = { source: keys.text(), target: keys.text() };
@@ -113,7 +113,7 @@ export function readHeartbeat({ key, value }: BinaryRecord): Heartbeat {
 
 function isHop(hop: Partial<Record<keyof MirrorHop, unknown>> | null): hop is MirrorHop {
   const arePatterns = (list: unknown): boolean =>
-    Array.isArray(list) && list.every((each) => typeof each === "string" && patternError(each) === undefined);
+    Array.isArray(list) && list.every((each) => typeof each === "string" && regexSyntaxError(each) === undefined);
   const hasNames = typeof hop?.cluster === "string" && typeof hop.connector === "string";
   return hasNames && arePatterns(hop.topics) && arePatterns(hop.exclude);
 }

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { startNode } from "samsa";
-import { openTestWorker, until } from "../../testing/open-worker.ts";
+import { openTestWorker, waitUntil } from "../../testing/open-worker.ts";
 import { fastMirrorSettings, openTwoClusters, type TwoClusters } from "../../testing/two-clusters.ts";
 
 let clusters: TwoClusters;
@@ -24,7 +24,7 @@ const traceOf = (name: string, { target } = clusters): string =>
 
 async function groupReaches(group: string, offset: number): Promise<void> {
   const { kafka } = clusters.target;
-  await until(kafka, async () => (await kafka.admin().groups.offsets(group))[0]?.offset === offset);
+  await waitUntil(kafka, async () => (await kafka.admin().groups.offsets(group))[0]?.offset === offset);
 }
 
 async function commit(group: string, topic: string, offset: number): Promise<void> {
@@ -39,7 +39,9 @@ describe("the mirror connector", { concurrency: true }, () => {
     await clusters.mirror("names", { topics: topics.join() });
     for (const topic of topics.slice(0, 3)) assert.deepEqual(await copied(topic, 1), [topic]);
     assert.deepEqual(await copied("names.heartbeats", 1), ["heartbeats"]);
-    await until(clusters.target.kafka, () => /orders.replica is in topics, and is not copied/.test(traceOf("names")));
+    await waitUntil(clusters.target.kafka, () =>
+      /orders.replica is in topics, and is not copied/.test(traceOf("names")),
+    );
   });
 
   test("the mirror copies a 2 MB record that the source cluster accepted compressed", async () => {
@@ -62,14 +64,14 @@ describe("the mirror connector", { concurrency: true }, () => {
     await worker.offsets.change(worker.connector("resumed"), "source", offsets);
     await worker.setTarget("resumed", "STARTED");
     assert.deepEqual([await copied("kept", 2), await copied("trimmed", 1)], [["1", "2"], ["3"]]);
-    await until(kafka, () => /offsets 1 to 2 of trimmed-0 were deleted/.test(traceOf("resumed")));
+    await waitUntil(kafka, () => /offsets 1 to 2 of trimmed-0 were deleted/.test(traceOf("resumed")));
   });
 
   test("the mirror stores its start offset with auto.offset.reset=latest, and copies all records of a topic created later", async () => {
     await write("new-1", "old");
     await clusters.mirror("latest", { topics: "new-.*", "consumer.auto.offset.reset": "latest" });
     const { worker, kafka } = clusters.target;
-    await until(kafka, () => worker.storage.offsets.of("latest").length > 0);
+    await waitUntil(kafka, () => worker.storage.offsets.of("latest").length > 0);
     await write("new-2", "first");
     assert.deepEqual(await copied("new-2", 1), ["first"]);
     await worker.setTarget("latest", "STOPPED");
@@ -111,7 +113,7 @@ describe("the mirror connector", { concurrency: true }, () => {
     await recreate("fghi");
     await worker.setTarget("recreated", "STARTED");
     assert.deepEqual(await copied("recreated", 9), [..."abcdefghi"]);
-    await until(clusters.target.kafka, () => /created again.*before offset 3/.test(traceOf("recreated", clusters)));
+    await waitUntil(clusters.target.kafka, () => /created again.*before offset 3/.test(traceOf("recreated", clusters)));
   });
 
   test("the mirror does not commit group offsets that refer to a deleted target topic", async () => {
@@ -131,10 +133,10 @@ describe("the mirror connector", { concurrency: true }, () => {
     await producer.close();
     await own.mirror("lag", {});
     const { worker, kafka } = own.target;
-    await until(kafka, () => worker.counts("lag")[0]?.behindRecords === 0);
+    await waitUntil(kafka, () => worker.counts("lag")[0]?.behindRecords === 0);
     assert.equal(worker.counts("lag")[0]?.records, 1);
     await own.sourceNode.stop();
-    await until(kafka, () => /source cluster/.test(traceOf("lag", own)));
+    await waitUntil(kafka, () => /source cluster/.test(traceOf("lag", own)));
     assert.equal(worker.counts("lag")[0]?.behindRecords, undefined);
   });
 

@@ -5,7 +5,7 @@ import { type ConsumedRecord, Kafka, silentLogger } from "@samsa/client";
 import { type RunningNode, startNode } from "samsa";
 import { openTestWorker, type TestWorker } from "../../testing/open-worker.ts";
 import { fastMirrorSettings } from "../../testing/two-clusters.ts";
-import { TargetTopics, type TargetTopicsOptions } from "./target-topics.ts";
+import { MirrorTargetTopics, type MirrorTargetTopicsOptions } from "./target-topics.ts";
 
 let old: RunningNode;
 let target: RunningNode;
@@ -76,13 +76,13 @@ test("mirrored records keep partition, key, headers, value and timestamp; new pa
 test("the mirror does not copy the config samsa.restore.unfinished to the target topic", async () => {
   await kafka.admin().topics.create([{ name: "restored", configs: { "samsa.restore.unfinished": "a backup" } }]);
   const [described] = await kafka.admin().topics.describe(["restored"]);
-  const targets = new TargetTopics({
+  const targets = new MirrorTargetTopics({
     source: kafka,
     target: opened.kafka,
     config: { "config.properties.exclude": [], "use.defaults.from": "target", "replication.factor": 1 },
     policy: { remoteTopic: () => "restored-copy" },
     logger: silentLogger,
-  } as unknown as TargetTopicsOptions);
+  } as unknown as MirrorTargetTopicsOptions);
   await targets.require([{ name: "restored", id: described?.id, partitions: 1 }]);
   await kafka.admin().topics.delete(["restored"]);
   const [copy] = await opened.kafka.admin().configs.describe([{ type: "topic", name: "restored-copy" }]);

@@ -7,9 +7,9 @@
 import type { Kafka } from "@samsa/client";
 import type { PartitionReader, PartitionState, RawRecord } from "@samsa/client/internals";
 import type { SourceContext, SourceOffset, SourcePartition } from "../../connector/index.ts";
-import { isAssignedToTask } from "../shared-work.ts";
+import { isAssignedToTask } from "../task-split.ts";
 import { nonZeroTopicId } from "./internal-topics.ts";
-import type { flowSettings, topicSettings } from "./settings.ts";
+import type { replicationFlowSettings, topicMirrorSettings } from "./settings.ts";
 import type { SourceTopic } from "./target-topics.ts";
 
 /** Records of one partition that are yielded at once. */
@@ -38,7 +38,7 @@ export interface PolledRecords {
 }
 
 export interface MirroredPartitionsOptions {
-  readonly context: SourceContext<typeof flowSettings & typeof topicSettings>;
+  readonly context: SourceContext<typeof replicationFlowSettings & typeof topicMirrorSettings>;
   readonly source: Kafka;
   /** Called when there may be records to take, or a partition to locate. */
   readonly changed: () => void;
@@ -79,8 +79,8 @@ export class MirroredPartitions {
       .flatMap(({ name: topic, id: topicId, partitions }) =>
         Array.from({ length: partitions }, (_, partition) => ({ topic, partition, topicId })),
       )
-      .filter((each) => isAssignedToTask(partitionName(each), context.task));
-    const added = own.filter((each) => !this.#copied.has(partitionName(each)));
+      .filter((each) => isAssignedToTask(formatTopicPartition(each), context.task));
+    const added = own.filter((each) => !this.#copied.has(formatTopicPartition(each)));
     const ids = new Map(topics.map(({ name, id }) => [name, id]));
     const byStart = Map.groupBy(added, (each) => {
       if (this.#storedOf(each) !== undefined) return undefined;
@@ -97,7 +97,7 @@ export class MirroredPartitions {
           this.#add(found, position, at === "latest" ? undefined : position);
         }
     }
-    const names = new Set(own.map(partitionName));
+    const names = new Set(own.map(formatTopicPartition));
     for (const [name, copied] of this.#copied) {
       if (names.has(name) || !copied.state.isEmpty) continue;
       this.#reader.remove(copied.state);
@@ -157,7 +157,7 @@ export class MirroredPartitions {
   }
 
   #storedOf(named: Named): Position | undefined {
-    const removed = this.#removed.get(partitionName(named));
+    const removed = this.#removed.get(formatTopicPartition(named));
     if (removed !== undefined) return removed;
     const { offset, topic_id: id } = this.#options.context.offsetOf(this.#sourcePartitionOf(named)) ?? {};
     const topicId = typeof id === "string" ? id : undefined;
@@ -175,14 +175,14 @@ export class MirroredPartitions {
     const state = this.#reader.add({ topic: named.topic, partition: named.partition, offset: position.next });
     state.topicId = position.topicId;
     const copied = { state, sourcePartition: this.#sourcePartitionOf(named), position, stored, previous: undefined };
-    this.#copied.set(partitionName(named), copied);
-    this.#removed.delete(partitionName(named));
+    this.#copied.set(formatTopicPartition(named), copied);
+    this.#removed.delete(formatTopicPartition(named));
     return copied;
   }
 
   /** The reader calls it for a position that is not in the log, and for a topic with a new id. */
   #rejected(state: PartitionState): void {
-    const copied = this.#copied.get(partitionName(state));
+    const copied = this.#copied.get(formatTopicPartition(state));
     if (copied === undefined) return;
     const topicId = nonZeroTopicId(state.topicId);
     if (topicId !== undefined && topicId !== copied.position.topicId) this.#identify(copied, topicId);
@@ -221,6 +221,6 @@ interface Named {
   readonly partition: number;
 }
 
-export function partitionName({ topic, partition }: Named): string {
+export function formatTopicPartition({ topic, partition }: Named): string {
   return `${topic}-${partition}`;
 }

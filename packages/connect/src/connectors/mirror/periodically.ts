@@ -5,7 +5,7 @@ import type { ConnectorContext, SettingDefinitions } from "../../connector/index
 type Context = Pick<ConnectorContext<SettingDefinitions>, "signal" | "logger" | "sleep">;
 
 /** The first turn begins after the interval. The least interval is a tenth of a second. */
-export async function periodically(
+export async function runPeriodically(
   { signal, logger, sleep }: Context,
   seconds: number,
   what: string,

@@ -1,6 +1,6 @@
 /** The names of copied topics and of MirrorMaker 2's own topics. */
 
-export interface PolicyOptions {
+export interface ReplicationPolicyOptions {
   /** Whether topics keep their names. Otherwise they begin with the alias of their source. */
   readonly keepsNames: boolean;
   /** Whether a name such as `A.heartbeats` means the heartbeats of the cluster A, and is not an ordinary topic. */
@@ -15,9 +15,9 @@ export interface PolicyOptions {
 export const heartbeatsTopic = "heartbeats";
 
 export class ReplicationPolicy {
-  readonly #options: PolicyOptions;
+  readonly #options: ReplicationPolicyOptions;
 
-  constructor(options: PolicyOptions) {
+  constructor(options: ReplicationPolicyOptions) {
     this.#options = options;
   }
 

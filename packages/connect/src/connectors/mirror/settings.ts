@@ -1,12 +1,13 @@
 /** The settings of the connectors. Names, meanings and defaults are those of MirrorMaker 2. */
 import type { SettingDefinitions, SettingRules, Settings } from "../../connector/index.ts";
-import { compilePattern, patternError } from "../../transforms/patterns.ts";
-import { connectionRules, connectionSettings } from "./connection-settings.ts";
+import { compileRegex, regexSyntaxError } from "../../transforms/patterns.ts";
+import { sourceClusterSettingRules, sourceClusterSettings } from "./connection-settings.ts";
 import { ReplicationPolicy } from "./replication-policy.ts";
 
 const policies = ["DefaultReplicationPolicy", "IdentityReplicationPolicy"] as const;
 
-const wrongPatterns = (patterns: readonly string[]) => patterns.map(patternError).find((wrong) => wrong !== undefined);
+const wrongPatterns = (patterns: readonly string[]) =>
+  patterns.map(regexSyntaxError).find((wrong) => wrong !== undefined);
 
 const patterns = (defaultValue: readonly string[], importance: "high" | "medium", doc: string) =>
   ({ type: "list", default: defaultValue, importance, group: "Selection", doc, check: wrongPatterns }) as const;
@@ -24,8 +25,8 @@ const replicas = (defaultValue: number, doc: string) =>
 
 const lastName = (name: string): string => name.slice(name.lastIndexOf(".") + 1);
 
-export const flowSettings = {
-  ...connectionSettings,
+export const replicationFlowSettings = {
+  ...sourceClusterSettings,
   "source.cluster.alias": {
     type: "string",
     importance: "high",
@@ -77,7 +78,7 @@ export const flowSettings = {
   ),
 } as const;
 
-export const topicSettings = {
+export const topicMirrorSettings = {
   "replication.factor": replicas(2, "copied topics"),
   "config.properties.exclude": patterns(
     [
@@ -142,7 +143,7 @@ export const topicSettings = {
   },
 } as const;
 
-export const groupSettings = {
+export const groupMirrorSettings = {
   groups: patterns([".*"], "high", "Names or regular expressions of the groups whose offsets are copied."),
   "groups.exclude": patterns(
     ["console-consumer-.*", "connect-.*", "__.*"],
@@ -161,19 +162,24 @@ export const groupSettings = {
   "checkpoints.topic.replication.factor": replicas(3, "the topic with checkpoints"),
 } as const;
 
-export const heartbeatSettings = {
+export const mirrorHeartbeatSettings = {
   "emit.heartbeats.enabled": flag(true, "The connector for heartbeats does nothing else."),
   "emit.heartbeats.interval.seconds": seconds(1, "How often a heartbeat is written"),
   "heartbeats.topic.replication.factor": replicas(3, "the topic with heartbeats"),
 } as const;
 
-const allSettings: SettingDefinitions = { ...flowSettings, ...topicSettings, ...groupSettings, ...heartbeatSettings };
+const allSettings: SettingDefinitions = {
+  ...replicationFlowSettings,
+  ...topicMirrorSettings,
+  ...groupMirrorSettings,
+  ...mirrorHeartbeatSettings,
+};
 
 const noClasses = "Java classes cannot be loaded.";
 
 /** A file for MirrorMaker 2 has the settings of all connectors, and each ignores those of the others. */
 export function mirrorSettingRules(own: SettingDefinitions): SettingRules {
-  const { ignored = [], refused } = connectionRules;
+  const { ignored = [], refused } = sourceClusterSettingRules;
   return {
     ignored: [
       ...Object.keys(allSettings).filter((name) => !Object.hasOwn(own, name)),
@@ -195,8 +201,8 @@ export function mirrorSettingRules(own: SettingDefinitions): SettingRules {
   };
 }
 
-export type FlowSettings = Settings<typeof flowSettings>;
-export type TopicSettings = FlowSettings & Settings<typeof topicSettings>;
+export type ReplicationFlowSettings = Settings<typeof replicationFlowSettings>;
+export type TopicMirrorSettings = ReplicationFlowSettings & Settings<typeof topicMirrorSettings>;
 
 /** What only the connector `mirror` has, which prepares the move of applications to the target. */
 export interface MigrationOptions {
@@ -204,7 +210,10 @@ export interface MigrationOptions {
   readonly copiesHeartbeats: boolean;
 }
 
-export function policyOf(config: FlowSettings, move: MigrationOptions | undefined): ReplicationPolicy {
+export function replicationPolicyOf(
+  config: ReplicationFlowSettings,
+  move: MigrationOptions | undefined,
+): ReplicationPolicy {
   const separator = config["replication.policy.separator"];
   return new ReplicationPolicy({
     keepsNames: lastName(config["replication.policy.class"]) === "IdentityReplicationPolicy",
@@ -216,8 +225,8 @@ export function policyOf(config: FlowSettings, move: MigrationOptions | undefine
   });
 }
 
-export function nameFilter(include: readonly string[], exclude: readonly string[]): (name: string) => boolean {
-  const [included, excluded] = [include, exclude].map((expressions) => expressions.map(compilePattern));
+export function createNameFilter(include: readonly string[], exclude: readonly string[]): (name: string) => boolean {
+  const [included, excluded] = [include, exclude].map((expressions) => expressions.map(compileRegex));
   return (name) =>
     included?.some((pattern) => pattern.matches(name)) === true &&
     excluded?.some((pattern) => pattern.matches(name)) !== true;

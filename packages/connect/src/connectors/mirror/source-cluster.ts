@@ -4,15 +4,17 @@ import { Kafka } from "@samsa/client";
 import { messageOf } from "@samsa/env";
 import { messageWithCauses } from "../../connect-error.ts";
 import type { ConnectorContext, SettingDefinitions, SettingError } from "../../connector/index.ts";
-import { type ConnectionSettings, connectionOf } from "./connection-settings.ts";
+import { type SourceClusterSettings, sourceClusterOptionsOf } from "./connection-settings.ts";
 
-type Context = Pick<ConnectorContext<SettingDefinitions>, "kafka" | "logger"> & { readonly config: ConnectionSettings };
+type Context = Pick<ConnectorContext<SettingDefinitions>, "kafka" | "logger"> & {
+  readonly config: SourceClusterSettings;
+};
 
 const connectMsMax = 8000;
 
 /** Throws if the login is missing. */
 function sourceCluster({ kafka, logger, config }: Context): Kafka {
-  return new Kafka({ ...connectionOf(config), logger, world: kafka.cluster.world });
+  return new Kafka({ ...sourceClusterOptionsOf(config), logger, world: kafka.cluster.world });
 }
 
 /** Rejects soon if the cluster cannot be reached, so that the status shows it. */

@@ -4,7 +4,7 @@ import type { Logger } from "@samsa/env";
 import { messageWithCauses } from "../../connect-error.ts";
 import { createTopic, nonZeroTopicId } from "./internal-topics.ts";
 import type { ReplicationPolicy } from "./replication-policy.ts";
-import { nameFilter, type TopicSettings } from "./settings.ts";
+import { createNameFilter, type TopicMirrorSettings } from "./settings.ts";
 
 const sizeSetting = "max.message.bytes";
 /** It closes a topic until `samsa restore` removes it, which would never happen to the copy. */
@@ -29,10 +29,10 @@ export interface SourceTopic {
   readonly partitions: number;
 }
 
-export interface TargetTopicsOptions {
+export interface MirrorTargetTopicsOptions {
   readonly source: Kafka;
   readonly target: Kafka;
-  readonly config: TopicSettings;
+  readonly config: TopicMirrorSettings;
   readonly policy: ReplicationPolicy;
   readonly logger: Logger;
   readonly sleep: (delayMs: number) => Promise<void>;
@@ -44,16 +44,16 @@ interface SettingsToCopy {
   readonly remove: readonly string[];
 }
 
-export class TargetTopics {
-  readonly #options: TargetTopicsOptions;
+export class MirrorTargetTopics {
+  readonly #options: MirrorTargetTopicsOptions;
   readonly #isCopied: (setting: string) => boolean;
   /** By the names in the target. */
   readonly #allowedBytes = new Map<string, number>();
   #ids = new Map<string, string | undefined>();
 
-  constructor(options: TargetTopicsOptions) {
+  constructor(options: MirrorTargetTopicsOptions) {
     this.#options = options;
-    this.#isCopied = nameFilter([".*"], options.config["config.properties.exclude"]);
+    this.#isCopied = createNameFilter([".*"], options.config["config.properties.exclude"]);
   }
 
   /** Returns the id that a topic of the target had at the last `require`. */

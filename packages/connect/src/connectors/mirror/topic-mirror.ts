@@ -7,16 +7,22 @@ import type { Kafka } from "@samsa/client";
 import type { RawRecord } from "@samsa/client/internals";
 import type { SourceBatch, SourceContext, SourceRecord } from "../../connector/index.ts";
 import { AclMirror } from "./acls/acl-mirror.ts";
-import { headerCopier } from "./copied-headers.ts";
+import { createHeaderCopier } from "./copied-headers.ts";
 import { MirrorCycleGuard } from "./cycle-guard.ts";
-import { MirroredRanges } from "./groups/mirrored-ranges.ts";
+import { OffsetSyncWriter } from "./groups/offset-sync-writer.ts";
 import { createInternalTopic, nonZeroTopicId } from "./internal-topics.ts";
-import { lagIntervalMs, MirrorLag } from "./mirror-lag.ts";
+import { MirrorLag, mirrorLagIntervalMs } from "./mirror-lag.ts";
 import { type MirroredPartition, MirroredPartitions } from "./mirrored-partitions.ts";
-import { periodically } from "./periodically.ts";
+import { runPeriodically } from "./periodically.ts";
 import { heartbeatsTopic, type ReplicationPolicy } from "./replication-policy.ts";
-import { type flowSettings, type MigrationOptions, nameFilter, policyOf, type topicSettings } from "./settings.ts";
-import { type SourceTopic, TargetTopics } from "./target-topics.ts";
+import {
+  createNameFilter,
+  type MigrationOptions,
+  type replicationFlowSettings,
+  replicationPolicyOf,
+  type topicMirrorSettings,
+} from "./settings.ts";
+import { MirrorTargetTopics, type SourceTopic } from "./target-topics.ts";
 
 /** The topics of Connect workers and SQL servers. */
 const servicesTopic =
@@ -24,14 +30,14 @@ const servicesTopic =
 /** The status has this many messages of each kind; the log has all. */
 const problemsMax = 5;
 
-type Context = SourceContext<typeof flowSettings & typeof topicSettings>;
+type Context = SourceContext<typeof replicationFlowSettings & typeof topicMirrorSettings>;
 
 export class TopicMirror {
   readonly #context: Context;
   readonly #source: Kafka;
   readonly #move: MigrationOptions | undefined;
   readonly #policy: ReplicationPolicy;
-  readonly #targets: TargetTopics;
+  readonly #targets: MirrorTargetTopics;
   readonly #isSelected: (topic: string) => boolean;
   readonly #partitions: MirroredPartitions;
   readonly #lag: MirrorLag;
@@ -47,7 +53,7 @@ export class TopicMirror {
   #topics: readonly SourceTopic[] = [];
   /** The topics when the task started. All records of later ones are new. */
   #firstTopics: ReadonlyMap<string, SourceTopic> | undefined;
-  #runs: MirroredRanges | undefined;
+  #runs: OffsetSyncWriter | undefined;
   #isYielding = false;
   #failure: { readonly error: unknown } | undefined;
   #wake = (): void => {};
@@ -57,9 +63,9 @@ export class TopicMirror {
     this.#context = context;
     this.#source = source;
     this.#move = move;
-    this.#policy = policyOf(config, move);
-    this.#targets = new TargetTopics({ source, target, config, policy: this.#policy, logger, sleep });
-    this.#isSelected = nameFilter(config.topics, config["topics.exclude"]);
+    this.#policy = replicationPolicyOf(config, move);
+    this.#targets = new MirrorTargetTopics({ source, target, config, policy: this.#policy, logger, sleep });
+    this.#isSelected = createNameFilter(config.topics, config["topics.exclude"]);
     this.#lag = new MirrorLag(source);
     const failed = this.#fail;
     this.#partitions = new MirroredPartitions({
@@ -132,7 +138,7 @@ export class TopicMirror {
       remoteTopic,
       Math.max(0, ...records.map(sizeOf)) + remoteTopic.length - topic.length,
     );
-    const copyHeader = headerCopier(topic, remoteTopic);
+    const copyHeader = createHeaderCopier(topic, remoteTopic);
     const copies = records.map((record) => copyOf(record, remoteTopic, partition, copyHeader));
     const targetTopicId = this.#targets.idOf(remoteTopic);
     return this.#runs?.watch({ topic, partition, topicId, targetTopicId }, records, copies) ?? copies;
@@ -165,14 +171,14 @@ export class TopicMirror {
     const topic = this.#policy.offsetSyncsTopic(config[isAtSource ? "target.cluster.alias" : "source.cluster.alias"]);
     await createInternalTopic(kafka, logger, topic, config["offset-syncs.topic.replication.factor"]);
     const lengthMax = Math.max(1, config["offset.lag.max"]);
-    this.#runs = new MirroredRanges({ producer: kafka.producer(), logger, topic, lengthMax });
+    this.#runs = new OffsetSyncWriter({ producer: kafka.producer(), logger, topic, lengthMax });
   }
 
   #follow(): void {
     const { config, task } = this.#context;
     const start = (name: "refresh.topics" | "sync.topic.configs", what: string, work: () => Promise<void>): void => {
       if (!config[`${name}.enabled`]) return;
-      periodically(this.#context, config[`${name}.interval.seconds`], what, work).catch(this.#fail);
+      runPeriodically(this.#context, config[`${name}.interval.seconds`], what, work).catch(this.#fail);
     };
     start("refresh.topics", "Looking for new topics", () => this.#refresh());
     start("sync.topic.configs", "Copying the settings of topics", () => this.#targets.copySettings(this.#topics));
@@ -185,7 +191,7 @@ export class TopicMirror {
     while (!signal.aborted) {
       await this.#lag.refresh([...this.#partitions.all]);
       this.#report();
-      await sleep(lagIntervalMs);
+      await sleep(mirrorLagIntervalMs);
     }
   }
 
@@ -255,7 +261,7 @@ function copyOf(
   { timestamp, key, value, headers }: RawRecord,
   topic: string,
   partition: number,
-  copyHeader: ReturnType<typeof headerCopier>,
+  copyHeader: ReturnType<typeof createHeaderCopier>,
 ): SourceRecord {
   return {
     topic,

@@ -22,7 +22,7 @@ function partsOf(url: string): { readonly database: string; readonly options: UR
 }
 
 /** Undefined for `admin`, which only names the database of the user. */
-export function databaseOfUrl(url: string): string | undefined {
+export function databaseOfMongoUrl(url: string): string | undefined {
   const database = decodeURIComponent(partsOf(url)?.database ?? "");
   return database === "" || database === "admin" ? undefined : database;
 }
@@ -85,10 +85,10 @@ export async function connectToMongo(
 
 export const mongoErrorCodeOf = (error: unknown): number => Number((error as { readonly code?: unknown }).code);
 
-export const unauthorizedCode = 13;
+export const mongoUnauthorizedCode = 13;
 
 /** Returns the statement that gives the user of the connection a role. */
-export async function grantStatement({ client }: MongoConnection, role: string, database: string): Promise<string> {
+export async function grantRoleCommand({ client }: MongoConnection, role: string, database: string): Promise<string> {
   const [login] = (await client.db("admin").command({ connectionStatus: 1 })).authInfo.authenticatedUsers;
   if (login === undefined) return "Add a user and a password to the URL.";
   const [own, user, roles] = [login.db, login.user, [{ role, db: database }]].map((each) => JSON.stringify(each));

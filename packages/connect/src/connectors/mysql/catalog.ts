@@ -1,8 +1,8 @@
 /** The tables as they are now, as far as the user may see them. */
-import { type CharacterSet, type CharacterSets, readTextDecoding } from "./binlog/character-sets.ts";
+import { type CharacterSet, type CharacterSets, loadCharsetDecoder } from "./binlog/character-sets.ts";
 import type { TableName } from "./binlog/statements.ts";
-import type { Database } from "./database.ts";
-import type { Column } from "./records/table-shape.ts";
+import type { MysqlDatabase } from "./database.ts";
+import type { MysqlColumn } from "./records/table-mapping.ts";
 
 /**
  * What the binlog does not say about columns, by their names. A system-versioned table has a column for the end of each
@@ -26,12 +26,12 @@ export interface CatalogTable extends TableName {
   readonly isTransactional: boolean;
 }
 
-export const fullName = ({ database, table }: TableName): string => `${database}.${table}`;
+export const fullTableName = ({ database, table }: TableName): string => `${database}.${table}`;
 
 const ofTable = "TABLE_SCHEMA = ? AND TABLE_NAME = ?";
 
 /** In the order of their names. With `only`, the result has at most that table. */
-export async function readTables(server: Database, only?: TableName): Promise<readonly CatalogTable[]> {
+export async function readCatalogTables(server: MysqlDatabase, only?: TableName): Promise<readonly CatalogTable[]> {
   const where = only === undefined ? "TABLE_SCHEMA NOT IN ('information_schema', 'performance_schema')" : ofTable;
   const values = only === undefined ? [] : [only.database, only.table];
   const tables = await server.query(
@@ -49,7 +49,10 @@ export async function readTables(server: Database, only?: TableName): Promise<re
   return tables.map((row) => {
     const name = { database: String(row.TABLE_SCHEMA), table: String(row.TABLE_NAME) };
     const declared: ColumnRoles = Object.fromEntries(
-      (columns.get(fullName(name)) ?? []).map((each) => [each.COLUMN_NAME, each.DATA_TYPE === "uuid" ? "uuid" : "end"]),
+      (columns.get(fullTableName(name)) ?? []).map((each) => [
+        each.COLUMN_NAME,
+        each.DATA_TYPE === "uuid" ? "uuid" : "end",
+      ]),
     );
     const hasHidden = row.TABLE_TYPE === "SYSTEM VERSIONED" && !Object.values(declared).includes("end");
     const roles: ColumnRoles = hasHidden ? { ...declared, row_start: "hidden", row_end: "hidden end" } : declared;
@@ -64,7 +67,10 @@ const loggedTypes: ReadonlyMap<string, string> = new Map([
   ["vector", "blob"],
 ]);
 
-export async function readColumns(server: Database, { database, table }: TableName): Promise<readonly Column[]> {
+export async function readCatalogColumns(
+  server: MysqlDatabase,
+  { database, table }: TableName,
+): Promise<readonly MysqlColumn[]> {
   const found = await server.query(
     `SELECT COLUMN_NAME, DATA_TYPE, COLUMN_TYPE, IS_NULLABLE, COLUMN_KEY, CHARACTER_SET_NAME FROM information_schema.COLUMNS
       WHERE ${ofTable} ORDER BY ORDINAL_POSITION`,
@@ -108,7 +114,7 @@ function labelsIn(type: string): readonly string[] {
 }
 
 /** Whether a statement that writes to this name can change other tables, too. */
-export async function mayWriteOtherTables(server: Database, { database, table }: TableName): Promise<boolean> {
+export async function mayWriteOtherTables(server: MysqlDatabase, { database, table }: TableName): Promise<boolean> {
   const found = await server.query(
     `SELECT 1 FROM information_schema.TABLES WHERE ${ofTable} AND TABLE_TYPE = 'VIEW' UNION ALL
       SELECT 1 FROM information_schema.TRIGGERS WHERE EVENT_OBJECT_SCHEMA = ? AND EVENT_OBJECT_TABLE = ?`,
@@ -118,7 +124,7 @@ export async function mayWriteOtherTables(server: Database, { database, table }:
 }
 
 /** The tables whose rows a foreign key changes. The binlog does not have such changes. */
-export async function readCascadingTables(server: Database): Promise<readonly TableName[]> {
+export async function readCascadingTables(server: MysqlDatabase): Promise<readonly TableName[]> {
   // Since MySQL 9.6, the server executes and logs them by default.
   if ((await server.variable("innodb_native_foreign_keys")) === "OFF") return [];
   const found = await server.query(
@@ -128,7 +134,7 @@ export async function readCascadingTables(server: Database): Promise<readonly Ta
   return found.map((row) => ({ database: String(row.CONSTRAINT_SCHEMA), table: String(row.TABLE_NAME) }));
 }
 
-export async function readCharacterSets(server: Database): Promise<CharacterSets> {
+export async function readCharacterSets(server: MysqlDatabase): Promise<CharacterSets> {
   const collations = [
     ...(await server.query("SELECT * FROM information_schema.COLLATIONS")),
     // Since MariaDB 10.10, only this table has the ids of the UCA 14 collations.
@@ -141,7 +147,7 @@ export async function readCharacterSets(server: Database): Promise<CharacterSets
   for (const [name, own] of Map.groupBy(collations, (row) => String(row.CHARACTER_SET_NAME))) {
     const ids = own.map(({ ID }) => Number(ID));
     const isSingleByte = small.some((each) => each.name === name);
-    const decode = await readTextDecoding(name, isSingleByte, async (bytes) => {
+    const decode = await loadCharsetDecoder(name, isSingleByte, async (bytes) => {
       const text = `CONVERT(CONVERT(x'${bytes.toString("hex")}' USING ${name}) USING utf8mb4)`;
       return String((await server.query(`SELECT ${text} AS text`))[0]?.text ?? "");
     });

@@ -1,56 +1,59 @@
 /** Finds what would keep rows or changes from the connector, before it is created. */
 import type { SettingError, SnapshotRequest, SnapshotRequestCheck } from "../../connector/index.ts";
-import type { TopicContext } from "../debezium/earlier-rows.ts";
-import { topicName } from "../debezium/envelope-schema.ts";
-import { planTruncate, snapshotRequestProblem } from "../debezium/requested-snapshots.ts";
-import { keyColumns } from "../debezium/table-names.ts";
-import { fullName, readColumns, readTables } from "./catalog.ts";
-import type { Database } from "./database.ts";
-import { addressOf, isTableCaptured, type MysqlSettings, takesSnapshots } from "./settings.ts";
+import type { TopicRoutingContext } from "../debezium/earlier-rows.ts";
+import { sanitizeTopicName } from "../debezium/envelope-schema.ts";
+import { planTruncateRecord, snapshotRequestProblem } from "../debezium/requested-snapshots.ts";
+import { parseMessageKeyColumns } from "../debezium/table-names.ts";
+import { fullTableName, readCatalogColumns, readCatalogTables } from "./catalog.ts";
+import type { MysqlDatabase } from "./database.ts";
+import { capturedTableFilter, isSnapshotEnabled, type MysqlSettings, mysqlAddressOf } from "./settings.ts";
 
 /** The check has a time limit. The snapshot checks each table again. */
 const checkedTablesMax = 200;
 
-export async function validateSettings(server: Database, config: MysqlSettings): Promise<readonly SettingError[]> {
+export async function validateMysqlSettings(
+  server: MysqlDatabase,
+  config: MysqlSettings,
+): Promise<readonly SettingError[]> {
   const setting = config.url === undefined ? "database.hostname" : "url";
   const ofServer = (await serverErrors(server, config)).map((message) => ({ setting, message }));
   return [...ofServer, ...(await tableErrors(server, config))];
 }
 
 export async function checkSnapshotRequest(
-  server: Database,
-  context: TopicContext & { readonly name: string; readonly config: MysqlSettings },
+  server: MysqlDatabase,
+  context: TopicRoutingContext & { readonly name: string; readonly config: MysqlSettings },
   request: Pick<SnapshotRequest, "table" | "truncate">,
 ): Promise<SnapshotRequestCheck> {
   const { config } = context;
   const name = request.table;
-  const tables = (await readTables(server)).filter(isTableCaptured(config));
-  const table = tables.find((each) => fullName(each) === name);
-  const problem = snapshotRequestProblem(config["snapshot.mode"], name, tables.map(fullName));
+  const tables = (await readCatalogTables(server)).filter(capturedTableFilter(config));
+  const table = tables.find((each) => fullTableName(each) === name);
+  const problem = snapshotRequestProblem(config["snapshot.mode"], name, tables.map(fullTableName));
   if (problem !== undefined || table === undefined) return { problem };
   if ((await server.access(table)) === "denied") return { problem: deniedMessage(name, await server.user()) };
   if (await lacksLock(server, config, await grantsOf(server))) return { problem: await server.missingLockMessage() };
   const hasKey =
-    keyColumns(config["message.key.columns"])(name) !== undefined ||
-    (await readColumns(server, table)).some(({ keyPosition }) => keyPosition >= 0);
-  const topic = topicName(`${config["topic.prefix"] ?? context.name}.${name}`);
-  return { warning: hasKey ? (await planTruncate(context, request, topic)).warning : undefined };
+    parseMessageKeyColumns(config["message.key.columns"])(name) !== undefined ||
+    (await readCatalogColumns(server, table)).some(({ keyPosition }) => keyPosition >= 0);
+  const topic = sanitizeTopicName(`${config["topic.prefix"] ?? context.name}.${name}`);
+  return { warning: hasKey ? (await planTruncateRecord(context, request, topic)).warning : undefined };
 }
 
 const deniedMessage = (name: string, user: string): string =>
   `The user may not read ${name}. GRANT SELECT ON ${name} TO ${user};`;
 
-const grantsOf = async (server: Database): Promise<string> =>
+const grantsOf = async (server: MysqlDatabase): Promise<string> =>
   (await server.query("SHOW GRANTS")).flatMap((row) => Object.values(row)).join("\n");
 
-async function lacksLock(server: Database, config: MysqlSettings, grants: string): Promise<boolean> {
+async function lacksLock(server: MysqlDatabase, config: MysqlSettings, grants: string): Promise<boolean> {
   if (server.flavor === "mariadb" || config["snapshot.locking.mode"].toLowerCase() === "none") return false;
   return (
     !/RELOAD|FLUSH_TABLES|LOCK TABLES|ALL PRIVILEGES/.test(grants) && (await server.variable("gtid_mode")) !== "ON"
   );
 }
 
-async function serverErrors(server: Database, config: MysqlSettings): Promise<readonly string[]> {
+async function serverErrors(server: MysqlDatabase, config: MysqlSettings): Promise<readonly string[]> {
   if ((await server.variable("log_bin")) !== "ON")
     return ["The server writes no binlog. Start it with log_bin, binlog_format=ROW and binlog_row_metadata=FULL."];
   const errors: string[] = [];
@@ -84,9 +87,9 @@ async function serverErrors(server: Database, config: MysqlSettings): Promise<re
 const hasGlobal = (grants: string, privilege: string): boolean =>
   new RegExp(String.raw`(?:ALL PRIVILEGES|${privilege}(?:,.*)?) ON \*\.\*`).test(grants);
 
-async function mysqlErrors(server: Database, config: MysqlSettings, grants: string): Promise<readonly string[]> {
+async function mysqlErrors(server: MysqlDatabase, config: MysqlSettings, grants: string): Promise<readonly string[]> {
   const errors: string[] = [];
-  if (takesSnapshots(config) && (await lacksLock(server, config, grants)))
+  if (isSnapshotEnabled(config) && (await lacksLock(server, config, grants)))
     errors.push(await server.missingLockMessage());
   if (!hasGlobal(grants, "(?:REPLICATION CLIENT|SUPER)"))
     return [
@@ -106,8 +109,8 @@ async function mysqlErrors(server: Database, config: MysqlSettings, grants: stri
     list ? String(list).split(",") : [],
   );
   if (only.length + ignored.length === 0) return errors;
-  const unlogged = (await readTables(server))
-    .filter(isTableCaptured(config))
+  const unlogged = (await readCatalogTables(server))
+    .filter(capturedTableFilter(config))
     .find(({ database }) => (only.length > 0 ? !only.includes(database) : ignored.includes(database)));
   if (unlogged !== undefined)
     errors.push(
@@ -116,22 +119,22 @@ async function mysqlErrors(server: Database, config: MysqlSettings, grants: stri
   return errors;
 }
 
-async function tableErrors(server: Database, config: MysqlSettings): Promise<readonly SettingError[]> {
-  const { database } = addressOf(config);
+async function tableErrors(server: MysqlDatabase, config: MysqlSettings): Promise<readonly SettingError[]> {
+  const { database } = mysqlAddressOf(config);
   const setting = config.url === undefined ? "database.user" : "url";
-  const isRead = isTableCaptured(config);
-  const tables = (await readTables(server)).filter((table) => isRead(table));
+  const isRead = capturedTableFilter(config);
+  const tables = (await readCatalogTables(server)).filter((table) => isRead(table));
   const errors: SettingError[] = [];
   const user = await server.user();
   const denied = (name: string): SettingError => ({ setting, message: deniedMessage(name, user) });
-  if (takesSnapshots(config)) {
+  if (isSnapshotEnabled(config)) {
     for (const table of tables.slice(0, checkedTablesMax))
-      if ((await server.access(table)) === "denied") errors.push(denied(fullName(table)));
+      if ((await server.access(table)) === "denied") errors.push(denied(fullTableName(table)));
   }
   if (tables.length > 0) return errors;
   // The catalog hides tables without privileges. The server checks privileges before it looks for a table.
   if ((await server.access({ database: database ?? "samsa_check", table: "samsa_check" })) === "denied") {
-    if (!takesSnapshots(config)) return [];
+    if (!isSnapshotEnabled(config)) return [];
     const hasList = config["table.include.list"].length + config["database.include.list"].length > 0;
     if (!hasList) return [denied(`${database ?? "*"}.*`)];
   }

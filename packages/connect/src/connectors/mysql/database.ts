@@ -1,27 +1,27 @@
 /** Queries to the server. Values come as texts, as the binlog has them. */
 import { type Connection, type ConnectionOptions, createConnection, type RowDataPacket } from "mysql2";
 import type { TableName } from "./binlog/statements.ts";
-import { canonicalGtids, emptyGtidSet } from "./gtids.ts";
+import { emptyGtidSet, normalizeGtidSet } from "./gtids.ts";
 import type { BinlogPosition } from "./position.ts";
 import type { Row } from "./records/change-records.ts";
-import type { Column } from "./records/table-shape.ts";
-import { type Address, type Flavor, productNames } from "./settings.ts";
+import type { MysqlColumn } from "./records/table-mapping.ts";
+import { type MysqlAddress, productNamesByFlavor, type ServerFlavor } from "./settings.ts";
 
 const connectMsMax = 10_000;
 
 /** A snapshot takes as long as it needs, and the connector stops reading while Kafka is unavailable. */
-export const sessionTimeouts = (flavor: Flavor): string =>
+export const sessionTimeoutAssignments = (flavor: ServerFlavor): string =>
   `${flavor === "mysql" ? "max_execution_time" : "max_statement_time"} = 0, net_write_timeout = 86400, wait_timeout = 2147483`;
 /** The server's defaults could pad texts, cut results off, hide a generated key, or end a snapshot while changes are read. */
 const session = "time_zone = '+00:00', sql_mode = '', sql_select_limit = 18446744073709551615";
-const ownSession: Readonly<Record<Flavor, string>> = {
+const ownSession: Readonly<Record<ServerFlavor, string>> = {
   mariadb: "idle_transaction_timeout = 0, idle_readonly_transaction_timeout = 0, system_versioning_asof = DEFAULT",
   mysql: "autocommit = 1 /*!80030 , show_gipk_in_create_table_and_information_schema = ON */",
 };
 /** As in version comments. */
 const [oldestMysql, binaryLogStatusSince] = [80017, 80200];
 
-export function connectionOptions({ host, port, user, password, sslMode, ca }: Address): ConnectionOptions {
+export function mysqlConnectionOptions({ host, port, user, password, sslMode, ca }: MysqlAddress): ConnectionOptions {
   const ssl = {
     rejectUnauthorized: sslMode !== "required",
     verifyIdentity: sslMode === "verify_identity",
@@ -44,33 +44,34 @@ const [tableDenied, columnDenied] = [1142, 1143];
 /** The server's codes for invalid names of databases and tables, and for those that do not exist. */
 const missingCodes: ReadonlySet<unknown> = new Set([1049, 1102, 1103, 1109, 1146]);
 
-export class Database implements AsyncDisposable {
-  readonly flavor: Flavor;
+export class MysqlDatabase implements AsyncDisposable {
+  readonly flavor: ServerFlavor;
   /** Its `sslMode` is not `preferred`. */
-  readonly address: Address;
+  readonly address: MysqlAddress;
   readonly #connection: Connection;
   #version = 0;
 
-  private constructor(address: Address, flavor: Flavor) {
+  private constructor(address: MysqlAddress, flavor: ServerFlavor) {
     this.flavor = flavor;
     this.address = address;
-    this.#connection = createConnection(connectionOptions(address));
+    this.#connection = createConnection(mysqlConnectionOptions(address));
     // Its end shows in the next query.
     this.#connection.on("error", () => {});
   }
 
-  static async open(address: Address, flavor: Flavor): Promise<Database> {
+  static async open(address: MysqlAddress, flavor: ServerFlavor): Promise<MysqlDatabase> {
     if (address.sslMode === "preferred") {
-      const plain = (): Promise<Database> => Database.open({ ...address, sslMode: "disabled" }, flavor);
+      const plain = (): Promise<MysqlDatabase> => MysqlDatabase.open({ ...address, sslMode: "disabled" }, flavor);
       if (flavor === "mariadb") return plain();
-      return Database.open({ ...address, sslMode: "required" }, flavor).catch((error: { readonly code?: string }) =>
-        error.code === "HANDSHAKE_NO_SSL_SUPPORT" ? plain() : Promise.reject(error),
+      return MysqlDatabase.open({ ...address, sslMode: "required" }, flavor).catch(
+        (error: { readonly code?: string }) =>
+          error.code === "HANDSHAKE_NO_SSL_SUPPORT" ? plain() : Promise.reject(error),
       );
     }
-    const database = new Database(address, flavor);
+    const database = new MysqlDatabase(address, flavor);
     try {
       await database.#checkVersion();
-      await database.query(`SET ${sessionTimeouts(flavor)}, ${session}, ${ownSession[flavor]}`);
+      await database.query(`SET ${sessionTimeoutAssignments(flavor)}, ${session}, ${ownSession[flavor]}`);
     } catch (error) {
       database.#connection.destroy();
       throw error;
@@ -82,7 +83,7 @@ export class Database implements AsyncDisposable {
     const version = await this.variable("version");
     const actual = version.includes("MariaDB") ? "mariadb" : "mysql";
     if (actual !== this.flavor)
-      throw new Error(`The server is ${productNames[actual]}, so it needs the connector ${actual}.`);
+      throw new Error(`The server is ${productNamesByFlavor[actual]}, so it needs the connector ${actual}.`);
     this.#version = version.split(".", 3).reduce((sum, part) => sum * 100 + Number.parseInt(part, 10), 0);
     if (actual === "mysql" && this.#version < oldestMysql)
       throw new Error(`The server is MySQL ${version}, but 8.0.17 or later is needed.`);
@@ -119,14 +120,14 @@ export class Database implements AsyncDisposable {
   async binlogEnd(): Promise<BinlogPosition> {
     const hasGtids = (await this.variable("gtid_mode")) === "ON";
     const { File: file, Position: pos, Executed_Gtid_Set: executed } = await this.binlogStatus();
-    const gtids = hasGtids ? canonicalGtids(String(executed)) || emptyGtidSet : "";
+    const gtids = hasGtids ? normalizeGtidSet(String(executed)) || emptyGtidSet : "";
     return { file: String(file), pos: Number(pos), gtids };
   }
 
   /** Whether the user may read all columns. In a transaction, the table cannot be altered from then on. */
   async access(name: TableName): Promise<"readable" | "denied" | "missing"> {
     try {
-      await this.query(`SELECT * FROM ${qualified(name)} LIMIT 0`);
+      await this.query(`SELECT * FROM ${quoteQualifiedName(name)} LIMIT 0`);
       return "readable";
     } catch (error) {
       const { errno } = error as { readonly errno?: number };
@@ -136,15 +137,15 @@ export class Database implements AsyncDisposable {
     }
   }
 
-  /** All rows of a table, with values in the types that `columnCodec` reads. */
-  async *rows(name: TableName, columns: readonly Column[]): AsyncGenerator<Row, void, undefined> {
+  /** All rows of a table, with values in the types that `createColumnCodec` reads. */
+  async *rows(name: TableName, columns: readonly MysqlColumn[]): AsyncGenerator<Row, void, undefined> {
     const binary = new Set(columns.filter(({ type }) => binaryType.test(type.text)).map((column) => column.name));
     const ucs2 = new Set(columns.filter(({ isUcs2 }) => isUcs2).map((column) => column.name));
     // An asterisk would omit invisible columns.
     const list = columns.map((column) => `${selected(column)} AS ${quoted(column.name)}`).join(", ");
     const stream = this.#connection
       .query({
-        sql: `SELECT ${list} FROM ${qualified(name)}`,
+        sql: `SELECT ${list} FROM ${quoteQualifiedName(name)}`,
         typeCast: (field) =>
           binary.has(field.name)
             ? field.buffer()
@@ -170,7 +171,7 @@ export class Database implements AsyncDisposable {
 
 const ucs2Text = (bytes: Buffer | null): string | null => bytes && Buffer.from(bytes).swap16().toString("utf16le");
 
-function selected({ name, type: { text }, isUcs2 }: Column): string {
+function selected({ name, type: { text }, isUcs2 }: MysqlColumn): string {
   // The server would convert a surrogate pair to invalid UTF-8.
   if (isUcs2) return `CAST(${quoted(name)} AS BINARY)`;
   // The text of MariaDB's YEAR(2) lacks the century.
@@ -183,4 +184,4 @@ function selected({ name, type: { text }, isUcs2 }: Column): string {
 }
 
 const quoted = (name: string): string => `\`${name.replaceAll("`", "``")}\``;
-export const qualified = ({ database, table }: TableName): string => `${quoted(database)}.${quoted(table)}`;
+export const quoteQualifiedName = ({ database, table }: TableName): string => `${quoted(database)}.${quoted(table)}`;

@@ -13,7 +13,7 @@ const partsOf = (gtids: string): string[] => gtids.split(",").filter((each) => e
 const setOf = (gtids: string): GtidSet => GtidSet.parse(partsOf(gtids).join());
 
 /** The GTIDs behind one more transaction. `gtid` is empty for an anonymous transaction of MySQL. */
-export function withGtid(gtids: string, gtid: string): string {
+export function addGtidToSet(gtids: string, gtid: string): string {
   // A set is useless unless it has all earlier transactions.
   if (gtid === "" || (gtids === "" && isOfMysql(gtid))) return "";
   if (isOfMysql(gtid)) {
@@ -26,13 +26,13 @@ export function withGtid(gtids: string, gtid: string): string {
 }
 
 /** Equal GTIDs have the same result. */
-export function canonicalGtids(gtids: string): string {
+export function normalizeGtidSet(gtids: string): string {
   return isOfMysql(gtids) ? setOf(gtids).toString() : partsOf(gtids).toSorted().join();
 }
 
 /** Whether `a` has a transaction that `b` lacks. */
-export function hasMoreGtids(a: string, b: string): boolean {
-  if (isOfMysql(a)) return b !== "" && canonicalGtids(`${a},${b}`) !== canonicalGtids(b);
+export function hasGtidsMissingFrom(a: string, b: string): boolean {
+  if (isOfMysql(a)) return b !== "" && normalizeGtidSet(`${a},${b}`) !== normalizeGtidSet(b);
   const split = (gtid: string): [string, bigint] => [gtid.replace(/-\d+$/, ""), BigInt(gtid.replace(/.*-/, ""))];
   const last = new Map(isOfMysql(b) ? [] : partsOf(b).map(split));
   return partsOf(a)
@@ -41,5 +41,5 @@ export function hasMoreGtids(a: string, b: string): boolean {
 }
 
 /** The UUIDs of the MySQL servers that have written the transactions. */
-export const serversOf = (gtids: string): string[] =>
-  partsOf(canonicalGtids(gtids)).map((each) => each.slice(0, each.indexOf(":")));
+export const serverUuidsOfGtidSet = (gtids: string): string[] =>
+  partsOf(normalizeGtidSet(gtids)).map((each) => each.slice(0, each.indexOf(":")));

@@ -1,32 +1,32 @@
 /** The connectors `mysql` and `mariadb`: rows of their databases and all their changes, in Debezium's envelope. */
 import { type SourceContext, source } from "../../connector/index.ts";
-import { checkSnapshotRequest, validateSettings } from "./checks.ts";
-import { Database } from "./database.ts";
-import { readSnapshotAndBinlog } from "./reading/database-reading.ts";
+import { checkSnapshotRequest, validateMysqlSettings } from "./checks.ts";
+import { MysqlDatabase } from "./database.ts";
+import { readSnapshotAndBinlog } from "./reading/snapshot-and-binlog.ts";
 import {
-  addressOf,
-  type Flavor,
+  binlogSettingRules,
+  mysqlAddressOf,
+  mysqlSettingDefinitions,
   mysqlSettingRules,
-  productNames,
-  settingDefinitions,
-  settingRules,
+  productNamesByFlavor,
+  type ServerFlavor,
 } from "./settings.ts";
 
-export const binlogSource = (flavor: Flavor, version: string) =>
+export const createBinlogSource = (flavor: ServerFlavor, version: string) =>
   source({
-    config: settingDefinitions,
-    rules: flavor === "mysql" ? mysqlSettingRules : settingRules,
-    doc: `Reads the rows of ${productNames[flavor]} databases, then all their changes.`,
+    config: mysqlSettingDefinitions,
+    rules: flavor === "mysql" ? mysqlSettingRules : binlogSettingRules,
+    doc: `Reads the rows of ${productNamesByFlavor[flavor]} databases, then all their changes.`,
     async check({ config }) {
-      await using database = await Database.open(addressOf(config), flavor);
-      return await validateSettings(database, config);
+      await using database = await MysqlDatabase.open(mysqlAddressOf(config), flavor);
+      return await validateMysqlSettings(database, config);
     },
     async checkSnapshotRequest(context, request) {
-      await using database = await Database.open(addressOf(context.config), flavor);
+      await using database = await MysqlDatabase.open(mysqlAddressOf(context.config), flavor);
       return await checkSnapshotRequest(database, context, request);
     },
-    async *read(context: SourceContext<typeof settingDefinitions>) {
-      await using database = await Database.open(addressOf(context.config), flavor);
+    async *read(context: SourceContext<typeof mysqlSettingDefinitions>) {
+      await using database = await MysqlDatabase.open(mysqlAddressOf(context.config), flavor);
       yield* readSnapshotAndBinlog(context, database, version);
     },
   });

@@ -4,11 +4,11 @@ import { test } from "node:test";
 import { printType } from "@samsa/values";
 import { typeOfSchema } from "../../connector/types.ts";
 import { verifyBinlogIdentity } from "./binlog/binlog-identity.ts";
-import { emptyGtidSet, hasMoreGtids, withGtid } from "./gtids.ts";
-import { type BinlogIdentity, initialPosition, offsetOf, positionOf } from "./position.ts";
-import { columnCodec, type MysqlValueModes } from "./records/column-codec.ts";
+import { addGtidToSet, emptyGtidSet, hasGtidsMissingFrom } from "./gtids.ts";
+import { type BinlogIdentity, initialPosition, offsetOfPosition, positionOfOffset } from "./position.ts";
+import { createColumnCodec, type MysqlValueHandlingModes } from "./records/column-codec.ts";
 
-const debezium: MysqlValueModes = {
+const debezium: MysqlValueHandlingModes = {
   "decimal.handling.mode": "precise",
   "time.precision.mode": "adaptive_time_microseconds",
   "interval.handling.mode": "numeric",
@@ -16,7 +16,7 @@ const debezium: MysqlValueModes = {
   "hstore.handling.mode": "json",
   "bigint.unsigned.handling.mode": "long",
 };
-const readable: MysqlValueModes = {
+const readable: MysqlValueHandlingModes = {
   ...debezium,
   "decimal.handling.mode": "string",
   "time.precision.mode": "isostring",
@@ -25,7 +25,7 @@ const readable: MysqlValueModes = {
 };
 
 const read = (text: string, value: unknown, modes = debezium): unknown =>
-  columnCodec({ text, labels: [] }, modes)?.read(value);
+  createColumnCodec({ text, labels: [] }, modes)?.read(value);
 
 test("MySQL values decode to the same result from a snapshot query and from the binlog", () => {
   for (const [type, queried, logged, expected] of [
@@ -48,18 +48,18 @@ test("the MySQL source decodes negative TIME values, and decodes the date 0000-0
   assert.equal(read("datetime(3)", "1970-01-02 00:00:00.500"), 86_400_500);
   assert.equal(read("bigint(20) unsigned", "18446744073709551615"), -1);
   assert.equal(read("bigint(20) unsigned", "18446744073709551615", readable), "18446744073709551615");
-  assert.equal(columnCodec({ text: "geometry", labels: [] }, debezium), undefined);
+  assert.equal(createColumnCodec({ text: "geometry", labels: [] }, debezium), undefined);
 });
 
 test("the MySQL source reports an invalid date, such as 1987-05-00 or 1987-02-29", () => {
-  const codec = columnCodec({ text: "date", labels: [] }, debezium, true);
+  const codec = createColumnCodec({ text: "date", labels: [] }, debezium, true);
   assert.match(String(codec?.differenceOf?.(null, "1987-05-00")), /written as null/);
   assert.match(String(codec?.differenceOf?.(null, "1987-02-29")), /not valid dates/);
   for (const value of [null, "1987-05-31"]) assert.equal(codec?.differenceOf?.(null, value), undefined);
 });
 
 test("the MySQL source decodes a zero date in a NOT NULL column as 1970-01-01", () => {
-  assert.equal(columnCodec({ text: "datetime", labels: [] }, debezium, false)?.read("0000-00-00 00:00:00"), 0);
+  assert.equal(createColumnCodec({ text: "datetime", labels: [] }, debezium, false)?.read("0000-00-00 00:00:00"), 0);
 });
 
 test("a MySQL source offset round-trips the row count of a transaction, prepared XA transactions and unfinished snapshots", () => {
@@ -73,12 +73,16 @@ test("a MySQL source offset round-trips the row count of a transaction, prepared
     unfinished: ["shop.a", "shop.b"],
     begun: ["shop.a"],
   };
-  assert.deepEqual(positionOf(offsetOf(position, 1000)), { position, isForeign: false, isInSnapshot: true });
+  assert.deepEqual(positionOfOffset(offsetOfPosition(position, 1000)), {
+    position,
+    isForeign: false,
+    isInSnapshot: true,
+  });
   const takenOver = { ...initialPosition(at), isTakenOver: true };
-  assert.deepEqual(positionOf({ ...at, samsa_rows: 3 })?.position, { ...takenOver, rows: 3 });
-  assert.deepEqual(positionOf({ ...at, row: 2, event: 3 })?.position, { ...takenOver, rows: 2, events: 3 });
-  assert.deepEqual(positionOf({ ...at, row: 2 })?.position, { ...takenOver, rows: 2 });
-  assert.equal(withGtid("0-1-5,10-2-7", "0-3-1"), "0-3-1,10-2-7");
+  assert.deepEqual(positionOfOffset({ ...at, samsa_rows: 3 })?.position, { ...takenOver, rows: 3 });
+  assert.deepEqual(positionOfOffset({ ...at, row: 2, event: 3 })?.position, { ...takenOver, rows: 2, events: 3 });
+  assert.deepEqual(positionOfOffset({ ...at, row: 2 })?.position, { ...takenOver, rows: 2 });
+  assert.equal(addGtidToSet("0-1-5,10-2-7", "0-3-1"), "0-3-1,10-2-7");
 });
 
 test("a MariaDB column has the right type and encoding in each mode, and TIME is not treated as a time of day", () => {
@@ -91,14 +95,14 @@ test("a MariaDB column has the right type and encoding in each mode, and TIME is
     ["blob", "bytes", "bytes as hex"],
     ["uuid", "uuid", "uuid"],
   ] as const;
-  const typeOf = (text: string, modes: MysqlValueModes) =>
-    printType(typeOfSchema(columnCodec({ text, labels: [] }, modes)!.schema));
-  const hex: MysqlValueModes = { ...readable, "binary.handling.mode": "hex" };
+  const typeOf = (text: string, modes: MysqlValueHandlingModes) =>
+    printType(typeOfSchema(createColumnCodec({ text, labels: [] }, modes)!.schema));
+  const hex: MysqlValueHandlingModes = { ...readable, "binary.handling.mode": "hex" };
   for (const [text, ...types] of expectations) assert.deepEqual([typeOf(text, debezium), typeOf(text, hex)], types);
 });
 
 test("the MySQL source reports an unsigned BIGINT that overflows to a negative value", () => {
-  const codec = columnCodec({ text: "bigint(20) unsigned", labels: [] }, debezium);
+  const codec = createColumnCodec({ text: "bigint(20) unsigned", labels: [] }, debezium);
   assert.equal(codec?.differenceOf?.(codec.read("9223372036854775807")), undefined);
   assert.match(String(codec?.differenceOf?.(codec.read("9223372036854775808"))), /negative/);
 });
@@ -124,18 +128,18 @@ test("a Galera cluster with another UUID is detected as a different server; anot
 
 test("tagged GTIDs are added to a MySQL GTID set, and the set stays unknown if the position or a transaction has no GTID", () => {
   const uuid = "3e11fa47-71ca-11e1-9e33-c80aa9429562";
-  assert.equal(withGtid(withGtid(emptyGtidSet, `${uuid}:1`), `${uuid}:ops:1`), `${uuid}:1:ops:1`);
-  assert.deepEqual([withGtid("", `${uuid}:7`), withGtid(`${uuid}:1-6`, "")], ["", ""]);
-  assert.equal(hasMoreGtids(`${uuid}:1-3`, `${uuid}:1:3-9`), true);
-  assert.equal(hasMoreGtids(`${uuid}:1-3`, `${uuid}:1-9`), false);
-  assert.equal(hasMoreGtids(`${uuid}:1`, emptyGtidSet), true);
+  assert.equal(addGtidToSet(addGtidToSet(emptyGtidSet, `${uuid}:1`), `${uuid}:ops:1`), `${uuid}:1:ops:1`);
+  assert.deepEqual([addGtidToSet("", `${uuid}:7`), addGtidToSet(`${uuid}:1-6`, "")], ["", ""]);
+  assert.equal(hasGtidsMissingFrom(`${uuid}:1-3`, `${uuid}:1:3-9`), true);
+  assert.equal(hasGtidsMissingFrom(`${uuid}:1-3`, `${uuid}:1-9`), false);
+  assert.equal(hasGtidsMissingFrom(`${uuid}:1`, emptyGtidSet), true);
 });
 
 test("a MySQL source offset within a transaction has Debezium's event and row, and the count of rows to skip on resume", () => {
   const position = { ...initialPosition({ file: "binlog.000001", pos: 4, gtids: emptyGtidSet }), rows: 5 };
-  const offset = offsetOf({ ...position, forDebezium: { event: 4, row: 2 } }, 0);
+  const offset = offsetOfPosition({ ...position, forDebezium: { event: 4, row: 2 } }, 0);
   assert.deepEqual([offset.event, offset.row, offset.gtids], [4, 2, ""]);
-  assert.deepEqual(positionOf(offset)?.position, position);
+  assert.deepEqual(positionOfOffset(offset)?.position, position);
 });
 
 test("the MySQL source rejects binary JSON that is truncated, cyclic or of an unknown type", () => {

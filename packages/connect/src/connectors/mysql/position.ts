@@ -4,7 +4,7 @@
  * names, so it can continue behind a whole transaction, and the other way round.
  */
 import type { SourceOffset } from "../../connector/index.ts";
-import { canonicalGtids, emptyGtidSet } from "./gtids.ts";
+import { emptyGtidSet, normalizeGtidSet } from "./gtids.ts";
 
 export interface BinlogPosition {
   readonly file: string;
@@ -30,7 +30,7 @@ export interface BinlogIdentity {
   readonly uuid?: string;
 }
 
-export interface Position extends BinlogPosition {
+export interface MysqlSourcePosition extends BinlogPosition {
   readonly identity?: BinlogIdentity;
   /** Rows of the next transaction, also those that are rolled back or of tables that are not read. */
   readonly rows: number;
@@ -50,7 +50,7 @@ export interface Position extends BinlogPosition {
 }
 
 export interface StoredPosition {
-  readonly position: Position;
+  readonly position: MysqlSourcePosition;
   /** The offset is Debezium's or that of an earlier version, which have no lists of tables. */
   readonly isForeign: boolean;
   readonly isInSnapshot: boolean;
@@ -59,16 +59,16 @@ export interface StoredPosition {
 export const resetOffsetsHint =
   "To read all rows again, stop the connector, reset its offsets, and resume it: samsa connect stop, samsa connect offsets --reset, samsa connect resume.";
 
-export function initialPosition({ file, pos, gtids }: BinlogPosition): Position {
+export function initialPosition({ file, pos, gtids }: BinlogPosition): MysqlSourcePosition {
   return { file, pos, gtids, rows: 0, prepared: [], isTakenOver: false, unfinished: [], begun: [] };
 }
 
-export function positionOf(offset: SourceOffset | undefined): StoredPosition | undefined {
+export function positionOfOffset(offset: SourceOffset | undefined): StoredPosition | undefined {
   if (offset === undefined || typeof offset.file !== "string" || typeof offset.pos !== "number") return undefined;
   const { file, pos, gtids, snapshot, snapshot_completed: isRead, samsa_rows: rows, event, row } = offset;
   const isInSnapshot = snapshot !== undefined && snapshot !== null && isRead !== true;
   const isForeign = offset.samsa_prepared === undefined;
-  const position: Position = {
+  const position: MysqlSourcePosition = {
     ...{ file, pos, gtids: typeof gtids === "string" ? gtids || (isForeign ? "" : emptyGtidSet) : "" },
     ...(typeof event === "number" && rows === undefined
       ? { rows: Number(row ?? 0), events: event }
@@ -89,7 +89,7 @@ function listIn<Item>(text: unknown): readonly Item[] {
   return typeof text === "string" ? (JSON.parse(text) as Item[]) : [];
 }
 
-export function offsetOf(position: Position, timestampMs: number): SourceOffset {
+export function offsetOfPosition(position: MysqlSourcePosition, timestampMs: number): SourceOffset {
   const { file, pos, gtids, rows, events, prepared, isTakenOver, unfinished, begun, identity } = position;
   const snapshot = { snapshot: "INITIAL", snapshot_completed: false };
   const tables = { samsa_unfinished: JSON.stringify(unfinished), samsa_begun: JSON.stringify(begun) };
@@ -107,14 +107,14 @@ export function offsetOf(position: Position, timestampMs: number): SourceOffset 
 }
 
 /** Whether the positions are behind the same transactions, on whichever servers. */
-export function isSamePosition(a: BinlogPosition, b: BinlogPosition): boolean {
+export function isSameBinlogPosition(a: BinlogPosition, b: BinlogPosition): boolean {
   if (a.gtids === "" || b.gtids === "") return a.file === b.file && a.pos === b.pos;
-  return canonicalGtids(a.gtids) === canonicalGtids(b.gtids);
+  return normalizeGtidSet(a.gtids) === normalizeGtidSet(b.gtids);
 }
 
-export const fileNumber = (file: string): number => Number(file.slice(file.lastIndexOf(".") + 1));
+export const binlogFileNumber = (file: string): number => Number(file.slice(file.lastIndexOf(".") + 1));
 
 /** Compares two positions of the same server. */
-export function isAtOrAfter(a: BinlogPosition, b: BinlogPosition): boolean {
-  return (fileNumber(a.file) - fileNumber(b.file) || a.pos - b.pos) >= 0;
+export function isAtOrAfterPosition(a: BinlogPosition, b: BinlogPosition): boolean {
+  return (binlogFileNumber(a.file) - binlogFileNumber(b.file) || a.pos - b.pos) >= 0;
 }

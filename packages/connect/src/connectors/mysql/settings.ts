@@ -1,25 +1,25 @@
 /** The connector's settings. Names and meanings are those of Debezium's connectors for MySQL and MariaDB. */
 import type { SettingRules, Settings } from "../../connector/index.ts";
 import {
-  columnPropagateSourceType,
-  databaseHostname,
-  databasePassword,
+  databaseHostnameSetting,
+  databasePasswordSetting,
   debeziumDefaults,
-  maxBatchSize,
-  skippedOperations,
-  snapshotMode,
-  tombstonesOnDelete,
+  maxBatchSizeSetting,
+  propagateSourceTypeSetting,
+  skippedOperationsSetting,
+  snapshotModeSetting,
+  tombstonesOnDeleteSetting,
 } from "../debezium/common-settings.ts";
 import { tableNameMatcher } from "../debezium/table-names.ts";
-import { trustedCertificates } from "../trusted-certificates.ts";
+import { trustedCertificatesSetting } from "../trusted-certificates.ts";
 import type { TableName } from "./binlog/statements.ts";
 
-export type Flavor = "mariadb" | "mysql";
+export type ServerFlavor = "mariadb" | "mysql";
 
-export const productNames: Readonly<Record<Flavor, string>> = { mariadb: "MariaDB", mysql: "MySQL" };
+export const productNamesByFlavor: Readonly<Record<ServerFlavor, string>> = { mariadb: "MariaDB", mysql: "MySQL" };
 
 /** MySQL's names, and those of MariaDB's JDBC driver. */
-const sslModes: ReadonlyMap<string, Address["sslMode"]> = new Map([
+const sslModes: ReadonlyMap<string, MysqlAddress["sslMode"]> = new Map([
   ["disabled", "disabled"],
   ["preferred", "preferred"],
   ["required", "required"],
@@ -33,7 +33,7 @@ const sslModes: ReadonlyMap<string, Address["sslMode"]> = new Map([
 
 const tables = (doc: string) => ({ type: "list", default: [], group: "Tables", doc }) as const;
 
-export const settingDefinitions = {
+export const mysqlSettingDefinitions = {
   url: {
     type: "password",
     optional: true,
@@ -41,7 +41,7 @@ export const settingDefinitions = {
     group: "Connection",
     doc: "The database, as mysql://user:password@host:port/database, or with mariadb://. It replaces the settings database.*, and only this database is read.",
   },
-  "database.hostname": databaseHostname,
+  "database.hostname": databaseHostnameSetting,
   "database.port": { type: "int", default: 3306, importance: "high", group: "Connection", doc: "Port of the server." },
   "database.user": {
     type: "string",
@@ -50,7 +50,7 @@ export const settingDefinitions = {
     group: "Connection",
     doc: "Name of the user, who needs SELECT and REPLICATION SLAVE; on MySQL also REPLICATION CLIENT and RELOAD.",
   },
-  "database.password": databasePassword,
+  "database.password": databasePasswordSetting,
   "database.server.id": {
     type: "long",
     optional: true,
@@ -67,7 +67,7 @@ export const settingDefinitions = {
     group: "Connection",
     doc: "Whether the connection is encrypted: disabled does not encrypt, required trusts any certificate. preferred is verify_ca if a CA is given. Otherwise it is required for a MySQL server that has TLS, and disabled for others.",
   },
-  "database.ssl.truststore.certificates": trustedCertificates,
+  "database.ssl.truststore.certificates": trustedCertificatesSetting,
   "topic.prefix": {
     type: "string",
     optional: true,
@@ -91,7 +91,7 @@ export const settingDefinitions = {
     group: "Topics",
     doc: "Columns for the key instead of the primary key, as database.table:column,column;database.table:column.",
   },
-  "snapshot.mode": snapshotMode,
+  "snapshot.mode": snapshotModeSetting,
   "snapshot.locking.mode": {
     type: "string",
     default: "minimal",
@@ -132,16 +132,16 @@ export const settingDefinitions = {
     group: "Values",
     doc: "How binary columns are written.",
   },
-  "column.propagate.source.type": columnPropagateSourceType,
-  "tombstones.on.delete": tombstonesOnDelete,
+  "column.propagate.source.type": propagateSourceTypeSetting,
+  "tombstones.on.delete": tombstonesOnDeleteSetting,
   "include.schema.changes": {
     type: "boolean",
     default: false,
     group: "Topics",
     doc: "DDL statements get no topic of their own here. Debezium's default, true, only logs a warning.",
   },
-  "skipped.operations": skippedOperations,
-  "max.batch.size": maxBatchSize,
+  "skipped.operations": skippedOperationsSetting,
+  "max.batch.size": maxBatchSizeSetting,
 } as const;
 
 /** Settings of Debezium's that change nothing here. */
@@ -158,7 +158,7 @@ const ignored = [
 
 const noClasses = "Java classes cannot be loaded.";
 
-export const settingRules: SettingRules = {
+export const binlogSettingRules: SettingRules = {
   ignored,
   refusedUnless: { ...debeziumDefaults, "include.query": "false", "table.ignore.builtin": "true" },
   refused: {
@@ -175,16 +175,20 @@ export const settingRules: SettingRules = {
   },
 };
 
-export type MysqlSettings = Settings<typeof settingDefinitions>;
+export type MysqlSettings = Settings<typeof mysqlSettingDefinitions>;
 
 const noGtidFilter = "The transactions of all servers are written. Debezium's offsets lack those that it has left out.";
 
 export const mysqlSettingRules: SettingRules = {
-  ...settingRules,
-  refused: { ...settingRules.refused, "gtid.source.includes": noGtidFilter, "gtid.source.excludes": noGtidFilter },
+  ...binlogSettingRules,
+  refused: {
+    ...binlogSettingRules.refused,
+    "gtid.source.includes": noGtidFilter,
+    "gtid.source.excludes": noGtidFilter,
+  },
 };
 
-export interface Address {
+export interface MysqlAddress {
   readonly host: string;
   readonly port: number;
   readonly user: string;
@@ -197,7 +201,7 @@ export interface Address {
 }
 
 /** Throws if a part is missing. */
-export function addressOf(config: MysqlSettings): Address {
+export function mysqlAddressOf(config: MysqlSettings): MysqlAddress {
   if (config.url !== undefined) {
     const url = URL.parse(config.url);
     if (url === null || !/^(?:mariadb|mysql):$/.test(url.protocol))
@@ -225,7 +229,7 @@ export function addressOf(config: MysqlSettings): Address {
   };
 }
 
-function encryptionOf(config: MysqlSettings, modeOfUrl: string | undefined): Pick<Address, "sslMode" | "ca"> {
+function encryptionOf(config: MysqlSettings, modeOfUrl: string | undefined): Pick<MysqlAddress, "sslMode" | "ca"> {
   const name = (modeOfUrl ?? config["database.ssl.mode"]).toLowerCase();
   const ca = config["database.ssl.truststore.certificates"];
   const sslMode = name === "preferred" && ca !== undefined ? "verify_ca" : sslModes.get(name);
@@ -233,12 +237,12 @@ function encryptionOf(config: MysqlSettings, modeOfUrl: string | undefined): Pic
   return { sslMode, ca };
 }
 
-export const takesSnapshots = (config: MysqlSettings): boolean => config["snapshot.mode"].startsWith("initial");
+export const isSnapshotEnabled = (config: MysqlSettings): boolean => config["snapshot.mode"].startsWith("initial");
 
 const systemDatabases: ReadonlySet<string> = new Set(["mysql", "information_schema", "performance_schema", "sys"]);
 
-export function isTableCaptured(config: MysqlSettings): (name: TableName) => boolean {
-  const only = addressOf(config).database;
+export function capturedTableFilter(config: MysqlSettings): (name: TableName) => boolean {
+  const only = mysqlAddressOf(config).database;
   const ofDatabase = tableNameMatcher(config["database.include.list"], config["database.exclude.list"]);
   const ofTable = tableNameMatcher(config["table.include.list"], config["table.exclude.list"]);
   return ({ database, table }) =>

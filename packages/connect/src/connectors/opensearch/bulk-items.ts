@@ -38,7 +38,7 @@ const documentErrors: ReadonlySet<unknown> = new Set([
 const documentReasons = /immense term|^mapper \[|^can't merge|^Limit of (?:total fields|mapping depth)|^object field/i;
 
 /** Returns a result for each action. Throws if any item is neither a success nor a bad record. */
-export function bulkResults(actions: readonly BulkAction[], response: unknown): BulkResult[] {
+export function parseBulkResults(actions: readonly BulkAction[], response: unknown): BulkResult[] {
   const items = (response as { readonly items?: unknown } | null)?.items;
   if (!Array.isArray(items) || items.length !== actions.length)
     throw new Error(`The bulk response does not have an item for each of the ${actions.length} documents.`);

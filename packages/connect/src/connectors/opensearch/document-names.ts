@@ -6,13 +6,13 @@ const indexBytesMax = 255;
 const idBytesMax = 512;
 const hashOf = (text: string): string => createHash("sha256").update(text).digest("hex");
 
-export function indexName(text: string): string {
+export function sanitizeIndexName(text: string): string {
   const plain = text.toLowerCase().replaceAll(/[^\w.-]/g, "_");
   const name = /^[_-]|^\.{0,2}$/.test(plain) ? `table${plain}` : plain;
   return name.length <= indexBytesMax ? name : `${name.slice(0, indexBytesMax / 2)}-${hashOf(name)}`;
 }
 
-export function documentId(key: string): string {
+export function documentIdOfKey(key: string): string {
   return key !== "" && Buffer.byteLength(key) <= idBytesMax ? key : `sha256-${hashOf(key)}`;
 }
 
@@ -28,7 +28,7 @@ export function partitionOfDocumentId(id: string, topic: string): number | undef
 }
 
 /** The name of an index has no slash. */
-export const documentName = (index: string, id: string): string => `${index}/${id}`;
+export const joinDocumentName = (index: string, id: string): string => `${index}/${id}`;
 
 export function splitDocumentName(name: string): { readonly index: string; readonly id: string } {
   const slash = name.indexOf("/");

@@ -1,8 +1,8 @@
 /** The type of a field in an index, by the type of its column, and the form of the values that it can search. */
 import { isPlainObject, type Type } from "@samsa/values";
-import type { Value } from "../row-changes/row-change.ts";
+import type { TypedColumnValue } from "../row-changes/row-change.ts";
 import { formatTypedValue } from "../row-changes/typed-text.ts";
-import type { Fields } from "../row-names/row-writes.ts";
+import type { DocumentFields } from "../row-names/row-writes.ts";
 
 /** The server adds this to each text that it maps itself, so queries for FIELD.keyword work for all of them. */
 const keyword = { keyword: { type: "keyword", ignore_above: 256 } } as const;
@@ -15,7 +15,11 @@ const date = { type: "date", ignore_malformed: true } as const;
 const decimal = { ...double, fields: keyword } as const;
 
 /** `value`: as in the document. Returns undefined if the server's guess is right, or if nothing better is known. */
-export function fieldType(name: string, { type, sourceType }: Value, value: unknown): Fields | undefined {
+export function fieldMappingOf(
+  name: string,
+  { type, sourceType }: TypedColumnValue,
+  value: unknown,
+): DocumentFields | undefined {
   // The server gives dots and some names with an underscore a meaning.
   if (/^_|^$|\./.test(name)) return undefined;
   if (type !== undefined) return mappingOf(type, value, sourceType);
@@ -24,7 +28,7 @@ export function fieldType(name: string, { type, sourceType }: Value, value: unkn
     : undefined;
 }
 
-function mappingOf(type: Type, value: unknown, sourceType: string | undefined): Fields | undefined {
+function mappingOf(type: Type, value: unknown, sourceType: string | undefined): DocumentFields | undefined {
   // The document has the object `{ value }`.
   if ("encoding" in type && type.encoding === "wrapper") return undefined;
   switch (type.kind) {
@@ -33,7 +37,7 @@ function mappingOf(type: Type, value: unknown, sourceType: string | undefined): 
     case "struct": {
       const fields = isPlainObject(value) ? value : {};
       const known = type.fields.flatMap(({ name, type }) => {
-        const mapping = fieldType(name, { type, value, schema: undefined, sourceType: undefined }, fields[name]);
+        const mapping = fieldMappingOf(name, { type, value, schema: undefined, sourceType: undefined }, fields[name]);
         return mapping === undefined ? [] : [[name, mapping]];
       });
       return known.length === 0 ? undefined : { properties: Object.fromEntries(known) };

@@ -9,38 +9,38 @@ import { placeholderPredicate, printJson } from "@samsa/values";
 import { RecordRefused, type SinkContext, type SinkRecord, sink } from "../../connector/index.ts";
 import { httpUrlError } from "../http/http-endpoint.ts";
 import {
+  defaultKeyColumnName,
   hasMergedTables,
   mergedTablesReason,
-  plainKeyColumn,
   type RowChange,
   rowChangeOf,
   withKeyColumns,
 } from "../row-changes/row-change.ts";
-import { missingValuesMessage, rowSettings } from "../row-changes/row-settings.ts";
+import { missingValuesMessage, rowSinkSettings } from "../row-changes/row-settings.ts";
 import { canTableNamesCollide, mergeTablesSetting, sharedTableMessage } from "../row-names/collisions.ts";
 import {
   belongsToOtherRow,
   type ChangeWithRowName,
   changesWithRowNames,
+  planRowWrites,
   type RowStore,
   type RowWrite,
   readDocuments,
-  rowWrites,
 } from "../row-names/row-writes.ts";
-import { formatTableName } from "../row-names/table-names.ts";
-import { trustedCertificates } from "../trusted-certificates.ts";
-import { warnOnce } from "../warn-once.ts";
+import { expandTableNameFormat } from "../row-names/table-names.ts";
+import { trustedCertificatesSetting } from "../trusted-certificates.ts";
+import { createWarnOnce } from "../warn-once.ts";
 import type { BulkAction } from "./bulk-items.ts";
 import {
-  documentId,
+  documentIdOfKey,
   documentIdWithoutKey,
-  documentName,
-  indexName,
+  joinDocumentName,
   partitionOfDocumentId,
+  sanitizeIndexName,
   splitDocumentName,
 } from "./document-names.ts";
 import { SearchApi } from "./search-api.ts";
-import { SearchIndex, versionOf } from "./search-index.ts";
+import { documentVersionOf, SearchIndex } from "./search-index.ts";
 
 const definitions = {
   url: {
@@ -49,14 +49,14 @@ const definitions = {
     doc: "The server, as https://user:password@host:9200",
     check: httpUrlError,
   },
-  "ssl.truststore.certificates": trustedCertificates,
+  "ssl.truststore.certificates": trustedCertificatesSetting,
   "index.format": {
     type: "string",
     default: "${table}",
     doc: "The index of a row, with ${topic}, ${schema} and ${table}. Letters become small.",
   },
   "tables.merge": mergeTablesSetting,
-  ...rowSettings,
+  ...rowSinkSettings,
 } as const;
 
 type Context = SinkContext<typeof definitions>;
@@ -88,7 +88,7 @@ class SearchWriter {
     const { config } = context;
     this.#context = context;
     this.#api = new SearchApi(config.url, config["ssl.truststore.certificates"], context);
-    this.#warn = warnOnce(context.logger);
+    this.#warn = createWarnOnce(context.logger);
     this.#store = {
       isPlaceholder: placeholderPredicate(config["unavailable.value.placeholder"]),
       onMissingValues: ({ topic }) => this.#report(missingValuesMessage(topic)),
@@ -112,7 +112,7 @@ class SearchWriter {
 
   async #named(change: RowChange): Promise<ChangeWithRowName[]> {
     const index = this.#indexOf(change);
-    const nameOf = (text: string): string => documentName(index.name, documentId(text));
+    const nameOf = (text: string): string => joinDocumentName(index.name, documentIdOfKey(text));
     const { key, record } = change;
     const generation = await index.generationOf(record);
     if (key === undefined && change.isEnvelope && (change.before !== undefined || change.row === undefined)) {
@@ -122,12 +122,12 @@ class SearchWriter {
     }
     if (key === undefined)
       return [{ change, name: nameOf(documentIdWithoutKey(record, generation)), escapedName: undefined }];
-    const addsKey = this.#context.config["decode.keys"] && !change.isEnvelope && !key.has(plainKeyColumn);
+    const addsKey = this.#context.config["decode.keys"] && !change.isEnvelope && !key.has(defaultKeyColumnName);
     return changesWithRowNames(addsKey ? withKeyColumns(change) : change, key, nameOf);
   }
 
   async #writeRows(changes: readonly ChangeWithRowName[]): Promise<void> {
-    const all = await rowWrites(changes, this.#store);
+    const all = await planRowWrites(changes, this.#store);
     // Of several writes of a document in one request only the last one counts.
     const writes = [...new Map(all.map((write) => [write.name, write])).values()];
     for (const [index, own] of Map.groupBy(writes, ({ change }) => this.#indexOf(change))) {
@@ -138,7 +138,7 @@ class SearchWriter {
     for (const write of writes) {
       const { record } = write.change;
       const index = this.#indexOf(write.change);
-      const version = versionOf(await index.generationOf(record), record.offset);
+      const version = documentVersionOf(await index.generationOf(record), record.offset);
       versioned.push({ ...write, version, document: index.documentOf(write) });
     }
     const outdated = await this.#send(versioned);
@@ -212,7 +212,7 @@ class SearchWriter {
         `A table of ${record.topic} was truncated or is read again, but the index ${index.name} keeps its earlier rows, because ${mergedTablesReason}. Delete the documents of rows that no longer exist.`,
       );
     }
-    const version = versionOf(await index.generationOf(record), record.offset);
+    const version = documentVersionOf(await index.generationOf(record), record.offset);
     const others = (await index.topics()).filter((topic) => topic !== record.originalTopic);
     const partitions = this.#context.kafka.cluster.metadata.topics.get(record.originalTopic)?.partitions.length;
     let hasKeyless = false;
@@ -255,7 +255,7 @@ class SearchWriter {
   }
 
   #indexOf(change: RowChange): SearchIndex {
-    const name = indexName(formatTableName(this.#context.config["index.format"], change));
+    const name = sanitizeIndexName(expandTableNameFormat(this.#context.config["index.format"], change));
     const index = this.#indexes.get(name) ?? new SearchIndex(name, this.#api, this.#context);
     this.#indexes.set(name, index);
     return index;

@@ -2,15 +2,15 @@
 import type { HttpResponse } from "@samsa/env";
 import { parseExactJson } from "@samsa/values";
 import { type ConnectorContext, RecordRefused, type SettingDefinitions } from "../../connector/index.ts";
-import { type HttpEndpoint, httpEndpointOf, requestTimeoutMs } from "../http/http-endpoint.ts";
-import type { Fields } from "../row-names/row-writes.ts";
-import { type BulkAction, type BulkResult, bulkResults } from "./bulk-items.ts";
+import { type HttpEndpoint, httpRequestTimeoutMs, parseHttpEndpoint } from "../http/http-endpoint.ts";
+import type { DocumentFields } from "../row-names/row-writes.ts";
+import { type BulkAction, type BulkResult, parseBulkResults } from "./bulk-items.ts";
 
-export interface Mapping {
-  readonly _meta?: Fields;
+export interface IndexMapping {
+  readonly _meta?: DocumentFields;
   readonly dynamic?: unknown;
   readonly dynamic_templates?: readonly unknown[];
-  readonly properties?: Fields;
+  readonly properties?: DocumentFields;
 }
 
 export interface DocumentVersion {
@@ -23,7 +23,7 @@ interface Failure {
 }
 
 interface FoundDocuments {
-  readonly docs?: readonly (Failure & { readonly found?: boolean; readonly _source?: Fields })[];
+  readonly docs?: readonly (Failure & { readonly found?: boolean; readonly _source?: DocumentFields })[];
 }
 
 interface Page {
@@ -55,7 +55,7 @@ export class SearchApi {
   readonly #context: Context;
 
   constructor(url: string, ca: string | undefined, context: Context) {
-    this.#target = httpEndpointOf(url.endsWith("/") ? url : `${url}/`);
+    this.#target = parseHttpEndpoint(url.endsWith("/") ? url : `${url}/`);
     this.#ca = ca;
     this.#context = context;
   }
@@ -69,23 +69,24 @@ export class SearchApi {
     const { status, text } = await this.#request("POST", "_bulk", `${lines.join("\n")}\n`, tooLarge);
     // The worker halves the batch until it fits.
     if (status === tooLarge) throw new RecordRefused(undefined, "the document exceeds http.max_content_length");
-    return bulkResults(actions, JSON.parse(text));
+    return parseBulkResults(actions, JSON.parse(text));
   }
 
   /** Undefined if there is no such index. */
-  async mapping(index: string): Promise<Mapping | undefined> {
+  async mapping(index: string): Promise<IndexMapping | undefined> {
     const { status, text } = await this.#request("GET", `${encodeURIComponent(index)}/_mapping`, undefined, missing);
-    const [first] = status === missing ? [] : Object.values(JSON.parse(text) as Record<string, { mappings?: Mapping }>);
+    const [first] =
+      status === missing ? [] : Object.values(JSON.parse(text) as Record<string, { mappings?: IndexMapping }>);
     return first && (first.mappings ?? {});
   }
 
   /** Replaces `_meta` as a whole. */
-  async setMeta(index: string, meta: Fields): Promise<void> {
+  async setMeta(index: string, meta: DocumentFields): Promise<void> {
     await this.#request("PUT", `${encodeURIComponent(index)}/_mapping`, JSON.stringify({ _meta: meta }));
   }
 
   /** Returns the reason if the server refuses the fields, such as when one has another type by now. */
-  async addFields(index: string, properties: Fields): Promise<string | undefined> {
+  async addFields(index: string, properties: DocumentFields): Promise<string | undefined> {
     const path = `${encodeURIComponent(index)}/_mapping`;
     const { status, text } = await this.#request("PUT", path, JSON.stringify({ properties }), invalid);
     return status === invalid ? text.slice(0, 500) : undefined;
@@ -99,7 +100,9 @@ export class SearchApi {
   }
 
   /** Undefined for documents that do not exist. */
-  async documents(names: readonly { readonly index: string; readonly id: string }[]): Promise<(Fields | undefined)[]> {
+  async documents(
+    names: readonly { readonly index: string; readonly id: string }[],
+  ): Promise<(DocumentFields | undefined)[]> {
     const body = JSON.stringify({ docs: names.map(({ index, id }) => ({ _index: index, _id: id })) });
     const { docs } = parseExactJson((await this.#request("POST", "_mget", body)).text) as FoundDocuments;
     return names.map(({ index, id }, at) => {
@@ -153,7 +156,7 @@ export class SearchApi {
       const response = await kafka.cluster.world.http.request({
         ...{ method, url, headers, body, signal, responseBytesMax },
         tls: { ca: this.#ca },
-        timeoutMs: requestTimeoutMs,
+        timeoutMs: httpRequestTimeoutMs,
         pool: "process",
       });
       const { location } = response.headers;

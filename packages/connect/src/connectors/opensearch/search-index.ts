@@ -7,11 +7,11 @@
  *
  * Offsets of different topics and partitions cannot be compared. Where a row can come from several, the last write counts.
  */
-import { fieldOf } from "@samsa/values";
+import { getOwnField } from "@samsa/values";
 import type { SettingDefinitions, SinkContext, SinkRecord } from "../../connector/index.ts";
-import type { Fields, RowWrite } from "../row-names/row-writes.ts";
-import { fieldType, toSearchableValue } from "./field-types.ts";
-import type { Mapping, SearchApi } from "./search-api.ts";
+import type { DocumentFields, RowWrite } from "../row-names/row-writes.ts";
+import { fieldMappingOf, toSearchableValue } from "./field-types.ts";
+import type { IndexMapping, SearchApi } from "./search-api.ts";
 
 type Context = Pick<SinkContext<SettingDefinitions>, "logger" | "kafka" | "clock">;
 
@@ -31,7 +31,8 @@ const metaName = "samsa_topics";
 const metaAgeMsMax = 10_000;
 
 /** A version must be above 0. */
-export const versionOf = (generation: number, offset: number): number => generation * offsetsPerGeneration + offset + 1;
+export const documentVersionOf = (generation: number, offset: number): number =>
+  generation * offsetsPerGeneration + offset + 1;
 
 export class SearchIndex {
   readonly name: string;
@@ -94,16 +95,16 @@ export class SearchIndex {
 
   /** Gives new fields the types of their columns. The server would guess them from the first values. */
   async addFields(writes: readonly RowWrite[]): Promise<void> {
-    const types = new Map<string, Fields | undefined>();
+    const types = new Map<string, DocumentFields | undefined>();
     for (const { change, document } of writes) {
       for (const [field, column] of change.row ?? []) {
         const value = document?.[field] ?? null;
         if (value !== null && !this.#fields.has(field) && !types.has(field))
-          types.set(field, fieldType(field, column, value));
+          types.set(field, fieldMappingOf(field, column, value));
       }
     }
     const typed = [...types].filter(([, type]) => type !== undefined);
-    let mapped: Fields = {};
+    let mapped: DocumentFields = {};
     if (typed.length > 0) {
       const { properties = {}, dynamic = true, dynamic_templates: templates = [] } = await this.#mapping();
       const added = Object.fromEntries(typed.filter(([field]) => !Object.hasOwn(properties, field)));
@@ -118,11 +119,11 @@ export class SearchIndex {
         mapped = (await this.#mapping()).properties ?? {};
       }
     }
-    for (const field of types.keys()) this.#fields.set(field, fieldOf(mapped, field));
+    for (const field of types.keys()) this.#fields.set(field, getOwnField(mapped, field));
   }
 
   /** Returns the document in the forms that the mappings of its fields read. Call `addFields` first. */
-  documentOf({ change: { row }, document }: RowWrite): Fields | undefined {
+  documentOf({ change: { row }, document }: RowWrite): DocumentFields | undefined {
     if (document === undefined) return undefined;
     const entries = Object.entries(document).map(([field, value]) => [
       field,
@@ -131,7 +132,7 @@ export class SearchIndex {
     return Object.fromEntries(entries);
   }
 
-  async #mapping(): Promise<Mapping> {
+  async #mapping(): Promise<IndexMapping> {
     const mapping = await this.#api.mapping(this.name);
     if (mapping !== undefined) return mapping;
     await this.#api.createIndex(this.name);
@@ -140,7 +141,7 @@ export class SearchIndex {
 }
 
 /** Whoever may write to the index may have changed it. */
-function generationsIn({ [metaName]: found }: Fields): Generations {
+function generationsIn({ [metaName]: found }: DocumentFields): Generations {
   const isGeneration = (each: Partial<Generation> | null): boolean => Number.isSafeInteger(each?.number);
   return Object.fromEntries(Object.entries((found ?? {}) as Generations).filter(([, each]) => isGeneration(each)));
 }

@@ -1,12 +1,12 @@
 /** Chooses the SQL type of a new column. */
 import { isExactNumber, type Type } from "@samsa/values";
 import type { Schema } from "../../connector/index.ts";
-import { logicalNames } from "../../connector/logical-names.ts";
-import type { Value } from "../row-changes/row-change.ts";
+import { logicalTypeNames } from "../../connector/logical-names.ts";
+import type { TypedColumnValue } from "../row-changes/row-change.ts";
 
 /** For the names of schemas that say more than a type of `values` can. */
 const typesByName: ReadonlyMap<string | undefined, string> = new Map([
-  [logicalNames.timestamp, "timestamp"],
+  [logicalTypeNames.timestamp, "timestamp"],
   ["io.debezium.time.ZonedTime", "timetz"],
   ["io.debezium.time.MicroDuration", "interval"],
   ["io.debezium.time.Interval", "interval"],
@@ -28,7 +28,7 @@ const typesByKind: Readonly<Record<Type["kind"], string>> = {
 export const numericDigitsMax = 1000;
 
 /** Returns undefined while nothing tells the type: the value is null and has none. */
-export function columnTypeOf({ value, schema, type, sourceType }: Value): string | undefined {
+export function columnTypeOf({ value, schema, type, sourceType }: TypedColumnValue): string | undefined {
   if (sourceType !== undefined) return sourceType;
   if (type !== undefined) return sqlTypeOf(type, schema);
   if (value === null || value === undefined) return undefined;
@@ -45,7 +45,7 @@ function sqlTypeOf(type: Type, schema: Schema | undefined): string {
   if (type.kind === "list" && type.items.kind !== "list") return `${sqlTypeOf(type.items, schema?.items)}[]`;
   if (type.kind !== "decimal") return typesByKind[type.kind];
   const { precision, scale } = type;
-  const isAssumed = schema?.name === logicalNames.decimal && !schema.parameters?.["connect.decimal.precision"];
+  const isAssumed = schema?.name === logicalTypeNames.decimal && !schema.parameters?.["connect.decimal.precision"];
   const isValid = scale >= 0 && scale <= precision && precision <= numericDigitsMax;
   return isValid && !isAssumed ? `numeric(${precision},${scale})` : "numeric";
 }

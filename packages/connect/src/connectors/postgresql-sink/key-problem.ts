@@ -2,7 +2,7 @@
 import { isPlainObject } from "@samsa/values";
 import type { RowChange } from "../row-changes/row-change.ts";
 
-export const noPrimaryKey = (table: string): string =>
+export const missingPrimaryKeyMessage = (table: string): string =>
   `${table} has no primary key, so deletions are not applied and each change is a new row. Add a primary key with the columns of the records' key.`;
 
 const advice = "If the source has changed its key, do the same in the target.";
@@ -17,7 +17,7 @@ export function primaryKeyError(change: RowChange, primaryKey: readonly string[]
   // The wider key of an envelope is used instead of the primary key.
   const extra = change.isEnvelope ? undefined : own.find((name) => !primaryKey.includes(name));
   if (extra === undefined) return undefined;
-  if (primaryKey.length === 0) return noPrimaryKey(table);
+  if (primaryKey.length === 0) return missingPrimaryKeyMessage(table);
   return `The primary key of ${table} lacks the column ${extra} of the records' key, so rows can be merged. ${advice}`;
 }
 

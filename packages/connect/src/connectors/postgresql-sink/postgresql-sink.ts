@@ -3,15 +3,15 @@
 import { placeholderPredicate } from "@samsa/values";
 import type { Sql } from "postgres";
 import { type ConnectorContext, RecordRefused, type SinkRecord, sink } from "../../connector/index.ts";
-import { isCompacted } from "../debezium/earlier-rows.ts";
-import { type TableName, tableText } from "../postgresql/catalog/table-catalog.ts";
-import { addressOfUrl, connectionOptions, withCertificates } from "../postgresql/connections/address.ts";
+import { isTopicCompacted } from "../debezium/earlier-rows.ts";
+import { formatTableName, type TableName } from "../postgresql/catalog/table-catalog.ts";
+import { parsePostgresUrl, postgresConnectionOptions, withCertificates } from "../postgresql/connections/address.ts";
 import { type RowChange, rowChangeOf } from "../row-changes/row-change.ts";
-import { rowSettings } from "../row-changes/row-settings.ts";
-import { warnOnce } from "../warn-once.ts";
-import { StoredOffsets } from "./stored-offsets.ts";
+import { rowSinkSettings } from "../row-changes/row-settings.ts";
+import { createWarnOnce } from "../warn-once.ts";
+import { SinkOffsetsTable } from "./stored-offsets.ts";
 import { TableWriters } from "./table-writers.ts";
-import type { TableOptions } from "./target-columns.ts";
+import type { TargetTableOptions } from "./target-columns.ts";
 import { TargetTable } from "./target-table.ts";
 
 const definitions = {
@@ -42,7 +42,7 @@ const definitions = {
     values: ["origin", "replica"],
     doc: "With replica, foreign keys are not checked and triggers do not fire, as in PostgreSQL's own replication.",
   },
-  ...rowSettings,
+  ...rowSinkSettings,
 } as const;
 
 /** Classes of PostgreSQL's errors that speak of the data: data exception, integrity constraint violation. */
@@ -56,13 +56,13 @@ async function connect(context: ConnectorContext<typeof definitions>): Promise<S
   const { default: postgres } = await import("postgres");
   const tls = { sslMode: "prefer", certificates: { ca: config["database.sslrootcert"] } };
   return postgres({
-    ...connectionOptions(await withCertificates(addressOfUrl(config.url, tls), context), name),
+    ...postgresConnectionOptions(await withCertificates(parsePostgresUrl(config.url, tls), context), name),
     max: 1,
   });
 }
 
 interface Target {
-  readonly offsets: StoredOffsets;
+  readonly offsets: SinkOffsetsTable;
   readonly writers: TableWriters;
   readonly tables: Tables;
   readonly isReplica: boolean;
@@ -74,12 +74,12 @@ export const postgresqlSink = sink({
   doc: "Stores and deletes the rows of a PostgreSQL database, each record exactly once.",
   async resetOffsets(context, partitions) {
     const sql = await connect(context);
-    await new StoredOffsets(context.name).delete(sql, partitions).finally(() => sql.end({ timeout: 0 }));
+    await new SinkOffsetsTable(context.name).delete(sql, partitions).finally(() => sql.end({ timeout: 0 }));
   },
   async open(context) {
     const { config, name, logger } = context;
     const sql = await connect(context);
-    const offsets = new StoredOffsets(name);
+    const offsets = new SinkOffsetsTable(name);
     const writers = new TableWriters(context.kafka, config["table.name.format"] || "${schema}.${table}");
     try {
       await offsets.create(sql);
@@ -88,12 +88,12 @@ export const postgresqlSink = sink({
       await sql.end({ timeout: 0 });
       throw error;
     }
-    const warn = warnOnce(logger);
+    const warn = createWarnOnce(logger);
     const decodesKeys = config["decode.keys"];
-    const options: TableOptions = {
+    const options: TargetTableOptions = {
       isPlaceholder: placeholderPredicate(config["unavailable.value.placeholder"]),
       decodesKeys,
-      isCompacted: (topic) => isCompacted(context.kafka, topic),
+      isCompacted: (topic) => isTopicCompacted(context.kafka, topic),
       isEvolving: config["schema.evolution"] === "basic",
       report(problem) {
         warn(problem);
@@ -140,12 +140,12 @@ async function write(
 
 class Tables {
   readonly #format: string;
-  readonly #options: TableOptions;
+  readonly #options: TargetTableOptions;
   #known = new Map<string, TargetTable>();
   /** Where the rows of a topic came from, for deletes without a value. */
   readonly #sourceOf = new Map<string, TableName>();
 
-  constructor(format: string, options: TableOptions) {
+  constructor(format: string, options: TargetTableOptions) {
     this.#format = format;
     this.#options = options;
   }
@@ -168,8 +168,8 @@ class Tables {
   #tableOf({ topic, source }: RowChange): TargetTable {
     if (source !== undefined) this.#sourceOf.set(topic, source);
     const name = this.#nameOf(topic);
-    const known = this.#known.get(tableText(name)) ?? new TargetTable(name, this.#options);
-    this.#known.set(tableText(name), known);
+    const known = this.#known.get(formatTableName(name)) ?? new TargetTable(name, this.#options);
+    this.#known.set(formatTableName(name), known);
     return known;
   }
 

@@ -1,38 +1,38 @@
 /** Finds values that PostgreSQL stores with fewer digits or without their time zone, and without an error. */
-import type { Value } from "../row-changes/row-change.ts";
+import type { TypedColumnValue } from "../row-changes/row-change.ts";
 import { formatTypedValue, logicalTypeOfSchemaName } from "../row-changes/typed-text.ts";
-import type { Column } from "./target-columns.ts";
+import type { TargetColumn } from "./target-columns.ts";
 import { fitsColumnType } from "./widening.ts";
 
 const roundingTypes = /^_?(?:numeric|float[48]|date|time|timetz|timestamp|timestamptz)$/;
 /** The limit of `toExponential`. */
 const floatDigitsMax = 100;
 
-export const roundedValues = (table: string, name: string, { typeText }: Column): string =>
+export const roundedValuesMessage = (table: string, name: string, { typeText }: TargetColumn): string =>
   `The column ${name} of ${table} has the type ${typeText}, so it stores some values with fewer digits. Give it a type that holds them, such as numeric or text, and reset the offsets.`;
 
-export const ignoredTimeZones = (table: string, name: string, { typeText }: Column): string =>
+export const ignoredTimeZonesMessage = (table: string, name: string, { typeText }: TargetColumn): string =>
   `The column ${name} of ${table} has the type ${typeText}, so it ignores the time zones of some values. Give it a type with time zone, and reset the offsets.`;
 
 /** A time that is followed by an offset or a zone other than UTC. */
 const zonedTime = /:\d\d(?:\.\d+)? ?(?:[AP]M ?)?(?:(?:GMT|UTC)?[+-][0:]*[1-9]|(?!(?:Z|UTC|GMT|[AP]M|BC|AD)\b)[a-z])/i;
 
-/** `written`: the result of `sqlValue`. */
-export function isTimeZoneIgnored(written: unknown, column: Column): boolean {
+/** `written`: the result of `toPostgresValue`. */
+export function isTimeZoneIgnored(written: unknown, column: TargetColumn): boolean {
   if (Array.isArray(written)) return written.some((item) => isTimeZoneIgnored(item, column));
   return typeof written === "string" && /^_?time(?:stamp)?$/.test(column.name) && zonedTime.test(written);
 }
 
-export const canRound = ({ name }: Column): boolean => roundingTypes.test(name);
+export const canColumnRoundValues = ({ name }: TargetColumn): boolean => roundingTypes.test(name);
 
-/** `written`: the result of `sqlValue`, which has cut nanoseconds. */
-export function isRounded(given: Value, written: unknown, column: Column): boolean {
+/** `written`: the result of `toPostgresValue`, which has cut nanoseconds. */
+export function isRoundedByColumn(given: TypedColumnValue, written: unknown, column: TargetColumn): boolean {
   if (written === null || given.sourceType === column.typeText) return false;
   if (/float|numeric/.test(column.name)) return isNumberRounded(written, column);
   return (column.name.includes("time") && hasNanoseconds(given)) || !fitsColumnType(written, column.typeText);
 }
 
-function isNumberRounded(written: unknown, column: Column): boolean {
+function isNumberRounded(written: unknown, column: TargetColumn): boolean {
   if (Array.isArray(written)) return written.some((item) => isNumberRounded(item, column));
   const { name, typeText } = column;
   const isNumeric = name.endsWith("numeric");
@@ -53,7 +53,7 @@ function significantOf(text: string): { readonly digits: string; readonly scale:
   return { digits: all.slice(0, end).replace(/^0+/, ""), scale: end - whole.length - Number(exponent) };
 }
 
-function hasNanoseconds({ value, schema, type }: Omit<Value, "sourceType">): boolean {
+function hasNanoseconds({ value, schema, type }: Omit<TypedColumnValue, "sourceType">): boolean {
   if (Array.isArray(value)) {
     const inner = { schema: schema?.items, type: type?.kind === "list" ? type.items : undefined };
     return value.some((item) => item !== null && hasNanoseconds({ ...inner, value: item }));

@@ -1,11 +1,17 @@
 /** The statements that store and delete rows. Each gets its rows as one JSON parameter. */
 import { printJson } from "@samsa/values";
 import type { TransactionSql } from "postgres";
-import { quotedName, quotedTable, type TableName } from "../postgresql/catalog/table-catalog.ts";
+import { quoteIdentifier, quoteTableName, type TableName } from "../postgresql/catalog/table-catalog.ts";
 import type { Row } from "../row-changes/row-change.ts";
-import { canRound, ignoredTimeZones, isRounded, isTimeZoneIgnored, roundedValues } from "./rounding.ts";
-import { sqlValue } from "./sql-value.ts";
-import type { Column, Columns } from "./target-columns.ts";
+import {
+  canColumnRoundValues,
+  ignoredTimeZonesMessage,
+  isRoundedByColumn,
+  isTimeZoneIgnored,
+  roundedValuesMessage,
+} from "./rounding.ts";
+import { toPostgresValue } from "./sql-value.ts";
+import type { TargetColumn, TargetColumns } from "./target-columns.ts";
 
 /** JSON goes as text, because JSON's null would become SQL's NULL, and `json` would lose its spelling. */
 const transferTypes: Readonly<Record<string, string>> = {
@@ -17,21 +23,21 @@ const transferTypes: Readonly<Record<string, string>> = {
 
 const list = (names: readonly string[], write: (quoted: string) => string = String, separator = ", "): string =>
   names
-    .map(quotedName)
+    .map(quoteIdentifier)
     .map((quoted) => write(quoted))
     .join(separator);
 const equal = (key: readonly string[]): string => list(key, (name) => `t.${name} = k.${name}`, " AND ");
 
-export class RowStatements {
+export class RowWriteStatements {
   readonly #sql: TransactionSql;
   readonly #table: string;
-  readonly #columns: Columns;
+  readonly #columns: TargetColumns;
   readonly #report: (problem: string) => void;
 
-  constructor(sql: TransactionSql, table: TableName, columns: Columns, report: (problem: string) => void) {
+  constructor(sql: TransactionSql, table: TableName, columns: TargetColumns, report: (problem: string) => void) {
     this.#report = report;
     this.#sql = sql;
-    this.#table = quotedTable(table);
+    this.#table = quoteTableName(table);
     this.#columns = columns;
   }
 
@@ -64,7 +70,7 @@ export class RowStatements {
   /** Deletes one of the rows that equal this one. Values are compared as text, since `json` and others have no `=`. */
   async deleteOne(names: readonly string[], row: Row): Promise<void> {
     const isSame = names.map((name) => {
-      const [stored, given] = [`t.${quotedName(name)}`, `k.${quotedName(name)}`];
+      const [stored, given] = [`t.${quoteIdentifier(name)}`, `k.${quoteIdentifier(name)}`];
       if ((row.get(name)?.value ?? null) === null) return `${stored}::text IS NULL`;
       return comparable.test(this.#column(name).name) ? `${stored} = ${given}` : `${stored}::text = ${given}::text`;
     });
@@ -91,7 +97,7 @@ export class RowStatements {
     return names.filter((name) => !key.includes(name) && !this.#column(name).isAlwaysIdentity);
   }
 
-  #column(name: string): Column {
+  #column(name: string): TargetColumn {
     const column = this.#columns.get(name);
     if (column === undefined) throw new Error(`${this.#table} has no column ${name}`);
     return column;
@@ -100,7 +106,7 @@ export class RowStatements {
   /** `statement` gets the SQL of a table `k` with the rows. Returns the number of affected rows. */
   async #run(names: readonly string[], rows: readonly Row[], statement: (given: string) => string): Promise<number> {
     if (rows.length === 0) return 0;
-    const columns = names.map((name) => ({ name, quoted: quotedName(name), column: this.#column(name) }));
+    const columns = names.map((name) => ({ name, quoted: quoteIdentifier(name), column: this.#column(name) }));
     const definitions = columns.map(
       ({ quoted, column }) => `${quoted} ${transferTypes[column.name] ?? column.typeText}`,
     );
@@ -112,19 +118,19 @@ export class RowStatements {
       Object.fromEntries(
         columns.map(({ name, column }) => {
           const value = row.get(name);
-          return [name, value === undefined ? null : sqlValue(value, column, name)];
+          return [name, value === undefined ? null : toPostgresValue(value, column, name)];
         }),
       ),
     );
     const { count } = await this.#sql.unsafe(statement(given), [printJson(objects)]);
-    for (const { name, column } of columns.filter(({ column }) => canRound(column))) {
+    for (const { name, column } of columns.filter(({ column }) => canColumnRoundValues(column))) {
       const isLossy = rows.some((row, at) => {
         const value = row.get(name);
-        return value !== undefined && isRounded(value, objects[at]?.[name], column);
+        return value !== undefined && isRoundedByColumn(value, objects[at]?.[name], column);
       });
-      if (isLossy) this.#report(roundedValues(this.#table, name, column));
+      if (isLossy) this.#report(roundedValuesMessage(this.#table, name, column));
       if (objects.some((object) => isTimeZoneIgnored(object[name], column)))
-        this.#report(ignoredTimeZones(this.#table, name, column));
+        this.#report(ignoredTimeZonesMessage(this.#table, name, column));
     }
     return count;
   }

@@ -4,12 +4,12 @@ import { test } from "node:test";
 import type { Schema } from "../../connector/index.ts";
 import { typeOfSchema } from "../../connector/types.ts";
 import { columnTypeOf, isSafeTypeName } from "./column-type.ts";
-import { isRounded, isTimeZoneIgnored } from "./rounding.ts";
-import { sqlValue } from "./sql-value.ts";
-import type { Column } from "./target-columns.ts";
+import { isRoundedByColumn, isTimeZoneIgnored } from "./rounding.ts";
+import { toPostgresValue } from "./sql-value.ts";
+import type { TargetColumn } from "./target-columns.ts";
 
 const written = (value: unknown, name: string, schema?: Schema, length?: number) =>
-  JSON.stringify(sqlValue({ value, schema, type: schema && typeOfSchema(schema) }, { name, length }, "c"));
+  JSON.stringify(toPostgresValue({ value, schema, type: schema && typeOfSchema(schema) }, { name, length }, "c"));
 
 test("values are formatted as PostgreSQL expects for the column type", () => {
   assert.equal(written("deadbeef", "bytea"), '"\\\\xdeadbeef"');
@@ -71,13 +71,17 @@ test("the PostgreSQL sink detects a value that is rounded because its column sto
     ["2026-01-01T10:00:00.123456000Z", "timestamptz", "timestamp with time zone", false],
   ] as const) {
     const given = { value, schema: undefined, type: undefined, sourceType: undefined };
-    const column = { name, typeText, length: undefined } as Column;
-    assert.equal(isRounded(given, sqlValue(given, column, "v"), column), expected, `${value} in ${typeText}`);
+    const column = { name, typeText, length: undefined } as TargetColumn;
+    assert.equal(
+      isRoundedByColumn(given, toPostgresValue(given, column, "v"), column),
+      expected,
+      `${value} in ${typeText}`,
+    );
   }
 });
 
 test("the PostgreSQL sink detects that a column without a time zone drops a value's non-UTC offset", () => {
-  const isIgnored = (value: unknown, name = "timestamp") => isTimeZoneIgnored(value, { name } as Column);
+  const isIgnored = (value: unknown, name = "timestamp") => isTimeZoneIgnored(value, { name } as TargetColumn);
   for (const zone of ["+02:00", ".5-0030", " CET", " GMT+0200", " PM Europe/Oslo"])
     assert(isIgnored(`2026-01-01T10:00:00${zone}`), zone);
   for (const zone of ["", "Z", ".123Z", "Z BC", "+00:00", " UTC", " PM", " GMT+0000"])

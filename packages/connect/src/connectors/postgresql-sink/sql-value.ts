@@ -2,8 +2,8 @@
  * Writes values so that PostgreSQL reads them into a column's type. Rows go as JSON into jsonb_to_recordset, which
  * takes most types as text.
  */
-import { decoder, isExactNumber, isUtf8, Misfit, printJson, shortestFloat32 } from "@samsa/values";
-import type { Value } from "../row-changes/row-change.ts";
+import { createDecoder, isExactNumber, isUtf8, printJson, shortestFloat32, UnconvertibleValue } from "@samsa/values";
+import type { TypedColumnValue } from "../row-changes/row-change.ts";
 import {
   convertOrRejectRecord,
   formatTypedValue,
@@ -24,7 +24,11 @@ const timeColumns = /^(?:date|time|timetz|timestamp|timestamptz)$/;
 const years = { first: -4713, lastOfDate: 5_874_897, lastOfTimestamp: 294_276 } as const;
 
 /** Returns what `JSON.stringify` writes. Throws RecordRefused if the column cannot have the value. */
-export function sqlValue(given: Omit<Value, "sourceType">, column: ColumnType, path: string): unknown {
+export function toPostgresValue(
+  given: Omit<TypedColumnValue, "sourceType">,
+  column: ColumnType,
+  path: string,
+): unknown {
   const { value, schema, type } = given;
   if (value === null || value === undefined) return null;
   if (column.name.startsWith("_") && Array.isArray(value)) {
@@ -33,7 +37,7 @@ export function sqlValue(given: Omit<Value, "sourceType">, column: ColumnType, p
       // An array has one type for all its dimensions.
       const own =
         Array.isArray(item) && !column.name.startsWith("_json") ? column : { ...column, name: column.name.slice(1) };
-      return sqlValue({ ...inner, value: item }, own, `${path}[${index}]`);
+      return toPostgresValue({ ...inner, value: item }, own, `${path}[${index}]`);
     });
   }
   const bytes = Buffer.isBuffer(value) ? value : undefined;
@@ -42,7 +46,7 @@ export function sqlValue(given: Omit<Value, "sourceType">, column: ColumnType, p
     case "jsonb":
       return jsonDocument(value);
     case "bytea": {
-      const decoded = type?.kind === "bytes" ? convertOrRejectRecord(decoder(type)(value), path) : bytes;
+      const decoded = type?.kind === "bytes" ? convertOrRejectRecord(createDecoder(type)(value), path) : bytes;
       return decoded === undefined ? hexText(value) : `\\x${Buffer.from(decoded as Uint8Array).toString("hex")}`;
     }
     case "bit":
@@ -56,22 +60,29 @@ export function sqlValue(given: Omit<Value, "sourceType">, column: ColumnType, p
   const plain = scalarValue(unwrapped(given, path), column, path);
   if (typeof plain !== "string") return plain;
   if (plain.includes("\0"))
-    convertOrRejectRecord(new Misfit(plain, "has the character U+0000, which PostgreSQL cannot store"), path);
+    convertOrRejectRecord(
+      new UnconvertibleValue(plain, "has the character U+0000, which PostgreSQL cannot store"),
+      path,
+    );
   if (!timeColumns.test(column.name)) return plain;
   // PostgreSQL would round nanoseconds, up to the next day.
   return dayText(plain.replace(/(?<=\.\d{6})\d+/, ""), column, path);
 }
 
 /** Protobuf's wrappers and Avro's binary UUIDs get the column of the value that they contain. */
-function unwrapped(given: Omit<Value, "sourceType">, path: string): Omit<Value, "sourceType"> {
+function unwrapped(given: Omit<TypedColumnValue, "sourceType">, path: string): Omit<TypedColumnValue, "sourceType"> {
   const { value, type } = given;
   if (type === undefined || !("encoding" in type)) return given;
   if (type.encoding !== "wrapper" && !(type.kind === "uuid" && type.encoding === "bytes")) return given;
-  const decoded = convertOrRejectRecord(decoder(type)(value), path);
+  const decoded = convertOrRejectRecord(createDecoder(type)(value), path);
   return { ...given, value: type.kind === "float32" ? shortestFloat32(Number(decoded)) : decoded };
 }
 
-function scalarValue({ value, schema, type }: Omit<Value, "sourceType">, column: ColumnType, path: string): unknown {
+function scalarValue(
+  { value, schema, type }: Omit<TypedColumnValue, "sourceType">,
+  column: ColumnType,
+  path: string,
+): unknown {
   if (schema?.name === "io.debezium.time.MicroDuration" && column.name === "interval") return `${value} microseconds`;
   const known = logicalTypeOfSchemaName(schema) ?? type;
   const isTime = known?.kind === "date" || (known !== undefined && "digits" in known);
@@ -85,13 +96,16 @@ function scalarValue({ value, schema, type }: Omit<Value, "sourceType">, column:
   if (!Buffer.isBuffer(value)) return value;
   return isUtf8(value)
     ? value.toString()
-    : convertOrRejectRecord(new Misfit(value, `is not UTF-8, so it needs a column of the type bytea`), path);
+    : convertOrRejectRecord(
+        new UnconvertibleValue(value, `is not UTF-8, so it needs a column of the type bytea`),
+        path,
+      );
 }
 
 function dayText(text: string, column: ColumnType, path: string): string {
   const year = Number(/^[+-]\d+/.exec(text)?.[0] ?? 0);
   if (year < years.first || year > (column.name === "date" ? years.lastOfDate : years.lastOfTimestamp))
-    convertOrRejectRecord(new Misfit(text, `is outside the range of PostgreSQL's ${column.name}`), path);
+    convertOrRejectRecord(new UnconvertibleValue(text, `is outside the range of PostgreSQL's ${column.name}`), path);
   return toPostgresEraNotation(text);
 }
 

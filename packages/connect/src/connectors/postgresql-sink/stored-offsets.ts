@@ -13,7 +13,7 @@ const nameOf = ({ originalTopic, partition }: SinkRecord): string => `${partitio
 const exists = async (sql: ISql): Promise<boolean> =>
   (await sql.unsafe("SELECT WHERE to_regclass($1) IS NOT NULL", [table])).length > 0;
 
-export class StoredOffsets {
+export class SinkOffsetsTable {
   readonly #connector: string;
 
   constructor(connector: string) {

@@ -2,7 +2,7 @@
 import type { Kafka } from "@samsa/client";
 import type { ISql } from "postgres";
 import { RecordRefused } from "../../connector/index.ts";
-import { quotedTable, type TableName, tableText } from "../postgresql/catalog/table-catalog.ts";
+import { formatTableName, quoteTableName, type TableName } from "../postgresql/catalog/table-catalog.ts";
 import { hasMergedTables, mergedTablesReason, type RowChange } from "../row-changes/row-change.ts";
 
 const table = "samsa_connect_tables";
@@ -39,7 +39,7 @@ export class TableWriters {
   /** Stores the topics of the changes. Throws RecordRefused for a truncate record that could delete other rows. */
   async admit(sql: ISql, target: TableName, changes: readonly RowChange[]): Promise<void> {
     for (const topic of new Set(changes.map(({ record }) => record.originalTopic))) {
-      const writer = [quotedTable(target), topic];
+      const writer = [quoteTableName(target), topic];
       if (!this.#isAvailable || this.#stored.has(writer.join())) continue;
       await sql.unsafe(`INSERT INTO ${table} VALUES ($1, $2) ON CONFLICT DO NOTHING`, writer);
       this.#stored.add(writer.join());
@@ -50,7 +50,7 @@ export class TableWriters {
       if (problem === undefined) continue;
       throw new RecordRefused(
         record,
-        `the record deletes all earlier rows of its topic in ${tableText(target)}, but ${problem}. Delete these rows yourself, and move the connector's offset past the record`,
+        `the record deletes all earlier rows of its topic in ${formatTableName(target)}, but ${problem}. Delete these rows yourself, and move the connector's offset past the record`,
       );
     }
   }
@@ -61,7 +61,7 @@ export class TableWriters {
     if (!this.#isAvailable) return `the user may not create or use the table ${table}`;
     const [other] = await sql.unsafe<{ topic: string }[]>(
       `SELECT topic FROM ${table} WHERE target = $1 AND topic <> $2`,
-      [quotedTable(target), topic],
+      [quoteTableName(target), topic],
     );
     if (other !== undefined) return `the topic ${other.topic} has written to that table, too`;
     // Records without a key are all in one partition, and partitions have no order among each other.

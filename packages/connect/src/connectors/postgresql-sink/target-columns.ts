@@ -1,13 +1,18 @@
 /** The columns of a table that is written. Missing ones are created, and narrow ones are widened. */
 import type { TransactionSql } from "postgres";
 import { RecordRefused } from "../../connector/index.ts";
-import { quotedName, quotedTable, type TableName, tableText } from "../postgresql/catalog/table-catalog.ts";
+import {
+  formatTableName,
+  quoteIdentifier,
+  quoteTableName,
+  type TableName,
+} from "../postgresql/catalog/table-catalog.ts";
 import type { RowChange } from "../row-changes/row-change.ts";
 import { columnTypeOf, isSafeTypeName } from "./column-type.ts";
-import { type ColumnType, sqlValue } from "./sql-value.ts";
-import { fitsColumnType, widerType } from "./widening.ts";
+import { type ColumnType, toPostgresValue } from "./sql-value.ts";
+import { fitsColumnType, widerColumnType } from "./widening.ts";
 
-export interface TableOptions {
+export interface TargetTableOptions {
   /** Whether a value stands for a large one that did not change. */
   isPlaceholder(value: unknown): boolean;
   readonly decodesKeys: boolean;
@@ -19,7 +24,7 @@ export interface TableOptions {
   report(problem: string): void;
 }
 
-export interface Column extends ColumnType {
+export interface TargetColumn extends ColumnType {
   /** Such as `numeric(10,2)`. */
   readonly typeText: string;
   readonly isGenerated: boolean;
@@ -33,10 +38,10 @@ export interface Column extends ColumnType {
 }
 
 /** Empty if there is no such table. */
-export type Columns = ReadonlyMap<string, Column>;
+export type TargetColumns = ReadonlyMap<string, TargetColumn>;
 
-export async function readColumns(sql: TransactionSql, table: TableName): Promise<Columns> {
-  const rows = await sql.unsafe<(Omit<Column, "length"> & { column: string; length: number | null })[]>(
+export async function readTargetColumns(sql: TransactionSql, table: TableName): Promise<TargetColumns> {
+  const rows = await sql.unsafe<(Omit<TargetColumn, "length"> & { column: string; length: number | null })[]>(
     `SELECT a.attname AS column, COALESCE(b.typname, t.typname) AS name, NULLIF(a.atttypmod, -1) AS length,
             format_type(a.atttypid, a.atttypmod) AS "typeText", a.attgenerated <> '' AS "isGenerated",
             a.attidentity = 'a' AS "isAlwaysIdentity", NOT COALESCE(i.indimmediate, true) AS "isKeyDeferrable",
@@ -45,7 +50,7 @@ export async function readColumns(sql: TransactionSql, table: TableName): Promis
        FROM pg_attribute a JOIN pg_type t ON t.oid = a.atttypid LEFT JOIN pg_type b ON b.oid = t.typbasetype
        LEFT JOIN pg_index i ON i.indrelid = a.attrelid AND i.indisprimary
       WHERE a.attrelid = to_regclass($1) AND a.attnum > 0 AND NOT a.attisdropped ORDER BY a.attnum`,
-    [quotedTable(table)],
+    [quoteTableName(table)],
   );
   return new Map(rows.map(({ column, length, ...others }) => [column, { ...others, length: length ?? undefined }]));
 }
@@ -56,7 +61,11 @@ export async function readColumns(sql: TransactionSql, table: TableName): Promis
  */
 export async function evolveTable(
   sql: TransactionSql,
-  { table, columns, options }: { readonly table: TableName; readonly columns: Columns; readonly options: TableOptions },
+  {
+    table,
+    columns,
+    options,
+  }: { readonly table: TableName; readonly columns: TargetColumns; readonly options: TargetTableOptions },
   changes: readonly RowChange[],
   mayHaveKey: boolean,
 ): Promise<boolean> {
@@ -72,20 +81,20 @@ export async function evolveTable(
       if (type === undefined || options.isPlaceholder(value.value)) continue;
       if (column === undefined) {
         const first = added.get(name);
-        added.set(name, first === undefined || first === type ? type : (widerType(first, type) ?? first));
+        added.set(name, first === undefined || first === type ? type : (widerColumnType(first, type) ?? first));
       } else if (column.typeText !== type) {
-        const wider = widerType(widened.get(name) ?? column.typeText, type);
+        const wider = widerColumnType(widened.get(name) ?? column.typeText, type);
         if (
           wider === undefined ||
           wider === column.typeText ||
-          fitsColumnType(sqlValue(value, column, name), column.typeText)
+          fitsColumnType(toPostgresValue(value, column, name), column.typeText)
         )
           continue;
         widened.set(name, wider);
       } else continue;
       if (options.isEvolving) continue;
       const problem = column === undefined ? `has no column for ${name}` : `needs the type ${type} for ${name}`;
-      throw new RecordRefused(record, `${tableText(table)} ${problem}, and schema.evolution is none`);
+      throw new RecordRefused(record, `${formatTableName(table)} ${problem}, and schema.evolution is none`);
     }
   }
   if (added.size === 0 && widened.size === 0) return false;
@@ -93,18 +102,18 @@ export async function evolveTable(
   if (columns.size === 0) {
     const key = [...(changes.find((change) => change.key !== undefined)?.key?.keys() ?? [])];
     if (mayHaveKey && key.length > 0 && key.every((name) => added.has(name)))
-      definitions.push(`PRIMARY KEY (${key.map(quotedName).join(", ")})`);
+      definitions.push(`PRIMARY KEY (${key.map(quoteIdentifier).join(", ")})`);
     // CREATE SCHEMA IF NOT EXISTS needs a privilege also if the schema exists.
     const schemas = await sql.unsafe("SELECT FROM pg_namespace WHERE nspname = $1", [table.schema]);
-    if (schemas.length === 0) await sql.unsafe(`CREATE SCHEMA IF NOT EXISTS ${quotedName(table.schema)}`);
-    await sql.unsafe(`CREATE TABLE IF NOT EXISTS ${quotedTable(table)} (${definitions.join(", ")})`);
+    if (schemas.length === 0) await sql.unsafe(`CREATE SCHEMA IF NOT EXISTS ${quoteIdentifier(table.schema)}`);
+    await sql.unsafe(`CREATE TABLE IF NOT EXISTS ${quoteTableName(table)} (${definitions.join(", ")})`);
     return true;
   }
   const actions = [
     ...definitions.map((definition) => `ADD COLUMN IF NOT EXISTS ${definition}`),
-    ...[...widened].map(([name, type]) => `ALTER COLUMN ${quotedName(name)} TYPE ${type}`),
+    ...[...widened].map(([name, type]) => `ALTER COLUMN ${quoteIdentifier(name)} TYPE ${type}`),
   ];
-  await sql.unsafe(`ALTER TABLE ${quotedTable(table)} ${actions.join(", ")}`);
+  await sql.unsafe(`ALTER TABLE ${quoteTableName(table)} ${actions.join(", ")}`);
   return true;
 }
 
@@ -116,5 +125,5 @@ async function definitionsOf(sql: TransactionSql, types: ReadonlyMap<string, str
   );
   const found = new Set(rows.map(({ type }) => type));
   const fallback = (type: string): string => (type.endsWith("[]") ? "text[]" : "text");
-  return [...types].map(([name, type]) => `${quotedName(name)} ${found.has(type) ? type : fallback(type)}`);
+  return [...types].map(([name, type]) => `${quoteIdentifier(name)} ${found.has(type) ? type : fallback(type)}`);
 }

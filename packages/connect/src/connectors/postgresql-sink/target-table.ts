@@ -2,23 +2,23 @@
 import { printJson } from "@samsa/values";
 import type { TransactionSql } from "postgres";
 import { RecordRefused } from "../../connector/index.ts";
-import { quotedTable, type TableName, tableText } from "../postgresql/catalog/table-catalog.ts";
-import { plainKeyColumn, type Row, type RowChange, withKeyColumns } from "../row-changes/row-change.ts";
+import { formatTableName, quoteTableName, type TableName } from "../postgresql/catalog/table-catalog.ts";
+import { defaultKeyColumnName, type Row, type RowChange, withKeyColumns } from "../row-changes/row-change.ts";
 import { missingValuesMessage } from "../row-changes/row-settings.ts";
-import { noPrimaryKey, primaryKeyError } from "./key-problem.ts";
-import { RowStatements } from "./row-statements.ts";
-import { sqlValue } from "./sql-value.ts";
-import { type Columns, evolveTable, readColumns, type TableOptions } from "./target-columns.ts";
+import { missingPrimaryKeyMessage, primaryKeyError } from "./key-problem.ts";
+import { RowWriteStatements } from "./row-statements.ts";
+import { toPostgresValue } from "./sql-value.ts";
+import { evolveTable, readTargetColumns, type TargetColumns, type TargetTableOptions } from "./target-columns.ts";
 
 export class TargetTable {
   readonly name: TableName;
-  readonly #options: TableOptions;
-  #columns: Columns = new Map();
+  readonly #options: TargetTableOptions;
+  #columns: TargetColumns = new Map();
   #primaryKey: readonly string[] = [];
   #hasWiderKeys = false;
   #hasPlainRows = false;
 
-  constructor(name: TableName, options: TableOptions) {
+  constructor(name: TableName, options: TargetTableOptions) {
     this.name = name;
     this.#options = options;
   }
@@ -31,7 +31,7 @@ export class TargetTable {
     if (await evolveTable(sql, table, changes, mayHaveKey)) await this.#read(sql);
     // There were only deletions for a table that does not exist.
     if (this.#columns.size === 0) return;
-    const statements = new RowStatements(sql, this.name, this.#columns, this.#options.report);
+    const statements = new RowWriteStatements(sql, this.name, this.#columns, this.#options.report);
     const truncatedAt = changes.findLastIndex(({ isTruncate }) => isTruncate);
     if (truncatedAt >= 0) await statements.deleteAll();
     for (const run of this.#runsOf(changes.slice(truncatedAt + 1))) {
@@ -55,7 +55,7 @@ export class TargetTable {
     const first = changes.find((each) => !each.isEnvelope && withKeyColumns(each) !== each);
     if (first === undefined) return { changes, mayHaveKey: true };
     const mayHaveKey = await isCompacted(first.record.originalTopic);
-    return { changes: adding((name) => mayHaveKey || name !== plainKeyColumn), mayHaveKey };
+    return { changes: adding((name) => mayHaveKey || name !== defaultKeyColumnName), mayHaveKey };
   }
 
   /** Consecutive changes whose rows are found by the same columns. */
@@ -86,20 +86,24 @@ export class TargetTable {
 
   /** The source's key counts if the table's own would merge different rows. The key of a plain record may mean anything. */
   #keyOf(change: RowChange): readonly string[] {
-    const problem = primaryKeyError(change, this.#primaryKey, tableText(this.name));
+    const problem = primaryKeyError(change, this.#primaryKey, formatTableName(this.name));
     if (problem !== undefined) this.#options.report(problem);
     const own = change.isEnvelope ? [...(change.key?.keys() ?? [])] : [];
     return this.#isWiderKey(own) ? own : this.#primaryKey;
   }
 
-  async #applyKeyed(statements: RowStatements, key: readonly string[], changes: readonly RowChange[]): Promise<void> {
+  async #applyKeyed(
+    statements: RowWriteStatements,
+    key: readonly string[],
+    changes: readonly RowChange[],
+  ): Promise<void> {
     const newest = new Map<string, { readonly key: Row; readonly row: Row | undefined }>();
     const deleted = new Set<string>();
     const put = (change: RowChange, candidates: readonly (Row | undefined)[], row: Row | undefined): void => {
       const values = this.#keyValues(change, key, candidates);
       const identity = printJson(
         [...values].map(([name, value]) =>
-          sqlValue(value, this.#columns.get(name) ?? { name: "text", length: undefined }, name),
+          toPostgresValue(value, this.#columns.get(name) ?? { name: "text", length: undefined }, name),
         ),
       );
       const before = newest.get(identity)?.row;
@@ -134,7 +138,7 @@ export class TargetTable {
       const omitsRequired = [...this.#columns].some(([name, { isRequired }]) => isRequired && !names.includes(name));
       if (canUpsert && !isPartial && !omitsRequired) await statements.upsert(key, names, group);
       else if ((await statements.updateOrInsert(key, names, group)) > 0 && isPartial) {
-        this.#options.report(missingValuesMessage(tableText(this.name)));
+        this.#options.report(missingValuesMessage(formatTableName(this.name)));
       }
     }
   }
@@ -151,7 +155,7 @@ export class TargetTable {
             : "The replica identity of the source table must contain it";
         throw new RecordRefused(
           record,
-          `the record has no value for the key ${name} of ${tableText(this.name)}. ${hint}`,
+          `the record has no value for the key ${name} of ${formatTableName(this.name)}. ${hint}`,
         );
       }),
     );
@@ -173,14 +177,14 @@ export class TargetTable {
   }
 
   /** Consecutive inserts share a statement. */
-  async #applyKeyless(statements: RowStatements, changes: readonly RowChange[]): Promise<void> {
+  async #applyKeyless(statements: RowWriteStatements, changes: readonly RowChange[]): Promise<void> {
     let names: readonly string[] = [];
     let rows: Row[] = [];
     for (const { before, row, isEnvelope } of changes) {
       // The tombstone after an envelope has nothing more to delete.
       this.#hasPlainRows = row === undefined ? this.#hasPlainRows : !isEnvelope;
       if (row === undefined && !isEnvelope && this.#hasPlainRows) {
-        this.#options.report(noPrimaryKey(tableText(this.name)));
+        this.#options.report(missingPrimaryKeyMessage(formatTableName(this.name)));
       }
       const next = row === undefined ? names : this.#namesIn(row);
       if (before !== undefined || next.join() !== names.join()) {
@@ -206,16 +210,16 @@ export class TargetTable {
   }
 
   async #read(sql: TransactionSql): Promise<void> {
-    this.#columns = await readColumns(sql, this.name);
+    this.#columns = await readTargetColumns(sql, this.name);
     this.#primaryKey = [...this.#columns].filter(([, { isKey }]) => isKey).map(([name]) => name);
     const cascades = await sql.unsafe(
       `SELECT FROM pg_constraint WHERE confrelid = to_regclass($1) AND confdeltype IN ('c', 'n', 'd')
           AND current_setting('session_replication_role') <> 'replica'`,
-      [quotedTable(this.name)],
+      [quoteTableName(this.name)],
     );
     if (cascades.length === 0) return;
     this.#options.report(
-      `Deletions in ${tableText(this.name)} cascade to other tables, whose topics may be ahead. session.replication.role=replica prevents that.`,
+      `Deletions in ${formatTableName(this.name)} cascade to other tables, whose topics may be ahead. session.replication.role=replica prevents that.`,
     );
   }
 }

@@ -41,7 +41,7 @@ const ladders: readonly (readonly string[])[] = [
 ];
 
 /** Returns a type for the values of both; undefined if there is none. */
-export function widerType(first: string, second: string): string | undefined {
+export function widerColumnType(first: string, second: string): string | undefined {
   const [a, b] = [parsed(first), parsed(second)];
   if (a.suffix !== b.suffix) return undefined;
   const ladder = ladders.find((names) => names.includes(a.name) && names.includes(b.name));
@@ -55,7 +55,7 @@ export function widerType(first: string, second: string): string | undefined {
   return `${size > numericDigitsMax ? name : `numeric(${size},${scale})`}${a.suffix}`;
 }
 
-/** Whether the column stores the value unchanged. `value`: a result of `sqlValue`. */
+/** Whether the column stores the value unchanged. `value`: a result of `toPostgresValue`. */
 export function fitsColumnType(value: unknown, type: string): boolean {
   if (Array.isArray(value)) return value.every((item) => fitsColumnType(item, type));
   if (typeof value !== "string" && typeof value !== "number") return true;

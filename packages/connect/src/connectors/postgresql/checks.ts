@@ -1,10 +1,10 @@
 /** Looks for what would make the connector fail or lose changes, and names the statement that cures it. */
 import type { SettingError } from "../../connector/index.ts";
-import { listTables, quotedName, type TableState } from "./catalog/table-catalog.ts";
-import type { Database } from "./connections/database.ts";
+import { listTables, quoteIdentifier, type TableState } from "./catalog/table-catalog.ts";
+import type { PostgresDatabase } from "./connections/database.ts";
 import { Publication } from "./replication/publication.ts";
 import { ReplicationSlot } from "./replication/slot.ts";
-import { isTableCaptured, type PostgresSettings } from "./settings.ts";
+import { capturedTableFilter, type PostgresSettings } from "./settings.ts";
 import {
   cannotPublishMessage,
   missingReadPrivilegeMessage,
@@ -30,7 +30,10 @@ const oldestVersion = 130_000;
 /** On Amazon RDS and Aurora, these roles replace the attribute REPLICATION. */
 const replicationRoles = ["rds_replication", "rds_superuser", "rdsadmin", "rdsrepladmin"];
 
-export async function validateSettings(database: Database, settings: PostgresSettings): Promise<SettingError[]> {
+export async function validatePostgresSettings(
+  database: PostgresDatabase,
+  settings: PostgresSettings,
+): Promise<SettingError[]> {
   const [server] = await database.query<ServerState>(
     `SELECT current_setting('server_version_num')::int AS version, current_setting('wal_level') AS "walLevel",
             current_user::text AS user, current_database()::text AS database,
@@ -46,7 +49,7 @@ export async function validateSettings(database: Database, settings: PostgresSet
   if (server === undefined) return [];
   // The catalogue of older servers lacks columns that are read below.
   if (server.version < oldestVersion) return serverErrorsOf(server, true);
-  const isRead = isTableCaptured(settings);
+  const isRead = capturedTableFilter(settings);
   const tables = (await listTables(database)).filter(isRead);
   const publication = new Publication(database, settings["publication.name"]);
   const published = await publication.state();
@@ -67,7 +70,7 @@ export async function validateSettings(database: Database, settings: PostgresSet
       : [
           {
             setting: "publication.name",
-            message: `the publication ${publication.name} does not exist: CREATE PUBLICATION ${quotedName(publication.name)} FOR TABLE …`,
+            message: `the publication ${publication.name} does not exist: CREATE PUBLICATION ${quoteIdentifier(publication.name)} FOR TABLE …`,
           },
         ]),
     ...(publicationExists || server.mayCreate || settings["publication.autocreate.mode"] === "disabled"
@@ -75,7 +78,7 @@ export async function validateSettings(database: Database, settings: PostgresSet
       : [
           {
             setting: userSetting,
-            message: `${server.user} may not create a publication: GRANT CREATE ON DATABASE ${quotedName(server.database)} TO ${quotedName(server.user)}`,
+            message: `${server.user} may not create a publication: GRANT CREATE ON DATABASE ${quoteIdentifier(server.database)} TO ${quoteIdentifier(server.user)}`,
           },
         ]),
     ...tableErrorsOf(tables, { settings, user: server.user, publication: published }),
@@ -103,7 +106,12 @@ function serverErrorsOf(server: ServerState, hasSlot: boolean): SettingError[] {
         ]),
     ...(mayReplicate
       ? []
-      : [{ setting: userSetting, message: `${user} may not replicate: ALTER ROLE ${quotedName(user)} REPLICATION` }]),
+      : [
+          {
+            setting: userSetting,
+            message: `${user} may not replicate: ALTER ROLE ${quoteIdentifier(user)} REPLICATION`,
+          },
+        ]),
     ...(freeSlots > 0 || hasSlot
       ? []
       : [

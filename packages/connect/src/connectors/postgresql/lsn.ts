@@ -1,7 +1,7 @@
 /** Positions in PostgreSQL's write-ahead log. */
 
 /** The form in which SQL has them, such as `16/B374D848`. */
-export function lsnText(lsn: bigint): string {
+export function formatLsn(lsn: bigint): string {
   const half = (bits: bigint): string => (bits & 0xffff_ffffn).toString(16).toUpperCase();
   return `${half(lsn >> 32n)}/${half(lsn)}`;
 }

@@ -1,9 +1,9 @@
 /** Decoding the messages of logical replication. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { readLogicalMessage } from "./pgoutput.ts";
+import { readPgoutputMessage } from "./pgoutput.ts";
 
-const read = (text: string): unknown => readLogicalMessage(Buffer.from(text, "latin1"));
+const read = (text: string): unknown => readPgoutputMessage(Buffer.from(text, "latin1"));
 const relationId = "\0\0\0\x07";
 const nullRow = "\0\x01n";
 

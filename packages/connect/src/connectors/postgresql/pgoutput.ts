@@ -11,7 +11,7 @@ export interface RelationColumn {
   readonly typeModifier: number;
 }
 
-export interface Relation {
+export interface PgoutputRelation {
   readonly id: number;
   readonly schema: string;
   readonly table: string;
@@ -21,21 +21,21 @@ export interface Relation {
 }
 
 /** Undefined stands for a large value that the statement did not change, and which PostgreSQL therefore leaves out. */
-export type Tuple = readonly (string | null | undefined)[];
+export type PgoutputTuple = readonly (string | null | undefined)[];
 
-export type Change =
-  | { readonly type: "insert"; readonly relationId: number; readonly after: Tuple }
+export type PgoutputChange =
+  | { readonly type: "insert"; readonly relationId: number; readonly after: PgoutputTuple }
   | {
       readonly type: "update";
       readonly relationId: number;
       /** The whole old row with REPLICA IDENTITY FULL; only the key if it has changed; undefined otherwise. */
-      readonly before: Tuple | undefined;
-      readonly after: Tuple;
+      readonly before: PgoutputTuple | undefined;
+      readonly after: PgoutputTuple;
     }
-  | { readonly type: "delete"; readonly relationId: number; readonly before: Tuple };
+  | { readonly type: "delete"; readonly relationId: number; readonly before: PgoutputTuple };
 
-export type LogicalMessage =
-  | Change
+export type PgoutputMessage =
+  | PgoutputChange
   | {
       readonly type: "begin";
       /** The position of the transaction's commit. */
@@ -44,7 +44,7 @@ export type LogicalMessage =
       readonly transactionId: number;
     }
   | { readonly type: "commit"; readonly endLsn: bigint }
-  | { readonly type: "relation"; readonly relation: Relation }
+  | { readonly type: "relation"; readonly relation: PgoutputRelation }
   | { readonly type: "truncate"; readonly relationIds: readonly number[] }
   /** Type, origin and logical messages, which change no rows. */
   | { readonly type: "other" };
@@ -57,10 +57,15 @@ const [begin, commit, relation, insert, update, remove, truncate] = [..."BCRIUDT
 const harmless: ReadonlySet<number> = new Set([..."YOM"].map(letter));
 const [keyTuple, oldTuple, newTuple] = [..."KON"].map(letter);
 const [nullValue, unchangedValue, textValue] = [..."nut"].map(letter);
-const identities: Readonly<Record<string, Relation["identity"]>> = { d: "key", i: "index", f: "full", n: "nothing" };
+const identities: Readonly<Record<string, PgoutputRelation["identity"]>> = {
+  d: "key",
+  i: "index",
+  f: "full",
+  n: "nothing",
+};
 
 /** Throws if the message is truncated or has an unknown form. */
-export function readLogicalMessage(bytes: Buffer): LogicalMessage {
+export function readPgoutputMessage(bytes: Buffer): PgoutputMessage {
   const reader = new Reader(bytes);
   const type = reader.byte();
   switch (type) {
@@ -105,7 +110,7 @@ export function readLogicalMessage(bytes: Buffer): LogicalMessage {
   }
 }
 
-function readRelation(reader: Reader): Relation {
+function readRelation(reader: Reader): PgoutputRelation {
   const id = reader.int();
   const schema = reader.text() || "pg_catalog";
   const table = reader.text();
@@ -163,7 +168,7 @@ class Reader {
     return text;
   }
 
-  tuple(): Tuple {
+  tuple(): PgoutputTuple {
     const count = this.short();
     const values: (string | null | undefined)[] = [];
     for (let index = 0; index < count; index++) values.push(this.#value());

@@ -7,7 +7,7 @@
  * them, so either can continue where the other stopped.
  */
 
-export interface Position {
+export interface PostgresSourcePosition {
   /** The end of the last transaction that is written as a whole. */
   readonly lsn: bigint;
   /** Undefined if none is written in part. */
@@ -46,7 +46,7 @@ export type PostgresOffset = {
 export const isSamsaOffset = ({ samsa_unfinished }: PostgresOffset): boolean => samsa_unfinished !== undefined;
 
 /** Returns undefined if nothing is read yet, or if Debezium has not read all rows. */
-export function positionOf(offset: PostgresOffset | undefined): Position | undefined {
+export function positionOfOffset(offset: PostgresOffset | undefined): PostgresSourcePosition | undefined {
   if (offset?.lsn === undefined) return undefined;
   if (isSamsaOffset(offset)) {
     const { samsa_next_commit: commitLsn, samsa_next_changes: changes } = offset;
@@ -65,7 +65,7 @@ export function positionOf(offset: PostgresOffset | undefined): Position | undef
   };
 }
 
-export function offsetOf({ lsn, partial, unfinished }: Position): PostgresOffset {
+export function offsetOfPosition({ lsn, partial, unfinished }: PostgresSourcePosition): PostgresOffset {
   const end = Number(lsn);
   return {
     lsn: end,

@@ -1,20 +1,20 @@
 /** The connector's settings. Names and meanings are those of Debezium's connector for PostgreSQL. */
 import type { SettingRules, Settings } from "../../connector/index.ts";
 import {
-  columnPropagateSourceType,
-  databaseHostname,
-  databasePassword,
+  databaseHostnameSetting,
+  databasePasswordSetting,
   debeziumDefaults,
-  maxBatchSize,
-  skippedOperations,
-  snapshotMode,
-  tombstonesOnDelete,
+  maxBatchSizeSetting,
+  propagateSourceTypeSetting,
+  skippedOperationsSetting,
+  snapshotModeSetting,
+  tombstonesOnDeleteSetting,
 } from "../debezium/common-settings.ts";
 import { tableNameMatcher } from "../debezium/table-names.ts";
-import { type TableName, tableText } from "./catalog/table-catalog.ts";
-import { type Address, addressOfUrl, defaultPort, sslModes } from "./connections/address.ts";
+import { formatTableName, type TableName } from "./catalog/table-catalog.ts";
+import { defaultPostgresPort, type PostgresAddress, parsePostgresUrl, sslModes } from "./connections/address.ts";
 
-export const settingDefinitions = {
+export const postgresSettingDefinitions = {
   url: {
     type: "password",
     optional: true,
@@ -22,10 +22,10 @@ export const settingDefinitions = {
     group: "Connection",
     doc: "The database, as postgres://user:password@host:port/database. It replaces the five settings database.*",
   },
-  "database.hostname": databaseHostname,
+  "database.hostname": databaseHostnameSetting,
   "database.port": {
     type: "int",
-    default: defaultPort,
+    default: defaultPostgresPort,
     importance: "high",
     group: "Connection",
     doc: "Port of the server.",
@@ -37,7 +37,7 @@ export const settingDefinitions = {
     group: "Connection",
     doc: "Name of the user, who needs the attribute REPLICATION.",
   },
-  "database.password": databasePassword,
+  "database.password": databasePasswordSetting,
   "database.dbname": {
     type: "string",
     optional: true,
@@ -151,7 +151,7 @@ export const settingDefinitions = {
     group: "Replication",
     doc: "The plug-in that decodes the log.",
   },
-  "snapshot.mode": snapshotMode,
+  "snapshot.mode": snapshotModeSetting,
   "snapshot.on.alter": {
     type: "boolean",
     default: false,
@@ -218,10 +218,10 @@ export const settingDefinitions = {
     group: "Values",
     doc: "The placeholder for unchanged TOAST values, which PostgreSQL does not send.",
   },
-  "column.propagate.source.type": columnPropagateSourceType,
-  "tombstones.on.delete": tombstonesOnDelete,
-  "skipped.operations": skippedOperations,
-  "max.batch.size": maxBatchSize,
+  "column.propagate.source.type": propagateSourceTypeSetting,
+  "tombstones.on.delete": tombstonesOnDeleteSetting,
+  "skipped.operations": skippedOperationsSetting,
+  "max.batch.size": maxBatchSizeSetting,
   "snapshot.fetch.size": {
     type: "int",
     default: 1000,
@@ -291,15 +291,15 @@ const refusedUnless = {
   "snapshot.query.mode": "select_all",
 };
 
-export const settingRules: SettingRules = { ignored, refused, refusedUnless };
+export const postgresSettingRules: SettingRules = { ignored, refused, refusedUnless };
 
-export type PostgresSettings = Settings<typeof settingDefinitions>;
+export type PostgresSettings = Settings<typeof postgresSettingDefinitions>;
 
 /** Throws if a part is missing. */
-export function addressOf(settings: PostgresSettings): Address {
+export function postgresAddressOf(settings: PostgresSettings): PostgresAddress {
   const { "database.sslrootcert": ca, "database.sslcert": cert, "database.sslkey": key } = settings;
   const tls = { sslMode: settings["database.sslmode"].toLowerCase(), certificates: { ca, cert, key } };
-  if (settings.url !== undefined) return addressOfUrl(settings.url, tls);
+  if (settings.url !== undefined) return parsePostgresUrl(settings.url, tls);
   const { "database.hostname": host, "database.user": user, "database.dbname": database } = settings;
   if (host === undefined || user === undefined || database === undefined) {
     throw new Error("Either url, or database.hostname, database.user and database.dbname are required.");
@@ -307,13 +307,13 @@ export function addressOf(settings: PostgresSettings): Address {
   return { host, port: settings["database.port"], user, password: settings["database.password"], database, ...tls };
 }
 
-export function isTableCaptured(settings: PostgresSettings): (name: TableName) => boolean {
+export function capturedTableFilter(settings: PostgresSettings): (name: TableName) => boolean {
   const ofSchema = tableNameMatcher(settings["schema.include.list"], settings["schema.exclude.list"]);
   const ofTable = tableNameMatcher(settings["table.include.list"], settings["table.exclude.list"]);
-  return (name) => ofSchema(name.schema) && ofTable(tableText(name));
+  return (name) => ofSchema(name.schema) && ofTable(formatTableName(name));
 }
 
-export const topicPrefix = (settings: PostgresSettings, connector: string): string =>
+export const topicPrefixOf = (settings: PostgresSettings, connector: string): string =>
   settings["topic.prefix"] ?? connector;
 
 /** Whether the connector adds tables to a publication that exists. */

@@ -4,7 +4,7 @@
  * The write-ahead log has a commit shortly before other transactions see it. So positions cannot tell; PostgreSQL's list
  * of transactions can (postgresql.org/docs/current/functions-info.html, pg_current_snapshot).
  */
-import type { Database } from "./connections/database.ts";
+import type { PostgresDatabase } from "./connections/database.ts";
 
 /** Ids in the log have 32 bits and begin anew; those of a snapshot have 64. */
 const idBits = 32;
@@ -36,7 +36,7 @@ const pollsMax = 500;
 
 /** Resolves when queries see these transactions of the stream. */
 export async function waitUntilTransactionsVisible(
-  database: Database,
+  database: PostgresDatabase,
   transactionIds: readonly number[],
   sleep: (delayMs: number) => Promise<void>,
 ): Promise<void> {

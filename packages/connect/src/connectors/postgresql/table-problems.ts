@@ -1,26 +1,32 @@
 /** Why the rows or changes of a table cannot be read, each with the statement that fixes it. */
 import { changedKeyMessage } from "../debezium/earlier-rows.ts";
-import { quotedName, quotedTable, type TableName, type TableState, tableText } from "./catalog/table-catalog.ts";
+import {
+  formatTableName,
+  quoteIdentifier,
+  quoteTableName,
+  type TableName,
+  type TableState,
+} from "./catalog/table-catalog.ts";
 import type { PublicationState } from "./replication/publication.ts";
 import { addsTablesToPublication, type PostgresSettings } from "./settings.ts";
 
 export const rowSecurityMessage = (table: TableName, user: string): string =>
-  `row-level security hides rows of ${tableText(table)} from ${user}: ALTER ROLE ${quotedName(user)} BYPASSRLS`;
+  `row-level security hides rows of ${formatTableName(table)} from ${user}: ALTER ROLE ${quoteIdentifier(user)} BYPASSRLS`;
 
 export function missingReadPrivilegeMessage(table: TableState, user: string): string | undefined {
   if (table.isReadable) return table.hidesRows ? rowSecurityMessage(table, user) : undefined;
-  return `${user} may not read ${tableText(table)}: GRANT SELECT ON ${quotedTable(table)} TO ${quotedName(user)}, and USAGE on its schema`;
+  return `${user} may not read ${formatTableName(table)}: GRANT SELECT ON ${quoteTableName(table)} TO ${quoteIdentifier(user)}, and USAGE on its schema`;
 }
 
 export function replicaIdentityMessage({ withoutIdentity: table }: TableState): string | undefined {
   return (
     table &&
-    `${tableText(table)} has no primary key, so its updates and deletes would fail: ALTER TABLE ${quotedTable(table)} REPLICA IDENTITY FULL`
+    `${formatTableName(table)} has no primary key, so its updates and deletes would fail: ALTER TABLE ${quoteTableName(table)} REPLICA IDENTITY FULL`
   );
 }
 
 export const keyNotInReplicaIdentityMessage = (table: TableName): string =>
-  `the replica identity of ${tableText(table)} lacks columns of the record's key, so PostgreSQL does not send the old key: ALTER TABLE ${quotedTable(table)} REPLICA IDENTITY FULL, or set message.key.columns to the columns of the replica identity`;
+  `the replica identity of ${formatTableName(table)} lacks columns of the record's key, so PostgreSQL does not send the old key: ALTER TABLE ${quoteTableName(table)} REPLICA IDENTITY FULL, or set message.key.columns to the columns of the replica identity`;
 
 export interface PublicationContext {
   readonly settings: PostgresSettings;
@@ -35,25 +41,25 @@ export function cannotPublishMessage(
   { settings, user, publication }: PublicationContext,
 ): string | undefined {
   const name = settings["publication.name"];
-  const statement = `ALTER PUBLICATION ${quotedName(name)} ADD TABLE ${quotedTable(table)}`;
+  const statement = `ALTER PUBLICATION ${quoteIdentifier(name)} ADD TABLE ${quoteTableName(table)}`;
   if (publication !== undefined && (!addsTablesToPublication(settings) || !publication.isOwned)) {
-    return `${tableText(table)} is not in the publication ${name}: ${statement}, or add it to table.exclude.list`;
+    return `${formatTableName(table)} is not in the publication ${name}: ${statement}, or add it to table.exclude.list`;
   }
   if (table.isOwned) return undefined;
-  return `${user} does not own ${tableText(table)} and cannot publish it: as its owner, ${statement}, or ALTER TABLE ${quotedTable(table)} OWNER TO ${quotedName(user)}`;
+  return `${user} does not own ${formatTableName(table)} and cannot publish it: as its owner, ${statement}, or ALTER TABLE ${quoteTableName(table)} OWNER TO ${quoteIdentifier(user)}`;
 }
 
 export const droppedTableMessage = (name: string): string =>
   `${name} was dropped, renamed or set UNLOGGED. Its rows get no deletions, so delete them in the sinks.`;
 
 export const redefinedKeyMessage = (table: TableName): string =>
-  `${changedKeyMessage(tableText(table))} A truncate record and a snapshot replace these steps only with snapshot.on.alter=true, in a topic with one partition that is neither compacted nor routed.`;
+  `${changedKeyMessage(formatTableName(table))} A truncate record and a snapshot replace these steps only with snapshot.on.alter=true, in a topic with one partition that is neither compacted nor routed.`;
 
 export const droppedKeyMessage = (table: TableName): string =>
-  `${tableText(table)} no longer has a key. A copy that keeps its primary key merges the rows that share it, so drop that key in the target, and reset the offsets.`;
+  `${formatTableName(table)} no longer has a key. A copy that keeps its primary key merges the rows that share it, so drop that key in the target, and reset the offsets.`;
 
 export const droppedPartitionMessage = (table: TableName): string =>
-  `A partition of ${tableText(table)} was dropped or detached. Its rows get no deletions, so delete them in the sinks, or DELETE them first next time.`;
+  `A partition of ${formatTableName(table)} was dropped or detached. Its rows get no deletions, so delete them in the sinks, or DELETE them first next time.`;
 
 /** Operations that `skipped.operations` names are left out on purpose. */
 export function unpublishedOperationsMessage({ settings, publication }: PublicationContext): string[] {
@@ -63,6 +69,6 @@ export function unpublishedOperationsMessage({ settings, publication }: Publicat
   if (omitted.length === 0) return [];
   const name = settings["publication.name"];
   return [
-    `The publication ${name} leaves out ${omitted.join(" and ")}: ALTER PUBLICATION ${quotedName(name)} SET (publish = 'insert, update, delete, truncate') and reset the offsets, or list these in skipped.operations`,
+    `The publication ${name} leaves out ${omitted.join(" and ")}: ALTER PUBLICATION ${quoteIdentifier(name)} SET (publish = 'insert, update, delete, truncate') and reset the offsets, or list these in skipped.operations`,
   ];
 }

@@ -1,13 +1,13 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: users write such texts as settings
 /** Which topics write the keys of each table. All tasks and connectors store that in one hash. */
 import { messageWithCauses } from "../../connect-error.ts";
-import type { Command } from "./redis-replies.ts";
+import type { RedisCommand } from "./redis-replies.ts";
 
 export const keyOwnersRedisKey = "samsa:topics";
 /** Ends the field of a table's second topic. */
 const second = " (second topic)";
 
-type Run = (commands: readonly Command[]) => Promise<unknown[]>;
+type Run = (commands: readonly RedisCommand[]) => Promise<unknown[]>;
 
 /** `keys` are `key.format` with everything but ${key} replaced. */
 export class KeyPrefixOwners {
@@ -34,14 +34,14 @@ export class KeyPrefixOwners {
   /** Returns another topic whose keys can begin like these. */
   async overlapping(keys: string, topic: string): Promise<string | undefined> {
     const [owners = {}] = await this.#runIfPermitted([["hgetall", keyOwnersRedisKey]]);
-    const prefix = keyPrefixOf(keys);
+    const prefix = redisKeyPrefixOf(keys);
     const overlaps = (other: string): boolean => other.startsWith(prefix) || prefix.startsWith(other);
     const all = Object.entries(owners as Readonly<Record<string, string>>);
-    return all.find(([each, owner]) => owner !== topic && overlaps(keyPrefixOf(each)))?.[1];
+    return all.find(([each, owner]) => owner !== topic && overlaps(redisKeyPrefixOf(each)))?.[1];
   }
 
   /** Returns no replies if the user may only use the keys of its tables. */
-  async #runIfPermitted(commands: readonly Command[]): Promise<unknown[]> {
+  async #runIfPermitted(commands: readonly RedisCommand[]): Promise<unknown[]> {
     try {
       return await this.#run(commands);
     } catch (error) {
@@ -51,10 +51,10 @@ export class KeyPrefixOwners {
   }
 }
 
-export const keyPrefixOf = (keys: string): string => keys.split("${key}")[0] ?? "";
+export const redisKeyPrefixOf = (keys: string): string => keys.split("${key}")[0] ?? "";
 
 /** Returns the pattern for SCAN. */
-export const scanPatternOf = (keys: string): string =>
+export const redisScanPatternOf = (keys: string): string =>
   keys
     .split("${key}")
     .map((text) => text.replaceAll(/[\\*?[\]]/g, "\\$&"))

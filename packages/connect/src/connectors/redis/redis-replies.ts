@@ -1,9 +1,9 @@
 /** The replies of Redis that mean success. Every other reply is an error, after which the batch is written again. */
 
-export type Command = readonly [name: keyof typeof successes, ...parameters: string[]];
+export type RedisCommand = readonly [name: keyof typeof successes, ...parameters: string[]];
 
 /** As ioredis returns them for a pipeline or a transaction. */
-export type Replies = readonly (readonly [error: Error | null, reply: unknown])[];
+export type RedisReplies = readonly (readonly [error: Error | null, reply: unknown])[];
 
 const isCount = (reply: unknown): boolean => Number.isSafeInteger(reply) && (reply as number) >= 0;
 
@@ -19,7 +19,7 @@ const successes = {
 } as const;
 
 /** Returns the value of each reply. Throws unless every command has succeeded. */
-export function valuesOfReplies(commands: readonly Command[], replies: Replies | null): unknown[] {
+export function unwrapRedisReplies(commands: readonly RedisCommand[], replies: RedisReplies | null): unknown[] {
   if (replies?.length !== commands.length)
     throw new Error(`Redis sent ${replies?.length ?? 0} replies for ${commands.length} commands.`);
   return commands.map(([name, key], at) => {

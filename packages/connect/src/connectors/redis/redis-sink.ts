@@ -1,25 +1,25 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: users write such texts as settings
 /** The connector `redis`: one key for each row, which holds it as JSON or as a hash. */
-import { parseExactJson, placeholderPredicate, printJson, printUnquoted } from "@samsa/values";
+import { parseExactJson, placeholderPredicate, printJson, printUnquotedJson } from "@samsa/values";
 import type { Redis } from "ioredis";
 import { messageWithCauses } from "../../connect-error.ts";
 import { RecordRefused, type SinkContext, type SinkRecord, sink } from "../../connector/index.ts";
 import { hasMergedTables, mergedTablesReason, type RowChange, rowChangeOf } from "../row-changes/row-change.ts";
-import { missingValuesMessage, rowSettings } from "../row-changes/row-settings.ts";
+import { missingValuesMessage, rowSinkSettings } from "../row-changes/row-settings.ts";
 import { canTableNamesCollide, mergeTablesSetting, sharedTableMessage } from "../row-names/collisions.ts";
 import {
   type ChangeWithRowName,
   changesWithRowNames,
-  type Fields,
+  type DocumentFields,
+  planRowWrites,
   type RowWrite,
-  rowWrites,
 } from "../row-names/row-writes.ts";
-import { formatTableName } from "../row-names/table-names.ts";
-import { trustedCertificates } from "../trusted-certificates.ts";
-import { warnOnce } from "../warn-once.ts";
-import { KeyPrefixOwners, keyOwnersRedisKey, keyPrefixOf, scanPatternOf } from "./key-owners.ts";
-import { type Command, valuesOfReplies } from "./redis-replies.ts";
-import { filterRowKeys } from "./stored-rows.ts";
+import { expandTableNameFormat } from "../row-names/table-names.ts";
+import { trustedCertificatesSetting } from "../trusted-certificates.ts";
+import { createWarnOnce } from "../warn-once.ts";
+import { KeyPrefixOwners, keyOwnersRedisKey, redisKeyPrefixOf, redisScanPatternOf } from "./key-owners.ts";
+import { type RedisCommand, unwrapRedisReplies } from "./redis-replies.ts";
+import { filterKeysOfStoredRows } from "./stored-rows.ts";
 
 const definitions = {
   url: {
@@ -27,7 +27,7 @@ const definitions = {
     importance: "high",
     doc: "The server, as redis://user:password@host:port/database; rediss:// with TLS.",
   },
-  "ssl.truststore.certificates": trustedCertificates,
+  "ssl.truststore.certificates": trustedCertificatesSetting,
   "key.format": {
     type: "string",
     default: "${table}:${key}",
@@ -45,7 +45,7 @@ const definitions = {
     default: false,
     doc: "Whether a record replaces the whole hash. Otherwise the fields that it omits keep their values.",
   },
-  ...rowSettings,
+  ...rowSinkSettings,
 } as const;
 
 type Context = SinkContext<typeof definitions>;
@@ -104,7 +104,7 @@ class RedisWriter {
     this.#isHash = context.config["value.type"] === "hash";
     this.#replacesHashes = this.#isHash && context.config["hash.replace"];
     this.#isPlaceholder = placeholderPredicate(context.config["unavailable.value.placeholder"]);
-    this.#warn = warnOnce(context.logger);
+    this.#warn = createWarnOnce(context.logger);
   }
 
   async write(records: readonly SinkRecord[]): Promise<void> {
@@ -130,7 +130,7 @@ class RedisWriter {
   async #tryWrite(changes: readonly ChangeWithRowName[]): Promise<boolean> {
     const contested = changes.flatMap(({ name, escapedName }) => (escapedName === undefined ? [] : [name]));
     if (contested.length > 0) await this.#redis.watch(contested);
-    const writes = await rowWrites(changes, {
+    const writes = await planRowWrites(changes, {
       isPlaceholder: this.#isPlaceholder,
       onMissingValues: ({ topic }) => this.#report(missingValuesMessage(topic)),
       keepsFields: this.#isHash && !this.#replacesHashes,
@@ -143,32 +143,34 @@ class RedisWriter {
       return true;
     }
     const replies = await this.#redis.multi(commands.map((command) => [...command])).exec();
-    if (replies !== null) valuesOfReplies(commands, replies);
+    if (replies !== null) unwrapRedisReplies(commands, replies);
     return replies !== null;
   }
 
-  async #read(names: readonly string[]): Promise<(Fields | undefined)[]> {
+  async #read(names: readonly string[]): Promise<(DocumentFields | undefined)[]> {
     const replies = await this.#run(names.map((name) => [this.#isHash ? "hgetall" : "get", name]));
     return replies.map((reply) => {
-      if (typeof reply === "string") return parseExactJson(reply) as Fields;
-      return reply === null || Object.keys(reply as Fields).length === 0 ? undefined : (reply as Fields);
+      if (typeof reply === "string") return parseExactJson(reply) as DocumentFields;
+      return reply === null || Object.keys(reply as DocumentFields).length === 0
+        ? undefined
+        : (reply as DocumentFields);
     });
   }
 
   async #truncate(change: RowChange): Promise<void> {
     const { config, signal } = this.#context;
-    const keys = formatTableName(config["key.format"], change);
+    const keys = expandTableNameFormat(config["key.format"], change);
     const obstacle = await this.#obstacleTo(keys, change);
     if (obstacle !== undefined) {
       return this.#report(
-        `The table of ${change.topic} was truncated or is read again, but Redis keeps its earlier rows, because ${obstacle}. Of the keys ${scanPatternOf(keys)}, delete those whose rows no longer exist.`,
+        `The table of ${change.topic} was truncated or is read again, but Redis keeps its earlier rows, because ${obstacle}. Of the keys ${redisScanPatternOf(keys)}, delete those whose rows no longer exist.`,
       );
     }
     let kept: string | undefined;
-    for await (const found of this.#redis.scanStream({ match: scanPatternOf(keys), count: scannedKeys })) {
+    for await (const found of this.#redis.scanStream({ match: redisScanPatternOf(keys), count: scannedKeys })) {
       signal.throwIfAborted();
       const names = (found as string[]).filter((key) => key !== keyOwnersRedisKey);
-      const own = new Set(await filterRowKeys(this.#redis, names, keys));
+      const own = new Set(await filterKeysOfStoredRows(this.#redis, names, keys));
       kept ??= names.find((name) => !own.has(name));
       await this.#run(Array.from(own, (key) => ["del", key]));
     }
@@ -183,14 +185,14 @@ class RedisWriter {
     const { config, kafka } = this.#context;
     const { originalTopic: own } = change.record;
     if (hasMergedTables(change, config["key.format"])) return mergedTablesReason;
-    if (!/[^\w]$/.test(keyPrefixOf(keys)))
+    if (!/[^\w]$/.test(redisKeyPrefixOf(keys)))
       return "key.format has no prefix that ends with a separator, such as a colon";
     const [described] = await kafka.admin().topics.describe([own]);
     if (described?.error !== undefined) throw described.error;
     if (described?.partitions.length !== 1) return "records of different partitions of the topic are not ordered";
     // The first release did not store the topics of its keys.
     const isAlike = (topic: string): boolean =>
-      topic !== own && formatTableName(config["key.format"], { ...change, topic, source: undefined }) === keys;
+      topic !== own && expandTableNameFormat(config["key.format"], { ...change, topic, source: undefined }) === keys;
     const other =
       (await this.#owners.overlapping(keys, own)) ?? [...kafka.cluster.metadata.topics.keys()].find(isAlike);
     return other && `the topic ${other} may have such keys, too`;
@@ -198,11 +200,11 @@ class RedisWriter {
 
   async #claim(change: RowChange): Promise<void> {
     const { "key.format": format, "tables.merge": isMerged } = this.#context.config;
-    const keys = formatTableName(format, change);
+    const keys = expandTableNameFormat(format, change);
     const topic = change.record.originalTopic;
     const other = await this.#owners.claim(keys, topic);
     if (other !== undefined && canTableNamesCollide(format, isMerged))
-      this.#report(sharedTableMessage(`the keys ${scanPatternOf(keys)}`, [other, topic], "key.format"));
+      this.#report(sharedTableMessage(`the keys ${redisScanPatternOf(keys)}`, [other, topic], "key.format"));
   }
 
   #report(problem: string): void {
@@ -210,9 +212,9 @@ class RedisWriter {
     this.#context.reportProblem(problem);
   }
 
-  async #run(commands: readonly Command[]): Promise<unknown[]> {
+  async #run(commands: readonly RedisCommand[]): Promise<unknown[]> {
     if (commands.length === 0) return [];
-    return valuesOfReplies(commands, await this.#redis.pipeline(commands.map((command) => [...command])).exec());
+    return unwrapRedisReplies(commands, await this.#redis.pipeline(commands.map((command) => [...command])).exec());
   }
 }
 
@@ -222,19 +224,19 @@ const tableOf = ({ topic, source, record }: RowChange): string =>
 function named(change: RowChange, format: string): ChangeWithRowName[] {
   const { key, record } = change;
   if (key === undefined) throw new RecordRefused(record, "the record has no key, and each row needs one");
-  return changesWithRowNames(change, key, (text) => formatTableName(format, change, text));
+  return changesWithRowNames(change, key, (text) => expandTableNameFormat(format, change, text));
 }
 
 /** In a hash, columns that are null have no field. */
-function commandsOf({ name, document }: RowWrite, isHash: boolean, replacesHash: boolean): Command[] {
+function commandsOf({ name, document }: RowWrite, isHash: boolean, replacesHash: boolean): RedisCommand[] {
   if (document === undefined) return [["del", name]];
   if (!isHash) return [["set", name, printJson(document)]];
   const entries = Object.entries(document);
   const missing = entries.filter(([, value]) => value === null).map(([column]) => column);
   const texts = entries
     .filter(([, value]) => value !== null)
-    .flatMap(([column, value]) => [column, printUnquoted(value)]);
-  const commands: Command[] = [];
+    .flatMap(([column, value]) => [column, printUnquotedJson(value)]);
+  const commands: RedisCommand[] = [];
   if (replacesHash) commands.push(["del", name]);
   else if (missing.length > 0) commands.push(["hdel", name, ...missing]);
   if (texts.length > 0) commands.push(["hset", name, ...texts]);

@@ -1,10 +1,10 @@
 /** Tells the rows of a table from other programs' keys with the same prefix, such as `users:count` or `users:7:profile`. */
-import { isPlainObject, parseExactJson, printUnquoted } from "@samsa/values";
+import { isPlainObject, parseExactJson, printUnquotedJson } from "@samsa/values";
 import type { Redis } from "ioredis";
-import { keyPrefixOf } from "./key-owners.ts";
+import { redisKeyPrefixOf } from "./key-owners.ts";
 
 /** Returns those of the names that have a row. `keys` are `key.format` with everything but the key replaced. */
-export async function filterRowKeys(redis: Redis, names: readonly string[], keys: string): Promise<string[]> {
+export async function filterKeysOfStoredRows(redis: Redis, names: readonly string[], keys: string): Promise<string[]> {
   const rows = await Promise.all(names.map((name) => storedAt(redis, name)));
   // SCAN can return a name again after its deletion.
   return names.filter((name, at) => rows[at] === null || isStoredRow(name, rows[at], keys));
@@ -29,10 +29,10 @@ function ignoreWrongType(error: Error): undefined {
 /** A row's name consists of the values of its key columns. */
 export function isStoredRow(name: string, stored: unknown, keys: string): boolean {
   if (!isPlainObject(stored)) return false;
-  const prefix = keyPrefixOf(keys);
+  const prefix = redisKeyPrefixOf(keys);
   const suffix = keys.slice(prefix.length).replace(/^\$\{key\}/, "");
   const key = name.slice(prefix.length, name.length - suffix.length);
-  const values = new Set(Object.values(stored).flatMap((value) => partsOf(printUnquoted(value))));
+  const values = new Set(Object.values(stored).flatMap((value) => partsOf(printUnquotedJson(value))));
   const unescaped = key.replaceAll(/%(?:25|3A|2C)/g, decodeURIComponent);
   return [key, unescaped].some((text) => partsOf(text).every((part) => values.has(part)));
 }

@@ -3,9 +3,9 @@
  *
  * Programs rely on these forms, so they depend only on the schema and the SQL type, not on the header `samsa.types`.
  */
-import { isPlainObject, Misfit, type PlainObject, parseExactJson, printJson } from "@samsa/values";
+import { isPlainObject, type PlainObject, parseExactJson, printJson, UnconvertibleValue } from "@samsa/values";
 import type { Schema } from "../../connector/index.ts";
-import type { Row, Value } from "./row-change.ts";
+import type { Row, TypedColumnValue } from "./row-change.ts";
 import {
   convertOrRejectRecord,
   formatTypedValue,
@@ -13,7 +13,7 @@ import {
   toPostgresEraNotation,
 } from "./typed-text.ts";
 
-export interface Document {
+export interface RowDocument {
   /** What `printJson` writes. */
   readonly fields: PlainObject;
   /** Columns whose values are those of the document before. */
@@ -21,7 +21,7 @@ export interface Document {
 }
 
 /** `isPlaceholder`: whether a value stands for a large one that did not change. Throws RecordRefused. */
-export function documentOf(row: Row, isPlaceholder?: (value: unknown) => boolean): Document {
+export function rowToDocument(row: Row, isPlaceholder?: (value: unknown) => boolean): RowDocument {
   const unchanged: string[] = [];
   const fields: [string, unknown][] = [];
   for (const [name, column] of row) {
@@ -32,7 +32,7 @@ export function documentOf(row: Row, isPlaceholder?: (value: unknown) => boolean
 }
 
 /** Documents stay documents, and days have no time zone. */
-function fieldValue({ value, schema, sourceType }: Value, name: string): unknown {
+function fieldValue({ value, schema, sourceType }: TypedColumnValue, name: string): unknown {
   if (typeof value === "string" && sourceType !== undefined) {
     if (/^jsonb?$/.test(sourceType)) return parsed(value, name);
     if (sourceType === "date" || /^time\b.*without/.test(sourceType)) return value.replace(/Z$/, "");
@@ -61,13 +61,13 @@ function parsed(text: string, path: string): unknown {
   try {
     return parseExactJson(text);
   } catch {
-    return convertOrRejectRecord(new Misfit(text, "is not valid JSON"), path);
+    return convertOrRejectRecord(new UnconvertibleValue(text, "is not valid JSON"), path);
   }
 }
 
 /** The values of the key, joined, such as `7` or `7:Oslo`. Bytes keep the form that stored names have. */
-export function keyText(key: Row): string {
-  const textOf = ({ value }: Value): string =>
+export function formatRowKey(key: Row): string {
+  const textOf = ({ value }: TypedColumnValue): string =>
     typeof value !== "object" ? String(value) : Buffer.isBuffer(value) ? JSON.stringify(value) : printJson(value);
   return Array.from(key.values(), textOf).join(":");
 }

@@ -1,11 +1,11 @@
 /** What sinks make of records: envelopes, plain rows, deletes and new versions of a table. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { defaultPlaceholder, placeholderPredicate } from "@samsa/values";
+import { defaultUnavailablePlaceholder, placeholderPredicate } from "@samsa/values";
 import { RecordRefused, type SinkRecord } from "../../connector/index.ts";
 import { formatSourceColumns } from "../debezium/envelope-schema.ts";
 import { changesWithRowNames } from "../row-names/row-writes.ts";
-import { documentOf, keyText } from "./document.ts";
+import { formatRowKey, rowToDocument } from "./document.ts";
 import { rowChangeOf } from "./row-change.ts";
 
 const record = (key: unknown, value: unknown): SinkRecord =>
@@ -30,8 +30,8 @@ test("a Debezium envelope is parsed as an upsert, a delete or a tombstone", () =
   const change = changeOf(record({ id: 1 }, { before: null, after, source, op: "c" }));
   assert.deepEqual(change?.source, { schema: "public", table: "items" });
   assert(change?.row !== undefined && change.key !== undefined);
-  assert.equal(keyText(change.key), "1");
-  const { fields } = documentOf(change.row, placeholderPredicate());
+  assert.equal(formatRowKey(change.key), "1");
+  const { fields } = rowToDocument(change.row, placeholderPredicate());
   assert.equal(JSON.stringify(fields), '{"id":1,"data":{"a":0.10},"day":"2026-12-20"}');
   assert.equal(changeOf(record({ id: 1 }, { before: after, after: null, source, op: "d" }))?.row, undefined);
   assert.equal(changeOf(record({ id: 1 }, null))?.row, undefined);
@@ -39,9 +39,11 @@ test("a Debezium envelope is parsed as an upsert, a delete or a tombstone", () =
 });
 
 test("unchanged TOAST values are listed as missing and are not written", () => {
-  const change = changeOf(record("a", { name: "x", text: defaultPlaceholder, list: [defaultPlaceholder] }));
+  const change = changeOf(
+    record("a", { name: "x", text: defaultUnavailablePlaceholder, list: [defaultUnavailablePlaceholder] }),
+  );
   assert(change?.row !== undefined);
-  assert.deepEqual(documentOf(change.row, placeholderPredicate()), {
+  assert.deepEqual(rowToDocument(change.row, placeholderPredicate()), {
     fields: { name: "x" },
     unchanged: ["text", "list"],
   });
@@ -69,7 +71,7 @@ test("a column with a numeric name such as 2024 gets the right type", () => {
 
 test("a JSON string key is unquoted only with decode.keys", () => {
   const textOf = (key: string, decodesKeys: boolean) =>
-    keyText(rowChangeOf(record(key, {}), decodesKeys)?.key ?? new Map());
+    formatRowKey(rowChangeOf(record(key, {}), decodesKeys)?.key ?? new Map());
   assert.deepEqual([textOf('"Oslo"', true), textOf('"Oslo"', false)], ["Oslo", '"Oslo"']);
   assert.equal(textOf('"a" or "b"', true), '"a" or "b"');
 });
@@ -87,7 +89,7 @@ test("numbers with a logical date or time schema are converted to dates and time
     ["shop.Amount", 5, 5],
   ] as const) {
     const column = { value, schema: { type: "int64", name }, type: undefined, sourceType: undefined } as const;
-    assert.equal(documentOf(new Map([["c", column]])).fields.c, expected);
+    assert.equal(rowToDocument(new Map([["c", column]])).fields.c, expected);
   }
 });
 

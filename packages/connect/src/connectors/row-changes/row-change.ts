@@ -4,14 +4,19 @@
  * Debezium's envelope is taken as it is. Any other value that is an object is a row itself, and a missing value deletes
  * the row of its key.
  */
-import { isEnvelope, isOperation, isPlainObject, type PlainObject, type Type } from "@samsa/values";
-import { memoize } from "../../connector/cached.ts";
+import { isChangeOperation, isDebeziumEnvelope, isPlainObject, type PlainObject, type Type } from "@samsa/values";
 import { type Data, RecordRefused, type Schema, type SinkRecord } from "../../connector/index.ts";
+import { memoize } from "../../connector/memoize.ts";
 import { type SourceTable, sourceTableOf } from "../../connector/source-table.ts";
-import { mergedTablesHeader, shardedHeader, tableHeader, truncateHeader } from "../../connector/truncate-header.ts";
+import {
+  mergedTablesHeaderName,
+  shardedTableHeaderName,
+  tableHeaderName,
+  truncateHeaderName,
+} from "../../connector/truncate-header.ts";
 import { sinkRecordTypesOf, typeOfData } from "../../connector/types.ts";
 
-export interface Value {
+export interface TypedColumnValue {
   readonly value: unknown;
   readonly schema: Schema | undefined;
   /** Undefined if only the value itself tells it. */
@@ -20,7 +25,7 @@ export interface Value {
   readonly sourceType: string | undefined;
 }
 
-export type Row = ReadonlyMap<string, Value>;
+export type Row = ReadonlyMap<string, TypedColumnValue>;
 
 export interface RowChange {
   /** "schema.table" in the source database; undefined for other records. */
@@ -42,7 +47,7 @@ export interface RowChange {
 }
 
 /** The column of a key that has no name of its own. */
-export const plainKeyColumn = "key";
+export const defaultKeyColumnName = "key";
 
 /** Throws RecordRefused if the record is no row. */
 export function rowChangeOf(record: SinkRecord, decodesKeys: boolean): RowChange | undefined {
@@ -64,19 +69,20 @@ export function rowChangeOf(record: SinkRecord, decodesKeys: boolean): RowChange
     isEnvelope: false,
   };
   if (value.value === null || value.value === undefined) {
-    if (key === undefined && record.headers.some((header) => header.key === truncateHeader))
+    if (key === undefined && record.headers.some((header) => header.key === truncateHeaderName))
       return { ...common, row: undefined, isTruncate: true };
     // Behind a delete, or for compaction alone.
-    const source = sourceTableOf(record.headers.findLast((header) => header.key === tableHeader)?.value);
+    const source = sourceTableOf(record.headers.findLast((header) => header.key === tableHeaderName)?.value);
     return key === undefined ? undefined : { ...common, source, row: undefined };
   }
   const fields = value.value;
   if (!isPlainObject(fields)) throw new RecordRefused(record, "the value is not an object, so it has no columns");
   const { before, after, source, op } = fields;
   // A row may have columns of these names.
-  const isRow: boolean = !isEnvelope(fields) || !("after" in fields || (isOperation(op) && isPlainObject(source)));
+  const isRow: boolean =
+    !isDebeziumEnvelope(fields) || !("after" in fields || (isChangeOperation(op) && isPlainObject(source)));
   if (isRow) return { ...common, row: rowOf(fields, value.schema, typeOfData(value)) };
-  if (!isOperation(op)) throw new RecordRefused(record, `the envelope has the unknown operation ${String(op)}`);
+  if (!isChangeOperation(op)) throw new RecordRefused(record, `the envelope has the unknown operation ${String(op)}`);
   const names = isPlainObject(source) ? source : {};
   if (names.connector === "mongodb" && typeof after === "string")
     return { ...common, isEnvelope: true, source: sourceTableOf(source), row: documentRow(key, after) };
@@ -99,7 +105,7 @@ export function rowChangeOf(record: SinkRecord, decodesKeys: boolean): RowChange
 /** Debezium writes a document of MongoDB as JSON in a string. It becomes the row that `document.format=row` has. */
 function documentRow(key: Row | undefined, value: string): Row {
   const id = { value: key?.get("id")?.value ?? null, schema: undefined, type: undefined, sourceType: "text" };
-  return new Map<string, Value>([
+  return new Map<string, TypedColumnValue>([
     ["id", id],
     ["document", { value, schema: undefined, type: { kind: "json" }, sourceType: "jsonb" }],
   ]);
@@ -110,7 +116,7 @@ export const mergedTablesReason = "several tables write to that topic";
 /** Whether the target of a truncate record has rows of the topic's other tables. `format` gives the target its name. */
 export function hasMergedTables({ record, source }: RowChange, format: string): boolean {
   const isSeparate = source !== undefined && /\$\{schema\}/.test(format) && /\$\{table\}/.test(format);
-  return record.headers.some(({ key }) => key === (isSeparate ? shardedHeader : mergedTablesHeader));
+  return record.headers.some(({ key }) => key === (isSeparate ? shardedTableHeaderName : mergedTablesHeaderName));
 }
 
 /** Returns the change with the columns of its key in the row, which the results of SQL queries lack. */
@@ -123,7 +129,7 @@ export function withKeyColumns(change: RowChange): RowChange {
 function keyOf({ value, schema }: Data, type: Type | undefined): Row | undefined {
   if (value === null || value === undefined) return undefined;
   if (isPlainObject(value)) return rowOf(value, schema, type);
-  return new Map([[plainKeyColumn, { value, schema: undefined, type: undefined, sourceType: undefined }]]);
+  return new Map([[defaultKeyColumnName, { value, schema: undefined, type: undefined, sourceType: undefined }]]);
 }
 
 /** Returns undefined if the key stays as the converter has read it. */

@@ -1,7 +1,7 @@
 /** The settings that all sinks of rows have. */
-import { defaultPlaceholder } from "@samsa/values";
+import { defaultUnavailablePlaceholder } from "@samsa/values";
 
-export const rowSettings = {
+export const rowSinkSettings = {
   "decode.keys": {
     type: "boolean",
     default: false,
@@ -9,7 +9,7 @@ export const rowSettings = {
   },
   "unavailable.value.placeholder": {
     type: "string",
-    default: defaultPlaceholder,
+    default: defaultUnavailablePlaceholder,
     doc: "The placeholder for unchanged TOAST values.",
   },
 } as const;

@@ -1,20 +1,20 @@
 /** The texts of decimals, dates and times that a record has as numbers, bytes or messages. */
 import {
+  createDecoder,
+  createValuePrinter,
   type DateType,
-  dateText,
-  decoder,
+  formatIsoDate,
+  formatIsoTime,
+  formatIsoTimestamp,
   type Integer,
   isPlainObject,
-  Misfit,
   type TimeType,
   type Type,
-  textPrinter,
-  timestampText,
-  timeText,
   typeOfConnectName,
+  UnconvertibleValue,
 } from "@samsa/values";
 import { RecordRefused, type Schema } from "../../connector/index.ts";
-import { logicalNames } from "../../connector/logical-names.ts";
+import { logicalTypeNames } from "../../connector/logical-names.ts";
 
 const variableDecimal: Type = { kind: "numeric", encoding: "message" };
 const endlessDate: Type = { kind: "date", encoding: "debezium" };
@@ -23,9 +23,9 @@ const endlessTimestamp: Type = { kind: "timestamptz", digits: 3, encoding: "debe
 /** The type that the name of a schema stands for. Debezium writes its infinities with Connect's names, too. */
 export function logicalTypeOfSchemaName(schema: Schema | undefined): Type | undefined {
   const name = schema?.name;
-  if (name === logicalNames.date) return endlessDate;
-  if (name === logicalNames.timestamp) return endlessTimestamp;
-  return name === logicalNames.decimal ? undefined : typeOfConnectName(name);
+  if (name === logicalTypeNames.date) return endlessDate;
+  if (name === logicalTypeNames.timestamp) return endlessTimestamp;
+  return name === logicalTypeNames.decimal ? undefined : typeOfConnectName(name);
 }
 
 /**
@@ -38,19 +38,21 @@ export function formatTypedValue(plain: unknown, declared: Type | undefined, pat
   if (type.kind === "decimal" || type.kind === "numeric") {
     const isBinary =
       typeof plain === "string" ? type.encoding === "bytes" : isPlainObject(plain) || Buffer.isBuffer(plain);
-    return isBinary ? textPrinter(type)(convertOrRejectRecord(decoder(type)(plain), path)) : undefined;
+    return isBinary ? createValuePrinter(type)(convertOrRejectRecord(createDecoder(type)(plain), path)) : undefined;
   }
   if (typeof plain === "string" || !(type.kind === "date" || "digits" in type)) return undefined;
   // PostgreSQL's times include the end of the day.
-  if (type.kind === "time" && plain === 86_400 * 10 ** type.digits) return timeText(plain, type.digits);
-  const value = decoder(type)(plain);
-  if (value instanceof Misfit && /^-?infinity$/.test(String(value.original))) return String(value.original);
+  if (type.kind === "time" && plain === 86_400 * 10 ** type.digits) return formatIsoTime(plain, type.digits);
+  const value = createDecoder(type)(plain);
+  if (value instanceof UnconvertibleValue && /^-?infinity$/.test(String(value.original))) return String(value.original);
   return isoText(convertOrRejectRecord(value, path) as Integer, type);
 }
 
 function isoText(value: Integer, type: DateType | TimeType): string {
-  if (type.kind === "date") return dateText(Number(value));
-  return type.kind === "time" ? timeText(Number(value), type.digits) : `${timestampText(value, type.digits)}Z`;
+  if (type.kind === "date") return formatIsoDate(Number(value));
+  return type.kind === "time"
+    ? formatIsoTime(Number(value), type.digits)
+    : `${formatIsoTimestamp(value, type.digits)}Z`;
 }
 
 /** ISO 8601 has the year 0 for 1 BC, and a sign before other years outside 1 to 9999. PostgreSQL reads neither. */
@@ -61,8 +63,8 @@ export function toPostgresEraNotation(text: string): string {
 }
 
 /** The worker finds the record by halving the batch. */
-export function convertOrRejectRecord<Result>(result: Result | Misfit, path: string): Result {
-  if (result instanceof Misfit) throw new RecordRefused(undefined, result.within(path).message);
+export function convertOrRejectRecord<Result>(result: Result | UnconvertibleValue, path: string): Result {
+  if (result instanceof UnconvertibleValue) throw new RecordRefused(undefined, result.within(path).message);
   return result;
 }
 

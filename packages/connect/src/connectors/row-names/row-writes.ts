@@ -7,10 +7,10 @@
  * Invariant: a row is stored under one name, and keeps it until it is deleted.
  */
 import { printJson } from "@samsa/values";
-import { documentOf, keyText } from "../row-changes/document.ts";
+import { formatRowKey, rowToDocument } from "../row-changes/document.ts";
 import { type Row, type RowChange, unquoteJsonString } from "../row-changes/row-change.ts";
 
-export type Fields = Readonly<Record<string, unknown>>;
+export type DocumentFields = Readonly<Record<string, unknown>>;
 
 export interface ChangeWithRowName {
   readonly change: RowChange;
@@ -21,7 +21,7 @@ export interface ChangeWithRowName {
 
 export interface RowWrite extends ChangeWithRowName {
   /** Undefined for a deletion. */
-  readonly document: Fields | undefined;
+  readonly document: DocumentFields | undefined;
   /** The name was free, and another key has the same text. */
   readonly isContested?: boolean;
 }
@@ -34,7 +34,7 @@ export interface RowStore {
   /** A write leaves the fields alone that it does not name. */
   readonly keepsFields: boolean;
   /** Returns a document or undefined for each name. */
-  read(names: readonly string[]): Promise<readonly (Fields | undefined)[]>;
+  read(names: readonly string[]): Promise<readonly (DocumentFields | undefined)[]>;
 }
 
 /** Documents that are read again have large values. */
@@ -53,25 +53,25 @@ export function changesWithRowNames(
   const named = namedChange(change, key, nameOf);
   if (undecodedKey === undefined) return [named];
   // With quotes of its own, the text is the former name of another row, whose writes would delete this one.
-  if (unquoteJsonString({ value: keyText(key) }) !== undefined) return [namedChange(change, undecodedKey, nameOf)];
+  if (unquoteJsonString({ value: formatRowKey(key) }) !== undefined) return [namedChange(change, undecodedKey, nameOf)];
   const former = namedChange({ ...change, row: undefined }, undecodedKey, nameOf);
   return former.name === named.name ? [named] : [former, named];
 }
 
 function namedChange(change: RowChange, key: Row, nameOf: (text: string) => string): ChangeWithRowName {
-  const values = Array.from(key, (column) => ({ type: typeof column[1].value, text: keyText(new Map([column])) }));
+  const values = Array.from(key, (column) => ({ type: typeof column[1].value, text: formatRowKey(new Map([column])) }));
   const texts = values.filter(({ type }) => type === "string" || type === "object");
   const isAmbiguous = texts.length > 1 && texts.some(({ text }) => text.includes(":"));
   // Without a colon, it differs from the plain text of every key with several columns.
   const escaped = (): string => values.map(({ text }) => text.replaceAll(/[%:,]/g, encodeURIComponent)).join(",");
-  return { change, name: nameOf(keyText(key)), escapedName: isAmbiguous ? nameOf(escaped()) : undefined };
+  return { change, name: nameOf(formatRowKey(key)), escapedName: isAmbiguous ? nameOf(escaped()) : undefined };
 }
 
 /** Returns a write for each change, in the same order. */
-export async function rowWrites(changes: readonly ChangeWithRowName[], store: RowStore): Promise<RowWrite[]> {
+export async function planRowWrites(changes: readonly ChangeWithRowName[], store: RowStore): Promise<RowWrite[]> {
   const rows = changes.map((named) => ({
     named,
-    row: named.change.row && documentOf(named.change.row, store.isPlaceholder),
+    row: named.change.row && rowToDocument(named.change.row, store.isPlaceholder),
   }));
   const stored = await readDocuments(
     store,
@@ -96,9 +96,9 @@ export async function rowWrites(changes: readonly ChangeWithRowName[], store: Ro
     const unchanged = store.keepsFields ? [] : row.unchanged;
     const before = unchanged.map((column) => [column, current.get(name)?.[column] ?? null]);
     // Only its key columns show which row a document belongs to.
-    const key = escapedName === undefined ? {} : documentOf(change.key ?? new Map()).fields;
+    const key = escapedName === undefined ? {} : rowToDocument(change.key ?? new Map()).fields;
     const missing = Object.entries(key).filter(([column]) => !Object.hasOwn(row.fields, column));
-    const document: Fields = { ...row.fields, ...Object.fromEntries([...before, ...missing]) };
+    const document: DocumentFields = { ...row.fields, ...Object.fromEntries([...before, ...missing]) };
     const isContested = escapedName !== undefined && !stored.has(name);
     current.set(name, document);
     owners.set(name, document);
@@ -107,9 +107,9 @@ export async function rowWrites(changes: readonly ChangeWithRowName[], store: Ro
 }
 
 /** Whether the document has another key with the same text. */
-export function belongsToOtherRow(document: Fields | undefined, { key }: RowChange): boolean {
+export function belongsToOtherRow(document: DocumentFields | undefined, { key }: RowChange): boolean {
   if (document === undefined || key === undefined) return false;
-  const columns = Object.entries(documentOf(key).fields);
+  const columns = Object.entries(rowToDocument(key).fields);
   const own = columns.map(([, value]) => comparable(value));
   const stored = columns.map(([column, value]) => comparable(document[column] ?? value));
   return own.join(":") === stored.join(":") && own.some((text, at) => text !== stored[at]);
@@ -124,9 +124,9 @@ function comparable(value: unknown): string {
 export async function readDocuments(
   store: Pick<RowStore, "read">,
   names: readonly string[],
-): Promise<Map<string, Fields>> {
+): Promise<Map<string, DocumentFields>> {
   const distinct = [...new Set(names)];
-  const found = new Map<string, Fields>();
+  const found = new Map<string, DocumentFields>();
   for (let first = 0; first < distinct.length; first += namesPerReadMax) {
     const some = distinct.slice(first, first + namesPerReadMax);
     const documents = await store.read(some);

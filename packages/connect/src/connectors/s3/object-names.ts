@@ -6,7 +6,7 @@
  */
 import { type ObjectStore, ObjectStoreError, objectContentFromBytes } from "@samsa/env";
 import type { ConnectorContext } from "../../connector/index.ts";
-import type { settingDefinitions } from "./settings.ts";
+import type { s3SettingDefinitions } from "./settings.ts";
 
 export interface ObjectSourcePartition {
   /** The topic after the transforms. */
@@ -17,18 +17,18 @@ export interface ObjectSourcePartition {
   readonly firstOffset: number;
 }
 
-export interface OpenStore {
+export interface OpenedObjectStore {
   readonly store: ObjectStore;
   /** Of all keys. */
   readonly prefix: string;
 }
 
-export class ObjectNames {
-  readonly #context: ConnectorContext<typeof settingDefinitions>;
-  readonly #opened: OpenStore;
+export class S3ObjectKeys {
+  readonly #context: ConnectorContext<typeof s3SettingDefinitions>;
+  readonly #opened: OpenedObjectStore;
   readonly #firstIds = new Map<string, string>();
 
-  constructor(context: ConnectorContext<typeof settingDefinitions>, opened: OpenStore) {
+  constructor(context: ConnectorContext<typeof s3SettingDefinitions>, opened: OpenedObjectStore) {
     this.#context = context;
     this.#opened = opened;
   }

@@ -1,14 +1,14 @@
 /** Records as the content of an object: lines of JSON, or a table with the columns of all its records. */
 import { Instant } from "@js-joda/core";
 import { compress, compression } from "@samsa/protocol/records";
-import { fieldOf, isPlainObject, parseExactJson, printJson } from "@samsa/values";
+import { getOwnField, isPlainObject, parseExactJson, printJson } from "@samsa/values";
 import { stringify } from "csv-stringify/sync";
 import { RecordRefused, type SinkRecord } from "../../connector/index.ts";
 import { toJsonValue } from "../../converters/json-values.ts";
-import { escapeCsvFormula } from "../files/safe-cell.ts";
-import { isCsv, type S3Settings } from "./settings.ts";
+import { escapeCsvFormula } from "../files/csv-formulas.ts";
+import { isCsvFormat, type S3Settings } from "./settings.ts";
 
-export interface ObjectFormat {
+export interface S3ObjectFormat {
   /** Of the objects' names. */
   readonly suffix: string;
   /** Throws RecordRefused if the record does not fit the format. */
@@ -18,10 +18,10 @@ export interface ObjectFormat {
 
 type Fields = Readonly<Record<string, unknown>>;
 
-export function objectFormatOf(config: S3Settings): ObjectFormat {
+export function s3ObjectFormatOf(config: S3Settings): S3ObjectFormat {
   const requested = config["format.output.fields"].map((name) => name.toLowerCase());
   const isCompressed = config["s3.compression.type"].toLowerCase() === "gzip";
-  const isTable = isCsv(config);
+  const isTable = isCsvFormat(config);
   const written = (record: SinkRecord): unknown => {
     const value = jsonOf(record.value);
     if (requested.join() === "value") return value;
@@ -58,7 +58,7 @@ function tableOf(rows: readonly string[]): string {
   const columns = [...new Set(all.flatMap((row) => Object.keys(row)))];
   return stringify([
     columns.map(escapeCsvFormula),
-    ...all.map((row) => columns.map((column) => cellOf(fieldOf(row, column)))),
+    ...all.map((row) => columns.map((column) => cellOf(getOwnField(row, column)))),
   ]);
 }
 

@@ -5,7 +5,7 @@ import { gunzipSync } from "node:zlib";
 import { type ObjectStore, ObjectStoreError } from "@samsa/env";
 import { exactNumber } from "@samsa/values";
 import { type RunningNode, startNode } from "samsa";
-import { openTestWorker, type TestWorker, until } from "../../testing/open-worker.ts";
+import { openTestWorker, type TestWorker, waitUntil } from "../../testing/open-worker.ts";
 
 let node: RunningNode;
 // A worker would also run the connectors of earlier tests.
@@ -68,7 +68,7 @@ test("S3 object names contain the topic, the partition and the first offset", as
     "flush.size": "2",
     "s3.compression.type": "gzip",
   });
-  await until(worker.kafka, () => store.objects.size === 3);
+  await waitUntil(worker.kafka, () => store.objects.size === 3);
   assert.deepEqual([...store.objects.keys()].toSorted(), [
     "shop/topics/orders/partition=0/orders+0+0000000000.json.gz",
     "shop/topics/orders/partition=0/orders+0+0000000002.json.gz",
@@ -96,7 +96,7 @@ test("the S3 sink rotates objects by record time and by wall clock; a CSV object
   await producer.close();
   const rotation = { "rotate.interval.ms": "1000", "rotate.schedule.interval.ms": "0" };
   await worker.worker.configure("visits", { ...config, topics: "visits", "format.class": "CsvFormat", ...rotation });
-  await until(worker.kafka, () => store.lines.length >= 5);
+  await waitUntil(worker.kafka, () => store.lines.length >= 5);
   assert.deepEqual(store.lines, ["page,ms,by", "'=a,9007199254740993,", "b,,mia", "page", "c"]);
 });
 
@@ -113,10 +113,10 @@ test("the S3 sink writes each record exactly once despite failed writes, lost re
     await using first = await opened(store);
     await write(first, "events", values);
     await first.worker.configure("events", settings);
-    await until(first.kafka, () => store.objects.size >= 3);
+    await waitUntil(first.kafka, () => store.objects.size >= 3);
   }
   await using second = await opened(store);
-  await until(second.kafka, () => store.objects.size >= 25);
+  await waitUntil(second.kafka, () => store.objects.size >= 25);
   assert.deepEqual(
     store.lines.map((line) => JSON.parse(line)).toSorted((a, b) => a.id - b.id),
     values,
@@ -135,7 +135,7 @@ test("an object that is due for rotation is written after an outage, without fur
   await using worker = await opened(store);
   await write(worker, "quiet", [{ id: 1 }]);
   await worker.worker.configure("quiet", { ...config, topics: "quiet", "rotate.schedule.interval.ms": "0" });
-  await until(worker.kafka, () => store.lines.length > 0);
+  await waitUntil(worker.kafka, () => store.lines.length > 0);
   assert.deepEqual(store.lines, ['{"id":1}']);
 });
 
@@ -147,7 +147,7 @@ test("topics that a transform routes to one name share a folder without overwrit
     ...{ ...config, topics: "eu.sales,us.sales", "flush.size": "1", transforms: "t" },
     ...{ "transforms.t.type": "RegexRouter", "transforms.t.regex": "..\\.(.*)", "transforms.t.replacement": "$1" },
   });
-  await until(worker.kafka, () => store.objects.size === 2);
+  await waitUntil(worker.kafka, () => store.objects.size === 2);
   assert.deepEqual([...store.objects.keys()].toSorted(), [
     "shop/topics/sales/partition=0/eu.sales+0+0000000000.json",
     "shop/topics/sales/partition=0/us.sales+0+0000000000.json",
@@ -165,7 +165,7 @@ test("objects of a recreated topic do not overwrite earlier objects", async () =
     await write(worker, "again", [{ life }]);
     if (life === 1) await worker.worker.configure("again", { ...config, topics: "again", "flush.size": "1" });
     else await worker.worker.setTarget("again", "STARTED");
-    await until(worker.kafka, () => writes >= life);
+    await waitUntil(worker.kafka, () => writes >= life);
     await worker.worker.setTarget("again", "PAUSED");
     await worker.reaches("again", "PAUSED", 0);
     await worker.kafka.admin().topics.delete(["again"]);
@@ -184,16 +184,16 @@ test("an object that is stored after its topic was recreated commits no offset f
   const rows = [1, 2, 3, 4, 5].map((id) => ({ id }));
   await write(worker, "late", rows.slice(0, 2));
   await worker.worker.configure("late", { ...config, topics: "late", "rotate.schedule.interval.ms": "0" });
-  await until(worker.kafka, () => attempts > 0);
+  await waitUntil(worker.kafka, () => attempts > 0);
   await worker.kafka.admin().topics.delete(["late"]);
   await write(worker, "late", []);
   store.disturb = () => {};
-  await until(worker.kafka, () => store.lines.length === 2);
+  await waitUntil(worker.kafka, () => store.lines.length === 2);
   await worker.worker.setTarget("late", "PAUSED");
   await worker.reaches("late", "PAUSED", 0);
   await write(worker, "late", rows.slice(2));
   await worker.worker.setTarget("late", "STARTED");
-  await until(worker.kafka, () => store.lines.includes('{"id":5}'));
+  await waitUntil(worker.kafka, () => store.lines.includes('{"id":5}'));
   assert.deepEqual(
     store.lines.map((line) => JSON.parse(line)),
     rows,

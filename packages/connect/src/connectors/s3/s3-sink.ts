@@ -15,17 +15,17 @@ import {
   type SinkRecord,
   sink,
 } from "../../connector/index.ts";
-import { ObjectNames, type ObjectSourcePartition, type OpenStore } from "./object-names.ts";
-import { type ObjectFormat, objectFormatOf } from "./object-rows.ts";
-import { settingDefinitions, settingRules } from "./settings.ts";
-import { openStore, validateObjectStore } from "./store-location.ts";
+import { type ObjectSourcePartition, type OpenedObjectStore, S3ObjectKeys } from "./object-names.ts";
+import { type S3ObjectFormat, s3ObjectFormatOf } from "./object-rows.ts";
+import { s3SettingDefinitions, s3SettingRules } from "./settings.ts";
+import { openSinkObjectStore, validateObjectStore } from "./store-location.ts";
 
 /** When the records that wait in memory exceed this, the largest object is written early. */
 const waitingBytesMax = 256 * 1024 * 1024;
 /** How often objects are looked for whose time has come. */
 const lookMs = 1000;
 
-type Context = SinkContext<typeof settingDefinitions>;
+type Context = SinkContext<typeof s3SettingDefinitions>;
 
 interface OpenObject extends ObjectSourcePartition {
   readonly firstTimestampMs: number;
@@ -36,21 +36,21 @@ interface OpenObject extends ObjectSourcePartition {
 }
 
 export const s3Sink: SinkConnector = sink({
-  config: settingDefinitions,
-  rules: settingRules,
+  config: s3SettingDefinitions,
+  rules: s3SettingRules,
   doc: "Writes topics to S3 objects or to files in a folder.",
   commitsOffsets: true,
   check: validateObjectStore,
   async open(context) {
-    return new S3Objects(context, await openStore(context));
+    return new S3Objects(context, await openSinkObjectStore(context));
   },
 });
 
 class S3Objects {
   readonly #context: Context;
   readonly #store: ObjectStore;
-  readonly #names: ObjectNames;
-  readonly #format: ObjectFormat;
+  readonly #names: S3ObjectKeys;
+  readonly #format: S3ObjectFormat;
   readonly #objects = new Map<string, OpenObject>();
   #waitingBytes = 0;
   #last: Promise<void> = Promise.resolve();
@@ -58,11 +58,11 @@ class S3Objects {
   #isAway = false;
   #isClosed = false;
 
-  constructor(context: Context, opened: OpenStore) {
+  constructor(context: Context, opened: OpenedObjectStore) {
     this.#context = context;
     this.#store = opened.store;
-    this.#names = new ObjectNames(context, opened);
-    this.#format = objectFormatOf(context.config);
+    this.#names = new S3ObjectKeys(context, opened);
+    this.#format = s3ObjectFormatOf(context.config);
     if (context.config["rotate.schedule.interval.ms"] >= 0) this.#look().catch(() => {});
   }
 

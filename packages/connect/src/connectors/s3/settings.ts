@@ -7,7 +7,7 @@ const lastName = (name: string): string => name.slice(name.lastIndexOf(".") + 1)
 const wrongKeyPart = (part: string): string | undefined =>
   hasParentSegment(part) ? "The names of objects cannot have .. as a folder." : undefined;
 
-export const settingDefinitions = {
+export const s3SettingDefinitions = {
   url: {
     type: "string",
     optional: true,
@@ -172,7 +172,7 @@ export const settingDefinitions = {
   },
 } as const;
 
-export const settingRules: SettingRules = {
+export const s3SettingRules: SettingRules = {
   ignored: [
     ...["storage.class", "s3.part.size", "s3.part.retries", "s3.retry.backoff.ms", "s3.http.*", "s3.wan.mode"],
     ...["schema.compatibility", "schemas.cache.config", "retry.backoff.ms", "enhanced.avro.schema.support"],
@@ -193,8 +193,8 @@ export const settingRules: SettingRules = {
   },
 };
 
-export type S3Settings = Settings<typeof settingDefinitions>;
+export type S3Settings = Settings<typeof s3SettingDefinitions>;
 
-export function isCsv(config: S3Settings): boolean {
+export function isCsvFormat(config: S3Settings): boolean {
   return lastName(config["format.class"]) === "CsvFormat";
 }

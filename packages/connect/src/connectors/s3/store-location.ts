@@ -2,12 +2,12 @@
 import { messageWithCauses } from "../../connect-error.ts";
 import type { ConnectorContext, SettingError } from "../../connector/index.ts";
 import { ConfigurationRefused } from "../../connector/index.ts";
-import type { OpenStore } from "./object-names.ts";
-import type { settingDefinitions } from "./settings.ts";
+import type { OpenedObjectStore } from "./object-names.ts";
+import type { s3SettingDefinitions } from "./settings.ts";
 
-type Context = ConnectorContext<typeof settingDefinitions>;
+type Context = ConnectorContext<typeof s3SettingDefinitions>;
 
-export async function openStore({ config, openObjectStore }: Context): Promise<OpenStore> {
+export async function openSinkObjectStore({ config, openObjectStore }: Context): Promise<OpenedObjectStore> {
   const { url, "s3.bucket.name": named } = config;
   if (url !== undefined && !/^s3:\/\//i.test(url)) return { store: await openObjectStore({ folder: url }), prefix: "" };
   const [bucket = named, ...path] = url?.slice("s3://".length).split("/") ?? [];
@@ -28,7 +28,7 @@ export async function openStore({ config, openObjectStore }: Context): Promise<O
 export async function validateObjectStore(context: Context): Promise<readonly SettingError[]> {
   const setting = context.config.url === undefined ? "s3.bucket.name" : "url";
   try {
-    const { store, prefix } = await openStore(context);
+    const { store, prefix } = await openSinkObjectStore(context);
     for await (const _ of store.list(`${prefix}${context.config["topics.dir"]}/`)) break;
     return [];
   } catch (error) {

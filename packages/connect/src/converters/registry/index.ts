@@ -1,42 +1,47 @@
 /** The converters for the formats of a schema registry. */
 import type { Settings } from "../../connector/index.ts";
-import { type ConverterContext, type ConverterPlugin, converterPlugin } from "../converter.ts";
+import { type ConverterContext, type ConverterPlugin, defineConverterPlugin } from "../converter.ts";
 import { RegistryConverter } from "./registry-converter.ts";
-import { registryOptionsIn, registryRules, registrySettings, strategyNamed } from "./registry-settings.ts";
+import {
+  findSubjectNameStrategy,
+  registryConverterSettings,
+  registryOptionsOf,
+  registrySettingRules,
+} from "./registry-settings.ts";
 import type { RegistryFormat } from "./schema-writers.ts";
 
 function converterFor(
-  config: Settings<typeof registrySettings>,
+  config: Settings<typeof registryConverterSettings>,
   use: ConverterContext,
   format: Pick<RegistryFormat, "type"> & Partial<RegistryFormat>,
 ): RegistryConverter {
   const strategy = config[use.isKey ? "key.subject.name.strategy" : "value.subject.name.strategy"];
   return new RegistryConverter(
     {
-      registry: registryOptionsIn(config),
+      registry: registryOptionsOf(config),
       format: { decimals: "bytes", isOpen: false, ...format },
       replacesNull: !config["ignore.default.for.nullables"],
       registers: config["auto.register.schemas"],
       normalizes: config["normalize.schemas"],
-      strategy: strategyNamed(strategy) ?? "TopicNameStrategy",
+      strategy: findSubjectNameStrategy(strategy) ?? "TopicNameStrategy",
     },
     use,
   );
 }
 
 export const registryConverters: readonly ConverterPlugin[] = [
-  converterPlugin({
+  defineConverterPlugin({
     names: ["avro", "io.confluent.connect.avro.AvroConverter"],
     doc: "Avro, with the schema in a registry.",
-    config: registrySettings,
-    rules: registryRules,
+    config: registryConverterSettings,
+    rules: registrySettingRules,
     create: (config, use) => converterFor(config, use, { type: "AVRO" }),
   }),
-  converterPlugin({
+  defineConverterPlugin({
     names: ["json-schema", "io.confluent.connect.json.JsonSchemaConverter"],
     doc: "JSON, with a JSON Schema in a registry.",
     config: {
-      ...registrySettings,
+      ...registryConverterSettings,
       "decimal.format": {
         type: "string",
         default: "BASE64",
@@ -51,17 +56,17 @@ export const registryConverters: readonly ConverterPlugin[] = [
         doc: "Whether objects may have more fields than their schema. With false, columns can be added later.",
       },
     },
-    rules: registryRules,
+    rules: registrySettingRules,
     create(config, use) {
       const decimals = config["decimal.format"].toUpperCase() === "NUMERIC" ? "number" : "bytes";
       return converterFor(config, use, { type: "JSON", decimals, isOpen: config["object.additional.properties"] });
     },
   }),
-  converterPlugin({
+  defineConverterPlugin({
     names: ["protobuf", "io.confluent.connect.protobuf.ProtobufConverter"],
     doc: "Protobuf, with the schema in a registry.",
-    config: registrySettings,
-    rules: registryRules,
+    config: registryConverterSettings,
+    rules: registrySettingRules,
     create: (config, use) => converterFor(config, use, { type: "PROTOBUF" }),
   }),
 ];

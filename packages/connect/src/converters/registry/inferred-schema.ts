@@ -2,10 +2,10 @@
  * Schemas for values that come without one. They grow with the records: all fields are optional, since others may lack
  * them, and a field is known from its first value on.
  */
-import { floatOfText, isExactNumber, isMap, printUnquoted } from "@samsa/values";
+import { isExactNumber, isMap, parseFloatExactly, printUnquotedJson } from "@samsa/values";
 import type { Schema, SchemaField } from "../../connector/index.ts";
-import { logicalNames, timestampSchema } from "../../connector/logical-names.ts";
-import { isDate, mapEntriesOf, misfitError } from "../value-changes.ts";
+import { logicalTypeNames, timestampSchema } from "../../connector/logical-names.ts";
+import { isDate, mapEntriesOf, throwConversionError } from "../value-mappers.ts";
 
 const depthMax = 50;
 const optional = true;
@@ -24,11 +24,11 @@ export function widenSchema(known: Schema | undefined, value: unknown, depth = 0
   if (isDate(value)) return known ?? { ...timestampSchema, optional };
   if (typeof value === "object" && !isExactNumber(value)) return structWith(known, value, depth);
   if (typeof value === "boolean") return among(known, ["boolean"], "boolean");
-  if (known?.name === logicalNames.decimal) return known;
+  if (known?.name === logicalTypeNames.decimal) return known;
   if (typeof value === "string") return among(known, ["string"], "string");
   if (known?.type === "double") return known;
   if (known?.type === "float")
-    return floatOfText(printUnquoted(value), "float32") === undefined ? { type: "double", optional } : known;
+    return parseFloatExactly(printUnquotedJson(value), "float32") === undefined ? { type: "double", optional } : known;
   const isInteger = typeof value === "bigint" || Number.isSafeInteger(value);
   return isInteger ? among(known, ["int64", "int32", "int16", "int8"], "int64") : { type: "double", optional };
 }
@@ -48,7 +48,8 @@ function structWith(known: Schema | undefined, value: object, depth: number): Sc
   const before = known?.type === "struct" ? (known.fields ?? []) : [];
   const fields = new Map<string, SchemaField>(before.map((field) => [field.field, field]));
   let hasChanged = known?.type !== "struct";
-  if (Symbol.iterator in value && !isMap(value)) misfitError([...(value as Iterable<unknown>)], "is not an array");
+  if (Symbol.iterator in value && !isMap(value))
+    throwConversionError([...(value as Iterable<unknown>)], "is not an array");
   for (const [key, each] of mapEntriesOf(value)) {
     const field = String(key);
     const present = fields.get(field);

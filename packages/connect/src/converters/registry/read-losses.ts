@@ -1,7 +1,7 @@
 /** Finds what `registryValueReader` leaves out of a value: properties that the schema does not name, parts of a millisecond, and the scale of decimals in recursive types. */
 import type { AnnotatedType } from "@samsa/registry/types";
-import { fieldOf, isPlainObject } from "@samsa/values";
-import { mapEntriesOf } from "../value-changes.ts";
+import { getOwnField, isPlainObject } from "@samsa/values";
+import { mapEntriesOf } from "../value-mappers.ts";
 import { physicalTypeOf } from "./registry-types.ts";
 
 /** Returns the first loss, as the object of a sentence. */
@@ -10,7 +10,7 @@ type FindLoss = (plain: unknown) => string | undefined;
 const nameLengthMax = 100;
 
 /** `isOpen`: values can have other properties than their type. Returns undefined if no value of the type loses anything. */
-export function conversionLossCheck(type: AnnotatedType, isOpen: boolean): FindLoss | undefined {
+export function createConversionLossCheck(type: AnnotatedType, isOpen: boolean): FindLoss | undefined {
   return lossCheck(type, { isOpen, hasDecimals: !isOpen && hasDecimals(type) }, "");
 }
 
@@ -45,7 +45,7 @@ function lossCheck(given: AnnotatedType, traits: SchemaTraits, path: string): Fi
     const isNamed = type.encoding === "named";
     return (plain) =>
       firstOf(branches, ({ property, find }) =>
-        find?.(isNamed && isPlainObject(plain) ? fieldOf(plain, property) : plain),
+        find?.(isNamed && isPlainObject(plain) ? getOwnField(plain, property) : plain),
       );
   }
   if (type.kind === "struct") {
@@ -59,7 +59,7 @@ function lossCheck(given: AnnotatedType, traits: SchemaTraits, path: string): Fi
     return (plain) => {
       if (!isPlainObject(plain)) return undefined;
       const other = isOpen ? Object.keys(plain).find((name) => !names.has(name) && plain[name] !== null) : undefined;
-      if (other === undefined) return firstOf(fields, ({ property, find }) => find(fieldOf(plain, property)));
+      if (other === undefined) return firstOf(fields, ({ property, find }) => find(getOwnField(plain, property)));
       return `properties that their schema does not name, such as ${prefix}${other.slice(0, nameLengthMax)}`;
     };
   }

@@ -1,9 +1,9 @@
 /** Turns the values of the registry's codecs into Connect's. Throws MisfitError. */
 import type { AnnotatedType } from "@samsa/registry/types";
-import { decoder, isExactNumber, orThrow, printUnquoted, shortestFloat32 } from "@samsa/values";
-import { decimalAtScale, decimalOfBytes } from "../decimals.ts";
-import { listMapper, mapEntriesOf, structMapper, toBytes, type ValueMapper } from "../value-changes.ts";
-import { physicalTypeOf, typeOfValues } from "./registry-types.ts";
+import { createDecoder, isExactNumber, printUnquotedJson, shortestFloat32, throwIfUnconvertible } from "@samsa/values";
+import { decimalOfBytes, formatDecimalAtScale } from "../decimals.ts";
+import { listMapper, mapEntriesOf, structMapper, toBytes, type ValueMapper } from "../value-mappers.ts";
+import { physicalTypeOf, typeOfDecodedValues } from "./registry-types.ts";
 
 /** `isAvro`: the form of a value tells the branch of its union. Other unions are left as they are. */
 export function registryValueReader(type: AnnotatedType, isAvro: boolean): ValueMapper {
@@ -29,7 +29,7 @@ function presentReaderOf(type: AnnotatedType, isAvro: boolean): ValueMapper {
       const read = registryValueReader(type.values, isAvro);
       const entriesOf = (value: unknown): (readonly [unknown, unknown])[] =>
         Array.isArray(value) ? value.map((entry) => [entry.key, entry.value]) : mapEntriesOf(value);
-      return (value) => Object.fromEntries(entriesOf(value).map(([key, item]) => [printUnquoted(key), read(item)]));
+      return (value) => Object.fromEntries(entriesOf(value).map(([key, item]) => [printUnquotedJson(key), read(item)]));
     }
     case "union":
       return isAvro ? avroUnionReader(type) : same;
@@ -37,7 +37,8 @@ function presentReaderOf(type: AnnotatedType, isAvro: boolean): ValueMapper {
       // The declared precision is not checked, because the text has room for all digits.
       const { scale, encoding } = type;
       if (encoding === "message") return presentReaderOf({ kind: "numeric", encoding }, isAvro);
-      return (value) => (encoding === "bytes" ? decimalOfBytes(toBytes(value), scale) : decimalAtScale(value, scale));
+      return (value) =>
+        encoding === "bytes" ? decimalOfBytes(toBytes(value), scale) : formatDecimalAtScale(value, scale);
     }
     case "bytes":
       return type.encoding === "wrapper" ? same : toBytes;
@@ -49,8 +50,8 @@ function presentReaderOf(type: AnnotatedType, isAvro: boolean): ValueMapper {
       };
     default: {
       if (type.encoding !== "message") return same;
-      const decode = decoder(type, typeOfValues(type));
-      return (value) => orThrow(decode(value));
+      const decode = createDecoder(type, typeOfDecodedValues(type));
+      return (value) => throwIfUnconvertible(decode(value));
     }
   }
 }
@@ -79,7 +80,7 @@ function formOfType(type: AnnotatedType): "bytes" | "list" | "object" | undefine
   return type.kind === "decimal" ? "bytes" : undefined;
 }
 
-const decodeFloat = decoder({ kind: "float64" });
+const decodeFloat = createDecoder({ kind: "float64" });
 
 /** A `number` of JSON Schema can have more digits than a double. */
 function floatOrExact(value: unknown): unknown {

@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { FakeRegistry } from "@samsa/registry/testing";
-import { decoder } from "@samsa/values";
+import { createDecoder } from "@samsa/values";
 import type { Data, Schema, SettingDefinitions, Settings } from "../../connector/index.ts";
 import { sinkRecordTypesOf } from "../../connector/types.ts";
-import { DeclaredTypesReader, TypesHeaders } from "../../tasks/types-header.ts";
+import { DeclaredTypesReader, TypesHeaderCache } from "../../tasks/types-header.ts";
 import { type Converter, ConverterUnavailableError } from "../converter.ts";
 import { registryConverters } from "./index.ts";
 
@@ -218,7 +218,7 @@ test("in the registry converter, a union field does not change how other fields 
   const bytes = Buffer.from([0, 0, 0, 0, id, 0, 14, 4, 0x04, 0xce]);
   const read = await converterNamed("avro").fromBytes("unions", bytes);
   assert.deepEqual(read.value, { choice: 7, price: "12.30" });
-  assert.deepEqual(decoder(read.logical!)(read.value), [[0, 7], 1230n]);
+  assert.deepEqual(createDecoder(read.logical!)(read.value), [[0, 7], 1230n]);
 });
 
 for (const name of ["avro", "protobuf", "json-schema"])
@@ -228,10 +228,13 @@ for (const name of ["avro", "protobuf", "json-schema"])
     const schema = struct({ "net price": { type: "string", logical }, taxes: { type: "map", values: decimal } });
     const value = { schema, value: { "net price": "12.30", taxes: { vat: "0.000000000001" } } };
     const converters = { key: converter, value: converter, header: converter };
-    const header = new TypesHeaders({ converters, own: {} }).of({ topic, key: { value: null }, value });
+    const header = new TypesHeaderCache({ converters, own: {} }).of({ topic, key: { value: null }, value });
     const read = await converter.fromBytes(topic, await converter.toBytes(topic, value));
     const typed = new DeclaredTypesReader().apply(header?.value, topic, { value: null }, read);
-    assert.deepEqual(decoder(sinkRecordTypesOf(typed).value!)(typed.value.value), [1230n, new Map([["vat", 1n]])]);
+    assert.deepEqual(createDecoder(sinkRecordTypesOf(typed).value!)(typed.value.value), [
+      1230n,
+      new Map([["vat", 1n]]),
+    ]);
   });
 
 test("dropping a property unknown to the JSON Schema, or microseconds of Protobuf timestamps, is reported", async () => {

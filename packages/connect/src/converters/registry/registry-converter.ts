@@ -1,18 +1,24 @@
 /** Keys and values whose schemas are in a schema registry, under the names that Confluent's converters use. */
 import type { RecordOrigin, ValueType } from "@samsa/client";
 import { loggerFromOptions } from "@samsa/client/internals";
-import { registrySettings as optionsOf, RegistryApi, type RegistryOptions } from "@samsa/registry/api";
+import { resolveRegistryOptions as optionsOf, RegistryApi, type RegistryOptions } from "@samsa/registry/api";
 import { type AnnotatedType, typeOfSchema } from "@samsa/registry/types";
-import { decodeIndexes, lastReplacedText, readSchemaPrefix, registryValue, SchemaStore } from "@samsa/registry/values";
+import {
+  createRegistryValueType,
+  decodeMessageIndexes,
+  lastInvalidUtf8Text,
+  readSchemaPrefix,
+  SchemaStore,
+} from "@samsa/registry/values";
 import { parseLosslessJson } from "@samsa/values";
-import { memoize } from "../../connector/cached.ts";
 import type { Data } from "../../connector/index.ts";
+import { memoize } from "../../connector/memoize.ts";
 import type { Converter, ConverterContext } from "../converter.ts";
-import { conversionLossCheck } from "./read-losses.ts";
+import { createConversionLossCheck } from "./read-losses.ts";
 import { registryValueReader } from "./read-values.ts";
-import { retryOptions } from "./registry-settings.ts";
-import { schemaOfType, typeOfValues } from "./registry-types.ts";
-import { orUnavailableError, SchemaWriters, type SchemaWritersOptions } from "./schema-writers.ts";
+import { registryRetryOptions } from "./registry-settings.ts";
+import { schemaOfType, typeOfDecodedValues } from "./registry-types.ts";
+import { SchemaWriters, type SchemaWritersOptions, wrapRegistryOutage } from "./schema-writers.ts";
 
 type Reader = (plain: unknown) => Data;
 
@@ -30,7 +36,7 @@ export class RegistryConverter implements Converter {
     this.structs = { hasSchema: true, decimals: options.format.decimals };
     this.#part = isKey ? "key" : "value";
     this.#schemas = new SchemaStore(new RegistryApi(world, logger, optionsOf(registry, logger)), world.clock);
-    this.#values = registryValue({ schemas: this.#schemas, reader: undefined }, undefined);
+    this.#values = createRegistryValueType({ schemas: this.#schemas, reader: undefined }, undefined);
     const warn = (message: string): void => world.logger.warn(message);
     this.#writers = new SchemaWriters({ ...options, registry, isKey, warn, schemas: this.#schemas });
   }
@@ -42,10 +48,10 @@ export class RegistryConverter implements Converter {
   fromBytes(_: string, bytes: Buffer | null, header?: RecordOrigin["header"]): Data | Promise<Data> {
     if (bytes === null) return { value: null };
     const origin = header && { part: this.#part, header };
-    const loading = this.#schemas.load(readSchemaPrefix(bytes, origin).key, retryOptions);
+    const loading = this.#schemas.load(readSchemaPrefix(bytes, origin).key, registryRetryOptions);
     return loading === undefined
       ? this.#read(bytes, origin)
-      : orUnavailableError(loading).then(() => this.#read(bytes, origin));
+      : wrapRegistryOutage(loading).then(() => this.#read(bytes, origin));
   }
 
   #read(bytes: Buffer, origin: RecordOrigin | undefined): Data {
@@ -53,8 +59,8 @@ export class RegistryConverter implements Converter {
     const { source } = this.#schemas.get(key);
     // The registry's own decoder rounds decimals to doubles.
     const plain = source.schemaType === "JSON" ? parseLosslessJson(data ?? rest) : this.#values.decode(bytes, origin);
-    const isReplaced = source.schemaType !== "JSON" && lastReplacedText() !== undefined;
-    const message = source.schemaType === "PROTOBUF" ? decodeIndexes(rest).indexes : undefined;
+    const isReplaced = source.schemaType !== "JSON" && lastInvalidUtf8Text() !== undefined;
+    const message = source.schemaType === "PROTOBUF" ? decodeMessageIndexes(rest).indexes : undefined;
     const create = (): Reader => readerFor(typeOfSchema(source, message), source.schemaType);
     const read = memoize(this.#readers, `${key} ${message ?? ""}`, create)(plain);
     return isReplaced ? { ...read, loss: "the bytes of strings that are not valid UTF-8, which become U+FFFD" } : read;
@@ -64,8 +70,8 @@ export class RegistryConverter implements Converter {
 /** If Connect has no schema for a field, such as a union, the record has none, and `logical` has the types. */
 function readerFor(type: AnnotatedType, format: string | undefined): Reader {
   const [schema, change] = [schemaOfType(type), registryValueReader(type, (format ?? "AVRO") === "AVRO")];
-  const described = schema === undefined ? { schema, logical: typeOfValues(type) } : { schema };
-  const findLoss = conversionLossCheck(type, format === "JSON");
+  const described = schema === undefined ? { schema, logical: typeOfDecodedValues(type) } : { schema };
+  const findLoss = createConversionLossCheck(type, format === "JSON");
   return (plain) => {
     const data = { ...described, value: change(plain) };
     const loss = findLoss?.(plain);

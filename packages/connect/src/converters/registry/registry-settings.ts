@@ -3,27 +3,28 @@ import type { RegistryOptions } from "@samsa/registry/api";
 import type { SettingDefinitions, SettingRules, Settings } from "../../connector/index.ts";
 
 /** After that the outage shows in the connector's state, and its task starts again later. */
-export const retryOptions = { forMs: 10_000 } as const;
+export const registryRetryOptions = { forMs: 10_000 } as const;
 
 const onlyFalse = (reason: string) => (value: boolean) => (value ? reason : undefined);
 
 const strategies = ["TopicNameStrategy", "RecordNameStrategy", "TopicRecordNameStrategy"] as const;
-export type SubjectStrategy = (typeof strategies)[number];
+export type SubjectNameStrategy = (typeof strategies)[number];
 
 const subjectStrategy = {
   type: "string",
   default: strategies[0],
   importance: "medium",
   doc: `The subject name strategy: ${strategies.join(", ")}.`,
-  check: (value: string) => (strategyNamed(value) ? undefined : `${value} is not one of ${strategies.join(", ")}.`),
+  check: (value: string) =>
+    findSubjectNameStrategy(value) ? undefined : `${value} is not one of ${strategies.join(", ")}.`,
 } as const;
 
 /** A Java class may be written with its package. */
-export function strategyNamed(written: string): SubjectStrategy | undefined {
+export function findSubjectNameStrategy(written: string): SubjectNameStrategy | undefined {
   return strategies.find((strategy) => strategy === written.slice(written.lastIndexOf(".") + 1));
 }
 
-export const registrySettings = {
+export const registryConverterSettings = {
   "schema.registry.url": {
     type: "string",
     importance: "high",
@@ -98,7 +99,7 @@ export const registrySettings = {
 
 const noFiles = "A connector configuration cannot refer to files on the worker.";
 
-export const registryRules: SettingRules = {
+export const registrySettingRules: SettingRules = {
   ignored: [
     "allow.optional.map.keys",
     "connect.meta.data",
@@ -136,7 +137,7 @@ function wrongAddress(value: string): string | undefined {
   return "The value is not a schema registry URL, such as http://localhost:8081.";
 }
 
-export function registryOptionsIn(config: Settings<typeof registrySettings>): RegistryOptions {
+export function registryOptionsOf(config: Settings<typeof registryConverterSettings>): RegistryOptions {
   const [username, ...password] = config["basic.auth.user.info"].split(":");
   const ca = config["schema.registry.ssl.truststore.certificates"];
   const cert = config["schema.registry.ssl.keystore.certificate.chain"];
@@ -152,6 +153,6 @@ export function registryOptionsIn(config: Settings<typeof registrySettings>): Re
       ...(key === "" ? {} : { key }),
       ...(checksHost ? {} : { checksHost }),
     },
-    timeoutMs: retryOptions.forMs,
+    timeoutMs: registryRetryOptions.forMs,
   };
 }

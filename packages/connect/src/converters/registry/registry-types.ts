@@ -2,22 +2,26 @@
 import type { AnnotatedType } from "@samsa/registry/types";
 import { type DecimalEncoding, type Type, typeOfConnectName } from "@samsa/values";
 import type { Schema, SchemaType } from "../../connector/index.ts";
-import { dateSchema, logicalNames, timeSchema, timestampSchema } from "../../connector/logical-names.ts";
-import { scaleOf } from "../decimals.ts";
+import { dateSchema, logicalTypeNames, timeSchema, timestampSchema } from "../../connector/logical-names.ts";
+import { decimalScaleOf } from "../decimals.ts";
 
 const unknownSchema: Schema = { type: "string", optional: true };
 /** As in Confluent's converters. */
 const defaultPrecision = 64;
-const connectTimes: ReadonlySet<unknown> = new Set([logicalNames.date, logicalNames.time, logicalNames.timestamp]);
+const connectTimes: ReadonlySet<unknown> = new Set([
+  logicalTypeNames.date,
+  logicalTypeNames.time,
+  logicalTypeNames.timestamp,
+]);
 
 /** Only Connect's own logical types have a counterpart in the formats. `logical` is ignored. */
 export function registryTypeOf(schema: Schema, decimals: DecimalEncoding): AnnotatedType {
   const { type, name, version, parameters, items = unknownSchema, values = unknownSchema } = schema;
   const connect = { name, version, parameters };
   const inner = (member: Schema): AnnotatedType => registryTypeOf(member, decimals);
-  if (name === logicalNames.decimal) {
+  if (name === logicalTypeNames.decimal) {
     const precision = Number(parameters?.["connect.decimal.precision"] ?? defaultPrecision);
-    return { kind: "decimal", precision, scale: scaleOf(schema), encoding: decimals, connect };
+    return { kind: "decimal", precision, scale: decimalScaleOf(schema), encoding: decimals, connect };
   }
   const time = connectTimes.has(name) ? typeOfConnectName(name) : undefined;
   if (time !== undefined) return { ...time, connect };
@@ -87,11 +91,11 @@ type ScalarType = Exclude<Type, { readonly kind: "struct" | "list" | "map" | "un
 const microsecondNames = { time: "io.debezium.time.MicroTime", timestamptz: "io.debezium.time.MicroTimestamp" };
 
 function scalarSchemaOf(type: ScalarType): Schema {
-  const logical = typeOfValues(type);
+  const logical = typeOfDecodedValues(type);
   if (type.kind === "decimal" || type.kind === "numeric") {
     const { precision, scale } = type.kind === "decimal" ? type : { precision: 38, scale: 0 };
     const parameters = { scale: String(scale), "connect.decimal.precision": String(precision) };
-    const schema = { type: "bytes", name: logicalNames.decimal, version: 1, parameters } as const;
+    const schema = { type: "bytes", name: logicalTypeNames.decimal, version: 1, parameters } as const;
     return type.kind === "decimal" ? schema : { ...schema, logical };
   }
   if (type.encoding === "text") return { type: "string", logical };
@@ -109,16 +113,21 @@ function scalarSchemaOf(type: ScalarType): Schema {
 }
 
 /** The type of the values that `registryValueReader` returns. */
-export function typeOfValues(type: AnnotatedType): Type {
+export function typeOfDecodedValues(type: AnnotatedType): Type {
   switch (type.kind) {
     case "struct":
-      return { kind: "struct", fields: type.fields.map(({ name, type }) => ({ name, type: typeOfValues(type) })) };
+      return {
+        kind: "struct",
+        fields: type.fields.map(({ name, type }) => ({ name, type: typeOfDecodedValues(type) })),
+      };
     case "list":
-      return { kind: "list", items: typeOfValues(type.items) };
+      return { kind: "list", items: typeOfDecodedValues(type.items) };
     case "map":
-      return type.base ? typeOfValues(type.base) : { kind: "map", keys: type.keys, values: typeOfValues(type.values) };
+      return type.base
+        ? typeOfDecodedValues(type.base)
+        : { kind: "map", keys: type.keys, values: typeOfDecodedValues(type.values) };
     case "union":
-      return { ...type, branches: type.branches.map((each) => ({ ...each, type: typeOfValues(each.type) })) };
+      return { ...type, branches: type.branches.map((each) => ({ ...each, type: typeOfDecodedValues(each.type) })) };
     case "decimal":
       return { kind: "decimal", precision: type.precision, scale: type.scale, encoding: "text" };
     case "numeric":

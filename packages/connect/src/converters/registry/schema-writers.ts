@@ -5,13 +5,19 @@
 import { KafkaError, type ValueType } from "@samsa/client";
 import { Registry } from "@samsa/registry";
 import { RegistryError, type RegistryOptions } from "@samsa/registry/api";
-import { type AnnotatedType, omitNulls, sanitizeName, schemaText, typeOfSchema } from "@samsa/registry/types";
+import {
+  type AnnotatedType,
+  createNullFieldRemover,
+  generateSchemaText,
+  sanitizeName,
+  typeOfSchema,
+} from "@samsa/registry/types";
 import type { SchemaStore } from "@samsa/registry/values";
 import { messageWithCauses } from "../../connect-error.ts";
 import type { Schema } from "../../connector/index.ts";
 import { ConverterUnavailableError } from "../converter.ts";
 import { widenSchema } from "./inferred-schema.ts";
-import { retryOptions, type SubjectStrategy } from "./registry-settings.ts";
+import { registryRetryOptions, type SubjectNameStrategy } from "./registry-settings.ts";
 import { physicalTypeOf, registryTypeOf, schemaOfType } from "./registry-types.ts";
 import { registryValueWriter } from "./written-values.ts";
 
@@ -32,7 +38,7 @@ export interface SchemaWritersOptions {
   readonly warn: (message: string) => void;
   readonly registers: boolean;
   readonly normalizes: boolean;
-  readonly strategy: SubjectStrategy;
+  readonly strategy: SubjectNameStrategy;
 }
 
 type Write = (value: unknown) => Buffer;
@@ -77,7 +83,7 @@ export class SchemaWriters {
   async #register(topic: string, schema: Schema, isInferred: boolean): Promise<Write> {
     const { format } = this.#options;
     const subject = this.#subjectOf(topic, schema);
-    const text = schemaText(format.type, registryTypeOf(schema, format.decimals), {
+    const text = generateSchemaText(format.type, registryTypeOf(schema, format.decimals), {
       dialect: "connect",
       isNullable: format.type === "JSON" && schema.optional === true,
       // Only closed objects can get more fields later.
@@ -90,13 +96,13 @@ export class SchemaWriters {
 
   async #readNewest(topic: string): Promise<void> {
     const subject = this.#subjectOf(topic, undefined);
-    const stored = await orUnavailableError(this.#options.schemas.version(subject, "latest", retryOptions)).catch(
-      notThere,
-    );
+    const stored = await wrapRegistryOutage(
+      this.#options.schemas.version(subject, "latest", registryRetryOptions),
+    ).catch(notThere);
     const type = stored && typeOfSchema(stored.source);
     const schema = type && schemaOfType(type);
     if (type !== undefined && schema !== undefined) {
-      const [change, omit] = [this.#valueWriter(topic, schema, type), omitNulls(type)];
+      const [change, omit] = [this.#valueWriter(topic, schema, type), createNullFieldRemover(type)];
       this.#keep(topic, schema, (value) => omit(change(value)), await this.#typeOf(subject, undefined));
     }
     if (type !== undefined && stored?.source.schemaType === "PROTOBUF" && !(schema && isNumberedByPosition(type)))
@@ -116,9 +122,9 @@ export class SchemaWriters {
   #typeOf(subject: string, text: string | undefined): Promise<ValueType<unknown>> {
     const { format, registers, normalizes } = this.#options;
     const how = { register: registers, normalize: normalizes };
-    if (format.type === "AVRO") return orUnavailableError(this.#registry.avro(subject, text, how));
-    if (format.type === "JSON") return orUnavailableError(this.#registry.json(subject, text, how));
-    return orUnavailableError(this.#registry.protobuf(subject, text, how));
+    if (format.type === "AVRO") return wrapRegistryOutage(this.#registry.avro(subject, text, how));
+    if (format.type === "JSON") return wrapRegistryOutage(this.#registry.json(subject, text, how));
+    return wrapRegistryOutage(this.#registry.protobuf(subject, text, how));
   }
 
   #keep(topic: string, schema: Schema, change: (value: unknown) => unknown, type: ValueType<unknown>): Write {
@@ -154,7 +160,7 @@ function notThere(error: unknown): undefined {
 const refusals: ReadonlySet<number> = new Set([409, 422]);
 
 /** A registry that refuses a schema finds fault with the record. Everything else is an outage. */
-export async function orUnavailableError<Result>(pending: Promise<Result>): Promise<Result> {
+export async function wrapRegistryOutage<Result>(pending: Promise<Result>): Promise<Result> {
   try {
     return await pending;
   } catch (error) {

@@ -1,9 +1,9 @@
 /** Turns Connect's values into those that the registry's codecs take. Throws MisfitError. */
 import type { AnnotatedType } from "@samsa/registry/types";
-import { decoder, encoder, isExactNumber, orThrow, type Type } from "@samsa/values";
+import { createDecoder, createEncoder, isExactNumber, type Type, throwIfUnconvertible } from "@samsa/values";
 import type { Schema } from "../../connector/index.ts";
-import { listMapper, mapEntriesOf, structMapper, timeMapper, type ValueMapper } from "../value-changes.ts";
-import { physicalTypeOf, typeOfValues } from "./registry-types.ts";
+import { dateValueMapper, listMapper, mapEntriesOf, structMapper, type ValueMapper } from "../value-mappers.ts";
+import { physicalTypeOf, typeOfDecodedValues } from "./registry-types.ts";
 
 const text: Schema = { type: "string" };
 
@@ -36,8 +36,8 @@ function reportingNull(write: ValueMapper, report: () => void): ValueMapper {
 }
 
 function encoding(from: Type, to: Type): ValueMapper {
-  const [decode, encode] = [decoder(from, to), encoder(to)];
-  return (value) => encode(orThrow(decode(value)));
+  const [decode, encode] = [createDecoder(from, to), createEncoder(to)];
+  return (value) => encode(throwIfUnconvertible(decode(value)));
 }
 
 function presentWriterOf(schema: Schema, type: AnnotatedType, options: WriteOptions): ValueMapper {
@@ -71,9 +71,9 @@ function presentWriterOf(schema: Schema, type: AnnotatedType, options: WriteOpti
       return (value) => (typeof value === "bigint" || isExactNumber(value) ? exactly(value) : value);
     }
     default: {
-      const ofDate = timeMapper(schema);
+      const ofDate = dateValueMapper(schema);
       if (type.encoding !== "message") return ofDate;
-      const encode = encoding(typeOfValues(type), type);
+      const encode = encoding(typeOfDecodedValues(type), type);
       return (value) => encode(ofDate(value));
     }
   }

@@ -7,19 +7,19 @@
 import { createHash } from "node:crypto";
 import { isPlainObject } from "@samsa/values";
 import type { ConnectorConfiguration } from "../../configuration/connector-configuration.ts";
-import { memoize } from "../../connector/cached.ts";
 import type { SourceOffset, SourcePartition } from "../../connector/index.ts";
+import { memoize } from "../../connector/memoize.ts";
 import type { ConnectRecord } from "../../transforms/index.ts";
 
 /** Takes the place of a connector's name in `connect-offsets`. */
-export const keyFormatsOwner = "samsa/keys";
+export const keyFormatsConnectorName = "samsa/keys";
 
-export type OffsetOf = (partition: SourcePartition) => SourceOffset | undefined;
+export type SourceOffsetLookup = (partition: SourcePartition) => SourceOffset | undefined;
 
 /** One cause of other keys. It counts if both have changed, since a setting need not apply to every topic. */
 type KeyAspect = readonly [settings: unknown, effect: unknown];
 
-export interface KeySample {
+export interface KeyFormatSample {
   readonly given: ConnectRecord;
   /** The result of the transforms. */
   readonly changed: ConnectRecord;
@@ -45,16 +45,16 @@ interface Route {
   readonly versions: Map<string, unknown>;
 }
 
-export const hashOf = (value: unknown): string =>
+export const shortJsonHash = (value: unknown): string =>
   createHash("sha256")
     .update(JSON.stringify([value]))
     .digest("base64url")
     .slice(0, 16);
 
-export const fieldNamesOf = (key: unknown): string =>
+export const describeKeyFields = (key: unknown): string =>
   isPlainObject(key) ? `{${Object.keys(key)}}` : (key ?? null) === null ? "null" : "";
 
-export function settingsLike({ written, hide }: ConnectorConfiguration, pattern: RegExp): string[][] {
+export function findMatchingSettings({ written, hide }: ConnectorConfiguration, pattern: RegExp): string[][] {
   const names = Object.keys(written).filter((name) => pattern.test(name));
   return names.toSorted().map((name) => [name, hide(written[name] ?? "")]);
 }
@@ -62,14 +62,14 @@ export function settingsLike({ written, hide }: ConnectorConfiguration, pattern:
 const unkeyedDeletions = (topic: string): string =>
   `A transform such as ValueToKey gives the rows of ${topic} a key that their deletions lack, so copies may keep deleted rows. Remove that transform, and set message.key.columns in the source.`;
 
-export interface KeyFormatsOptions {
+export interface KeyFormatTrackerOptions {
   readonly configuration: ConnectorConfiguration;
-  readonly offsetOf: OffsetOf;
+  readonly offsetOf: SourceOffsetLookup;
   /** Added to the stored partitions. */
   readonly owner?: SourcePartition;
 }
 
-export interface KeyFindings {
+export interface KeyFormatChanges {
   /** To be stored. */
   readonly formats: readonly KeyFormat[];
   /** The topics whose earlier rows may have other keys. */
@@ -77,20 +77,20 @@ export interface KeyFindings {
   readonly problems: readonly string[];
 }
 
-export class KeyFormats {
-  readonly #options: KeyFormatsOptions;
+export class KeyFormatTracker {
+  readonly #options: KeyFormatTrackerOptions;
   readonly #transforms: unknown;
   readonly #routes = new Map<string, Route>();
   readonly #unstored = new Map<Route, KeyFormat>();
   readonly #changedTopics = new Set<string>();
   readonly #problems = new Set<string>();
 
-  constructor(options: KeyFormatsOptions) {
+  constructor(options: KeyFormatTrackerOptions) {
     this.#options = options;
-    this.#transforms = settingsLike(options.configuration, /^(?:transforms|predicates)\b/);
+    this.#transforms = findMatchingSettings(options.configuration, /^(?:transforms|predicates)\b/);
   }
 
-  add(sample: KeySample): void {
+  add(sample: KeyFormatSample): void {
     const { given, changed, version } = sample;
     const { topic } = changed;
     const route = memoize(this.#routes, `${given.topic} ${topic}`, (): Route => {
@@ -105,12 +105,12 @@ export class KeyFormats {
     if (isDeletion && (earlier === undefined || (given.key.value ?? null) === null)) return;
     versions.set(kind, version);
     const aspects = { ...sample.aspects(), steps: [this.#transforms, this.#options.configuration.keySteps(given)] };
-    const offset: Record<string, string> = { frame: hashOf(sample.frame()) };
+    const offset: Record<string, string> = { frame: shortJsonHash(sample.frame()) };
     let isChanged = false;
     for (const [name, [settings, effect]] of Object.entries(aspects)) {
       const ofSettings = `${name}.settings`;
-      offset[name] = hashOf(effect);
-      offset[ofSettings] = hashOf(settings);
+      offset[name] = shortJsonHash(effect);
+      offset[ofSettings] = shortJsonHash(settings);
       isChanged ||= earlier !== undefined && [name, ofSettings].every((each) => earlier[each] !== offset[each]);
     }
     if (isChanged) this.#changedTopics.add(topic);
@@ -119,7 +119,7 @@ export class KeyFormats {
     // Only a row with a key shows all that the transforms do.
     const stored = earlier === undefined || (!isDeletion && (hasKey || isChanged)) ? offset : earlier;
     // Each task stores it once, since it is deleted when a topic is empty.
-    if (route.isWritten && hashOf(stored) === hashOf(earlier)) return;
+    if (route.isWritten && shortJsonHash(stored) === shortJsonHash(earlier)) return;
     route.stored = stored;
     route.isWritten = true;
     const first = this.#unstored.get(route) ?? { earlier };
@@ -132,7 +132,7 @@ export class KeyFormats {
   }
 
   /** Returns what is new since the last call. */
-  take(): KeyFindings {
+  take(): KeyFormatChanges {
     const findings = {
       formats: [...this.#unstored.values()],
       changedTopics: [...this.#changedTopics],

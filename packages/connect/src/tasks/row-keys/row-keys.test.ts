@@ -6,19 +6,19 @@ import { Kafka } from "@samsa/client";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { FakeRegistry } from "@samsa/registry/testing";
 import { type RunningNode, startNode } from "samsa";
-import { readConfiguration } from "../../configuration/connector-configuration.ts";
-import { Plugins } from "../../configuration/plugins.ts";
-import { noSecrets } from "../../configuration/secrets.ts";
+import { readConnectorConfiguration } from "../../configuration/connector-configuration.ts";
+import { PluginRegistry } from "../../configuration/plugins.ts";
+import { noSecretProviders } from "../../configuration/secrets.ts";
 import type { Schema, SinkRecord, SourceOffset, SourcePartition } from "../../connector/index.ts";
 import { builtInConnectors } from "../../connectors/built-in.ts";
-import { hasEarlierRows } from "../../connectors/debezium/earlier-rows.ts";
+import { topicHasEarlierRows } from "../../connectors/debezium/earlier-rows.ts";
 import { hasMergedTables, rowChangeOf } from "../../connectors/row-changes/row-change.ts";
 import type { StringMap } from "../../storage/configurations.ts";
-import { Offsets } from "../../storage/offsets.ts";
+import { SourceOffsetStore } from "../../storage/offsets.ts";
 import type { ConnectRecord } from "../../transforms/index.ts";
-import { keyFormatsOwner } from "./key-formats.ts";
-import { SinkKeys } from "./sink-keys.ts";
-import { SourceKeys, topicRoutingOf } from "./source-keys.ts";
+import { keyFormatsConnectorName } from "./key-formats.ts";
+import { SinkKeyChecker } from "./sink-keys.ts";
+import { SourceKeyChecker, topicRoutingOf } from "./source-keys.ts";
 
 let node: RunningNode;
 let kafka: Kafka;
@@ -36,11 +36,11 @@ after(async () => {
 });
 
 async function configured(config: StringMap) {
-  const plugins = new Plugins(builtInConnectors("test"), "test");
+  const plugins = new PluginRegistry(builtInConnectors("test"), "test");
   const world = createRealWorld({ logger: silentLogger });
-  const configuration = await readConfiguration(
+  const configuration = await readConnectorConfiguration(
     { name: "a", ...config },
-    { plugins, secrets: noSecrets, defaults: {}, world },
+    { plugins, secrets: noSecretProviders, defaults: {}, world },
   );
   assert.deepEqual(configuration.errors, []);
   return configuration;
@@ -66,17 +66,17 @@ function event(op: string, table = "users", id = 1): ConnectRecord {
 
 /** Each call runs a new task. */
 function connectors() {
-  const offsets = new Offsets();
-  const offsetOf = (partition: SourcePartition) => offsets.get(keyFormatsOwner, partition);
+  const offsets = new SourceOffsetStore();
+  const offsetOf = (partition: SourcePartition) => offsets.get(keyFormatsConnectorName, partition);
   const store = (partition: SourcePartition, offset: SourceOffset | undefined) =>
-    offsets.replay(offsets.record(keyFormatsOwner, partition, offset).key, offset && JSON.stringify(offset));
+    offsets.replay(offsets.record(keyFormatsConnectorName, partition, offset).key, offset && JSON.stringify(offset));
   const run = async (settings: StringMap, records: readonly ConnectRecord[]) => {
     const configuration = await configured({
       "connector.class": "postgresql",
       url: "postgres://a@127.0.0.1:1/a",
       ...settings,
     });
-    const keys = new SourceKeys(kafka, configuration, {
+    const keys = new SourceKeyChecker(kafka, configuration, {
       offsets,
       connectorName: settings.name ?? "a",
       hasConnector: (name) => name !== "deleted",
@@ -103,7 +103,7 @@ function connectors() {
       });
       const problems: string[] = [];
       const tables: unknown[] = [];
-      const keys = new SinkKeys(configuration, { offsetOf, store }, (problem) => problems.push(problem));
+      const keys = new SinkKeyChecker(configuration, { offsetOf, store }, (problem) => problems.push(problem));
       for (const record of records) {
         const bytes = Buffer.from(JSON.stringify(record.key.value));
         const given = { ...record, key: await configuration.converters.key.fromBytes("users", bytes) };
@@ -255,6 +255,6 @@ test("an empty topic is not treated as shared between tables, even if another ta
 test("a source table counts as already written if its changes were routed to a topic that has records", async () => {
   const { routing } = await connectors().run(routedTo("users"), [from("a", "r")]);
   const context = { kafka, ...routing };
-  assert.equal(await hasEarlierRows(context, "a"), true);
-  assert.equal(await hasEarlierRows(context, "b"), false);
+  assert.equal(await topicHasEarlierRows(context, "a"), true);
+  assert.equal(await topicHasEarlierRows(context, "b"), false);
 });

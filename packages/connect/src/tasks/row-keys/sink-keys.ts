@@ -1,16 +1,22 @@
 /** What a sink of rows needs to find a row again: the same key as before, and the table of a tombstone. */
-import { isPlainObject, printJson, printUnquoted } from "@samsa/values";
+import { isPlainObject, printJson, printUnquotedJson } from "@samsa/values";
 import type { ConnectorConfiguration } from "../../configuration/connector-configuration.ts";
-import { memoize } from "../../connector/cached.ts";
 import type { SourceOffset, SourcePartition } from "../../connector/index.ts";
+import { memoize } from "../../connector/memoize.ts";
 import { type SourceTable, sourceTableOf } from "../../connector/source-table.ts";
-import { tableHeader } from "../../connector/truncate-header.ts";
+import { tableHeaderName } from "../../connector/truncate-header.ts";
 import { plainConverter } from "../../converters/index.ts";
 import type { ConnectRecord } from "../../transforms/index.ts";
-import { fieldNamesOf, hashOf, KeyFormats, type OffsetOf, settingsLike } from "./key-formats.ts";
+import {
+  describeKeyFields,
+  findMatchingSettings,
+  KeyFormatTracker,
+  type SourceOffsetLookup,
+  shortJsonHash,
+} from "./key-formats.ts";
 
 export interface SinkKeyStorage {
-  readonly offsetOf: OffsetOf;
+  readonly offsetOf: SourceOffsetLookup;
   store(partition: SourcePartition, offset: SourceOffset): void;
 }
 
@@ -30,14 +36,14 @@ const unknownTable = (topic: string): string =>
 
 export const isRowSink = ({ connector }: ConnectorConfiguration): boolean => "decode.keys" in connector.config;
 
-export class SinkKeys {
+export class SinkKeyChecker {
   readonly #configuration: ConnectorConfiguration;
   readonly #storage: SinkKeyStorage;
   readonly #report: (problem: string) => void;
   readonly #target: string;
   /** Whether the target of a row depends on the table in its envelope. */
   readonly #usesTables: boolean;
-  readonly #formats: KeyFormats;
+  readonly #formats: KeyFormatTracker;
   readonly #topics = new Map<string, TopicTables>();
   /** The last deletion of each partition. */
   readonly #deletions = new Map<string, { readonly key: Buffer; readonly table: SourceTable }>();
@@ -49,10 +55,14 @@ export class SinkKeys {
     const { own, plugin } = configuration;
     const format = String(nameFormats.map((name) => own[name]).find((each) => each !== undefined));
     const url = URL.parse(String(own.url));
-    this.#target = hashOf([plugin.name, url?.host, url?.pathname, format]);
+    this.#target = shortJsonHash([plugin.name, url?.host, url?.pathname, format]);
     // The key of a MongoDB document has another meaning than that of a row.
     this.#usesTables = "collection.format" in own || /^$|\$\{(?:schema|table)\}/.test(format);
-    this.#formats = new KeyFormats({ configuration, offsetOf: storage.offsetOf, owner: { target: this.#target } });
+    this.#formats = new KeyFormatTracker({
+      configuration,
+      offsetOf: storage.offsetOf,
+      owner: { target: this.#target },
+    });
   }
 
   /** Returns `changed`, the result of the transforms, with its table if it is a tombstone. `bytes`: the key in Kafka. */
@@ -63,13 +73,16 @@ export class SinkKeys {
       const { keyFormat, own } = this.#configuration;
       const { columns, value: key } = changed.key;
       const isDecodable = columns !== undefined || (typeof key === "string" && key.startsWith('"'));
-      const converter = settingsLike(this.#configuration, /^key\.converter\.(?:schemas\.enable|schema\.content)$/);
+      const converter = findMatchingSettings(
+        this.#configuration,
+        /^key\.converter\.(?:schemas\.enable|schema\.content)$/,
+      );
       return {
         converter: [[keyFormat, converter], isReadAsPlain(given, bytes) || [keyFormat, converter]],
         decoding: [own["decode.keys"], isDecodable && own["decode.keys"]],
       } as const;
     };
-    this.#formats.add({ given, changed, version: 0, frame: () => fieldNamesOf(changed.key.value), aspects });
+    this.#formats.add({ given, changed, version: 0, frame: () => describeKeyFields(changed.key.value), aspects });
     return this.#usesTables && bytes !== null ? this.#withTable(given, changed, bytes) : changed;
   }
 
@@ -93,7 +106,7 @@ export class SinkKeys {
       const deletion = this.#deletions.get(location);
       const table = deletion?.key.equals(key) ? deletion.table : known.table;
       if (table === null) this.#report(unknownTable(given.topic));
-      return table ? { ...changed, headers: [...changed.headers, { key: tableHeader, value: table }] } : changed;
+      return table ? { ...changed, headers: [...changed.headers, { key: tableHeaderName, value: table }] } : changed;
     }
     const table = tableIn(value);
     if (table !== undefined && (value as { readonly op: unknown }).op === "d")
@@ -113,8 +126,8 @@ function tableIn(value: unknown): SourceTable | undefined {
 function isReadAsPlain({ topic, key }: ConnectRecord, bytes: Buffer | null): boolean {
   try {
     const plain = plainConverter.fromBytes(topic, bytes) as ConnectRecord["key"];
-    const isAlike = fieldNamesOf(plain.value) === fieldNamesOf(key.value);
-    return bytes === null || (isAlike && printUnquoted(plain.value) === printUnquoted(key.value));
+    const isAlike = describeKeyFields(plain.value) === describeKeyFields(key.value);
+    return bytes === null || (isAlike && printUnquotedJson(plain.value) === printUnquotedJson(key.value));
   } catch {
     return false;
   }

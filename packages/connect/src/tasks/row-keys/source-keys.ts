@@ -8,15 +8,22 @@ import { type Kafka, KafkaError } from "@samsa/client";
 import { parseExactJson, printType } from "@samsa/values";
 import type { ConnectorConfiguration } from "../../configuration/connector-configuration.ts";
 import type { SourceOffset, SourcePartition, TopicRouting } from "../../connector/index.ts";
-import { hasRecords, partitionsOf } from "../../connector/topic-records.ts";
-import { mergedTablesHeader, shardedHeader } from "../../connector/truncate-header.ts";
-import { encodedTypeOf } from "../../connector/types.ts";
+import { listTopicPartitions, topicHasRecords } from "../../connector/topic-records.ts";
+import { mergedTablesHeaderName, shardedTableHeaderName } from "../../connector/truncate-header.ts";
+import { encodedTypeOfSchema } from "../../connector/types.ts";
 import { plainConverter } from "../../converters/index.ts";
-import type { Offsets } from "../../storage/offsets.ts";
+import type { SourceOffsetStore } from "../../storage/offsets.ts";
 import { isChangeEvent } from "../../transforms/debezium-unwrap.ts";
 import type { ConnectRecord } from "../../transforms/index.ts";
 import { isTruncateEvent } from "../truncate-records.ts";
-import { fieldNamesOf, hashOf, type KeyFormat, KeyFormats, keyFormatsOwner, settingsLike } from "./key-formats.ts";
+import {
+  describeKeyFields,
+  findMatchingSettings,
+  type KeyFormat,
+  KeyFormatTracker,
+  keyFormatsConnectorName,
+  shortJsonHash,
+} from "./key-formats.ts";
 
 /** Settings that can change the type of a key. Sources themselves handle ALTER TABLE and `message.key.columns`. */
 const typeSetting = /^(?:transforms|predicates)\b|\.(?:handling|precision)\.mode$/;
@@ -31,19 +38,19 @@ const changedKeys = (topic: string): string =>
 /** Without `topic.prefix`. */
 const tableNameIn = (topic: string): string => topic.split(".").slice(-2).join(".");
 
-export interface FormatToStore {
+export interface KeyFormatToStore {
   readonly partition: SourcePartition;
   /** Undefined deletes it. */
   readonly offset: SourceOffset | undefined;
 }
 
-export interface SourceKeysOptions {
-  readonly offsets: Offsets;
+export interface SourceKeyCheckerOptions {
+  readonly offsets: SourceOffsetStore;
   readonly connectorName: string;
   readonly hasConnector: (name: string) => boolean;
 }
 
-export function topicRoutingOf(offsets: Offsets, { framework }: ConnectorConfiguration): TopicRouting {
+export function topicRoutingOf(offsets: SourceOffsetStore, { framework }: ConnectorConfiguration): TopicRouting {
   return {
     hasTransforms: framework.transforms.length > 0,
     routesOf: (original) =>
@@ -51,21 +58,24 @@ export function topicRoutingOf(offsets: Offsets, { framework }: ConnectorConfigu
   };
 }
 
-const storedFormats = (offsets: Offsets): SourcePartition[] =>
-  offsets.of(keyFormatsOwner).flatMap(({ partition }) => ("target" in partition ? [] : [partition]));
+const storedFormats = (offsets: SourceOffsetStore): SourcePartition[] =>
+  offsets.of(keyFormatsConnectorName).flatMap(({ partition }) => ("target" in partition ? [] : [partition]));
 
-export class SourceKeys {
+export class SourceKeyChecker {
   readonly #kafka: Kafka;
   readonly #configuration: ConnectorConfiguration;
-  readonly #options: SourceKeysOptions;
-  readonly #formats: KeyFormats;
+  readonly #options: SourceKeyCheckerOptions;
+  readonly #formats: KeyFormatTracker;
 
-  constructor(kafka: Kafka, configuration: ConnectorConfiguration, options: SourceKeysOptions) {
+  constructor(kafka: Kafka, configuration: ConnectorConfiguration, options: SourceKeyCheckerOptions) {
     const { offsets } = options;
     this.#kafka = kafka;
     this.#configuration = configuration;
     this.#options = options;
-    this.#formats = new KeyFormats({ configuration, offsetOf: (partition) => offsets.get(keyFormatsOwner, partition) });
+    this.#formats = new KeyFormatTracker({
+      configuration,
+      offsetOf: (partition) => offsets.get(keyFormatsConnectorName, partition),
+    });
   }
 
   /** Returns `changed`, with a header if it is the truncate record of one of several tables in its topic. */
@@ -79,10 +89,12 @@ export class SourceKeys {
     const others = [...this.#stored, ...this.#formats.partitions].filter(isOther);
     if (others.length === 0) return changed;
     const isSharded = others.some(({ from }) => tableNameIn(String(from)) === tableNameIn(given.topic));
-    const added = (isSharded ? [mergedTablesHeader, shardedHeader] : [mergedTablesHeader]).map((key) => ({
-      key,
-      value: true,
-    }));
+    const added = (isSharded ? [mergedTablesHeaderName, shardedTableHeaderName] : [mergedTablesHeaderName]).map(
+      (key) => ({
+        key,
+        value: true,
+      }),
+    );
     return { ...changed, headers: [...changed.headers, ...added] };
   }
 
@@ -95,21 +107,21 @@ export class SourceKeys {
       const decimals = converters.key.structs?.decimals ?? "text";
       const isPlain =
         bytes === null || bytes.equals((plainConverter.toBytes(topic, key) as Buffer | null) ?? Buffer.of());
-      const type = printType(encodedTypeOf(key.schema, { decimals }));
+      const type = printType(encodedTypeOfSchema(key.schema, { decimals }));
       return {
         converter: [keyFormat, isPlain || keyFormat],
-        type: [[settingsLike(this.#configuration, typeSetting), decimals], type],
+        type: [[findMatchingSettings(this.#configuration, typeSetting), decimals], type],
       } as const;
     };
     this.#formats.add({ given, changed, version: key.schema, frame: () => this.#frameOf(bytes), aspects });
   }
 
   /** Returns the formats that are to be stored with the added records. Call it before these are written. */
-  async take(report: (problem: string) => void): Promise<readonly FormatToStore[]> {
+  async take(report: (problem: string) => void): Promise<readonly KeyFormatToStore[]> {
     const { formats, changedTopics, problems } = this.#formats.take();
     const topics = new Set(changedTopics);
     for (const format of formats) if (await this.#hasOtherFrame(format)) topics.add(format.topic);
-    for (const topic of topics) if (await hasRecords(this.#kafka, topic)) report(changedKeys(topic));
+    for (const topic of topics) if (await topicHasRecords(this.#kafka, topic)) report(changedKeys(topic));
     for (const problem of problems) report(problem);
     const connector = this.#options.connectorName;
     const writers = formats.map(({ partition }) => ({ partition: { ...partition, connector }, offset: {} }));
@@ -122,14 +134,14 @@ export class SourceKeys {
   }
 
   /** A topic that is created again no longer has the rows of other tables. */
-  async #outdated(formats: readonly KeyFormat[]): Promise<FormatToStore[]> {
+  async #outdated(formats: readonly KeyFormat[]): Promise<KeyFormatToStore[]> {
     if (formats.length === 0) return [];
     const stored = Map.groupBy(this.#stored, ({ topic }) => topic);
-    const outdated: FormatToStore[] = [];
+    const outdated: KeyFormatToStore[] = [];
     for (const [topic, own] of Map.groupBy(formats, ({ topic }) => topic)) {
       const others =
         stored.get(topic)?.filter(({ from }) => own.every(({ partition }) => partition.from !== from)) ?? [];
-      if (others.length > 0 && !(await hasRecords(this.#kafka, topic)))
+      if (others.length > 0 && !(await topicHasRecords(this.#kafka, topic)))
         outdated.push(...others.map((partition) => ({ partition, offset: undefined })));
     }
     return outdated;
@@ -142,17 +154,17 @@ export class SourceKeys {
   async #hasOtherFrame({ topic, offset, earlier }: KeyFormat): Promise<boolean> {
     if (earlier !== undefined) return this.#hasSchema && earlier.type === offset.type && earlier.frame !== offset.frame;
     // Debezium or the first release may have written the topic.
-    const frames = (await lastKeys(this.#kafka, topic)).map((key) => hashOf(this.#frameOf(key)));
+    const frames = (await lastKeys(this.#kafka, topic)).map((key) => shortJsonHash(this.#frameOf(key)));
     return frames.length > 0 && !frames.includes(String(offset.frame));
   }
 
   /** The schema or its id; without one, the names of the fields. */
   #frameOf(key: Buffer | null): string {
-    if (key === null) return fieldNamesOf(null);
+    if (key === null) return describeKeyFields(null);
     if (this.#hasSchema)
       return key.toString("latin1", 0, key[0] === 0 ? registryPrefixBytes : key.indexOf(',"payload":'));
     try {
-      return fieldNamesOf(parseExactJson(key));
+      return describeKeyFields(parseExactJson(key));
     } catch {
       return "";
     }
@@ -161,7 +173,7 @@ export class SourceKeys {
 
 /** Those of one partition that has some. Empty if the user may only write to the topic. */
 async function lastKeys(kafka: Kafka, topic: string): Promise<Buffer[]> {
-  const all = await partitionsOf(kafka, topic);
+  const all = await listTopicPartitions(kafka, topic);
   if (all.length === 0) return [];
   const { records } = kafka.admin();
   const [starts, ends] = await Promise.all([records.offsets(all, "earliest"), records.offsets(all, "latest")]);

@@ -1,6 +1,6 @@
 /** The patterns of Java's SimpleDateFormat, which Kafka's transforms use, with the names and weeks of the United States. */
 
-export interface PatternField {
+export interface DatePatternField {
   readonly letter: string;
   readonly count: number;
   /** Three or more `S` after the decimal point of the seconds. Java would read `.123456` as two minutes. */
@@ -8,7 +8,7 @@ export interface PatternField {
 }
 
 /** A string is literal text. */
-export type DatePattern = readonly (PatternField | string)[];
+export type DatePattern = readonly (DatePatternField | string)[];
 
 export const monthNames: readonly string[] =
   "January February March April May June July August September October November December".split(" ");
@@ -17,9 +17,9 @@ export const weekdayNames: readonly string[] = "Sunday Monday Tuesday Wednesday 
 const letters = "GyYMLwWDdFEuaHkKhmsSzZX";
 
 /** Throws if the pattern is invalid. */
-export function datePatternOf(pattern: string): DatePattern {
+export function parseDatePattern(pattern: string): DatePattern {
   const invalid = (reason: string): Error => new Error(`${pattern} is not a date format: ${reason}.`);
-  const parts: (PatternField | string)[] = [];
+  const parts: (DatePatternField | string)[] = [];
   for (const match of pattern.matchAll(/([A-Za-z])\1*|''|'((?:[^']|'')*)'|./gs)) {
     const [text, letter, quoted] = match;
     if (text === "'") throw invalid("a quote is not closed");

@@ -1,16 +1,22 @@
 /** Prints a time by a date pattern, in UTC. */
-import { type DatePattern, monthNames, type PatternField, weekdayNames } from "./date-pattern.ts";
-import { dayMs, epochDayOfHybridDate, hybridDateOfEpochDay, weekdayOf, weekStart } from "./hybrid-calendar.ts";
+import { type DatePattern, type DatePatternField, monthNames, weekdayNames } from "./date-pattern.ts";
+import {
+  dayMs,
+  epochDayOfJulianGregorian,
+  julianGregorianOfEpochDay,
+  weekdayOf,
+  weekStartEpochDay,
+} from "./hybrid-calendar.ts";
 
 export function formatTime(timeMs: number, pattern: DatePattern): string {
   const days = Math.floor(timeMs / dayMs);
-  const moment = { ...hybridDateOfEpochDay(days), days, ms: timeMs - days * dayMs };
+  const moment = { ...julianGregorianOfEpochDay(days), days, ms: timeMs - days * dayMs };
   return pattern.map((part) => (typeof part === "string" ? part : fieldText(part, moment))).join("");
 }
 
-type Moment = ReturnType<typeof hybridDateOfEpochDay> & { readonly days: number; readonly ms: number };
+type Moment = ReturnType<typeof julianGregorianOfEpochDay> & { readonly days: number; readonly ms: number };
 
-function fieldText({ letter, count, isFraction }: PatternField, moment: Moment): string {
+function fieldText({ letter, count, isFraction }: DatePatternField, moment: Moment): string {
   const { year, month, days, ms } = moment;
   const name = (full = ""): string => (count >= 4 ? full : full.slice(0, 3));
   if (isFraction) return `${ms % 1000}`.padStart(3, "0").padEnd(count, "0");
@@ -27,19 +33,19 @@ function fieldText({ letter, count, isFraction }: PatternField, moment: Moment):
 }
 
 const hourOf = ({ ms }: Moment): number => Math.floor(ms / 3_600_000);
-const weeksSince = (first: number, days: number): number => Math.floor((days - weekStart(first)) / 7) + 1;
+const weeksSince = (first: number, days: number): number => Math.floor((days - weekStartEpochDay(first)) / 7) + 1;
 /** The first week of a year is that of 1 January. */
 const weekYearOf = ({ year, days }: Moment): number =>
-  days >= weekStart(epochDayOfHybridDate(year + 1, 1, 1)) ? year + 1 : year;
+  days >= weekStartEpochDay(epochDayOfJulianGregorian(year + 1, 1, 1)) ? year + 1 : year;
 
 const numbers: Readonly<Record<string, (moment: Moment) => number>> = {
   y: ({ year }) => (year > 0 ? year : 1 - year),
   Y: weekYearOf,
   M: ({ month }) => month,
   L: ({ month }) => month,
-  w: (moment) => weeksSince(epochDayOfHybridDate(weekYearOf(moment), 1, 1), moment.days),
-  W: ({ year, month, days }) => weeksSince(epochDayOfHybridDate(year, month, 1), days),
-  D: ({ year, days }) => days - epochDayOfHybridDate(year, 1, 1) + 1,
+  w: (moment) => weeksSince(epochDayOfJulianGregorian(weekYearOf(moment), 1, 1), moment.days),
+  W: ({ year, month, days }) => weeksSince(epochDayOfJulianGregorian(year, month, 1), days),
+  D: ({ year, days }) => days - epochDayOfJulianGregorian(year, 1, 1) + 1,
   d: ({ day }) => day,
   F: ({ day }) => Math.ceil(day / 7),
   u: ({ days }) => weekdayOf(days) || 7,

@@ -10,7 +10,7 @@ const fourYearsDays = 1461;
 export const modulo = (value: number, divisor: number): number => ((value % divisor) + divisor) % divisor;
 
 /** Returns the days since 1970. A month or a day outside its range carries over. */
-export function epochDayOfHybridDate(givenYear: number, givenMonth: number, day: number): number {
+export function epochDayOfJulianGregorian(givenYear: number, givenMonth: number, day: number): number {
   const year = givenYear + Math.floor((givenMonth - 1) / 12);
   const month = modulo(givenMonth - 1, 12) + 1;
   const gregorian = (epochDayOf(year, month, 1) ?? Number.NaN) + day - 1;
@@ -20,7 +20,7 @@ export function epochDayOfHybridDate(givenYear: number, givenMonth: number, day:
   return Math.floor((marchYear * fourYearsDays) / 4) + beforeMonth + day - 1 - julianEpochDays;
 }
 
-export function hybridDateOfEpochDay(days: number): {
+export function julianGregorianOfEpochDay(days: number): {
   readonly year: number;
   readonly month: number;
   readonly day: number;
@@ -38,4 +38,4 @@ export function hybridDateOfEpochDay(days: number): {
 export const weekdayOf = (days: number): number => modulo(days + 4, 7);
 
 /** The Sunday on or before the day. */
-export const weekStart = (days: number): number => days - weekdayOf(days);
+export const weekStartEpochDay = (days: number): number => days - weekdayOf(days);

@@ -2,8 +2,15 @@
  * Reads a time by a date pattern. As in Java, fields outside their range carry over, text after the last field is
  * ignored, and a time without a zone is in UTC.
  */
-import { type DatePattern, monthNames, type PatternField, weekdayNames } from "./date-pattern.ts";
-import { dayMs, epochDayOfHybridDate, hybridDateOfEpochDay, modulo, weekdayOf, weekStart } from "./hybrid-calendar.ts";
+import { type DatePattern, type DatePatternField, monthNames, weekdayNames } from "./date-pattern.ts";
+import {
+  dayMs,
+  epochDayOfJulianGregorian,
+  julianGregorianOfEpochDay,
+  modulo,
+  weekdayOf,
+  weekStartEpochDay,
+} from "./hybrid-calendar.ts";
 
 /** By pattern letter, in the order in which they were read. `z` is the offset in minutes. */
 type Fields = Map<string, number>;
@@ -39,7 +46,7 @@ function isNumeric(part: DatePattern[number] | undefined): boolean {
 }
 
 /** `hasFixedWidth`: another number follows without a separator. */
-function fieldIn(text: string, field: PatternField, hasFixedWidth: boolean, nowMs: number): Read {
+function fieldIn(text: string, field: DatePatternField, hasFixedWidth: boolean, nowMs: number): Read {
   const { letter, count, isFraction } = field;
   if (!isNumeric(field)) return namedIn(text, field);
   if (hasFixedWidth && text.length < count) return undefined;
@@ -48,7 +55,7 @@ function fieldIn(text: string, field: PatternField, hasFixedWidth: boolean, nowM
   let value = Number(isFraction ? digits.slice(0, 3).padEnd(3, "0") : digits);
   if ((letter === "h" && value === 12) || (letter === "k" && value === 24)) value = 0;
   if ((letter === "y" || letter === "Y") && count <= 2 && /^\d\d$/.test(digits)) {
-    const earliest = hybridDateOfEpochDay(Math.floor(nowMs / dayMs)).year - 80;
+    const earliest = julianGregorianOfEpochDay(Math.floor(nowMs / dayMs)).year - 80;
     value = earliest + modulo(value - earliest, 100);
   }
   return [letter === "u" ? modulo(value, 7) : value, digits.length];
@@ -63,7 +70,7 @@ const zoneHours: Readonly<Record<string, number>> = {
 };
 const isoOffsets = [/^([+-])(\d\d)/, /^([+-])(\d\d)(\d\d)/, /^([+-])(\d\d):(\d\d)/] as const;
 
-function namedIn(text: string, { letter, count }: PatternField): Read {
+function namedIn(text: string, { letter, count }: DatePatternField): Read {
   const among = (names: readonly string[], valueAt: (index: number) => number): Read => {
     const index = names.findIndex((name) => text.slice(0, name.length).toUpperCase() === name.toUpperCase());
     return index < 0 ? undefined : [valueAt(index), names[index]?.length ?? 0];
@@ -95,10 +102,10 @@ function lastOf(fields: Fields, ways: readonly string[]): string | undefined {
 
 function daysOf(fields: Fields): number {
   const get = (letter: string, otherwise = 1): number => fields.get(letter) ?? otherwise;
-  const inWeek = (first: number, week: number): number => weekStart(first) + (week - 1) * 7 + get("E", 0);
-  if (lastOf(fields, ["y", "Y"]) === "Y") return inWeek(epochDayOfHybridDate(get("Y"), 1, 1), get("w"));
+  const inWeek = (first: number, week: number): number => weekStartEpochDay(first) + (week - 1) * 7 + get("E", 0);
+  if (lastOf(fields, ["y", "Y"]) === "Y") return inWeek(epochDayOfJulianGregorian(get("Y"), 1, 1), get("w"));
   const year = get("G") === 0 ? 1 - get("y", 1970) : get("y", 1970);
-  const first = epochDayOfHybridDate(year, get("M"), 1);
+  const first = epochDayOfJulianGregorian(year, get("M"), 1);
   switch ((lastOf(fields, ["d", "WE", "FE", "D", "wE"]) ?? lastOf(fields, ["W", "F", "E", "w"]))?.[0]) {
     case "W":
       return inWeek(first, get("W"));
@@ -106,11 +113,11 @@ function daysOf(fields: Fields): number {
     case "E":
       return first + modulo(get("E", 0) - weekdayOf(first), 7) + (get("F") - 1) * 7;
     case "D":
-      return epochDayOfHybridDate(year, 1, get("D"));
+      return epochDayOfJulianGregorian(year, 1, get("D"));
     case "w":
-      return inWeek(epochDayOfHybridDate(year, 1, 1), get("w"));
+      return inWeek(epochDayOfJulianGregorian(year, 1, 1), get("w"));
     default:
-      return epochDayOfHybridDate(year, get("M"), get("d"));
+      return epochDayOfJulianGregorian(year, get("M"), get("d"));
   }
 }
 

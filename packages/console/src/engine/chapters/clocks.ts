@@ -91,7 +91,7 @@ export const clocksChapter: Chapter<ClocksChapterState> = {
           ? "The broker finds nothing, and that is right: it is not that late yet."
           : `The broker finds entry ${found.offset}, though it is only 9 o’clock. It only knows the time that Ben’s clock showed.`,
         {
-          code: { file: "packages/broker/src/handlers/records/list-offsets.ts", name: "listOffsets" },
+          code: { file: "packages/broker/src/handlers/records/list-offsets.ts", name: "listOffsetsHandler" },
           command: `samsa offsets ${topic} --time ${time}`,
         },
       );

@@ -26,7 +26,7 @@ export interface ConsumersChapterState {
 }
 
 const commitCode = { file: "packages/coordinator/src/offsets/offset-commit.ts", name: "offsetCommit" };
-const fetchCode = { file: "packages/broker/src/handlers/groups/offset-fetch.ts", name: "offsetFetch" };
+const fetchCode = { file: "packages/broker/src/handlers/groups/offset-fetch.ts", name: "offsetFetchHandler" };
 const command = `samsa consume ${topic} --group kitchen --max-messages 1`;
 
 export const consumersChapter: Chapter<ConsumersChapterState> = {

@@ -1,5 +1,5 @@
 /** The two logs of chapter 8: a diary with retention by size, and a compacted log of moves. */
-import { hostOf } from "@samsa/broker/simulated";
+import { simulatedHostName } from "@samsa/broker/simulated";
 import { text } from "@samsa/client";
 import { decodeRecordSnapshots } from "../decode-record-snapshots.ts";
 import type { SimulationEnvironment } from "../stage.ts";
@@ -113,7 +113,7 @@ export class DiaryScenario {
 
   /** The log's files on the broker's disk. */
   files(topic: string): LogFile[] {
-    const disk = this.#stage.simulation.files(hostOf(1));
+    const disk = this.#stage.simulation.files(simulatedHostName(1));
     const directory = `/data/${topic}-0`;
     return disk.list(directory).flatMap((name) => {
       const bytes = name.endsWith(".log") ? disk.content(`${directory}/${name}`) : undefined;

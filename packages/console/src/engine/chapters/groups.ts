@@ -20,7 +20,7 @@ import {
 const sessionMs = 1500;
 const names: Readonly<Record<string, string>> = { ada: "Ada", ben: "Ben", cleo: "Cleo" };
 const givenUp: Omit<EventExplanation, "text"> = {
-  code: { file: "packages/coordinator/src/consumer-groups/members/remove-members.ts", name: "removeMembers" },
+  code: { file: "packages/coordinator/src/consumer-groups/members/remove-members.ts", name: "removeConsumerMembers" },
   command: "samsa groups describe --group kitchen --members",
 };
 

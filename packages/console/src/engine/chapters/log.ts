@@ -2,7 +2,7 @@
  * Chapter 1: a log on one node. The user appends words and commands, and a consumer follows the commands. Then three
  * things are tried: changing an entry, a flipped bit on the disk, and the same commands in another order.
  */
-import { hostOf } from "@samsa/broker/simulated";
+import { simulatedHostName } from "@samsa/broker/simulated";
 import { type Kafka, text } from "@samsa/client";
 import type { Chapter } from "../chapter.ts";
 import { findValueBytePosition } from "../decode-record-snapshots.ts";
@@ -75,14 +75,14 @@ export const logChapter: Chapter<LogChapterState> = {
       stage.explain(
         `It supports ${names.length} kinds of requests, and none of them changes an entry. To correct a word, append another one.`,
         {
-          code: { file: "packages/broker/src/handlers/cluster/api-versions.ts", name: "apiVersions" },
+          code: { file: "packages/broker/src/handlers/cluster/api-versions.ts", name: "apiVersionsHandler" },
           command: "samsa api-versions",
         },
       );
     }
 
     async function flip(offset: string): Promise<void> {
-      const disk = stage.simulation.files(hostOf(1));
+      const disk = stage.simulation.files(simulatedHostName(1));
       // The bit would turn back.
       if (isDamaged) throw new Error("The entry is damaged already. Restart the broker.");
       const at = findValueBytePosition(disk.content(file) ?? Buffer.alloc(0), Number(offset));

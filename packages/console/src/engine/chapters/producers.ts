@@ -71,7 +71,7 @@ export const producersChapter: Chapter<ProducersChapterState> = {
       stage.explain(
         "Four orders took only one request and one answer. That is how Kafka stores a great many entries per second.",
         {
-          code: { file: "packages/client/src/producer/placing/accumulator.ts", name: "Accumulator" },
+          code: { file: "packages/client/src/producer/placing/accumulator.ts", name: "RecordAccumulator" },
           command: `printf '${values.join("\\n")}\\n' | samsa produce ${topic}`,
         },
       );

@@ -2,7 +2,7 @@
  * Chapter 11: a log with replicas on five nodes. It survives the loss of two nodes, but not of a third. Then the leader
  * is isolated, and finally an unclean election makes an outdated replica the leader, which loses acknowledged records.
  */
-import { clientPort, hostOf } from "@samsa/broker/simulated";
+import { simulatedClientPort, simulatedHostName } from "@samsa/broker/simulated";
 import type { Chapter } from "../chapter.ts";
 import { runActionsInSequence } from "../serialize-actions.ts";
 import type { SimulationEnvironment } from "../stage.ts";
@@ -14,7 +14,7 @@ const letters = "letters";
 const sketches = "sketches";
 const sketchers = [1, 2] as const;
 const election = {
-  code: { file: "packages/metadata/src/partitions/partition-change.ts", name: "partitionChange" },
+  code: { file: "packages/metadata/src/partitions/partition-change.ts", name: "buildPartitionChange" },
   command: `samsa topics describe ${letters}`,
 };
 
@@ -177,7 +177,7 @@ class Scene {
     const old = this.#copies.leaderOf(letters) ?? 1;
     this.#copies.mute(old);
     this.#muted = old;
-    const brokers = `${hostOf(old)}:${clientPort}`;
+    const brokers = `${simulatedHostName(old)}:${simulatedClientPort}`;
     await stage.client("you", { brokers }).producer({ acks: 1 }).send(letters, { value: "alone" });
     await stage.tell(`Broker ${old} still believes that it leads. It has taken “alone”, which no other broker has.`);
     stage.explain("The others wait for its heartbeat.");

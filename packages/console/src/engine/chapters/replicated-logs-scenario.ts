@@ -1,5 +1,5 @@
 /** The replicated logs of chapter 11 on five nodes. */
-import { hostOf } from "@samsa/broker/simulated";
+import { simulatedHostName } from "@samsa/broker/simulated";
 import type { SimulationEnvironment } from "../stage.ts";
 
 /** Longer than an election takes. Without an answer by then, no leader can be elected. */
@@ -52,7 +52,7 @@ export class ReplicatedLogsScenario {
   has(topic: string, text: string): boolean {
     const { cluster, simulation } = this.#stage;
     return cluster.brokerIds.some((id) => {
-      const disk = simulation.files(hostOf(id));
+      const disk = simulation.files(simulatedHostName(id));
       const directory = `/data/${topic}-0`;
       return disk.list(directory).some((name) => disk.content(`${directory}/${name}`)?.includes(text) === true);
     });
@@ -74,6 +74,6 @@ export class ReplicatedLogsScenario {
   mute(id: number): void {
     const { cluster, simulation } = this.#stage;
     for (const other of cluster.ids)
-      if (other !== id) simulation.network.partition(hostOf(id), hostOf(other), { oneWay: true });
+      if (other !== id) simulation.network.partition(simulatedHostName(id), simulatedHostName(other), { oneWay: true });
   }
 }

@@ -31,7 +31,7 @@ const coordinatorApi = {
 const summaryApi = { request: readShareGroupStateSummaryRequest, response: readShareGroupStateSummaryResponse };
 const stateApi = { request: readShareGroupStateRequest, response: readShareGroupStateResponse };
 const shareCoordinator = 2;
-/** Kafka's values of `RecordState`. */
+/** Kafka's values of `ShareRecordState`. */
 const recordState = { available: 0, archiving: 3, archived: 4 } as const;
 
 interface Asked extends TopicPartition {

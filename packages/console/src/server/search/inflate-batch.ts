@@ -2,7 +2,13 @@
  * Decompresses the records of a batch without blocking the event loop: in a thread if the codec supports it, or in
  * steps.
  */
-import { beginInflation, type Compression, compression, decompress, decompressTask } from "@samsa/protocol/records";
+import {
+  type Compression,
+  compression,
+  createIncrementalDecompressor,
+  decompress,
+  decompressTask,
+} from "@samsa/protocol/records";
 import type { TimeSlicer } from "../records/time-slicer.ts";
 
 /** A batch that decompresses to more is refused, as in consumers. */
@@ -15,7 +21,7 @@ export async function decompressBatchRecords(codec: Compression, stored: Buffer,
   if (codec === compression.NONE) return stored;
   if (stored.length <= smallBytesMax) return decompress(codec, stored, { bytesMax: inflatedBytesMax });
   if (codec === compression.GZIP || codec === compression.ZSTD) return inflateElsewhere(codec, stored);
-  const inflation = beginInflation(codec, stored, inflatedBytesMax);
+  const inflation = createIncrementalDecompressor(codec, stored, inflatedBytesMax);
   inflation.begin(Buffer.allocUnsafe(inflation.memoryBytes));
   for (;;) {
     const inflated = inflation.step(stepBytes);

@@ -24,7 +24,7 @@ interface Topic {
   readonly readers: number[];
 }
 
-export function assignHeterogeneous(group: GroupToAssign): Map<string, Assignment> {
+export function assignForDifferentSubscriptions(group: GroupToAssign): Map<string, Assignment> {
   const { members } = group;
   const loads = members.map(() => 0);
   const topics = topicsOf(group);

@@ -3,7 +3,7 @@
  * and the rest goes to those with fewer.
  */
 import type { Assignment } from "../../groups/assignment.ts";
-import { inHashOrder, uuidHash } from "../../runtime/hash-order.ts";
+import { javaUuidHashCode, sortInJavaHashOrder } from "../../runtime/hash-order.ts";
 import type { GroupToAssign, MemberToAssign } from "./assignor.ts";
 
 interface TopicPartition {
@@ -17,7 +17,7 @@ interface Share {
   room: number;
 }
 
-export function assignHomogeneous(group: GroupToAssign): Map<string, Assignment> {
+export function assignForSameSubscriptions(group: GroupToAssign): Map<string, Assignment> {
   const { members, partitionCount } = group;
   const topicIds = members[0]?.topicIds ?? new Set<string>();
   const free = unassignedPartitions(topicIds, group);
@@ -44,7 +44,7 @@ function unassignedPartitions(
   { members, partitionCount }: GroupToAssign,
 ): TopicPartition[] {
   const free: TopicPartition[] = [];
-  for (const topicId of inHashOrder(topicIds, uuidHash, "copied")) {
+  for (const topicId of sortInJavaHashOrder(topicIds, javaUuidHashCode, "copied")) {
     const assigned = new Set(members.flatMap((member) => [...(member.assigned.get(topicId) ?? [])]));
     for (let partition = 0; partition < partitionCount(topicId); partition++) {
       if (!assigned.has(partition)) free.push({ topicId, partition });
@@ -61,9 +61,9 @@ function keep(
   free: TopicPartition[],
 ): Share {
   const share: Share = { partitions: new Map(), room: limit };
-  for (const topicId of inHashOrder(assigned.keys(), uuidHash)) {
+  for (const topicId of sortInJavaHashOrder(assigned.keys(), javaUuidHashCode)) {
     if (!topicIds.has(topicId)) continue;
-    for (const partition of inHashOrder(assigned.get(topicId) ?? [], Number, "copied")) {
+    for (const partition of sortInJavaHashOrder(assigned.get(topicId) ?? [], Number, "copied")) {
       if (share.room > 0) assign(share, { topicId, partition });
       else free.push({ topicId, partition });
     }

@@ -3,13 +3,15 @@
  * theirs as that allows.
  */
 
-import { inHashOrder } from "../../runtime/hash-order.ts";
-import { javaHash } from "../../runtime/java-hash.ts";
-import { assignHeterogeneous } from "./assign-heterogeneous.ts";
-import { assignHomogeneous } from "./assign-homogeneous.ts";
+import { sortInJavaHashOrder } from "../../runtime/hash-order.ts";
+import { javaStringHashCode } from "../../runtime/java-hash.ts";
+import { assignForDifferentSubscriptions } from "./assign-heterogeneous.ts";
+import { assignForSameSubscriptions } from "./assign-homogeneous.ts";
 import type { Assignor } from "./assignor.ts";
 
 export const uniformAssignor: Assignor = (group) => {
-  const members = inHashOrder(group.members, ({ id }) => javaHash(id));
-  return group.isUniform ? assignHomogeneous({ ...group, members }) : assignHeterogeneous({ ...group, members });
+  const members = sortInJavaHashOrder(group.members, ({ id }) => javaStringHashCode(id));
+  return group.isUniform
+    ? assignForSameSubscriptions({ ...group, members })
+    : assignForDifferentSubscriptions({ ...group, members });
 };

@@ -5,12 +5,16 @@ import type {
   ConsumerGroupMemberMetadataValue,
 } from "@samsa/protocol/messages/consumer-group-member-metadata-value";
 import { isSameSet } from "../../groups/assignment.ts";
-import { memberEpoch } from "../../groups/members/member-epoch.ts";
+import { specialMemberEpoch } from "../../groups/members/member-epoch.ts";
 import { hasSameClientDetails, type ModernGroupMember } from "../../groups/modern-group.ts";
-import { fromRecord, noPartitions, type PartitionEpochs } from "../../groups/partition-epochs.ts";
+import {
+  emptyPartitionEpochs,
+  type PartitionEpochs,
+  partitionEpochsFromRecord,
+} from "../../groups/partition-epochs.ts";
 
 /** Member states, as numbered in records. */
-export const memberState = {
+export const consumerMemberState = {
   /** The member has its whole target assignment. */
   stable: 0,
   /** The member must revoke partitions and has not confirmed that yet. */
@@ -26,14 +30,14 @@ export interface ConsumerMember extends ModernGroupMember {
   readonly serverAssignor: string | null;
   /** Set only for members with the classic protocol. */
   readonly classic: ClassicMetadata | null;
-  /** One of `memberState`; later versions of Kafka may add others. */
+  /** One of `consumerMemberState`; later versions of Kafka may add others. */
   readonly state: number;
   readonly assigned: PartitionEpochs;
   /** Partitions that the member must revoke; no other member gets them before that. */
   readonly revoking: PartitionEpochs;
 }
 
-export function newMember(id: string): ConsumerMember {
+export function newConsumerMember(id: string): ConsumerMember {
   return {
     id,
     instanceId: null,
@@ -45,15 +49,15 @@ export function newMember(id: string): ConsumerMember {
     topicRegex: "",
     serverAssignor: null,
     classic: null,
-    epoch: memberEpoch.joining,
+    epoch: specialMemberEpoch.joining,
     previousEpoch: -1,
-    state: memberState.stable,
-    assigned: noPartitions,
-    revoking: noPartitions,
+    state: consumerMemberState.stable,
+    assigned: emptyPartitionEpochs,
+    revoking: emptyPartitionEpochs,
   };
 }
 
-export function withMetadata(member: ConsumerMember, value: ConsumerGroupMemberMetadataValue): ConsumerMember {
+export function withMemberMetadata(member: ConsumerMember, value: ConsumerGroupMemberMetadataValue): ConsumerMember {
   return {
     ...member,
     instanceId: value.instanceId,
@@ -68,7 +72,7 @@ export function withMetadata(member: ConsumerMember, value: ConsumerGroupMemberM
   };
 }
 
-export function withAssignment(
+export function withCurrentAssignment(
   member: ConsumerMember,
   value: ConsumerGroupCurrentMemberAssignmentValue,
 ): ConsumerMember {
@@ -77,18 +81,18 @@ export function withAssignment(
     epoch: value.memberEpoch,
     previousEpoch: value.previousMemberEpoch,
     state: value.state,
-    assigned: fromRecord(value.assignedPartitions, value.memberEpoch),
-    revoking: fromRecord(value.partitionsPendingRevocation, value.memberEpoch),
+    assigned: partitionEpochsFromRecord(value.assignedPartitions, value.memberEpoch),
+    revoking: partitionEpochsFromRecord(value.partitionsPendingRevocation, value.memberEpoch),
   };
 }
 
 /** Whether the member has its whole target assignment of that epoch. */
-export function isReconciled({ state, epoch }: ConsumerMember, targetEpoch: number): boolean {
-  return state === memberState.stable && epoch === targetEpoch;
+export function isMemberReconciled({ state, epoch }: ConsumerMember, targetEpoch: number): boolean {
+  return state === consumerMemberState.stable && epoch === targetEpoch;
 }
 
 /** Whether the subscriptions and client details are equal. */
-export function isSameMetadata(a: ConsumerMember, b: ConsumerMember): boolean {
+export function isSameMemberMetadata(a: ConsumerMember, b: ConsumerMember): boolean {
   return (
     hasSameClientDetails(a, b) &&
     a.topicRegex === b.topicRegex &&

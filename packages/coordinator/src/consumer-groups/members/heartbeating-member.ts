@@ -2,75 +2,77 @@
 import { errorCode, randomUuid } from "@samsa/protocol";
 import type { ConsumerGroupHeartbeatRequest } from "@samsa/protocol/messages/consumer-group-heartbeat-request";
 import { ClassicGroup } from "../../classic-groups/classic-group.ts";
-import type { GroupState } from "../../group-coordinator/group-state.ts";
-import { type ApiError, isError } from "../../groups/api-error.ts";
-import type { GroupChange } from "../../groups/group-change.ts";
-import { groupFullError, groupNotFoundError, memberOrError } from "../../groups/group-lookup.ts";
-import { memberEpoch, memberEpochError } from "../../groups/members/member-epoch.ts";
-import { includesAll } from "../../groups/partition-epochs.ts";
+import type { GroupCoordinatorState } from "../../group-coordinator/group-state.ts";
+import { type ApiError, isApiError } from "../../groups/api-error.ts";
+import type { PendingGroupChange } from "../../groups/group-change.ts";
+import { findMemberOrError, groupFullError, groupNotFoundError } from "../../groups/group-lookup.ts";
+import { memberEpochError, specialMemberEpoch } from "../../groups/members/member-epoch.ts";
+import { includesAllPartitions } from "../../groups/partition-epochs.ts";
 import type { RequestContext } from "../../runtime/coordinator-operation.ts";
 import { ConsumerGroup } from "../consumer-group.ts";
-import { upgradeGroup } from "../migration/upgrade-group.ts";
-import { type ConsumerMember, newMember } from "./consumer-member.ts";
-import { replaceMember } from "./replace-member.ts";
-import { fencedInstance, unknownInstance } from "./static-members.ts";
+import { upgradeToConsumerGroup } from "../migration/upgrade-group.ts";
+import { type ConsumerMember, newConsumerMember } from "./consumer-member.ts";
+import { replaceConsumerMember } from "./replace-member.ts";
+import { fencedInstanceIdError, unknownInstanceIdError } from "./static-members.ts";
 
-export function findGroup(
-  state: GroupState,
+export function groupForHeartbeat(
+  state: GroupCoordinatorState,
   request: ConsumerGroupHeartbeatRequest,
-  change: GroupChange,
+  change: PendingGroupChange,
 ): ConsumerGroup | ApiError {
   const group = joinedGroup(state, request, change);
-  if (isError(group)) return group;
+  if (isApiError(group)) return group;
   return groupFullError(group, state.settings().consumerMembersMax, request.memberId) ?? group;
 }
 
 /** An empty classic group is replaced by a new consumer group; one with members is upgraded. */
 function joinedGroup(
-  state: GroupState,
+  state: GroupCoordinatorState,
   { groupId, memberEpoch: epoch }: ConsumerGroupHeartbeatRequest,
-  change: GroupChange,
+  change: PendingGroupChange,
 ): ConsumerGroup | ApiError {
   const present = state.groups.get(groupId);
   if (present instanceof ConsumerGroup) return present;
-  const isJoining = epoch === memberEpoch.joining;
+  const isJoining = epoch === specialMemberEpoch.joining;
   if (isJoining && (present === undefined || present instanceof ClassicGroup)) {
-    if (present !== undefined && present.memberCount > 0) return upgradeGroup(state, present, change);
+    if (present !== undefined && present.memberCount > 0) return upgradeToConsumerGroup(state, present, change);
     change.records.push(...(present?.deletionRecords() ?? []));
     return new ConsumerGroup(groupId);
   }
   return groupNotFoundError(groupId, present, "consumer", "Consumer group");
 }
 
-export function findMember(
-  state: GroupState,
+export function memberForHeartbeat(
+  state: GroupCoordinatorState,
   group: ConsumerGroup,
   request: ConsumerGroupHeartbeatRequest,
-  change: GroupChange,
+  change: PendingGroupChange,
 ): ConsumerMember | ApiError {
   const { instanceId, memberEpoch: epoch } = request;
   const memberId = request.memberId === "" ? randomUuid(state.services.random.bytes(16)) : request.memberId;
-  const isJoining = epoch === memberEpoch.joining;
+  const isJoining = epoch === specialMemberEpoch.joining;
   if (instanceId === null) {
-    const member = isJoining ? (group.members.get(memberId) ?? newMember(memberId)) : memberOrError(group, memberId);
-    return isError(member) ? member : (epochError(member, request) ?? member);
+    const member = isJoining
+      ? (group.members.get(memberId) ?? newConsumerMember(memberId))
+      : findMemberOrError(group, memberId);
+    return isApiError(member) ? member : (epochError(member, request) ?? member);
   }
   const present = group.memberOfInstance(instanceId);
   if (isJoining) {
-    if (present === undefined) return group.members.get(memberId) ?? newMember(memberId);
-    const isReleased = present.epoch === memberEpoch.leavingTemporarily || present.classic !== null;
+    if (present === undefined) return group.members.get(memberId) ?? newConsumerMember(memberId);
+    const isReleased = present.epoch === specialMemberEpoch.leavingTemporarily || present.classic !== null;
     return isReleased
-      ? replaceMember(state, group, present, memberId, change)
+      ? replaceConsumerMember(state, group, present, memberId, change)
       : unreleased(present, memberId, instanceId);
   }
-  if (present === undefined) return unknownInstance(instanceId);
-  return fencedInstance(present, memberId) ?? epochError(present, request) ?? present;
+  if (present === undefined) return unknownInstanceIdError(instanceId);
+  return fencedInstanceIdError(present, memberId) ?? epochError(present, request) ?? present;
 }
 
 function epochError(member: ConsumerMember, request: ConsumerGroupHeartbeatRequest): ApiError | undefined {
   const { memberEpoch: epoch, topicPartitions: owned } = request;
-  if (epoch === memberEpoch.joining) return undefined;
-  const hasOnlyItsOwn = owned !== null && includesAll(member.assigned, owned);
+  if (epoch === specialMemberEpoch.joining) return undefined;
+  const hasOnlyItsOwn = owned !== null && includesAllPartitions(member.assigned, owned);
   return memberEpochError(member, { epoch, hasOnlyItsOwn, type: "consumer" });
 }
 

@@ -3,22 +3,27 @@
  * gets a new target assignment, and the member takes its next step towards it.
  */
 import { errorCode } from "@samsa/protocol";
-import { type ApiError, isError } from "../../groups/api-error.ts";
+import { type ApiError, isApiError } from "../../groups/api-error.ts";
 import { isSameSet } from "../../groups/assignment.ts";
-import type { GroupChange } from "../../groups/group-change.ts";
+import type { PendingGroupChange } from "../../groups/group-change.ts";
 import { updateGroupEpoch } from "../../groups/group-epoch.ts";
-import { isEqual, type TopicPartitions } from "../../groups/partition-epochs.ts";
+import { isSamePartitionEpochs, type TopicPartitions } from "../../groups/partition-epochs.ts";
 import {
+  consumerGroupEpochRecord,
+  consumerMemberRecord,
   currentAssignmentRecord,
-  epochRecord,
-  memberRecord,
   partitionMetadataTombstone,
 } from "../consumer-group-records.ts";
 import { reconcileMember, type TargetAssignment } from "../reconciliation.ts";
-import { type RegexSubscription, updateRegex } from "../regexes/topic-regexes.ts";
-import { subscribedTopics, topicsOf } from "../subscribed-topics.ts";
-import { membersWithUpdate, targetAssignmentFor } from "../target-assignment.ts";
-import { type ConsumerMember, isReconciled, isSameMetadata, memberState } from "./consumer-member.ts";
+import { type RegexSubscription, updateRegexSubscription } from "../regexes/topic-regexes.ts";
+import { subscribedTopicsOfMember, subscribedTopicsOfMembers } from "../subscribed-topics.ts";
+import { membersIncludingUpdated, targetAssignmentFor } from "../target-assignment.ts";
+import {
+  type ConsumerMember,
+  consumerMemberState,
+  isMemberReconciled,
+  isSameMemberMetadata,
+} from "./consumer-member.ts";
 import { cancelDeadline, setRevocationDeadline } from "./member-deadlines.ts";
 
 export interface MemberUpdate extends RegexSubscription {
@@ -27,9 +32,9 @@ export interface MemberUpdate extends RegexSubscription {
 }
 
 /** Returns the updated member. */
-export function updateMember(update: MemberUpdate, change: GroupChange): ConsumerMember | ApiError {
+export function updateConsumerMember(update: MemberUpdate, change: PendingGroupChange): ConsumerMember | ApiError {
   const subscription = updateSubscription(update, change);
-  if (isError(subscription)) return subscription;
+  if (isApiError(subscription)) return subscription;
   const target = targetAssignmentFor(update, subscription.groupEpoch, change);
   return reconcile(update, target, subscription.hasChanged, change);
 }
@@ -37,12 +42,12 @@ export function updateMember(update: MemberUpdate, change: GroupChange): Consume
 /** Returns the group epoch, which is increased if the subscription has changed. */
 export function updateSubscription(
   update: MemberUpdate,
-  change: GroupChange,
+  change: PendingGroupChange,
 ): { readonly groupEpoch: number; readonly hasChanged: boolean } | ApiError {
   const { group, before, member } = update;
-  if (!isSameMetadata(before, member)) change.records.push(memberRecord(group.id, member));
+  if (!isSameMemberMetadata(before, member)) change.records.push(consumerMemberRecord(group.id, member));
   const hasOtherNames = !isSameSet(before.topicNames, member.topicNames);
-  const regexChange = updateRegex(update, change);
+  const regexChange = updateRegexSubscription(update, change);
   if (typeof regexChange === "object") return regexChange;
   return {
     groupEpoch: updateEpoch(update, hasOtherNames || regexChange === "known", change),
@@ -50,9 +55,15 @@ export function updateSubscription(
   };
 }
 
-function updateEpoch({ state, group, member }: MemberUpdate, hasChanged: boolean, change: GroupChange): number {
-  const topicNames = () => subscribedTopics(membersWithUpdate(group, member), group.regexes);
-  const epoch = updateGroupEpoch(state, group, { hasChanged: hasChanged, topicNames }, epochRecord, change);
+function updateEpoch({ state, group, member }: MemberUpdate, hasChanged: boolean, change: PendingGroupChange): number {
+  const topicNames = () => subscribedTopicsOfMembers(membersIncludingUpdated(group, member), group.regexes);
+  const epoch = updateGroupEpoch(
+    state,
+    group,
+    { hasChanged: hasChanged, topicNames },
+    consumerGroupEpochRecord,
+    change,
+  );
   if (group.hasPartitionMetadata) change.records.push(partitionMetadataTombstone(group.id));
   return epoch;
 }
@@ -61,11 +72,11 @@ function reconcile(
   update: MemberUpdate,
   target: TargetAssignment,
   hasSubscriptionChanged: boolean,
-  change: GroupChange,
+  change: PendingGroupChange,
 ): ConsumerMember | ApiError {
   const { state, group, member, owned } = update;
-  if (!hasSubscriptionChanged && isReconciled(member, target.epoch)) return member;
-  const names = topicsOf(member, group.regexes);
+  if (!hasSubscriptionChanged && isMemberReconciled(member, target.epoch)) return member;
+  const names = subscribedTopicsOfMember(member, group.regexes);
   const { topics } = state.services.image();
   const next = reconcileMember(member, {
     target,
@@ -87,7 +98,7 @@ const unknownState: ApiError = {
 };
 
 function limitRevocation({ state, group }: MemberUpdate, member: ConsumerMember): void {
-  if (member.state === memberState.unrevoked) setRevocationDeadline(state, group.id, member);
+  if (member.state === consumerMemberState.unrevoked) setRevocationDeadline(state, group.id, member);
   else cancelDeadline(state, "rebalance", { groupId: group.id, memberId: member.id });
 }
 
@@ -96,7 +107,7 @@ function isSameAssignment(a: ConsumerMember, b: ConsumerMember): boolean {
     a.epoch === b.epoch &&
     a.previousEpoch === b.previousEpoch &&
     a.state === b.state &&
-    isEqual(a.assigned, b.assigned) &&
-    isEqual(a.revoking, b.revoking)
+    isSamePartitionEpochs(a.assigned, b.assigned) &&
+    isSamePartitionEpochs(a.revoking, b.revoking)
   );
 }

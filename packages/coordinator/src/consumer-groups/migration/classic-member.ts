@@ -1,10 +1,10 @@
 /** Members of a consumer group with the classic protocol, as their requests identify them. */
 import { errorCode } from "@samsa/protocol";
-import { isError } from "../../groups/api-error.ts";
-import { memberOrError } from "../../groups/group-lookup.ts";
+import { isApiError } from "../../groups/api-error.ts";
+import { findMemberOrError } from "../../groups/group-lookup.ts";
 import type { ConsumerGroup } from "../consumer-group.ts";
-import { type ConsumerMember, memberState } from "../members/consumer-member.ts";
-import { fencedInstance, unknownInstance } from "../members/static-members.ts";
+import { type ConsumerMember, consumerMemberState } from "../members/consumer-member.ts";
+import { fencedInstanceIdError, unknownInstanceIdError } from "../members/static-members.ts";
 
 export interface ClassicMemberIdentity {
   readonly memberId: string;
@@ -18,14 +18,14 @@ export interface ClassicMemberIdentity {
 export type ClassicProtocolMember = ConsumerMember & { readonly classic: NonNullable<ConsumerMember["classic"]> };
 
 /** Returns the member or an error code. */
-export function findMember(group: ConsumerGroup, claim: ClassicMemberIdentity): ConsumerMember | number {
+export function findMemberByIdentity(group: ConsumerGroup, claim: ClassicMemberIdentity): ConsumerMember | number {
   const { memberId, groupInstanceId: instanceId } = claim;
   const member =
     instanceId === null
-      ? memberOrError(group, memberId)
-      : (group.memberOfInstance(instanceId) ?? unknownInstance(instanceId));
-  if (isError(member)) return member.code;
-  const fenced = instanceId === null ? undefined : fencedInstance(member, memberId);
+      ? findMemberOrError(group, memberId)
+      : (group.memberOfInstance(instanceId) ?? unknownInstanceIdError(instanceId));
+  if (isApiError(member)) return member.code;
+  const fenced = instanceId === null ? undefined : fencedInstanceIdError(member, memberId);
   return fenced?.code ?? member;
 }
 
@@ -34,16 +34,16 @@ export function findClassicProtocolMember(
   group: ConsumerGroup,
   claim: ClassicMemberIdentity & { readonly generationId: number },
 ): ClassicProtocolMember | number {
-  const member = findMember(group, claim);
+  const member = findMemberByIdentity(group, claim);
   if (typeof member === "number") return member;
   if (member.classic === null) return errorCode.UNKNOWN_MEMBER_ID;
   return member.epoch === claim.generationId ? (member as ClassicProtocolMember) : errorCode.ILLEGAL_GENERATION;
 }
 
 /** Whether the member must rejoin to get closer to its target assignment. */
-export function hasToRejoin(group: ConsumerGroup, member: ConsumerMember): boolean {
-  if (member.epoch < group.target.epoch || member.state === memberState.unrevoked) return true;
-  return member.state === memberState.unreleased && !isWaiting(group, member);
+export function mustMemberRejoin(group: ConsumerGroup, member: ConsumerMember): boolean {
+  if (member.epoch < group.target.epoch || member.state === consumerMemberState.unrevoked) return true;
+  return member.state === consumerMemberState.unreleased && !isWaiting(group, member);
 }
 
 /** Whether the member only waits for others to release partitions. Rejoining would change nothing yet. */

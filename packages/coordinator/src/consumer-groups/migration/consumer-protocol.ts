@@ -10,12 +10,12 @@ import {
   consumerProtocolSubscription,
 } from "@samsa/protocol/messages/consumer-protocol-subscription";
 import type { Assignment } from "../../groups/assignment.ts";
-import type { Partitions } from "../../groups/partition-epochs.ts";
+import type { PartitionsByTopicId } from "../../groups/partition-epochs.ts";
 
 const versionBytes = 2;
 
 /** Returns undefined if the subscription cannot be read. */
-export function readSubscription(bytes: Buffer): ConsumerProtocolSubscription | undefined {
+export function decodeConsumerSubscription(bytes: Buffer): ConsumerProtocolSubscription | undefined {
   return read(consumerProtocolSubscription, bytes);
 }
 
@@ -23,7 +23,10 @@ export function readSubscription(bytes: Buffer): ConsumerProtocolSubscription | 
  * Returns the assignment by topic id, "malformed" if it cannot be read, or "custom" if it has user data, which only the
  * assignor that wrote it understands.
  */
-export function readAssignment(bytes: Buffer, { topics }: MetadataImage): Assignment | "malformed" | "custom" {
+export function decodeConsumerAssignment(
+  bytes: Buffer,
+  { topics }: MetadataImage,
+): Assignment | "malformed" | "custom" {
   if (bytes.length === 0) return new Map();
   const message = read(consumerProtocolAssignment, bytes);
   if (message === undefined) return "malformed";
@@ -37,7 +40,11 @@ export function readAssignment(bytes: Buffer, { topics }: MetadataImage): Assign
 }
 
 /** Uses the version of the member's subscription. */
-export function writeAssignment(assignment: Partitions, subscription: Buffer, { topics }: MetadataImage): Buffer {
+export function encodeConsumerAssignment(
+  assignment: PartitionsByTopicId,
+  subscription: Buffer,
+  { topics }: MetadataImage,
+): Buffer {
   const assignedPartitions = [...assignment].flatMap(([topicId, partitions]) => {
     const topic = topics.topicById(topicId)?.name;
     return topic === undefined ? [] : [{ topic, partitions: [...partitions.keys()] }];

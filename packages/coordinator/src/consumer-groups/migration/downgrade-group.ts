@@ -1,35 +1,35 @@
 /** Downgrades a consumer group to a classic group when its last member with the new protocol leaves (KIP-848). */
 import { ClassicGroup } from "../../classic-groups/classic-group.ts";
-import { type ClassicMember, noBytes, protocolMetadataOf } from "../../classic-groups/classic-member.ts";
-import { rebalanceWithoutRequest, renewSession } from "../../classic-groups/rebalance.ts";
-import type { GroupState } from "../../group-coordinator/group-state.ts";
-import { noAssignment } from "../../groups/assignment.ts";
-import type { GroupChange } from "../../groups/group-change.ts";
-import { cancelTimers } from "../../groups/members/member-timers.ts";
-import { mergePartitionEpochs, type Partitions } from "../../groups/partition-epochs.ts";
+import { type ClassicMember, emptyBuffer, memberProtocolMetadata } from "../../classic-groups/classic-member.ts";
+import { rebalanceWithoutRequest, renewMemberSession } from "../../classic-groups/rebalance.ts";
+import type { GroupCoordinatorState } from "../../group-coordinator/group-state.ts";
+import { emptyAssignment } from "../../groups/assignment.ts";
+import type { PendingGroupChange } from "../../groups/group-change.ts";
+import { cancelMemberTimers } from "../../groups/members/member-timers.ts";
+import { mergePartitionEpochs, type PartitionsByTopicId } from "../../groups/partition-epochs.ts";
 import type { ConsumerGroup } from "../consumer-group.ts";
 import type { ConsumerMember } from "../members/consumer-member.ts";
-import { writeAssignment } from "./consumer-protocol.ts";
+import { encodeConsumerAssignment } from "./consumer-protocol.ts";
 
-export interface Downgrade {
+export interface GroupDowngradePlan {
   /** The remaining members, which all use the classic protocol. */
   readonly members: readonly ConsumerMember[];
   /** Whether the members' partitions differ from their target assignment. */
   readonly needsRebalance: boolean;
 }
 
-export function allUseClassicProtocol(state: GroupState, members: readonly ConsumerMember[]): boolean {
+export function allUseClassicProtocol(state: GroupCoordinatorState, members: readonly ConsumerMember[]): boolean {
   const { migrationPolicy, classicMembersMax } = state.settings();
   const isAllowed = migrationPolicy === "downgrade" || migrationPolicy === "bidirectional";
   const isSizable = members.length > 0 && members.length <= classicMembersMax;
   return isAllowed && isSizable && members.every(({ classic }) => classic !== null);
 }
 
-export function downgradeGroup(
-  state: GroupState,
+export function downgradeToClassicGroup(
+  state: GroupCoordinatorState,
   group: ConsumerGroup,
-  { members, needsRebalance }: Downgrade,
-  change: GroupChange,
+  { members, needsRebalance }: GroupDowngradePlan,
+  change: PendingGroupChange,
 ): void {
   const classic = new ClassicGroup(group.id);
   for (const member of members) classic.add(classicMember(member), "consumer");
@@ -40,12 +40,16 @@ export function downgradeGroup(
     members.map((member) => [member.id, needsRebalance ? heldBy(member) : targetOf(group, member)]),
   );
   const record = classic.recorded((member) => {
-    const assignment = assignments.get(member.id) ?? noAssignment;
-    return writeAssignment(assignment, protocolMetadataOf(member, classic.protocol), state.services.image());
+    const assignment = assignments.get(member.id) ?? emptyAssignment;
+    return encodeConsumerAssignment(
+      assignment,
+      memberProtocolMetadata(member, classic.protocol),
+      state.services.image(),
+    );
   });
   change.records.push(...group.deletionRecords(), record);
   change.whenAppended(() => {
-    for (const memberId of group.members.keys()) cancelTimers(state, { groupId: group.id, memberId });
+    for (const memberId of group.members.keys()) cancelMemberTimers(state, { groupId: group.id, memberId });
     takeOver(state, classic, needsRebalance);
   });
 }
@@ -59,7 +63,7 @@ function classicMember({ classic, ...member }: ConsumerMember): ClassicMember {
     rebalanceTimeoutMs: member.rebalanceTimeoutMs,
     sessionTimeoutMs: classic?.sessionTimeoutMs ?? 0,
     protocols: classic?.supportedProtocols ?? [],
-    assignment: noBytes,
+    assignment: emptyBuffer,
     joined: undefined,
     synced: undefined,
     isNew: false,
@@ -70,24 +74,24 @@ function classicMember({ classic, ...member }: ConsumerMember): ClassicMember {
  * Until the members have rejoined, they keep their current partitions, and the group may be upgraded again before that.
  * Apache Kafka records the target assignment instead, so that a partition can get a second owner.
  */
-function heldBy({ assigned, revoking }: ConsumerMember): Partitions {
+function heldBy({ assigned, revoking }: ConsumerMember): PartitionsByTopicId {
   return mergePartitionEpochs(assigned, revoking);
 }
 
 /** A static member may have rejoined with another member id. */
-function targetOf(group: ConsumerGroup, { id, instanceId }: ConsumerMember): Partitions {
+function targetOf(group: ConsumerGroup, { id, instanceId }: ConsumerMember): PartitionsByTopicId {
   const memberId = instanceId === null ? id : (group.instances.get(instanceId) ?? id);
-  return group.targets.get(memberId) ?? noAssignment;
+  return group.targets.get(memberId) ?? emptyAssignment;
 }
 
 /** The record contains only the selected protocol, but the members support others too. */
-function takeOver(state: GroupState, { id, members }: ClassicGroup, needsRebalance: boolean): void {
+function takeOver(state: GroupCoordinatorState, { id, members }: ClassicGroup, needsRebalance: boolean): void {
   const group = state.groups.get(id);
   if (!(group instanceof ClassicGroup)) return;
   state.services.logger.info("A consumer group has become a classic group", { groupId: id, members: members.size });
   for (const member of group.members.values()) {
     member.protocols = members.get(member.id)?.protocols ?? member.protocols;
-    renewSession(state, group, member);
+    renewMemberSession(state, group, member);
   }
   if (needsRebalance) rebalanceWithoutRequest(state, group);
 }

@@ -5,27 +5,27 @@
  */
 import { errorCode } from "@samsa/protocol";
 import type { ClassicGroup } from "../../classic-groups/classic-group.ts";
-import { type ClassicMember, protocolMetadataOf } from "../../classic-groups/classic-member.ts";
-import { refusedJoin } from "../../classic-groups/member-responses.ts";
-import type { GroupState } from "../../group-coordinator/group-state.ts";
+import { type ClassicMember, memberProtocolMetadata } from "../../classic-groups/classic-member.ts";
+import { joinGroupErrorResponse } from "../../classic-groups/member-responses.ts";
+import type { GroupCoordinatorState } from "../../group-coordinator/group-state.ts";
 import type { ApiError } from "../../groups/api-error.ts";
 import type { Assignment } from "../../groups/assignment.ts";
-import type { GroupChange } from "../../groups/group-change.ts";
-import { metadataHash } from "../../groups/metadata-hash.ts";
-import { withEpoch } from "../../groups/partition-epochs.ts";
+import type { PendingGroupChange } from "../../groups/group-change.ts";
+import { computeTopicMetadataHash } from "../../groups/metadata-hash.ts";
+import { withAssignmentEpoch } from "../../groups/partition-epochs.ts";
 import { ConsumerGroup } from "../consumer-group.ts";
 import {
   type ConsumerGroupRecord,
+  consumerGroupEpochRecord,
+  consumerMemberRecord,
   currentAssignmentRecord,
-  epochRecord,
-  memberRecord,
+  targetAssignmentEpochRecord,
   targetAssignmentRecord,
-  targetEpochRecord,
 } from "../consumer-group-records.ts";
-import { type ConsumerMember, newMember } from "../members/consumer-member.ts";
+import { type ConsumerMember, newConsumerMember } from "../members/consumer-member.ts";
 import { setDeadline } from "../members/member-deadlines.ts";
-import { subscribedTopics } from "../subscribed-topics.ts";
-import { readAssignment, readSubscription } from "./consumer-protocol.ts";
+import { subscribedTopicsOfMembers } from "../subscribed-topics.ts";
+import { decodeConsumerAssignment, decodeConsumerSubscription } from "./consumer-protocol.ts";
 
 interface Upgraded {
   readonly member: ConsumerMember;
@@ -33,7 +33,11 @@ interface Upgraded {
 }
 
 /** Returns the group as it will be when the records of `change` have been replayed. */
-export function upgradeGroup(state: GroupState, classic: ClassicGroup, change: GroupChange): ConsumerGroup | ApiError {
+export function upgradeToConsumerGroup(
+  state: GroupCoordinatorState,
+  classic: ClassicGroup,
+  change: PendingGroupChange,
+): ConsumerGroup | ApiError {
   const problem = upgradeProblem(state, classic);
   if (problem !== undefined) return refused(classic, problem);
   const upgraded: Upgraded[] = [];
@@ -50,7 +54,7 @@ export function upgradeGroup(state: GroupState, classic: ClassicGroup, change: G
   return group;
 }
 
-function upgradeProblem(state: GroupState, classic: ClassicGroup): string | undefined {
+function upgradeProblem(state: GroupCoordinatorState, classic: ClassicGroup): string | undefined {
   const { migrationPolicy, consumerMembersMax } = state.settings();
   if (migrationPolicy !== "upgrade" && migrationPolicy !== "bidirectional") return "online upgrade is disabled";
   if (classic.protocolType !== "consumer") return "the group does not use the consumer embedded protocol";
@@ -61,17 +65,23 @@ function upgradeProblem(state: GroupState, classic: ClassicGroup): string | unde
 const malformed = "the embedded consumer protocol is malformed";
 
 /** Returns the upgraded member, or why it cannot be upgraded. */
-function upgradeMember({ services }: GroupState, classic: ClassicGroup, member: ClassicMember): Upgraded | string {
+function upgradeMember(
+  { services }: GroupCoordinatorState,
+  classic: ClassicGroup,
+  member: ClassicMember,
+): Upgraded | string {
   const { generation } = classic;
   // Before its first generation a group has no selected protocol.
-  const subscription = readSubscription(protocolMetadataOf(member, classic.protocol ?? classic.selectProtocol()));
-  const assignment = readAssignment(member.assignment, services.image());
+  const subscription = decodeConsumerSubscription(
+    memberProtocolMetadata(member, classic.protocol ?? classic.selectProtocol()),
+  );
+  const assignment = decodeConsumerAssignment(member.assignment, services.image());
   if (assignment === "custom") return "an unsupported custom assignor is in use";
   if (subscription === undefined || assignment === "malformed") return malformed;
   return {
     assignment,
     member: {
-      ...newMember(member.id),
+      ...newConsumerMember(member.id),
       instanceId: member.instanceId,
       rackId: subscription.rackId === "" ? null : subscription.rackId,
       clientId: member.clientId,
@@ -81,27 +91,31 @@ function upgradeMember({ services }: GroupState, classic: ClassicGroup, member: 
       classic: { sessionTimeoutMs: member.sessionTimeoutMs, supportedProtocols: [...member.protocols] },
       epoch: generation,
       previousEpoch: generation,
-      assigned: withEpoch(assignment, generation),
+      assigned: withAssignmentEpoch(assignment, generation),
     },
   };
 }
 
-function recordsOf(state: GroupState, { id, generation }: ClassicGroup, upgraded: Upgraded[]): ConsumerGroupRecord[] {
+function recordsOf(
+  state: GroupCoordinatorState,
+  { id, generation }: ClassicGroup,
+  upgraded: Upgraded[],
+): ConsumerGroupRecord[] {
   const members = upgraded.map(({ member }) => member);
-  const hash = metadataHash(subscribedTopics(members, new Map()), state.services.image());
+  const hash = computeTopicMetadataHash(subscribedTopicsOfMembers(members, new Map()), state.services.image());
   return [
-    ...members.map((member) => memberRecord(id, member)),
-    epochRecord(id, generation, hash),
+    ...members.map((member) => consumerMemberRecord(id, member)),
+    consumerGroupEpochRecord(id, generation, hash),
     ...upgraded.map(({ member, assignment }) => targetAssignmentRecord(id, member.id, assignment)),
-    targetEpochRecord(id, generation, 0),
+    targetAssignmentEpochRecord(id, generation, 0),
     ...members.map((member) => currentAssignmentRecord(id, member)),
   ];
 }
 
-function welcome(state: GroupState, { id: groupId, members }: ClassicGroup): void {
+function welcome(state: GroupCoordinatorState, { id: groupId, members }: ClassicGroup): void {
   state.services.logger.info("A classic group has become a consumer group", { groupId, members: members.size });
   for (const { id: memberId, sessionTimeoutMs, joined, synced } of members.values()) {
-    joined?.(refusedJoin(errorCode.REBALANCE_IN_PROGRESS, memberId));
+    joined?.(joinGroupErrorResponse(errorCode.REBALANCE_IN_PROGRESS, memberId));
     synced?.({ errorCode: errorCode.REBALANCE_IN_PROGRESS });
     setDeadline(state, "session", { groupId, memberId }, sessionTimeoutMs);
   }

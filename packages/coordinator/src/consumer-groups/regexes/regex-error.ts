@@ -9,7 +9,7 @@ import type { ApiError } from "../../groups/api-error.ts";
  */
 const sizeMax = 4096;
 
-export function regexError(regex: string): ApiError | undefined {
+export function invalidRegexError(regex: string): ApiError | undefined {
   if (sizeOf(regex) > sizeMax) return invalid(regex.slice(0, sizeMax), "expression too large");
   try {
     RE2JS.compile(regex);

@@ -1,13 +1,13 @@
 /** Resolves regular expressions to topics, a part in each turn of the event loop, and records the result. */
 import type { TopicsImage } from "@samsa/metadata/image";
 import { RE2JS } from "re2js";
-import type { GroupState } from "../../group-coordinator/group-state.ts";
-import { GroupChange } from "../../groups/group-change.ts";
+import type { GroupCoordinatorState } from "../../group-coordinator/group-state.ts";
+import { PendingGroupChange } from "../../groups/group-change.ts";
 import type { GroupRecord } from "../../groups/group-record.ts";
-import { metadataHash } from "../../groups/metadata-hash.ts";
+import { computeTopicMetadataHash } from "../../groups/metadata-hash.ts";
 import { ConsumerGroup } from "../consumer-group.ts";
-import { epochRecord, regexRecord } from "../consumer-group-records.ts";
-import { type ResolvedRegex, subscribedTopics } from "../subscribed-topics.ts";
+import { consumerGroupEpochRecord, resolvedRegexRecord } from "../consumer-group-records.ts";
+import { type ResolvedRegex, subscribedTopicsOfMembers } from "../subscribed-topics.ts";
 
 /** The work per turn of the event loop: one unit is matching one name against one part of an expression. */
 const partsPerTurn = 10_000;
@@ -24,13 +24,13 @@ interface LookUp {
 
 const keyOf = (groupId: string): string => `regexes ${groupId}`;
 
-export function isResolvingRegexes({ services }: GroupState, { id }: ConsumerGroup): boolean {
+export function isResolvingRegexes({ services }: GroupCoordinatorState, { id }: ConsumerGroup): boolean {
   return services.isScheduled(keyOf(id));
 }
 
 /** The expressions must already be validated, which happens when a member subscribes. */
-export function lookUpRegexes(
-  state: GroupState,
+export function resolveTopicRegexes(
+  state: GroupCoordinatorState,
   groupId: string,
   regexes: ReadonlySet<string>,
   mayDescribe: (topic: string) => boolean,
@@ -47,7 +47,7 @@ export function lookUpRegexes(
   searchOn(state, lookUp, search(lookUp));
 }
 
-function searchOn(state: GroupState, lookUp: LookUp, comparisons: Iterator<number>): void {
+function searchOn(state: GroupCoordinatorState, lookUp: LookUp, comparisons: Iterator<number>): void {
   state.services.schedule(keyOf(lookUp.groupId), 0, () => {
     for (let parts = 0; parts < partsPerTurn; ) {
       const { done, value } = comparisons.next();
@@ -73,8 +73,8 @@ function* search({ topics, found, mayDescribe }: LookUp): Generator<number, unde
 }
 
 /** Members or the whole group may have gone in the meantime. */
-function resolved(state: GroupState, { groupId, found, topics, version, startedMs }: LookUp) {
-  const change = new GroupChange();
+function resolved(state: GroupCoordinatorState, { groupId, found, topics, version, startedMs }: LookUp) {
+  const change = new PendingGroupChange();
   const group = state.groups.get(groupId);
   if (!(group instanceof ConsumerGroup)) return change.result(undefined);
   const regexes = new Map<string, ResolvedRegex>(group.regexes);
@@ -85,7 +85,7 @@ function resolved(state: GroupState, { groupId, found, topics, version, startedM
     hasChanged ||= (known?.size ?? 0) !== topicNames.size || [...topicNames].some((name) => known?.has(name) !== true);
     const resolution = { topicNames, version, timestampMs: startedMs };
     regexes.set(regex, resolution);
-    change.records.push(regexRecord(groupId, regex, resolution));
+    change.records.push(resolvedRegexRecord(groupId, regex, resolution));
   }
   change.records.push(...newEpoch(state, group, regexes, hasChanged));
   change.whenAppended(() => {
@@ -95,11 +95,14 @@ function resolved(state: GroupState, { groupId, found, topics, version, startedM
 }
 
 function newEpoch(
-  state: GroupState,
+  state: GroupCoordinatorState,
   group: ConsumerGroup,
   regexes: ReadonlyMap<string, ResolvedRegex>,
   hasChanged: boolean,
 ): GroupRecord[] {
-  const hash = metadataHash(subscribedTopics(group.members.values(), regexes), state.services.image());
-  return hasChanged || hash !== group.metadataHash ? [epochRecord(group.id, group.epoch + 1, hash)] : [];
+  const hash = computeTopicMetadataHash(
+    subscribedTopicsOfMembers(group.members.values(), regexes),
+    state.services.image(),
+  );
+  return hasChanged || hash !== group.metadataHash ? [consumerGroupEpochRecord(group.id, group.epoch + 1, hash)] : [];
 }

@@ -4,24 +4,24 @@
  * Resolving goes through all topics of the cluster, so heartbeats do not wait for it: it is done in small parts, and
  * the result increases the group epoch. The member gets its partitions with its next heartbeat.
  */
-import type { GroupState } from "../../group-coordinator/group-state.ts";
+import type { GroupCoordinatorState } from "../../group-coordinator/group-state.ts";
 import type { ApiError } from "../../groups/api-error.ts";
-import type { GroupChange } from "../../groups/group-change.ts";
+import type { PendingGroupChange } from "../../groups/group-change.ts";
 import type { ConsumerGroup } from "../consumer-group.ts";
-import { regexTombstone } from "../consumer-group-records.ts";
+import { resolvedRegexTombstone } from "../consumer-group-records.ts";
 import type { ConsumerMember } from "../members/consumer-member.ts";
-import { membersWithUpdate } from "../target-assignment.ts";
-import { regexError } from "./regex-error.ts";
-import { isResolvingRegexes, lookUpRegexes } from "./regex-lookup.ts";
+import { membersIncludingUpdated } from "../target-assignment.ts";
+import { invalidRegexError } from "./regex-error.ts";
+import { isResolvingRegexes, resolveTopicRegexes } from "./regex-lookup.ts";
 
 /** The shortest interval at which a group's expressions are resolved. */
 const lookUpIntervalMinMs = 10_000;
 
 /** `known`: the expression has changed, and its topics are known already (an empty one has none). */
-export type RegexChange = "none" | "changed" | "known";
+export type RegexSubscriptionChange = "none" | "changed" | "known";
 
 export interface RegexSubscription {
-  readonly state: GroupState;
+  readonly state: GroupCoordinatorState;
   readonly group: ConsumerGroup;
   readonly before: ConsumerMember;
   readonly member: ConsumerMember;
@@ -29,34 +29,37 @@ export interface RegexSubscription {
   readonly mayDescribe: (topic: string) => boolean;
 }
 
-export function updateRegex(subscription: RegexSubscription, change: GroupChange): RegexChange | ApiError {
+export function updateRegexSubscription(
+  subscription: RegexSubscription,
+  change: PendingGroupChange,
+): RegexSubscriptionChange | ApiError {
   const { group, before, member } = subscription;
   const [old, regex] = [before.topicRegex, member.topicRegex];
   const users = (regex: string): number => group.regexUsers.get(regex) ?? 0;
   const isChanged = old !== regex;
-  if (isChanged && old !== "" && users(old) === 1) change.records.push(regexTombstone(group.id, old));
+  if (isChanged && old !== "" && users(old) === 1) change.records.push(resolvedRegexTombstone(group.id, old));
   const isNew = isChanged && regex !== "" && users(regex) === 0;
-  const error = isNew ? regexError(regex) : undefined;
+  const error = isNew ? invalidRegexError(regex) : undefined;
   if (error !== undefined) return error;
   if (isNew || group.regexUsers.size > 0) lookUpWhenDue(subscription, isNew, change);
   if (!isChanged) return "none";
   return regex === "" || (!isNew && group.regexes.has(regex)) ? "known" : "changed";
 }
 
-function lookUpWhenDue(subscription: RegexSubscription, isNew: boolean, change: GroupChange): void {
+function lookUpWhenDue(subscription: RegexSubscription, isNew: boolean, change: PendingGroupChange): void {
   const { state, group, member, mayDescribe } = subscription;
   if (isResolvingRegexes(state, group)) return;
   const lastMs = group.regexes.values().next().value?.timestampMs ?? Number.NEGATIVE_INFINITY;
   const now = state.services.nowMs();
   if (now <= lastMs + lookUpIntervalMinMs) return;
-  const regexes = new Set(membersWithUpdate(group, member).map(({ topicRegex }) => topicRegex));
+  const regexes = new Set(membersIncludingUpdated(group, member).map(({ topicRegex }) => topicRegex));
   regexes.delete("");
   const isDue =
     isNew ||
     regexes.size !== group.regexes.size ||
     now > lastMs + state.settings().regexRefreshIntervalMs ||
     hasNewTopics(subscription);
-  if (isDue && regexes.size > 0) change.whenAppended(() => lookUpRegexes(state, group.id, regexes, mayDescribe));
+  if (isDue && regexes.size > 0) change.whenAppended(() => resolveTopicRegexes(state, group.id, regexes, mayDescribe));
 }
 
 function hasNewTopics({ state, group }: RegexSubscription): boolean {

@@ -2,10 +2,10 @@
  * Timeouts of members that send heartbeats: until when a member must send one or complete a step. Otherwise it is
  * removed from its group.
  */
-import type { GroupState } from "../../group-coordinator/group-state.ts";
-import { GroupChange } from "../group-change.ts";
+import type { GroupCoordinatorState } from "../../group-coordinator/group-state.ts";
+import { PendingGroupChange } from "../group-change.ts";
 import type { ModernGroup, ModernGroupMember } from "../modern-group.ts";
-import { type GroupMemberKey, type TimerKind, timerKey } from "./member-timers.ts";
+import { type GroupMemberKey, type MemberTimerKind, memberTimerKey } from "./member-timers.ts";
 
 export interface MemberDeadlines<Member> {
   /**
@@ -13,28 +13,28 @@ export interface MemberDeadlines<Member> {
    * since it may have completed the step without the deadline being cancelled.
    */
   setDeadline(
-    state: GroupState,
-    kind: TimerKind,
+    state: GroupCoordinatorState,
+    kind: MemberTimerKind,
     name: GroupMemberKey,
     delayMs: number,
     isMissed?: (member: Member) => boolean,
   ): void;
   /** Keeps an existing deadline: a repeated request for a step gives the member no more time. */
-  setFirstDeadline(state: GroupState, kind: TimerKind, name: GroupMemberKey, delayMs: number): void;
+  setFirstDeadline(state: GroupCoordinatorState, kind: MemberTimerKind, name: GroupMemberKey, delayMs: number): void;
   /** The deadline for releasing revoked partitions or tasks. */
-  setRevocationDeadline(state: GroupState, groupId: string, member: Member): void;
-  cancelDeadline(state: GroupState, kind: TimerKind, name: GroupMemberKey): void;
+  setRevocationDeadline(state: GroupCoordinatorState, groupId: string, member: Member): void;
+  cancelDeadline(state: GroupCoordinatorState, kind: MemberTimerKind, name: GroupMemberKey): void;
 }
 
 /** Returns the deadline functions of one type of group; `remove` removes a member from it. */
-export function memberDeadlines<Member extends ModernGroupMember, Kind extends ModernGroup<Member>>(
+export function createMemberDeadlines<Member extends ModernGroupMember, Kind extends ModernGroup<Member>>(
   kindOfGroup: abstract new (id: string) => Kind,
-  remove: (state: GroupState, group: Kind, member: Member, change: GroupChange) => void,
+  remove: (state: GroupCoordinatorState, group: Kind, member: Member, change: PendingGroupChange) => void,
 ): MemberDeadlines<Member> {
   const setDeadline: MemberDeadlines<Member>["setDeadline"] = (state, kind, name, delayMs, isMissed = () => true) => {
     const { services, groups } = state;
-    services.schedule(timerKey(kind, name), delayMs, () => {
-      const change = new GroupChange();
+    services.schedule(memberTimerKey(kind, name), delayMs, () => {
+      const change = new PendingGroupChange();
       const group = groups.get(name.groupId);
       const member = group instanceof kindOfGroup ? group.members.get(name.memberId) : undefined;
       if (group instanceof kindOfGroup && member !== undefined && isMissed(member)) {
@@ -48,14 +48,14 @@ export function memberDeadlines<Member extends ModernGroupMember, Kind extends M
   return {
     setDeadline,
     setFirstDeadline(state, kind, name, delayMs) {
-      if (!state.services.isScheduled(timerKey(kind, name))) setDeadline(state, kind, name, delayMs);
+      if (!state.services.isScheduled(memberTimerKey(kind, name))) setDeadline(state, kind, name, delayMs);
     },
     setRevocationDeadline(state, groupId, member) {
       const name = { groupId, memberId: member.id };
       setDeadline(state, "rebalance", name, member.rebalanceTimeoutMs, ({ epoch }) => epoch === member.epoch);
     },
     cancelDeadline({ services }, kind, name) {
-      services.cancel(timerKey(kind, name));
+      services.cancel(memberTimerKey(kind, name));
     },
   };
 }

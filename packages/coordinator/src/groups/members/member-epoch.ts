@@ -3,7 +3,7 @@ import { errorCode } from "@samsa/protocol";
 import type { ApiError } from "../api-error.ts";
 import type { ModernGroupMember } from "../modern-group.ts";
 
-export const memberEpoch = {
+export const specialMemberEpoch = {
   joining: 0,
   leaving: -1,
   /** Sent by a static member that leaves temporarily. */

@@ -1,12 +1,12 @@
 /** The keys of the timers of a group's members. */
-import type { GroupState } from "../../group-coordinator/group-state.ts";
+import type { GroupCoordinatorState } from "../../group-coordinator/group-state.ts";
 
 /**
  * `session`: to send a heartbeat; `rebalance`: to release revoked partitions; `join` and `sync`: to send that request,
  * in the classic protocol.
  */
 const kinds = ["session", "rebalance", "join", "sync"] as const;
-export type TimerKind = (typeof kinds)[number];
+export type MemberTimerKind = (typeof kinds)[number];
 
 export interface GroupMemberKey {
   readonly groupId: string;
@@ -14,10 +14,10 @@ export interface GroupMemberKey {
 }
 
 /** The length makes the key unambiguous, since a group id may contain spaces. */
-export function timerKey(kind: TimerKind, { groupId, memberId }: GroupMemberKey): string {
+export function memberTimerKey(kind: MemberTimerKind, { groupId, memberId }: GroupMemberKey): string {
   return `member ${kind} ${groupId.length} ${groupId} ${memberId}`;
 }
 
-export function cancelTimers({ services }: GroupState, member: GroupMemberKey): void {
-  for (const kind of kinds) services.cancel(timerKey(kind, member));
+export function cancelMemberTimers({ services }: GroupCoordinatorState, member: GroupMemberKey): void {
+  for (const kind of kinds) services.cancel(memberTimerKey(kind, member));
 }

@@ -4,7 +4,7 @@
  *
  * Every step uses the order of Java's hash tables, so that each member gets the same partitions as from Kafka.
  */
-import { inHashOrder } from "../../runtime/hash-order.ts";
+import { sortInJavaHashOrder } from "../../runtime/hash-order.ts";
 
 export interface UnassignedPartition {
   readonly topicId: string;
@@ -13,7 +13,7 @@ export interface UnassignedPartition {
   readonly hash: number;
 }
 
-export interface PartitionPool {
+export interface PartitionsToDistribute {
   /** The partitions to distribute. */
   readonly partitions: readonly UnassignedPartition[];
   /** The members' current partitions, by member index. */
@@ -25,37 +25,45 @@ export interface PartitionPool {
 type Shares = readonly Set<UnassignedPartition>[];
 
 /** Returns the partitions by member index. */
-export function distributePartitions(pool: PartitionPool): Shares {
+export function distributePartitions(pool: PartitionsToDistribute): Shares {
   const { partitions, held, takers } = pool;
   const membersPerPartition = partitions.length === 0 ? 0 : Math.ceil(takers.length / partitions.length);
   const limits = limitsOf(pool, membersPerPartition);
   const shares = held.map((own, member) => new Set(withoutSurplus(own, limits.get(member) ?? 0)));
   const holders = holdersOf(pool);
   for (const [partition, members] of holders) {
-    const present = inHashOrder(members, Number).filter((member) => shares[member]?.has(partition));
+    const present = sortInJavaHashOrder(members, Number).filter((member) => shares[member]?.has(partition));
     const surplus = present.splice(0, Math.max(0, present.length - membersPerPartition));
     for (const member of surplus) shares[member]?.delete(partition);
     holders.set(partition, present);
   }
   const unfilled = takers.filter((member) => sizeOf(shares, member) < (limits.get(member) ?? 0));
   // Kafka fills this table so that of several entries in one bucket the newest comes first.
-  const inOrder = inHashOrder([...holders].reverse(), ([{ hash }]) => hash, "filled", bucketsFor(partitions.length));
+  const inOrder = sortInJavaHashOrder(
+    [...holders].reverse(),
+    ([{ hash }]) => hash,
+    "filled",
+    bucketsFor(partitions.length),
+  );
   fillUp(shares, { inOrder, unfilled, limits, membersPerPartition });
   return shares;
 }
 
 /** The number of partitions for each member; a remainder is spread over the members. */
-function limitsOf({ partitions, takers }: PartitionPool, membersPerPartition: number): ReadonlyMap<number, number> {
+function limitsOf(
+  { partitions, takers }: PartitionsToDistribute,
+  membersPerPartition: number,
+): ReadonlyMap<number, number> {
   const each = (membersPerPartition * partitions.length) / takers.length;
   return new Map(takers.map((member, index) => [member, Math.ceil(each * (index + 1)) - Math.ceil(each * index)]));
 }
 
 function withoutSurplus(own: readonly UnassignedPartition[], limit: number): readonly UnassignedPartition[] {
-  return own.length <= limit ? own : inHashOrder(own, ({ hash }) => hash).slice(own.length - limit);
+  return own.length <= limit ? own : sortInJavaHashOrder(own, ({ hash }) => hash).slice(own.length - limit);
 }
 
 /** The members of each partition. As in Kafka, partitions that already have members come first. */
-function holdersOf({ partitions, held }: PartitionPool): Map<UnassignedPartition, number[]> {
+function holdersOf({ partitions, held }: PartitionsToDistribute): Map<UnassignedPartition, number[]> {
   const holders = new Map<UnassignedPartition, number[]>();
   for (const [member, own] of held.entries()) {
     for (const partition of own) {

@@ -4,8 +4,8 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { randomUuid } from "@samsa/protocol";
 import fc from "fast-check";
-import { type Assignment, noAssignment } from "../../groups/assignment.ts";
-import { type ShareMemberToAssign, simpleAssignment } from "./simple-assignor.ts";
+import { type Assignment, emptyAssignment } from "../../groups/assignment.ts";
+import { assignWithSimpleAssignor, type ShareMemberToAssign } from "./simple-assignor.ts";
 
 type Plain = Record<string, number[]>;
 
@@ -18,7 +18,7 @@ interface Vector {
 function assign(members: readonly ShareMemberToAssign[], counts: Readonly<Record<string, number>>) {
   const subscriptions = new Set(members.map(({ topicIds }) => [...topicIds].join()));
   const assignablePartitions = (topicId: string) => [...Array(counts[topicId]).keys()];
-  return simpleAssignment({ members, isUniform: subscriptions.size <= 1, assignablePartitions });
+  return assignWithSimpleAssignor({ members, isUniform: subscriptions.size <= 1, assignablePartitions });
 }
 
 function plain(partitionsByTopic: Iterable<readonly [string, Iterable<number>]>): Plain {
@@ -64,7 +64,7 @@ function assertServed(assignments: ReadonlyMap<string, Assignment>, counts: Read
 test("the share group assignor is balanced and covers all partitions, also when members leave and topics grow", () => {
   fc.assert(
     fc.property(memberIds, countsOf, fc.nat(), fc.nat(12), (ids, counts, leaving, growth) => {
-      const joined = ids.map((id) => ({ id, topicIds: new Set(topicIds), assigned: noAssignment }));
+      const joined = ids.map((id) => ({ id, topicIds: new Set(topicIds), assigned: emptyAssignment }));
       const first = assign(joined, counts);
       assertServed(first, counts);
       const sizes = sizesOf(first);
@@ -72,7 +72,7 @@ test("the share group assignor is balanced and covers all partitions, also when 
       const left = joined.slice(leaving % joined.length);
       const grown = { ...counts, [topicIds[0] as string]: (counts[topicIds[0] as string] as number) + growth };
       const next = assign(
-        left.map((member) => ({ ...member, assigned: first.get(member.id) ?? noAssignment })),
+        left.map((member) => ({ ...member, assigned: first.get(member.id) ?? emptyAssignment })),
         grown,
       );
       assertServed(next, grown);

@@ -5,9 +5,13 @@
  * If all members subscribe to the same topics, all partitions are distributed together; otherwise, topic by topic.
  */
 import type { Assignment } from "../../groups/assignment.ts";
-import { inHashOrder, uuidHash } from "../../runtime/hash-order.ts";
-import { javaHash } from "../../runtime/java-hash.ts";
-import { distributePartitions, type PartitionPool, type UnassignedPartition } from "./distribute-partitions.ts";
+import { javaUuidHashCode, sortInJavaHashOrder } from "../../runtime/hash-order.ts";
+import { javaStringHashCode } from "../../runtime/java-hash.ts";
+import {
+  distributePartitions,
+  type PartitionsToDistribute,
+  type UnassignedPartition,
+} from "./distribute-partitions.ts";
 
 export interface ShareMemberToAssign {
   readonly id: string;
@@ -26,8 +30,8 @@ export interface ShareGroupToAssign {
 }
 
 /** Returns the assignments by member id. */
-export function simpleAssignment(group: ShareGroupToAssign): ReadonlyMap<string, Assignment> {
-  const members = inHashOrder(group.members, ({ id }) => javaHash(id));
+export function assignWithSimpleAssignor(group: ShareGroupToAssign): ReadonlyMap<string, Assignment> {
+  const members = sortInJavaHashOrder(group.members, ({ id }) => javaStringHashCode(id));
   const assignments = members.map(() => new Map<string, Set<number>>());
   for (const pool of group.isUniform ? [wholePool(members, group)] : topicPools(members, group)) {
     for (const [member, partitions] of distributePartitions(pool).entries()) {
@@ -40,13 +44,13 @@ export function simpleAssignment(group: ShareGroupToAssign): ReadonlyMap<string,
   return new Map(members.map(({ id }, index) => [id, assignments[index] as Assignment]));
 }
 
-function wholePool(members: readonly ShareMemberToAssign[], group: ShareGroupToAssign): PartitionPool {
+function wholePool(members: readonly ShareMemberToAssign[], group: ShareGroupToAssign): PartitionsToDistribute {
   const topicIds = members[0]?.topicIds ?? new Set<string>();
-  const inPool = poolOf((topicId, partition) => Math.imul(javaRecordFactor, uuidHash(topicId)) + partition);
+  const inPool = poolOf((topicId, partition) => Math.imul(javaRecordFactor, javaUuidHashCode(topicId)) + partition);
   return {
     partitions: [...topicIds].flatMap((topicId) => inPool(topicId, group.assignablePartitions(topicId))),
     held: members.map(({ assigned }) =>
-      inHashOrder(assigned.keys(), uuidHash)
+      sortInJavaHashOrder(assigned.keys(), javaUuidHashCode)
         .filter((topicId) => topicIds.has(topicId))
         .flatMap((topicId) => inPool(topicId, heldOf(assigned, topicId))),
     ),
@@ -57,7 +61,7 @@ function wholePool(members: readonly ShareMemberToAssign[], group: ShareGroupToA
 /** The factor with which Java combines the hashes of a record's fields. */
 const javaRecordFactor = 31;
 
-function topicPools(members: readonly ShareMemberToAssign[], group: ShareGroupToAssign): PartitionPool[] {
+function topicPools(members: readonly ShareMemberToAssign[], group: ShareGroupToAssign): PartitionsToDistribute[] {
   const topicIds = new Set(members.flatMap((member) => [...member.topicIds]));
   return Array.from(topicIds, (topicId) => {
     const inPool = poolOf((_topicId, partition) => partition);
@@ -70,7 +74,7 @@ function topicPools(members: readonly ShareMemberToAssign[], group: ShareGroupTo
 }
 
 function heldOf(assigned: Assignment, topicId: string): readonly number[] {
-  return inHashOrder(assigned.get(topicId) ?? [], Number, "copied");
+  return sortInJavaHashOrder(assigned.get(topicId) ?? [], Number, "copied");
 }
 
 /** Returns a function that always returns the same object for the same partition. */

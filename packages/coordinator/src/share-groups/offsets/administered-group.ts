@@ -3,12 +3,15 @@
  * the old offsets.
  */
 import { errorCode } from "@samsa/protocol";
-import type { GroupState } from "../../group-coordinator/group-state.ts";
+import type { GroupCoordinatorState } from "../../group-coordinator/group-state.ts";
 import type { ApiError } from "../../groups/api-error.ts";
 import { ShareGroup } from "../share-group.ts";
 
 /** Returns undefined if the group does not exist. */
-export function shareGroupForAdmin({ groups }: GroupState, groupId: string): ShareGroup | ApiError | undefined {
+export function findShareGroupOrError(
+  { groups }: GroupCoordinatorState,
+  groupId: string,
+): ShareGroup | ApiError | undefined {
   const group = groups.get(groupId);
   if (group === undefined) return undefined;
   if (!(group instanceof ShareGroup)) {
@@ -17,7 +20,7 @@ export function shareGroupForAdmin({ groups }: GroupState, groupId: string): Sha
   return group.memberCount === 0 ? group : { code: errorCode.NON_EMPTY_GROUP, message: "The group is not empty." };
 }
 
-export const unknownPartition = {
+export const unknownPartitionError = {
   errorCode: errorCode.UNKNOWN_TOPIC_OR_PARTITION,
   errorMessage: "This server does not host this topic-partition.",
 };

@@ -5,11 +5,11 @@
 import { errorCode, zeroUuid } from "@samsa/protocol";
 import type { AlterShareGroupOffsetsRequest } from "@samsa/protocol/messages/alter-share-group-offsets-request";
 import type { AlterShareGroupOffsetsResponse } from "@samsa/protocol/messages/alter-share-group-offsets-response";
-import type { GroupState } from "../../group-coordinator/group-state.ts";
-import { type ApiError, isError } from "../../groups/api-error.ts";
+import type { GroupCoordinatorState } from "../../group-coordinator/group-state.ts";
+import { type ApiError, isApiError } from "../../groups/api-error.ts";
 import type { GroupRecord } from "../../groups/group-record.ts";
 import type { CoordinatorOperation } from "../../runtime/coordinator-operation.ts";
-import { toOffset } from "../../share-state/share-state-record.ts";
+import { toSafeOffset } from "../../share-state/share-state-record.ts";
 import type { SharePartitionKey } from "../../share-state/share-state-store.ts";
 import { ShareGroup } from "../share-group.ts";
 import {
@@ -17,23 +17,23 @@ import {
   type SharePartitionToInitialize,
 } from "../states/initialize-missing-share-states.ts";
 import type { TopicWithShareState } from "../states/state-topics.ts";
-import { shareGroupForAdmin, unknownPartition } from "./administered-group.ts";
+import { findShareGroupOrError, unknownPartitionError } from "./administered-group.ts";
 
-export interface OffsetAlteration {
+export interface AlterShareOffsetsResult {
   /** The response if all state can be initialized. */
   readonly response: AlterShareGroupOffsetsResponse;
   readonly newStates: readonly SharePartitionToInitialize[];
 }
 
-export const alterOffsets: CoordinatorOperation<
-  GroupState,
+export const alterShareOffsets: CoordinatorOperation<
+  GroupCoordinatorState,
   GroupRecord,
   AlterShareGroupOffsetsRequest,
-  OffsetAlteration
+  AlterShareOffsetsResult
 > = {
   handle(state, { groupId, topics }) {
-    const group = shareGroupForAdmin(state, groupId) ?? new ShareGroup(groupId);
-    if (isError(group)) return { records: [], response: refused(group) };
+    const group = findShareGroupOrError(state, groupId) ?? new ShareGroup(groupId);
+    if (isApiError(group)) return { records: [], response: refused(group) };
     const image = state.services.image();
     const altered = new Map<string, TopicWithShareState>();
     const newStates: SharePartitionToInitialize[] = [];
@@ -45,7 +45,7 @@ export const alterOffsets: CoordinatorOperation<
         altered.set(topic.id, { name: topicName, partitions: new Set(startOffsets.keys()) });
         for (const [partition, startOffset] of startOffsets) {
           const key = { groupId, topicId: topic.id, partition };
-          newStates.push({ ...key, stateEpoch: group.epoch, startOffset: toOffset(startOffset) });
+          newStates.push({ ...key, stateEpoch: group.epoch, startOffset: toSafeOffset(startOffset) });
         }
       }
       return {
@@ -53,7 +53,7 @@ export const alterOffsets: CoordinatorOperation<
         topicId: topic?.id ?? zeroUuid,
         partitions: partitions.map(({ partitionIndex }) => ({
           partitionIndex,
-          ...(startOffsets.has(partitionIndex) ? fine : unknownPartition),
+          ...(startOffsets.has(partitionIndex) ? fine : unknownPartitionError),
         })),
       };
     });
@@ -66,7 +66,7 @@ export const alterOffsets: CoordinatorOperation<
 const fine = { errorCode: errorCode.NONE, errorMessage: null };
 const nothing: AlterShareGroupOffsetsResponse = { throttleTimeMs: 0, ...fine, responses: [] };
 
-function refused({ code, message }: ApiError): OffsetAlteration {
+function refused({ code, message }: ApiError): AlterShareOffsetsResult {
   return { response: { ...nothing, errorCode: code, errorMessage: message }, newStates: [] };
 }
 

@@ -8,17 +8,17 @@ import type {
   DeleteShareGroupOffsetsResponse,
   DeleteShareGroupOffsetsResponseTopic,
 } from "@samsa/protocol/messages/delete-share-group-offsets-response";
-import type { GroupState } from "../../group-coordinator/group-state.ts";
-import { type ApiError, isError } from "../../groups/api-error.ts";
+import type { GroupCoordinatorState } from "../../group-coordinator/group-state.ts";
+import { type ApiError, isApiError } from "../../groups/api-error.ts";
 import type { GroupRecord } from "../../groups/group-record.ts";
 import type { CoordinatorOperation } from "../../runtime/coordinator-operation.ts";
 import type { SharePartitionKey } from "../../share-state/share-state-store.ts";
 import { ShareGroup } from "../share-group.ts";
-import { allPartitionsOf } from "../states/begin-deletion.ts";
-import { keysOf, statePartitionMetadataRecord } from "../states/state-topics.ts";
-import { shareGroupForAdmin, unknownPartition } from "./administered-group.ts";
+import { allPartitionsOfTopics } from "../states/begin-deletion.ts";
+import { sharePartitionKeysOf, statePartitionMetadataRecord } from "../states/state-topics.ts";
+import { findShareGroupOrError, unknownPartitionError } from "./administered-group.ts";
 
-export interface OffsetDeletion {
+export interface DeleteShareOffsetsResult {
   /** The error of the whole request, or the results of topics without anything to delete. */
   readonly response: DeleteShareGroupOffsetsResponse;
   readonly topics: readonly TopicToDelete[];
@@ -30,16 +30,16 @@ interface TopicToDelete {
   readonly states: readonly SharePartitionKey[];
 }
 
-export const deleteOffsets: CoordinatorOperation<
-  GroupState,
+export const deleteShareOffsets: CoordinatorOperation<
+  GroupCoordinatorState,
   GroupRecord,
   DeleteShareGroupOffsetsRequest,
-  OffsetDeletion
+  DeleteShareOffsetsResult
 > = {
   handle(state, { groupId, topics: named }) {
     const missing = { code: errorCode.GROUP_ID_NOT_FOUND, message: `Group ${groupId} not found.` };
-    const group = shareGroupForAdmin(state, groupId) ?? missing;
-    if (isError(group)) return { records: [], response: refused(group) };
+    const group = findShareGroupOrError(state, groupId) ?? missing;
+    if (isApiError(group)) return { records: [], response: refused(group) };
     const { states } = group;
     if (states === undefined) return { records: [], response: { response: nothing, topics: [] } };
     const image = state.services.image();
@@ -49,11 +49,11 @@ export const deleteOffsets: CoordinatorOperation<
       const topicId = image.topics.topic(topicName)?.id;
       const initialized = states.initialized.get(topicId ?? "");
       // Retries an earlier deletion that was not completed.
-      const left = states.deleting.has(topicId ?? "") ? allPartitionsOf(state, [topicId ?? ""]) : undefined;
+      const left = states.deleting.has(topicId ?? "") ? allPartitionsOfTopics(state, [topicId ?? ""]) : undefined;
       const toDelete = initialized === undefined ? left : new Map([[topicId ?? "", initialized]]);
-      if (topicId === undefined) responses.push({ topicName, topicId: zeroUuid, ...unknownPartition });
+      if (topicId === undefined) responses.push({ topicName, topicId: zeroUuid, ...unknownPartitionError });
       else if (toDelete === undefined) responses.push({ topicName, topicId: zeroUuid, ...nothingToDelete });
-      else topics.push({ topicId, topicName, states: keysOf(groupId, toDelete) });
+      else topics.push({ topicId, topicName, states: sharePartitionKeysOf(groupId, toDelete) });
     }
     const ids = new Set(topics.map(({ topicId }) => topicId));
     const initialized = new Map([...states.initialized].filter(([topicId]) => !ids.has(topicId)));
@@ -64,13 +64,18 @@ export const deleteOffsets: CoordinatorOperation<
   refuse: (_request, code) => refused({ code, message: null }),
 };
 
-export interface DeletedTopics {
+export interface DeletedShareOffsetTopics {
   readonly groupId: string;
   readonly topicIds: ReadonlySet<string>;
 }
 
 /** The response is an error code. */
-export const recordDeletedOffsets: CoordinatorOperation<GroupState, GroupRecord, DeletedTopics, number> = {
+export const recordDeletedShareOffsets: CoordinatorOperation<
+  GroupCoordinatorState,
+  GroupRecord,
+  DeletedShareOffsetTopics,
+  number
+> = {
   handle({ groups, services }, { groupId, topicIds }) {
     const group = groups.get(groupId);
     const states = group instanceof ShareGroup ? group.states : undefined;
@@ -94,6 +99,6 @@ const nothing: DeleteShareGroupOffsetsResponse = {
   responses: [],
 };
 
-function refused({ code, message }: ApiError): OffsetDeletion {
+function refused({ code, message }: ApiError): DeleteShareOffsetsResult {
   return { response: { ...nothing, errorCode: code, errorMessage: message }, topics: [] };
 }

@@ -3,27 +3,32 @@
  * interrupted deletion can be repeated.
  */
 import { errorCode } from "@samsa/protocol";
-import type { GroupState } from "../../group-coordinator/group-state.ts";
+import type { GroupCoordinatorState } from "../../group-coordinator/group-state.ts";
 import type { GroupRecord } from "../../groups/group-record.ts";
 import type { CoordinatorOperation } from "../../runtime/coordinator-operation.ts";
 import type { SharePartitionKey } from "../../share-state/share-state-store.ts";
 import { ShareGroup } from "../share-group.ts";
 import {
   emptyStatePartitionMetadata,
-  keysOf,
   mergePartitionSets,
-  type PartitionsWithState,
+  type PartitionsWithShareState,
+  sharePartitionKeysOf,
   statePartitionMetadataRecord,
   type TopicWithShareState,
 } from "./state-topics.ts";
 
-export interface StatesToDelete {
+export interface ShareStatesToDelete {
   readonly errorCode: number;
   readonly states: readonly SharePartitionKey[];
 }
 
 /** A missing group or one of another type has no state. Other errors are reported when the group itself is deleted. */
-export const beginDeletion: CoordinatorOperation<GroupState, GroupRecord, string, StatesToDelete> = {
+export const beginShareGroupDeletion: CoordinatorOperation<
+  GroupCoordinatorState,
+  GroupRecord,
+  string,
+  ShareStatesToDelete
+> = {
   handle(state, groupId) {
     const group = state.groups.get(groupId);
     if (!(group instanceof ShareGroup)) return { records: [], response: { errorCode: errorCode.NONE, states: [] } };
@@ -32,19 +37,28 @@ export const beginDeletion: CoordinatorOperation<GroupState, GroupRecord, string
       return { records: [], response: { errorCode: error, states: [] } };
     }
     const { initialized, initializing, deleting } = group.states;
-    const topics = mergePartitionSets(mergePartitionSets(initialized, initializing), allPartitionsOf(state, deleting));
+    const topics = mergePartitionSets(
+      mergePartitionSets(initialized, initializing),
+      allPartitionsOfTopics(state, deleting),
+    );
     const record = statePartitionMetadataRecord(
       groupId,
       { ...emptyStatePartitionMetadata, deleting: new Set(topics.keys()) },
       state.services.image(),
     );
-    return { records: [record], response: { errorCode: errorCode.NONE, states: keysOf(groupId, topics) } };
+    return {
+      records: [record],
+      response: { errorCode: errorCode.NONE, states: sharePartitionKeysOf(groupId, topics) },
+    };
   },
   refuse: (_groupId, error) => ({ errorCode: error, states: [] }),
 };
 
 /** Returns all partitions, because it is unknown which of them an earlier deletion has missed. */
-export function allPartitionsOf({ services }: GroupState, topicIds: Iterable<string>): PartitionsWithState {
+export function allPartitionsOfTopics(
+  { services }: GroupCoordinatorState,
+  topicIds: Iterable<string>,
+): PartitionsWithShareState {
   const { topics } = services.image();
   const whole = new Map<string, TopicWithShareState>();
   for (const topicId of topicIds) {

@@ -2,15 +2,15 @@
  * Finds subscribed partitions of a share group without state, and records that they are being initialized. The share
  * coordinator gets the request when that record is committed.
  */
-import type { GroupState } from "../../group-coordinator/group-state.ts";
-import type { GroupChange } from "../../groups/group-change.ts";
+import type { GroupCoordinatorState } from "../../group-coordinator/group-state.ts";
+import type { PendingGroupChange } from "../../groups/group-change.ts";
 import type { SharePartitionKey } from "../../share-state/share-state-store.ts";
 import type { ShareGroup } from "../share-group.ts";
 import {
   emptyStatePartitionMetadata,
-  keysOf,
   mergePartitionSets,
-  type PartitionsWithState,
+  type PartitionsWithShareState,
+  sharePartitionKeysOf,
   statePartitionMetadataRecord,
   type TopicWithShareState,
 } from "./state-topics.ts";
@@ -28,23 +28,23 @@ interface Subscribed {
 }
 
 export function initializeMissingShareStates(
-  state: GroupState,
+  state: GroupCoordinatorState,
   group: ShareGroup,
   { epoch, topicNames }: Subscribed,
-  change: GroupChange,
+  change: PendingGroupChange,
 ): SharePartitionToInitialize[] {
   const missing = missingStates(state, group, topicNames);
   if (missing.size === 0) return [];
   change.records.push(initializingPartitionsRecord(state, group, missing));
-  return keysOf(group.id, missing).map((key) => ({ ...key, stateEpoch: epoch, startOffset: -1 }));
+  return sharePartitionKeysOf(group.id, missing).map((key) => ({ ...key, stateEpoch: epoch, startOffset: -1 }));
 }
 
 /** Partitions that are being initialized are skipped until the retry interval has passed without a response. */
 function missingStates(
-  { services, settings }: GroupState,
+  { services, settings }: GroupCoordinatorState,
   { states = emptyStatePartitionMetadata }: ShareGroup,
   topicNames: ReadonlySet<string>,
-): PartitionsWithState {
+): PartitionsWithShareState {
   const isFresh = services.nowMs() - states.sinceMs < settings().shareInitializeRetryMs;
   const missing = new Map<string, TopicWithShareState>();
   for (const name of topicNames) {
@@ -63,9 +63,9 @@ function missingStates(
 
 /** A topic whose state was being deleted is initialized again. */
 export function initializingPartitionsRecord(
-  { services }: GroupState,
+  { services }: GroupCoordinatorState,
   { id, states = emptyStatePartitionMetadata }: ShareGroup,
-  added: PartitionsWithState,
+  added: PartitionsWithShareState,
 ) {
   const initializing = mergePartitionSets(states.initializing, added);
   const deleting = new Set([...states.deleting].filter((topicId) => !initializing.has(topicId)));

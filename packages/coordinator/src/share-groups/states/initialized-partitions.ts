@@ -1,11 +1,11 @@
 /** The initialized partitions of a share group, for requests for all its offsets. */
 import { errorCode } from "@samsa/protocol";
-import type { GroupState } from "../../group-coordinator/group-state.ts";
+import type { GroupCoordinatorState } from "../../group-coordinator/group-state.ts";
 import type { GroupRecord } from "../../groups/group-record.ts";
 import type { CoordinatorOperation } from "../../runtime/coordinator-operation.ts";
 import type { SharePartitionKey } from "../../share-state/share-state-store.ts";
 import { ShareGroup } from "../share-group.ts";
-import { keysOf } from "./state-topics.ts";
+import { sharePartitionKeysOf } from "./state-topics.ts";
 
 export interface InitializedPartitions {
   readonly errorCode: number;
@@ -13,11 +13,16 @@ export interface InitializedPartitions {
 }
 
 /** A group that does not exist has none. */
-export const initializedPartitions: CoordinatorOperation<GroupState, GroupRecord, string, InitializedPartitions> = {
+export const listInitializedSharePartitions: CoordinatorOperation<
+  GroupCoordinatorState,
+  GroupRecord,
+  string,
+  InitializedPartitions
+> = {
   handle({ groups }, groupId) {
     const group = groups.get(groupId);
     const initialized = group instanceof ShareGroup ? group.states?.initialized : undefined;
-    const partitions = keysOf(groupId, initialized ?? new Map());
+    const partitions = sharePartitionKeysOf(groupId, initialized ?? new Map());
     return { records: [], response: { errorCode: errorCode.NONE, partitions } };
   },
   refuse: (_groupId, error) => ({ errorCode: error, partitions: [] }),

@@ -3,14 +3,14 @@
  * initialized.
  */
 import { errorCode } from "@samsa/protocol";
-import type { GroupState } from "../../group-coordinator/group-state.ts";
+import type { GroupCoordinatorState } from "../../group-coordinator/group-state.ts";
 import type { GroupRecord } from "../../groups/group-record.ts";
 import type { CoordinatorOperation } from "../../runtime/coordinator-operation.ts";
 import type { SharePartitionKey } from "../../share-state/share-state-store.ts";
 import { ShareGroup } from "../share-group.ts";
 import {
   mergePartitionSets,
-  selectPartitions,
+  selectPartitionsByKeys,
   statePartitionMetadataRecord,
   subtractPartitionSets,
 } from "./state-topics.ts";
@@ -26,16 +26,20 @@ export interface StateInitializationResult {
  * The response is an error code. Partitions that are no longer being initialized, because the group or topic is gone,
  * are ignored.
  */
-export const recordInitializedStates: CoordinatorOperation<GroupState, GroupRecord, StateInitializationResult, number> =
-  {
-    handle({ groups, services }, { groupId, made, failed }) {
-      const group = groups.get(groupId);
-      const states = group instanceof ShareGroup ? group.states : undefined;
-      const over = selectPartitions(states?.initializing ?? new Map(), [...made, ...failed]);
-      if (states === undefined || over.size === 0) return { records: [], response: errorCode.NONE };
-      const initialized = mergePartitionSets(states.initialized, selectPartitions(states.initializing, made));
-      const next = { ...states, initialized, initializing: subtractPartitionSets(states.initializing, over) };
-      return { records: [statePartitionMetadataRecord(groupId, next, services.image())], response: errorCode.NONE };
-    },
-    refuse: (_outcome, error) => error,
-  };
+export const recordInitializedShareStates: CoordinatorOperation<
+  GroupCoordinatorState,
+  GroupRecord,
+  StateInitializationResult,
+  number
+> = {
+  handle({ groups, services }, { groupId, made, failed }) {
+    const group = groups.get(groupId);
+    const states = group instanceof ShareGroup ? group.states : undefined;
+    const over = selectPartitionsByKeys(states?.initializing ?? new Map(), [...made, ...failed]);
+    if (states === undefined || over.size === 0) return { records: [], response: errorCode.NONE };
+    const initialized = mergePartitionSets(states.initialized, selectPartitionsByKeys(states.initializing, made));
+    const next = { ...states, initialized, initializing: subtractPartitionSets(states.initializing, over) };
+    return { records: [statePartitionMetadataRecord(groupId, next, services.image())], response: errorCode.NONE };
+  },
+  refuse: (_outcome, error) => error,
+};

@@ -13,12 +13,12 @@ export interface TopicWithShareState {
 }
 
 /** By topic id. Invariant: no topic has an empty set of partitions. */
-export type PartitionsWithState = ReadonlyMap<string, TopicWithShareState>;
+export type PartitionsWithShareState = ReadonlyMap<string, TopicWithShareState>;
 
 export interface StatePartitionMetadata {
   /** Partitions whose state is being initialized. */
-  readonly initializing: PartitionsWithState;
-  readonly initialized: PartitionsWithState;
+  readonly initializing: PartitionsWithShareState;
+  readonly initialized: PartitionsWithShareState;
   /** Ids of topics whose state is being deleted. */
   readonly deleting: ReadonlySet<string>;
   /** Wall clock: when this was recorded, or loaded from the log. */
@@ -32,7 +32,10 @@ export const emptyStatePartitionMetadata: StatePartitionMetadata = {
   sinceMs: 0,
 };
 
-export function fromRecord(value: ShareGroupStatePartitionMetadataValue, sinceMs: number): StatePartitionMetadata {
+export function statePartitionMetadataFromRecord(
+  value: ShareGroupStatePartitionMetadataValue,
+  sinceMs: number,
+): StatePartitionMetadata {
   const { initializingTopics, initializedTopics, deletingTopics } = value;
   return {
     initializing: fromList(initializingTopics),
@@ -44,7 +47,7 @@ export function fromRecord(value: ShareGroupStatePartitionMetadataValue, sinceMs
 
 type RecordedTopics = ShareGroupStatePartitionMetadataValue["initializedTopics"];
 
-function fromList(topics: RecordedTopics): PartitionsWithState {
+function fromList(topics: RecordedTopics): PartitionsWithShareState {
   const some = topics.filter(({ partitions }) => partitions.length > 0);
   return new Map(
     some.map(({ topicId, topicName: name, partitions }) => [topicId, { name, partitions: new Set(partitions) }]),
@@ -70,7 +73,7 @@ export function statePartitionMetadataRecord(
   };
 }
 
-function toList(topics: PartitionsWithState): RecordedTopics {
+function toList(topics: PartitionsWithShareState): RecordedTopics {
   return Array.from(topics, ([topicId, { name, partitions }]) => ({
     topicId,
     topicName: name,
@@ -78,7 +81,7 @@ function toList(topics: PartitionsWithState): RecordedTopics {
   }));
 }
 
-export function mergePartitionSets(a: PartitionsWithState, b: PartitionsWithState): PartitionsWithState {
+export function mergePartitionSets(a: PartitionsWithShareState, b: PartitionsWithShareState): PartitionsWithShareState {
   const both = new Map(a);
   for (const [topicId, { name, partitions }] of b) {
     both.set(topicId, { name, partitions: new Set([...(a.get(topicId)?.partitions ?? []), ...partitions]) });
@@ -86,7 +89,10 @@ export function mergePartitionSets(a: PartitionsWithState, b: PartitionsWithStat
   return both;
 }
 
-export function subtractPartitionSets(from: PartitionsWithState, others: PartitionsWithState): PartitionsWithState {
+export function subtractPartitionSets(
+  from: PartitionsWithShareState,
+  others: PartitionsWithShareState,
+): PartitionsWithShareState {
   const left = new Map<string, TopicWithShareState>();
   for (const [topicId, { name, partitions }] of from) {
     const taken = others.get(topicId)?.partitions;
@@ -96,14 +102,17 @@ export function subtractPartitionSets(from: PartitionsWithState, others: Partiti
   return left;
 }
 
-export function keysOf(groupId: string, topics: PartitionsWithState): SharePartitionKey[] {
+export function sharePartitionKeysOf(groupId: string, topics: PartitionsWithShareState): SharePartitionKey[] {
   return [...topics].flatMap(([topicId, { partitions }]) =>
     Array.from(partitions, (partition) => ({ groupId, topicId, partition })),
   );
 }
 
 /** Returns the partitions that the keys name. */
-export function selectPartitions(from: PartitionsWithState, keys: readonly SharePartitionKey[]): PartitionsWithState {
+export function selectPartitionsByKeys(
+  from: PartitionsWithShareState,
+  keys: readonly SharePartitionKey[],
+): PartitionsWithShareState {
   const chosen = new Map<string, { readonly name: string; readonly partitions: Set<number> }>();
   for (const { topicId, partition } of keys) {
     const topic = from.get(topicId);

@@ -2,7 +2,7 @@
  * A heap that returns its smallest value, and of several equal ones the same as Java's PriorityQueue. So a group gets
  * the same tasks as from Kafka.
  */
-export class JavaHeap<Value> {
+export class JavaPriorityQueue<Value> {
   readonly #values: Value[] = [];
   readonly #weight: (value: Value) => number;
 

@@ -2,16 +2,16 @@
  * A process of the application during an assignment: its threads, which are the group's members, and the tasks that
  * each has got so far.
  */
-import { inHashOrder } from "../../runtime/hash-order.ts";
-import { javaHash } from "../../runtime/java-hash.ts";
-import { JavaHeap } from "./java-heap.ts";
+import { sortInJavaHashOrder } from "../../runtime/hash-order.ts";
+import { javaStringHashCode } from "../../runtime/java-hash.ts";
+import { JavaPriorityQueue } from "./java-heap.ts";
 
 export interface TaskId {
   readonly subtopologyId: string;
   readonly partition: number;
 }
 
-export function taskName({ subtopologyId, partition }: TaskId): string {
+export function formatTaskId({ subtopologyId, partition }: TaskId): string {
   return `${subtopologyId}_${partition}`;
 }
 
@@ -25,14 +25,14 @@ interface MemberLoad {
   taskCount: number;
 }
 
-export class ProcessTasks {
+export class StreamsProcessTasks {
   readonly id: string;
   /** Member id → the tasks it has got. */
   readonly given = new Map<string, AssignedTasks>();
   readonly #taskNames = new Set<string>();
   #taskCount = 0;
   /** Undefined if it must be rebuilt, because a task went to a member other than the least loaded one. */
-  #membersByLoad: JavaHeap<MemberLoad> | undefined;
+  #membersByLoad: JavaPriorityQueue<MemberLoad> | undefined;
 
   constructor(id: string) {
     this.id = id;
@@ -53,7 +53,7 @@ export class ProcessTasks {
   }
 
   has(task: TaskId): boolean {
-    return this.#taskNames.has(taskName(task));
+    return this.#taskNames.has(formatTaskId(task));
   }
 
   /** Returns the member's new number of tasks. */
@@ -64,8 +64,11 @@ export class ProcessTasks {
 
   /** Gives the task to the member with the fewest tasks; returns its new number of tasks. */
   assignToLeastLoaded(task: TaskId, kind: keyof AssignedTasks): number {
-    this.#membersByLoad ??= new JavaHeap(
-      inHashOrder(this.given.keys(), javaHash).map((memberId) => ({ memberId, taskCount: this.taskCountOf(memberId) })),
+    this.#membersByLoad ??= new JavaPriorityQueue(
+      sortInJavaHashOrder(this.given.keys(), javaStringHashCode).map((memberId) => ({
+        memberId,
+        taskCount: this.taskCountOf(memberId),
+      })),
       ({ taskCount }) => taskCount,
     );
     const member = this.#membersByLoad.take() as MemberLoad;
@@ -76,7 +79,7 @@ export class ProcessTasks {
 
   #add(memberId: string, task: TaskId, kind: keyof AssignedTasks): number {
     this.#taskCount++;
-    this.#taskNames.add(taskName(task));
+    this.#taskNames.add(formatTaskId(task));
     this.given.get(memberId)?.[kind].push(task);
     return this.taskCountOf(memberId);
   }

@@ -4,18 +4,18 @@
  *
  * Every step uses Kafka's order, and gives the same result.
  */
-import { inHashOrder } from "../../runtime/hash-order.ts";
-import { javaHash } from "../../runtime/java-hash.ts";
-import { noTasks, type TaskSet, type Tasks } from "../tasks.ts";
-import { JavaHeap } from "./java-heap.ts";
-import { ProcessTasks, type TaskId, taskName } from "./process-tasks.ts";
+import { sortInJavaHashOrder } from "../../runtime/hash-order.ts";
+import { javaStringHashCode } from "../../runtime/java-hash.ts";
+import { noTasks, type TaskSet, type TasksByKind } from "../tasks.ts";
+import { JavaPriorityQueue } from "./java-heap.ts";
+import { formatTaskId, StreamsProcessTasks, type TaskId } from "./process-tasks.ts";
 import { StickyTaskLimits } from "./sticky-task-limits.ts";
 
 export interface MemberToAssign {
   readonly id: string;
   readonly processId: string;
   /** The member's tasks in the previous target assignment. */
-  readonly tasks: Tasks;
+  readonly tasks: TasksByKind;
 }
 
 export interface SubtopologyToAssign {
@@ -33,7 +33,7 @@ export interface GroupToAssign {
 }
 
 /** Returns the tasks of each member, by member id. */
-export function assignSticky(group: GroupToAssign): Map<string, Tasks> {
+export function assignTasksSticky(group: GroupToAssign): Map<string, TasksByKind> {
   const assignment = new StickyAssignment(group);
   assignment.assignActive();
   if (group.standbyReplicas > 0) assignment.assignStandby();
@@ -43,13 +43,13 @@ export function assignSticky(group: GroupToAssign): Map<string, Tasks> {
 /** A member and its process. */
 interface Slot {
   readonly memberId: string;
-  readonly process: ProcessTasks;
+  readonly process: StreamsProcessTasks;
 }
 
 class StickyAssignment {
   readonly #group: GroupToAssign;
   /** In the order of Java's hash table. */
-  readonly #processes: readonly ProcessTasks[];
+  readonly #processes: readonly StreamsProcessTasks[];
   /** Task → the member that had it in the previous target assignment. */
   readonly #formerActive = new Map<string, Slot>();
   readonly #formerStandby = new Map<string, Slot[]>();
@@ -58,19 +58,24 @@ class StickyAssignment {
   constructor(group: GroupToAssign) {
     this.#group = group;
     const { standbyReplicas, subtopologies } = group;
-    const processes = new Map<string, ProcessTasks>();
-    const members = inHashOrder(group.members, ({ id }) => javaHash(id));
+    const processes = new Map<string, StreamsProcessTasks>();
+    const members = sortInJavaHashOrder(group.members, ({ id }) => javaStringHashCode(id));
     for (const { id: memberId, processId, tasks } of members) {
-      const process = processes.get(processId) ?? new ProcessTasks(processId);
+      const process = processes.get(processId) ?? new StreamsProcessTasks(processId);
       processes.set(processId, process);
       process.addMember(memberId);
       const slot = { memberId, process };
-      for (const task of taskIdsOf(tasks.active)) this.#formerActive.set(taskName(task), slot);
+      for (const task of taskIdsOf(tasks.active)) this.#formerActive.set(formatTaskId(task), slot);
       for (const task of taskIdsOf(tasks.standby)) {
-        this.#formerStandby.set(taskName(task), [...(this.#formerStandby.get(taskName(task)) ?? []), slot]);
+        this.#formerStandby.set(formatTaskId(task), [...(this.#formerStandby.get(formatTaskId(task)) ?? []), slot]);
       }
     }
-    this.#processes = inHashOrder(processes.values(), ({ id }) => javaHash(id), "filled", members.length);
+    this.#processes = sortInJavaHashOrder(
+      processes.values(),
+      ({ id }) => javaStringHashCode(id),
+      "filled",
+      members.length,
+    );
     const active = subtopologies.reduce((sum, { taskCount }) => sum + taskCount, 0);
     const stateful = subtopologies.reduce((sum, { taskCount, isStateful }) => sum + (isStateful ? taskCount : 0), 0);
     this.#shares = new StickyTaskLimits(members.length, { active, all: active + stateful * standbyReplicas });
@@ -81,13 +86,15 @@ class StickyAssignment {
       this.#tasks(() => true),
       comparePartitions,
     );
-    const withoutFormer = byPartition.filter((task) => !this.#reassign(task, this.#formerActive.get(taskName(task))));
+    const withoutFormer = byPartition.filter(
+      (task) => !this.#reassign(task, this.#formerActive.get(formatTaskId(task))),
+    );
     const withoutCopy = withoutFormer.filter((task) => {
-      return !this.#reassign(task, leastLoaded(this.#formerStandby.get(taskName(task)) ?? []));
+      return !this.#reassign(task, leastLoaded(this.#formerStandby.get(formatTaskId(task)) ?? []));
     });
-    const byLoad = new JavaHeap(this.#processes, ({ load }) => load);
+    const byLoad = new JavaPriorityQueue(this.#processes, ({ load }) => load);
     for (const task of sorted(withoutCopy, compareSubtopologies)) {
-      const process = byLoad.take() as ProcessTasks;
+      const process = byLoad.take() as StreamsProcessTasks;
       this.#shares.activeGiven(process.assignToLeastLoaded(task, "active"));
       byLoad.add(process);
     }
@@ -104,14 +111,14 @@ class StickyAssignment {
       while (replicas > 0 && this.#reassignCopy(task)) replicas--;
       if (replicas > 0) left.push({ task, replicas });
     }
-    const byLoad = new JavaHeap(this.#processes, ({ load }) => load);
+    const byLoad = new JavaPriorityQueue(this.#processes, ({ load }) => load);
     for (const { task, replicas } of left.sort((a, b) => compareSubtopologies(b.task, a.task))) {
       // Stops when every process has the task, so that there is none for another copy.
       for (let replica = 0; replica < replicas && this.#assignCopy(task, byLoad); replica++);
     }
   }
 
-  result(): Map<string, Tasks> {
+  result(): Map<string, TasksByKind> {
     const given = this.#processes.flatMap((process) => [...process.given]);
     return new Map(
       given.map(([memberId, { active, standby }]) => {
@@ -138,17 +145,17 @@ class StickyAssignment {
   /** Gives the copy to a member that had the task or a copy of it before. */
   #reassignCopy(task: TaskId): boolean {
     const hasRoom = ({ process, memberId }: Slot) => process.taskCountOf(memberId) < this.#shares.all;
-    const active = this.#formerActive.get(taskName(task));
+    const active = this.#formerActive.get(formatTaskId(task));
     const mayBeActive = active !== undefined && !active.process.has(task) && hasRoom(active);
-    const slot = mayBeActive ? active : leastLoaded(this.#formerStandby.get(taskName(task)) ?? [], task);
+    const slot = mayBeActive ? active : leastLoaded(this.#formerStandby.get(formatTaskId(task)) ?? [], task);
     if (slot === undefined || !hasRoom(slot)) return false;
     this.#shares.standbyGiven(slot.process.assign(slot.memberId, task, "standby"));
     return true;
   }
 
   /** Gives the copy to the least loaded process without the task. */
-  #assignCopy(task: TaskId, byLoad: JavaHeap<ProcessTasks>): boolean {
-    const passedOver: ProcessTasks[] = [];
+  #assignCopy(task: TaskId, byLoad: JavaPriorityQueue<StreamsProcessTasks>): boolean {
+    const passedOver: StreamsProcessTasks[] = [];
     let process = byLoad.take();
     while (process?.has(task) === true) {
       passedOver.push(process);

@@ -1,24 +1,24 @@
 /** Finds or creates the group and the member of a heartbeat. */
 import type { StreamsGroupHeartbeatRequest } from "@samsa/protocol/messages/streams-group-heartbeat-request";
 import { ClassicGroup } from "../../classic-groups/classic-group.ts";
-import type { GroupState } from "../../group-coordinator/group-state.ts";
-import { type ApiError, isError } from "../../groups/api-error.ts";
-import type { GroupChange } from "../../groups/group-change.ts";
-import { groupFullError, groupNotFoundError, memberOrError } from "../../groups/group-lookup.ts";
-import { memberEpoch, memberEpochError } from "../../groups/members/member-epoch.ts";
+import type { GroupCoordinatorState } from "../../group-coordinator/group-state.ts";
+import { type ApiError, isApiError } from "../../groups/api-error.ts";
+import type { PendingGroupChange } from "../../groups/group-change.ts";
+import { findMemberOrError, groupFullError, groupNotFoundError } from "../../groups/group-lookup.ts";
+import { memberEpochError, specialMemberEpoch } from "../../groups/members/member-epoch.ts";
 import type { RequestContext } from "../../runtime/coordinator-operation.ts";
 import { StreamsGroup } from "../streams-group.ts";
-import { includesAll, type Tasks, taskKinds } from "../tasks.ts";
-import { newMember, type StreamsMember, tagsOf } from "./streams-member.ts";
+import { includesAllTasks, type TasksByKind, taskKinds } from "../tasks.ts";
+import { clientTagsToMap, newStreamsMember, type StreamsMember } from "./streams-member.ts";
 
 /** An empty classic group is replaced by the new group, which keeps its offsets. */
-export function findGroup(
-  state: GroupState,
+export function groupForHeartbeat(
+  state: GroupCoordinatorState,
   { groupId, memberEpoch: epoch }: StreamsGroupHeartbeatRequest,
-  change: GroupChange,
+  change: PendingGroupChange,
 ): StreamsGroup | ApiError {
   const present = state.groups.get(groupId);
-  const isJoining = epoch === memberEpoch.joining;
+  const isJoining = epoch === specialMemberEpoch.joining;
   if (present instanceof StreamsGroup)
     return isJoining ? (groupFullError(present, state.settings().streamsMembersMax) ?? present) : present;
   if (isJoining && (present === undefined || (present instanceof ClassicGroup && present.memberCount === 0))) {
@@ -28,18 +28,19 @@ export function findGroup(
   return groupNotFoundError(groupId, present, "streams", "Streams group");
 }
 
-export function findMember(
+export function memberForHeartbeat(
   group: StreamsGroup,
   { memberId, memberEpoch: epoch }: StreamsGroupHeartbeatRequest,
-  owned: Tasks | null,
+  owned: TasksByKind | null,
 ): StreamsMember | ApiError {
-  if (epoch === memberEpoch.joining) return group.members.get(memberId) ?? newMember(memberId);
-  const member = memberOrError(group, memberId);
-  return isError(member) ? member : (epochError(member, epoch, owned) ?? member);
+  if (epoch === specialMemberEpoch.joining) return group.members.get(memberId) ?? newStreamsMember(memberId);
+  const member = findMemberOrError(group, memberId);
+  return isApiError(member) ? member : (epochError(member, epoch, owned) ?? member);
 }
 
-function epochError(member: StreamsMember, epoch: number, owned: Tasks | null): ApiError | undefined {
-  const hasOnlyItsOwn = owned !== null && taskKinds.every((kind) => includesAll(member.assigned[kind], owned[kind]));
+function epochError(member: StreamsMember, epoch: number, owned: TasksByKind | null): ApiError | undefined {
+  const hasOnlyItsOwn =
+    owned !== null && taskKinds.every((kind) => includesAllTasks(member.assigned[kind], owned[kind]));
   return memberEpochError(member, { epoch, hasOnlyItsOwn, type: "streams" });
 }
 
@@ -57,7 +58,7 @@ export function memberAfterHeartbeat(
     topologyEpoch: request.topology?.epoch ?? member.topologyEpoch,
     processId: request.processId ?? member.processId,
     userEndpoint: request.userEndpoint ?? member.userEndpoint,
-    clientTags: clientTags === null ? member.clientTags : tagsOf(clientTags),
+    clientTags: clientTags === null ? member.clientTags : clientTagsToMap(clientTags),
     clientId,
     clientHost,
   };

@@ -4,12 +4,12 @@ import type {
   StreamsGroupMemberMetadataValueEndpoint as Endpoint,
   StreamsGroupMemberMetadataValue,
 } from "@samsa/protocol/messages/streams-group-member-metadata-value";
-import { memberEpoch } from "../../groups/members/member-epoch.ts";
+import { specialMemberEpoch } from "../../groups/members/member-epoch.ts";
 import { hasSameClientDetails, type ModernGroupMember } from "../../groups/modern-group.ts";
 import { isSameOwnedTasks, noOwnedTasks, type OwnedTasks } from "../tasks.ts";
 
 /** Member states, as numbered in records; the numbers differ from those of consumer groups. */
-export const memberState = {
+export const streamsMemberState = {
   /** The member has its whole target assignment. */
   stable: 1,
   /** The member must revoke tasks and has not confirmed that yet. */
@@ -27,14 +27,14 @@ export interface StreamsMember extends ModernGroupMember {
   readonly userEndpoint: Endpoint | null;
   /** The member's tags, by key. */
   readonly clientTags: ReadonlyMap<string, string>;
-  /** One of `memberState`; later versions of Kafka may add others. */
+  /** One of `streamsMemberState`; later versions of Kafka may add others. */
   readonly state: number;
   readonly assigned: OwnedTasks;
   /** Tasks that the member must revoke; no other member gets them before that. */
   readonly revoking: OwnedTasks;
 }
 
-export function newMember(id: string): StreamsMember {
+export function newStreamsMember(id: string): StreamsMember {
   return {
     id,
     instanceId: null,
@@ -46,24 +46,29 @@ export function newMember(id: string): StreamsMember {
     processId: "",
     userEndpoint: null,
     clientTags: new Map(),
-    epoch: memberEpoch.joining,
-    previousEpoch: memberEpoch.joining,
-    state: memberState.stable,
+    epoch: specialMemberEpoch.joining,
+    previousEpoch: specialMemberEpoch.joining,
+    state: streamsMemberState.stable,
     assigned: noOwnedTasks,
     revoking: noOwnedTasks,
   };
 }
 
-export function withMetadata(member: StreamsMember, value: StreamsGroupMemberMetadataValue): StreamsMember {
+export function withMemberMetadata(member: StreamsMember, value: StreamsGroupMemberMetadataValue): StreamsMember {
   const { clientTags, ...others } = value;
-  return { ...member, ...others, clientTags: tagsOf(clientTags) };
+  return { ...member, ...others, clientTags: clientTagsToMap(clientTags) };
 }
 
-export function tagsOf(tags: readonly { readonly key: string; readonly value: string }[]): ReadonlyMap<string, string> {
+export function clientTagsToMap(
+  tags: readonly { readonly key: string; readonly value: string }[],
+): ReadonlyMap<string, string> {
   return new Map(tags.map(({ key, value }) => [key, value]));
 }
 
-export function withAssignment(member: StreamsMember, value: StreamsGroupCurrentMemberAssignmentValue): StreamsMember {
+export function withCurrentAssignment(
+  member: StreamsMember,
+  value: StreamsGroupCurrentMemberAssignmentValue,
+): StreamsMember {
   const { memberEpoch: epoch, previousMemberEpoch: previousEpoch, state } = value;
   const assigned = {
     active: heldOf(value.activeTasks, epoch),
@@ -94,12 +99,12 @@ function heldOf(recorded: RecordedTasks, epoch: number): OwnedTasks["active"] {
 }
 
 /** Whether the member has its whole target assignment of that epoch. */
-export function isReconciled({ state, epoch }: StreamsMember, targetEpoch: number): boolean {
-  return state === memberState.stable && epoch === targetEpoch;
+export function isMemberReconciled({ state, epoch }: StreamsMember, targetEpoch: number): boolean {
+  return state === streamsMemberState.stable && epoch === targetEpoch;
 }
 
 /** Whether the members' metadata is equal. */
-export function isSameMetadata(a: StreamsMember, b: StreamsMember): boolean {
+export function isSameMemberMetadata(a: StreamsMember, b: StreamsMember): boolean {
   return (
     hasSameClientDetails(a, b) &&
     a.topologyEpoch === b.topologyEpoch &&

@@ -3,23 +3,23 @@
  * epoch gets a new target assignment, and the member takes its next step towards it.
  */
 import { errorCode } from "@samsa/protocol";
-import type { GroupState } from "../../group-coordinator/group-state.ts";
+import type { GroupCoordinatorState } from "../../group-coordinator/group-state.ts";
 import type { ApiError } from "../../groups/api-error.ts";
-import type { GroupChange } from "../../groups/group-change.ts";
+import type { PendingGroupChange } from "../../groups/group-change.ts";
 import { isAssignmentDue } from "../../groups/group-target.ts";
-import { beginInitialDelay, isInitialRebalanceDelayed } from "../initial-delay.ts";
+import { isInitialRebalanceDelayed, startInitialRebalanceDelay } from "../initial-delay.ts";
 import { reconcileMember, type TargetAssignment } from "../reconciliation.ts";
-import { type GroupStatus, statusCode } from "../statuses.ts";
+import { type StreamsGroupStatus, streamsStatusCode } from "../statuses.ts";
 import type { StreamsGroup } from "../streams-group.ts";
-import { currentAssignmentRecord, epochRecord } from "../streams-group-records.ts";
-import { assignTasks, standbyReplicasConfig } from "../target-assignment.ts";
-import { noTasks, type Tasks } from "../tasks.ts";
+import { currentAssignmentRecord, streamsGroupEpochRecord } from "../streams-group-records.ts";
+import { assignTasks, standbyReplicasConfigKey } from "../target-assignment.ts";
+import { noTasks, type TasksByKind } from "../tasks.ts";
 import type { UpdatedTopology } from "../topology/update-topology.ts";
 import { cancelDeadline, setRevocationDeadline } from "./member-deadlines.ts";
-import { isReconciled, isSameAssignment, memberState, type StreamsMember } from "./streams-member.ts";
+import { isMemberReconciled, isSameAssignment, type StreamsMember, streamsMemberState } from "./streams-member.ts";
 
 export interface MemberUpdate extends UpdatedTopology {
-  readonly state: GroupState;
+  readonly state: GroupCoordinatorState;
   readonly group: StreamsGroup;
   /** The member after the update. */
   readonly member: StreamsMember;
@@ -32,7 +32,7 @@ interface GroupEpoch {
   readonly assignmentConfigs: ReadonlyMap<string, string>;
 }
 
-export function updateEpoch(update: MemberUpdate, change: GroupChange): GroupEpoch {
+export function updateStreamsGroupEpoch(update: MemberUpdate, change: PendingGroupChange): GroupEpoch {
   const { state, group, topology, configured, metadataHash, hasChanged } = update;
   const validatedTopologyEpoch = configured.status === undefined ? topology.epoch : -1;
   const replicas = String(state.settings().streamsGroup(group.id).standbyReplicas);
@@ -40,11 +40,13 @@ export function updateEpoch(update: MemberUpdate, change: GroupChange): GroupEpo
     hasChanged ||
     metadataHash !== group.metadataHash ||
     validatedTopologyEpoch !== group.validatedTopologyEpoch ||
-    group.assignmentConfigs.get(standbyReplicasConfig) !== replicas;
+    group.assignmentConfigs.get(standbyReplicasConfigKey) !== replicas;
   const epoch = isRaised ? group.epoch + 1 : group.epoch;
-  const assignmentConfigs = new Map([[standbyReplicasConfig, replicas]]);
+  const assignmentConfigs = new Map([[standbyReplicasConfigKey, replicas]]);
   if (isRaised) {
-    change.records.push(epochRecord(group.id, { epoch, metadataHash, validatedTopologyEpoch, assignmentConfigs }));
+    change.records.push(
+      streamsGroupEpochRecord(group.id, { epoch, metadataHash, validatedTopologyEpoch, assignmentConfigs }),
+    );
   }
   return { epoch, assignmentConfigs };
 }
@@ -53,8 +55,8 @@ export function updateEpoch(update: MemberUpdate, change: GroupChange): GroupEpo
 export function targetAssignmentFor(
   update: MemberUpdate,
   groupEpoch: GroupEpoch,
-  statuses: GroupStatus[],
-  change: GroupChange,
+  statuses: StreamsGroupStatus[],
+  change: PendingGroupChange,
 ): TargetAssignment {
   const { state, group, member, configured } = update;
   const last: TargetAssignment = { epoch: group.target.epoch, tasks: group.targets.get(member.id) ?? noTasks };
@@ -72,32 +74,32 @@ export function targetAssignmentFor(
   return { epoch: groupEpoch.epoch, tasks: assignment.get(member.id) ?? noTasks };
 }
 
-function isWaitingForOthers(state: GroupState, group: StreamsGroup, change: GroupChange): boolean {
+function isWaitingForOthers(state: GroupCoordinatorState, group: StreamsGroup, change: PendingGroupChange): boolean {
   if (isInitialRebalanceDelayed(state, group.id)) return true;
   const { initialRebalanceDelayMs } = state.settings().streamsGroup(group.id);
   if (group.memberCount > 0 || initialRebalanceDelayMs === 0) return false;
-  change.whenAppended(() => beginInitialDelay(state, group.id, initialRebalanceDelayMs));
+  change.whenAppended(() => startInitialRebalanceDelay(state, group.id, initialRebalanceDelayMs));
   return true;
 }
 
-function delayed(statusDetail: string): GroupStatus {
-  return { statusCode: statusCode.ASSIGNMENT_DELAYED, statusDetail };
+function delayed(statusDetail: string): StreamsGroupStatus {
+  return { statusCode: streamsStatusCode.ASSIGNMENT_DELAYED, statusDetail };
 }
 
 /** Returns the member after its next step towards the target. */
-export function reconcile(
+export function reconcileAndRecordMember(
   { state, group, member }: MemberUpdate,
   target: TargetAssignment,
-  owned: Tasks | null,
-  change: GroupChange,
+  owned: TasksByKind | null,
+  change: PendingGroupChange,
 ): StreamsMember | ApiError {
-  if (isReconciled(member, target.epoch)) return member;
+  if (isMemberReconciled(member, target.epoch)) return member;
   const next = reconcileMember(member, { target, owned, owners: group.owners });
   if (next === undefined) return unknownState;
   if (isSameAssignment(member, next)) return next;
   change.records.push(currentAssignmentRecord(group.id, next));
   change.whenAppended(() => {
-    if (next.state === memberState.unrevoked) setRevocationDeadline(state, group.id, next);
+    if (next.state === streamsMemberState.unrevoked) setRevocationDeadline(state, group.id, next);
     else cancelDeadline(state, "rebalance", { groupId: group.id, memberId: next.id });
   });
   return next;

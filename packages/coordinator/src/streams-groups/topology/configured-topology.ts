@@ -4,11 +4,17 @@
  */
 import type { TopicsImage } from "@samsa/metadata/image";
 import type { CreateTopicsRequestCreatableTopic } from "@samsa/protocol/messages/create-topics-request";
-import { inHashOrder } from "../../runtime/hash-order.ts";
-import { javaHash } from "../../runtime/java-hash.ts";
-import { type GroupStatus, statusCode, type TopologyProblem } from "../statuses.ts";
+import { sortInJavaHashOrder } from "../../runtime/hash-order.ts";
+import { javaStringHashCode } from "../../runtime/java-hash.ts";
+import { type InvalidTopology, type StreamsGroupStatus, streamsStatusCode } from "../statuses.ts";
 import { decidePartitionCounts } from "./partition-counts.ts";
-import { requiredTopics, type Subtopology, sortedSubtopologies, sourceTopicsOf, type Topology } from "./topology.ts";
+import {
+  requiredTopicsOfTopology,
+  type Subtopology,
+  sortedSubtopologies,
+  sourceTopicsOf,
+  type Topology,
+} from "./topology.ts";
 
 export interface ConfiguredTopology {
   /** The topology with the partition counts of its internal topics; undefined if they cannot be computed. */
@@ -17,20 +23,20 @@ export interface ConfiguredTopology {
   readonly taskCounts: ReadonlyMap<string, number>;
   readonly topicsToCreate: readonly CreateTopicsRequestCreatableTopic[];
   /** Why there are no tasks; undefined if there are. */
-  readonly status: GroupStatus | undefined;
+  readonly status: StreamsGroupStatus | undefined;
 }
 
 /** The most topics named in a status message. */
 const namesShownMax = 3;
 
-export function configureTopology(topology: Topology, topics: TopicsImage): ConfiguredTopology | TopologyProblem {
+export function configureTopology(topology: Topology, topics: TopicsImage): ConfiguredTopology | InvalidTopology {
   const existingCount = (topic: string): number | undefined => topics.topic(topic)?.partitions.size;
   const missingSources = topology.subtopologies
     .flatMap(({ sourceTopics }) => sourceTopics)
     .filter((topic) => existingCount(topic) === undefined);
   if (missingSources.length > 0) {
     const names = summary([...new Set(missingSources)].sort());
-    return unready(statusCode.MISSING_SOURCE_TOPICS, `Source topics ${names} are missing.`);
+    return unready(streamsStatusCode.MISSING_SOURCE_TOPICS, `Source topics ${names} are missing.`);
   }
   const counts = decidePartitionCounts(topology, existingCount);
   if ("error" in counts) return counts;
@@ -52,13 +58,13 @@ function withCounts(
       ])
       .map((topic) => [topic.name, topic]),
   );
-  for (const name of requiredTopics(topology)) {
+  for (const name of requiredTopicsOfTopology(topology)) {
     const [expected, found] = [ownTopics.get(name)?.partitions, existingCount(name)];
     if (expected === undefined || found === undefined || expected === found) continue;
     const detail = `Existing topic ${name} has different number of partitions: expected ${expected}, found ${found}`;
-    return unready(statusCode.INCORRECTLY_PARTITIONED_TOPICS, detail);
+    return unready(streamsStatusCode.INCORRECTLY_PARTITIONED_TOPICS, detail);
   }
-  const missing = inHashOrder(ownTopics.values(), ({ name }) => javaHash(name)).filter(
+  const missing = sortInJavaHashOrder(ownTopics.values(), ({ name }) => javaStringHashCode(name)).filter(
     ({ name }) => existingCount(name) === undefined,
   );
   const tasksOf = (subtopology: Subtopology): number =>
@@ -71,7 +77,7 @@ function withCounts(
       missing.length === 0
         ? undefined
         : {
-            statusCode: statusCode.MISSING_INTERNAL_TOPICS,
+            statusCode: streamsStatusCode.MISSING_INTERNAL_TOPICS,
             statusDetail: `Internal topics are missing: ${summary(missing.map(({ name }) => name))}`,
           },
   };

@@ -4,9 +4,9 @@
  * has as many as its sub-topology has tasks.
  */
 import { errorCode } from "@samsa/protocol";
-import { inHashOrder } from "../../runtime/hash-order.ts";
-import { javaHash } from "../../runtime/java-hash.ts";
-import { type GroupStatus, statusCode, type TopologyProblem } from "../statuses.ts";
+import { sortInJavaHashOrder } from "../../runtime/hash-order.ts";
+import { javaStringHashCode } from "../../runtime/java-hash.ts";
+import { type InvalidTopology, type StreamsGroupStatus, streamsStatusCode } from "../statuses.ts";
 import { type Subtopology, sourceTopicsOf, type Topology } from "./topology.ts";
 
 /** Returns a topic's partition count, or undefined if the topic does not exist. */
@@ -19,9 +19,11 @@ type PartitionCounts = ReadonlyMap<string, number>;
 export function decidePartitionCounts(
   topology: Topology,
   existingCount: ExistingCount,
-): PartitionCounts | GroupStatus | TopologyProblem {
+): PartitionCounts | StreamsGroupStatus | InvalidTopology {
   // If the topology allows several results, Kafka's depends on this order.
-  const subtopologies = inHashOrder(topology.subtopologies, ({ subtopologyId }) => javaHash(subtopologyId));
+  const subtopologies = sortInJavaHashOrder(topology.subtopologies, ({ subtopologyId }) =>
+    javaStringHashCode(subtopologyId),
+  );
   const counts = repartitionCounts(subtopologies, existingCount);
   if ("error" in counts) return counts;
   const countOf = (topic: string): number => existingCount(topic) ?? counts.get(topic) ?? 0;
@@ -52,7 +54,7 @@ export function decidePartitionCounts(
 function repartitionCounts(
   subtopologies: readonly Subtopology[],
   existingCount: ExistingCount,
-): Map<string, number> | TopologyProblem {
+): Map<string, number> | InvalidTopology {
   const sources = subtopologies.flatMap(({ repartitionSourceTopics }) => repartitionSourceTopics);
   const counts = new Map(
     sources.filter(({ partitions }) => partitions !== 0).map(({ name, partitions }) => [name, partitions]),
@@ -89,7 +91,7 @@ interface JoinedTopics {
 function joinedTopics(
   { subtopologyId, sourceTopics, repartitionSourceTopics }: Subtopology,
   group: Subtopology["copartitionGroups"][number],
-): JoinedTopics | TopologyProblem {
+): JoinedTopics | InvalidTopology {
   const names = [
     ...group.sourceTopics.map((index) => sourceTopics[index]),
     ...group.repartitionSourceTopics.map((index) => repartitionSourceTopics[index]?.name),
@@ -109,7 +111,7 @@ interface KnownCounts {
 }
 
 /** Gives the repartition topics in the join the partition count of the others. */
-function alignCounts({ names }: JoinedTopics, known: KnownCounts): GroupStatus | undefined {
+function alignCounts({ names }: JoinedTopics, known: KnownCounts): StreamsGroupStatus | undefined {
   const { fixed, fixedCounts, counts, countOf } = known;
   if (names.length === 0) return undefined;
   const own = names.filter((name) => counts.has(name));
@@ -125,19 +127,19 @@ function alignCounts({ names }: JoinedTopics, known: KnownCounts): GroupStatus |
     const detail =
       `Number of partitions [${before}] of repartition topic [${name}] doesn't match number of partitions [${common}] ` +
       "of the source topic.";
-    return { statusCode: statusCode.INCORRECTLY_PARTITIONED_TOPICS, statusDetail: detail };
+    return { statusCode: streamsStatusCode.INCORRECTLY_PARTITIONED_TOPICS, statusDetail: detail };
   }
   return undefined;
 }
 
-function uneven(names: readonly string[], countOf: (topic: string) => number): GroupStatus {
+function uneven(names: readonly string[], countOf: (topic: string) => number): StreamsGroupStatus {
   const shown = [...names].sort().map((name) => `${name}=${countOf(name)}`);
   return {
-    statusCode: statusCode.INCORRECTLY_PARTITIONED_TOPICS,
+    statusCode: streamsStatusCode.INCORRECTLY_PARTITIONED_TOPICS,
     statusDetail: `Following topics do not have the same number of partitions: [{${shown.join(", ")}}]`,
   };
 }
 
-function invalid(message: string): TopologyProblem {
+function invalid(message: string): InvalidTopology {
   return { error: { code: errorCode.STREAMS_INVALID_TOPOLOGY, message } };
 }

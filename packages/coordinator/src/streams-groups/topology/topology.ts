@@ -17,7 +17,7 @@ export function sourceTopicsOf({ sourceTopics, repartitionSourceTopics }: Subtop
 }
 
 /** Returns all topics that must exist before tasks can run. */
-export function requiredTopics({ subtopologies }: Topology): Set<string> {
+export function requiredTopicsOfTopology({ subtopologies }: Topology): Set<string> {
   return new Set(
     subtopologies.flatMap((subtopology) => [
       ...sourceTopicsOf(subtopology),
@@ -27,7 +27,7 @@ export function requiredTopics({ subtopologies }: Topology): Set<string> {
 }
 
 /** Source topic → sub-topology id. */
-export function subtopologyBySource({ subtopologies }: Topology): ReadonlyMap<string, string> {
+export function subtopologyIdsBySourceTopic({ subtopologies }: Topology): ReadonlyMap<string, string> {
   return new Map(
     subtopologies.flatMap((subtopology) =>
       sourceTopicsOf(subtopology).map((topic) => [topic, subtopology.subtopologyId] as const),

@@ -4,14 +4,14 @@
  */
 import { errorCode, type Int64 } from "@samsa/protocol";
 import type { StreamsGroupHeartbeatRequest } from "@samsa/protocol/messages/streams-group-heartbeat-request";
-import type { GroupState } from "../../group-coordinator/group-state.ts";
-import { type ApiError, isError } from "../../groups/api-error.ts";
-import type { GroupChange } from "../../groups/group-change.ts";
-import { metadataHash } from "../../groups/metadata-hash.ts";
+import type { GroupCoordinatorState } from "../../group-coordinator/group-state.ts";
+import { type ApiError, isApiError } from "../../groups/api-error.ts";
+import type { PendingGroupChange } from "../../groups/group-change.ts";
+import { computeTopicMetadataHash } from "../../groups/metadata-hash.ts";
 import type { StreamsGroup } from "../streams-group.ts";
 import { topologyRecord } from "../streams-group-records.ts";
 import { type ConfiguredTopology, configureTopology } from "./configured-topology.ts";
-import { isSameTopology, requiredTopics, type Topology } from "./topology.ts";
+import { isSameTopology, requiredTopicsOfTopology, type Topology } from "./topology.ts";
 
 export interface UpdatedTopology {
   readonly topology: Topology;
@@ -20,20 +20,20 @@ export interface UpdatedTopology {
 }
 
 export function updateTopology(
-  state: GroupState,
+  state: GroupCoordinatorState,
   group: StreamsGroup,
   brought: StreamsGroupHeartbeatRequest["topology"],
-  change: GroupChange,
+  change: PendingGroupChange,
 ): UpdatedTopology | ApiError {
   const topology = topologyOf(group, brought);
-  if (isError(topology)) return topology;
+  if (isApiError(topology)) return topology;
   if (group.topology === undefined) change.records.push(topologyRecord(group.id, topology));
   const image = state.services.image();
   const { configured: before, checkedTopics } = group;
   if (before !== undefined && checkedTopics === image.topics) {
     return { topology, configured: before, metadataHash: group.metadataHash };
   }
-  const hash = metadataHash(requiredTopics(topology), image);
+  const hash = computeTopicMetadataHash(requiredTopicsOfTopology(topology), image);
   const configured =
     before !== undefined && hash === group.metadataHash ? before : configureTopology(topology, image.topics);
   if ("error" in configured) return configured.error;

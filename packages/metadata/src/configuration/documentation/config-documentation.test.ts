@@ -1,7 +1,7 @@
 /** Every setting that brokers describe has a sentence of documentation, and there are none for unknown settings. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type ConfigScope, configDefinition } from "../keys/config-definition.ts";
+import { type ConfigScope, configKeysOfScope } from "../keys/config-definition.ts";
 import { brokerConfigDocs } from "./broker-configs.ts";
 import { configDocumentation } from "./config-documentation.ts";
 import { clientMetricsConfigDocs, groupConfigDocs } from "./group-configs.ts";
@@ -12,7 +12,7 @@ const scopes: readonly ConfigScope[] = ["topic", "group", "client-metrics", "bro
 
 test("every config key that DescribeConfigs returns has a description of one sentence", () => {
   for (const scope of scopes) {
-    const keys = [...configDefinition(scope).values()].filter(({ internal }) => !internal);
+    const keys = [...configKeysOfScope(scope).values()].filter(({ internal }) => !internal);
     assert.deepEqual(
       keys.filter(({ name }) => !/^[A-Z].*\.$/.test(configDocumentation(scope, name) ?? "")).map(({ name }) => name),
       [],
@@ -30,7 +30,7 @@ test("every config description belongs to an existing key", () => {
   ] as const;
   for (const [scope, configDocs] of tables)
     assert.deepEqual(
-      Object.keys(configDocs).filter((name) => !configDefinition(scope).has(name)),
+      Object.keys(configDocs).filter((name) => !configKeysOfScope(scope).has(name)),
       [],
     );
 });

@@ -1,7 +1,7 @@
 /** The documentation of settings that brokers return, one sentence each. The wording is our own, not Kafka's. */
 import type { ConfigScope } from "../keys/config-definition.ts";
 import { samsaTopicKeys } from "../keys/samsa-topic-keys.ts";
-import { topicSynonyms } from "../synonyms.ts";
+import { topicConfigSynonyms } from "../synonyms.ts";
 import { brokerConfigDocs } from "./broker-configs.ts";
 import { clientMetricsConfigDocs, groupConfigDocs } from "./group-configs.ts";
 import { securityConfigDocs } from "./security-configs.ts";
@@ -9,7 +9,7 @@ import { topicConfigDocs } from "./topic-configs.ts";
 
 /** Broker settings that are the defaults of topic and group settings, under their own names. */
 function defaultsOfBrokers(): [string, string][] {
-  const ofTopics = Array.from(topicSynonyms, ([name, synonyms]): [string, string][] =>
+  const ofTopics = Array.from(topicConfigSynonyms, ([name, synonyms]): [string, string][] =>
     synonyms.map((synonym) => [synonym.name, `Topic default: ${topicConfigDocs[name]}`]),
   );
   const ofGroups = Object.entries(groupConfigDocs).map(([name, documentation]): [string, string] => [

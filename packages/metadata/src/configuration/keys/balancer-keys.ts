@@ -56,7 +56,7 @@ export interface BalancerSettings {
 }
 
 /** An invalid value, which Apache Kafka's nodes accept, counts as the default. */
-export function balancerSettings(clusterWide: ReadonlyMap<string, string>): BalancerSettings {
+export function readBalancerSettings(clusterWide: ReadonlyMap<string, string>): BalancerSettings {
   const text = ({ key, defaultValue }: BalancerKey): string => {
     const value = clusterWide.get(key);
     return value === undefined || balancerValueError(key, value) !== undefined ? String(defaultValue) : value.trim();

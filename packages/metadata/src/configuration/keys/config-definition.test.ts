@@ -6,8 +6,8 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { type ConfigScope, configDefinition } from "./config-definition.ts";
-import { formatConfigValue, formatDouble, parseConfigText } from "./config-value.ts";
+import { type ConfigScope, configKeysOfScope } from "./config-definition.ts";
+import { formatConfigValue, formatJavaDouble, parseConfigText } from "./config-value.ts";
 
 const scopes: ConfigScope[] = [
   "broker",
@@ -32,7 +32,7 @@ interface KafkaResult {
 test("every config key has a known type and validator, and its default is valid", () => {
   let count = 0;
   for (const scope of scopes) {
-    for (const key of configDefinition(scope).values()) {
+    for (const key of configKeysOfScope(scope).values()) {
       count++;
       if (key.defaultText === null) continue;
       const parsed = key.parse(key.defaultText);
@@ -50,7 +50,7 @@ test("config values are parsed, formatted and rejected as in Kafka", () => {
   assert(lines.length > 900);
   for (const line of lines) {
     const { scope, name, text, ...expected } = JSON.parse(line) as KafkaResult;
-    const key = configDefinition(scope).get(name);
+    const key = configKeysOfScope(scope).get(name);
     assert(key !== undefined, name);
     const parsed = key.parse(text);
     const response =
@@ -60,9 +60,9 @@ test("config values are parsed, formatted and rejected as in Kafka", () => {
 });
 
 test("duplicate entries of a LIST config are removed before validation", () => {
-  const parsed = configDefinition("topic").get("cleanup.policy")?.parse("compact, compact");
+  const parsed = configKeysOfScope("topic").get("cleanup.policy")?.parse("compact, compact");
   assert.deepEqual(parsed, { value: ["compact"] });
-  const repeated = configDefinition("topic").get("leader.replication.throttled.replicas")?.parse("0:1,0:1");
+  const repeated = configKeysOfScope("topic").get("leader.replication.throttled.replicas")?.parse("0:1,0:1");
   assert.deepEqual(repeated, { value: ["0:1", "0:1"] });
 });
 
@@ -84,11 +84,11 @@ test("DOUBLE configs are formatted as in Java", () => {
     [Number.POSITIVE_INFINITY, "Infinity"],
     [Number.NaN, "NaN"],
   ] as const;
-  for (const [value, text] of shown) assert.equal(formatDouble(value), text);
+  for (const [value, text] of shown) assert.equal(formatJavaDouble(value), text);
 });
 
 test("a LIST config with a limit of five entries rejects six", () => {
-  const key = configDefinition("streams").get("rack.aware.assignment.tags");
+  const key = configKeysOfScope("streams").get("rack.aware.assignment.tags");
   assert.equal(key?.parse("a,b,c,d,e").error, undefined);
   assert.match(key?.parse("a,b,c,d,e,f").error ?? "", /exceeds maximum list size of \[5\]/);
 });

@@ -6,9 +6,9 @@
  */
 import assert from "node:assert";
 import { type ConfigKeyFacts, configKeys } from "@samsa/protocol/config-keys";
-import { type ConfigType, type ConfigValue, type ParsedConfig, parseConfigText } from "./config-value.ts";
-import { type Constraint, constraintOf, dropsDuplicates } from "./constraint.ts";
-import { samsaTopicKeyFacts } from "./samsa-topic-keys.ts";
+import { type ConfigParseResult, type ConfigType, type ConfigValue, parseConfigText } from "./config-value.ts";
+import { type ConfigValidator, configValidatorOf, isDeduplicatedListKey } from "./constraint.ts";
+import { samsaTopicKeyDefinitions } from "./samsa-topic-keys.ts";
 
 export type ConfigScope = ConfigKeyFacts["scope"];
 
@@ -33,13 +33,13 @@ function typeOf(facts: ConfigKeyFacts): ConfigType {
 export class ConfigKey {
   readonly type: ConfigType;
   readonly facts: ConfigKeyFacts;
-  readonly #constraint: Constraint;
+  readonly #constraint: ConfigValidator;
   #defaultValue: ConfigValue | undefined;
 
   constructor(facts: ConfigKeyFacts) {
     this.facts = facts;
     this.type = typeOf(facts);
-    this.#constraint = constraintOf(facts, this.type);
+    this.#constraint = configValidatorOf(facts, this.type);
   }
 
   get name(): string {
@@ -63,7 +63,7 @@ export class ConfigKey {
   get defaultValue(): ConfigValue {
     if (this.#defaultValue === undefined) {
       const text = this.defaultText;
-      const parsed: ParsedConfig = text === null ? { value: null } : parseConfigText(this, text);
+      const parsed: ConfigParseResult = text === null ? { value: null } : parseConfigText(this, text);
       assert(parsed.error === undefined, String(parsed.error));
       this.#defaultValue = parsed.value;
     }
@@ -71,11 +71,11 @@ export class ConfigKey {
   }
 
   /** Returns the typed value, or Kafka's message if the text is invalid. */
-  parse(text: string): ParsedConfig {
+  parse(text: string): ConfigParseResult {
     const parsed = parseConfigText(this, text);
     if (parsed.error !== undefined || parsed.value === null) return parsed;
     const value =
-      typeof parsed.value === "object" && dropsDuplicates(this.facts) ? [...new Set(parsed.value)] : parsed.value;
+      typeof parsed.value === "object" && isDeduplicatedListKey(this.facts) ? [...new Set(parsed.value)] : parsed.value;
     const error = this.#constraint(this.name, value);
     return error === undefined ? { value } : { error };
   }
@@ -84,10 +84,10 @@ export class ConfigKey {
 const definitions = new Map<ConfigScope, ReadonlyMap<string, ConfigKey>>();
 
 /** All keys of a scope by name; created on first use. */
-export function configDefinition(scope: ConfigScope): ReadonlyMap<string, ConfigKey> {
+export function configKeysOfScope(scope: ConfigScope): ReadonlyMap<string, ConfigKey> {
   let definition = definitions.get(scope);
   if (definition === undefined) {
-    const facts = scope === "topic" ? [...configKeys(scope), ...samsaTopicKeyFacts] : configKeys(scope);
+    const facts = scope === "topic" ? [...configKeys(scope), ...samsaTopicKeyDefinitions] : configKeys(scope);
     definition = new Map(facts.map((each) => [each.name, new ConfigKey(each)]));
     definitions.set(scope, definition);
   }

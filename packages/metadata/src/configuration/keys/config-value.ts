@@ -15,12 +15,12 @@ export interface ConfigNameAndType {
 
 export type ConfigValue = boolean | number | bigint | string | readonly string[] | null;
 
-export type ParsedConfig =
+export type ConfigParseResult =
   | { readonly value: ConfigValue; readonly error?: undefined }
   | { readonly value?: undefined; readonly error: string };
 
 /** Kafka's message for an invalid value. */
-export function invalidValue(name: string, value: string, reason: string): string {
+export function invalidConfigValueMessage(name: string, value: string, reason: string): string {
   return `Invalid value ${value} for configuration ${name}: ${reason}`;
 }
 
@@ -33,26 +33,26 @@ const wholeNumberRanges: Readonly<Record<"INT" | "LONG" | "SHORT", readonly [big
 /** Java's String.trim removes every character up to the space, but not all Unicode white space. */
 const trimmable = /^[\0- ]+|[\0- ]+$/g;
 
-/** Parses `text` by the key's type alone; `constraintOf` checks whether the value is valid. */
-export function parseConfigText(key: ConfigNameAndType, text: string): ParsedConfig {
+/** Parses `text` by the key's type alone; `configValidatorOf` checks whether the value is valid. */
+export function parseConfigText(key: ConfigNameAndType, text: string): ConfigParseResult {
   const trimmed = text.replace(trimmable, "");
   switch (key.type) {
     case "BOOLEAN": {
       const lower = trimmed.toLowerCase();
       if (lower === "true" || lower === "false") return { value: lower === "true" };
-      return { error: invalidValue(key.name, text, "Expected value to be either true or false") };
+      return { error: invalidConfigValueMessage(key.name, text, "Expected value to be either true or false") };
     }
     case "SHORT":
     case "INT":
     case "LONG": {
       const value = parseWholeNumber(trimmed, wholeNumberRanges[key.type]);
       if (value !== undefined) return { value };
-      return { error: invalidValue(key.name, text, `Not a number of type ${key.type}`) };
+      return { error: invalidConfigValueMessage(key.name, text, `Not a number of type ${key.type}`) };
     }
     case "DOUBLE": {
       const value = parseDouble(trimmed);
       if (value !== undefined) return { value };
-      return { error: invalidValue(key.name, text, "Not a number of type DOUBLE") };
+      return { error: invalidConfigValueMessage(key.name, text, "Not a number of type DOUBLE") };
     }
     case "LIST":
       return { value: trimmed === "" ? [] : trimmed.split(/[ \t\n\v\f\r]*,[ \t\n\v\f\r]*/) };
@@ -86,12 +86,12 @@ function parseDouble(text: string): number | undefined {
 export function formatConfigValue(type: ConfigType, value: ConfigValue): string | null {
   if (value === null) return null;
   if (typeof value === "object") return value.join(",");
-  if (type === "DOUBLE" && typeof value === "number") return formatDouble(value);
+  if (type === "DOUBLE" && typeof value === "number") return formatJavaDouble(value);
   return String(value);
 }
 
 /** Formats as Java's Double.toString: always with a fraction, with an exponent below 10^-3 and from 10^7 on. */
-export function formatDouble(value: number): string {
+export function formatJavaDouble(value: number): string {
   if (!Number.isFinite(value)) return String(value);
   const magnitude = Math.abs(value);
   if (magnitude === 0) return Object.is(value, -0) ? "-0.0" : "0.0";

@@ -7,12 +7,12 @@
  */
 import assert from "node:assert";
 import type { ConfigKeyFacts } from "@samsa/protocol/config-keys";
-import { type ConfigType, type ConfigValue, formatDouble, invalidValue } from "./config-value.ts";
-import { durationMs } from "./duration.ts";
+import { type ConfigType, type ConfigValue, formatJavaDouble, invalidConfigValueMessage } from "./config-value.ts";
+import { parseDurationMs } from "./duration.ts";
 import { checkQuorumBootstrapServers, checkQuorumVoters } from "./quorum-addresses.ts";
 
 /** Returns the error message for a parsed value, or undefined if it is valid. */
-export type Constraint = (name: string, value: Exclude<ConfigValue, null>) => string | undefined;
+export type ConfigValidator = (name: string, value: Exclude<ConfigValue, null>) => string | undefined;
 
 type Check<V> = (name: string, value: V) => string | undefined;
 
@@ -43,7 +43,7 @@ const hiddenExpressions: ReadonlyMap<string, string> = new Map([
 /**
  * Whether Kafka removes duplicates from this list before it validates it: true for all lists without a special format.
  */
-export function dropsDuplicates(key: ConfigKeyFacts): boolean {
+export function isDeduplicatedListKey(key: ConfigKeyFacts): boolean {
   return (
     key.type === "LIST" &&
     (key.valid === undefined || key.valid.startsWith("[") !== key.valid.startsWith("[partitionId]"))
@@ -51,7 +51,7 @@ export function dropsDuplicates(key: ConfigKeyFacts): boolean {
 }
 
 /** Returns the validator for a key of the given type. */
-export function constraintOf(key: ConfigKeyFacts, type: ConfigType): Constraint {
+export function configValidatorOf(key: ConfigKeyFacts, type: ConfigType): ConfigValidator {
   const expression = key.valid ?? hiddenExpressions.get(key.name);
   switch (type) {
     case "LIST":
@@ -71,7 +71,7 @@ const isString = (value: ConfigValue): value is string => typeof value === "stri
 const isNumeric = (value: ConfigValue): value is number | bigint =>
   typeof value === "number" || typeof value === "bigint";
 
-function ofType<V extends ConfigValue>(is: (value: ConfigValue) => value is V, check: Check<V>): Constraint {
+function ofType<V extends ConfigValue>(is: (value: ConfigValue) => value is V, check: Check<V>): ConfigValidator {
   return (name, value) => {
     assert(is(value), `the value of ${name} does not have its key's type`);
     return check(name, value);
@@ -80,22 +80,26 @@ function ofType<V extends ConfigValue>(is: (value: ConfigValue) => value is V, c
 
 function numberCheck(key: ConfigKeyFacts, expression: string): Check<number | bigint> {
   const show = (value: number | bigint) =>
-    key.type === "DOUBLE" && typeof value === "number" ? formatDouble(value) : String(value);
+    key.type === "DOUBLE" && typeof value === "number" ? formatJavaDouble(value) : String(value);
   const orElse = /^\[(-?\d+),\.\.\.,(-?\d+)\] or (-?\d+)$/.exec(expression);
   if (orElse !== null) {
     const [, lowest, highest, other] = orElse;
     return (name, value) =>
       (value >= Number(lowest) && value <= Number(highest)) || value === Number(other)
         ? undefined
-        : invalidValue(name, show(value), `Value must be between ${lowest} and ${highest} or equal to ${other}`);
+        : invalidConfigValueMessage(
+            name,
+            show(value),
+            `Value must be between ${lowest} and ${highest} or equal to ${other}`,
+          );
   }
   const range = /^\[(-?[\d.]*\d),\.\.\.(?:,(-?[\d.]*\d))?\]$/.exec(expression);
   assert(range?.[1] !== undefined, `${key.name}: unknown expression "${expression}"`);
   const [, lowest, highest] = range;
   return (name, value) => {
-    if (value < Number(lowest)) return invalidValue(name, show(value), `Value must be at least ${lowest}`);
+    if (value < Number(lowest)) return invalidConfigValueMessage(name, show(value), `Value must be at least ${lowest}`);
     if (highest !== undefined && value > Number(highest))
-      return invalidValue(name, show(value), `Value must be no more than ${highest}`);
+      return invalidConfigValueMessage(name, show(value), `Value must be no more than ${highest}`);
     return undefined;
   };
 }
@@ -103,14 +107,15 @@ function numberCheck(key: ConfigKeyFacts, expression: string): Check<number | bi
 function stringCheck(name: string, expression: string): Check<string> {
   if (expression === "non-null string") return () => undefined;
   if (expression === "non-empty string")
-    return (name, value) => (value === "" ? invalidValue(name, value, "String must be non-empty") : undefined);
+    return (name, value) =>
+      value === "" ? invalidConfigValueMessage(name, value, "String must be non-empty") : undefined;
   const anyCase = /^\(case insensitive\) \[(.*)\]$/.exec(expression)?.[1];
   if (anyCase !== undefined) {
     const choices = new Set(anyCase.split(", "));
     return (name, value) =>
       choices.has(value.toUpperCase())
         ? undefined
-        : invalidValue(name, value, `String must be one of (case insensitive): ${anyCase}`);
+        : invalidConfigValueMessage(name, value, `String must be one of (case insensitive): ${anyCase}`);
   }
   const choiceText = /^\[(.*)\]$/.exec(expression)?.[1];
   assert(choiceText !== undefined, `unknown expression "${expression}"`);
@@ -123,7 +128,7 @@ function choiceCheck(choices: readonly string[]): Check<string> {
   return (name, value) =>
     choices.includes(value) && value !== "null"
       ? undefined
-      : invalidValue(name, value, `String must be one of: ${choices.join(", ")}`);
+      : invalidConfigValueMessage(name, value, `String must be one of: ${choices.join(", ")}`);
 }
 
 /** `auto.offset.reset` and similar keys: one of the choices, or a non-negative ISO-8601 duration (KIP-1106). */
@@ -132,9 +137,9 @@ function offsetResetCheck(choices: readonly string[]): Check<string> {
   const wordText = words.map((word) => `'${word}'`).join(", ");
   return (name, value) => {
     const duration = /^by_duration:(.*)$/s.exec(value)?.[1];
-    if (words.includes(value) || (duration !== undefined && (durationMs(duration) ?? -1) >= 0)) return undefined;
+    if (words.includes(value) || (duration !== undefined && (parseDurationMs(duration) ?? -1) >= 0)) return undefined;
     const reason = `The value must be either ${wordText} or of the format 'by_duration:<PnDTnHnMn.nS${words.includes("none") ? "." : ""}>'.`;
-    return invalidValue(name, value, `Invalid value \`${value}\` for configuration ${name}. ${reason}`);
+    return invalidConfigValueMessage(name, value, `Invalid value \`${value}\` for configuration ${name}. ${reason}`);
   };
 }
 
@@ -150,7 +155,7 @@ function listCheck(key: ConfigKeyFacts, expression: string | undefined): Check<r
   if (sizeMax !== undefined)
     return (name, value) =>
       value.length > Number(sizeMax)
-        ? invalidValue(name, `[${value.join(", ")}]`, `exceeds maximum list size of [${sizeMax}].`)
+        ? invalidConfigValueMessage(name, `[${value.join(", ")}]`, `exceeds maximum list size of [${sizeMax}].`)
         : undefined;
   const choiceText = /^\[(.*)\]$/.exec(expression)?.[1];
   assert(choiceText !== undefined, `${key.name}: unknown expression "${expression}"`);
@@ -178,7 +183,7 @@ function atLeastOne(name: string, value: readonly string[]): string | undefined 
 function checkThrottledReplicas(name: string, value: readonly string[]): string | undefined {
   if (value.length === 0 || (value[0] ?? "").trim() === "*" || value.every((entry) => /^\d+:\d+$/.test(entry.trim())))
     return undefined;
-  return invalidValue(
+  return invalidConfigValueMessage(
     name,
     `[${value.join(", ")}]`,
     `${name} must be the literal '*' or a list of replicas in the following format: [partitionId]:[brokerId],[partitionId]:[brokerId],...`,

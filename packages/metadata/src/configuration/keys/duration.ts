@@ -1,7 +1,7 @@
 /** ISO-8601 durations of days to seconds, as java.time.Duration reads them. */
 
 /** Returns undefined if the text is not a duration. */
-export function durationMs(text: string): number | undefined {
+export function parseDurationMs(text: string): number | undefined {
   const match =
     /^([+-]?)P(?=.)(?:([+-]?\d+)D)?(T(?=.)(?:([+-]?\d+)H)?(?:([+-]?\d+)M)?(?:([+-]?\d+(?:[.,]\d{0,9})?)S)?)?$/i.exec(
       text,

@@ -60,9 +60,11 @@ export const samsaTopicKeys: readonly SamsaTopicKey[] = [
   },
 ];
 
-export const samsaTopicKeyFacts: readonly ConfigKeyFacts[] = samsaTopicKeys.map(({ documentation: _, ...key }) => ({
-  ...key,
-  scope: "topic",
-  importance: "LOW",
-  internal: true,
-}));
+export const samsaTopicKeyDefinitions: readonly ConfigKeyFacts[] = samsaTopicKeys.map(
+  ({ documentation: _, ...key }) => ({
+    ...key,
+    scope: "topic",
+    importance: "LOW",
+    internal: true,
+  }),
+);

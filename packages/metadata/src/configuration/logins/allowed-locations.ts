@@ -10,7 +10,7 @@ export type ConfigLookup = (key: string) => string | undefined;
 const allowedUrlsKey = "org.apache.kafka.sasl.oauthbearer.allowed.urls";
 
 /** Kafka reads these as Java system properties. Here they may also be in the configuration. */
-export const allowedLocationKeys: readonly string[] = [
+export const allowedUrlKeys: readonly string[] = [
   allowedUrlsKey,
   // Allows files; no supported setting refers to one yet.
   "org.apache.kafka.sasl.oauthbearer.allowed.files",
@@ -22,15 +22,15 @@ const protocols = ["http:", "https:", "file:"];
  * Like `textOf`, but the allowed URLs always come from the configuration at startup: a user who can change the settings
  * of a running node must not be able to send it to any URL.
  */
-export function withStaticAllowedLocations(textOf: ConfigLookup, fixed: ReadonlyMap<string, string>): ConfigLookup {
-  return (key) => (allowedLocationKeys.includes(key) ? fixed.get(key) : textOf(key));
+export function withStaticAllowedUrls(textOf: ConfigLookup, fixed: ReadonlyMap<string, string>): ConfigLookup {
+  return (key) => (allowedUrlKeys.includes(key) ? fixed.get(key) : textOf(key));
 }
 
 /**
  * Returns the URL in this key. Throws `ConfigurationError`, which does not contain the URL, since that may include a
  * password.
  */
-export function allowedUrl(textOf: ConfigLookup, key: string): string {
+export function readAllowedUrl(textOf: ConfigLookup, key: string): string {
   const url = textOf(key)?.trim() ?? "";
   if (url === "") throw new ConfigurationError(`${key} is not set`);
   if (!protocols.includes(URL.parse(url)?.protocol ?? ""))

@@ -32,7 +32,7 @@ const words = {
 
 const escapes: Readonly<Record<string, string>> = { a: "\x07", b: "\b", f: "\f", n: "\n", r: "\r", t: "\t", v: "\v" };
 
-export class JaasTokens {
+export class JaasTokenizer {
   readonly #text: string;
   readonly #word: RegExp;
   #at = 0;

@@ -2,7 +2,7 @@
  * Parses Java's login configuration (JAAS): `MODULE required username="a" password="b";`, either alone in
  * `sasl.jaas.config` or in the named sections of a file. Follows Kafka's own parser.
  */
-import { JaasTokens } from "./jaas-tokens.ts";
+import { JaasTokenizer } from "./jaas-tokens.ts";
 
 export interface LoginModule {
   /** The name of a Java class, which is only an identifier here. */
@@ -14,7 +14,7 @@ const flags = ["required", "requisite", "sufficient", "optional"];
 
 /** Parses the value of `sasl.jaas.config`. Throws `ConfigurationError` with the position, but never the text. */
 export function parseJaasConfig(text: string): LoginModule {
-  const tokens = new JaasTokens(text, "property");
+  const tokens = new JaasTokenizer(text, "property");
   const module = loginModule(tokens, "property");
   if (tokens.next.kind !== "end") throw tokens.error("the end, because only one login module is allowed,");
   return module;
@@ -22,7 +22,7 @@ export function parseJaasConfig(text: string): LoginModule {
 
 /** Parses a file into its sections by name. Throws `ConfigurationError` with the position, but never the text. */
 export function parseJaasFile(text: string): ReadonlyMap<string, readonly LoginModule[]> {
-  const tokens = new JaasTokens(text, "file");
+  const tokens = new JaasTokenizer(text, "file");
   const sections = new Map<string, readonly LoginModule[]>();
   while (tokens.next.kind !== "end") {
     if (sections.has(tokens.next.text)) throw tokens.error("a section with another name");
@@ -45,7 +45,7 @@ export function formatLoginModule({ name, options }: LoginModule): string {
   return `${quoted(name)} required${pairs.join("")};`;
 }
 
-function loginModule(tokens: JaasTokens, form: "property" | "file"): LoginModule {
+function loginModule(tokens: JaasTokenizer, form: "property" | "file"): LoginModule {
   // Files only have double quotes.
   const isText = () =>
     tokens.next.kind === "word" ||

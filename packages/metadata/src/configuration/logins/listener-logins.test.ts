@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { BrokerConfig } from "../broker-config.ts";
 import { brokerConfigError } from "../broker-config-check.ts";
 import { readListeners } from "../listeners.ts";
-import { listenerLogins, nodeLogins } from "./listener-logins.ts";
+import { readInterNodeLogins, readListenerSaslConfig } from "./listener-logins.ts";
 
 const plain = "org.apache.kafka.common.security.plain.PlainLoginModule required";
 const scram = "org.apache.kafka.common.security.scram.ScramLoginModule required";
@@ -38,7 +38,7 @@ test("a SASL key with a mechanism prefix overrides one with a listener prefix, w
     "listener.name.clients.plain.connections.max.reauth.ms": "3",
   });
   assert.equal(brokerConfigError(config), undefined);
-  assert.deepEqual(listenerLogins(config, "CLIENTS"), {
+  assert.deepEqual(readListenerSaslConfig(config, "CLIENTS"), {
     mechanisms: ["SCRAM-SHA-256", "PLAIN"],
     passwords: new Map([
       ["node", "n"],
@@ -51,7 +51,7 @@ test("a SASL key with a mechanism prefix overrides one with a listener prefix, w
     ]),
   });
   const atBrokers = { mechanism: "PLAIN", username: "node", password: "n" };
-  assert.deepEqual(nodeLogins(config, readListeners(config)), { atBrokers, atControllers: undefined });
+  assert.deepEqual(readInterNodeLogins(config, readListeners(config)), { atBrokers, atControllers: undefined });
 });
 
 test("an invalid SASL config is reported with the valid choices and without the secret", () => {
@@ -77,7 +77,7 @@ test("startup with a SASL listener requires its users and the node's own credent
   const start = (settings: Record<string, string>) => {
     const config = configOf(settings);
     assert.equal(brokerConfigError(config), undefined);
-    return nodeLogins(config, readListeners(config));
+    return readInterNodeLogins(config, readListeners(config));
   };
   assert.throws(() => start({ [jaasKey]: `${plain} user_shop="secret";` }), /has no username and password/);
   const elsewhere = { "listener.security.protocol.map": "CLIENTS:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT" };

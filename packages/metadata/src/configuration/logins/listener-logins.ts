@@ -7,27 +7,27 @@ import type { BrokerConfig } from "../broker-config.ts";
 import { ConfigurationError } from "../configuration-error.ts";
 import type { BrokerListeners, SecurityProtocol } from "../listeners.ts";
 import {
-  jaasKey,
-  loginModule,
-  loginModules,
+  jaasConfigKey,
+  loginModuleClassNames,
   parsedListenerSetting,
   rawListenerSetting,
+  readLoginModule,
   type SaslMechanism,
 } from "./listener-settings.ts";
-import { type TokenCheck, tokenCheck } from "./token-check.ts";
-import { type TokenSource, tokenSource } from "./token-source.ts";
+import { readTokenValidationConfig, type TokenValidationConfig } from "./token-check.ts";
+import { readTokenSource, type TokenSource } from "./token-source.ts";
 
-export interface ListenerLogins {
+export interface ListenerSaslConfig {
   readonly mechanisms: readonly SaslMechanism[];
   /** PLAIN users: name → password. */
   readonly passwords: ReadonlyMap<string, string>;
   /** How OAUTHBEARER tokens are validated; undefined if the mechanism is not enabled. */
-  readonly tokens: TokenCheck | undefined;
+  readonly tokens: TokenValidationConfig | undefined;
   /** `connections.max.reauth.ms`: how long a login is valid; 0 means without limit. */
   readonly reauthMsMax: ReadonlyMap<SaslMechanism, number>;
 }
 
-export type NodeLogin =
+export type InterNodeLogin =
   | {
       readonly mechanism: Exclude<SaslMechanism, "OAUTHBEARER">;
       readonly username: string;
@@ -36,11 +36,11 @@ export type NodeLogin =
   | { readonly mechanism: "OAUTHBEARER"; readonly source: TokenSource };
 
 /** How this node logs in to other nodes; undefined where no login is needed. */
-export interface NodeLogins {
+export interface InterNodeLogins {
   /** `sasl.mechanism.inter.broker.protocol` */
-  readonly atBrokers: NodeLogin | undefined;
+  readonly atBrokers: InterNodeLogin | undefined;
   /** `sasl.mechanism.controller.protocol` */
-  readonly atControllers: NodeLogin | undefined;
+  readonly atControllers: InterNodeLogin | undefined;
 }
 
 const passwordPrefix = "user_";
@@ -50,15 +50,15 @@ export function usesSasl(protocol: SecurityProtocol): boolean {
 }
 
 /** The logins of a SASL listener. Throws `ConfigurationError`. */
-export function listenerLogins(config: BrokerConfig, listener: string): ListenerLogins {
+export function readListenerSaslConfig(config: BrokerConfig, listener: string): ListenerSaslConfig {
   const mechanisms = enabledMechanisms(config, listener).map((name) => builtMechanism("sasl.enabled.mechanisms", name));
-  const modules = new Map(mechanisms.map((mechanism) => [mechanism, loginModule(config, listener, mechanism)]));
+  const modules = new Map(mechanisms.map((mechanism) => [mechanism, readLoginModule(config, listener, mechanism)]));
   const plain = modules.get("PLAIN");
   const users = [...(plain?.options ?? [])].filter(([key]) => key.startsWith(passwordPrefix));
   return {
     mechanisms,
     passwords: new Map(users.map(([key, password]) => [key.slice(passwordPrefix.length), password])),
-    tokens: mechanisms.includes("OAUTHBEARER") ? tokenCheck(config, listener) : undefined,
+    tokens: mechanisms.includes("OAUTHBEARER") ? readTokenValidationConfig(config, listener) : undefined,
     reauthMsMax: new Map(
       mechanisms.map((mechanism) => [
         mechanism,
@@ -73,14 +73,14 @@ export function listenerLogins(config: BrokerConfig, listener: string): Listener
  * Throws `ConfigurationError` if they are missing, or if a listener of this node accepts PLAIN but has no users
  * configured.
  */
-export function nodeLogins(config: BrokerConfig, all: BrokerListeners): NodeLogins {
+export function readInterNodeLogins(config: BrokerConfig, all: BrokerListeners): InterNodeLogins {
   const { listeners, interBrokerListenerName, controllerListenerNames, protocolOf } = all;
   for (const { name, securityProtocol } of listeners) {
     const isByPassword = usesSasl(securityProtocol) && enabledMechanisms(config, name).includes("PLAIN");
-    const key = jaasKey(name, "PLAIN");
+    const key = jaasConfigKey(name, "PLAIN");
     if (isByPassword && !config.isSet(key))
       throw new ConfigurationError(
-        `${key} is not set: it must contain the users of listener ${name}, such as ${loginModules.PLAIN} required user_shop="…";`,
+        `${key} is not set: it must contain the users of listener ${name}, such as ${loginModuleClassNames.PLAIN} required user_shop="…";`,
       );
   }
   const login = (listener: string, key: string) =>
@@ -92,15 +92,15 @@ export function nodeLogins(config: BrokerConfig, all: BrokerListeners): NodeLogi
   };
 }
 
-function ownLogin(config: BrokerConfig, listener: string, key: string): NodeLogin {
+function ownLogin(config: BrokerConfig, listener: string, key: string): InterNodeLogin {
   const mechanism = builtMechanism(key, config.string(key));
-  const options = loginModule(config, listener, mechanism)?.options;
+  const options = readLoginModule(config, listener, mechanism)?.options;
   if (mechanism === "OAUTHBEARER") return { mechanism, source: ownTokens(config, listener, options) };
   const username = options?.get("username");
   const password = options?.get("password");
   if (username === undefined || password === undefined)
     throw new ConfigurationError(
-      `${jaasKey(listener, mechanism)} has no username and password, which this node needs to log in to other nodes`,
+      `${jaasConfigKey(listener, mechanism)} has no username and password, which this node needs to log in to other nodes`,
     );
   return { mechanism, username, password };
 }
@@ -109,7 +109,7 @@ function ownTokens(config: BrokerConfig, listener: string, options: ReadonlyMap<
   const handler = config.texts.get(
     `listener.name.${listener.toLowerCase()}.oauthbearer.sasl.login.callback.handler.class`,
   );
-  return tokenSource(handler, options, (key) =>
+  return readTokenSource(handler, options, (key) =>
     rawListenerSetting(config, key, { listener, mechanism: "OAUTHBEARER" }),
   );
 }
@@ -121,7 +121,7 @@ export function validateSaslConfig(
 ): void {
   for (const { name, securityProtocol } of listeners) {
     if (!usesSasl(securityProtocol)) continue;
-    listenerLogins(config, name);
+    readListenerSaslConfig(config, name);
     const own = config.string("sasl.mechanism.inter.broker.protocol");
     if (name === interBrokerListenerName && !enabledMechanisms(config, name).includes(own))
       throw new ConfigurationError(
@@ -136,7 +136,7 @@ function enabledMechanisms(config: BrokerConfig, listener: string): readonly str
 }
 
 function builtMechanism(key: string, name: string): SaslMechanism {
-  const built = Object.keys(loginModules) as SaslMechanism[];
+  const built = Object.keys(loginModuleClassNames) as SaslMechanism[];
   const mechanism = built.find((each) => each === name);
   if (mechanism !== undefined) return mechanism;
   throw new ConfigurationError(`SASL mechanism ${name} is not supported yet; ${key} can contain ${built.join(", ")}.`);

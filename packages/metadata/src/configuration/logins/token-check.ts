@@ -6,13 +6,13 @@
  */
 import type { BrokerConfig } from "../broker-config.ts";
 import { ConfigurationError } from "../configuration-error.ts";
-import { allowedUrl, withStaticAllowedLocations } from "./allowed-locations.ts";
-import { loginModule, parsedListenerSetting, rawListenerSetting } from "./listener-settings.ts";
+import { readAllowedUrl, withStaticAllowedUrls } from "./allowed-locations.ts";
+import { parsedListenerSetting, rawListenerSetting, readLoginModule } from "./listener-settings.ts";
 
 const classes = "org.apache.kafka.common.security.oauthbearer";
 const signedHandler = `${classes}.OAuthBearerValidatorCallbackHandler`;
 const unsignedHandler = `${classes}.internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler`;
-export const tokenCheckHandlers: readonly string[] = [
+export const tokenValidatorClassNames: readonly string[] = [
   signedHandler,
   // The class name in Kafka 3.
   `${classes}.secured.OAuthBearerValidatorCallbackHandler`,
@@ -21,7 +21,7 @@ export const tokenCheckHandlers: readonly string[] = [
 const validators: readonly string[] = [`${classes}.DefaultJwtValidator`, `${classes}.BrokerJwtValidator`];
 
 /** Validation of signed tokens. */
-export interface SignedTokenCheck {
+export interface SignedTokenValidationConfig {
   readonly kind: "signed";
   readonly keys: JwksEndpoint;
   readonly issuer: string | undefined;
@@ -43,7 +43,7 @@ export interface JwksEndpoint {
 }
 
 /** Validation of unsigned tokens, which anyone can create: only for tests. */
-export interface UnsignedTokenCheck {
+export interface UnsignedTokenValidationConfig {
   readonly kind: "unsigned";
   readonly clockSkewMs: number;
   readonly scopeClaim: string;
@@ -51,16 +51,16 @@ export interface UnsignedTokenCheck {
   readonly subjectClaim: string;
 }
 
-export type TokenCheck = SignedTokenCheck | UnsignedTokenCheck;
+export type TokenValidationConfig = SignedTokenValidationConfig | UnsignedTokenValidationConfig;
 
 /** Throws `ConfigurationError`. */
-export function tokenCheck(config: BrokerConfig, listener: string): TokenCheck {
+export function readTokenValidationConfig(config: BrokerConfig, listener: string): TokenValidationConfig {
   // As in Kafka, only the key for this mechanism counts.
   const key = `listener.name.${listener.toLowerCase()}.oauthbearer.sasl.server.callback.handler.class`;
   const handler = config.texts.get(key)?.trim() ?? "";
-  const options = loginModule(config, listener, "OAUTHBEARER")?.options ?? new Map<string, string>();
+  const options = readLoginModule(config, listener, "OAUTHBEARER")?.options ?? new Map<string, string>();
   if (handler === unsignedHandler) return unsignedTokenCheck(options);
-  if (tokenCheckHandlers.includes(handler)) return signedTokenCheck(config, listener, options);
+  if (tokenValidatorClassNames.includes(handler)) return signedTokenCheck(config, listener, options);
   throw new ConfigurationError(
     `${key} is required to validate tokens: ${signedHandler} verifies their signatures with the keys at sasl.oauthbearer.jwks.endpoint.url. (Without it, Apache Kafka accepts any token; ${unsignedHandler} does the same here.)`,
   );
@@ -70,7 +70,7 @@ function signedTokenCheck(
   config: BrokerConfig,
   listener: string,
   options: ReadonlyMap<string, string>,
-): SignedTokenCheck {
+): SignedTokenValidationConfig {
   const at = { listener, mechanism: "OAUTHBEARER" } as const;
   const value = (name: string) => parsedListenerSetting(config, `sasl.oauthbearer.${name}`, at);
   const audiences = value("expected.audience");
@@ -82,8 +82,8 @@ function signedTokenCheck(
   return {
     kind: "signed",
     keys: {
-      url: allowedUrl(
-        withStaticAllowedLocations((key) => rawListenerSetting(config, key, at), config.layers.fixed),
+      url: readAllowedUrl(
+        withStaticAllowedUrls((key) => rawListenerSetting(config, key, at), config.layers.fixed),
         "sasl.oauthbearer.jwks.endpoint.url",
       ),
       tls: new Map([...options].filter(([name]) => name.startsWith("ssl."))),
@@ -105,7 +105,7 @@ function atLeast(lowest: number, name: string, value: (name: string) => unknown)
   throw new ConfigurationError(`sasl.oauthbearer.${name}=${number} must be at least ${lowest}`);
 }
 
-function unsignedTokenCheck(options: ReadonlyMap<string, string>): UnsignedTokenCheck {
+function unsignedTokenCheck(options: ReadonlyMap<string, string>): UnsignedTokenValidationConfig {
   const option = (name: string) => options.get(`unsecuredValidator${name}`)?.trim() || undefined;
   const skew = option("AllowableClockSkewMs") ?? "0";
   if (!/^\d{1,15}$/.test(skew))

@@ -4,8 +4,8 @@ import { test } from "node:test";
 import { BrokerConfig } from "../broker-config.ts";
 import { brokerConfigError } from "../broker-config-check.ts";
 import { readListeners } from "../listeners.ts";
-import { unsupportedFeaturesOf } from "../unsupported-features.ts";
-import { listenerLogins, nodeLogins } from "./listener-logins.ts";
+import { findUnsupportedFeatures } from "../unsupported-features.ts";
+import { readInterNodeLogins, readListenerSaslConfig } from "./listener-logins.ts";
 
 const classes = "org.apache.kafka.common.security.oauthbearer";
 const atListener = "listener.name.clients.oauthbearer";
@@ -49,8 +49,8 @@ test("a listener's OAUTHBEARER settings are parsed into JWKS URL, issuer, audien
     [jaasKey]: `${module} ssl.truststore.location="/ca.pem";`,
   });
   assert.equal(brokerConfigError(config), undefined);
-  assert.deepEqual(unsupportedFeaturesOf(config), []);
-  assert.deepEqual(listenerLogins(config, "CLIENTS").tokens, {
+  assert.deepEqual(findUnsupportedFeatures(config), []);
+  assert.deepEqual(readListenerSaslConfig(config, "CLIENTS").tokens, {
     kind: "signed",
     keys: {
       url: keysUrl,
@@ -77,7 +77,7 @@ test("unsigned OAUTHBEARER tokens are accepted only if the unsecured validator i
     [jaasKey]: `${module} unsecuredValidatorRequiredScope="a b" unsecuredValidatorAllowableClockSkewMs="7";`,
   });
   assert.equal(brokerConfigError(config), undefined);
-  assert.deepEqual(listenerLogins(config, "CLIENTS").tokens, {
+  assert.deepEqual(readListenerSaslConfig(config, "CLIENTS").tokens, {
     kind: "unsigned",
     clockSkewMs: 7,
     scopeClaim: "scope",
@@ -102,14 +102,14 @@ test("an invalid OAUTHBEARER config is reported, and a URL that is not allowed i
     assert.match(error, expected);
     assert(!error.includes("secret"), error);
   }
-  const [unsupported] = unsupportedFeaturesOf(configOf({ [handlerKey]: "a.B" }));
+  const [unsupported] = findUnsupportedFeatures(configOf({ [handlerKey]: "a.B" }));
   assert.equal(unsupported?.key, handlerKey);
 });
 
 test("a node's OAUTHBEARER token comes from a token endpoint or a file, or is unsigned", () => {
   const own = (settings: Readonly<Record<string, string>>) => {
     const config = configOf({ ...signed, ...settings });
-    const login = nodeLogins(config, readListeners(config)).atBrokers;
+    const login = readInterNodeLogins(config, readListeners(config)).atBrokers;
     return login?.mechanism === "OAUTHBEARER" ? login.source : undefined;
   };
   const handler = { [`${atListener}.sasl.login.callback.handler.class`]: `${classes}.OAuthBearerLoginCallbackHandler` };

@@ -3,11 +3,11 @@
  * locally, which is for tests.
  */
 import { ConfigurationError } from "../configuration-error.ts";
-import { allowedUrl, type ConfigLookup } from "./allowed-locations.ts";
+import { type ConfigLookup, readAllowedUrl } from "./allowed-locations.ts";
 
 const classes = "org.apache.kafka.common.security.oauthbearer";
 const unsignedHandler = `${classes}.internals.unsecured.OAuthBearerUnsecuredLoginCallbackHandler`;
-export const tokenLoginHandlers: readonly string[] = [
+export const tokenLoginHandlerClassNames: readonly string[] = [
   `${classes}.OAuthBearerLoginCallbackHandler`,
   // The class name in Kafka 3.
   `${classes}.secured.OAuthBearerLoginCallbackHandler`,
@@ -21,7 +21,7 @@ const retrievers: readonly string[] = [
 ];
 
 /** A token server that uses the client credentials grant (RFC 6749). */
-export interface TokenServer {
+export interface TokenEndpointConfig {
   readonly kind: "server";
   readonly url: string;
   readonly clientId: string;
@@ -38,20 +38,20 @@ export interface TokenServer {
   readonly tls: ReadonlyMap<string, string>;
 }
 
-export interface TokenFile {
+export interface TokenFileConfig {
   readonly kind: "file";
   readonly url: string;
 }
 
 type ClaimValue = string | number | readonly string[];
 
-export interface UnsignedToken {
+export interface UnsignedTokenConfig {
   readonly kind: "unsigned";
   readonly claims: ReadonlyMap<string, ClaimValue>;
   readonly lifetimeSeconds: number;
 }
 
-export type TokenSource = (TokenServer | TokenFile | UnsignedToken) & {
+export type TokenSource = (TokenEndpointConfig | TokenFileConfig | UnsignedTokenConfig) & {
   /** SASL extensions that are sent with the token: name → value. */
   readonly extensions: ReadonlyMap<string, string>;
 };
@@ -60,7 +60,7 @@ export type TokenSource = (TokenServer | TokenFile | UnsignedToken) & {
  * `handler`: `sasl.login.callback.handler.class`. `options`: the options of the login module. Throws
  * `ConfigurationError`.
  */
-export function tokenSource(
+export function readTokenSource(
   handler: string | undefined,
   options: ReadonlyMap<string, string>,
   textOf: ConfigLookup,
@@ -68,16 +68,16 @@ export function tokenSource(
   const name = handler?.trim() || unsignedHandler;
   if (name === unsignedHandler)
     return { ...unsignedToken(options), extensions: withPrefix(options, "unsecuredLoginExtension_") };
-  if (!tokenLoginHandlers.includes(name))
+  if (!tokenLoginHandlerClassNames.includes(name))
     throw new ConfigurationError(
-      `sasl.login.callback.handler.class=${name}: Java plug-in classes cannot be loaded; supported are ${tokenLoginHandlers.join(", ")}`,
+      `sasl.login.callback.handler.class=${name}: Java plug-in classes cannot be loaded; supported are ${tokenLoginHandlerClassNames.join(", ")}`,
     );
   const unsupported = unsupportedSource(textOf);
   if (unsupported !== undefined)
     throw new ConfigurationError(
       `${unsupported} is not supported: tokens can be read from a file, or requested with a client id and secret`,
     );
-  const url = allowedUrl(textOf, "sasl.oauthbearer.token.endpoint.url");
+  const url = readAllowedUrl(textOf, "sasl.oauthbearer.token.endpoint.url");
   const extensions = withPrefix(options, "extension_");
   if (url.toLowerCase().startsWith("file:")) return { kind: "file", url, extensions };
   return { ...tokenServer(url, options, textOf), extensions };
@@ -91,7 +91,7 @@ function unsupportedSource(textOf: ConfigLookup): string | undefined {
   return assertions.find((key) => (textOf(key)?.trim() ?? "") !== "");
 }
 
-function tokenServer(url: string, options: ReadonlyMap<string, string>, textOf: ConfigLookup): TokenServer {
+function tokenServer(url: string, options: ReadonlyMap<string, string>, textOf: ConfigLookup): TokenEndpointConfig {
   const text = (key: string, option: string) => textOf(key)?.trim() || options.get(option)?.trim() || undefined;
   const needed = (key: string, option: string) => {
     const value = text(key, option);
@@ -118,7 +118,7 @@ function milliseconds(textOf: ConfigLookup, key: string): number | undefined {
   return Number(text);
 }
 
-function unsignedToken(options: ReadonlyMap<string, string>): UnsignedToken {
+function unsignedToken(options: ReadonlyMap<string, string>): UnsignedTokenConfig {
   const subject = options.get("unsecuredLoginPrincipalClaimName") ?? "sub";
   const claims = new Map<string, ClaimValue>([
     ...withPrefix(options, "unsecuredLoginStringClaim_"),
@@ -132,7 +132,7 @@ function unsignedToken(options: ReadonlyMap<string, string>): UnsignedToken {
   ]);
   if (typeof claims.get(subject) !== "string" || claims.get(subject) === "")
     throw new ConfigurationError(
-      `The login module has no unsecuredLoginStringClaim_${subject}, which is the user name. To request tokens from a server, set sasl.login.callback.handler.class=${tokenLoginHandlers[0]}`,
+      `The login module has no unsecuredLoginStringClaim_${subject}, which is the user name. To request tokens from a server, set sasl.login.callback.handler.class=${tokenLoginHandlerClassNames[0]}`,
     );
   return {
     kind: "unsigned",

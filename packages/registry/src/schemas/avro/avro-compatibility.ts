@@ -2,16 +2,16 @@
  * Whether one Avro schema reads what another one wrote, by Avro's rules of resolution. Logical types do not count, and
  * of names only the last part does.
  */
-import { Comparison } from "../comparison.ts";
+import { SchemaComparison } from "../comparison.ts";
 import type { Incompatibility } from "../schema.ts";
 import {
+  type AvroEnumType,
+  type AvroField,
+  type AvroFixedType,
+  type AvroNamedType,
+  type AvroRecordType,
   type AvroType,
-  type EnumType,
-  type Field,
-  type FixedType,
-  fullName,
-  type NamedType,
-  type RecordType,
+  avroFullName,
 } from "./avro-type.ts";
 
 /** Each kind of value, with what can read it besides itself. */
@@ -24,8 +24,8 @@ const promotions: { readonly [kind: string]: readonly string[] } = {
 };
 
 /** Throws InvalidSchema if the comparison exceeds its limits. */
-export function avroIncompatibilities(reader: AvroType, writer: AvroType): readonly Incompatibility[] {
-  const comparison = new Comparison<AvroType>();
+export function findAvroIncompatibilities(reader: AvroType, writer: AvroType): readonly Incompatibility[] {
+  const comparison = new SchemaComparison<AvroType>();
 
   function compare(reader: AvroType, writer: AvroType, path: string): readonly Incompatibility[] {
     return comparison.once(reader, writer, () => comparePair(reader, writer, path));
@@ -56,7 +56,7 @@ export function avroIncompatibilities(reader: AvroType, writer: AvroType): reado
     return [{ rule: "TYPE_MISMATCH", path, message: `${nameOf(reader)} cannot read ${nameOf(writer)}` }];
   }
 
-  function compareFields(reader: RecordType, writer: RecordType, path: string): readonly Incompatibility[] {
+  function compareFields(reader: AvroRecordType, writer: AvroRecordType, path: string): readonly Incompatibility[] {
     const written = new Map(writer.fields.map((field) => [field.name, field]));
     return reader.fields.flatMap((field, index) => {
       const source = [field.name, ...field.aliases]
@@ -70,7 +70,7 @@ export function avroIncompatibilities(reader: AvroType, writer: AvroType): reado
   return compare(reader, writer, "");
 }
 
-function missingDefault({ name }: Field, path: string): Incompatibility {
+function missingDefault({ name }: AvroField, path: string): Incompatibility {
   return {
     rule: "READER_FIELD_MISSING_DEFAULT_VALUE",
     path,
@@ -79,19 +79,19 @@ function missingDefault({ name }: Field, path: string): Incompatibility {
   };
 }
 
-function compareNames(reader: NamedType, writer: NamedType, path: string): readonly Incompatibility[] {
-  if (reader.name === writer.name || reader.aliases.includes(fullName(writer))) return [];
+function compareNames(reader: AvroNamedType, writer: AvroNamedType, path: string): readonly Incompatibility[] {
+  if (reader.name === writer.name || reader.aliases.includes(avroFullName(writer))) return [];
   return [
     {
       rule: "NAME_MISMATCH",
       path: `${path}/name`,
-      message: `the name is ${fullName(writer)} in the writer and ${fullName(reader)} in the reader`,
-      hint: `add the alias ${fullName(writer)} to ${fullName(reader)}`,
+      message: `the name is ${avroFullName(writer)} in the writer and ${avroFullName(reader)} in the reader`,
+      hint: `add the alias ${avroFullName(writer)} to ${avroFullName(reader)}`,
     },
   ];
 }
 
-function compareSymbols(reader: EnumType, writer: EnumType, path: string): readonly Incompatibility[] {
+function compareSymbols(reader: AvroEnumType, writer: AvroEnumType, path: string): readonly Incompatibility[] {
   const known = new Set(reader.symbols);
   const missing = writer.symbols.filter((symbol) => !known.has(symbol));
   if (missing.length === 0 || reader.default !== undefined) return [];
@@ -105,12 +105,12 @@ function compareSymbols(reader: EnumType, writer: EnumType, path: string): reado
   ];
 }
 
-function compareSizes(reader: FixedType, writer: FixedType, path: string): readonly Incompatibility[] {
+function compareSizes(reader: AvroFixedType, writer: AvroFixedType, path: string): readonly Incompatibility[] {
   if (reader.size === writer.size) return [];
   const message = `${reader.name} has ${writer.size} bytes in the writer and ${reader.size} in the reader`;
   return [{ rule: "FIXED_SIZE_MISMATCH", path: `${path}/size`, message }];
 }
 
 function nameOf(type: AvroType): string {
-  return "name" in type ? fullName(type) : type.kind;
+  return "name" in type ? avroFullName(type) : type.kind;
 }

@@ -1,7 +1,7 @@
 /** Avro schemas: their texts, references, errors with their paths, and the changes that break readers. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { InvalidSchema, incompatibilities, parseSchema } from "../index.ts";
+import { findSchemaIncompatibilities, InvalidSchema, parseSchema } from "../index.ts";
 
 function parse(schema: unknown, dependencies: { readonly [name: string]: unknown } = {}) {
   const texts = Object.entries(dependencies).map(([name, text]) => [name, JSON.stringify(text)] as const);
@@ -45,7 +45,7 @@ test("an Avro schema is printed with the names of referenced types, not their de
   );
   const without = parse(order, { "people.Customer": { ...customer, fields: [] } });
   assert.deepEqual(
-    incompatibilities(schema, without).map(({ rule, path }) => [rule, path]),
+    findSchemaIncompatibilities(schema, without).map(({ rule, path }) => [rule, path]),
     [["READER_FIELD_MISSING_DEFAULT_VALUE", "/fields/0/type/fields/0"]],
   );
 });
@@ -91,7 +91,7 @@ test("an Avro incompatibility has a rule, a path and, where possible, a hint", (
       { name: "city", type: "string" },
     ]),
   );
-  assert.deepEqual(incompatibilities(changed, old), [
+  assert.deepEqual(findSchemaIncompatibilities(changed, old), [
     {
       rule: "TYPE_MISMATCH",
       path: "/fields/0/type",
@@ -108,8 +108,8 @@ test("an Avro incompatibility has a rule, a path and, where possible, a hint", (
 
 test("Avro compatibility compares names without their namespaces", () => {
   const named = (name: string) => parse({ ...record([]), name });
-  assert.deepEqual(incompatibilities(named("new.Order"), named("old.Order")), []);
-  assert.equal(incompatibilities(named("Sale"), named("Order"))[0]?.rule, "NAME_MISMATCH");
+  assert.deepEqual(findSchemaIncompatibilities(named("new.Order"), named("old.Order")), []);
+  assert.equal(findSchemaIncompatibilities(named("Sale"), named("Order"))[0]?.rule, "NAME_MISMATCH");
 });
 
 test("malicious Avro schemas are rejected quickly", () => {
@@ -133,6 +133,9 @@ test("malicious Avro schemas are rejected quickly", () => {
   const types = (count: number, type: string) =>
     Array.from({ length: count }, (_, index) => ({ type: "fixed", name: `${type}${index}`, size: 1 }));
   const startedMs = performance.now();
-  assert.equal(incompatibilities(parse(types(2000, "A")), parse(types(2000, "B"))).at(-1)?.rule, "TOO_COMPLEX");
+  assert.equal(
+    findSchemaIncompatibilities(parse(types(2000, "A")), parse(types(2000, "B"))).at(-1)?.rule,
+    "TOO_COMPLEX",
+  );
   assert(performance.now() - startedMs < 5000);
 });

@@ -2,7 +2,7 @@
 import type { ParsedSchema, SchemaSource } from "../schema.ts";
 import type { AvroType } from "./avro-type.ts";
 import { printAvro } from "./print-avro.ts";
-import { readAvro } from "./read-avro.ts";
+import { readAvroType } from "./read-avro.ts";
 
 export interface AvroSchema extends ParsedSchema {
   readonly schemaType: "AVRO";
@@ -11,7 +11,7 @@ export interface AvroSchema extends ParsedSchema {
 
 /** Throws InvalidSchema. */
 export function parseAvro(source: SchemaSource, { isStored }: { readonly isStored: boolean }): AvroSchema {
-  const type = readAvro(source, { isStrict: !isStored });
+  const type = readAvroType(source, { isStrict: !isStored });
   return {
     schemaType: "AVRO",
     type,

@@ -1,8 +1,8 @@
 /** An Avro schema as a graph: each named type is one object, which all its uses share. */
 import type { JsonObject, JsonValue } from "../json-text.ts";
 
-export const primitives = ["null", "boolean", "int", "long", "float", "double", "bytes", "string"] as const;
-export type Primitive = (typeof primitives)[number];
+export const avroPrimitiveNames = ["null", "boolean", "int", "long", "float", "double", "bytes", "string"] as const;
+export type AvroPrimitiveName = (typeof avroPrimitiveNames)[number];
 
 interface Common {
   /** Properties that Avro does not define, such as `logicalType`. They stay in the schema. */
@@ -20,37 +20,37 @@ interface Named extends Common {
   readonly isReferred: boolean;
 }
 
-export interface PrimitiveType extends Common {
-  readonly kind: Primitive;
+export interface AvroPrimitiveType extends Common {
+  readonly kind: AvroPrimitiveName;
 }
-export interface ArrayType extends Common {
+export interface AvroArrayType extends Common {
   readonly kind: "array";
   readonly items: AvroType;
 }
-export interface MapType extends Common {
+export interface AvroMapType extends Common {
   readonly kind: "map";
   readonly values: AvroType;
 }
-export interface UnionType {
+export interface AvroUnionType {
   readonly kind: "union";
   readonly branches: readonly AvroType[];
 }
-export interface EnumType extends Named {
+export interface AvroEnumType extends Named {
   readonly kind: "enum";
   readonly symbols: readonly string[];
   readonly default: string | undefined;
 }
-export interface FixedType extends Named {
+export interface AvroFixedType extends Named {
   readonly kind: "fixed";
   readonly size: number;
 }
-export interface RecordType extends Named {
+export interface AvroRecordType extends Named {
   readonly kind: "record";
   readonly isError: boolean;
-  readonly fields: readonly Field[];
+  readonly fields: readonly AvroField[];
 }
 
-export interface Field {
+export interface AvroField {
   readonly name: string;
   readonly type: AvroType;
   readonly doc: string | undefined;
@@ -60,17 +60,17 @@ export interface Field {
   readonly properties: JsonObject;
 }
 
-export type NamedType = EnumType | FixedType | RecordType;
-export type AvroType = PrimitiveType | ArrayType | MapType | UnionType | NamedType;
+export type AvroNamedType = AvroEnumType | AvroFixedType | AvroRecordType;
+export type AvroType = AvroPrimitiveType | AvroArrayType | AvroMapType | AvroUnionType | AvroNamedType;
 
-export function isPrimitive(name: string): name is Primitive {
-  return (primitives as readonly string[]).includes(name);
+export function isAvroPrimitive(name: string): name is AvroPrimitiveName {
+  return (avroPrimitiveNames as readonly string[]).includes(name);
 }
 
-export function isNamed(type: AvroType): type is NamedType {
+export function isAvroNamedType(type: AvroType): type is AvroNamedType {
   return type.kind === "record" || type.kind === "enum" || type.kind === "fixed";
 }
 
-export function fullName({ name, namespace }: { readonly name: string; readonly namespace: string }): string {
+export function avroFullName({ name, namespace }: { readonly name: string; readonly namespace: string }): string {
   return namespace === "" ? name : `${namespace}.${name}`;
 }

@@ -2,7 +2,7 @@
 
 import { isJsonNumber, isJsonObject, type JsonObject, type JsonValue } from "../json-text.ts";
 import type { WorkBudget } from "../work-budget.ts";
-import type { AvroType, Field } from "./avro-type.ts";
+import type { AvroField, AvroType } from "./avro-type.ts";
 
 /** Throws InvalidSchema if the check exceeds its limits, because a value may match many branches of nested unions. */
 export function isDefaultValid(type: AvroType, value: JsonValue, effort: WorkBudget): boolean {
@@ -43,7 +43,7 @@ function fits(type: AvroType, value: JsonValue, effort: WorkBudget): boolean {
       return (
         isJsonObject(value) &&
         type.fields.every((field) => {
-          const given = fieldDefault(field, value);
+          const given = fieldValueInRecordDefault(field, value);
           return given !== undefined && isDefaultValid(field.type, given, effort);
         })
       );
@@ -51,7 +51,7 @@ function fits(type: AvroType, value: JsonValue, effort: WorkBudget): boolean {
 }
 
 /** The value of a field within the default of its record. */
-export function fieldDefault(field: Field, record: JsonObject): JsonValue | undefined {
+export function fieldValueInRecordDefault(field: AvroField, record: JsonObject): JsonValue | undefined {
   return Object.hasOwn(record, field.name) ? record[field.name] : field.default;
 }
 

@@ -3,12 +3,12 @@
 import type { JsonNumber, JsonObject, JsonValue } from "../json-text.ts";
 import { InvalidSchema } from "../schema.ts";
 import { WorkBudget } from "../work-budget.ts";
-import { type AvroType, type Field, fullName, isNamed, type UnionType } from "./avro-type.ts";
-import { fieldDefault, isDefaultValid } from "./defaults.ts";
+import { type AvroField, type AvroType, type AvroUnionType, avroFullName, isAvroNamedType } from "./avro-type.ts";
+import { fieldValueInRecordDefault, isDefaultValid } from "./defaults.ts";
 
 export type JavaScriptKind = "null" | "boolean" | "number" | "string" | "bytes" | "array" | "object";
 
-export const javaScriptKinds: Readonly<Record<AvroType["kind"], JavaScriptKind>> = {
+export const javaScriptKindsByAvroKind: Readonly<Record<AvroType["kind"], JavaScriptKind>> = {
   null: "null",
   boolean: "boolean",
   int: "number",
@@ -26,16 +26,16 @@ export const javaScriptKinds: Readonly<Record<AvroType["kind"], JavaScriptKind>>
 };
 
 /** Whether values name their branch, as `{ int: 1 }`. They do if two branches look alike in JavaScript. */
-export function isUnionWrapped({ branches }: UnionType): boolean {
-  return new Set(branches.map(({ kind }) => javaScriptKinds[kind])).size < branches.length;
+export function isUnionWrapped({ branches }: AvroUnionType): boolean {
+  return new Set(branches.map(({ kind }) => javaScriptKindsByAvroKind[kind])).size < branches.length;
 }
 
-export function branchName(type: AvroType): string {
-  return isNamed(type) ? fullName(type) : type.kind;
+export function unionBranchName(type: AvroType): string {
+  return isAvroNamedType(type) ? avroFullName(type) : type.kind;
 }
 
 /** Returns a new plain value. Undefined if there is no default, or an invalid one, which older registries stored. */
-export function defaultValue({ type, default: json }: Field): unknown {
+export function avroFieldDefaultValue({ type, default: json }: AvroField): unknown {
   const effort = new WorkBudget();
   try {
     return json !== undefined && isDefaultValid(type, json, effort) ? plainValue(type, json, effort) : undefined;
@@ -70,13 +70,13 @@ function plainValue(type: AvroType, json: JsonValue, effort: WorkBudget): unknow
       return Object.fromEntries(
         type.fields.map((field) => [
           field.name,
-          plainValue(field.type, fieldDefault(field, json as JsonObject) ?? null, effort),
+          plainValue(field.type, fieldValueInRecordDefault(field, json as JsonObject) ?? null, effort),
         ]),
       );
     case "union": {
       const branch = type.branches.find((each) => isDefaultValid(each, json, effort)) as AvroType;
       const value = plainValue(branch, json, effort);
-      return value !== null && isUnionWrapped(type) ? { [branchName(branch)]: value } : value;
+      return value !== null && isUnionWrapped(type) ? { [unionBranchName(branch)]: value } : value;
     }
     default:
       return json;

@@ -3,30 +3,30 @@
  * its first use, and referenced by name after that.
  */
 import type { JsonValue } from "../json-text.ts";
-import { type AvroType, type Field, fullName, isNamed, type NamedType } from "./avro-type.ts";
+import { type AvroField, type AvroNamedType, type AvroType, avroFullName, isAvroNamedType } from "./avro-type.ts";
 
-export interface PrintOptions {
+export interface PrintAvroOptions {
   /** Sorts unordered elements. */
   readonly isNormal?: boolean;
   /** Includes the definitions of referenced types. */
   readonly isResolved?: boolean;
 }
 
-export function printAvro(type: AvroType, { isNormal = false, isResolved = false }: PrintOptions = {}): string {
-  const written = new Set<NamedType>();
+export function printAvro(type: AvroType, { isNormal = false, isResolved = false }: PrintAvroOptions = {}): string {
+  const written = new Set<AvroNamedType>();
 
   function tree(type: AvroType, namespace: string): unknown {
     if (type.kind === "union") return type.branches.map((branch) => tree(branch, namespace));
-    if (isNamed(type)) return namedTree(type, namespace);
+    if (isAvroNamedType(type)) return namedTree(type, namespace);
     const properties = ordered(type.properties);
     if (type.kind === "array") return { type: "array", items: tree(type.items, namespace), ...properties };
     if (type.kind === "map") return { type: "map", values: tree(type.values, namespace), ...properties };
     return Object.keys(properties).length === 0 ? type.kind : { type: type.kind, ...properties };
   }
 
-  function namedTree(type: NamedType, namespace: string): unknown {
+  function namedTree(type: AvroNamedType, namespace: string): unknown {
     if ((type.isReferred && !isResolved) || written.has(type))
-      return type.namespace === namespace ? type.name : fullName(type);
+      return type.namespace === namespace ? type.name : avroFullName(type);
     written.add(type);
     return {
       type: type.kind === "record" && type.isError ? "error" : type.kind,
@@ -39,13 +39,13 @@ export function printAvro(type: AvroType, { isNormal = false, isResolved = false
     };
   }
 
-  function contents(type: NamedType): object {
+  function contents(type: AvroNamedType): object {
     if (type.kind === "fixed") return { size: type.size };
     if (type.kind === "record") return { fields: type.fields.map((field) => fieldTree(field, type.namespace)) };
     return { symbols: type.symbols, ...(type.default === undefined ? {} : { default: type.default }) };
   }
 
-  function fieldTree(field: Field, namespace: string): unknown {
+  function fieldTree(field: AvroField, namespace: string): unknown {
     return {
       name: field.name,
       type: tree(field.type, namespace),
@@ -65,7 +65,7 @@ export function printAvro(type: AvroType, { isNormal = false, isResolved = false
   return JSON.stringify(tree(type, ""));
 }
 
-function aliasesOf({ aliases, namespace }: NamedType): object {
+function aliasesOf({ aliases, namespace }: AvroNamedType): object {
   if (aliases.length === 0) return {};
   const start = `${namespace}.`;
   const short = (alias: string) => {

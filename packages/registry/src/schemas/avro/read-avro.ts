@@ -1,19 +1,19 @@
 /** Parses the text of an Avro schema. Error messages contain the position, such as `/fields/2/type`. */
 
 import { messageOf } from "@samsa/env";
-import { isJsonNumber, isJsonObject, type JsonObject, type JsonValue, readJson } from "../json-text.ts";
+import { isJsonNumber, isJsonObject, type JsonObject, type JsonValue, parseSchemaJson } from "../json-text.ts";
 import { InvalidSchema, type SchemaSource } from "../schema.ts";
 import { WorkBudget } from "../work-budget.ts";
 import {
+  type AvroEnumType,
+  type AvroField,
+  type AvroFixedType,
+  type AvroNamedType,
+  type AvroRecordType,
   type AvroType,
-  type EnumType,
-  type Field,
-  type FixedType,
-  fullName,
-  isNamed,
-  isPrimitive,
-  type NamedType,
-  type RecordType,
+  avroFullName,
+  isAvroNamedType,
+  isAvroPrimitive,
 } from "./avro-type.ts";
 import { isDefaultValid } from "./defaults.ts";
 
@@ -23,19 +23,19 @@ const nameForm = /^[A-Za-z_][A-Za-z0-9_]*$/;
 const fixedSizeMax = 2 ** 31 - 1;
 
 /** Throws InvalidSchema. Names and defaults are only checked if `isStrict` is set. */
-export function readAvro(
+export function readAvroType(
   { schema, dependencies }: SchemaSource,
   { isStrict }: { readonly isStrict: boolean },
 ): AvroType {
-  const named = new Map<string, NamedType>();
+  const named = new Map<string, AvroNamedType>();
   for (const [name, text] of dependencies) {
     try {
-      new Reader(named, { isReferred: true, isStrict: false }).read(readJson(text), "", "");
+      new Reader(named, { isReferred: true, isStrict: false }).read(parseSchemaJson(text), "", "");
     } catch (error) {
       throw new InvalidSchema(`in the reference ${name}: ${messageOf(error)}`);
     }
   }
-  return new Reader(named, { isReferred: false, isStrict }).read(readJson(schema), "", "");
+  return new Reader(named, { isReferred: false, isStrict }).read(parseSchemaJson(schema), "", "");
 }
 
 interface ReaderOptions {
@@ -44,11 +44,11 @@ interface ReaderOptions {
 }
 
 class Reader {
-  readonly #named: Map<string, NamedType>;
+  readonly #named: Map<string, AvroNamedType>;
   readonly #options: ReaderOptions;
   readonly #effort = new WorkBudget();
 
-  constructor(named: Map<string, NamedType>, options: ReaderOptions) {
+  constructor(named: Map<string, AvroNamedType>, options: ReaderOptions) {
     this.#named = named;
     this.#options = options;
   }
@@ -74,12 +74,12 @@ class Reader {
         properties: rest(schema, knownToTypes),
       };
     if (typeof type !== "string") return this.read(type, namespace, `${path}/type`);
-    if (isPrimitive(type)) return { kind: type, properties: rest(schema, knownToTypes) };
+    if (isAvroPrimitive(type)) return { kind: type, properties: rest(schema, knownToTypes) };
     return this.#byName(type, namespace, `${path}/type`);
   }
 
   #byName(name: string, namespace: string, path: string): AvroType {
-    if (isPrimitive(name)) return { kind: name, properties: {} };
+    if (isAvroPrimitive(name)) return { kind: name, properties: {} };
     const inNamespace = name.includes(".") || namespace === "" ? undefined : this.#named.get(`${namespace}.${name}`);
     const found = inNamespace ?? this.#named.get(name);
     if (found === undefined) throw schemaError(path, `the type ${quoted(name)} is not defined`);
@@ -91,17 +91,17 @@ class Reader {
     const seen = new Set<string>();
     for (const [index, type] of types.entries()) {
       if (type.kind === "union") throw schemaError(`${path}/${index}`, "a union cannot be directly in another union");
-      const name = isNamed(type) ? fullName(type) : type.kind;
+      const name = isAvroNamedType(type) ? avroFullName(type) : type.kind;
       if (seen.has(name)) throw schemaError(`${path}/${index}`, `the union has ${quoted(name)} twice`);
       seen.add(name);
     }
     return { kind: "union", branches: types };
   }
 
-  #record(schema: JsonObject, outer: string, path: string): RecordType {
-    const fields: Field[] = [];
+  #record(schema: JsonObject, outer: string, path: string): AvroRecordType {
+    const fields: AvroField[] = [];
     const { type } = schema;
-    const record: RecordType = {
+    const record: AvroRecordType = {
       ...this.#names(schema, outer, path),
       kind: "record",
       isError: type === "error",
@@ -122,7 +122,7 @@ class Reader {
     return record;
   }
 
-  #field(schema: JsonValue, namespace: string, path: string): Field {
+  #field(schema: JsonValue, namespace: string, path: string): AvroField {
     if (!isJsonObject(schema)) throw schemaError(path, `expected a field, not ${describe(schema)}`);
     const name = textOf(schema.name);
     if (name === undefined) throw schemaError(path, "a field needs a name");
@@ -146,7 +146,7 @@ class Reader {
     };
   }
 
-  #enum(schema: JsonObject, outer: string, path: string): EnumType {
+  #enum(schema: JsonObject, outer: string, path: string): AvroEnumType {
     const symbols = textsOf(schema.symbols, `${path}/symbols`);
     if (schema.symbols === undefined) throw schemaError(path, "an enum needs a list of symbols");
     const seen = new Set<string>();
@@ -159,16 +159,22 @@ class Reader {
     if (value !== undefined && !symbols.includes(value))
       throw schemaError(`${path}/default`, `${quoted(value)} is not one of the symbols`);
     const { default: _default, ...properties } = rest(schema, knownToTypes);
-    const type: EnumType = { ...this.#names(schema, outer, path), kind: "enum", symbols, default: value, properties };
+    const type: AvroEnumType = {
+      ...this.#names(schema, outer, path),
+      kind: "enum",
+      symbols,
+      default: value,
+      properties,
+    };
     this.#define(type, path);
     return type;
   }
 
-  #fixed(schema: JsonObject, outer: string, path: string): FixedType {
+  #fixed(schema: JsonObject, outer: string, path: string): AvroFixedType {
     const size = isJsonNumber(schema.size) ? Number(schema.size.rawJSON) : Number.NaN;
     if (!Number.isInteger(size) || size < 0 || size > fixedSizeMax)
       throw schemaError(`${path}/size`, "a fixed type needs a size in bytes");
-    const type: FixedType = { ...this.#names(schema, outer, path), kind: "fixed", size };
+    const type: AvroFixedType = { ...this.#names(schema, outer, path), kind: "fixed", size };
     this.#define(type, path);
     return type;
   }
@@ -183,7 +189,7 @@ class Reader {
     if (this.#options.isStrict && namespace !== "" && !namespace.split(".").every((part) => nameForm.test(part)))
       throw schemaError(`${path}/${dot >= 0 ? "name" : "namespace"}`, `${quoted(namespace)} is not a valid namespace`);
     const aliases = textsOf(schema.aliases, `${path}/aliases`).map((alias) =>
-      alias.includes(".") ? alias : fullName({ name: alias, namespace }),
+      alias.includes(".") ? alias : avroFullName({ name: alias, namespace }),
     );
     return {
       name,
@@ -199,9 +205,9 @@ class Reader {
     if (this.#options.isStrict && !nameForm.test(name)) throw schemaError(path, `${quoted(name)} is not a valid name`);
   }
 
-  #define(type: NamedType, path: string): void {
-    const name = fullName(type);
-    if (isPrimitive(name)) throw schemaError(`${path}/name`, `${quoted(name)} is reserved for an Avro type`);
+  #define(type: AvroNamedType, path: string): void {
+    const name = avroFullName(type);
+    if (isAvroPrimitive(name)) throw schemaError(`${path}/name`, `${quoted(name)} is reserved for an Avro type`);
     if (this.#named.has(name)) throw schemaError(`${path}/name`, `the type ${quoted(name)} exists already`);
     this.#named.set(name, type);
   }

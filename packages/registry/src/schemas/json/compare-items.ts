@@ -1,6 +1,6 @@
 /** Compares the items of arrays: those with fixed positions, and all others. */
 import type { Incompatibility } from "../schema.ts";
-import { isSchema, type JsonSchema, type JsonSchemaObject } from "./json-documents.ts";
+import { isJsonSchema, type JsonSchema, type JsonSchemaObject } from "./json-documents.ts";
 import type { ComparisonContext } from "./json-rule.ts";
 
 interface Items {
@@ -9,7 +9,7 @@ interface Items {
   readonly others: JsonSchema;
 }
 
-export function compareItems(
+export function compareArraySchemas(
   reader: JsonSchemaObject,
   writer: JsonSchemaObject,
   path: string,
@@ -47,9 +47,9 @@ function changedForm(path: string): readonly Incompatibility[] {
 
 /** Since 2020 the first items are `prefixItems`; before, `items` was either. */
 function itemsOf({ items, prefixItems, additionalItems }: JsonSchemaObject): Items {
-  const others = (value: unknown) => (isSchema(value) ? value : true);
-  if (Array.isArray(prefixItems)) return { first: prefixItems.filter(isSchema), others: others(items) };
-  if (Array.isArray(items)) return { first: items.filter(isSchema), others: others(additionalItems) };
+  const others = (value: unknown) => (isJsonSchema(value) ? value : true);
+  if (Array.isArray(prefixItems)) return { first: prefixItems.filter(isJsonSchema), others: others(items) };
+  if (Array.isArray(items)) return { first: items.filter(isJsonSchema), others: others(additionalItems) };
   return { first: undefined, others: others(items) };
 }
 
@@ -59,8 +59,8 @@ function compareContains(
   path: string,
   comparing: ComparisonContext,
 ): readonly Incompatibility[] {
-  if (!isSchema(read)) return [];
-  if (isSchema(written)) return comparing.compare(read, written, `${path}/contains`);
+  if (!isJsonSchema(read)) return [];
+  if (isJsonSchema(written)) return comparing.compare(read, written, `${path}/contains`);
   return [
     {
       rule: "CONTAINS_ADDED",

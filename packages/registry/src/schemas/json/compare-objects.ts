@@ -1,10 +1,10 @@
 /** Compares the properties of objects: optional, required and dependent ones. */
 import type { Incompatibility } from "../schema.ts";
-import { ruleName } from "./compare-values.ts";
-import { isSchema, isSchemaObject, type JsonSchema, type JsonSchemaObject } from "./json-documents.ts";
+import { ruleNameOfKeyword } from "./compare-values.ts";
+import { isJsonSchema, isJsonSchemaObject, type JsonSchema, type JsonSchemaObject } from "./json-documents.ts";
 import type { ComparisonContext } from "./json-rule.ts";
 
-export function compareObjects(
+export function compareObjectSchemas(
   reader: JsonSchemaObject,
   writer: JsonSchemaObject,
   path: string,
@@ -34,8 +34,8 @@ export function compareObjects(
 }
 
 function schemasOf(value: unknown): ReadonlyMap<string, JsonSchema> {
-  const entries = isSchemaObject(value) ? Object.entries(value) : [];
-  return new Map(entries.filter((entry): entry is [string, JsonSchema] => isSchema(entry[1])));
+  const entries = isJsonSchemaObject(value) ? Object.entries(value) : [];
+  return new Map(entries.filter((entry): entry is [string, JsonSchema] => isJsonSchema(entry[1])));
 }
 
 /** Subschemas of these keywords can evaluate further properties. */
@@ -58,7 +58,7 @@ function othersOf(
   if (patterns.size === 0 && (additional === undefined || additional === true)) return "anything";
   if (patterns.size === 0 && additional === false) return "nothing";
   const matching = [...patterns].filter(([pattern]) => comparing.matches(pattern, name)).map(([, each]) => each);
-  return matching.length === 0 && isSchemaObject(additional) ? [additional] : matching;
+  return matching.length === 0 && isJsonSchemaObject(additional) ? [additional] : matching;
 }
 
 function addedProperty(
@@ -111,7 +111,7 @@ function compareRequired(reader: JsonSchemaObject, writer: JsonSchemaObject, pat
   const properties = schemasOf(reader.properties);
   const hasDefault = (name: string) => {
     const schema = properties.get(name);
-    return isSchemaObject(schema) && schema.default !== undefined;
+    return isJsonSchemaObject(schema) && schema.default !== undefined;
   };
   return namesOf(reader.required)
     .filter((name) => !before.has(name) && !hasDefault(name))
@@ -135,7 +135,7 @@ function compareAdditional(
 ): readonly Incompatibility[] {
   const [read = true, written = true] = [additionalOf(reader), additionalOf(writer)];
   const location = `${path}/additionalProperties`;
-  if (!isSchema(read) || !isSchema(written) || read === true || written === false) return [];
+  if (!isJsonSchema(read) || !isJsonSchema(written) || read === true || written === false) return [];
   if (read === false) {
     const message = "the writer allows additional properties, and the reader does not";
     return [{ rule: "ADDITIONAL_PROPERTIES_REMOVED", path: location, message }];
@@ -164,7 +164,7 @@ function comparePropertyNames(
   path: string,
   comparing: ComparisonContext,
 ): readonly Incompatibility[] {
-  return isSchema(read) && isSchema(written) ? comparing.compare(read, written, `${path}/propertyNames`) : [];
+  return isJsonSchema(read) && isJsonSchema(written) ? comparing.compare(read, written, `${path}/propertyNames`) : [];
 }
 
 const dependencyKeywords = ["dependencies", "dependentRequired", "dependentSchemas"];
@@ -177,19 +177,19 @@ function compareDependencies(
 ): readonly Incompatibility[] {
   return dependencyKeywords.flatMap((keyword) => {
     const read = reader[keyword];
-    const written = isSchemaObject(writer[keyword]) ? writer[keyword] : {};
-    if (!isSchemaObject(read)) return [];
+    const written = isJsonSchemaObject(writer[keyword]) ? writer[keyword] : {};
+    if (!isJsonSchemaObject(read)) return [];
     return Object.entries(read).flatMap(([name, now]) => {
       const location = `${path}/${keyword}/${name}`;
       const before = written[name];
-      if (isSchema(now) && isSchema(before)) return comparing.compare(now, before, location);
+      if (isJsonSchema(now) && isJsonSchema(before)) return comparing.compare(now, before, location);
       const needed = new Set(namesOf(before));
       const added = namesOf(now).filter((each) => !needed.has(each));
       if (Array.isArray(now) && added.length === 0) return [];
       const kind = Array.isArray(now) ? "dependencyArray" : "dependencySchema";
       return [
         {
-          rule: `${ruleName(kind)}_${before === undefined ? "ADDED" : "EXTENDED"}`,
+          rule: `${ruleNameOfKeyword(kind)}_${before === undefined ? "ADDED" : "EXTENDED"}`,
           path: location,
           message: `objects with ${name} have more constraints in the reader than in the writer`,
         },

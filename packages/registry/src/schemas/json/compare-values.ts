@@ -5,7 +5,7 @@ import type { JsonSchemaObject } from "./json-documents.ts";
 const upperBounds = ["maximum", "exclusiveMaximum", "maxLength", "maxItems", "maxProperties"];
 const lowerBounds = ["minimum", "exclusiveMinimum", "minLength", "minItems", "minProperties"];
 
-export function compareValues(
+export function compareValueConstraints(
   reader: JsonSchemaObject,
   writer: JsonSchemaObject,
   path: string,
@@ -101,7 +101,7 @@ function compareBounds(
   const read = reader[keyword];
   const written = writer[keyword];
   if (typeof read !== "number") return [];
-  const name = ruleName(keyword);
+  const name = ruleNameOfKeyword(keyword);
   const location = `${path}/${keyword}`;
   if (typeof written !== "number")
     return [{ rule: `${name}_ADDED`, path: location, message: `the writer has no ${keyword}` }];
@@ -112,7 +112,7 @@ function compareBounds(
 }
 
 /** `maxLength` → `MAX_LENGTH`. */
-export function ruleName(keyword: string): string {
+export function ruleNameOfKeyword(keyword: string): string {
   return keyword.replaceAll(/[A-Z]/g, (letter) => `_${letter}`).toUpperCase();
 }
 

@@ -6,30 +6,30 @@
  * A schema's constraints can be inline, behind `$ref` and in `allOf`. Each part of the reader is compared with all
  * parts of the writer, and one match is enough.
  */
-import { Comparison } from "../comparison.ts";
+import { SchemaComparison } from "../comparison.ts";
 import type { Incompatibility } from "../schema.ts";
-import { compareItems } from "./compare-items.ts";
-import { compareObjects } from "./compare-objects.ts";
-import { compareValues } from "./compare-values.ts";
-import { isSchema, type JsonSchema, type JsonSchemaObject } from "./json-documents.ts";
+import { compareArraySchemas } from "./compare-items.ts";
+import { compareObjectSchemas } from "./compare-objects.ts";
+import { compareValueConstraints } from "./compare-values.ts";
+import { isJsonSchema, type JsonSchema, type JsonSchemaObject } from "./json-documents.ts";
 import type { ComparisonContext, CompatibilityRule } from "./json-rule.ts";
 import type { ParsedJsonSchema } from "./json-schema.ts";
 import { PropertyPatternMatcher } from "./property-pattern-matcher.ts";
 
 const rules: readonly CompatibilityRule[] = [
-  compareValues,
-  compareObjects,
-  compareItems,
+  compareValueConstraints,
+  compareObjectSchemas,
+  compareArraySchemas,
   compareNot,
   compareConditions,
 ];
 
 /** Throws InvalidSchema if the comparison exceeds its limits. */
-export function jsonIncompatibilities(
+export function findJsonIncompatibilities(
   readerSchema: ParsedJsonSchema,
   writerSchema: ParsedJsonSchema,
 ): readonly Incompatibility[] {
-  const comparison = new Comparison<JsonSchema>();
+  const comparison = new SchemaComparison<JsonSchema>();
   const patterns = new PropertyPatternMatcher();
   const comparing: ComparisonContext = {
     compare,
@@ -110,7 +110,7 @@ function choiceOf(parts: readonly JsonSchemaObject[]): Choice | undefined {
   for (const part of parts)
     for (const keyword of ["anyOf", "oneOf"] as const) {
       const branches = part[keyword];
-      if (Array.isArray(branches)) return { keyword, branches: branches.filter(isSchema) };
+      if (Array.isArray(branches)) return { keyword, branches: branches.filter(isJsonSchema) };
     }
   return undefined;
 }
@@ -123,7 +123,7 @@ function partsOf(schema: JsonSchemaObject, { documents }: ParsedJsonSchema): rea
     const each = part === true ? {} : part === false ? { not: {} } : part;
     if (parts.has(each)) continue;
     parts.add(each);
-    if (Array.isArray(each.allOf)) waiting.push(...each.allOf.filter(isSchema));
+    if (Array.isArray(each.allOf)) waiting.push(...each.allOf.filter(isJsonSchema));
     const target = typeof each.$ref === "string" ? documents.resolve(each, each.$ref) : undefined;
     if (target !== undefined) waiting.push(target);
   }
@@ -141,9 +141,9 @@ function compareNot(
   path: string,
   { compare }: ComparisonContext,
 ): readonly Incompatibility[] {
-  if (!isSchema(reader.not)) return [];
+  if (!isJsonSchema(reader.not)) return [];
   // What is excluded now must have been excluded before.
-  if (isSchema(writer.not) && compare(writer.not, reader.not, `${path}/not`).length === 0) return [];
+  if (isJsonSchema(writer.not) && compare(writer.not, reader.not, `${path}/not`).length === 0) return [];
   return [
     { rule: "NOT_TYPE_EXTENDED", path: `${path}/not`, message: "the reader excludes values that the writer allows" },
   ];

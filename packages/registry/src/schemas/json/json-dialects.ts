@@ -5,7 +5,7 @@ import { Ajv2019 } from "ajv/dist/2019.js";
 import { Ajv2020 } from "ajv/dist/2020.js";
 import draft06 from "ajv/dist/refs/json-schema-draft-06.json" with { type: "json" };
 import { InvalidSchema } from "../schema.ts";
-import { isSchemaObject, type JsonSchema } from "./json-documents.ts";
+import { isJsonSchemaObject, type JsonSchema } from "./json-documents.ts";
 
 /** Unknown keywords are allowed, as the standard says. */
 const options: Options = { strict: false, allErrors: false, logger: false, validateFormats: false };
@@ -13,7 +13,7 @@ const options: Options = { strict: false, allErrors: false, logger: false, valid
 type Dialect = "draft-07" | "2019-09" | "2020-12";
 
 function dialectOf(schema: JsonSchema): Dialect {
-  const uri = isSchemaObject(schema) ? String(schema.$schema) : "";
+  const uri = isJsonSchemaObject(schema) ? String(schema.$schema) : "";
   return (["2020-12", "2019-09"] as const).find((each) => uri.includes(`json-schema.org/draft/${each}/`)) ?? "draft-07";
 }
 
@@ -37,7 +37,9 @@ const uniqueItems: KeywordDefinition = {
 
 function sortedText(value: unknown): string {
   return JSON.stringify(value, (_, each: unknown) => {
-    return isSchemaObject(each) ? Object.fromEntries(Object.entries(each).sort(([a], [b]) => (a < b ? -1 : 1))) : each;
+    return isJsonSchemaObject(each)
+      ? Object.fromEntries(Object.entries(each).sort(([a], [b]) => (a < b ? -1 : 1)))
+      : each;
   });
 }
 
@@ -58,11 +60,11 @@ export function checkJsonSchema(schema: JsonSchema): void {
   } catch (error) {
     throw new InvalidSchema(messageOf(error));
   }
-  if (isValid !== true) throw new InvalidSchema(validationMessage(checker.errors?.[0]));
+  if (isValid !== true) throw new InvalidSchema(formatValidationError(checker.errors?.[0]));
 }
 
 /** The message with the position. */
-export function validationMessage(error: ErrorObject | undefined): string {
+export function formatValidationError(error: ErrorObject | undefined): string {
   if (error === undefined) return "it is not valid";
   const { allowedValues } = error.params as { readonly allowedValues?: readonly unknown[] };
   const more = allowedValues === undefined ? "" : ` (${allowedValues.join(", ")})`;
@@ -73,7 +75,7 @@ const metaSchema = /^https?:\/\/json-schema\.org\/(draft-0[3467]\/|draft\/(?:201
 
 /** Converts keywords of draft-04 to their later form, and `$schema` to the spelling that the validator knows. */
 export function upgradeDraft04(schema: unknown): unknown {
-  if (!isSchemaObject(schema)) return schema;
+  if (!isJsonSchemaObject(schema)) return schema;
   const { $schema: uri, ...rest } = schema;
   if (/json-schema\.org\/draft-0[34]\//.test(String(uri))) return fromDraft04(rest);
   const [isKnown, draft] = metaSchema.exec(String(uri)) ?? [];
@@ -84,7 +86,7 @@ export function upgradeDraft04(schema: unknown): unknown {
 
 function fromDraft04(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(fromDraft04);
-  if (!isSchemaObject(value)) return value;
+  if (!isJsonSchemaObject(value)) return value;
   const entries = Object.entries(value).map(([keyword, each]) => [keyword, fromDraft04(each)] as const);
   const schema: { [keyword: string]: unknown } = Object.fromEntries(entries);
   for (const [exclusive, bound] of [

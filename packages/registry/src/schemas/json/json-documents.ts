@@ -14,11 +14,11 @@ interface Resource {
 }
 
 /** Their content is a value, not a schema. */
-export const valueKeywords: ReadonlySet<string> = new Set(["const", "default", "enum", "examples"]);
+export const keywordsWithLiteralValues: ReadonlySet<string> = new Set(["const", "default", "enum", "examples"]);
 /** The meta-schemas, which every implementation knows. */
 const knownEverywhere = /^https?:\/\/json-schema\.org\//;
 
-export class JsonDocuments {
+export class JsonSchemaRefResolver {
   readonly #resources = new Map<string, Resource>();
   readonly #resourceOf = new Map<JsonSchema, Resource>();
 
@@ -49,7 +49,7 @@ export class JsonDocuments {
 
   #index(value: unknown, outer: Resource): void {
     if (Array.isArray(value)) for (const each of value) this.#index(each, outer);
-    if (!isSchemaObject(value)) return;
+    if (!isJsonSchemaObject(value)) return;
     const { $id: id, $anchor: anchor } = value;
     let resource = outer;
     if (typeof id === "string" && id.startsWith("#")) outer.anchors.set(id.slice(1), value);
@@ -61,13 +61,13 @@ export class JsonDocuments {
     if (typeof anchor === "string") resource.anchors.set(anchor, value);
     this.#resourceOf.set(value, resource);
     for (const [keyword, each] of Object.entries(value))
-      if (!valueKeywords.has(keyword) && typeof each === "object") this.#index(each, resource);
+      if (!keywordsWithLiteralValues.has(keyword) && typeof each === "object") this.#index(each, resource);
   }
 
   #checkReferences(value: unknown, path: string): void {
     if (typeof value !== "object" || value === null) return;
     for (const [keyword, each] of Object.entries(value)) {
-      if (valueKeywords.has(keyword)) continue;
+      if (keywordsWithLiteralValues.has(keyword)) continue;
       if (keyword !== "$ref" || typeof each !== "string") this.#checkReferences(each, `${path}/${keyword}`);
       else if (this.resolve(value as JsonSchemaObject, each) === undefined && !knownEverywhere.test(each))
         throw new InvalidSchema(`${path}/$ref: ${JSON.stringify(each)} is in neither the schema nor its references`);
@@ -75,12 +75,12 @@ export class JsonDocuments {
   }
 }
 
-export function isSchemaObject(value: unknown): value is JsonSchemaObject {
+export function isJsonSchemaObject(value: unknown): value is JsonSchemaObject {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-export function isSchema(value: unknown): value is JsonSchema {
-  return typeof value === "boolean" || isSchemaObject(value);
+export function isJsonSchema(value: unknown): value is JsonSchema {
+  return typeof value === "boolean" || isJsonSchemaObject(value);
 }
 
 function absolute(uri: string, base: string | undefined): string {
@@ -95,7 +95,7 @@ function follow(root: JsonSchema, pointer: string): JsonSchema | undefined {
     if (typeof at !== "object" || at === null || !Object.hasOwn(at, name)) return undefined;
     at = (at as JsonSchemaObject)[name];
   }
-  return isSchema(at) ? at : undefined;
+  return isJsonSchema(at) ? at : undefined;
 }
 
 function decoded(text: string): string {

@@ -1,7 +1,7 @@
 /** JSON Schemas: parsing, references and errors, and the incompatible changes that surprise users. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { InvalidSchema, incompatibilities, parseSchema } from "../index.ts";
+import { findSchemaIncompatibilities, InvalidSchema, parseSchema } from "../index.ts";
 
 function parse(schema: unknown, dependencies: { readonly [name: string]: unknown } = {}) {
   const texts = Object.entries(dependencies).map(([name, text]) => [name, JSON.stringify(text)] as const);
@@ -14,7 +14,7 @@ function parse(schema: unknown, dependencies: { readonly [name: string]: unknown
 }
 
 const rulesOf = (reader: unknown, writer: unknown) =>
-  incompatibilities(parse(reader), parse(writer)).map(({ rule, path }) => [rule, path]);
+  findSchemaIncompatibilities(parse(reader), parse(writer)).map(({ rule, path }) => [rule, path]);
 
 test("a JSON Schema keeps its property order and its numbers; normalization sorts the properties", () => {
   const schema = parse(
@@ -70,13 +70,13 @@ test("JSON Schema references are resolved by name, by $id and by anchor", () => 
   const before = parse(who, { "customer.json": { type: "string" } });
   const after = parse(who, { "customer.json": { type: "integer" } });
   assert.deepEqual(
-    incompatibilities(after, before).map(({ rule, path }) => [rule, path]),
+    findSchemaIncompatibilities(after, before).map(({ rule, path }) => [rule, path]),
     [["TYPE_CHANGED", "#/properties/who/type"]],
   );
 });
 
 test("adding a property is incompatible unless the old JSON Schema is closed, and the error has a hint", () => {
-  const [found] = incompatibilities(
+  const [found] = findSchemaIncompatibilities(
     parse({ type: "object", properties: { a: {}, b: { type: "string" } } }),
     parse({ type: "object", properties: { a: {} } }),
   );
@@ -124,7 +124,8 @@ test("unevaluatedProperties=false makes a JSON Schema object closed, unless subs
     const schema = JSON.stringify({ $schema, properties, unevaluatedProperties: false, ...more });
     return parseSchema({ schemaType: "JSON", schema, references: [], dependencies: new Map() });
   };
-  const rulesOf = (...pair: Parameters<typeof incompatibilities>) => incompatibilities(...pair).map(({ rule }) => rule);
+  const rulesOf = (...pair: Parameters<typeof findSchemaIncompatibilities>) =>
+    findSchemaIncompatibilities(...pair).map(({ rule }) => rule);
   const [empty, one] = [schemaOf({}), schemaOf({ a: { type: "string" } })];
   assert.deepEqual(rulesOf(one, empty), []);
   assert.deepEqual(rulesOf(empty, one), ["PROPERTY_REMOVED_FROM_CLOSED_CONTENT_MODEL"]);

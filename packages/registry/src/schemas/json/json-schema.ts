@@ -1,35 +1,35 @@
 /** JSON Schema as a format of the registry. */
-import { isJsonObject, type JsonValue, plainJson, readJson } from "../json-text.ts";
+import { isJsonObject, type JsonValue, parseSchemaJson, stripJsonComments } from "../json-text.ts";
 import { InvalidSchema, type ParsedSchema, type SchemaSource } from "../schema.ts";
 import { checkJsonSchema, upgradeDraft04 } from "./json-dialects.ts";
-import { isSchema, JsonDocuments, type JsonSchema } from "./json-documents.ts";
+import { isJsonSchema, type JsonSchema, JsonSchemaRefResolver } from "./json-documents.ts";
 
 export interface ParsedJsonSchema extends ParsedSchema {
   readonly schemaType: "JSON";
   readonly root: JsonSchema;
-  readonly documents: JsonDocuments;
+  readonly documents: JsonSchemaRefResolver;
 }
 
 /** Throws InvalidSchema. */
 export function parseJsonSchema({ schema, dependencies }: SchemaSource): ParsedJsonSchema {
-  const tree = readJson(schema);
-  const root = readSchema(schema);
+  const tree = parseSchemaJson(schema);
+  const root = readJsonSchema(schema);
   checkJsonSchema(root);
-  const others = new Map([...dependencies].map(([name, text]) => [name, readSchema(text)]));
+  const others = new Map([...dependencies].map(([name, text]) => [name, readJsonSchema(text)]));
   return {
     schemaType: "JSON",
     root,
-    documents: new JsonDocuments(root, others),
+    documents: new JsonSchemaRefResolver(root, others),
     canonicalText: JSON.stringify(tree),
     normalizedText: () => JSON.stringify(sorted(tree)),
   };
 }
 
 /** Throws InvalidSchema. */
-export function readSchema(text: string): JsonSchema {
-  readJson(text);
-  const schema = upgradeDraft04(JSON.parse(plainJson(text)));
-  if (!isSchema(schema)) throw new InvalidSchema("a JSON Schema must be an object, true or false");
+export function readJsonSchema(text: string): JsonSchema {
+  parseSchemaJson(text);
+  const schema = upgradeDraft04(JSON.parse(stripJsonComments(text)));
+  if (!isJsonSchema(schema)) throw new InvalidSchema("a JSON Schema must be an object, true or false");
   return schema;
 }
 

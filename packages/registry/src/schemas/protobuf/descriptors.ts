@@ -6,7 +6,7 @@ import { messageOf } from "@samsa/env";
 import protobuf from "protobufjs";
 import descriptors, { type IDescriptorProto, type IFieldDescriptorProto } from "protobufjs/ext/descriptor.js";
 import { InvalidSchema } from "../schema.ts";
-import { keywordOf, type Statement } from "./proto-statements.ts";
+import { type ProtoStatement, protoKeywordOf } from "./proto-statements.ts";
 
 const { FileDescriptorProto, FileOptions } = descriptors as unknown as { readonly [name: string]: protobuf.Type } & {
   readonly FileDescriptorProto: protobuf.Type;
@@ -14,12 +14,12 @@ const { FileDescriptorProto, FileOptions } = descriptors as unknown as { readonl
 };
 
 /** In base64. */
-export function serializedDescriptor(file: protobuf.IParserResult, statements: readonly Statement[]): string {
+export function serializeFileDescriptor(file: protobuf.IParserResult, statements: readonly ProtoStatement[]): string {
   const scope = file.package === undefined ? file.root : (file.root.lookup(file.package) as protobuf.NamespaceBase);
   const syntax = syntaxOf(statements);
   const named = <T extends protobuf.ReflectionObject>(keyword: string) =>
     statements
-      .filter((each) => keywordOf(each) === keyword && each.body !== undefined)
+      .filter((each) => protoKeywordOf(each) === keyword && each.body !== undefined)
       .map(({ tokens }) => scope.get(tokens.at(-1) ?? "") as T);
   const descriptor = FileDescriptorProto.fromObject({
     name: "schema.proto",
@@ -37,12 +37,12 @@ export function serializedDescriptor(file: protobuf.IParserResult, statements: r
   return Buffer.from(FileDescriptorProto.encode(descriptor).finish()).toString("base64");
 }
 
-function syntaxOf(statements: readonly Statement[]): string {
-  const found = statements.find((each) => ["syntax", "edition"].includes(keywordOf(each)));
+function syntaxOf(statements: readonly ProtoStatement[]): string {
+  const found = statements.find((each) => ["syntax", "edition"].includes(protoKeywordOf(each)));
   return found?.tokens.at(-1)?.slice(1, -1) ?? "proto2";
 }
 
-function fileOptionsOf(statements: readonly Statement[]): { readonly [name: string]: unknown } {
+function fileOptionsOf(statements: readonly ProtoStatement[]): { readonly [name: string]: unknown } {
   const simple = statements.filter(({ tokens }) => tokens[0] === "option" && tokens[2] === "=" && tokens.length === 4);
   const options = simple.map(({ tokens: [, name = "", , value = ""] }) => {
     const isTrue = value === "true" || (value === "false" ? false : undefined);
@@ -91,7 +91,7 @@ function syntheticLast(type: protobuf.Type, descriptor: IDescriptorProto): IDesc
 }
 
 /** Returns the text of a compiled schema. Throws InvalidSchema. */
-export function textOfDescriptor(bytes: Uint8Array): string {
+export function descriptorToProtoText(bytes: Uint8Array): string {
   let file: Descriptor;
   try {
     file = FileDescriptorProto.toObject(FileDescriptorProto.decode(bytes), {

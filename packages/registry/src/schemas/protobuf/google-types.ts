@@ -1,6 +1,6 @@
 /** The names, types and numbers of the fields in Google's public files `google/type/NAME.proto`. */
 
-export const googleTypes: Readonly<Record<string, string>> = {
+export const googleTypeSchemas: Readonly<Record<string, string>> = {
   calendar_period:
     "enum CalendarPeriod { CALENDAR_PERIOD_UNSPECIFIED = 0; DAY = 1; WEEK = 2; FORTNIGHT = 3; MONTH = 4; QUARTER = 5; HALF = 6; YEAR = 7; }",
   color:

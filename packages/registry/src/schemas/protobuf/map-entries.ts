@@ -4,14 +4,14 @@
  * to them by their full names, and such fields are lists of entries.
  */
 import protobuf from "protobufjs";
-import type { Statement } from "./proto-statements.ts";
+import type { ProtoStatement } from "./proto-statements.ts";
 
 export function isMapEntry(type: protobuf.ReflectionObject | null): type is protobuf.Type {
   return type instanceof protobuf.Type && type.options?.map_entry === true;
 }
 
 /** Replaces `repeated TagsEntry tags` by `map<K, V> tags`. */
-export function withMapFields(statements: readonly Statement[]): readonly Statement[] {
+export function withMapFields(statements: readonly ProtoStatement[]): readonly ProtoStatement[] {
   const entries = new Map(statements.filter(declaresEntry).map(({ tokens, body = [] }) => [tokens.at(-1), body]));
   return statements.map(({ tokens, body }) => {
     const entry = tokens[0] === "repeated" ? entries.get(tokens[1]) : undefined;
@@ -21,11 +21,11 @@ export function withMapFields(statements: readonly Statement[]): readonly Statem
   });
 }
 
-function declaresEntry({ body }: Statement): boolean {
+function declaresEntry({ body }: ProtoStatement): boolean {
   return body?.some(({ tokens }) => tokens.join(" ") === "option map_entry = true") === true;
 }
 
-function typeOfField(body: readonly Statement[], name: string): string | undefined {
+function typeOfField(body: readonly ProtoStatement[], name: string): string | undefined {
   const { tokens = [] } = body.find((each) => each.tokens[each.tokens.indexOf("=") - 1] === name) ?? {};
   return tokens[tokens.indexOf("=") - 2];
 }

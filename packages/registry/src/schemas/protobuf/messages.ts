@@ -2,24 +2,24 @@
 import protobuf from "protobufjs";
 import type { ProtobufSchema } from "./protobuf-schema.ts";
 
-export function nestedMessages(type: protobuf.Type): readonly protobuf.Type[] {
+export function nestedMessageTypesOf(type: protobuf.Type): readonly protobuf.Type[] {
   return type.nestedArray.filter((each) => each instanceof protobuf.Type);
 }
 
 /** Throws if there is no such message. */
-export function messageAt({ messages }: ProtobufSchema, indexes: readonly number[]): protobuf.Type {
+export function messageTypeAtIndexes({ messages }: ProtobufSchema, indexes: readonly number[]): protobuf.Type {
   let among = messages;
   let found: protobuf.Type | undefined;
   for (const index of indexes) {
     found = among[index];
     if (found === undefined) throw new Error(`the schema has no message with the indexes ${indexes.join(", ")}`);
-    among = nestedMessages(found);
+    among = nestedMessageTypesOf(found);
   }
   return found as protobuf.Type;
 }
 
 /** Without a name it is the first message. Throws if there is no such message. */
-export function messageNamed({ messages, packageName }: ProtobufSchema, name: string | undefined): protobuf.Type {
+export function messageTypeByName({ messages, packageName }: ProtobufSchema, name: string | undefined): protobuf.Type {
   const [first] = messages;
   if (first === undefined) throw new Error("the schema has no message");
   if (name === undefined) return first;
@@ -32,6 +32,6 @@ export function messageNamed({ messages, packageName }: ProtobufSchema, name: st
 }
 
 /** The name in the schema. The library's `name` is in camel case. */
-export function protoNameOf(field: protobuf.Field): string {
+export function protoFieldNameOf(field: protobuf.Field): string {
   return (field as protobuf.Field & { readonly protoName?: string }).protoName ?? field.name;
 }

@@ -4,33 +4,33 @@
  */
 import protobuf from "protobufjs";
 import { isMapEntry } from "./map-entries.ts";
-import { keywordOf, type Statement } from "./proto-statements.ts";
+import { type ProtoStatement, protoKeywordOf } from "./proto-statements.ts";
 
 export function normalizeProto(
-  statements: readonly Statement[],
+  statements: readonly ProtoStatement[],
   root: protobuf.Root,
   packageName: string,
-): readonly Statement[] {
+): readonly ProtoStatement[] {
   const scope = packageName === "" ? root : (root.lookup(packageName) as protobuf.NamespaceBase);
   return within(statements, scope);
 }
 
-function within(statements: readonly Statement[], scope: protobuf.NamespaceBase): readonly Statement[] {
-  const named = statements.map((statement): Statement => {
+function within(statements: readonly ProtoStatement[], scope: protobuf.NamespaceBase): readonly ProtoStatement[] {
+  const named = statements.map((statement): ProtoStatement => {
     const { tokens, body } = statement;
     const inner = body === undefined ? undefined : within(body, scopeOf(statement, scope));
     return {
-      tokens: ["option", "import", "package"].includes(keywordOf(statement)) ? tokens : inFull(tokens, scope),
+      tokens: ["option", "import", "package"].includes(protoKeywordOf(statement)) ? tokens : inFull(tokens, scope),
       body: inner,
     };
   });
-  const isSorted = (statement: Statement) => ["option", "import"].includes(keywordOf(statement));
+  const isSorted = (statement: ProtoStatement) => ["option", "import"].includes(protoKeywordOf(statement));
   const sorted = named.filter(isSorted).sort((a, b) => (a.tokens.join(" ") < b.tokens.join(" ") ? -1 : 1));
   return [...sorted, ...named.filter((statement) => !isSorted(statement))];
 }
 
-function scopeOf(statement: Statement, scope: protobuf.NamespaceBase): protobuf.NamespaceBase {
-  const found = keywordOf(statement) === "message" ? scope.get(statement.tokens.at(-1) ?? "") : null;
+function scopeOf(statement: ProtoStatement, scope: protobuf.NamespaceBase): protobuf.NamespaceBase {
+  const found = protoKeywordOf(statement) === "message" ? scope.get(statement.tokens.at(-1) ?? "") : null;
   return found instanceof protobuf.Type ? found : scope;
 }
 

@@ -4,21 +4,21 @@
  * public imports.
  */
 
-export interface Statement {
+export interface ProtoStatement {
   readonly tokens: readonly string[];
   /** The statements in braces; undefined if the statement ends with a semicolon. */
-  readonly body: readonly Statement[] | undefined;
+  readonly body: readonly ProtoStatement[] | undefined;
 }
 
 const tokenForm = /\s+|\/\/[^\n]*|\/\*[\s\S]*?\*\/|("(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|[\w.+-]+|[^\s\w])/g;
 const blocks = new Set(["message", "enum", "service", "oneof", "extend", "rpc"]);
 
-export function readStatements(text: string): readonly Statement[] {
+export function parseProtoStatements(text: string): readonly ProtoStatement[] {
   const tokens = Array.from(text.matchAll(tokenForm), ([, token]) => token).filter((token) => token !== undefined);
   let at = 0;
 
-  function readBody(): readonly Statement[] {
-    const statements: Statement[] = [];
+  function readBody(): readonly ProtoStatement[] {
+    const statements: ProtoStatement[] = [];
     while (at < tokens.length && tokens[at] !== "}") {
       const statement = readStatement();
       if (statement.tokens.length > 0) statements.push(statement);
@@ -27,7 +27,7 @@ export function readStatements(text: string): readonly Statement[] {
     return statements;
   }
 
-  function readStatement(): Statement {
+  function readStatement(): ProtoStatement {
     const own: string[] = [];
     // Options may contain braces too.
     let depth = 0;
@@ -60,7 +60,7 @@ function requoted(token: string): string {
     .replaceAll(/(?<!\\)"/g, '\\"')}"`;
 }
 
-export function keywordOf({ tokens }: Statement): string {
+export function protoKeywordOf({ tokens }: ProtoStatement): string {
   const [first = "", second = ""] = tokens;
   return first === "export" || first === "local" ? second : first;
 }
@@ -69,14 +69,14 @@ export function keywordOf({ tokens }: Statement): string {
 const fileOrder = ["syntax edition package", "import", "option", "message enum", "extend", "service"];
 const messageOrder = ["reserved", "option", "", "oneof", "extensions", "message enum", "extend"];
 
-export function printStatements(statements: readonly Statement[]): string {
+export function printProtoStatements(statements: readonly ProtoStatement[]): string {
   return print(statements, fileOrder, "");
 }
 
-function print(statements: readonly Statement[], order: readonly string[], indent: string): string {
+function print(statements: readonly ProtoStatement[], order: readonly string[], indent: string): string {
   const kinds = order.map((kind) => kind.split(" "));
-  const kindOf = (statement: Statement) => {
-    const found = kinds.findIndex((words) => words.includes(keywordOf(statement)) && !isField(statement));
+  const kindOf = (statement: ProtoStatement) => {
+    const found = kinds.findIndex((words) => words.includes(protoKeywordOf(statement)) && !isField(statement));
     return found === -1 ? order.indexOf("") : found;
   };
   const sections = order.map(() => "");
@@ -85,15 +85,15 @@ function print(statements: readonly Statement[], order: readonly string[], inden
 }
 
 /** Also true for a field whose type is called `message`. */
-function isField({ tokens, body }: Statement): boolean {
+function isField({ tokens, body }: ProtoStatement): boolean {
   return body === undefined && tokens.includes("=") && !["option", "syntax", "edition"].includes(tokens[0] ?? "");
 }
 
-function printStatement(statement: Statement, indent: string): string {
+function printStatement(statement: ProtoStatement, indent: string): string {
   const { tokens, body } = statement;
   // Methods may have an empty block.
   if (body === undefined || (body.length === 0 && tokens[0] === "rpc")) return `${indent}${join(tokens, indent)};\n`;
-  const isMessage = keywordOf(statement) === "message" || tokens.includes("group");
+  const isMessage = protoKeywordOf(statement) === "message" || tokens.includes("group");
   const inner = `${indent}  `;
   const lines = isMessage ? print(body, messageOrder, inner) : body.map((each) => printStatement(each, inner)).join("");
   return `${indent}${join(tokens, indent)} {\n${lines}${indent}}\n`;

@@ -3,10 +3,10 @@
  * the data, and messages by their names within the package.
  */
 import protobuf from "protobufjs";
-import { Comparison } from "../comparison.ts";
+import { SchemaComparison } from "../comparison.ts";
 import type { Incompatibility } from "../schema.ts";
 import { isMapEntry } from "./map-entries.ts";
-import { nestedMessages } from "./messages.ts";
+import { nestedMessageTypesOf } from "./messages.ts";
 import type { ProtobufSchema } from "./protobuf-schema.ts";
 
 /** Groups of types with a compatible encoding. Types outside of them are compatible with no other. */
@@ -20,11 +20,11 @@ const groups = [
 const groupOf = new Map(groups.flatMap((group) => group.split(" ").map((type) => [type, group] as const)));
 
 /** Throws InvalidSchema if the comparison exceeds its limits. */
-export function protobufIncompatibilities(
+export function findProtobufIncompatibilities(
   readerSchema: ProtobufSchema,
   writerSchema: ProtobufSchema,
 ): readonly Incompatibility[] {
-  const comparison = new Comparison<protobuf.Type>();
+  const comparison = new SchemaComparison<protobuf.Type>();
 
   function compareMessages(
     readers: readonly protobuf.Type[],
@@ -102,7 +102,7 @@ function localName({ name, parent }: protobuf.Type): string {
 
 /** Entry types of maps are compared through their fields. */
 function messagesIn(type: protobuf.Type): readonly protobuf.Type[] {
-  return nestedMessages(type).filter((each) => !isMapEntry(each));
+  return nestedMessageTypesOf(type).filter((each) => !isMapEntry(each));
 }
 
 /** A map has the same encoding as a list of its entries. Undefined for other fields. */

@@ -1,9 +1,9 @@
 /** Protobuf schemas: their texts as Confluent's registry prints them, references, errors, and compiled schemas. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { InvalidSchema, incompatibilities, parseSchema } from "../index.ts";
-import { googleTypes } from "./google-types.ts";
-import { messageAt, type ProtobufSchema } from "./index.ts";
+import { findSchemaIncompatibilities, InvalidSchema, parseSchema } from "../index.ts";
+import { googleTypeSchemas } from "./google-types.ts";
+import { messageTypeAtIndexes, type ProtobufSchema } from "./index.ts";
 
 function parse(schema: string, dependencies: { readonly [name: string]: string } = {}) {
   return parseSchema({
@@ -15,7 +15,7 @@ function parse(schema: string, dependencies: { readonly [name: string]: string }
 }
 
 const rulesOf = (reader: string, writer: string) =>
-  incompatibilities(parse(reader), parse(writer)).map(({ rule, path }) => [rule, path]);
+  findSchemaIncompatibilities(parse(reader), parse(writer)).map(({ rule, path }) => [rule, path]);
 
 const everything = `
 // A comment with a "quote
@@ -134,8 +134,8 @@ test("a serialized Protobuf descriptor and its .proto text are the same schema",
   const compiled = schema.textAs?.("serialized") ?? "";
   const again = parse(compiled, known);
   assert.equal(again.textAs?.("serialized"), compiled);
-  assert.deepEqual(incompatibilities(again, schema), []);
-  assert.deepEqual(incompatibilities(schema, again), []);
+  assert.deepEqual(findSchemaIncompatibilities(again, schema), []);
+  assert.deepEqual(findSchemaIncompatibilities(schema, again), []);
   assert.match(again.canonicalText, /\n {2}map<string, int64> counts = 3;\n {2}optional int32 message = 4;/);
   assert.match(
     again.canonicalText,
@@ -173,7 +173,7 @@ test("an incompatible change in a referenced Protobuf message is detected throug
   const before = parse(sale, { "c.proto": customer });
   const after = parse(sale, { "c.proto": customer.replace("int64", "string") });
   assert.deepEqual(
-    incompatibilities(after, before).map(({ rule, path }) => [rule, path]),
+    findSchemaIncompatibilities(after, before).map(({ rule, path }) => [rule, path]),
     [["FIELD_SCALAR_KIND_CHANGED", "#/Customer/1"]],
   );
 });
@@ -209,7 +209,7 @@ test("changing the Protobuf package is incompatible; making a message field repe
   assert.deepEqual(rulesOf(contact("repeated Contact a = 1;"), contact("optional Contact a = 1;")), []);
   const before = parse(contact("shop.Customer who = 1;", 'import "c.proto";'), { "c.proto": customer });
   assert.deepEqual(
-    incompatibilities(parse(contact("Customer who = 1;", "message Customer { int64 id = 1; }")), before),
+    findSchemaIncompatibilities(parse(contact("Customer who = 1;", "message Customer { int64 id = 1; }")), before),
     [],
   );
 });
@@ -220,7 +220,7 @@ test("a new Protobuf schema with invalid field numbers is rejected", () => {
 });
 
 test("a Protobuf schema can import the google/type files without references", () => {
-  const files = Object.keys(googleTypes).map((name) => `import "google/type/${name}.proto";`);
+  const files = Object.keys(googleTypeSchemas).map((name) => `import "google/type/${name}.proto";`);
   const body = "google.type.Money a = 1; google.type.Interval b = 2;";
   assert.match(parse(contact(body, files.join(""))).canonicalText, /google\.type\.Money a/);
 });
@@ -236,13 +236,16 @@ test("Protobuf message indexes count map entry types at their position in the de
   const served = (schema: typeof first) => schema.textAs?.("serialized") ?? "";
   for (const text of [first.canonicalText, first.normalizedText(), served(first)]) {
     const schema = parse(text) as ProtobufSchema;
-    assert.equal(messageAt(schema, [0, 1]).name, "Line");
-    assert.equal(messageAt(schema, [0]).fields.tags?.map, true);
-    assert.deepEqual([...incompatibilities(schema, plain), ...incompatibilities(plain, schema)], []);
+    assert.equal(messageTypeAtIndexes(schema, [0, 1]).name, "Line");
+    assert.equal(messageTypeAtIndexes(schema, [0]).fields.tags?.map, true);
+    assert.deepEqual(
+      [...findSchemaIncompatibilities(schema, plain), ...findSchemaIncompatibilities(plain, schema)],
+      [],
+    );
   }
-  assert.equal(messageAt(parse(served(plain)) as ProtobufSchema, [0, 0]).name, "Line");
+  assert.equal(messageTypeAtIndexes(parse(served(plain)) as ProtobufSchema, [0, 0]).name, "Line");
   const ofJava = parse(first.canonicalText.replace("repeated TagsEntry", "repeated .Order.TagsEntry"));
-  assert.deepEqual([...incompatibilities(ofJava, plain), ...incompatibilities(plain, ofJava)], []);
+  assert.deepEqual([...findSchemaIncompatibilities(ofJava, plain), ...findSchemaIncompatibilities(plain, ofJava)], []);
 });
 
 test("a stored Protobuf schema is parsed even if its messages exceed the size limit for new schemas", () => {

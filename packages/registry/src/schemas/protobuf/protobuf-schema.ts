@@ -1,14 +1,14 @@
 /** Protobuf as a format of the registry. */
 import { messageOf } from "@samsa/env";
 import protobuf from "protobufjs";
-import { checkSize, stripBom } from "../json-text.ts";
+import { checkSchemaTextSize, stripBom } from "../json-text.ts";
 import { InvalidSchema, type ParsedSchema, type SchemaSource } from "../schema.ts";
-import { serializedDescriptor, textOfDescriptor } from "./descriptors.ts";
-import { addKnownImport } from "./known-imports.ts";
+import { descriptorToProtoText, serializeFileDescriptor } from "./descriptors.ts";
+import { addWellKnownImport } from "./known-imports.ts";
 import { withMapFields } from "./map-entries.ts";
 import { checkMessageSizes } from "./message-sizes.ts";
 import { normalizeProto } from "./normalize-proto.ts";
-import { keywordOf, printStatements, readStatements, type Statement } from "./proto-statements.ts";
+import { type ProtoStatement, parseProtoStatements, printProtoStatements, protoKeywordOf } from "./proto-statements.ts";
 
 export interface ProtobufSchema extends ParsedSchema {
   readonly schemaType: "PROTOBUF";
@@ -30,9 +30,9 @@ export function parseProtobuf(
   const references = new Map(Array.from(dependencies, ([name, each]) => [name, textOf(each)]));
   if (isLimited) checkMessageSizes([...references.values(), text]);
   const file = readFiles(text, references);
-  const statements = readStatements(text);
+  const statements = parseProtoStatements(text);
   const hasEntries = [text, ...references.values()].some((each) => each.includes("map_entry"));
-  const mapsIn = (each: string) => printStatements(withMapFields(readStatements(each)));
+  const mapsIn = (each: string) => printProtoStatements(withMapFields(parseProtoStatements(each)));
   const { root } = hasEntries
     ? readFiles(mapsIn(text), new Map(Array.from(references, ([name, each]) => [name, mapsIn(each)])))
     : file;
@@ -45,9 +45,9 @@ export function parseProtobuf(
     schemaType: "PROTOBUF",
     messages,
     packageName,
-    canonicalText: printStatements(statements),
-    normalizedText: () => printStatements(normalizeProto(statements, file.root, packageName)),
-    textAs: (format) => (format === "serialized" ? serializedDescriptor(file, statements) : undefined),
+    canonicalText: printProtoStatements(statements),
+    normalizedText: () => printProtoStatements(normalizeProto(statements, file.root, packageName)),
+    textAs: (format) => (format === "serialized" ? serializeFileDescriptor(file, statements) : undefined),
   };
 }
 
@@ -77,8 +77,10 @@ function checkNumbers(message: protobuf.Type): void {
 
 /** Some clients send the compiled schema, a FileDescriptorProto, in base64. */
 function textOf(schema: string): string {
-  checkSize(schema);
-  return /^[A-Za-z0-9+/]+={0,2}$/.test(schema) ? textOfDescriptor(Buffer.from(schema, "base64")) : stripBom(schema);
+  checkSchemaTextSize(schema);
+  return /^[A-Za-z0-9+/]+={0,2}$/.test(schema)
+    ? descriptorToProtoText(Buffer.from(schema, "base64"))
+    : stripBom(schema);
 }
 
 function readFile(root: protobuf.Root, text: string, imported: Set<string>, prefix: string): protobuf.IParserResult {
@@ -87,7 +89,7 @@ function readFile(root: protobuf.Root, text: string, imported: Set<string>, pref
     const needed = [...(file.imports ?? []), ...(file.weakImports ?? [])];
     for (const name of needed) {
       if (imported.has(name)) continue;
-      const further = addKnownImport(root, name);
+      const further = addWellKnownImport(root, name);
       if (further === undefined) throw new Error(`the import ${JSON.stringify(name)} is not among the references`);
       imported.add(name);
       needed.push(...further);
@@ -98,8 +100,8 @@ function readFile(root: protobuf.Root, text: string, imported: Set<string>, pref
   }
 }
 
-function messagesOf(statements: readonly Statement[]): readonly string[] {
+function messagesOf(statements: readonly ProtoStatement[]): readonly string[] {
   return statements
-    .filter((statement) => statement.body !== undefined && keywordOf(statement) === "message")
+    .filter((statement) => statement.body !== undefined && protoKeywordOf(statement) === "message")
     .map(({ tokens }) => tokens.at(-1) ?? "");
 }

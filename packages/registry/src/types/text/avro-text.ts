@@ -1,11 +1,11 @@
 /** Writes Avro schemas, with the annotations that Confluent's AvroConverter writes and reads. */
 import { type AnnotatedField, type AnnotatedStruct, type AnnotatedType, mapEntryFieldsOf } from "../annotated-type.ts";
 import {
-  DeclaredNames,
-  fieldName,
+  DeclaredTypeNames,
+  type SchemaGenerationOptions,
   sanitizeFullName,
-  splitName,
-  type TextOptions,
+  splitFullName,
+  toValidFieldName,
   unsupportedTypeError,
 } from "./names.ts";
 
@@ -27,17 +27,17 @@ const primitives: Readonly<Record<string, string>> = {
 const units = { 3: "millis", 6: "micros", 9: "nanos" };
 const mapEntry = { "connect.internal.type": "MapEntry" };
 
-export function avroText(type: AnnotatedType, options: TextOptions): string {
+export function generateAvroSchema(type: AnnotatedType, options: SchemaGenerationOptions): string {
   const path = sanitizeFullName(options.fullName ?? defaultNames[options.dialect]);
   return JSON.stringify(new AvroWriter(options).nullable(type, path, options.isNullable !== true));
 }
 
 /** `path` is the full name of a record without its own name at that position. */
 class AvroWriter {
-  readonly #options: TextOptions;
-  readonly #names = new DeclaredNames();
+  readonly #options: SchemaGenerationOptions;
+  readonly #names = new DeclaredTypeNames();
 
-  constructor(options: TextOptions) {
+  constructor(options: SchemaGenerationOptions) {
     this.#options = options;
   }
 
@@ -95,12 +95,12 @@ class AvroWriter {
     const preferred = connect?.name === undefined ? path : sanitizeFullName(connect.name);
     const { name: fullName, isNew } = this.#names.declare(preferred, fields);
     if (!isNew) return fullName;
-    const { name, namespace } = splitName(fullName);
+    const { name, namespace } = splitFullName(fullName);
     return { type: "record", name, namespace, fields: fields.map((field) => this.#field(field, path)), ...annotations };
   }
 
   #field(field: AnnotatedField, path: string): object {
-    const name = fieldName(field.name, "AVRO", this.#options);
+    const name = toValidFieldName(field.name, "AVRO", this.#options);
     const value = defaultOf(field);
     return {
       name,

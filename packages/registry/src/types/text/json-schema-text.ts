@@ -1,6 +1,6 @@
 /** Writes JSON Schemas, with the annotations that Confluent's JsonSchemaConverter writes and reads. */
 import { type AnnotatedStruct, type AnnotatedType, mapEntryFieldsOf } from "../annotated-type.ts";
-import { type TextOptions, unsupportedTypeError } from "./names.ts";
+import { type SchemaGenerationOptions, unsupportedTypeError } from "./names.ts";
 
 /** JSON's type, and Connect's if JSON has fewer. */
 const types: Readonly<Record<string, readonly [string, string?]>> = {
@@ -32,16 +32,16 @@ const logicalNames: Readonly<Record<string, string>> = {
   timestamptz: `${connectData}.Timestamp`,
 };
 
-export function jsonSchemaText(type: AnnotatedType, options: TextOptions): string {
+export function generateJsonSchema(type: AnnotatedType, options: SchemaGenerationOptions): string {
   return JSON.stringify(nullable(type, options.isNullable !== true, options));
 }
 
-function nullable(type: AnnotatedType, isRequired: boolean | undefined, options: TextOptions): object {
+function nullable(type: AnnotatedType, isRequired: boolean | undefined, options: SchemaGenerationOptions): object {
   const schema = schemaOf(type.base ?? type, options);
   return isRequired === true ? schema : { oneOf: [{ type: "null" }, schema] };
 }
 
-function schemaOf(type: AnnotatedType, options: TextOptions): object {
+function schemaOf(type: AnnotatedType, options: SchemaGenerationOptions): object {
   const { name: title = logicalNames[type.kind], version, parameters = parametersOf(type) } = type.connect ?? {};
   const schema = bareSchemaOf(type, options);
   const first = options.dialect === "ksqldb" ? { type: schema.type, title } : {};
@@ -53,7 +53,7 @@ function parametersOf(type: AnnotatedType): object | undefined {
   return { scale: String(type.scale), "connect.decimal.precision": String(type.precision) };
 }
 
-function bareSchemaOf(type: AnnotatedType, options: TextOptions): Readonly<Record<string, unknown>> {
+function bareSchemaOf(type: AnnotatedType, options: SchemaGenerationOptions): Readonly<Record<string, unknown>> {
   if (type.kind === "struct") return objectOf(type, options);
   if (type.kind === "list") return { type: "array", items: nullable(type.items, type.areItemsRequired, options) };
   if (type.kind === "map" && type.encoding === "entries")
@@ -69,7 +69,7 @@ function bareSchemaOf(type: AnnotatedType, options: TextOptions): Readonly<Recor
 }
 
 /** `connect.index` keeps the order of the fields, because JSON objects have none. */
-function objectOf({ fields }: AnnotatedStruct, options: TextOptions): Readonly<Record<string, unknown>> {
+function objectOf({ fields }: AnnotatedStruct, options: SchemaGenerationOptions): Readonly<Record<string, unknown>> {
   const properties = fields.map(({ name, type, isRequired }, index) => {
     const first = options.dialect === "ksqldb" ? { "connect.index": index } : {};
     return [name, { ...first, ...nullable(type, isRequired, options), "connect.index": index }];

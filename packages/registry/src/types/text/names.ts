@@ -1,7 +1,7 @@
 /** The options and names that the writers of all formats share. */
 import type { AnnotatedField, AnnotatedType } from "../annotated-type.ts";
 
-export interface TextOptions {
+export interface SchemaGenerationOptions {
   /** Whose generated names and layout the text has. They differ in details that make another schema of it. */
   readonly dialect: "connect" | "ksqldb";
   /** The name of the outermost record or message. */
@@ -22,18 +22,22 @@ export function sanitizeFullName(name: string): string {
 }
 
 /** Connect replaces invalid characters, and ksqlDB refuses them. */
-export function fieldName(name: string, format: "AVRO" | "PROTOBUF", { dialect }: TextOptions): string {
+export function toValidFieldName(
+  name: string,
+  format: "AVRO" | "PROTOBUF",
+  { dialect }: SchemaGenerationOptions,
+): string {
   if (dialect === "connect" || sanitizeName(name) === name) return sanitizeName(name);
   throw new Error(`The column name ${name} is invalid in ${format}: only letters, digits and _ are allowed.`);
 }
 
-export function splitName(fullName: string): { readonly namespace: string | undefined; readonly name: string } {
+export function splitFullName(fullName: string): { readonly namespace: string | undefined; readonly name: string } {
   const dot = fullName.lastIndexOf(".");
   return { namespace: dot < 0 ? undefined : fullName.slice(0, dot), name: fullName.slice(dot + 1) };
 }
 
 /** The names of the records or messages of one schema. */
-export class DeclaredNames {
+export class DeclaredTypeNames {
   readonly #fields = new Map<string, string>();
 
   /** A name gets a number if other fields have it already. */

@@ -1,6 +1,13 @@
 /** Writes Protobuf files, with the messages and options that Confluent's ProtobufConverter writes and reads. */
 import { type AnnotatedField, type AnnotatedStruct, type AnnotatedType, mapEntryFieldsOf } from "../annotated-type.ts";
-import { DeclaredNames, fieldName, sanitizeFullName, sanitizeName, splitName, type TextOptions } from "./names.ts";
+import {
+  DeclaredTypeNames,
+  type SchemaGenerationOptions,
+  sanitizeFullName,
+  sanitizeName,
+  splitFullName,
+  toValidFieldName,
+} from "./names.ts";
 
 /** The scalar type, and its wrapper. */
 const scalars: Readonly<Record<string, readonly [string, string]>> = {
@@ -32,11 +39,11 @@ const logicalMessages: Readonly<Record<string, ImportedMessage>> = {
 
 type Parameters = Readonly<Record<string, string | undefined>>;
 
-export function protobufText(type: AnnotatedType, options: TextOptions): string {
+export function generateProtobufSchema(type: AnnotatedType, options: SchemaGenerationOptions): string {
   const root = type.base ?? type;
   if (root.kind !== "struct") throw new Error(`Protobuf requires a struct at the top level, not ${root.kind}.`);
   const fullName = options.fullName ?? root.connect?.name;
-  const { namespace, name } = fullName === undefined ? {} : splitName(sanitizeFullName(fullName));
+  const { namespace, name } = fullName === undefined ? {} : splitFullName(sanitizeFullName(fullName));
   const file = new ProtobufFile(options);
   const messages: string[] = [];
   file.message(root, name ?? file.generatedName(), messages);
@@ -51,11 +58,11 @@ export function protobufText(type: AnnotatedType, options: TextOptions): string 
 /** `scope` collects the texts of messages. Connect's are all at the top level, and ksqlDB's are nested. */
 class ProtobufFile {
   readonly imports = new Set<string>();
-  readonly #options: TextOptions;
-  readonly #names = new DeclaredNames();
+  readonly #options: SchemaGenerationOptions;
+  readonly #names = new DeclaredTypeNames();
   #generated = 0;
 
-  constructor(options: TextOptions) {
+  constructor(options: SchemaGenerationOptions) {
     this.#options = options;
   }
 
@@ -78,7 +85,7 @@ class ProtobufFile {
   }
 
   #field(field: AnnotatedField, number: number, scope: string[]): string {
-    const name = fieldName(field.name, "PROTOBUF", this.#options);
+    const name = toValidFieldName(field.name, "PROTOBUF", this.#options);
     const type = field.type.base ?? field.type;
     const declared = this.#declaredType(type, field, scope);
     const element = type.kind === "list" ? type.items : type.kind === "map" && !type.encoding ? type.values : type;
@@ -99,7 +106,11 @@ class ProtobufFile {
   #singleType(type: AnnotatedType, field: string, scope: string[]): string {
     if (type.kind === "struct") {
       const own = this.#options.dialect === "connect" ? type.connect?.name : undefined;
-      return this.message(type, own === undefined ? this.#nameFor(field) : sanitizeName(splitName(own).name), scope);
+      return this.message(
+        type,
+        own === undefined ? this.#nameFor(field) : sanitizeName(splitFullName(own).name),
+        scope,
+      );
     }
     const [message, file] = importedMessageOf(type) ?? [];
     if (file !== undefined) this.imports.add(file);

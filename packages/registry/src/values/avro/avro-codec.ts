@@ -1,17 +1,17 @@
 /** Values of Avro schemas. A long is a number if it is safe, and otherwise a bigint. */
 import { parseAvro } from "../../schemas/avro/index.ts";
-import { incompatibilities } from "../../schemas/index.ts";
+import { findSchemaIncompatibilities } from "../../schemas/index.ts";
 import type { SchemaSource } from "../../schemas/schema.ts";
 import { type Decoder, describeValue, type Encoder, isBytes } from "../codec.ts";
-import { resetReplacedText } from "../replaced-text.ts";
-import { avscType } from "./library-types.ts";
-import { valueResolver } from "./resolved-values.ts";
+import { resetInvalidUtf8Text } from "../invalid-utf8.ts";
+import { toAvscType } from "./library-types.ts";
+import { createAvroValueResolver } from "./resolved-values.ts";
 import { avscValueConverter } from "./written-values.ts";
 
 export function avroEncoder(source: SchemaSource): Encoder {
   const { type } = parseAvro(source, { isStored: true });
   if (type.kind === "bytes") return rawBytes;
-  const library = avscType(type);
+  const library = toAvscType(type);
   const prepare = avscValueConverter(type);
   return {
     encode(value, prefix, slab) {
@@ -32,12 +32,13 @@ export function avroDecoder(writer: SchemaSource, reader: SchemaSource | undefin
   const read = reader === undefined ? written : parseAvro(reader, { isStored: true });
   // The canonical text has only the names of referenced types.
   const isSame = reader === undefined || read.textAs?.("resolved") === written.textAs?.("resolved");
-  const [problem] = isSame ? [] : incompatibilities(read, written);
+  const [problem] = isSame ? [] : findSchemaIncompatibilities(read, written);
   if (problem !== undefined) throw new Error(`the record cannot be read with this schema: ${problem.message}`);
   if (written.type.kind === "bytes" && read.type.kind === "bytes") return rawBytes;
-  const library = written.type.kind === "bytes" ? { read: rawBytes.decode, isRenamed: false } : avscType(written.type);
+  const library =
+    written.type.kind === "bytes" ? { read: rawBytes.decode, isRenamed: false } : toAvscType(written.type);
   if (isSame && !library.isRenamed) return { decode: library.read };
-  const resolve = valueResolver(isSame ? written.type : read.type, written.type);
+  const resolve = createAvroValueResolver(isSame ? written.type : read.type, written.type);
   return { decode: (bytes, start) => resolve(library.read(bytes, start)) };
 }
 
@@ -48,7 +49,7 @@ const rawBytes: Encoder & Decoder = {
     return Buffer.concat([prefix, value]);
   },
   decode(bytes, start) {
-    resetReplacedText();
+    resetInvalidUtf8Text();
     return bytes.subarray(start);
   },
 };

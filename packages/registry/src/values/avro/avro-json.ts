@@ -3,16 +3,23 @@
  * base64, and the unions of Avro's own JSON encoding, such as `{"string": "Oslo"}`.
  */
 import { isPlainObject, type PlainObject } from "@samsa/values";
-import { type AvroType, isNamed, type RecordType, type UnionType } from "../../schemas/avro/avro-type.ts";
+
+import {
+  type AvroRecordType,
+  type AvroType,
+  type AvroUnionType,
+  isAvroNamedType,
+} from "../../schemas/avro/avro-type.ts";
 import { parseAvro } from "../../schemas/avro/index.ts";
-import { branchName, isUnionWrapped, javaScriptKinds } from "../../schemas/avro/plain-values.ts";
+import { isUnionWrapped, javaScriptKindsByAvroKind, unionBranchName } from "../../schemas/avro/plain-values.ts";
 import type { SchemaSource } from "../../schemas/schema.ts";
 import { type Decoder, isBytes } from "../codec.ts";
 import { bytesOfJson, floatOfJson, isIntegerText, mapProperties } from "../json-forms.ts";
+
 import { javaScriptKindOf } from "./written-values.ts";
 
 /** Throws for unknown fields and invalid base64. The encoder refuses all other mismatches. */
-export function avroOfJson(type: AvroType, json: unknown, path = ""): unknown {
+export function jsonToAvroValue(type: AvroType, json: unknown, path = ""): unknown {
   if (json === null) return null;
   switch (type.kind) {
     case "union":
@@ -27,10 +34,12 @@ export function avroOfJson(type: AvroType, json: unknown, path = ""): unknown {
     case "double":
       return floatOfJson(json);
     case "array":
-      return Array.isArray(json) ? json.map((item, index) => avroOfJson(type.items, item, `${path}${index}.`)) : json;
+      return Array.isArray(json)
+        ? json.map((item, index) => jsonToAvroValue(type.items, item, `${path}${index}.`))
+        : json;
     case "map":
       return isPlainObject(json)
-        ? mapProperties(json, (key, item) => avroOfJson(type.values, item, `${path}${key}.`))
+        ? mapProperties(json, (key, item) => jsonToAvroValue(type.values, item, `${path}${key}.`))
         : json;
     case "record":
       return isPlainObject(json) ? ofRecord(type, json, path) : json;
@@ -39,32 +48,32 @@ export function avroOfJson(type: AvroType, json: unknown, path = ""): unknown {
   }
 }
 
-function ofRecord({ fields }: RecordType, json: PlainObject, path: string): unknown {
+function ofRecord({ fields }: AvroRecordType, json: PlainObject, path: string): unknown {
   const types = new Map(fields.map((field) => [field.name, field.type]));
   return mapProperties(json, (name, item) => {
     const type = types.get(name);
     if (type === undefined) throw new Error(`the schema has no field ${path}${name}`);
-    return avroOfJson(type, item, `${path}${name}.`);
+    return jsonToAvroValue(type, item, `${path}${name}.`);
   });
 }
 
-function ofUnion(union: UnionType, json: unknown, path: string): unknown {
+function ofUnion(union: AvroUnionType, json: unknown, path: string): unknown {
   const [[name, inner] = [], second] = isPlainObject(json) ? Object.entries(json) : [];
   const named =
     second === undefined
-      ? union.branches.find((each) => branchName(each) === name || (isNamed(each) && each.name === name))
+      ? union.branches.find((each) => unionBranchName(each) === name || (isAvroNamedType(each) && each.name === name))
       : undefined;
   if (isUnionWrapped(union))
-    return named === undefined ? json : { [branchName(named)]: avroOfJson(named, inner, path) };
+    return named === undefined ? json : { [unionBranchName(named)]: jsonToAvroValue(named, inner, path) };
   const bare = bareBranchOf(union, json);
-  if (named !== undefined && !isBareValue(bare, name, inner)) return avroOfJson(named, inner, path);
-  return bare === undefined ? json : avroOfJson(bare, json, path);
+  if (named !== undefined && !isBareValue(bare, name, inner)) return jsonToAvroValue(named, inner, path);
+  return bare === undefined ? json : jsonToAvroValue(bare, json, path);
 }
 
 /** Text is also base64, or a float such as "NaN". */
-function bareBranchOf({ branches }: UnionType, json: unknown): AvroType | undefined {
+function bareBranchOf({ branches }: AvroUnionType, json: unknown): AvroType | undefined {
   const kinds = typeof json === "string" ? ["string", "bytes", "number"] : [javaScriptKindOf(json)];
-  return kinds.flatMap((kind) => branches.filter((each) => javaScriptKinds[each.kind] === kind))[0];
+  return kinds.flatMap((kind) => branches.filter((each) => javaScriptKindsByAvroKind[each.kind] === kind))[0];
 }
 
 /** Whether `{ name: inner }` is itself a value of the branch. That reading has precedence. */
@@ -99,16 +108,16 @@ function nameBranches(type: AvroType, value: unknown): unknown {
   }
 }
 
-function nameBranch(union: UnionType, value: unknown): unknown {
+function nameBranch(union: AvroUnionType, value: unknown): unknown {
   const { branches } = union;
   if (isUnionWrapped(union))
     return mapProperties(value as PlainObject, (name, inner) =>
-      nameBranches(branches.find((each) => branchName(each) === name) as AvroType, inner),
+      nameBranches(branches.find((each) => unionBranchName(each) === name) as AvroType, inner),
     );
   const branch = bareBranchOf(union, value) as AvroType;
   const isText = isBytes(value) || (typeof value === "number" && !Number.isFinite(value));
   if (!isText || bareBranchOf(union, "") === branch) return nameBranches(branch, value);
-  const name = branchName(branch);
+  const name = unionBranchName(branch);
   if (isBareValue(bareBranchOf(union, {}), name, ""))
     throw new Error(`JSON cannot tell the branch ${name} of a union from the others`);
   return { [name]: value };

@@ -2,14 +2,14 @@
  * The types of `avsc` that read and write the bytes of a schema. They know no defaults, aliases or other schemas, because
  * the library refuses some that are valid. Its longs, arrays, maps and records are corrected here.
  */
-import { setField } from "@samsa/values";
+import { setOwnField } from "@samsa/values";
 import avsc from "avsc";
-import { type AvroType, fullName, isNamed, type NamedType } from "../../schemas/avro/avro-type.ts";
-import { branchName, isUnionWrapped } from "../../schemas/avro/plain-values.ts";
-import { recordReplacedText, resetReplacedText } from "../replaced-text.ts";
+import { type AvroNamedType, type AvroType, avroFullName, isAvroNamedType } from "../../schemas/avro/avro-type.ts";
+import { isUnionWrapped, unionBranchName } from "../../schemas/avro/plain-values.ts";
+import { recordInvalidUtf8Text, resetInvalidUtf8Text } from "../invalid-utf8.ts";
 
 export interface AvscType {
-  /** Whether `avscName` has replaced a name of the schema. */
+  /** Whether `toAvscName` has replaced a name of the schema. */
   readonly isRenamed: boolean;
   /** Returns the end of the data, or minus the number of missing bytes. */
   write(value: unknown, bytes: Buffer, start: number): number;
@@ -18,23 +18,23 @@ export interface AvscType {
 }
 
 /** The library refuses invalid names, which older registries stored, and those of `Object.prototype`. */
-export function avscName(name: string): string {
+export function toAvscName(name: string): string {
   const isUsable = /^[A-Za-z_]\w*(\.[A-Za-z_]\w*)*$/.test(name) && !(name in Object.prototype);
   return isUsable ? name : `_${Buffer.from(name).toString("hex")}`;
 }
 
 export function avscBranchName(type: AvroType): string {
-  return avscName(branchName(type));
+  return toAvscName(unionBranchName(type));
 }
 
-export function avscType(root: AvroType): AvscType {
-  const defined = new Set<NamedType>();
+export function toAvscType(root: AvroType): AvscType {
+  const defined = new Set<AvroNamedType>();
   const wrapped = new Set<unknown>();
   let isRenamed = false;
 
   function nameOf(name: string): string {
-    isRenamed ||= avscName(name) !== name;
-    return avscName(name);
+    isRenamed ||= toAvscName(name) !== name;
+    return toAvscName(name);
   }
 
   function schemaOf(type: AvroType): unknown {
@@ -46,9 +46,9 @@ export function avscType(root: AvroType): AvscType {
       return branches;
     }
     if (type.kind === "string") return checkedString;
-    if (!isNamed(type)) return type.kind === "long" ? exactLong : type.kind;
+    if (!isAvroNamedType(type)) return type.kind === "long" ? exactLong : type.kind;
     // The dot keeps the enclosing namespace from a name without one.
-    const name = `.${nameOf(fullName(type))}`;
+    const name = `.${nameOf(avroFullName(type))}`;
     if (defined.has(type)) return name;
     defined.add(type);
     if (type.kind === "fixed") return { type: "fixed", name, size: type.size };
@@ -68,7 +68,7 @@ export function avscType(root: AvroType): AvscType {
     isRenamed,
     write: (value, bytes, start) => type.encode(value, bytes, start),
     read(bytes, start) {
-      resetReplacedText();
+      resetInvalidUtf8Text();
       stepsLeft = freeSteps + stepsPerByte * bytes.length;
       const { value, offset } = type.decode(bytes, start);
       if (offset < 0) throw new Error("the Avro data is truncated");
@@ -125,7 +125,7 @@ function readString(tap: Tap): string {
   const end = tap.pos;
   tap.pos = start;
   tap.skipLong();
-  recordReplacedText(text, tap.buf.subarray(tap.pos, end));
+  recordInvalidUtf8Text(text, tap.buf.subarray(tap.pos, end));
   tap.pos = end;
   return text;
 }
@@ -148,7 +148,7 @@ class LimitedMap extends library.MapType {
     const entries = {};
     for (let left = blockLength(tap); left > 0; left = left - 1 || blockLength(tap)) {
       step(tap);
-      setField(entries, readString(tap), this.valuesType._read(tap));
+      setOwnField(entries, readString(tap), this.valuesType._read(tap));
     }
     return entries;
   }

@@ -1,16 +1,21 @@
 /** Converts what the library has read with the writer's schema to the reader's schema, by Avro's rules of resolution. */
-import { setField } from "@samsa/values";
-import { avroIncompatibilities } from "../../schemas/avro/avro-compatibility.ts";
-import type { AvroType, EnumType, Field, RecordType, UnionType } from "../../schemas/avro/avro-type.ts";
-import { branchName, defaultValue, isUnionWrapped, javaScriptKinds } from "../../schemas/avro/plain-values.ts";
-import { avscBranchName, avscName } from "./library-types.ts";
+import { setOwnField } from "@samsa/values";
+import { findAvroIncompatibilities } from "../../schemas/avro/avro-compatibility.ts";
+import type { AvroEnumType, AvroField, AvroRecordType, AvroType, AvroUnionType } from "../../schemas/avro/avro-type.ts";
+import {
+  avroFieldDefaultValue,
+  isUnionWrapped,
+  javaScriptKindsByAvroKind,
+  unionBranchName,
+} from "../../schemas/avro/plain-values.ts";
+import { avscBranchName, toAvscName } from "./library-types.ts";
 import { javaScriptKindOf } from "./written-values.ts";
 
 type Resolve = (value: unknown) => unknown;
 type Properties = Readonly<Record<string, unknown>>;
 
 /** The schemas must be compatible. Each function is compiled at its first value, which also ends recursion. */
-export function valueResolver(reader: AvroType, writer: AvroType): Resolve {
+export function createAvroValueResolver(reader: AvroType, writer: AvroType): Resolve {
   let resolve: Resolve | undefined;
   return (value) => {
     resolve ??= compile(reader, writer);
@@ -24,11 +29,11 @@ function compile(reader: AvroType, writer: AvroType): Resolve {
   if (reader.kind === "record" && writer.kind === "record") return ofRecord(reader, writer);
   if (reader.kind === "enum" && writer.kind === "enum") return ofEnum(reader, writer);
   if (reader.kind === "array" && writer.kind === "array") {
-    const resolve = valueResolver(reader.items, writer.items);
+    const resolve = createAvroValueResolver(reader.items, writer.items);
     return (value) => (value as readonly unknown[]).map(resolve);
   }
   if (reader.kind === "map" && writer.kind === "map") {
-    const resolve = valueResolver(reader.values, writer.values);
+    const resolve = createAvroValueResolver(reader.values, writer.values);
     return (value) =>
       Object.fromEntries(Object.entries(value as Properties).map(([key, item]) => [key, resolve(item)]));
   }
@@ -41,18 +46,18 @@ function compile(reader: AvroType, writer: AvroType): Resolve {
 }
 
 /** Compatibility ignores logical types, but with another unit the same number is another value. */
-function unitOf({ properties: { logicalType, scale } }: Exclude<AvroType, UnionType>): string | undefined {
+function unitOf({ properties: { logicalType, scale } }: Exclude<AvroType, AvroUnionType>): string | undefined {
   if (logicalType === "decimal") return `decimals with the scale ${JSON.stringify(scale ?? 0)}`;
   if (typeof logicalType !== "string") return undefined;
   return logicalType === "date" ? "days" : /^(?:time|timestamp|local-timestamp)-(\w+)$/.exec(logicalType)?.[1];
 }
 
-function fromUnion(reader: AvroType, writer: UnionType): Resolve {
+function fromUnion(reader: AvroType, writer: AvroUnionType): Resolve {
   const isNamed = isUnionWrapped(writer);
   const branches = new Map(
     writer.branches.map((each) => [
-      isNamed ? avscBranchName(each) : javaScriptKinds[each.kind],
-      valueResolver(reader, each),
+      isNamed ? avscBranchName(each) : javaScriptKindsByAvroKind[each.kind],
+      createAvroValueResolver(reader, each),
     ]),
   );
   return (value) => {
@@ -65,42 +70,42 @@ function fromUnion(reader: AvroType, writer: UnionType): Resolve {
 }
 
 /** A branch of the same type precedes those to which the value can be promoted. */
-function toUnion(reader: UnionType, writer: AvroType): Resolve {
-  const rank = (branch: AvroType) => (branchName(branch) === branchName(writer) ? 0 : 1);
+function toUnion(reader: AvroUnionType, writer: AvroType): Resolve {
+  const rank = (branch: AvroType) => (unionBranchName(branch) === unionBranchName(writer) ? 0 : 1);
   const branch = reader.branches
     .toSorted((one, other) => rank(one) - rank(other))
-    .find((each) => each === writer || avroIncompatibilities(each, writer).length === 0) as AvroType;
-  const resolve = valueResolver(branch, writer);
-  const name = branchName(branch);
+    .find((each) => each === writer || findAvroIncompatibilities(each, writer).length === 0) as AvroType;
+  const resolve = createAvroValueResolver(branch, writer);
+  const name = unionBranchName(branch);
   return isUnionWrapped(reader) && branch.kind !== "null" ? (value) => ({ [name]: resolve(value) }) : resolve;
 }
 
-function ofEnum(reader: EnumType, writer: EnumType): Resolve {
+function ofEnum(reader: AvroEnumType, writer: AvroEnumType): Resolve {
   const known = new Set(reader.symbols);
   const symbols = new Map<unknown, string | undefined>(
-    writer.symbols.map((symbol) => [avscName(symbol), known.has(symbol) ? symbol : reader.default]),
+    writer.symbols.map((symbol) => [toAvscName(symbol), known.has(symbol) ? symbol : reader.default]),
   );
   return (value) => symbols.get(value);
 }
 
-function ofRecord(reader: RecordType, writer: RecordType): Resolve {
+function ofRecord(reader: AvroRecordType, writer: AvroRecordType): Resolve {
   const written = new Map(writer.fields.map((field) => [field.name, field]));
   const fields = reader.fields.map((field) => {
     const source = [field.name, ...field.aliases].map((name) => written.get(name)).find((each) => each !== undefined);
     if (source === undefined) return { name: field.name, read: defaultReader(field) };
-    const [property, resolve] = [avscName(source.name), valueResolver(field.type, source.type)];
+    const [property, resolve] = [toAvscName(source.name), createAvroValueResolver(field.type, source.type)];
     return { name: field.name, read: (value: Properties) => resolve(value[property]) };
   });
   return (value) => {
     const result = {};
-    for (const { name, read } of fields) setField(result, name, read(value as Properties));
+    for (const { name, read } of fields) setOwnField(result, name, read(value as Properties));
     return result;
   };
 }
 
-function defaultReader(field: Field): () => unknown {
-  const value = defaultValue(field);
+function defaultReader(field: AvroField): () => unknown {
+  const value = avroFieldDefaultValue(field);
   if (value === undefined) throw new Error(`the field ${field.name} has an invalid default`);
   // Programs may change the values that they get.
-  return typeof value === "object" && value !== null ? () => defaultValue(field) : () => value;
+  return typeof value === "object" && value !== null ? () => avroFieldDefaultValue(field) : () => value;
 }

@@ -1,15 +1,30 @@
 /** Checks a value against its schema, and returns it as the library writes it: with defaults, and Maps as objects. */
-import { isExactNumber, setField } from "@samsa/values";
-import type { AvroType, Field, Primitive, RecordType, UnionType } from "../../schemas/avro/avro-type.ts";
+
+import { isExactNumber, setOwnField } from "@samsa/values";
+import type {
+  AvroField,
+  AvroPrimitiveName,
+  AvroRecordType,
+  AvroType,
+  AvroUnionType,
+} from "../../schemas/avro/avro-type.ts";
+
 import {
-  branchName,
-  defaultValue,
+  avroFieldDefaultValue,
   isUnionWrapped,
   type JavaScriptKind,
-  javaScriptKinds,
+  javaScriptKindsByAvroKind,
+  unionBranchName,
 } from "../../schemas/avro/plain-values.ts";
-import { describeValue, entriesOf, fitsFloat, isBytes, isRecord, propertyOf } from "../codec.ts";
-import { avscBranchName, avscName } from "./library-types.ts";
+import {
+  createPropertyReader,
+  describeValue,
+  fitsFloat32,
+  isBytes,
+  isObjectWithFields,
+  mapOrObjectEntries,
+} from "../codec.ts";
+import { avscBranchName, toAvscName } from "./library-types.ts";
 
 type Prepare = (value: unknown) => unknown;
 
@@ -62,17 +77,17 @@ const isString = (value: unknown): value is string => typeof value === "string" 
 const isLong = (value: unknown): boolean =>
   Number.isSafeInteger(value) || (typeof value === "bigint" && BigInt.asIntN(64, value) === value);
 
-const primitives: Readonly<Record<Exclude<Primitive, "bytes">, (type: AvroType) => Prepare>> = {
+const primitives: Readonly<Record<Exclude<AvroPrimitiveName, "bytes">, (type: AvroType) => Prepare>> = {
   null: (type) => (value) => (value === null ? value : refuse(type, value)),
   boolean: (type) => (value) => (typeof value === "boolean" ? value : refuse(type, value)),
   int: (type) => (value) => (typeof value === "number" && value === (value | 0) ? value : refuse(type, value)),
   long: (type) => (value) => (isLong(value) ? value : refuse(type, value)),
-  float: (type) => (value) => (fitsFloat(value) ? value : refuse(type, value)),
+  float: (type) => (value) => (fitsFloat32(value) ? value : refuse(type, value)),
   double: (type) => (value) => (typeof value === "number" ? value : refuse(type, value)),
   string: (type) => (value) => (isString(value) ? value : refuse(type, value)),
 };
 
-type Records = Map<RecordType, Prepare>;
+type Records = Map<AvroRecordType, Prepare>;
 
 function preparerOf(type: AvroType, records: Records): Prepare {
   switch (type.kind) {
@@ -83,7 +98,7 @@ function preparerOf(type: AvroType, records: Records): Prepare {
         return Buffer.isBuffer(value) ? value : Buffer.from(value.buffer, value.byteOffset, value.length);
       };
     case "enum": {
-      const symbols = new Map<unknown, string>(type.symbols.map((symbol) => [symbol, avscName(symbol)]));
+      const symbols = new Map<unknown, string>(type.symbols.map((symbol) => [symbol, toAvscName(symbol)]));
       return (value) => symbols.get(value) ?? refuse(type, value);
     }
     case "array": {
@@ -104,9 +119,9 @@ function preparerOf(type: AvroType, records: Records): Prepare {
       const prepare = preparerOf(type.values, records);
       return (value) => {
         const result = {};
-        for (const [key, item] of entriesOf(value) ?? refuse(type, value)) {
+        for (const [key, item] of mapOrObjectEntries(value) ?? refuse(type, value)) {
           if (!isString(key)) refuse({ kind: "string", properties: {} }, key);
-          setField(result, key, within(key, prepare, item));
+          setOwnField(result, key, within(key, prepare, item));
         }
         return result;
       };
@@ -121,10 +136,10 @@ function preparerOf(type: AvroType, records: Records): Prepare {
 }
 
 /** Most values need no change, and are not copied. */
-function ofRecord(type: RecordType, records: Records): Prepare {
-  const isRenamed = type.fields.some(({ name }) => avscName(name) !== name);
+function ofRecord(type: AvroRecordType, records: Records): Prepare {
+  const isRenamed = type.fields.some(({ name }) => toAvscName(name) !== name);
   const prepare: Prepare = (value) => {
-    if (!isRecord(value)) refuse(type, value);
+    if (!isObjectWithFields(value)) refuse(type, value);
     let copy: Record<string, unknown> | undefined = isRenamed ? {} : undefined;
     for (const field of fields) {
       const given = isRenamed ? field.read(value) : value[field.name];
@@ -138,8 +153,8 @@ function ofRecord(type: RecordType, records: Records): Prepare {
   records.set(type, prepare);
   const fields = type.fields.map((field) => ({
     name: field.name,
-    libraryName: avscName(field.name),
-    read: propertyOf(field.name),
+    libraryName: toAvscName(field.name),
+    read: createPropertyReader(field.name),
     prepare: preparerOf(field.type, records),
     default: cachedDefault(field),
   }));
@@ -147,22 +162,24 @@ function ofRecord(type: RecordType, records: Records): Prepare {
 }
 
 /** Spreading would miss the getters of a class. */
-function copyOf(value: Readonly<Record<string, unknown>>, { fields }: RecordType): Record<string, unknown> {
+function copyOf(value: Readonly<Record<string, unknown>>, { fields }: AvroRecordType): Record<string, unknown> {
   const copy: Record<string, unknown> = {};
   for (const { name } of fields) copy[name] = value[name];
   return copy;
 }
 
-function cachedDefault(field: Field): () => unknown {
+function cachedDefault(field: AvroField): () => unknown {
   let value: unknown;
   return () => {
-    if (value === undefined) value = defaultValue(field);
+    if (value === undefined) value = avroFieldDefaultValue(field);
     return value;
   };
 }
 
-function ofBareUnion(type: UnionType, records: Records): Prepare {
-  const branches = new Map(type.branches.map((branch) => [javaScriptKinds[branch.kind], preparerOf(branch, records)]));
+function ofBareUnion(type: AvroUnionType, records: Records): Prepare {
+  const branches = new Map(
+    type.branches.map((branch) => [javaScriptKindsByAvroKind[branch.kind], preparerOf(branch, records)]),
+  );
   return (value) => {
     const prepare = branches.get(javaScriptKindOf(value));
     return prepare === undefined ? refuse(type, value) : prepare(value);
@@ -176,13 +193,13 @@ export function javaScriptKindOf(value: unknown): JavaScriptKind {
   return typeof value === "bigint" ? "number" : (typeof value as JavaScriptKind);
 }
 
-function ofWrappedUnion(type: UnionType, records: Records): Prepare {
+function ofWrappedUnion(type: AvroUnionType, records: Records): Prepare {
   const branches = new Map(
-    type.branches.map((each) => [branchName(each), [avscBranchName(each), preparerOf(each, records)] as const]),
+    type.branches.map((each) => [unionBranchName(each), [avscBranchName(each), preparerOf(each, records)] as const]),
   );
   return (value) => {
     if (value === null && branches.has("null")) return null;
-    const [[name, inner] = [], second] = isRecord(value) ? Object.entries(value) : [];
+    const [[name, inner] = [], second] = isObjectWithFields(value) ? Object.entries(value) : [];
     const branch = name === undefined || second !== undefined ? undefined : branches.get(name);
     if (branch === undefined) refuse(type, value);
     return { [branch[0]]: within(name as string, branch[1], inner) };

@@ -1,15 +1,15 @@
 /** Values of Protobuf schemas. Each record contains the indexes of its message in the file. */
 import protobuf from "protobufjs";
 import {
-  messageAt,
-  messageNamed,
-  nestedMessages,
+  messageTypeAtIndexes,
+  messageTypeByName,
+  nestedMessageTypesOf,
   type ProtobufSchema,
   parseProtobuf,
 } from "../../schemas/protobuf/index.ts";
 import type { SchemaSource } from "../../schemas/schema.ts";
 import type { Decoder, Encoder } from "../codec.ts";
-import { recordReplacedText, resetReplacedText } from "../replaced-text.ts";
+import { recordInvalidUtf8Text, resetInvalidUtf8Text } from "../invalid-utf8.ts";
 import { fromProtobufMessage, type SkippedFieldListener, toProtobufMessage } from "./protobuf-fields.ts";
 
 export interface ProtobufEncoder extends Encoder {
@@ -20,7 +20,7 @@ export interface ProtobufEncoder extends Encoder {
 /** If `messageName` is undefined, the first message of the file is used. Throws if there is no such message. */
 export function protobufEncoder(source: SchemaSource, messageName: string | undefined): ProtobufEncoder {
   const schema = parseProtobuf(source);
-  const type = messageNamed(schema, messageName);
+  const type = messageTypeByName(schema, messageName);
   return {
     indexes: indexesOf(type, schema),
     encode(value, prefix, slab) {
@@ -52,9 +52,9 @@ export function protobufDecoders(
   onSkipped: SkippedFieldListener = refuseOtherWireType,
 ): (indexes: readonly number[]) => Decoder {
   const written = parseProtobuf(writer);
-  const read = reader === undefined ? undefined : messageNamed(parseProtobuf(reader.source), reader.messageName);
+  const read = reader === undefined ? undefined : messageTypeByName(parseProtobuf(reader.source), reader.messageName);
   return (indexes) => {
-    const type = messageAt(written, indexes);
+    const type = messageTypeAtIndexes(written, indexes);
     if (read !== undefined && read.name !== type.name)
       throw new Error(`the record is a ${type.fullName.slice(1)}, not a ${read.fullName.slice(1)}`);
     const as = read ?? type;
@@ -62,7 +62,7 @@ export function protobufDecoders(
     return {
       decode(bytes, start) {
         fieldsLeft = fieldsMax;
-        resetReplacedText();
+        resetInvalidUtf8Text();
         return fromProtobufMessage(as, as.decode(new CheckedReader(bytes.subarray(start))), onSkipped);
       },
     };
@@ -82,7 +82,7 @@ class CheckedReader extends protobuf.BufferReader {
     const text = super.string();
     if (!text.includes("\ufffd")) return text;
     this.pos = start;
-    recordReplacedText(text, Buffer.from(this.bytes()));
+    recordInvalidUtf8Text(text, Buffer.from(this.bytes()));
     return text;
   }
 }
@@ -120,5 +120,5 @@ function prepareDecoding(message: protobuf.Type): void {
 function indexesOf(type: protobuf.Type, { messages }: ProtobufSchema): readonly number[] {
   const { parent } = type;
   if (!(parent instanceof protobuf.Type)) return [messages.indexOf(type)];
-  return [...indexesOf(parent, { messages } as ProtobufSchema), nestedMessages(parent).indexOf(type)];
+  return [...indexesOf(parent, { messages } as ProtobufSchema), nestedMessageTypesOf(parent).indexOf(type)];
 }

@@ -4,7 +4,14 @@
  */
 import protobuf from "protobufjs";
 import { isMapEntry } from "../../schemas/protobuf/index.ts";
-import { describeValue, entriesOf, fitsFloat, isBytes, isRecord, propertyOf } from "../codec.ts";
+import {
+  createPropertyReader,
+  describeValue,
+  fitsFloat32,
+  isBytes,
+  isObjectWithFields,
+  mapOrObjectEntries,
+} from "../codec.ts";
 import { isIntegerText } from "../json-forms.ts";
 
 /** The library's representation of a 64-bit integer. */
@@ -33,7 +40,14 @@ function shapesOf(type: protobuf.Type): readonly FieldShape[] {
   if (known !== undefined) return known;
   const made = type.fieldsArray.map((field): FieldShape => {
     const { toMessage, fromMessage } = conversionOf(field);
-    return { field, name: field.name, read: propertyOf(field.name), toMessage, fromMessage, missing: missingOf(field) };
+    return {
+      field,
+      name: field.name,
+      read: createPropertyReader(field.name),
+      toMessage,
+      fromMessage,
+      missing: missingOf(field),
+    };
   });
   shapes.set(type, made);
   return made;
@@ -41,7 +55,7 @@ function shapesOf(type: protobuf.Type): readonly FieldShape[] {
 
 /** Throws if the value does not match the type. The message contains the position. */
 export function toProtobufMessage(type: protobuf.Type, value: unknown, path: string): Values {
-  if (!isRecord(value)) throw wrong(path, value, type.name);
+  if (!isObjectWithFields(value)) throw wrong(path, value, type.name);
   const message: { [name: string]: unknown } = {};
   let known = 0;
   for (const { field, name, read, toMessage } of shapesOf(type)) {
@@ -73,7 +87,7 @@ function checkPresence(type: protobuf.Type, message: Values, path: string): void
 }
 
 function mapOf(field: protobuf.Field, value: unknown, path: string, toMessage: FieldShape["toMessage"]): Values {
-  const entries = entriesOf(value);
+  const entries = mapOrObjectEntries(value);
   if (entries === undefined) throw wrong(path, value, "a map");
   const { keyType } = field as unknown as protobuf.MapField;
   return Object.fromEntries(
@@ -95,7 +109,7 @@ function isKey(keyType: string, key: unknown): boolean {
 }
 
 /** Also by its name in the schema, or that of the option `json_name`. */
-export function fieldNamed(type: protobuf.Type, name: string): protobuf.Field | undefined {
+export function findProtobufField(type: protobuf.Type, name: string): protobuf.Field | undefined {
   const own = [name, protobuf.util.camelCase(name)].find((each) => Object.hasOwn(type.fields, each));
   return own === undefined ? type.fieldsArray.find(({ jsonName }) => jsonName === name) : type.fields[own];
 }
@@ -104,7 +118,7 @@ export function fieldNamed(type: protobuf.Type, name: string): protobuf.Field | 
 function withCanonicalNames(type: protobuf.Type, given: Values, path: string): Values {
   const values = new Map<string, unknown>();
   for (const [name, each] of Object.entries(given)) {
-    const own = fieldNamed(type, name)?.name;
+    const own = findProtobufField(type, name)?.name;
     if (own === undefined) throw new Error(`the schema has no field ${path}${name}`);
     if (values.has(own)) throw new Error(`${path}${own} is given twice`);
     values.set(own, each);
@@ -157,7 +171,7 @@ function keyOf(field: protobuf.Field, key: string): string {
 
 function listOf(field: protobuf.Field, value: unknown, path: string): readonly unknown[] {
   if (Array.isArray(value)) return Array.from(value);
-  const entries = isMapEntry(field.resolvedType) ? entriesOf(value) : undefined;
+  const entries = isMapEntry(field.resolvedType) ? mapOrObjectEntries(value) : undefined;
   if (entries === undefined) throw wrong(path, value, "a list");
   return Array.from(entries, ([key, item]) => ({ key, value: item }));
 }
@@ -194,7 +208,7 @@ function conversionOf(field: protobuf.Field): Pick<FieldShape, "toMessage" | "fr
 
 function checkOf(type: string): (value: unknown) => boolean {
   if (type === "string") return (value) => typeof value === "string" && value.isWellFormed();
-  if (type === "float") return fitsFloat;
+  if (type === "float") return fitsFloat32;
   if (type === "bool") return (value) => typeof value === "boolean";
   if (type === "double") return (value) => typeof value === "number";
   const [min, max] = /^(u|fixed)/.test(type) ? [0, 2 ** 32] : [-(2 ** 31), 2 ** 31];

@@ -2,21 +2,21 @@
  * Converts JSON that users write to a value of a Protobuf message. It accepts what `samsa consume` prints, and
  * Protobuf's own JSON mapping, such as a Timestamp as text.
  */
-import { divide, isPlainObject, type PlainObject, parseTimestamp } from "@samsa/values";
+import { floorDivide, isPlainObject, type PlainObject, parseIsoTimestamp } from "@samsa/values";
 import protobuf from "protobufjs";
 import { isMapEntry } from "../../schemas/protobuf/index.ts";
 import { bytesOfJson, floatOfJson, isIntegerText, mapProperties } from "../json-forms.ts";
-import { fieldNamed } from "./protobuf-fields.ts";
+import { findProtobufField } from "./protobuf-fields.ts";
 
 /** Throws for invalid base64. The encoder refuses all other mismatches. */
-export function protobufOfJson(type: protobuf.Type, json: unknown): unknown {
+export function jsonToProtobufValue(type: protobuf.Type, json: unknown): unknown {
   const name = type.fullName.replace(/^\.google\.protobuf\./, "");
   const standard = ofWellKnown(name, json);
   if (standard !== undefined) return standard;
   const message = /^[A-Z]\w+Value$/.test(name) && name !== "ListValue" && !isPlainObject(json) ? { value: json } : json;
   if (!isPlainObject(message)) return message;
   return mapProperties(message, (property, item) => {
-    const field = fieldNamed(type, property)?.resolve();
+    const field = findProtobufField(type, property)?.resolve();
     return field === undefined ? item : ofField(field, item);
   });
 }
@@ -31,7 +31,7 @@ function ofField(field: protobuf.Field, json: unknown): unknown {
 
 function ofSingle({ type, resolvedType }: protobuf.Field, json: unknown): unknown {
   if (json === null && resolvedType?.fullName !== ".google.protobuf.Value") return null;
-  if (resolvedType instanceof protobuf.Type) return protobufOfJson(resolvedType, json);
+  if (resolvedType instanceof protobuf.Type) return jsonToProtobufValue(resolvedType, json);
   if (resolvedType !== null || type === "string") return json;
   if (type === "bytes") return bytesOfJson(json);
   if (type === "float" || type === "double") return floatOfJson(json);
@@ -48,9 +48,9 @@ function ofWellKnown(name: string, json: unknown): unknown {
   if (typeof json !== "string") return undefined;
   if (name === "Duration") return durationOf(json);
   if (name === "FieldMask") return { paths: json === "" ? [] : json.split(",").map(snakeCase) };
-  const time = name === "Timestamp" ? parseTimestamp(json, 9) : undefined;
+  const time = name === "Timestamp" ? parseIsoTimestamp(json, 9) : undefined;
   if (time === undefined) return undefined;
-  const [seconds, nanos] = divide(time, 1e9);
+  const [seconds, nanos] = floorDivide(time, 1e9);
   return { seconds, nanos };
 }
 

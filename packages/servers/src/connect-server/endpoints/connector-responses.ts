@@ -1,5 +1,5 @@
 /** Connectors as the API shows them. */
-import { ConnectError, type Status, type Worker } from "@samsa/connect";
+import { ConnectError, type ConnectorOrTaskStatus, type Worker } from "@samsa/connect";
 import type { ConnectRestRequest } from "../call.ts";
 
 export function connectorTypeOf(worker: Worker, className: string | undefined): "source" | "sink" | "unknown" {
@@ -16,7 +16,7 @@ export function connectorInfoOf(worker: Worker, name: string) {
   };
 }
 
-function stateOf({ state, trace, workerId, version }: Status) {
+function stateOf({ state, trace, workerId, version }: ConnectorOrTaskStatus) {
   return {
     state,
     ...(trace === undefined ? {} : { trace }),
@@ -30,7 +30,7 @@ export function connectorStatusOf(worker: Worker, name: string) {
   if (found === undefined) throw new ConnectError(404, `No status found for connector ${name}`);
   const { statuses } = worker.storage;
   const workerId = worker.group.own?.workerId ?? "";
-  const unassigned: Status = { state: "UNASSIGNED", trace: undefined, workerId, version: undefined };
+  const unassigned: ConnectorOrTaskStatus = { state: "UNASSIGNED", trace: undefined, workerId, version: undefined };
   const ofTasks = statuses.tasks(name);
   return {
     name,

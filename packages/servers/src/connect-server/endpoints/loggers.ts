@@ -1,5 +1,5 @@
 /** `/admin/loggers`: the levels of the worker's log. */
-import { ConnectError, levelNamed } from "@samsa/connect";
+import { ConnectError, parseLoggerLevel } from "@samsa/connect";
 import { loggerLevels } from "@samsa/env";
 import { noContentResponse, okResponse, type RegisterRoutes } from "../call.ts";
 
@@ -15,7 +15,7 @@ export const serveLoggers: RegisterRoutes = (route) => {
   });
   route("PUT", "/admin/loggers/:logger", async (call) => {
     const name = call.param("logger");
-    const level = levelNamed(call.body.level);
+    const level = parseLoggerLevel(call.body.level);
     if (level === undefined)
       throw new ConnectError(404, `Invalid log level; valid levels are ${loggerLevels.join(", ")}.`);
     if (call.query("scope")[0] !== "cluster") return okResponse(call.worker.loggers.set(name, level));

@@ -14,7 +14,13 @@ import {
   WorkerResponseError,
   worstConnectorState,
 } from "@samsa/commands/connect-service";
-import { type ConnectError, hasSecretName, isReference, type ListedPlugin, type Validation } from "@samsa/connect";
+import {
+  type ConfigValidationResult,
+  type ConnectError,
+  hasSecretName,
+  isSecretReference,
+  type ListedPlugin,
+} from "@samsa/connect";
 import type { ConnectWorker, SharedConsoleContext } from "@samsa/console/server";
 import type { TlsOptions } from "@samsa/env";
 import {
@@ -116,7 +122,11 @@ function workerAt(service: ConnectRestClient, permissions: ConnectAuthorizer): C
         const config =
           "kept" in requested ? await editedConfiguration(service, requested) : { ...given, "connector.class": plugin };
         const named = name === "" ? config : { ...config, name };
-        const { configs } = await service.request<Validation>("PUT", `${pluginConfigPath(plugin)}/validate`, named);
+        const { configs } = await service.request<ConfigValidationResult>(
+          "PUT",
+          `${pluginConfigPath(plugin)}/validate`,
+          named,
+        );
         return configs.map(shownSetting);
       }),
     add: ({ connector: name, plugin, settings: given }) =>
@@ -148,7 +158,7 @@ async function readConnector(service: ConnectRestClient, connector: string): Pro
     // Settings that the worker does not describe, such as those of transforms, may be secrets, too.
     return type === undefined ? hasSecretName(setting) : type === "PASSWORD";
   };
-  const kept = Object.keys(given).filter((setting) => isSecret(setting) && !isReference(given[setting] ?? ""));
+  const kept = Object.keys(given).filter((setting) => isSecret(setting) && !isSecretReference(given[setting] ?? ""));
   const settings = Object.fromEntries(Object.entries(given).filter(([setting]) => !kept.includes(setting)));
   return { connector, plugin, settings, kept };
 }
@@ -192,7 +202,7 @@ function shownConnector(connector: ExpandedConnector, topics: readonly string[],
   };
 }
 
-function shownSetting({ definition, value }: Validation["configs"][number]): Setting {
+function shownSetting({ definition, value }: ConfigValidationResult["configs"][number]): Setting {
   const { name, type, group, required, importance, documentation } = definition;
   return {
     ...{

@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { Kafka } from "@samsa/client";
 import type { SqlServer } from "@samsa/console/server";
 import { createRealWorld, silentLogger } from "@samsa/env";
-import { openService } from "@samsa/sql";
+import { openSqlService } from "@samsa/sql";
 import { startNode } from "samsa";
 import { createClusterLogin } from "../../http-security/cluster-login.ts";
 import { UserSessions } from "../../http-security/user-sessions.ts";
@@ -43,7 +43,7 @@ test("the console's clients of SQL and the registry apply the user's permissions
   const stateDirectory = mkdtempSync(join(tmpdir(), "samsa-sql-"));
   open.defer(() => rmSync(stateDirectory, { recursive: true, force: true }));
   const own = { ...node.clientOptions, logger: silentLogger };
-  const engine = open.use(await openService({ ...own, stateDirectory, readRules: loadAcls }));
+  const engine = open.use(await openSqlService({ ...own, stateDirectory, readRules: loadAcls }));
   const { clock } = createRealWorld({ logger: silentLogger });
   const sessions = new UserSessions({ clock, logIn: createClusterLogin(() => ({ brokers: node.bootstrapServers })) });
   open.defer(() => sessions.close());

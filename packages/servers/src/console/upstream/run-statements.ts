@@ -14,7 +14,7 @@ import {
 } from "@samsa/commands/sql-service";
 import type { SqlOutput, SqlRunOptions } from "@samsa/console/server";
 import { parseStatements } from "@samsa/sql/statements";
-import { withVariables } from "@samsa/sql/variables";
+import { substituteVariables } from "@samsa/sql/variables";
 import { printJson } from "@samsa/values";
 
 type Statement = ReturnType<typeof parseStatements>[number];
@@ -87,7 +87,7 @@ function stepsOf(statements: string, { fromBeginning, isReadOnly }: SqlRunOption
       new StartError(`Line ${lines.length}, column ${(lines.at(-1)?.length ?? 0) + 1}: ${reason}`);
     // ksqlDB requires the semicolon. The line feed ends a comment.
     const text = `${margin}${written}${written.endsWith(";") ? "" : "\n;"}`;
-    const [statement, ...others] = parseStatements(withVariables(text, variables));
+    const [statement, ...others] = parseStatements(substituteVariables(text, variables));
     if (statement === undefined || others.length > 0)
       throw refusal("The value of a variable must not end the statement or add another one.");
     const { type } = statement;

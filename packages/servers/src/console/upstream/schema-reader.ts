@@ -4,9 +4,9 @@ import type { NodeCredential } from "@samsa/client/connections";
 import type { SchemaReader, SharedConsoleContext, SignedInUser } from "@samsa/console/server";
 import { createRealWorld, messageOf, silentLogger, type TlsOptions } from "@samsa/env";
 import { Registry } from "@samsa/registry";
-import { RegistryApi, RegistryError, type RegistryOptions, registrySettings } from "@samsa/registry/api";
-import { encodeEditedValue, textWriter } from "@samsa/registry/text-writer";
-import { hasSchema, readSchemaPrefix } from "@samsa/registry/value-text";
+import { RegistryApi, RegistryError, type RegistryOptions, resolveRegistryOptions } from "@samsa/registry/api";
+import { encodeEditedValue, createJsonTextSerializer } from "@samsa/registry/text-writer";
+import { hasSchemaId, readSchemaPrefix } from "@samsa/registry/value-text";
 import { printJson } from "@samsa/values";
 import { isLoopback } from "../../http-security/open-listener.ts";
 import { forwardedHeaders } from "./forwarded-headers.ts";
@@ -32,7 +32,7 @@ export function registryOptionsForUser(
 }
 
 function takesUserLogins(url: string): boolean {
-  const { urls } = registrySettings({ url }, silentLogger);
+  const { urls } = resolveRegistryOptions({ url }, silentLogger);
   return !url.includes("@") && urls.every(({ protocol, hostname }) => protocol === "https:" || isLoopback(hostname));
 }
 
@@ -54,7 +54,7 @@ function schemaReader(options: RegistryOptions): SchemaReader {
   const api = new RegistryApi(
     createRealWorld({ logger: silentLogger }),
     silentLogger,
-    registrySettings(options, silentLogger),
+    resolveRegistryOptions(options, silentLogger),
   );
   const names = new Map<number | string, string>();
 
@@ -71,7 +71,7 @@ function schemaReader(options: RegistryOptions): SchemaReader {
       try {
         const bytes =
           original === undefined
-            ? (await textWriter(options, subject))?.(json)
+            ? (await createJsonTextSerializer(options, subject))?.(json)
             : await encodeEditedValue(options, subject, json, original);
         if (bytes !== undefined) return bytes;
       } catch (error) {
@@ -82,7 +82,8 @@ function schemaReader(options: RegistryOptions): SchemaReader {
     },
     prepare(bytes, origin) {
       // IDs start at 1. A topic with small 64-bit keys can then be searched while the registry is down.
-      if (bytes.length === 8 && hasSchema(bytes, origin) && readSchemaPrefix(bytes, origin).key === 0) return undefined;
+      if (bytes.length === 8 && hasSchemaId(bytes, origin) && readSchemaPrefix(bytes, origin).key === 0)
+        return undefined;
       const preparing = type.prepare?.(bytes, origin)?.catch(ignoreForbidden);
       // Without its subject, a schema is shown by its ID.
       return preparing && Promise.all([preparing, findName(bytes, origin).catch(() => {})]);

@@ -7,11 +7,11 @@ import { StartError } from "@samsa/commands/calling";
 import type { SchemaRegistry, SharedConsoleContext } from "@samsa/console/server";
 import { createRealWorld, messageOf, silentLogger } from "@samsa/env";
 import {
+  defaultSchemasTopic,
   RegistryApi,
   RegistryError,
   type RegistryOptions,
-  registrySettings,
-  schemasTopicDefault,
+  resolveRegistryOptions,
 } from "@samsa/registry/api";
 import { createRegistryAuthorizer, type RegistryPermission } from "../../registry-server/permissions.ts";
 import { type ConsoleRegistryOptions, registryOptionsForUser } from "./schema-reader.ts";
@@ -26,9 +26,9 @@ export function createRegistryUpstream(options: ConsoleRegistryOptions): Pick<Sh
 }
 
 function registryAt(options: RegistryOptions, kafka: Kafka, userName: string | undefined): SchemaRegistry {
-  const settings = registrySettings(options, silentLogger);
+  const settings = resolveRegistryOptions(options, silentLogger);
   const api = new RegistryApi(createRealWorld({ logger: silentLogger }), silentLogger, settings);
-  const permissions = createRegistryAuthorizer(userName ?? "ANONYMOUS", kafka, schemasTopicDefault);
+  const permissions = createRegistryAuthorizer(userName ?? "ANONYMOUS", kafka, defaultSchemasTopic);
   const request = <Body>(method: "GET" | "POST" | "PUT", path: string, body?: object) =>
     api.request(method, path, { forMs: 0 }, body).catch(withStartHint) as Promise<Body>;
   /** Returns the subject as a segment of a path. */

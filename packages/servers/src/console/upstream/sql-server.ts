@@ -17,7 +17,7 @@ import type {
   FunctionNames,
   QueryDescriptions,
   SourceDescriptions,
-  Sources,
+  SourcesEntity,
 } from "@samsa/sql/entities";
 import { createConnectAuthorizer } from "../../connect-server/permissions.ts";
 import { createUpstreamAccessResolver } from "../../http-security/upstream-access.ts";
@@ -104,7 +104,7 @@ function sqlServerAt(service: SqlRestClient, authorize: () => Promise<void>): Sq
     },
     async queries() {
       const [{ queryDescriptions }, { streams = [] }, { tables = [] }] = await show<
-        [QueryDescriptions, Sources, Sources]
+        [QueryDescriptions, SourcesEntity, SourcesEntity]
       >("SHOW QUERIES EXTENDED; SHOW STREAMS; SHOW TABLES;");
       serviceId ??= (await service.greet()).serviceId;
       const topics = new Map([...streams, ...tables].map(({ name, topic }) => [name, topic]));

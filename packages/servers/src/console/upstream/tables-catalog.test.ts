@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { Kafka } from "@samsa/client";
 import { createRealWorld, silentLogger } from "@samsa/env";
-import { jsonValues, MetadataFileVersions, Tables, Warehouse } from "@samsa/lake";
+import { FileMetadataStore, jsonOnlyValueReader, TableService, Warehouse } from "@samsa/lake";
 import { FolderStore } from "@samsa/stores";
 import { startNode } from "samsa";
 import { createClusterLogin } from "../../http-security/cluster-login.ts";
@@ -37,9 +37,9 @@ test("users see the tables whose topics they may read, with any write error", as
   const world = createRealWorld({ logger: silentLogger });
   const kafka = open.use(new Kafka({ ...node.clientOptions, logger: silentLogger }));
   const warehouse = new Warehouse({ store: new FolderStore(world.files, folder), url: `file://${folder}`, prefix: "" });
-  const tables = new Tables({
-    ...{ world, kafka, values: jsonValues },
-    versionsOf: (table) => new MetadataFileVersions(warehouse, table),
+  const tables = new TableService({
+    ...{ world, kafka, values: jsonOnlyValueReader },
+    versionsOf: (table) => new FileMetadataStore(warehouse, table),
     commitIntervalMs: 1_000_000,
     committed: () => {},
   });

@@ -1,10 +1,10 @@
 /** `/compatibility`: whether a schema could be registered, and why not. Nothing changes. */
 import {
   type CompatibilityLevel,
-  configFor,
+  effectiveSubjectConfig,
   findIncompatibilities,
-  incompatibilityText,
-  toStoredContent,
+  formatIncompatibility,
+  toStoredSchemaContent,
 } from "@samsa/registry/server";
 import { parseSchemaVersion, type RegistryRestRequest } from "../call.ts";
 import type { RegisterRoutes } from "../routes.ts";
@@ -23,7 +23,7 @@ export const serveCompatibility: RegisterRoutes = (route) => {
 async function judge(call: RegistryRestRequest, only: { readonly version: number | undefined } | undefined) {
   const { subject, parts } = call;
   const request = await authorizeSchemaRequest(call, "DESCRIBE");
-  const config = configFor(parts.state, subject);
+  const config = effectiveSubjectConfig(parts.state, subject);
   const valid = parts.state.versionsOf(subject).filter(({ isDeleted }) => !isDeleted);
   // The first version of a subject can be any schema.
   const isFirst = valid.length === 0 && only?.version === undefined;
@@ -33,10 +33,10 @@ async function judge(call: RegistryRestRequest, only: { readonly version: number
       : [requireSchemaVersion(parts, subject, only.version, { isDeletedFound: false })];
   const level = only === undefined ? config.level : (config.level.replace("_TRANSITIVE", "") as CompatibilityLevel);
   const normalize = call.flag("normalize") || config.normalize;
-  const { parsed } = toStoredContent(parts, subject, request, { normalize });
+  const { parsed } = toStoredSchemaContent(parts, subject, request, { normalize });
   const problems = findIncompatibilities(parsed, versions, level, parts.known);
   const messages = [
-    ...problems.map(incompatibilityText),
+    ...problems.map(formatIncompatibility),
     ...(problems.length === 0 ? [] : [`compatibility level: ${level}`]),
   ];
   return { is_compatible: problems.length === 0, ...(call.flag("verbose") ? { messages } : {}) };

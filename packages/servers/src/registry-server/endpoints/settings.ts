@@ -1,18 +1,18 @@
 /** `/config` and `/mode`: the compatibility level and the mode, global or of a subject. */
 import {
   type CompatibilityLevel,
-  type ConfigUpdate,
   compatibilityLevels,
-  configFor,
   deleteConfig,
   deleteMode,
+  effectiveSubjectConfig,
+  effectiveSubjectMode,
   type JsonObject,
-  modeFor,
-  modes,
   noSubjectConfigError,
   noSubjectModeError,
   RegistryError,
-  requireSubject,
+  registryModes,
+  requireValidSubjectName,
+  type SubjectConfigUpdate,
   setConfig,
   setMode,
 } from "@samsa/registry/server";
@@ -26,7 +26,7 @@ export const serveSettings: RegisterRoutes = (route) => {
       const { state } = call.parts;
       if (subject !== undefined && state.config(subject) === undefined && !call.flag("defaultToGlobal"))
         throw noSubjectConfigError(subject);
-      return configFor(state, subject).all;
+      return effectiveSubjectConfig(state, subject).all;
     });
     route("PUT", path, async (call) => {
       const requested = requestedConfig(call.body);
@@ -39,7 +39,7 @@ export const serveSettings: RegisterRoutes = (route) => {
       const subject = await settingsOf(call, "WRITE");
       const deleted = await call.registry.change(({ state }) => deleteConfig(state, subject));
       // Confluent's clients read the deleted level, and Karapace's the one that applies now.
-      return { ...deleted, compatibility: configFor(call.parts.state, subject).level };
+      return { ...deleted, compatibility: effectiveSubjectConfig(call.parts.state, subject).level };
     });
   }
   for (const path of ["/mode", "/mode/:subject"]) {
@@ -48,11 +48,12 @@ export const serveSettings: RegisterRoutes = (route) => {
       const { state } = call.parts;
       if (subject !== undefined && state.mode(subject) === undefined && !call.flag("defaultToGlobal"))
         throw noSubjectModeError(subject);
-      return { mode: modeFor(state, subject) };
+      return { mode: effectiveSubjectMode(state, subject) };
     });
     route("PUT", path, async (call) => {
-      const mode = modes.find((each) => each === call.body.mode);
-      if (mode === undefined) throw new RegistryError(42204, `Invalid mode. Valid values are ${modes.join(", ")}`);
+      const mode = registryModes.find((each) => each === call.body.mode);
+      if (mode === undefined)
+        throw new RegistryError(42204, `Invalid mode. Valid values are ${registryModes.join(", ")}`);
       const subject = await settingsOf(call, "WRITE");
       // An import chooses ids, which all subjects share.
       if (mode === "IMPORT") await call.permissions.require("WRITE", [undefined]);
@@ -71,13 +72,13 @@ async function settingsOf(call: RegistryRestRequest, permission: "DESCRIBE" | "W
   const isOfSubject = call.param("subject") !== "" || call.param("context") !== "";
   const subject = isOfSubject ? call.subject : undefined;
   if (call.param("subject") !== "" && permission === "WRITE" && !call.subject.endsWith(":"))
-    requireSubject(call.subject);
+    requireValidSubjectName(call.subject);
   await call.permissions.require(permission, [subject]);
   return subject;
 }
 
 /** Refuses settings that only Confluent's registry supports, so that nobody relies on them. */
-function requestedConfig(body: JsonObject): ConfigUpdate {
+function requestedConfig(body: JsonObject): SubjectConfigUpdate {
   const { compatibility, normalize, ...others } = body;
   const [other] = Object.entries(others).find(([, value]) => value !== null) ?? [];
   if (other !== undefined)

@@ -1,10 +1,10 @@
 /** `/subjects/…/versions`: lists, registers and deletes the versions of a subject. */
 import {
   deleteVersion,
-  modeFor,
+  effectiveSubjectMode,
+  findReferencingSchemas,
   type RegistryContext,
   RegistryError,
-  referrersOf,
   registerSchema,
   type SchemaVersion,
 } from "@samsa/registry/server";
@@ -30,7 +30,7 @@ export const serveVersions: RegisterRoutes = (route) => {
     const { subject } = call;
     const request = await authorizeSchemaRequest(call, "WRITE");
     // All subjects share the ids.
-    if (request.id !== undefined && modeFor(call.parts.state, subject) === "IMPORT")
+    if (request.id !== undefined && effectiveSubjectMode(call.parts.state, subject) === "IMPORT")
       await call.permissions.require("WRITE", [undefined]);
     const normalize = call.flag("normalize");
     return call.registry.change((parts) => registerSchema(parts, subject, request, { normalize }));
@@ -45,7 +45,7 @@ export const serveVersions: RegisterRoutes = (route) => {
   });
   route("GET", "/subjects/:subject/versions/:version/referencedby", async (call) => {
     const found = await readableVersion(call);
-    const referrers = referrersOf(call.parts.state, [found], { areDeletedCounted: call.flag("deleted") });
+    const referrers = findReferencingSchemas(call.parts.state, [found], { areDeletedCounted: call.flag("deleted") });
     const versions = referrers.flatMap((schema) => [...schema.versions]);
     const visible = await call.permissions.visible(versions, ({ subject }) => subject);
     const schemas = new Set(visible.map(({ identified }) => identified));

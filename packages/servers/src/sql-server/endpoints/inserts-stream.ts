@@ -3,7 +3,7 @@
  * row is acknowledged when it is stored, in the order of the rows.
  */
 import { KafkaError } from "@samsa/client";
-import type { Engine, Inserter } from "@samsa/sql";
+import type { RowInserter, SqlEngine } from "@samsa/sql";
 import type { FastifyInstance } from "fastify";
 import { readBodyLines } from "../body-lines.ts";
 import type { SqlServerContext } from "../context.ts";
@@ -48,7 +48,7 @@ export function serveInsertsStream(server: FastifyInstance, { callerOf, response
     });
   });
 
-  async function inserterInto(target: string, engine: Engine): Promise<Inserter> {
+  async function inserterInto(target: string, engine: SqlEngine): Promise<RowInserter> {
     try {
       return await engine.inserter(target);
     } catch (error) {

@@ -2,7 +2,7 @@
  * `POST /query-stream`: the columns of a query, then its rows, either one per line or all as one JSON array. This
  * format cannot represent deletions, so they are left out.
  */
-import { type QueryResult, rowJson, typeText } from "@samsa/sql";
+import { formatSqlType, type QueryResult, rowToJson } from "@samsa/sql";
 import type { FastifyInstance } from "fastify";
 import type { SqlServerContext } from "../context.ts";
 import { ksqlErrorBodyOf } from "../failure.ts";
@@ -39,7 +39,7 @@ function rowsInLines(result: QueryResult): RowsResponseFormat {
   return {
     mediaType: delimitedMediaType,
     begin: `${headerOf(result)}\n`,
-    item: ({ columns, isDeletion }) => (isDeletion ? "" : `${rowJson(columns, types)}\n`),
+    item: ({ columns, isDeletion }) => (isDeletion ? "" : `${rowToJson(columns, types)}\n`),
     message: (object) => `${object}\n`,
     end: () => "",
     failure: (error) => `${JSON.stringify(ksqlErrorBodyOf(error))}\n`,
@@ -51,7 +51,7 @@ function rowsInArray(result: QueryResult): RowsResponseFormat {
   return {
     mediaType: jsonMediaType,
     begin: `[${headerOf(result)}`,
-    item: ({ columns, isDeletion }) => (isDeletion ? "" : `,\n${rowJson(columns, types)}`),
+    item: ({ columns, isDeletion }) => (isDeletion ? "" : `,\n${rowToJson(columns, types)}`),
     message: (object) => `,\n${object}`,
     end: () => "]\n",
     failure: (error) => `,\n${JSON.stringify(ksqlErrorBodyOf(error))}]\n`,
@@ -60,6 +60,6 @@ function rowsInArray(result: QueryResult): RowsResponseFormat {
 
 function headerOf({ queryId, columns }: QueryResult): string {
   const columnNames = columns.map(({ name }) => name);
-  const columnTypes = columns.map(({ type }) => typeText(type));
+  const columnTypes = columns.map(({ type }) => formatSqlType(type));
   return JSON.stringify({ queryId, columnNames, columnTypes });
 }

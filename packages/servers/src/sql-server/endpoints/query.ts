@@ -1,5 +1,5 @@
 /** `POST /query`: streams the rows of a query as one JSON array, each item on its own line. */
-import { type QueryResult, type ResultRow, rowJson, typeText } from "@samsa/sql";
+import { formatSqlType, type QueryResult, type ResultRow, rowToJson } from "@samsa/sql";
 import type { FastifyInstance } from "fastify";
 import type { SqlServerContext } from "../context.ts";
 import { ksqlErrorBodyOf } from "../failure.ts";
@@ -58,7 +58,7 @@ function rowsWithMessage(result: QueryResult, mediaType: string): RowsResponseFo
 
 function headerOf(result: QueryResult): string {
   const schema = result.columns.map(({ name, type, isKey }) => {
-    return `\`${name.replaceAll("`", "``")}\` ${typeText(type)}${isKey && isLookUp(result) ? " KEY" : ""}`;
+    return `\`${name.replaceAll("`", "``")}\` ${formatSqlType(type)}${isKey && isLookUp(result) ? " KEY" : ""}`;
   });
   return JSON.stringify({ header: { queryId: result.queryId, schema: schema.join(", ") } });
 }
@@ -66,5 +66,5 @@ function headerOf(result: QueryResult): string {
 function rowWriter({ columns }: QueryResult): (row: ResultRow) => string {
   const types = columns.map(({ type }) => type);
   return ({ columns: row, isDeletion }) =>
-    `{"row":{"columns":${rowJson(row, types)}${isDeletion ? ',"tombstone":true' : ""}}}`;
+    `{"row":{"columns":${rowToJson(row, types)}${isDeletion ? ',"tombstone":true' : ""}}}`;
 }

@@ -3,23 +3,23 @@
  * engine, it refuses what it does not support.
  */
 import {
-  type CurrentStatus,
-  type Engine,
+  type CommandStatusEntity,
   type Entity,
-  type Inserter,
   type PrintResult,
   parseStatements,
   type QueryResult,
   type ResultRow,
+  type RowInserter,
+  type SqlEngine,
   type SqlType,
   type Statement,
   StatementFailed,
 } from "@samsa/sql";
-import type { Sources, Topics } from "@samsa/sql/entities";
+import type { SourcesEntity, TopicsEntity } from "@samsa/sql/entities";
 
-type Result = CurrentStatus | Sources | Topics;
+type Result = CommandStatusEntity | SourcesEntity | TopicsEntity;
 type Columns = QueryResult["columns"];
-type Options = Parameters<Engine["query"]>[2];
+type Options = Parameters<SqlEngine["query"]>[2];
 
 interface Stream {
   readonly isTable: boolean;
@@ -34,7 +34,7 @@ interface Following {
   readonly ended: () => void;
 }
 
-export class FakeSqlEngine implements Engine {
+export class FakeSqlEngine implements SqlEngine {
   readonly serviceId = "default_";
   readonly clusterId = "a-cluster";
   readonly streams = new Map<string, Stream>();
@@ -147,7 +147,7 @@ export class FakeSqlEngine implements Engine {
     return query !== undefined;
   }
 
-  async inserter(target: string): Promise<Inserter> {
+  async inserter(target: string): Promise<RowInserter> {
     const stream = this.streams.get(target.toUpperCase());
     if (stream === undefined) throw new Error(`${target} does not exist.`);
     return {

@@ -10,7 +10,7 @@ import { Kafka } from "@samsa/client";
 import { silentLogger } from "@samsa/env";
 import { Registry } from "@samsa/registry";
 import { FakeSchemasTopic, openTestRegistry } from "@samsa/registry/testing";
-import { openService, type Session, type SqlService } from "@samsa/sql";
+import { openSqlService, type Session, type SqlService } from "@samsa/sql";
 import { startNode } from "samsa";
 import { createAuthenticator } from "../../registry-server/login.ts";
 import { createRegistryServer } from "../../registry-server/server.ts";
@@ -31,7 +31,7 @@ const directory = await mkdtemp(join(tmpdir(), "samsa-sql-"));
 const registry = await openTestRegistry(new FakeSchemasTopic());
 const registryServer = createRegistryServer({ registry, authenticate: createAuthenticator(undefined, "_schemas") });
 const url = await registryServer.listen({ host: "127.0.0.1", port: 0 });
-const service = await openService({
+const service = await openSqlService({
   registry: { url },
   ...node.clientOptions,
   stateDirectory: directory,

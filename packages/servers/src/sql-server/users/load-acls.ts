@@ -5,8 +5,8 @@
 import { type Kafka, KafkaError } from "@samsa/client";
 import { type AclDecision, aclFromNames, decideByAcls } from "@samsa/metadata/acls";
 import { AclIndex } from "@samsa/metadata/image";
-import { type AclOperation, aclResourceType, wildcard } from "@samsa/protocol/acl-codes";
-import type { AclLoader, Author, TopicAccess } from "@samsa/sql";
+import { type AclOperation, aclResourceType, aclWildcard } from "@samsa/protocol/acl-codes";
+import type { AclLoader, StatementAuthor, TopicAccess } from "@samsa/sql";
 
 const allowsAllKey = "allow.everyone.if.no.acl.found";
 
@@ -27,7 +27,7 @@ export const loadAcls: AclLoader = async (kafka) => {
       // The author's IP address is no longer known, so a permission for any host is sufficient.
       const question = { principal: author.principal, operation, resourceType: "TOPIC" } as const;
       const about = rules.covering(aclResourceType.TOPIC, topic).flat();
-      const hosts = [...new Set([wildcard, ...about.map(({ host }) => host)])];
+      const hosts = [...new Set([aclWildcard, ...about.map(({ host }) => host)])];
       const decisions = hosts.map((host) => decideByAcls(rules, { ...question, host }, topic));
       if (!decisions.some((decision) => isEnough(decision, author, mayAllowAll)))
         return `${author.principal} has no permission to ${operation} the topic ${topic}.`;
@@ -39,7 +39,7 @@ export const loadAcls: AclLoader = async (kafka) => {
 const cannotRead =
   "The SQL server cannot check the permissions of the query's author: its own user needs DESCRIBE and DESCRIBE_CONFIGS on the cluster.";
 
-function isEnough({ isAllowed }: AclDecision, { beyondRules }: Author, mayAllowAll: boolean): boolean {
+function isEnough({ isAllowed }: AclDecision, { beyondRules }: StatementAuthor, mayAllowAll: boolean): boolean {
   if (beyondRules === "super user") return true;
   return isAllowed ?? (beyondRules === "no rule" && mayAllowAll);
 }

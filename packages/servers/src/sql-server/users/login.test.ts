@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { createRealWorld, silentLogger } from "@samsa/env";
-import { openService } from "@samsa/sql";
+import { openSqlService } from "@samsa/sql";
 import { startNode } from "samsa";
 import { createClusterLogin } from "../../http-security/cluster-login.ts";
 import { forwardedForHeader } from "../../http-security/forwarded-for-header.ts";
@@ -27,7 +27,7 @@ test("requests run as the logged-in user, and health probes need no login", asyn
   });
   const stateDirectory = await mkdtemp(join(tmpdir(), "samsa-sql-"));
   context.after(() => rm(stateDirectory, { recursive: true, force: true }));
-  await using engine = await openService({
+  await using engine = await openSqlService({
     ...node.clientOptions,
     stateDirectory,
     readRules: loadAcls,

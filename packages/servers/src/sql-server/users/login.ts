@@ -1,6 +1,6 @@
 /** Authenticates users with HTTP Basic, as ksqlDB's clients do, against the cluster's own users. */
 
-import type { Engine, SqlService } from "@samsa/sql";
+import type { SqlEngine, SqlService } from "@samsa/sql";
 import type { FastifyRequest } from "fastify";
 import { createConnectAuthorizer } from "../../connect-server/permissions.ts";
 import { authenticateRequest, type RequestSession } from "../../http-security/authenticate-request.ts";
@@ -11,7 +11,7 @@ import { createQueryForwarder, type QueryForwarderOptions } from "../sql-request
 
 export interface SqlSession extends Disposable {
   /** Runs statements as this user. */
-  readonly engine: Engine;
+  readonly engine: SqlEngine;
 }
 
 /** Rejects with `HttpError`, or with the client's error if the cluster cannot be reached. */

@@ -2,7 +2,7 @@
  * Applies a function to its arguments, for each row. Functions with one or two arguments have their own path without an
  * array: 15 ns a call instead of 150.
  */
-import { withinLimits } from "../../values/limits.ts";
+import { checkValueSize } from "../../values/limits.ts";
 import type { SqlValue } from "../../values/sql-value.ts";
 import type { CompiledExpression } from "../compiled.ts";
 
@@ -29,7 +29,7 @@ function withOne({ call, takesNull, fail }: FunctionToApply, first: Evaluate): E
     const one = first(row);
     if (one === null && !takesNull) return null;
     try {
-      return withinLimits(call(one));
+      return checkValueSize(call(one));
     } catch (error) {
       fail(error);
       return null;
@@ -43,7 +43,7 @@ function withTwo({ call, takesNull, fail }: FunctionToApply, first: Evaluate, se
     const other = second(row);
     if ((one === null || other === null) && !takesNull) return null;
     try {
-      return withinLimits(call(one, other));
+      return checkValueSize(call(one, other));
     } catch (error) {
       fail(error);
       return null;
@@ -56,7 +56,7 @@ function withAny({ call, takesNull, fail }: FunctionToApply, evaluators: readonl
     const values = evaluators.map((evaluate) => evaluate(row));
     if (!takesNull && values.includes(null)) return null;
     try {
-      return withinLimits(call(...values));
+      return checkValueSize(call(...values));
     } catch (error) {
       fail(error);
       return null;

@@ -2,21 +2,21 @@
 
 import { messageOf } from "@samsa/env";
 import type { CallTypes, SqlFunction } from "../../functions/sql-function.ts";
-import type { Call, Expression, Lambda } from "../../parser/expression-tree.ts";
-import { StatementError } from "../../refusal.ts";
-import { castOf } from "../../values/casts.ts";
-import { fittedDecimal } from "../../values/decimals.ts";
-import { reportMisfit } from "../../values/misfits.ts";
-import { int, isSameType, type SqlType, varchar } from "../../values/sql-type.ts";
+import type { Expression, FunctionCall, LambdaExpression } from "../../parser/expression-tree.ts";
+import { StatementError } from "../../statement-error.ts";
+import { findCast } from "../../values/casts.ts";
+import { toDecimalReportingRounding } from "../../values/decimals.ts";
+import { intType, isSameType, type SqlType, varcharType } from "../../values/sql-type.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
+import { reportValueLoss } from "../../values/value-losses.ts";
 import { widerType } from "../../values/widening.ts";
-import { coerce, withConversion } from "../coerce.ts";
-import { type CompiledExpression, compiledLiteral, nullOperand } from "../compiled.ts";
-import type { Compiler } from "../compiler.ts";
-import { nullOperandMisfit, reportingNullOperands } from "../null-operands.ts";
+import { coerceToType, withConversion } from "../coerce.ts";
+import { type CompiledExpression, compiledLiteral, nullOperandError } from "../compiled.ts";
+import type { ExpressionCompiler } from "../compiler.ts";
+import { nullOperandMessage, withNullOperandReporting } from "../null-operands.ts";
 import { applyFunction } from "./apply-function.ts";
-import { type Argument, type Match, timeUnitMs } from "./signatures.ts";
-import { boundType, type LambdaPattern } from "./type-pattern.ts";
+import { type CallArgument, type SignatureMatch, timeUnitMs } from "./signatures.ts";
+import { type LambdaPattern, resolveTypePattern } from "./type-pattern.ts";
 
 export interface ResolvedCall {
   readonly definition: SqlFunction;
@@ -32,11 +32,11 @@ export interface ResolvedCall {
 const passesMax = 4;
 
 /** `COUNT(*)` is the same as `COUNT()`. */
-function argumentsOf({ arguments: given }: Call): readonly Expression[] {
+function argumentsOf({ arguments: given }: FunctionCall): readonly Expression[] {
   return given === "*" ? [] : given;
 }
 
-export function resolveCall(call: Call, compiler: Compiler): ResolvedCall {
+export function resolveCall(call: FunctionCall, compiler: ExpressionCompiler): ResolvedCall {
   const nodes = argumentsOf(call);
   const given = nodes.map((node, index) => compileArgument(call, node, index, compiler));
   const match = compiler.context.functions.choose(call, given);
@@ -53,19 +53,28 @@ export function resolveCall(call: Call, compiler: Compiler): ResolvedCall {
   throw new StatementError(call, "The result type of the lambda changes with each step. Use CAST in the lambda.");
 }
 
-function compileArgument(call: Call, node: Expression, index: number, compiler: Compiler): Argument {
+function compileArgument(
+  call: FunctionCall,
+  node: Expression,
+  index: number,
+  compiler: ExpressionCompiler,
+): CallArgument {
   if (node.type === "lambda") return node;
   if (!compiler.context.functions.takesUnit(call.name.name, index)) return compiler.compile(node);
   const ms = node.type === "column" ? timeUnitMs(node.name.name) : undefined;
-  if (ms !== undefined) return compiledLiteral(int, ms);
+  if (ms !== undefined) return compiledLiteral(intType, ms);
   throw new StatementError(node, "Unknown unit of time. Expected DAYS, HOURS, MINUTES, SECONDS or MILLISECONDS.");
 }
 
-function resolved(call: Call, { signature, bindings }: Match, values: readonly CompiledExpression[]): ResolvedCall {
+function resolved(
+  call: FunctionCall,
+  { signature, bindings }: SignatureMatch,
+  values: readonly CompiledExpression[],
+): ResolvedCall {
   const { definition, result } = signature;
-  const argumentTypes = values.map(({ type }) => type ?? varchar);
+  const argumentTypes = values.map(({ type }) => type ?? varcharType);
   const { result: given } = definition;
-  const type = typeof given === "function" ? given(argumentTypes) : result && boundType(result, bindings);
+  const type = typeof given === "function" ? given(argumentTypes) : result && resolveTypePattern(result, bindings);
   if (type === undefined) {
     throw new StatementError(call, `The result type of ${definition.name} is unknown for NULL. Use CAST(NULL AS …).`);
   }
@@ -74,29 +83,34 @@ function resolved(call: Call, { signature, bindings }: Match, values: readonly C
 
 function asParameter(
   value: CompiledExpression,
-  { parameters, bindings }: Match,
+  { parameters, bindings }: SignatureMatch,
   index: number,
-  node: Expression | Call,
+  node: Expression | FunctionCall,
 ): CompiledExpression {
   const parameter = parameters[index];
-  const type = parameter && boundType(parameter, bindings, value.type ?? undefined);
+  const type = parameter && resolveTypePattern(parameter, bindings, value.type ?? undefined);
   if (type === undefined) return value;
   const isText = value.type?.kind === "VARCHAR" && type.kind !== "VARCHAR" && !value.isLiteral;
-  const cast = isText ? castOf(varchar, type) : undefined;
-  return cast === undefined ? coerce(value, type, node) : withConversion(value, type, cast);
+  const cast = isText ? findCast(varcharType, type) : undefined;
+  return cast === undefined ? coerceToType(value, type, node) : withConversion(value, type, cast);
 }
 
-function compileLambda(lambda: Lambda, match: Match, index: number, compiler: Compiler): CompiledExpression {
+function compileLambda(
+  lambda: LambdaExpression,
+  match: SignatureMatch,
+  index: number,
+  compiler: ExpressionCompiler,
+): CompiledExpression {
   const pattern = match.parameters[index] as LambdaPattern;
   const variables = lambda.parameters.map((parameter, position) => {
-    const type = boundType(pattern.parameters[position] ?? pattern.result, match.bindings);
+    const type = resolveTypePattern(pattern.parameters[position] ?? pattern.result, match.bindings);
     if (type === undefined)
       throw new StatementError(parameter, "The type of this expression is unknown, because the collection is NULL.");
     return { name: parameter.name, type, value: null as SqlValue };
   });
   const body = compiler.withVariables(variables).compile(lambda.body);
   const result = bindResult(pattern, body, match, lambda);
-  const type = result.type ?? varchar;
+  const type = result.type ?? varcharType;
   // A lambda is no SqlValue, but only the function ever sees it.
   const evaluate = (row: Row) => {
     const call = (...values: SqlValue[]): SqlValue => {
@@ -112,18 +126,18 @@ function compileLambda(lambda: Lambda, match: Match, index: number, compiler: Co
 function bindResult(
   { result }: LambdaPattern,
   body: CompiledExpression,
-  { bindings }: Match,
-  lambda: Lambda,
+  { bindings }: SignatureMatch,
+  lambda: LambdaExpression,
 ): CompiledExpression {
-  const expected = boundType(result, bindings);
-  if (result.kind !== "any") return expected === undefined ? body : coerce(body, expected, lambda.body);
+  const expected = resolveTypePattern(result, bindings);
+  if (result.kind !== "any") return expected === undefined ? body : coerceToType(body, expected, lambda.body);
   const type = expected && body.type ? stateType(expected, body.type) : (expected ?? body.type);
   if (type === null) throw new StatementError(lambda.body, "The type of this NULL is unknown. Use CAST(NULL AS …).");
   bindings.set(result.name, type);
   if (body.type?.kind !== "DECIMAL" || type.kind !== "DECIMAL" || isSameType(body.type, type))
-    return coerce(body, type, lambda.body);
+    return coerceToType(body, type, lambda.body);
   const { scale } = body.type;
-  return withConversion(body, type, (digits) => fittedDecimal({ digits: digits as bigint, scale }, type));
+  return withConversion(body, type, (digits) => toDecimalReportingRounding({ digits: digits as bigint, scale }, type));
 }
 
 /** Sums of DECIMAL get a digit more with each step. This is the precision of the state; sums beyond it fail. */
@@ -139,7 +153,7 @@ function stateType(state: SqlType, result: SqlType): SqlType {
  * A function that fails returns NULL, and the expression around it is still evaluated, unlike with operators:
  * COALESCE(PARSE_DATE(a, …), PARSE_DATE(b, …)) is the second if the first fails.
  */
-export function compileCall(call: Call, compiler: Compiler): CompiledExpression {
+export function compileCall(call: FunctionCall, compiler: ExpressionCompiler): CompiledExpression {
   const { definition, types, arguments: values } = resolveCall(call, compiler);
   if (definition.kind !== "scalar") {
     const reason =
@@ -154,9 +168,9 @@ export function compileCall(call: Call, compiler: Compiler): CompiledExpression 
     fail: (error: unknown) => {
       // The name of a TypeError shows that the function is faulty, not its arguments.
       const reason = Error.isError(error) && error.name === "TypeError" ? String(error) : messageOf(error);
-      reportMisfit(error === nullOperand ? nullOperandMisfit : `${definition.name} failed: ${reason}`);
+      reportValueLoss(error === nullOperandError ? nullOperandMessage : `${definition.name} failed: ${reason}`);
     },
   };
   const compiled = { type: types.result, evaluate: applyFunction(applied, values) };
-  return definition.takesNull ? reportingNullOperands(compiled) : compiled;
+  return definition.takesNull ? withNullOperandReporting(compiled) : compiled;
 }

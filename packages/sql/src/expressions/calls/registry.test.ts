@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { aggregate, type SqlFunction, scalar } from "../../functions/sql-function.ts";
 import { parseStatements } from "../../parser/read-statements.ts";
-import { withSqlErrors } from "../../refusal.ts";
-import { compile } from "../compile.ts";
+import { withSqlErrors } from "../../statement-error.ts";
+import { compileExpression } from "../compile.ts";
 import { FunctionRegistry } from "./registry.ts";
 
 /** A function that returns which of its overloads was called. */
@@ -34,7 +34,7 @@ function called(expression: string): unknown {
   const { value } = select.items[0];
   const scope = { known: () => undefined, column: () => assert.fail("there are no columns") };
   const resolveType = () => assert.fail("there are no types");
-  return withSqlErrors(text, () => compile(value, scope, { functions: registry, resolveType })).evaluate([]);
+  return withSqlErrors(text, () => compileExpression(value, scope, { functions: registry, resolveType })).evaluate([]);
 }
 
 test("a function call selects the overload with the closest types, and a variadic overload last", () => {

@@ -2,12 +2,19 @@
 import type { World } from "@samsa/env";
 import { builtInFunctions } from "../../functions/built-in.ts";
 import type { SqlFunction } from "../../functions/sql-function.ts";
-import { withCheckedResults } from "../../functions/user-results.ts";
-import type { Call } from "../../parser/expression-tree.ts";
-import { nearestName } from "../../parser/nearest-name.ts";
-import { StatementError } from "../../refusal.ts";
-import { typeText } from "../../values/sql-type.ts";
-import { type Argument, type Match, matchSignature, type Signature, signatureOf, signatureText } from "./signatures.ts";
+import { withResultTypeCheck } from "../../functions/user-results.ts";
+import type { FunctionCall } from "../../parser/expression-tree.ts";
+import { findClosestName } from "../../parser/nearest-name.ts";
+import { StatementError } from "../../statement-error.ts";
+import { formatSqlType } from "../../values/sql-type.ts";
+import {
+  type CallArgument,
+  type FunctionSignature,
+  formatSignature,
+  matchSignature,
+  type SignatureMatch,
+  signatureOf,
+} from "./signatures.ts";
 
 /**
  * The built-in functions and `userDefined`. A user-defined function with the name of a built-in one is another overload of it.
@@ -16,13 +23,13 @@ export function createFunctionRegistry(
   world: Pick<World, "clock" | "random">,
   userDefined: readonly SqlFunction[] = [],
 ): FunctionRegistry {
-  return new FunctionRegistry(builtInFunctions(world), userDefined.map(withCheckedResults));
+  return new FunctionRegistry(builtInFunctions(world), userDefined.map(withResultTypeCheck));
 }
 
 export class FunctionRegistry {
-  readonly #signatures = new Map<string, Signature[]>();
+  readonly #signatures = new Map<string, FunctionSignature[]>();
   /** The user-defined overloads of built-in functions, each with its name and its parameters. */
-  readonly #overloads = new Map<Signature, string>();
+  readonly #overloads = new Map<FunctionSignature, string>();
   /** Set while `recordOverloads` runs. */
   #chosenOverloads: Set<string> | undefined;
 
@@ -31,7 +38,7 @@ export class FunctionRegistry {
     for (const definition of [...builtIn, ...userDefined]) {
       const signature = signatureOf(definition);
       if (userDefined.includes(definition) && builtInNames.has(signature.definition.name))
-        this.#overloads.set(signature, signatureText({ ...signature, result: undefined }));
+        this.#overloads.set(signature, formatSignature({ ...signature, result: undefined }));
       const others = this.#signatures.get(signature.definition.name);
       if (others === undefined) this.#signatures.set(signature.definition.name, [signature]);
       else others.push(signature);
@@ -78,17 +85,17 @@ export class FunctionRegistry {
   }
 
   /** The overload that matches best; the first of several. */
-  choose(call: Call, given: readonly Argument[]): Match {
+  choose(call: FunctionCall, given: readonly CallArgument[]): SignatureMatch {
     const { name } = call.name;
     const signatures = this.#signatures.get(name);
     if (signatures === undefined) {
-      const nearest = nearestName(name, this.#signatures.keys());
+      const nearest = findClosestName(name, this.#signatures.keys());
       throw new StatementError(
         call.name,
         `Function ${name} does not exist.${nearest === undefined ? "" : ` Did you mean ${nearest}?`}`,
       );
     }
-    let best: Match | undefined;
+    let best: SignatureMatch | undefined;
     for (const signature of signatures) {
       const found = matchSignature(signature, given);
       if (found !== undefined && found.cost < (best?.cost ?? Number.POSITIVE_INFINITY)) best = found;
@@ -98,7 +105,7 @@ export class FunctionRegistry {
       if (overload !== undefined) this.#chosenOverloads?.add(overload);
       return best;
     }
-    const possible = [...new Set(signatures.map(signatureText))].join("\n  ");
+    const possible = [...new Set(signatures.map(formatSignature))].join("\n  ");
     throw new StatementError(
       call,
       `${name} does not accept (${given.map(argumentText).join(", ")}). It accepts\n  ${possible}`,
@@ -106,7 +113,7 @@ export class FunctionRegistry {
   }
 }
 
-function argumentText(argument: Argument): string {
+function argumentText(argument: CallArgument): string {
   if (argument.type === "lambda") return `a lambda with ${argument.parameters.length} parameters`;
-  return argument.type === null ? "NULL" : typeText(argument.type);
+  return argument.type === null ? "NULL" : formatSqlType(argument.type);
 }

@@ -4,14 +4,14 @@
  */
 
 import type { SqlFunction } from "../../functions/sql-function.ts";
-import type { Lambda } from "../../parser/expression-tree.ts";
+import type { LambdaExpression } from "../../parser/expression-tree.ts";
 import { isSameType, type SqlType } from "../../values/sql-type.ts";
-import { asDecimal, isNumber, wideningConversion } from "../../values/widening.ts";
+import { asDecimalType, isNumericType, wideningConversion } from "../../values/widening.ts";
 import { commonSupertype } from "../coerce.ts";
 import type { CompiledExpression } from "../compiled.ts";
-import { type Bindings, parseTypePattern, patternText, type TypePattern } from "./type-pattern.ts";
+import { formatTypePattern, parseTypePattern, type TypeBindings, type TypePattern } from "./type-pattern.ts";
 
-export type Argument = CompiledExpression | Lambda;
+export type CallArgument = CompiledExpression | LambdaExpression;
 
 const unitMs: ReadonlyMap<string, number> = new Map([
   ["MILLISECOND", 1],
@@ -21,7 +21,7 @@ const unitMs: ReadonlyMap<string, number> = new Map([
   ["DAY", 86_400_000],
 ]);
 
-export interface Signature {
+export interface FunctionSignature {
   readonly definition: SqlFunction;
   readonly parameters: readonly TypePattern[];
   /** The index of the variadic parameter. */
@@ -30,11 +30,11 @@ export interface Signature {
   readonly result: TypePattern | undefined;
 }
 
-export interface Match {
-  readonly signature: Signature;
+export interface SignatureMatch {
+  readonly signature: FunctionSignature;
   /** One for each argument. */
   readonly parameters: readonly TypePattern[];
-  readonly bindings: Bindings;
+  readonly bindings: TypeBindings;
   /** Lower is better. */
   readonly cost: number;
 }
@@ -42,7 +42,7 @@ export interface Match {
 /** The cost of each kind of conversion. The sum of cheaper ones must stay below the next. */
 const costs = { letter: 1, step: 100, textToMoment: 10_000, repeated: 1_000_000 };
 
-export function signatureOf(definition: SqlFunction): Signature {
+export function signatureOf(definition: SqlFunction): FunctionSignature {
   const repeated = definition.parameters.findIndex((parameter) => parameter.endsWith("..."));
   const { result } = definition;
   return {
@@ -54,16 +54,21 @@ export function signatureOf(definition: SqlFunction): Signature {
   };
 }
 
-export function signatureText({ definition, parameters, repeated, result }: Signature): string {
-  const texts = parameters.map((parameter, index) => `${patternText(parameter)}${index === repeated ? "..." : ""}`);
-  return `${definition.name}(${texts.join(", ")})${result === undefined ? "" : ` => ${patternText(result)}`}`;
+export function formatSignature({ definition, parameters, repeated, result }: FunctionSignature): string {
+  const texts = parameters.map(
+    (parameter, index) => `${formatTypePattern(parameter)}${index === repeated ? "..." : ""}`,
+  );
+  return `${definition.name}(${texts.join(", ")})${result === undefined ? "" : ` => ${formatTypePattern(result)}`}`;
 }
 
 /** Returns undefined if the arguments do not match. */
-export function matchSignature(signature: Signature, given: readonly Argument[]): Match | undefined {
+export function matchSignature(
+  signature: FunctionSignature,
+  given: readonly CallArgument[],
+): SignatureMatch | undefined {
   const parameters = spread(signature, given.length);
   if (parameters === undefined) return undefined;
-  const bindings: Bindings = new Map();
+  const bindings: TypeBindings = new Map();
   let cost = signature.repeated === undefined ? 0 : costs.repeated;
   for (const [index, argument] of given.entries()) {
     const parameter = parameters[index];
@@ -75,7 +80,7 @@ export function matchSignature(signature: Signature, given: readonly Argument[])
 }
 
 /** Expands the variadic parameter, so that each of `count` arguments has a parameter. */
-function spread({ parameters, repeated }: Signature, count: number): readonly TypePattern[] | undefined {
+function spread({ parameters, repeated }: FunctionSignature, count: number): readonly TypePattern[] | undefined {
   const more = count - parameters.length;
   if (repeated === undefined || more === 0) return more === 0 ? parameters : undefined;
   const again = parameters[repeated];
@@ -88,7 +93,7 @@ export function timeUnitMs(word: string): number | undefined {
   return unitMs.get(word) ?? (word.endsWith("S") ? unitMs.get(word.slice(0, -1)) : undefined);
 }
 
-function costOf(parameter: TypePattern, argument: Argument, bindings: Bindings): number | undefined {
+function costOf(parameter: TypePattern, argument: CallArgument, bindings: TypeBindings): number | undefined {
   if (argument.type === "lambda") {
     return parameter.kind === "lambda" && parameter.parameters.length === argument.parameters.length ? 0 : undefined;
   }
@@ -100,13 +105,13 @@ function costOf(parameter: TypePattern, argument: Argument, bindings: Bindings):
   return joined ? bind(parameter.name, joined, bindings) : undefined;
 }
 
-function bind(name: string, type: SqlType, bindings: Bindings): number {
+function bind(name: string, type: SqlType, bindings: TypeBindings): number {
   const bound = bindings.get(name);
   bindings.set(name, type);
   return bound === undefined || isSameType(bound, type) ? costs.letter : costs.step;
 }
 
-function costOfType(parameter: TypePattern, type: SqlType, bindings: Bindings): number | undefined {
+function costOfType(parameter: TypePattern, type: SqlType, bindings: TypeBindings): number | undefined {
   switch (parameter.kind) {
     case "type":
       return costOfWidening(type, parameter.type);
@@ -117,7 +122,7 @@ function costOfType(parameter: TypePattern, type: SqlType, bindings: Bindings): 
       return joined ? bind(parameter.name, joined, bindings) : undefined;
     }
     case "any DECIMAL": {
-      const decimal = asDecimal(type);
+      const decimal = asDecimalType(type);
       return decimal && costOfWidening(type, decimal);
     }
     case "array":
@@ -139,6 +144,6 @@ function costOfWidening(from: SqlType, to: SqlType): number | undefined {
   if (isSameType(from, to)) return 0;
   if (from.kind === "VARCHAR" && ["DATE", "TIME", "TIMESTAMP"].includes(to.kind)) return costs.textToMoment;
   if (wideningConversion(from, to) === undefined) return undefined;
-  const steps = isNumber(from) ? numbers.indexOf(to.kind) - numbers.indexOf(from.kind) : 0;
+  const steps = isNumericType(from) ? numbers.indexOf(to.kind) - numbers.indexOf(from.kind) : 0;
   return Math.max(steps, 1) * costs.step;
 }

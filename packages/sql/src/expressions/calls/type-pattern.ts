@@ -2,8 +2,16 @@
  * The types of parameters and results as function definitions write them: `ARRAY<T>`, `DECIMAL`, `(K, V) => R`. A
  * single capital letter is a type variable. `UNIT` is a word like DAYS, which is passed as its milliseconds.
  */
-import { bigint, boolean, double, int, type SqlType, typeText, varchar } from "../../values/sql-type.ts";
-import { asDecimal } from "../../values/widening.ts";
+import {
+  bigintType,
+  booleanType,
+  doubleType,
+  formatSqlType,
+  intType,
+  type SqlType,
+  varcharType,
+} from "../../values/sql-type.ts";
+import { asDecimalType } from "../../values/widening.ts";
 
 export type TypePattern =
   | { readonly kind: "type"; readonly type: SqlType }
@@ -27,16 +35,16 @@ export interface LambdaPattern {
 }
 
 /** The type variables of one call. */
-export type Bindings = Map<string, SqlType>;
+export type TypeBindings = Map<string, SqlType>;
 
 const plainTypes: ReadonlyMap<string, SqlType> = new Map<string, SqlType>([
-  ["BOOLEAN", boolean],
-  ["INT", int],
-  ["INTEGER", int],
-  ["BIGINT", bigint],
-  ["DOUBLE", double],
-  ["VARCHAR", varchar],
-  ["STRING", varchar],
+  ["BOOLEAN", booleanType],
+  ["INT", intType],
+  ["INTEGER", intType],
+  ["BIGINT", bigintType],
+  ["DOUBLE", doubleType],
+  ["VARCHAR", varcharType],
+  ["STRING", varcharType],
   ["BYTES", { kind: "BYTES" }],
   ["DATE", { kind: "DATE" }],
   ["TIME", { kind: "TIME" }],
@@ -137,27 +145,27 @@ class PatternReader {
  * Returns the type of the pattern in that call; undefined if it has an unbound type variable. `given` is the argument's
  * type, which determines the precision of a DECIMAL.
  */
-export function boundType(pattern: TypePattern, bindings: Bindings, given?: SqlType): SqlType | undefined {
+export function resolveTypePattern(pattern: TypePattern, bindings: TypeBindings, given?: SqlType): SqlType | undefined {
   switch (pattern.kind) {
     case "type":
       return pattern.type;
     case "any":
       return bindings.get(pattern.name);
     case "any DECIMAL":
-      return asDecimal(given ?? int);
+      return asDecimalType(given ?? intType);
     case "array": {
-      const items = boundType(pattern.items, bindings, given?.kind === "ARRAY" ? given.items : undefined);
+      const items = resolveTypePattern(pattern.items, bindings, given?.kind === "ARRAY" ? given.items : undefined);
       return items && { kind: "ARRAY", items };
     }
     case "map": {
       const { keys: givenKeys, values: givenValues } = given?.kind === "MAP" ? given : {};
-      const keys = boundType(pattern.keys, bindings, givenKeys);
-      const values = boundType(pattern.values, bindings, givenValues);
+      const keys = resolveTypePattern(pattern.keys, bindings, givenKeys);
+      const values = resolveTypePattern(pattern.values, bindings, givenValues);
       return keys && values && { kind: "MAP", keys, values };
     }
     case "struct": {
       const fields = pattern.fields.flatMap(({ name, type }) => {
-        const bound = boundType(type, bindings);
+        const bound = resolveTypePattern(type, bindings);
         return bound === undefined ? [] : [{ name, type: bound }];
       });
       return fields.length === pattern.fields.length ? { kind: "STRUCT", fields } : undefined;
@@ -167,10 +175,10 @@ export function boundType(pattern: TypePattern, bindings: Bindings, given?: SqlT
   }
 }
 
-export function patternText(pattern: TypePattern): string {
+export function formatTypePattern(pattern: TypePattern): string {
   switch (pattern.kind) {
     case "type":
-      return typeText(pattern.type);
+      return formatSqlType(pattern.type);
     case "any":
       return pattern.name;
     case "any DECIMAL":
@@ -178,12 +186,12 @@ export function patternText(pattern: TypePattern): string {
     case "unit":
       return "UNIT";
     case "array":
-      return `ARRAY<${patternText(pattern.items)}>`;
+      return `ARRAY<${formatTypePattern(pattern.items)}>`;
     case "map":
-      return `MAP<${patternText(pattern.keys)}, ${patternText(pattern.values)}>`;
+      return `MAP<${formatTypePattern(pattern.keys)}, ${formatTypePattern(pattern.values)}>`;
     case "struct":
-      return `STRUCT<${pattern.fields.map(({ name, type }) => `${name} ${patternText(type)}`).join(", ")}>`;
+      return `STRUCT<${pattern.fields.map(({ name, type }) => `${name} ${formatTypePattern(type)}`).join(", ")}>`;
     case "lambda":
-      return `(${pattern.parameters.map(patternText).join(", ")}) => ${patternText(pattern.result)}`;
+      return `(${pattern.parameters.map(formatTypePattern).join(", ")}) => ${formatTypePattern(pattern.result)}`;
   }
 }

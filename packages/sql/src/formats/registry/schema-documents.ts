@@ -4,8 +4,8 @@ import type { SchemaType } from "@samsa/registry/schemas";
 import { type AnnotatedType, typeOfSchema } from "@samsa/registry/types";
 import {
   avroDecoder,
-  decodeIndexes,
-  lastReplacedText,
+  decodeMessageIndexes,
+  lastInvalidUtf8Text,
   protobufDecoders,
   readSchemaPrefix,
   type StoredSchema,
@@ -15,7 +15,7 @@ import type { DecodedDocument } from "../documents.ts";
 import type { RegistryFormatName } from "../row-format.ts";
 import type { SchemaRegistry } from "./schema-registry.ts";
 
-export const schemaTypes: Readonly<Record<RegistryFormatName, SchemaType>> = {
+export const schemaTypesByFormat: Readonly<Record<RegistryFormatName, SchemaType>> = {
   AVRO: "AVRO",
   JSON_SR: "JSON",
   PROTOBUF: "PROTOBUF",
@@ -47,7 +47,7 @@ export function schemaReadOptionsOf(stored: StoredSchema, indexes?: readonly num
 }
 
 /** Throws if the schema is not loaded, or if the bytes are invalid. */
-export function schemaDocument(
+export function decodeWithRegistrySchema(
   registry: SchemaRegistry,
   bytes: Buffer,
   origin: RecordOrigin | undefined,
@@ -55,15 +55,15 @@ export function schemaDocument(
   const { key, rest, data } = readSchemaPrefix(bytes, origin);
   const stored = registry.get(key);
   const { schemaType } = stored.source;
-  const message = schemaType === "PROTOBUF" ? decodeIndexes(rest) : undefined;
+  const message = schemaType === "PROTOBUF" ? decodeMessageIndexes(rest) : undefined;
   const { type, decode } = schemaReadOptionsOf(stored, message?.indexes);
   const plain = decode(data ?? rest.subarray(message?.length ?? 0));
-  const replacedText = schemaType === "JSON" ? undefined : lastReplacedText();
+  const replacedText = schemaType === "JSON" ? undefined : lastInvalidUtf8Text();
   return { plain, type, isJson: schemaType === "JSON", replacedText };
 }
 
 /** For bytes of an unknown format. Undefined if they are not a value of a schema in the registry. */
-export async function detectDocument(
+export async function tryDecodeWithRegistry(
   registry: SchemaRegistry,
   bytes: Buffer,
   origin: RecordOrigin | undefined,
@@ -73,7 +73,7 @@ export async function detectDocument(
     // Small numbers of the format KAFKA begin like this.
     if (key === 0) return undefined;
     const format = formatOfSchema(await registry.fetch(key));
-    return { ...schemaDocument(registry, bytes, origin), format };
+    return { ...decodeWithRegistrySchema(registry, bytes, origin), format };
   } catch {
     return undefined;
   }

@@ -1,22 +1,22 @@
 /** What streams and tables need from a schema registry, and its implementation by HTTP. */
 import { loggerFromOptions } from "@samsa/client/internals";
 import type { Logger, World } from "@samsa/env";
-import { RegistryApi, RegistryError, type RegistryOptions, registrySettings } from "@samsa/registry/api";
+import { RegistryApi, RegistryError, type RegistryOptions, resolveRegistryOptions } from "@samsa/registry/api";
 import type { SchemaSource } from "@samsa/registry/schemas";
 import { SchemaStore, type StoredSchema } from "@samsa/registry/values";
 
 /** A schema's id, or its GUID. */
-export type SchemaKey = number | string;
+export type SchemaIdOrGuid = number | string;
 
 /** Everything throws or rejects if the server has no registry. */
 export interface SchemaRegistry {
   readonly isConfigured: boolean;
   /** Returns undefined if `get` needs no request. Retries for as long as the registry is unavailable. */
-  load(key: SchemaKey): Promise<unknown> | undefined;
+  load(key: SchemaIdOrGuid): Promise<unknown> | undefined;
   /** Throws the reason if the schema is not loaded. */
-  get(key: SchemaKey): StoredSchema;
+  get(key: SchemaIdOrGuid): StoredSchema;
   /** Rejects if there is no such schema, or after the timeout. */
-  fetch(key: SchemaKey): Promise<StoredSchema>;
+  fetch(key: SchemaIdOrGuid): Promise<StoredSchema>;
   /** Undefined if the subject does not exist. */
   latest(subject: string): Promise<StoredSchema | undefined>;
   /** Rejects if the registry refuses the schema. */
@@ -38,7 +38,7 @@ export class RemoteRegistry implements SchemaRegistry {
   ) {
     if (options === undefined) return;
     const log = loggerFromOptions({ logger });
-    const api = new RegistryApi(world, log, registrySettings(options, log));
+    const api = new RegistryApi(world, log, resolveRegistryOptions(options, log));
     this.#client = { api, store: new SchemaStore(api, world.clock) };
   }
 
@@ -46,15 +46,15 @@ export class RemoteRegistry implements SchemaRegistry {
     return this.#client !== undefined;
   }
 
-  load(key: SchemaKey): Promise<unknown> | undefined {
+  load(key: SchemaIdOrGuid): Promise<unknown> | undefined {
     return this.#connected().store.load(key);
   }
 
-  get(key: SchemaKey): StoredSchema {
+  get(key: SchemaIdOrGuid): StoredSchema {
     return this.#connected().store.get(key);
   }
 
-  async fetch(key: SchemaKey): Promise<StoredSchema> {
+  async fetch(key: SchemaIdOrGuid): Promise<StoredSchema> {
     const { api, store } = this.#connected();
     await store.load(key, { forMs: api.timeoutMs });
     return store.get(key);

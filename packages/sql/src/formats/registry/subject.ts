@@ -6,14 +6,14 @@
 import type { RecordOrigin } from "@samsa/client";
 import { messageOf } from "@samsa/env";
 import { type AnnotatedType, typeOfSchema } from "@samsa/registry/types";
-import { readSchemaPrefix, Slab, type StoredSchema, schemaWriterOf } from "@samsa/registry/values";
-import { needsEncoding } from "../../values/sql-type.ts";
+import { createSchemaWriter, readSchemaPrefix, SlabAllocator, type StoredSchema } from "@samsa/registry/values";
+import { hasAmbiguousJsonForm } from "../../values/sql-type.ts";
 import type { Row } from "../../values/sql-value.ts";
 import { type DecodedDocument, documentReader, memoizeByType, withHeaderTypes } from "../documents.ts";
 import { jsonFormat } from "../json.ts";
-import type { FormatColumn, FormatSettings, ReadOptions, RegistryFormatName, RowFormat } from "../row-format.ts";
-import { typedWriter } from "../typed/typed-writers.ts";
-import { formatOfSchema, schemaDocument, schemaReadOptionsOf } from "./schema-documents.ts";
+import type { FormatColumn, FormatReadOptions, FormatSettings, RegistryFormatName, RowFormat } from "../row-format.ts";
+import { typedRowWriter } from "../typed/typed-writers.ts";
+import { decodeWithRegistrySchema, formatOfSchema, schemaReadOptionsOf } from "./schema-documents.ts";
 import type { SchemaRegistry } from "./schema-registry.ts";
 
 /** A value was to be written before `ready` had resolved. */
@@ -23,7 +23,7 @@ export class SchemaNotReady extends Error {
 
 type SubjectSettings = Pick<FormatSettings, "schemaId" | "fullName"> & { readonly name: RegistryFormatName };
 
-export class Subject {
+export class RegistrySubject {
   /** For example `orders-value`. */
   readonly name: string;
   readonly registry: SchemaRegistry;
@@ -61,9 +61,9 @@ export class Subject {
   async ready(columns: readonly FormatColumn[], isWrapped: boolean): Promise<void> {
     const stored = await this.required();
     try {
-      const write = typedWriter(this.typeOf(stored), columns, isWrapped);
-      const { encoder, prefix } = schemaWriterOf(stored, { message: this.#settings.fullName });
-      const slab = new Slab();
+      const write = typedRowWriter(this.typeOf(stored), columns, isWrapped);
+      const { encoder, prefix } = createSchemaWriter(stored, { message: this.#settings.fullName });
+      const slab = new SlabAllocator();
       this.#write = (row: Row, from, report) =>
         !isWrapped && (row[from] ?? null) === null ? null : encoder.encode(write(row, from, report), prefix, slab);
     } catch (error) {
@@ -83,10 +83,10 @@ export class Subject {
   }
 
   documentOf(bytes: Buffer, origin: RecordOrigin | undefined): DecodedDocument {
-    return schemaDocument(this.registry, bytes, origin);
+    return decodeWithRegistrySchema(this.registry, bytes, origin);
   }
 
-  format(columns: readonly FormatColumn[], isWrapped: boolean, options: ReadOptions): RowFormat {
+  format(columns: readonly FormatColumn[], isWrapped: boolean, options: FormatReadOptions): RowFormat {
     const isJson = this.#settings.name === "JSON_SR";
     // The constructor of the JSON format refuses columns that JSON does not support.
     if (isJson) jsonFormat(columns, isWrapped);
@@ -104,7 +104,7 @@ export class Subject {
   }
 
   /** JSON can be read without its schema, which only adds units and encodings. */
-  #jsonReader(columns: readonly FormatColumn[], isWrapped: boolean, options: ReadOptions): RowFormat["decode"] {
+  #jsonReader(columns: readonly FormatColumn[], isWrapped: boolean, options: FormatReadOptions): RowFormat["decode"] {
     const formatFor = memoizeByType((type) =>
       jsonFormat(columns, isWrapped, { ...options, written: withHeaderTypes(type, options.written) }),
     );
@@ -112,7 +112,7 @@ export class Subject {
       try {
         return schemaReadOptionsOf(this.registry.get(key)).type;
       } catch {
-        if (columns.some(({ type }) => needsEncoding(type)))
+        if (columns.some(({ type }) => hasAmbiguousJsonForm(type)))
           options.report?.(`the schema ${key} is not available, so times, decimals and bytes may be wrong`);
         return undefined;
       }

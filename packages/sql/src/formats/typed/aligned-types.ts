@@ -3,7 +3,7 @@
  * number in the record, and a STRUCT over Protobuf's StringValue has the field `value`.
  */
 import type { AnnotatedField, AnnotatedType } from "@samsa/registry/types";
-import { type Field, matchingFields } from "@samsa/values";
+import { type Field, matchFieldIndexes } from "@samsa/values";
 import type { SqlType, StructField } from "../../values/sql-type.ts";
 
 /** Returns the type that describes the same plain values, in the structure of `column`. */
@@ -32,7 +32,7 @@ export function fieldsOfColumns<F extends Field>(
   columns: readonly Pick<StructField, "name">[],
 ): (F | undefined)[] {
   const named = columns.map(({ name }): Field => ({ name, type: { kind: "string" } }));
-  return matchingFields(fields, named).map((index) => fields[index]);
+  return matchFieldIndexes(fields, named).map((index) => fields[index]);
 }
 
 const physicalKinds: readonly SqlType["kind"][] = ["INT", "BIGINT", "BYTES", "STRUCT"];

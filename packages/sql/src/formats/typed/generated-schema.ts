@@ -1,13 +1,13 @@
 /** The schemas that SQL writes for columns, with ksqlDB's names and forms. */
 import type { SchemaSource, SchemaType } from "@samsa/registry/schemas";
-import { type AnnotatedType, schemaText } from "@samsa/registry/types";
+import { type AnnotatedType, generateSchemaText } from "@samsa/registry/types";
 import type { SqlType } from "../../values/sql-type.ts";
-import { typeOfSql } from "./sql-types.ts";
+import { valueTypeOfSqlType } from "./sql-types.ts";
 
 /** How Protobuf represents NULL: by an optional field, or by one of Google's wrapper messages. */
 export type NullableRepresentation = "OPTIONAL" | "WRAPPER";
 
-export interface SchemaOptions {
+export interface SchemaGenerationOptions {
   readonly fullName?: string | undefined;
   /** Without one, Protobuf writes NULL as 0 or an empty text. */
   readonly nullable?: NullableRepresentation | undefined;
@@ -18,7 +18,7 @@ export interface SchemaOptions {
 }
 
 /** Throws if the format does not support the type or its names. */
-export function generatedSchema(schemaType: SchemaType, type: SqlType, options: SchemaOptions): SchemaSource {
+export function generateSchema(schemaType: SchemaType, type: SqlType, options: SchemaGenerationOptions): SchemaSource {
   const { fullName, isNullable, nullable, hasOwnMaps = false } = options;
   const isProtobuf = schemaType === "PROTOBUF";
   const isRequired = isProtobuf && nullable === undefined;
@@ -43,13 +43,13 @@ export function generatedSchema(schemaType: SchemaType, type: SqlType, options: 
         };
       }
       default: {
-        const own = typeOfSql(each);
+        const own = valueTypeOfSqlType(each);
         const isWrapper = isProtobuf && nullable === "WRAPPER" && wrappedKinds.includes(each.kind);
         return isWrapper ? ({ ...own, encoding: "wrapper" } as AnnotatedType) : own;
       }
     }
   };
-  const schema = schemaText(schemaType, typeOf(type), { dialect: "ksqldb", fullName, isNullable });
+  const schema = generateSchemaText(schemaType, typeOf(type), { dialect: "ksqldb", fullName, isNullable });
   return { schemaType, schema, references: [], dependencies: new Map() };
 }
 

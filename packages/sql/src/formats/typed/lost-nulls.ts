@@ -7,9 +7,9 @@ import { fieldsOfColumns } from "./aligned-types.ts";
 type Check = (value: SqlValue, report: (misfit: string) => void) => void;
 
 /** `type` is aligned with `column`. Returns undefined if the schema keeps or refuses each NULL. */
-export function nullLossCheck(column: SqlType, type: AnnotatedType, path = ""): Check | undefined {
+export function createNullLossCheck(column: SqlType, type: AnnotatedType, path = ""): Check | undefined {
   if (column.kind === "ARRAY" && type.kind === "list") {
-    const check = nullLossCheck(column.items, type.items, `${path}[]`);
+    const check = createNullLossCheck(column.items, type.items, `${path}[]`);
     return check && ofEach(check, (list) => list as Row);
   }
   if (column.kind === "MAP" && type.kind === "map") {
@@ -38,7 +38,7 @@ function ofEach(check: Check, itemsOf: (value: SqlValue) => Iterable<SqlValue>):
 }
 
 function ofField(column: SqlType, { type, hasPresence }: AnnotatedField, path: string): Check | undefined {
-  const inner = nullLossCheck(column, type, path);
+  const inner = createNullLossCheck(column, type, path);
   if (hasPresence !== false) return inner;
   const misfit = `${path} is NULL, which its field cannot keep. Readers get its default value.`;
   return (value, report) => (value === null ? report(misfit) : inner?.(value, report));

@@ -1,12 +1,12 @@
 /** PROTOBUF_NOSR: a Protobuf message without a schema id. Its fields are the columns, numbered from 1. */
 import { typeOfSchema } from "@samsa/registry/types";
-import { protobufDecoders, protobufEncoder, Slab } from "@samsa/registry/values";
-import { bigint, type SqlType } from "../../values/sql-type.ts";
-import type { FormatColumn, ReadOptions, RowFormat } from "../row-format.ts";
-import { generatedSchema, type NullableRepresentation } from "./generated-schema.ts";
-import { valueLossCheck } from "./typed-check.ts";
-import { typedColumnsReader, typedReader } from "./typed-readers.ts";
-import { typedWriter } from "./typed-writers.ts";
+import { protobufDecoders, protobufEncoder, SlabAllocator } from "@samsa/registry/values";
+import { bigintType, type SqlType } from "../../values/sql-type.ts";
+import type { FormatColumn, FormatReadOptions, RowFormat } from "../row-format.ts";
+import { generateSchema, type NullableRepresentation } from "./generated-schema.ts";
+import { createValueLossCheck } from "./typed-check.ts";
+import { typedColumnsReader, typedValueReader } from "./typed-readers.ts";
+import { typedRowWriter } from "./typed-writers.ts";
 import { fieldMismatchReport } from "./unread-fields.ts";
 
 const noPrefix = Buffer.alloc(0);
@@ -16,21 +16,21 @@ export function protobufNosrFormat(
   columns: readonly FormatColumn[],
   isWrapped: boolean,
   nullable: NullableRepresentation | undefined,
-  options: ReadOptions,
+  options: FormatReadOptions,
 ): RowFormat {
   const [single] = columns;
   const message = !isWrapped && single?.type.kind === "STRUCT" ? single : undefined;
   const whole: SqlType = message?.type ?? { kind: "STRUCT", fields: columns };
-  const source = generatedSchema("PROTOBUF", whole, { nullable });
+  const source = generateSchema("PROTOBUF", whole, { nullable });
   const encoder = protobufEncoder(source, undefined);
-  const readSource = generatedSchema("PROTOBUF", withWideIntegers(whole), { nullable });
+  const readSource = generateSchema("PROTOBUF", withWideIntegers(whole), { nullable });
   const type = typeOfSchema(readSource);
   const decoder = protobufDecoders(readSource, undefined, skippedFieldReporter(options))([0]);
-  const readMessage = message && typedReader(type, message.type, message.name);
+  const readMessage = message && typedValueReader(type, message.type, message.name);
   const readColumns = typedColumnsReader(type, columns);
-  const write = typedWriter(typeOfSchema(source), columns, message === undefined);
-  const checkTimes = options.check?.part === "primaryKey" ? valueLossCheck(type, whole, "", options) : undefined;
-  const slab = new Slab();
+  const write = typedRowWriter(typeOfSchema(source), columns, message === undefined);
+  const checkTimes = options.check?.part === "primaryKey" ? createValueLossCheck(type, whole, "", options) : undefined;
+  const slab = new SlabAllocator();
   return {
     decode(bytes, row, from) {
       const plain = decoder.decode(bytes, 0);
@@ -49,10 +49,13 @@ function withWideIntegers(type: SqlType): SqlType {
   if (type.kind === "MAP") return { ...type, keys: withWideIntegers(type.keys), values: withWideIntegers(type.values) };
   if (type.kind === "STRUCT")
     return { ...type, fields: type.fields.map((field) => ({ ...field, type: withWideIntegers(field.type) })) };
-  return type.kind === "INT" ? bigint : type;
+  return type.kind === "INT" ? bigintType : type;
 }
 
-function skippedFieldReporter({ check, report }: ReadOptions): (number: number, name: string | undefined) => void {
+function skippedFieldReporter({
+  check,
+  report,
+}: FormatReadOptions): (number: number, name: string | undefined) => void {
   return (number, name) => {
     const misfit =
       name === undefined

@@ -1,7 +1,7 @@
 /** Maps between SQL's types and those of `@samsa/values`. A SQL value is also a value of its type there. */
 import type { Field, StructType, Type } from "@samsa/values";
-import { precisionMax } from "../../values/limits.ts";
-import { bigint, double, int, type SqlType, type StructField, varchar } from "../../values/sql-type.ts";
+import { decimalPrecisionMax } from "../../values/limits.ts";
+import { bigintType, doubleType, intType, type SqlType, type StructField, varcharType } from "../../values/sql-type.ts";
 
 const types = {
   BOOLEAN: { kind: "boolean" },
@@ -16,26 +16,26 @@ const types = {
 } as const;
 
 /** The encodings are those of the format JSON. */
-export function typeOfSql(type: SqlType): Type {
+export function valueTypeOfSqlType(type: SqlType): Type {
   switch (type.kind) {
     case "DECIMAL":
       return { kind: "decimal", precision: type.precision, scale: type.scale, encoding: "number" };
     case "ARRAY":
-      return { kind: "list", items: typeOfSql(type.items) };
+      return { kind: "list", items: valueTypeOfSqlType(type.items) };
     case "MAP":
-      return { kind: "map", keys: typeOfSql(type.keys), values: typeOfSql(type.values) };
+      return { kind: "map", keys: valueTypeOfSqlType(type.keys), values: valueTypeOfSqlType(type.values) };
     case "STRUCT":
-      return structOfColumns(type.fields);
+      return structTypeOfColumns(type.fields);
     default:
       return types[type.kind];
   }
 }
 
-export function structOfColumns(columns: readonly StructField[]): StructType {
-  return { kind: "struct", fields: columns.map(({ name, type }) => ({ name, type: typeOfSql(type) })) };
+export function structTypeOfColumns(columns: readonly StructField[]): StructType {
+  return { kind: "struct", fields: columns.map(({ name, type }) => ({ name, type: valueTypeOfSqlType(type) })) };
 }
 
-export interface InferenceOptions {
+export interface TypeInferenceOptions {
   /** By default names are in upper case. */
   readonly keepsCase?: boolean;
   /** Times with more than milliseconds become VARCHAR, so that different keys stay different. */
@@ -44,28 +44,28 @@ export interface InferenceOptions {
   readonly isJson?: boolean;
 }
 
-export function sqlTypeOf(type: Type, options: InferenceOptions = {}): SqlType {
+export function sqlTypeOfValueType(type: Type, options: TypeInferenceOptions = {}): SqlType {
   switch (type.kind) {
     case "boolean":
       return { kind: "BOOLEAN" };
     case "int8":
     case "int16":
     case "int32":
-      return int;
+      return intType;
     case "int64":
     case "uint32":
-      return bigint;
+      return bigintType;
     case "uint64":
       return { kind: "DECIMAL", precision: 20, scale: 0 };
     case "float32":
     case "float64":
-      return double;
+      return doubleType;
     case "bytes":
       return { kind: "BYTES" };
     case "decimal": {
       const scale = Math.max(type.scale, 0);
       const precision = Math.max(type.precision - type.scale, 0) + scale;
-      return precision > precisionMax ? varchar : { kind: "DECIMAL", precision, scale };
+      return precision > decimalPrecisionMax ? varcharType : { kind: "DECIMAL", precision, scale };
     }
     case "numeric":
       return { kind: "DECIMAL", precision: 38, scale: 18 };
@@ -75,29 +75,29 @@ export function sqlTypeOf(type: Type, options: InferenceOptions = {}): SqlType {
     case "timestamp":
     case "timestamptz":
       // Protobuf has only one message for times of all units.
-      if (options.isKey === true && type.digits > 3 && type.encoding !== "message") return varchar;
+      if (options.isKey === true && type.digits > 3 && type.encoding !== "message") return varcharType;
       return { kind: type.kind === "time" ? "TIME" : "TIMESTAMP" };
     case "list":
-      return { kind: "ARRAY", items: sqlTypeOf(type.items, options) };
+      return { kind: "ARRAY", items: sqlTypeOfValueType(type.items, options) };
     case "map": {
-      const keys = options.isJson === true ? varchar : sqlTypeOf(type.keys, { ...options, isKey: true });
-      return { kind: "MAP", keys, values: sqlTypeOf(type.values, options) };
+      const keys = options.isJson === true ? varcharType : sqlTypeOfValueType(type.keys, { ...options, isKey: true });
+      return { kind: "MAP", keys, values: sqlTypeOfValueType(type.values, options) };
     }
     case "struct":
     case "union": {
       const fields = columnsOfFields(type.kind === "struct" ? type.fields : type.branches, options);
-      return fields.length === 0 ? varchar : { kind: "STRUCT", fields };
+      return fields.length === 0 ? varcharType : { kind: "STRUCT", fields };
     }
     default:
-      return varchar;
+      return varcharType;
   }
 }
 
 /** Names that differ only in case keep it. */
-export function columnsOfFields(fields: readonly Field[], options: InferenceOptions = {}): StructField[] {
+export function columnsOfFields(fields: readonly Field[], options: TypeInferenceOptions = {}): StructField[] {
   const byUpperCase = Map.groupBy(fields, ({ name }) => name.toUpperCase());
   return fields.map(({ name, type }) => {
     const isKept = options.keepsCase === true || byUpperCase.get(name.toUpperCase())?.length !== 1;
-    return { name: isKept ? name : name.toUpperCase(), type: sqlTypeOf(type, options) };
+    return { name: isKept ? name : name.toUpperCase(), type: sqlTypeOfValueType(type, options) };
   });
 }

@@ -1,22 +1,22 @@
 /** Reports what the values of a known type lose in their columns. */
 import type { AnnotatedType } from "@samsa/registry/types";
 import { lossyInsertWarnings } from "../../values/insert-losses.ts";
-import { isSameType, type SqlType, varchar } from "../../values/sql-type.ts";
-import type { ReadOptions } from "../row-format.ts";
-import { typedReader } from "./typed-readers.ts";
+import { isSameType, type SqlType, varcharType } from "../../values/sql-type.ts";
+import type { FormatReadOptions } from "../row-format.ts";
+import { typedValueReader } from "./typed-readers.ts";
 import { schemaMismatchReports } from "./unread-fields.ts";
 
 /** The returned function gets each plain value after it was read. Undefined if no value can lose anything. */
-export function valueLossCheck(
+export function createValueLossCheck(
   written: AnnotatedType,
   column: SqlType,
   path: string,
-  { check, report }: ReadOptions,
+  { check, report }: FormatReadOptions,
 ): ((plain: unknown) => void) | undefined {
   if (check === undefined || report === undefined) return undefined;
   const misfits = [...schemaMismatchReports(check, written, column, path)];
   const texts = check.part === "primaryKey" ? withTimesAsText(column) : column;
-  const readTexts = isSameType(texts, column) ? undefined : typedReader(written, texts, path);
+  const readTexts = isSameType(texts, column) ? undefined : typedValueReader(written, texts, path);
   if (misfits.length === 0 && readTexts === undefined) return undefined;
   return (plain) => {
     if (plain === null) return;
@@ -35,5 +35,5 @@ function withTimesAsText(type: SqlType): SqlType {
   if (type.kind === "ARRAY") return { ...type, items: withTimesAsText(type.items) };
   if (type.kind === "STRUCT")
     return { ...type, fields: type.fields.map((field) => ({ ...field, type: withTimesAsText(field.type) })) };
-  return type.kind === "TIME" || type.kind === "TIMESTAMP" ? varchar : type;
+  return type.kind === "TIME" || type.kind === "TIMESTAMP" ? varcharType : type;
 }

@@ -1,20 +1,20 @@
 /** Converts plain values whose type is known, from a schema or from the header `samsa.types`, to column values. */
 import type { AnnotatedType } from "@samsa/registry/types";
 import {
-  decoder,
-  fieldOf,
+  createDecoder,
   findTypeMismatch,
+  getOwnField,
   isPlainObject,
-  Misfit,
   MisfitError,
-  orThrow,
   type Type,
+  throwIfUnconvertible,
+  UnconvertibleValue,
 } from "@samsa/values";
-import { type Conversion, castOf, identityConversion, scalarCastOf } from "../../values/casts.ts";
-import { type SqlType, type StructField, typeText, varchar } from "../../values/sql-type.ts";
+import { findCast, findScalarCast, identityConversion, type ValueConversion } from "../../values/casts.ts";
+import { formatSqlType, type SqlType, type StructField, varcharType } from "../../values/sql-type.ts";
 import type { SqlValue } from "../../values/sql-value.ts";
 import { fieldsOfColumns, typeAlignedToColumn } from "./aligned-types.ts";
-import { typeOfSql } from "./sql-types.ts";
+import { valueTypeOfSqlType } from "./sql-types.ts";
 
 /** Throws an Error with the path, the original and the reason if the value does not fit. */
 export type PlainValueReader = (plain: unknown) => SqlValue;
@@ -26,15 +26,15 @@ export type ColumnsReader = (plain: unknown, row: SqlValue[], from: number) => v
 export type ColumnReaderWrapper = (read: PlainValueReader, index: number) => PlainValueReader;
 
 /** `path` names the value in errors. */
-export function typedReader(written: AnnotatedType, column: SqlType, path: string): PlainValueReader {
+export function typedValueReader(written: AnnotatedType, column: SqlType, path: string): PlainValueReader {
   const from = typeAlignedToColumn(written, column);
   const exact = exactType(from, column);
-  const decode = decoder(from, typeOfSql(exact));
-  const finish = castOf(exact, column, lastStep) ?? identityConversion;
+  const decode = createDecoder(from, valueTypeOfSqlType(exact));
+  const finish = findCast(exact, column, lastStep) ?? identityConversion;
   return (plain) => {
     if (plain === null || plain === undefined) return null;
     const decoded = decode(plain);
-    if (decoded instanceof Misfit) return orThrow<never>(decoded.within(path));
+    if (decoded instanceof UnconvertibleValue) return throwIfUnconvertible<never>(decoded.within(path));
     try {
       return decoded === null ? null : finish(decoded);
     } catch (error) {
@@ -52,13 +52,16 @@ export function typedColumnsReader(
   const fields = fieldsOfColumns(written.kind === "struct" ? written.fields : [], columns);
   const readers = columns.map(({ name, type }, index) => {
     const field = fields[index];
-    return field && { property: field.property ?? field.name, read: guard(typedReader(field.type, type, name), index) };
+    return (
+      field && { property: field.property ?? field.name, read: guard(typedValueReader(field.type, type, name), index) }
+    );
   });
   return (plain, row, from) => {
-    if (!isPlainObject(plain) || written.kind !== "struct") orThrow(new Misfit(plain, "has no fields for columns"));
+    if (!isPlainObject(plain) || written.kind !== "struct")
+      throwIfUnconvertible(new UnconvertibleValue(plain, "has no fields for columns"));
     else
       for (const [index, each] of readers.entries())
-        row[from + index] = each?.read(fieldOf(plain, each.property)) ?? null;
+        row[from + index] = each?.read(getOwnField(plain, each.property)) ?? null;
   };
 }
 
@@ -66,7 +69,7 @@ const exactKinds: readonly Type["kind"][] = ["int64", "uint64", "decimal", "nume
 
 /** A DOUBLE column rounds exact numbers, as it does in expressions. They are decoded as text first. */
 function exactType(from: Type, column: SqlType): SqlType {
-  if (column.kind === "DOUBLE") return exactKinds.includes(from.kind) ? varchar : column;
+  if (column.kind === "DOUBLE") return exactKinds.includes(from.kind) ? varcharType : column;
   if (from.kind === "list" && column.kind === "ARRAY") return { ...column, items: exactType(from.items, column.items) };
   if (from.kind === "map" && column.kind === "MAP") return { ...column, values: exactType(from.values, column.values) };
   if (from.kind !== "struct" || column.kind !== "STRUCT") return column;
@@ -78,15 +81,16 @@ function exactType(from: Type, column: SqlType): SqlType {
   return { ...column, fields: exact };
 }
 
-function lastStep(from: SqlType, to: SqlType): Conversion | undefined {
-  if (to.kind !== "TIMESTAMP") return scalarCastOf(from, to);
-  return (value) => (typeof value === "number" ? value : orThrow<never>(new Misfit(value, beyondTimestamps)));
+function lastStep(from: SqlType, to: SqlType): ValueConversion | undefined {
+  if (to.kind !== "TIMESTAMP") return findScalarCast(from, to);
+  return (value) =>
+    typeof value === "number" ? value : throwIfUnconvertible<never>(new UnconvertibleValue(value, beyondTimestamps));
 }
 
 const beyondTimestamps = "is outside the range of TIMESTAMP";
 
 /** Returns why no value of the type can be read into the column; undefined if some can. */
-export function columnMismatch(written: AnnotatedType, { name, type }: StructField): string | undefined {
-  const reason = findTypeMismatch(typeAlignedToColumn(written, type), typeOfSql(type));
-  return reason && `The column ${name} is ${typeText(type)}, but ${reason}.`;
+export function findColumnTypeMismatch(written: AnnotatedType, { name, type }: StructField): string | undefined {
+  const reason = findTypeMismatch(typeAlignedToColumn(written, type), valueTypeOfSqlType(type));
+  return reason && `The column ${name} is ${formatSqlType(type)}, but ${reason}.`;
 }

@@ -1,33 +1,37 @@
 /** Converts column values to the plain values of a schema's codec. */
-import { type AnnotatedType, omitNulls } from "@samsa/registry/types";
-import { convert, encoder, findTypeMismatch, orThrow, type Type } from "@samsa/values";
+import { type AnnotatedType, createNullFieldRemover } from "@samsa/registry/types";
+import { createConverter, createEncoder, findTypeMismatch, type Type, throwIfUnconvertible } from "@samsa/values";
 import type { SqlType, StructField } from "../../values/sql-type.ts";
 import type { Row } from "../../values/sql-value.ts";
 import { fieldsOfColumns, typeAlignedToColumn } from "./aligned-types.ts";
-import { nullLossCheck } from "./lost-nulls.ts";
-import { typeOfSql } from "./sql-types.ts";
+import { createNullLossCheck } from "./lost-nulls.ts";
+import { valueTypeOfSqlType } from "./sql-types.ts";
 
 /**
  * Throws if the schema has no field for a column, or requires one that has no column. The returned function throws if
  * a value does not fit, and returns null for a NULL that is not wrapped.
  */
-export function typedWriter(
+export function typedRowWriter(
   schema: AnnotatedType,
   columns: readonly StructField[],
   isWrapped: boolean,
 ): (row: Row, from: number, report?: (misfit: string) => void) => unknown {
   const struct: SqlType = { kind: "STRUCT", fields: columns };
   const whole = isWrapped ? struct : (columns[0]?.type ?? struct);
-  const [own, target] = [typeOfSql(whole), typeAlignedToColumn(schema, whole)];
+  const [own, target] = [valueTypeOfSqlType(whole), typeAlignedToColumn(schema, whole)];
   if (isWrapped && target.kind !== "struct" && target.kind !== "json")
     throw new Error("it has no fields, so it needs WRAP_SINGLE_VALUE = FALSE");
   const reason = unmatchedField(whole, target, "") ?? findTypeMismatch(own, target);
   if (reason !== undefined) throw new Error(reason);
-  const [toTarget, encode, withoutNulls] = [convert(own, target), encoder(target), omitNulls(target)];
-  const checkNulls = nullLossCheck(whole, target, isWrapped ? "" : columns[0]?.name);
+  const [toTarget, encode, withoutNulls] = [
+    createConverter(own, target),
+    createEncoder(target),
+    createNullFieldRemover(target),
+  ];
+  const checkNulls = createNullLossCheck(whole, target, isWrapped ? "" : columns[0]?.name);
   return (row, from, report) => {
     const value = isWrapped ? row.slice(from, from + columns.length) : (row[from] ?? null);
-    const plain = withoutNulls(encode(orThrow(toTarget(value))));
+    const plain = withoutNulls(encode(throwIfUnconvertible(toTarget(value))));
     if (report !== undefined) checkNulls?.(value, report);
     return plain;
   };

@@ -3,7 +3,7 @@ import type { AnnotatedType } from "@samsa/registry/types";
 import type { SqlType } from "../../values/sql-type.ts";
 import { fieldsOfColumns, typeAlignedToColumn } from "./aligned-types.ts";
 
-export interface FieldsCheck {
+export interface FieldMismatchOptions {
   /** Rows replace each other if their primary keys become equal, so these must not lose anything. */
   readonly part: "primaryKey" | "key" | "value";
   /** Outermost fields and columns that need no counterpart, in upper case. */
@@ -13,10 +13,10 @@ export interface FieldsCheck {
 }
 
 /** `columnPath` is empty for the outermost fields. */
-export const fieldPath = (columnPath: string, name: string): string =>
+export const joinFieldPath = (columnPath: string, name: string): string =>
   `${columnPath === "" ? "" : `${columnPath}->`}\`${name}\``;
 
-export const isIgnored = ({ ignored }: FieldsCheck, columnPath: string, name: string): boolean =>
+export const isFieldIgnored = ({ ignored }: FieldMismatchOptions, columnPath: string, name: string): boolean =>
   columnPath === "" && ignored?.includes(name.toUpperCase()) === true;
 
 /**
@@ -24,12 +24,12 @@ export const isIgnored = ({ ignored }: FieldsCheck, columnPath: string, name: st
  * misfit: the row is older than its column, or its producer has dropped that.
  */
 export function fieldMismatchReport(
-  check: FieldsCheck,
+  check: FieldMismatchOptions,
   columnPath: string,
   names: Readonly<Record<"missing" | "unread", readonly string[]>>,
 ): string | undefined {
   const [missing, unread] = [names.missing, names.unread].map((list) =>
-    list.filter((name) => !isIgnored(check, columnPath, name)).join(", "),
+    list.filter((name) => !isFieldIgnored(check, columnPath, name)).join(", "),
   );
   if (unread === "") return undefined;
   if (check.part === "primaryKey") {
@@ -43,7 +43,7 @@ export function fieldMismatchReport(
 
 /** The misfits of all records with this schema, at any depth. */
 export function* schemaMismatchReports(
-  check: FieldsCheck,
+  check: FieldMismatchOptions,
   written: AnnotatedType,
   column: SqlType,
   path: string,
@@ -64,6 +64,6 @@ export function* schemaMismatchReports(
   if (misfit !== undefined) yield misfit;
   for (const [index, own] of column.fields.entries()) {
     const field = fields[index];
-    if (field !== undefined) yield* schemaMismatchReports(check, field.type, own.type, fieldPath(path, own.name));
+    if (field !== undefined) yield* schemaMismatchReports(check, field.type, own.type, joinFieldPath(path, own.name));
   }
 }

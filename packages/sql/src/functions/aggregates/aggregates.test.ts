@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import { aggregateCall } from "../../testing/call-aggregate.ts";
-import { typeText } from "../../values/sql-type.ts";
+import { compileTestAggregate } from "../../testing/call-aggregate.ts";
+import { formatSqlType } from "../../values/sql-type.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 
 function resultOf(call: string, columns: string, rows: readonly Row[]): SqlValue {
-  const { add, result } = aggregateCall(call, columns);
+  const { add, result } = compileTestAggregate(call, columns);
   return result(add(rows));
 }
 
@@ -95,7 +95,8 @@ test("aggregate functions have the expected result types", () => {
     ["HISTOGRAM(v)", "v STRING", "MAP<STRING, BIGINT>"],
     ["LATEST_BY_OFFSET(v, 2)", "v DATE", "ARRAY<DATE>"],
   ];
-  for (const [call, columns, type] of types) assert.equal(typeText(aggregateCall(call, columns).type), type, call);
+  for (const [call, columns, type] of types)
+    assert.equal(formatSqlType(compileTestAggregate(call, columns).type), type, call);
 });
 
 const overTables = ["COUNT(*)", "COUNT(v)", "SUM(v)", "AVG(v)", "STDDEV_SAMP(v)", "CORRELATION(v, v)", "ATTR(v)"];
@@ -104,7 +105,7 @@ const numbers = fc.array(fc.option(fc.integer({ min: -20, max: 20 })), { maxLeng
 
 test("subtracting a row from an aggregate function restores its previous result", () => {
   const calls = [...overTables, "COLLECT_LIST(v)", "HISTOGRAM(CAST(v AS STRING))"].map((text) =>
-    aggregateCall(text, "v INT"),
+    compileTestAggregate(text, "v INT"),
   );
   fc.assert(
     fc.property(fc.constantFrom(...calls), numbers, numbers, ({ add, subtract, result }, kept, gone) => {
@@ -114,12 +115,12 @@ test("subtracting a row from an aggregate function restores its previous result"
     { seed: 1, numRuns: 1000 },
   );
   for (const text of [...onlyOverStreams, "COUNT_DISTINCT(v)"])
-    assert(!aggregateCall(text, "v INT").canSubtract, `${text} is refused over tables`);
+    assert(!compileTestAggregate(text, "v INT").canSubtract, `${text} is refused over tables`);
 });
 
 test("merging the aggregates of two session windows equals aggregating all their rows", () => {
   const calls = [...overTables, ...onlyOverStreams, "COUNT_DISTINCT(v)", "EARLIEST_BY_OFFSET(v, 3)"].map((text) =>
-    aggregateCall(text, "v INT"),
+    compileTestAggregate(text, "v INT"),
   );
   fc.assert(
     fc.property(fc.constantFrom(...calls), numbers, numbers, ({ add, merge, result }, first, second) => {
@@ -131,7 +132,7 @@ test("merging the aggregates of two session windows equals aggregating all their
 });
 
 test("LATEST_BY_OFFSET returns the last value after session windows are merged", () => {
-  const { add, merge, result } = aggregateCall("LATEST_BY_OFFSET(v)", "v INT");
+  const { add, merge, result } = compileTestAggregate("LATEST_BY_OFFSET(v)", "v INT");
   const earlier = add(column(1));
   const later = add(column(2));
   assert.equal(result(merge(later, earlier)), 2);
@@ -143,12 +144,12 @@ test("aggregates limit the values that they keep per group, and sums are limited
   assert.equal((resultOf("COLLECT_LIST(v)", "v INT", many) as Row).length, 1000);
   assert.throws(() => resultOf("SUM(v)", "v DECIMAL(3, 1)", column(999n, 1n)), /100\.0 does not fit DECIMAL\(3, 1\)/);
   for (const call of ["TOPK(v, 0)", "TOPK(v, 1001)", "LATEST_BY_OFFSET(v, 0)"])
-    assert.throws(() => aggregateCall(call, "v INT"), { name: "Refusal", message: /from 1 to 1000/ });
-  assert.throws(() => aggregateCall("TOPK(v, 2)", "v BOOLEAN"), /TOPK does not support BOOLEAN/);
+    assert.throws(() => compileTestAggregate(call, "v INT"), { name: "Refusal", message: /from 1 to 1000/ });
+  assert.throws(() => compileTestAggregate("TOPK(v, 2)", "v BOOLEAN"), /TOPK does not support BOOLEAN/);
 });
 
 test("COUNT_DISTINCT estimates high cardinalities within a few percent", () => {
-  const { add, merge, result } = aggregateCall("COUNT_DISTINCT(v)", "v INT");
+  const { add, merge, result } = compileTestAggregate("COUNT_DISTINCT(v)", "v INT");
   const half = (from: number) => add(column(...Array.from({ length: 6000 }, (_, index) => from + index)));
   const count = Number(result(merge(half(0), half(4000))));
   assert(Math.abs(count - 10_000) < 500, `${count} of 10000`);

@@ -5,7 +5,7 @@
 import type { World } from "@samsa/env";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 import { type AggregateFunction, typedAggregate } from "../sql-function.ts";
-import { countArgumentOf } from "./constants.ts";
+import { requireCountArgument } from "./constants.ts";
 
 type Arrival = readonly [number: number, value: SqlValue];
 
@@ -25,7 +25,7 @@ const variants: readonly Variant[] = [
   { parameters: ["T", "INT", "BOOLEAN"], isList: true },
 ];
 
-export function offsetFunctions({ clock }: Pick<World, "clock">): readonly AggregateFunction[] {
+export function byOffsetFunctions({ clock }: Pick<World, "clock">): readonly AggregateFunction[] {
   let last = 0;
   const nextNumber = () => {
     last = Math.max(last + 1, clock.nowMs() * rowsEachMs);
@@ -38,7 +38,7 @@ export function offsetFunctions({ clock }: Pick<World, "clock">): readonly Aggre
         parameters,
         isList ? "ARRAY<T>" : "T",
         (_, constants) => {
-          const count = isList ? countArgumentOf(constants[0]) : 1;
+          const count = isList ? requireCountArgument(constants[0]) : 1;
           const ignoresNull = constants[isList ? 1 : 0] !== false;
           return {
             initial: (): readonly Arrival[] => [],

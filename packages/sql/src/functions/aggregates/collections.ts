@@ -1,8 +1,8 @@
 /** COLLECT_LIST, COLLECT_SET, HISTOGRAM and the like: functions that return the values of a group. */
 
 import { isSameValue } from "../../values/comparing.ts";
-import { reportMisfit } from "../../values/misfits.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
+import { reportValueLoss } from "../../values/value-losses.ts";
 import { type AggregateFunction, aggregate } from "../sql-function.ts";
 
 /** Values stored for each group; further ones are dropped as in ksqlDB, and reported. */
@@ -13,7 +13,7 @@ type Counts = ReadonlyMap<string, number>;
 /** The distinct values, the number of rows with each, and the number of rows whose value is not stored. */
 type Found = readonly [values: Row, counts: readonly number[], others: number];
 
-export const collectionFunctions: readonly AggregateFunction[] = [
+export const collectionAggregateFunctions: readonly AggregateFunction[] = [
   aggregate(
     "COLLECT_LIST",
     ["T"],
@@ -81,7 +81,7 @@ export const collectionFunctions: readonly AggregateFunction[] = [
 
 /** Reports that a value is dropped, and returns the state. */
 function full<State>(state: State): State {
-  reportMisfit(`A group keeps at most ${keptValuesMax} values, so further ones are dropped.`);
+  reportValueLoss(`A group keeps at most ${keptValuesMax} values, so further ones are dropped.`);
   return state;
 }
 

@@ -6,9 +6,9 @@
  */
 
 import { hash } from "node:crypto";
-import { rowBytes } from "../../formats/row-bytes.ts";
-import { reportMisfit } from "../../values/misfits.ts";
+import { rowValueType } from "../../formats/row-bytes.ts";
 import type { SqlValue } from "../../values/sql-value.ts";
+import { reportValueLoss } from "../../values/value-losses.ts";
 import { type AggregateFunction, aggregate } from "../sql-function.ts";
 
 const hashSize = 8;
@@ -17,7 +17,7 @@ const registerBits = 12;
 const registerCount = 2 ** registerBits;
 
 function hashOf(value: SqlValue): Buffer {
-  return hash("sha1", rowBytes.encode([value]), "buffer").subarray(0, hashSize);
+  return hash("sha1", rowValueType.encode([value]), "buffer").subarray(0, hashSize);
 }
 
 /** Hashes and registers differ in length. */
@@ -26,7 +26,7 @@ function withHash(state: Uint8Array, one: Buffer): Uint8Array {
   if (hashesOf(state).some((other) => other.equals(one))) return state;
   const hashes = Buffer.concat([state, one]);
   if (hashes.length <= hashesMax * hashSize) return hashes;
-  reportMisfit(`A group has more than ${hashesMax} values, so its count is an estimate with an error of about 2 %.`);
+  reportValueLoss(`A group has more than ${hashesMax} values, so its count is an estimate with an error of about 2 %.`);
   return hashesOf(hashes).reduce<Uint8Array>(withRegister, new Uint8Array(registerCount));
 }
 

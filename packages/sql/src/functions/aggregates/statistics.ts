@@ -1,7 +1,7 @@
 /** Standard deviation and correlation. */
 
 import { type AggregateFunction, aggregate } from "../sql-function.ts";
-import { checkSubtraction } from "./sums.ts";
+import { reportInexactSubtraction } from "./sums.ts";
 
 /** The count, the sum, and the sum of the squared distances from the mean. */
 type Spread = readonly [count: number, sum: number, squares: number];
@@ -19,7 +19,7 @@ function spread(name: string, resultOf: (variance: number) => number, descriptio
           : [count + 1, sum + value, squares + distance(count + 1, sum + value, value)],
       subtract: ([count, sum, squares]: Spread, value: number | null): Spread => {
         if (value === null) return [count, sum, squares];
-        checkSubtraction(sum, value);
+        reportInexactSubtraction(sum, value);
         return [count - 1, sum - value, squares - distance(count, sum, value)];
       },
       merge: ([count, sum, squares], [otherCount, otherSum, otherSquares]): Spread => {
@@ -43,8 +43,8 @@ type Pairs = readonly [count: number, x: number, y: number, xx: number, yy: numb
 
 function changedPairs([count, x, y, xx, yy, xy]: Pairs, by: 1 | -1, oneX: number | null, oneY: number | null): Pairs {
   if (oneX === null || oneY === null) return [count, x, y, xx, yy, xy];
-  if (by < 0) checkSubtraction(x, oneX);
-  if (by < 0) checkSubtraction(y, oneY);
+  if (by < 0) reportInexactSubtraction(x, oneX);
+  if (by < 0) reportInexactSubtraction(y, oneY);
   return [
     count + by,
     x + by * oneX,

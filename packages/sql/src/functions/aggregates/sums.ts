@@ -3,12 +3,12 @@
  * result. An integer result then overflows as in ksqlDB, and a DECIMAL is NULL. Both are reported.
  */
 
-import { decimalText, integerOf, powerOfTen } from "@samsa/values";
-import { type BigintValue, intOfBigint, wrappedBigint } from "../../values/bigints.ts";
+import { formatDecimal, normalizeInteger, powerOfTen } from "@samsa/values";
+import { type BigintValue, wrapToInt32, wrapToInt64 } from "../../values/bigints.ts";
 import { doubleOfDecimal } from "../../values/decimals.ts";
-import { reportMisfit } from "../../values/misfits.ts";
-import { type DecimalSqlType, type SqlType, typeText } from "../../values/sql-type.ts";
+import { type DecimalSqlType, formatSqlType, type SqlType } from "../../values/sql-type.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
+import { reportValueLoss } from "../../values/value-losses.ts";
 import { type AggregateFunction, type Aggregator, aggregate, typedAggregate } from "../sql-function.ts";
 
 /** Addition and subtraction of one type. */
@@ -20,7 +20,7 @@ interface Arithmetic {
 
 function integerSum(one: BigintValue, other: BigintValue): BigintValue {
   const sum = typeof one === "number" && typeof other === "number" ? one + other : Number.NaN;
-  return Number.isSafeInteger(sum) ? sum : integerOf(BigInt(one) + BigInt(other));
+  return Number.isSafeInteger(sum) ? sum : normalizeInteger(BigInt(one) + BigInt(other));
 }
 
 const ofIntegers: Arithmetic = {
@@ -37,17 +37,17 @@ const ofDoubles: Arithmetic = {
   zero: 0,
   plus: (one: number, other: number) => one + other,
   minus(one: number, other: number) {
-    checkSubtraction(one, other);
+    reportInexactSubtraction(one, other);
     return one - other;
   },
 };
 
 /** A sum of DOUBLEs cannot forget NaN or Infinity, nor the digits that a far larger value has rounded away. */
-export function checkSubtraction(sum: number, value: number): void {
+export function reportInexactSubtraction(sum: number, value: number): void {
   if (!Number.isFinite(sum))
-    reportMisfit(`The sum stays ${sum - value}, although the value ${value} was subtracted from it.`);
+    reportValueLoss(`The sum stays ${sum - value}, although the value ${value} was subtracted from it.`);
   else if (Math.abs(value) > Number.MAX_SAFE_INTEGER && Math.abs(sum - value) < Math.abs(value) * 1e-9)
-    reportMisfit(
+    reportValueLoss(
       `The sum may be inexact: the very large value ${value} was subtracted, but the digits that it had rounded away are lost.`,
     );
 }
@@ -61,8 +61,8 @@ function resultOf(type: SqlType): Pick<Aggregator, "result" | "misfit"> {
   if (type.kind === "DECIMAL") return { result: decimalResult(type) };
   if (type.kind !== "INT" && type.kind !== "BIGINT") return { result: (sum) => sum };
   const result = (sum: SqlValue): BigintValue => {
-    if (type.kind === "INT") return intOfBigint(sum as BigintValue);
-    return typeof sum === "bigint" ? wrappedBigint(sum) : (sum as number);
+    if (type.kind === "INT") return wrapToInt32(sum as BigintValue);
+    return typeof sum === "bigint" ? wrapToInt64(sum) : (sum as number);
   };
   const wider = type.kind === "INT" ? "BIGINT" : "DECIMAL(38, 0)";
   const misfit = (sum: SqlValue): string | undefined =>
@@ -79,7 +79,7 @@ function decimalResult(type: DecimalSqlType): (sum: SqlValue) => SqlValue {
     const digits = sum as bigint;
     if (digits < limit && digits > -limit) return digits;
     throw new Error(
-      `The sum ${decimalText(digits, type.scale)} does not fit ${typeText(type)}, so it is NULL. CAST the argument to a DECIMAL with more digits.`,
+      `The sum ${formatDecimal(digits, type.scale)} does not fit ${formatSqlType(type)}, so it is NULL. CAST the argument to a DECIMAL with more digits.`,
     );
   };
 }

@@ -1,12 +1,12 @@
 /** Functions of arrays, and those that choose one of their arguments. */
 
-import { integerOf } from "@samsa/values";
+import { normalizeInteger } from "@samsa/values";
 import type { BigintValue } from "../../values/bigints.ts";
 import { compareValues, isSameValue } from "../../values/comparing.ts";
-import { itemsMax } from "../../values/limits.ts";
+import { arrayItemsMax } from "../../values/limits.ts";
 import type { ArraySqlType, SqlType } from "../../values/sql-type.ts";
 import type { SqlValue } from "../../values/sql-value.ts";
-import { valueText } from "../../values/value-text.ts";
+import { formatSqlValue } from "../../values/value-text.ts";
 import { type SqlFunction, scalar, typedScalar } from "../sql-function.ts";
 
 type Items = readonly SqlValue[];
@@ -149,7 +149,7 @@ function arrayJoin(parameters: readonly string[]): SqlFunction {
     ({ arguments: [type] }) => {
       const itemType: SqlType = (type as ArraySqlType).items;
       return (items: Items | null, delimiter: string | null = ",") =>
-        items?.map((item) => valueText(item, itemType)).join(delimiter ?? "") ?? null;
+        items?.map((item) => formatSqlValue(item, itemType)).join(delimiter ?? "") ?? null;
     },
     { description: "Joins all items to one text, separated by a comma or the second argument.", takesNull },
   );
@@ -159,6 +159,7 @@ function series(from: BigintValue, to: BigintValue, step: number): Items {
   if (step === 0) throw new Error("The step of a series must not be 0.");
   if (step > 0 ? from > to : from < to) return [];
   const length = (BigInt(to) - BigInt(from)) / BigInt(step) + 1n;
-  if (length > itemsMax) throw new Error(`This sequence would have ${length} items, but the limit is ${itemsMax}.`);
-  return Array.from({ length: Number(length) }, (_, index) => integerOf(BigInt(from) + BigInt(index * step)));
+  if (length > arrayItemsMax)
+    throw new Error(`This sequence would have ${length} items, but the limit is ${arrayItemsMax}.`);
+  return Array.from({ length: Number(length) }, (_, index) => normalizeInteger(BigInt(from) + BigInt(index * step)));
 }

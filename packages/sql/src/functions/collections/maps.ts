@@ -1,9 +1,9 @@
 /** Functions of maps. */
 
 import { compareValues } from "../../values/comparing.ts";
-import { mapOfEntries, ownKeyOf } from "../../values/maps.ts";
-import { reportMisfit } from "../../values/misfits.ts";
+import { findEqualMapKey, mapOfEntries } from "../../values/maps.ts";
 import type { SqlValue } from "../../values/sql-value.ts";
+import { reportValueLoss } from "../../values/value-losses.ts";
 import { type SqlFunction, scalar } from "../sql-function.ts";
 
 type Items = readonly SqlValue[];
@@ -16,7 +16,7 @@ export const mapFunctions: readonly SqlFunction[] = [
     "MAP<K, V>",
     (keys: Items, values: Items) => {
       if (keys.length !== values.length)
-        reportMisfit(`AS_MAP has ${keys.length} keys and ${values.length} values, so the last ones are dropped.`);
+        reportValueLoss(`AS_MAP has ${keys.length} keys and ${values.length} values, so the last ones are dropped.`);
       return mapOfEntries(keys.slice(0, values.length).map((key, index) => [key, values[index] ?? null]));
     },
     { description: "A map with the keys of one array and the values of another." },
@@ -34,7 +34,7 @@ export const mapFunctions: readonly SqlFunction[] = [
     (one: Entries | null, other: Entries | null) =>
       one === null || other === null
         ? (one ?? other)
-        : new Map([...one, ...[...other].map(([key, value]) => [ownKeyOf(one, key), value] as const)]),
+        : new Map([...one, ...[...other].map(([key, value]) => [findEqualMapKey(one, key), value] as const)]),
     { description: "The entries of both maps. If both have a key, the second one wins.", takesNull: true },
   ),
   scalar(

@@ -3,7 +3,7 @@
  */
 
 /** Returns the trimmed text if it is valid JSON, else undefined. */
-export function readJson(text: string): string | undefined {
+export function trimIfValidJson(text: string): string | undefined {
   try {
     JSON.parse(text);
     return text.trim();
@@ -13,17 +13,17 @@ export function readJson(text: string): string | undefined {
 }
 
 /** Ignores text after the first value, as ksqlDB does when it extracts a field. */
-export function readFirstJson(text: string): string | undefined {
-  return readJson(text) ?? readJson(text.slice(0, separatorFrom(text, 0)));
+export function readFirstJsonValue(text: string): string | undefined {
+  return trimIfValidJson(text) ?? trimIfValidJson(text.slice(0, separatorFrom(text, 0)));
 }
 
 /** Returns the JSON of the items; undefined if `json` is not an array. */
-export function itemsOf(json: string): readonly string[] | undefined {
+export function splitJsonArray(json: string): readonly string[] | undefined {
   return json.startsWith("[") ? partsOf(json) : undefined;
 }
 
 /** Returns the JSON of the values by field name; undefined if `json` is not an object. */
-export function fieldsOf(json: string): ReadonlyMap<string, string> | undefined {
+export function splitJsonObject(json: string): ReadonlyMap<string, string> | undefined {
   if (!json.startsWith("{")) return undefined;
   const parts = partsOf(json);
   const fields = new Map<string, string>();
@@ -34,7 +34,7 @@ export function fieldsOf(json: string): ReadonlyMap<string, string> | undefined 
 }
 
 /** Returns a string unquoted and unescaped, and all other JSON without white space. */
-export function plainText(json: string): string {
+export function jsonToUnquotedText(json: string): string {
   return json.startsWith('"') ? JSON.parse(json) : compactJson(json);
 }
 

@@ -1,11 +1,18 @@
 /** The functions that read or write JSON in a VARCHAR. */
 
-import { valueJson } from "../../values/json-text.ts";
+import { valueToJson } from "../../values/json-text.ts";
 import type { SqlType } from "../../values/sql-type.ts";
 import type { SqlValue } from "../../values/sql-value.ts";
-import { memoizeLast } from "../collections/keep-last.ts";
+import { memoizeLast } from "../collections/memoize-last.ts";
 import { type SqlFunction, scalar, typedScalar } from "../sql-function.ts";
-import { compactJson, fieldsOf, itemsOf, plainText, readFirstJson, readJson } from "./json-parts.ts";
+import {
+  compactJson,
+  jsonToUnquotedText,
+  readFirstJsonValue,
+  splitJsonArray,
+  splitJsonObject,
+  trimIfValidJson,
+} from "./json-parts.ts";
 import { parseJsonPath } from "./json-path.ts";
 
 export const jsonFunctions: readonly SqlFunction[] = [
@@ -20,9 +27,15 @@ export const jsonFunctions: readonly SqlFunction[] = [
     description: "Whether the JSON array contains the value.",
     takesNull: true,
   }),
-  scalar("JSON_ARRAY_LENGTH", ["VARCHAR"], "INT", (text: string) => itemsOf(readJson(text) ?? "")?.length ?? null, {
-    description: "The number of items of the JSON array. NULL if the text is not an array.",
-  }),
+  scalar(
+    "JSON_ARRAY_LENGTH",
+    ["VARCHAR"],
+    "INT",
+    (text: string) => splitJsonArray(trimIfValidJson(text) ?? "")?.length ?? null,
+    {
+      description: "The number of items of the JSON array. NULL if the text is not an array.",
+    },
+  ),
   scalar("JSON_CONCAT", ["VARCHAR..."], "VARCHAR", concat, {
     description: "Merges objects to one object, and other values to one array. NULL if one of the texts is not JSON.",
   }),
@@ -42,18 +55,18 @@ export const jsonFunctions: readonly SqlFunction[] = [
 ];
 
 function isJson(text: string): boolean {
-  return readJson(text) !== undefined;
+  return trimIfValidJson(text) !== undefined;
 }
 
 function extractField(): (text: string, path: string) => string | null {
   const pathOf = memoizeLast(parseJsonPath);
   return (text, path) => {
-    let json = readFirstJson(text);
+    let json = readFirstJsonValue(text);
     for (const step of pathOf(path)) {
       if (json === undefined) return null;
-      json = typeof step === "number" ? itemsOf(json)?.[step] : fieldsOf(json)?.get(step);
+      json = typeof step === "number" ? splitJsonArray(json)?.[step] : splitJsonObject(json)?.get(step);
     }
-    return json === undefined || json === "null" ? null : plainText(json);
+    return json === undefined || json === "null" ? null : jsonToUnquotedText(json);
   };
 }
 
@@ -61,8 +74,8 @@ function extractField(): (text: string, path: string) => string | null {
 function contains(type: SqlType | undefined): (text: string | null, value: SqlValue) => boolean {
   const isNumber = type !== undefined && ["INT", "BIGINT", "DOUBLE", "DECIMAL"].includes(type.kind);
   return (text, value) => {
-    const searched = type === undefined ? "null" : valueJson(value, type);
-    const found = text === null ? undefined : itemsOf(readJson(text) ?? "");
+    const searched = type === undefined ? "null" : valueToJson(value, type);
+    const found = text === null ? undefined : splitJsonArray(trimIfValidJson(text) ?? "");
     return found?.some((item) => compactJson(item) === searched || (isNumber && isSameNumber(item, searched))) ?? false;
   };
 }
@@ -74,28 +87,29 @@ function isSameNumber(one: string, other: string): boolean {
 }
 
 function concat(...texts: readonly string[]): string | null {
-  const parts = texts.map(readJson);
+  const parts = texts.map(trimIfValidJson);
   if (parts.includes(undefined)) return null;
-  const objects = parts.map((json = "") => fieldsOf(json));
-  if (objects.includes(undefined)) return `[${parts.flatMap((json = "") => itemsOf(json) ?? json).map(compactJson)}]`;
+  const objects = parts.map((json = "") => splitJsonObject(json));
+  if (objects.includes(undefined))
+    return `[${parts.flatMap((json = "") => splitJsonArray(json) ?? json).map(compactJson)}]`;
   const fields = new Map(objects.flatMap((object) => [...(object ?? [])]));
   return `{${[...fields].map(([name, json]) => `${JSON.stringify(name)}:${compactJson(json)}`)}}`;
 }
 
 function items(text: string): readonly string[] | null {
-  return itemsOf(readJson(text) ?? "")?.map(compactJson) ?? null;
+  return splitJsonArray(trimIfValidJson(text) ?? "")?.map(compactJson) ?? null;
 }
 
 function keys(text: string): readonly string[] | null {
-  const fields = fieldsOf(readJson(text) ?? "");
+  const fields = splitJsonObject(trimIfValidJson(text) ?? "");
   return fields === undefined ? null : [...fields.keys()];
 }
 
 function records(text: string): ReadonlyMap<string, string> | null {
-  const fields = fieldsOf(readJson(text) ?? "");
-  return fields === undefined ? null : new Map([...fields].map(([name, json]) => [name, plainText(json)]));
+  const fields = splitJsonObject(trimIfValidJson(text) ?? "");
+  return fields === undefined ? null : new Map([...fields].map(([name, json]) => [name, jsonToUnquotedText(json)]));
 }
 
 function toJson(type: SqlType | undefined): (value: SqlValue) => string {
-  return (value) => (type === undefined ? "null" : valueJson(value, type));
+  return (value) => (type === undefined ? "null" : valueToJson(value, type));
 }

@@ -1,6 +1,6 @@
 /** The four encodings of bytes in ksqlDB: hex, utf8, ascii and base64. */
 import { isUtf8 } from "@samsa/values";
-import { reportMisfit } from "../../values/misfits.ts";
+import { reportValueLoss } from "../../values/value-losses.ts";
 
 const encodings = new Map<string, { read: (text: string) => Uint8Array; write: (bytes: Buffer) => string }>([
   ["hex", { read: readHex, write: (bytes) => bytes.toString("hex") }],
@@ -19,7 +19,7 @@ export function textToBytes(text: string, encoding: string): Uint8Array {
 }
 
 /** Formats 16 bytes as `237e9877-e79b-42d4-a765-321741963000`. */
-export function uuidText(bytes: Uint8Array): string {
+export function formatUuid(bytes: Uint8Array): string {
   const hex = bytesToText(bytes, "hex");
   return [hex.slice(0, 8), hex.slice(8, 12), hex.slice(12, 16), hex.slice(16, 20), hex.slice(20)].join("-");
 }
@@ -36,14 +36,14 @@ function readAscii(bytes: Buffer): string {
 
 function asciiOnly(text: string, replacement: string): string {
   const replaced = text.replaceAll(/\P{ASCII}/gu, replacement);
-  if (replaced !== text) reportMisfit(`Characters outside ASCII are replaced in '${replaced}'.`);
+  if (replaced !== text) reportValueLoss(`Characters outside ASCII are replaced in '${replaced}'.`);
   return replaced;
 }
 
 function readUtf8(bytes: Buffer): string {
   const text = bytes.toString();
   if (text.includes("\ufffd") && !isUtf8(bytes))
-    reportMisfit(`Bytes that are not valid UTF-8 have become U+FFFD in '${text}'.`);
+    reportValueLoss(`Bytes that are not valid UTF-8 have become U+FFFD in '${text}'.`);
   return text;
 }
 
@@ -60,6 +60,6 @@ function readHex(text: string): Uint8Array {
 function readBase64(text: string): Uint8Array {
   if (!/^[A-Za-z\d+/]*={0,2}$/.test(text)) throw new Error(`'${text}' is not valid base64.`);
   if (text.replaceAll("=", "").length % 4 === 1)
-    reportMisfit(`The last character of '${text}' does not complete a byte of base64, so it is dropped.`);
+    reportValueLoss(`The last character of '${text}' does not complete a byte of base64, so it is dropped.`);
   return Buffer.from(text, "base64");
 }

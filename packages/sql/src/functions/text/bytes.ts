@@ -1,13 +1,13 @@
 /** Conversions of BYTES to text and numbers, and back. */
-import { integerOf } from "@samsa/values";
-import { reportMisfit } from "../../values/misfits.ts";
+import { normalizeInteger } from "@samsa/values";
 import type { SqlValue } from "../../values/sql-value.ts";
+import { reportValueLoss } from "../../values/value-losses.ts";
 import { type SqlFunction, scalar } from "../sql-function.ts";
 import { bytesToText, textToBytes } from "./bytes-encodings.ts";
 
 export const bytesFunctions: readonly SqlFunction[] = [
   ...number("INT_FROM_BYTES", "INT", 4, (view, isLittle) => view.getInt32(0, isLittle)),
-  ...number("BIGINT_FROM_BYTES", "BIGINT", 8, (view, isLittle) => integerOf(view.getBigInt64(0, isLittle))),
+  ...number("BIGINT_FROM_BYTES", "BIGINT", 8, (view, isLittle) => normalizeInteger(view.getBigInt64(0, isLittle))),
   ...number("DOUBLE_FROM_BYTES", "DOUBLE", 8, (view, isLittle) => view.getFloat64(0, isLittle)),
   scalar("FROM_BYTES", ["BYTES", "VARCHAR"], "VARCHAR", textOf, {
     description: "Encodes bytes as text, as hex, utf8, ascii or base64.",
@@ -26,7 +26,7 @@ function number(
   const evaluate = (bytes: Uint8Array, order = "BIG_ENDIAN") => {
     const isLittle = order.toUpperCase() === "LITTLE_ENDIAN";
     const isKnown = isLittle || order.toUpperCase() === "BIG_ENDIAN";
-    if (!isKnown) reportMisfit(`'${order}' is neither BIG_ENDIAN nor LITTLE_ENDIAN, so the result is NULL.`);
+    if (!isKnown) reportValueLoss(`'${order}' is neither BIG_ENDIAN nor LITTLE_ENDIAN, so the result is NULL.`);
     if (bytes.length !== length || !isKnown) return null;
     return read(new DataView(bytes.buffer, bytes.byteOffset, length), isLittle);
   };

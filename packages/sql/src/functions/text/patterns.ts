@@ -3,10 +3,10 @@
  * throws an error that says so.
  */
 import { RE2JS } from "re2js";
-import { memoizeLast } from "../collections/keep-last.ts";
-import { type Evaluate, type SqlFunction, typedScalar } from "../sql-function.ts";
+import { memoizeLast } from "../collections/memoize-last.ts";
+import { type FunctionImplementation, type SqlFunction, typedScalar } from "../sql-function.ts";
 
-export const patternFunctions: readonly SqlFunction[] = [
+export const regexpFunctions: readonly SqlFunction[] = [
   ...extracting("REGEXP_EXTRACT", "VARCHAR", "the first match", (compile) => {
     return (pattern: string, text: string, group = 0) => {
       const matcher = compile(pattern).matcher(text);
@@ -46,7 +46,7 @@ function extracting(
   name: string,
   result: string,
   found: string,
-  create: (compile: (pattern: string) => RE2JS) => Evaluate,
+  create: (compile: (pattern: string) => RE2JS) => FunctionImplementation,
 ): readonly SqlFunction[] {
   const description = `Returns ${found} of the regular expression, which is the first argument, in the second argument.`;
   return [
@@ -66,7 +66,7 @@ function withPattern(
   parameters: readonly string[],
   result: string,
   description: string,
-  create: (compile: (pattern: string) => RE2JS) => Evaluate,
+  create: (compile: (pattern: string) => RE2JS) => FunctionImplementation,
 ): SqlFunction {
   const prepare = () => create(memoizeLast((pattern) => RE2JS.compile(pattern)));
   return typedScalar(name, parameters, result, prepare, { description });

@@ -3,7 +3,7 @@
  * characters with the same code and back.
  */
 import type { SqlValue } from "../../values/sql-value.ts";
-import { type ScalarOptions, type SqlFunction, scalar } from "../sql-function.ts";
+import { type ScalarFunctionOptions, type SqlFunction, scalar } from "../sql-function.ts";
 
 /** Length of a padded text in characters; longer ones are refused, since a single row could exhaust the memory. */
 const paddedLengthMax = 16 * 1024 * 1024;
@@ -59,7 +59,7 @@ function forBoth(
   parameters: readonly string[],
   result: string,
   evaluate: (...values: never[]) => SqlValue,
-  options: ScalarOptions,
+  options: ScalarFunctionOptions,
 ): readonly SqlFunction[] {
   const as = (type: string, text: string) => text.replace(/\bT\b/, type);
   const withBytes = (...values: never[]) => toBytes(evaluate(...(values.map(toText) as never[])));

@@ -2,10 +2,10 @@
 
 import { createHash } from "node:crypto";
 import { mapOfEntries } from "../../values/maps.ts";
-import { reportMisfit } from "../../values/misfits.ts";
 import type { SqlValue } from "../../values/sql-value.ts";
+import { reportValueLoss } from "../../values/value-losses.ts";
 import { type SqlFunction, scalar } from "../sql-function.ts";
-import { bytesToText, textToBytes, uuidText } from "./bytes-encodings.ts";
+import { bytesToText, formatUuid, textToBytes } from "./bytes-encodings.ts";
 
 export const textFunctions: readonly SqlFunction[] = [
   scalar("CHR", ["INT"], "VARCHAR", characterOf, {
@@ -56,7 +56,7 @@ export const textFunctions: readonly SqlFunction[] = [
   scalar("UCASE", ["VARCHAR"], "VARCHAR", (text: string) => text.toUpperCase(), {
     description: "Converts to upper case.",
   }),
-  scalar("UUID", ["BYTES"], "VARCHAR", (bytes: Uint8Array) => (bytes.length === 16 ? uuidText(bytes) : null), {
+  scalar("UUID", ["BYTES"], "VARCHAR", (bytes: Uint8Array) => (bytes.length === 16 ? formatUuid(bytes) : null), {
     description: "Formats 16 bytes as a UUID. NULL for any other number of bytes.",
   }),
 ];
@@ -97,7 +97,7 @@ function splitToMap(text: string, betweenEntries: string, betweenKeyAndValue: st
     const [key = "", value, more] = entry.split(betweenKeyAndValue);
     if (value !== undefined) entries.push([key, value]);
     if (more !== undefined || (value === undefined && entry !== ""))
-      reportMisfit(
+      reportValueLoss(
         `The entry '${entry}' needs exactly one '${betweenKeyAndValue}', so it is ${more === undefined ? "dropped" : "cut"}.`,
       );
   }

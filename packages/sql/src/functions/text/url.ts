@@ -1,5 +1,5 @@
 /** The functions for URLs: extracting parts, and encoding parameters. */
-import { reportMisfit } from "../../values/misfits.ts";
+import { reportValueLoss } from "../../values/value-losses.ts";
 import { type SqlFunction, scalar } from "../sql-function.ts";
 
 interface UrlParts {
@@ -86,6 +86,6 @@ function decodeParameter(text: string): string {
   if (/%(?![\da-f]{2})/i.test(text)) throw new Error(`'${text}' contains a % without two hexadecimal digits.`);
   const result = new URLSearchParams(`_=${text.replaceAll("&", "%26")}`).get("_") ?? "";
   if (result.includes("\ufffd") && !/\ufffd|%EF%BF%BD/i.test(text))
-    reportMisfit(`Bytes of '${text}' that are not valid UTF-8 have become U+FFFD.`);
+    reportValueLoss(`Bytes of '${text}' that are not valid UTF-8 have become U+FFFD.`);
   return result;
 }

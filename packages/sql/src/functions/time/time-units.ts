@@ -1,5 +1,5 @@
 /** Date arithmetic: DATEADD(DAYS, 10, day) and the like. */
-import { reportMisfit } from "../../values/misfits.ts";
+import { reportValueLoss } from "../../values/value-losses.ts";
 import { type SqlFunction, scalar } from "../sql-function.ts";
 
 const dayMs = 86_400_000;
@@ -10,7 +10,7 @@ export const timeUnitFunctions: readonly SqlFunction[] = [
   ...addAndSubtract("TIME", (time, ms) => (((time + ms) % dayMs) + dayMs) % dayMs),
   ...addAndSubtract("TIMESTAMP", (timestamp, ms) => {
     const sum = timestamp + ms;
-    if (!Number.isSafeInteger(sum)) reportMisfit(`${sum} milliseconds do not fit TIMESTAMP, so they are rounded.`);
+    if (!Number.isSafeInteger(sum)) reportValueLoss(`${sum} milliseconds do not fit TIMESTAMP, so they are rounded.`);
     return sum;
   }),
 ];

@@ -1,9 +1,10 @@
 /** Conversions of dates and times to text and numbers, and back. The patterns are those of java.time. */
-import { overflowed } from "../../values/misfits.ts";
+
 import type { SqlValue } from "../../values/sql-value.ts";
 import { TimePattern } from "../../values/time-patterns/time-pattern.ts";
-import { offsetAt, offsetOfLocal, timeZone } from "../../values/time-patterns/time-zones.ts";
-import { memoizeLast } from "../collections/keep-last.ts";
+import { parseTimeZone, utcOffsetOfLocalTime, utcOffsetSecondsAt } from "../../values/time-patterns/time-zones.ts";
+import { reportOverflow } from "../../values/value-losses.ts";
+import { memoizeLast } from "../collections/memoize-last.ts";
 import { type SqlFunction, scalar, typedScalar } from "../sql-function.ts";
 
 const dayPattern = "a pattern such as dd.MM.yyyy";
@@ -21,7 +22,7 @@ export const timeFunctions: readonly SqlFunction[] = [
     "FROM_UNIXTIME",
     ["BIGINT"],
     "TIMESTAMP",
-    (ms: number | bigint) => (typeof ms === "number" ? ms : overflowed(ms, "TIMESTAMP", Number(ms))),
+    (ms: number | bigint) => (typeof ms === "number" ? ms : reportOverflow(ms, "TIMESTAMP", Number(ms))),
     {
       description: "The TIMESTAMP that is this number of milliseconds after 1970-01-01, in UTC.",
     },
@@ -125,6 +126,6 @@ function withZone(
 }
 
 function convertZone(timestamp: number, from: string, to: string): number {
-  const ms = timestamp - offsetOfLocal(timeZone(from), timestamp) * 1000;
-  return ms + offsetAt(timeZone(to), ms) * 1000;
+  const ms = timestamp - utcOffsetOfLocalTime(parseTimeZone(from), timestamp) * 1000;
+  return ms + utcOffsetSecondsAt(parseTimeZone(to), ms) * 1000;
 }

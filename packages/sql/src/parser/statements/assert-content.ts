@@ -7,38 +7,40 @@
  */
 import { type ColumnDefinition, printColumnDefinitions, readColumnDefinitions } from "../columns.ts";
 import type { Expression } from "../expression-tree.ts";
-import { printName, printProperties, readProperties } from "../names.ts";
+import { printIdentifier, printProperties, readProperties } from "../names.ts";
 import { printExpressions } from "../print-expression.ts";
 import type { TokenReader } from "../token-reader.ts";
-import type { Name, Node, Property, WithoutRange } from "../tree.ts";
+import type { Identifier, SyntaxNode, WithClauseProperty, WithoutTextRange } from "../tree.ts";
 import { readSourceKind, type SourceKind } from "./create-source.ts";
-import { printColumnNames, readColumnNames, readValues } from "./insert.ts";
+import { printColumnNames, readColumnNames, readValuesClause } from "./insert.ts";
 
-export interface AssertValues extends Node {
+export interface AssertValuesStatement extends SyntaxNode {
   readonly type: "assert values";
   /** The row is a tombstone, and `values` are those of its key. */
   readonly isDeletion: boolean;
-  readonly source: Name;
-  readonly columns: readonly Name[];
+  readonly source: Identifier;
+  readonly columns: readonly Identifier[];
   readonly values: readonly Expression[];
 }
 
-export interface AssertSource extends Node {
+export interface AssertSourceStatement extends SyntaxNode {
   readonly type: "assert source";
   readonly kind: SourceKind;
-  readonly name: Name;
+  readonly name: Identifier;
   readonly columns: readonly ColumnDefinition[];
-  readonly properties: readonly Property[];
+  readonly properties: readonly WithClauseProperty[];
 }
 
 /** Parses what follows ASSERT; returns undefined if it is none of these statements. */
-export function tryReadAssertContent(reader: TokenReader): WithoutRange<AssertValues | AssertSource> | undefined {
+export function tryReadAssertValuesOrSource(
+  reader: TokenReader,
+): WithoutTextRange<AssertValuesStatement | AssertSourceStatement> | undefined {
   const isDeletion = reader.takeWord("NULL", "VALUES");
   if (isDeletion || reader.takeWord("VALUES")) {
     const source = reader.readName();
     const columns = readColumnNames(reader);
     reader.expectWord(isDeletion ? "KEY" : "VALUES");
-    return { type: "assert values", isDeletion, source, columns, values: readValues(reader) };
+    return { type: "assert values", isDeletion, source, columns, values: readValuesClause(reader) };
   }
   if (!reader.isWord("STREAM") && !reader.isWord("TABLE")) return undefined;
   const kind = readSourceKind(reader);
@@ -47,11 +49,11 @@ export function tryReadAssertContent(reader: TokenReader): WithoutRange<AssertVa
   return { type: "assert source", kind, name, columns, properties: readProperties(reader) };
 }
 
-export function printAssertValues({ isDeletion, source, columns, values }: AssertValues): string {
+export function printAssertValues({ isDeletion, source, columns, values }: AssertValuesStatement): string {
   const [begin, key] = isDeletion ? ["ASSERT NULL VALUES", "KEY"] : ["ASSERT VALUES", "VALUES"];
-  return `${begin} ${printName(source)}${printColumnNames(columns)} ${key} (${printExpressions(values)})`;
+  return `${begin} ${printIdentifier(source)}${printColumnNames(columns)} ${key} (${printExpressions(values)})`;
 }
 
-export function printAssertSource({ kind, name, columns, properties }: AssertSource): string {
-  return `ASSERT ${kind} ${printName(name)}${printColumnDefinitions(columns)}${printProperties(properties)}`;
+export function printAssertSource({ kind, name, columns, properties }: AssertSourceStatement): string {
+  return `ASSERT ${kind} ${printIdentifier(name)}${printColumnDefinitions(columns)}${printProperties(properties)}`;
 }

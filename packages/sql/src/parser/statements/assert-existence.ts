@@ -4,20 +4,20 @@
  *     ASSERT [NOT EXISTS] TOPIC name [WITH (…)] [TIMEOUT 10 SECONDS]
  *     ASSERT [NOT EXISTS] SCHEMA [SUBJECT name] [ID number] [TIMEOUT 10 SECONDS]
  */
-import { printProperties, printText, readProperties, readTopic } from "../names.ts";
+import { printProperties, printTextLiteral, readProperties, readTopicName } from "../names.ts";
 import type { TokenReader } from "../token-reader.ts";
-import type { Node, Property, TextLiteral, WithoutRange } from "../tree.ts";
+import type { SyntaxNode, TextLiteral, WithClauseProperty, WithoutTextRange } from "../tree.ts";
 import { type Duration, printDuration, readDuration } from "../windows.ts";
 
-export interface AssertTopic extends Node {
+export interface AssertTopic extends SyntaxNode {
   readonly type: "assert topic";
   readonly isNegated: boolean;
   readonly topic: TextLiteral;
-  readonly properties: readonly Property[];
+  readonly properties: readonly WithClauseProperty[];
   readonly timeout?: Duration;
 }
 
-export interface AssertSchema extends Node {
+export interface AssertSchema extends SyntaxNode {
   readonly type: "assert schema";
   readonly isNegated: boolean;
   readonly subject?: TextLiteral;
@@ -26,16 +26,16 @@ export interface AssertSchema extends Node {
 }
 
 /** Parses what follows ASSERT. */
-export function readAssertExistence(reader: TokenReader): WithoutRange<AssertTopic | AssertSchema> {
+export function readAssertTopicOrSchema(reader: TokenReader): WithoutTextRange<AssertTopic | AssertSchema> {
   const isNegated = reader.takeWord("NOT", "EXISTS");
   if (reader.takeWord("TOPIC")) {
-    const topic = readTopic(reader);
+    const topic = readTopicName(reader);
     const properties = readProperties(reader);
     return { type: "assert topic", isNegated, topic, properties, ...takeTimeout(reader) };
   }
   reader.expectWord("SCHEMA");
   // Subjects are named after topics, and both are case-sensitive.
-  const subject = reader.takeWord("SUBJECT") ? { subject: readTopic(reader) } : {};
+  const subject = reader.takeWord("SUBJECT") ? { subject: readTopicName(reader) } : {};
   const id = reader.takeWord("ID") ? { id: reader.takeKind("number") ?? reader.fail() } : {};
   return { type: "assert schema", isNegated, ...subject, ...id, ...takeTimeout(reader) };
 }
@@ -45,11 +45,11 @@ function takeTimeout(reader: TokenReader): { timeout?: Duration } {
 }
 
 export function printAssertTopic({ isNegated, topic, properties, timeout }: AssertTopic): string {
-  return `${printAssert(isNegated)} TOPIC ${printText(topic.value)}${printProperties(properties)}${printTimeout(timeout)}`;
+  return `${printAssert(isNegated)} TOPIC ${printTextLiteral(topic.value)}${printProperties(properties)}${printTimeout(timeout)}`;
 }
 
 export function printAssertSchema({ isNegated, subject, id, timeout }: AssertSchema): string {
-  const named = subject === undefined ? "" : ` SUBJECT ${printText(subject.value)}`;
+  const named = subject === undefined ? "" : ` SUBJECT ${printTextLiteral(subject.value)}`;
   const numbered = id === undefined ? "" : ` ID ${id}`;
   return `${printAssert(isNegated)} SCHEMA${named}${numbered}${printTimeout(timeout)}`;
 }

@@ -5,28 +5,28 @@
  *     DROP STREAM | TABLE [IF EXISTS] name [DELETE TOPIC]
  */
 import { type ColumnDefinition, printColumnDefinition, readColumnDefinition } from "../columns.ts";
-import { printName } from "../names.ts";
+import { printIdentifier } from "../names.ts";
 import type { TokenReader } from "../token-reader.ts";
-import type { Name, Node, WithoutRange } from "../tree.ts";
+import type { Identifier, SyntaxNode, WithoutTextRange } from "../tree.ts";
 import { readSourceKind, type SourceKind } from "./create-source.ts";
 
-export interface AlterSource extends Node {
+export interface AlterSource extends SyntaxNode {
   readonly type: "alter source";
   readonly kind: SourceKind;
-  readonly name: Name;
+  readonly name: Identifier;
   readonly addedColumns: readonly ColumnDefinition[];
 }
 
-export interface DropSource extends Node {
+export interface DropSource extends SyntaxNode {
   readonly type: "drop source";
   readonly kind: SourceKind;
   readonly isIfExists: boolean;
-  readonly name: Name;
+  readonly name: Identifier;
   readonly isTopicDeleted: boolean;
 }
 
 /** Parses what follows ALTER. */
-export function readAlterSource(reader: TokenReader): WithoutRange<AlterSource> {
+export function readAlterSource(reader: TokenReader): WithoutTextRange<AlterSource> {
   const kind = readSourceKind(reader);
   const name = reader.readName();
   const addedColumns = reader.list(() => {
@@ -39,11 +39,11 @@ export function readAlterSource(reader: TokenReader): WithoutRange<AlterSource> 
 
 export function printAlterSource({ kind, name, addedColumns }: AlterSource): string {
   const added = addedColumns.map((column) => `ADD COLUMN ${printColumnDefinition(column)}`);
-  return `ALTER ${kind} ${printName(name)} ${added.join(", ")}`;
+  return `ALTER ${kind} ${printIdentifier(name)} ${added.join(", ")}`;
 }
 
 /** Parses what follows DROP. */
-export function readDropSource(reader: TokenReader): WithoutRange<DropSource> {
+export function readDropSource(reader: TokenReader): WithoutTextRange<DropSource> {
   const kind = readSourceKind(reader);
   const isIfExists = reader.takeWord("IF", "EXISTS");
   const name = reader.readName();
@@ -51,5 +51,5 @@ export function readDropSource(reader: TokenReader): WithoutRange<DropSource> {
 }
 
 export function printDropSource({ kind, isIfExists, name, isTopicDeleted }: DropSource): string {
-  return `DROP ${kind} ${isIfExists ? "IF EXISTS " : ""}${printName(name)}${isTopicDeleted ? " DELETE TOPIC" : ""}`;
+  return `DROP ${kind} ${isIfExists ? "IF EXISTS " : ""}${printIdentifier(name)}${isTopicDeleted ? " DELETE TOPIC" : ""}`;
 }

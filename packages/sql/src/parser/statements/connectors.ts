@@ -4,45 +4,45 @@
  *     CREATE SOURCE | SINK CONNECTOR [IF NOT EXISTS] name WITH (…)
  *     DROP CONNECTOR [IF EXISTS] name
  */
-import { printName, printProperties, readNameOrText, readProperties } from "../names.ts";
+import { printIdentifier, printProperties, readIdentifierOrText, readProperties } from "../names.ts";
 import type { TokenReader } from "../token-reader.ts";
-import type { Name, Node, Property, WithoutRange } from "../tree.ts";
+import type { Identifier, SyntaxNode, WithClauseProperty, WithoutTextRange } from "../tree.ts";
 
-export interface CreateConnector extends Node {
+export interface CreateConnector extends SyntaxNode {
   readonly type: "create connector";
   readonly kind: "SOURCE" | "SINK";
   readonly isIfNotExists: boolean;
-  readonly name: Name;
-  readonly properties: readonly Property[];
+  readonly name: Identifier;
+  readonly properties: readonly WithClauseProperty[];
 }
 
-export interface DropConnector extends Node {
+export interface DropConnector extends SyntaxNode {
   readonly type: "drop connector";
   readonly isIfExists: boolean;
-  readonly name: Name;
+  readonly name: Identifier;
 }
 
 /** Parses what follows CREATE. */
-export function readCreateConnector(reader: TokenReader): WithoutRange<CreateConnector> {
+export function readCreateConnector(reader: TokenReader): WithoutTextRange<CreateConnector> {
   const kind = reader.takeWord("SINK") ? "SINK" : "SOURCE";
   if (kind === "SOURCE") reader.expectWord("SOURCE");
   reader.expectWord("CONNECTOR");
   const isIfNotExists = reader.takeWord("IF", "NOT", "EXISTS");
-  const name = readNameOrText(reader);
+  const name = readIdentifierOrText(reader);
   return { type: "create connector", kind, isIfNotExists, name, properties: readProperties(reader) };
 }
 
 export function printCreateConnector({ kind, isIfNotExists, name, properties }: CreateConnector): string {
   const condition = isIfNotExists ? "IF NOT EXISTS " : "";
-  return `CREATE ${kind} CONNECTOR ${condition}${printName(name)}${printProperties(properties)}`;
+  return `CREATE ${kind} CONNECTOR ${condition}${printIdentifier(name)}${printProperties(properties)}`;
 }
 
 /** Parses what follows DROP CONNECTOR. */
-export function readDropConnector(reader: TokenReader): WithoutRange<DropConnector> {
+export function readDropConnector(reader: TokenReader): WithoutTextRange<DropConnector> {
   const isIfExists = reader.takeWord("IF", "EXISTS");
-  return { type: "drop connector", isIfExists, name: readNameOrText(reader) };
+  return { type: "drop connector", isIfExists, name: readIdentifierOrText(reader) };
 }
 
 export function printDropConnector({ isIfExists, name }: DropConnector): string {
-  return `DROP CONNECTOR ${isIfExists ? "IF EXISTS " : ""}${printName(name)}`;
+  return `DROP CONNECTOR ${isIfExists ? "IF EXISTS " : ""}${printIdentifier(name)}`;
 }

@@ -4,22 +4,22 @@
  *     CREATE [OR REPLACE] [SOURCE] STREAM | TABLE [IF NOT EXISTS] name [(columns)] [WITH (…)] [AS SELECT …]
  */
 import { type ColumnDefinition, printColumnDefinitions, readColumnDefinitions } from "../columns.ts";
-import { printName, printProperties, readProperties } from "../names.ts";
-import { printSelect, readSelect, type Select } from "../select.ts";
+import { printIdentifier, printProperties, readProperties } from "../names.ts";
+import { printSelect, readSelect, type SelectStatement } from "../select.ts";
 import type { TokenReader } from "../token-reader.ts";
-import type { Name, Node, Property, WithoutRange } from "../tree.ts";
+import type { Identifier, SyntaxNode, WithClauseProperty, WithoutTextRange } from "../tree.ts";
 
-export interface CreateSource extends Node {
+export interface CreateSource extends SyntaxNode {
   readonly type: "create source";
   readonly kind: SourceKind;
   readonly isReplacing: boolean;
   /** CREATE SOURCE STREAM or TABLE: SQL cannot write to it. */
   readonly isReadOnly: boolean;
   readonly isIfNotExists: boolean;
-  readonly name: Name;
+  readonly name: Identifier;
   readonly columns: readonly ColumnDefinition[];
-  readonly properties: readonly Property[];
-  readonly query?: Select;
+  readonly properties: readonly WithClauseProperty[];
+  readonly query?: SelectStatement;
 }
 
 export type SourceKind = "STREAM" | "TABLE";
@@ -31,7 +31,7 @@ export function readSourceKind(reader: TokenReader): SourceKind {
 }
 
 /** Parses what follows CREATE. */
-export function readCreateSource(reader: TokenReader): WithoutRange<CreateSource> {
+export function readCreateSource(reader: TokenReader): WithoutTextRange<CreateSource> {
   const isReplacing = reader.takeWord("OR", "REPLACE");
   const isReadOnly = reader.takeWord("SOURCE");
   const kind = readSourceKind(reader);
@@ -51,7 +51,7 @@ export function printCreateSource(create: CreateSource): string {
     create.isReadOnly ? "SOURCE " : "",
     `${create.kind} `,
     create.isIfNotExists ? "IF NOT EXISTS " : "",
-    printName(create.name),
+    printIdentifier(create.name),
     printColumnDefinitions(create.columns),
     printProperties(create.properties),
     create.query === undefined ? "" : ` AS ${printSelect(create.query)}`,

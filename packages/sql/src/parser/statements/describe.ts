@@ -4,36 +4,36 @@
  *     DESCRIBE name | STREAMS | TABLES [EXTENDED]
  *     DESCRIBE FUNCTION | CONNECTOR name
  */
-import { printName, readNameOrText } from "../names.ts";
+import { printIdentifier, readIdentifierOrText } from "../names.ts";
 import type { TokenReader } from "../token-reader.ts";
-import type { Name, Node, WithoutRange } from "../tree.ts";
+import type { Identifier, SyntaxNode, WithoutTextRange } from "../tree.ts";
 
-export interface Describe extends Node {
+export interface DescribeStatement extends SyntaxNode {
   readonly type: "describe";
-  readonly what: Name | "STREAMS" | "TABLES";
+  readonly what: Identifier | "STREAMS" | "TABLES";
   readonly isExtended: boolean;
 }
 
-export interface DescribeFunctionOrConnector extends Node {
+export interface DescribeFunctionOrConnector extends SyntaxNode {
   readonly type: "describe other";
   readonly kind: "FUNCTION" | "CONNECTOR";
-  readonly name: Name;
+  readonly name: Identifier;
 }
 
 /** Parses what follows DESCRIBE. */
-export function readDescribe(reader: TokenReader): WithoutRange<Describe | DescribeFunctionOrConnector> {
+export function readDescribe(reader: TokenReader): WithoutTextRange<DescribeStatement | DescribeFunctionOrConnector> {
   for (const kind of ["FUNCTION", "CONNECTOR"] as const) {
-    if (reader.takeWord(kind)) return { type: "describe other", kind, name: readNameOrText(reader) };
+    if (reader.takeWord(kind)) return { type: "describe other", kind, name: readIdentifierOrText(reader) };
   }
   const all = (["STREAMS", "TABLES"] as const).find((word) => reader.takeWord(word));
   const what = all ?? reader.readName();
   return { type: "describe", what, isExtended: reader.takeWord("EXTENDED") };
 }
 
-export function printDescribe({ what, isExtended }: Describe): string {
-  return `DESCRIBE ${typeof what === "string" ? what : printName(what)}${isExtended ? " EXTENDED" : ""}`;
+export function printDescribe({ what, isExtended }: DescribeStatement): string {
+  return `DESCRIBE ${typeof what === "string" ? what : printIdentifier(what)}${isExtended ? " EXTENDED" : ""}`;
 }
 
 export function printDescribeFunctionOrConnector({ kind, name }: DescribeFunctionOrConnector): string {
-  return `DESCRIBE ${kind} ${printName(name)}`;
+  return `DESCRIBE ${kind} ${printIdentifier(name)}`;
 }

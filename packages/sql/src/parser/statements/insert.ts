@@ -6,29 +6,29 @@
  */
 import type { Expression } from "../expression-tree.ts";
 import { readExpression } from "../expressions.ts";
-import { printName, printProperties, readProperties } from "../names.ts";
+import { printIdentifier, printProperties, readProperties } from "../names.ts";
 import { printExpressions } from "../print-expression.ts";
-import { printSelect, readSelect, type Select } from "../select.ts";
+import { printSelect, readSelect, type SelectStatement } from "../select.ts";
 import type { TokenReader } from "../token-reader.ts";
-import type { Name, Node, Property, WithoutRange } from "../tree.ts";
+import type { Identifier, SyntaxNode, WithClauseProperty, WithoutTextRange } from "../tree.ts";
 
-export interface InsertSelect extends Node {
+export interface InsertSelect extends SyntaxNode {
   readonly type: "insert select";
-  readonly into: Name;
-  readonly properties: readonly Property[];
-  readonly query: Select;
+  readonly into: Identifier;
+  readonly properties: readonly WithClauseProperty[];
+  readonly query: SelectStatement;
 }
 
-export interface InsertValues extends Node {
+export interface InsertValues extends SyntaxNode {
   readonly type: "insert values";
-  readonly into: Name;
+  readonly into: Identifier;
   /** Empty for all columns, in the order of their definition. */
-  readonly columns: readonly Name[];
+  readonly columns: readonly Identifier[];
   readonly values: readonly Expression[];
 }
 
 /** Parses what follows INSERT. */
-export function readInsert(reader: TokenReader): WithoutRange<InsertSelect | InsertValues> {
+export function readInsert(reader: TokenReader): WithoutTextRange<InsertSelect | InsertValues> {
   reader.expectWord("INTO");
   const into = reader.readName();
   const properties = readProperties(reader);
@@ -37,27 +37,27 @@ export function readInsert(reader: TokenReader): WithoutRange<InsertSelect | Ins
   }
   const columns = readColumnNames(reader);
   reader.expectWord("VALUES");
-  return { type: "insert values", into, columns, values: readValues(reader) };
+  return { type: "insert values", into, columns, values: readValuesClause(reader) };
 }
 
 /** `[(name, …)]`. */
-export function readColumnNames(reader: TokenReader): Name[] {
+export function readColumnNames(reader: TokenReader): Identifier[] {
   return reader.isSymbol("(") ? reader.inParentheses(() => reader.list(() => reader.readName())) : [];
 }
 
-export function readValues(reader: TokenReader): Expression[] {
+export function readValuesClause(reader: TokenReader): Expression[] {
   return reader.inParentheses(() => reader.list(() => readExpression(reader)));
 }
 
 export function printInsertSelect({ into, properties, query }: InsertSelect): string {
-  return `INSERT INTO ${printName(into)}${printProperties(properties)} ${printSelect(query)}`;
+  return `INSERT INTO ${printIdentifier(into)}${printProperties(properties)} ${printSelect(query)}`;
 }
 
 export function printInsertValues({ into, columns, values }: InsertValues): string {
-  return `INSERT INTO ${printName(into)}${printColumnNames(columns)} VALUES (${printExpressions(values)})`;
+  return `INSERT INTO ${printIdentifier(into)}${printColumnNames(columns)} VALUES (${printExpressions(values)})`;
 }
 
 /** With a leading space; empty without names. */
-export function printColumnNames(columns: readonly Name[]): string {
-  return columns.length === 0 ? "" : ` (${columns.map(printName).join(", ")})`;
+export function printColumnNames(columns: readonly Identifier[]): string {
+  return columns.length === 0 ? "" : ` (${columns.map(printIdentifier).join(", ")})`;
 }

@@ -1,10 +1,10 @@
 /** Prints the records of a topic: `PRINT topic [FROM BEGINNING] [INTERVAL | SAMPLE number] [LIMIT number]`. */
-import { printText, readTopic } from "../names.ts";
+import { printTextLiteral, readTopicName } from "../names.ts";
 import { tryReadLimit } from "../select.ts";
 import type { TokenReader } from "../token-reader.ts";
-import type { Node, TextLiteral, WithoutRange } from "../tree.ts";
+import type { SyntaxNode, TextLiteral, WithoutTextRange } from "../tree.ts";
 
-export interface PrintTopic extends Node {
+export interface PrintStatement extends SyntaxNode {
   readonly type: "print topic";
   readonly topic: TextLiteral;
   readonly isFromBeginning: boolean;
@@ -14,8 +14,8 @@ export interface PrintTopic extends Node {
 }
 
 /** Parses what follows PRINT. */
-export function readPrintTopic(reader: TokenReader): WithoutRange<PrintTopic> {
-  const topic = readTopic(reader);
+export function readPrintStatement(reader: TokenReader): WithoutTextRange<PrintStatement> {
+  const topic = readTopicName(reader);
   const isFromBeginning = reader.takeWord("FROM", "BEGINNING");
   const isSampled = reader.takeWord("INTERVAL") || reader.takeWord("SAMPLE");
   const interval = isSampled ? { interval: reader.takeKind("number") ?? reader.fail() } : {};
@@ -23,9 +23,9 @@ export function readPrintTopic(reader: TokenReader): WithoutRange<PrintTopic> {
   return { type: "print topic", topic, isFromBeginning, ...interval, ...(limit === undefined ? {} : { limit }) };
 }
 
-export function printPrintTopic({ topic, isFromBeginning, interval, limit }: PrintTopic): string {
+export function formatPrintStatement({ topic, isFromBeginning, interval, limit }: PrintStatement): string {
   return [
-    `PRINT ${printText(topic.value)}`,
+    `PRINT ${printTextLiteral(topic.value)}`,
     ...(isFromBeginning ? ["FROM BEGINNING"] : []),
     ...(interval === undefined ? [] : [`INTERVAL ${interval}`]),
     ...(limit === undefined ? [] : [`LIMIT ${limit}`]),

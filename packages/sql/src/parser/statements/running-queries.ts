@@ -1,21 +1,24 @@
 /** Controls running queries: `TERMINATE | PAUSE | RESUME id | ALL`. */
-import { printName } from "../names.ts";
+import { printIdentifier } from "../names.ts";
 import type { TokenReader } from "../token-reader.ts";
-import type { Name, Node, WithoutRange } from "../tree.ts";
+import type { Identifier, SyntaxNode, WithoutTextRange } from "../tree.ts";
 
-export interface ControlQuery extends Node {
+export interface QueryControlStatement extends SyntaxNode {
   readonly type: "control query";
-  readonly action: ControlAction;
-  readonly query: Name | "ALL";
+  readonly action: QueryControlAction;
+  readonly query: Identifier | "ALL";
 }
 
-export type ControlAction = "TERMINATE" | "PAUSE" | "RESUME";
+export type QueryControlAction = "TERMINATE" | "PAUSE" | "RESUME";
 
 /** Parses what follows the action. */
-export function readControlQuery(reader: TokenReader, action: ControlAction): WithoutRange<ControlQuery> {
+export function readQueryControl(
+  reader: TokenReader,
+  action: QueryControlAction,
+): WithoutTextRange<QueryControlStatement> {
   return { type: "control query", action, query: reader.takeWord("ALL") ? "ALL" : reader.readName() };
 }
 
-export function printControlQuery({ action, query }: ControlQuery): string {
-  return `${action} ${query === "ALL" ? query : printName(query)}`;
+export function printQueryControl({ action, query }: QueryControlStatement): string {
+  return `${action} ${query === "ALL" ? query : printIdentifier(query)}`;
 }

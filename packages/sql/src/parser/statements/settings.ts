@@ -4,51 +4,51 @@
  *     SET 'name' = 'value'          UNSET 'name'          ALTER SYSTEM 'name' = 'value'
  *     DEFINE name = 'value'         UNDEFINE name
  */
-import { printName, printText, readText } from "../names.ts";
+import { printIdentifier, printTextLiteral, readTextLiteral } from "../names.ts";
 import type { TokenReader } from "../token-reader.ts";
-import type { Name, Node, TextLiteral, WithoutRange } from "../tree.ts";
+import type { Identifier, SyntaxNode, TextLiteral, WithoutTextRange } from "../tree.ts";
 
-export interface SetProperty extends Node {
+export interface SetProperty extends SyntaxNode {
   readonly type: "set";
   readonly scope: "session" | "system";
   readonly name: TextLiteral;
   readonly value: TextLiteral;
 }
 
-export interface UnsetProperty extends Node {
+export interface UnsetProperty extends SyntaxNode {
   readonly type: "unset";
   readonly name: TextLiteral;
 }
 
-export interface DefineVariable extends Node {
+export interface DefineVariable extends SyntaxNode {
   readonly type: "define";
-  readonly name: Name;
+  readonly name: Identifier;
   readonly value: TextLiteral;
 }
 
-export interface UndefineVariable extends Node {
+export interface UndefineVariable extends SyntaxNode {
   readonly type: "undefine";
-  readonly name: Name;
+  readonly name: Identifier;
 }
 
 /** Parses what follows SET or ALTER SYSTEM. */
-export function readSet(reader: TokenReader, scope: SetProperty["scope"]): WithoutRange<SetProperty> {
-  const name = readText(reader);
+export function readSetProperty(reader: TokenReader, scope: SetProperty["scope"]): WithoutTextRange<SetProperty> {
+  const name = readTextLiteral(reader);
   reader.expectSymbol("=");
-  return { type: "set", scope, name, value: readText(reader) };
+  return { type: "set", scope, name, value: readTextLiteral(reader) };
 }
 
-export function printSet({ scope, name, value }: SetProperty): string {
-  return `${scope === "system" ? "ALTER SYSTEM" : "SET"} ${printText(name.value)} = ${printText(value.value)}`;
+export function printSetProperty({ scope, name, value }: SetProperty): string {
+  return `${scope === "system" ? "ALTER SYSTEM" : "SET"} ${printTextLiteral(name.value)} = ${printTextLiteral(value.value)}`;
 }
 
 /** Parses what follows DEFINE. */
-export function readDefine(reader: TokenReader): WithoutRange<DefineVariable> {
+export function readDefineVariable(reader: TokenReader): WithoutTextRange<DefineVariable> {
   const name = reader.readName();
   reader.expectSymbol("=");
-  return { type: "define", name, value: readText(reader) };
+  return { type: "define", name, value: readTextLiteral(reader) };
 }
 
-export function printDefine({ name, value }: DefineVariable): string {
-  return `DEFINE ${printName(name)} = ${printText(value.value)}`;
+export function printDefineVariable({ name, value }: DefineVariable): string {
+  return `DEFINE ${printIdentifier(name)} = ${printTextLiteral(value.value)}`;
 }

@@ -1,8 +1,8 @@
 /** Lists objects: `SHOW | LIST [ALL] TOPICS [EXTENDED]`, and the same for streams, tables and others. */
 import type { TokenReader } from "../token-reader.ts";
-import type { Node, WithoutRange } from "../tree.ts";
+import type { SyntaxNode, WithoutTextRange } from "../tree.ts";
 
-export interface Show extends Node {
+export interface ShowStatement extends SyntaxNode {
   readonly type: "show";
   readonly what: (typeof shown)[number];
   /** Includes hidden topics. */
@@ -26,7 +26,7 @@ const shown = [
 ] as const;
 
 /** Parses what follows SHOW or LIST. */
-export function readShow(reader: TokenReader): WithoutRange<Show> {
+export function readShowStatement(reader: TokenReader): WithoutTextRange<ShowStatement> {
   const isAll = reader.takeWord("ALL");
   const what =
     (isAll ? (["TOPICS"] as const) : shown).find((words) => {
@@ -36,6 +36,6 @@ export function readShow(reader: TokenReader): WithoutRange<Show> {
   return { type: "show", what, isAll, isExtended: reader.takeWord("EXTENDED") };
 }
 
-export function printShow({ what, isAll, isExtended }: Show): string {
+export function printShowStatement({ what, isAll, isExtended }: ShowStatement): string {
   return `SHOW ${isAll ? "ALL " : ""}${what}${isExtended ? " EXTENDED" : ""}`;
 }

@@ -2,19 +2,19 @@
  * Runs the steps of a pull query over the current rows. The steps are the same as for persistent queries, but without
  * streams: groups, joins and tables are kept in memory.
  */
-import { rowBytes } from "../../formats/row-bytes.ts";
+import { rowValueType } from "../../formats/row-bytes.ts";
 import { evaluateOrLog, type ProcessingLog } from "../../graph/graph-context.ts";
-import { groupAggregatorOf, nullInGroupKey } from "../../graph/group-totals.ts";
-import { explodedRows } from "../../graph/row-steps.ts";
-import type { Aggregate, Join, JoinSide, Read, Step } from "../../plan/steps.ts";
+import { createGroupAggregator, nullGroupKeyReason } from "../../graph/group-aggregator.ts";
+import { expandTableFunctionRows } from "../../graph/row-steps.ts";
+import type { AggregateStep, JoinSide, JoinStep, PlanStep, ReadStep } from "../../plan/steps.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 
 /** Rows come in batches, since each await costs far more than a row. */
 export type RowBatches = AsyncGenerator<readonly Row[], void, undefined>;
 
-export interface PullContext {
+export interface PullQueryContext {
   /** Reads the current rows of a stream or table, laid out as in `Read`. */
-  readonly read: (step: Read) => AsyncIterable<readonly Row[]>;
+  readonly read: (step: ReadStep) => AsyncIterable<readonly Row[]>;
   readonly log: ProcessingLog;
 }
 
@@ -23,7 +23,7 @@ export const bufferedRowsMax = 1_000_000;
 /** Rows that are returned in one batch. */
 const batchMax = 500;
 
-export async function* executePullStep(step: Step, context: PullContext): RowBatches {
+export async function* executePullStep(step: PlanStep, context: PullQueryContext): RowBatches {
   const { log } = context;
   switch (step.type) {
     case "read":
@@ -43,7 +43,7 @@ export async function* executePullStep(step: Step, context: PullContext): RowBat
       return;
     case "explode":
       for await (const rows of executePullStep(step.from, context))
-        yield rows.flatMap((row) => explodedRows(step, row, log));
+        yield rows.flatMap((row) => expandTableFunctionRows(step, row, log));
       return;
     case "aggregate":
       yield* aggregated(step, context);
@@ -53,10 +53,10 @@ export async function* executePullStep(step: Step, context: PullContext): RowBat
   }
 }
 
-async function* aggregated(step: Aggregate, context: PullContext): RowBatches {
+async function* aggregated(step: AggregateStep, context: PullQueryContext): RowBatches {
   const { log } = context;
   const { groupBy, calls } = step;
-  const { initial, add, results } = groupAggregatorOf(calls, log);
+  const { initial, add, results } = createGroupAggregator(calls, log);
   const doing = `grouping by ${groupBy.map(({ text }) => text).join(", ")}`;
   const groups = new Map<string, { readonly by: Row; states: Row }>();
   // Without GROUP BY there is always one group, even without rows.
@@ -66,7 +66,7 @@ async function* aggregated(step: Aggregate, context: PullContext): RowBatches {
       const by = groupBy.map((each) => evaluateOrLog(each, row, log));
       // As in persistent queries, a row with NULL in GROUP BY is skipped.
       if (by.includes(null)) {
-        log({ doing, reason: nullInGroupKey });
+        log({ doing, reason: nullGroupKeyReason });
         continue;
       }
       const key = textOf(by);
@@ -92,7 +92,7 @@ function* inBatches<Item>(items: Iterable<Item>, rowOf: (item: Item) => Row): Ge
 
 /** Equal values have equal texts. */
 function textOf(values: Row): string {
-  const written = rowBytes.encode(values);
+  const written = rowValueType.encode(values);
   return typeof written === "string" ? written : Buffer.from(written).toString("latin1");
 }
 
@@ -102,7 +102,7 @@ function checkSize({ size }: { readonly size: number }): void {
 }
 
 /** Indexes the rows of the right side by key, and then reads the left side. */
-async function* joined(step: Join, context: PullContext): RowBatches {
+async function* joined(step: JoinStep, context: PullQueryContext): RowBatches {
   const { left, right, kind, hasKeyColumn } = step;
   const others = await byKey(right, context);
   const met = new Set<Row>();
@@ -123,7 +123,7 @@ async function* joined(step: Join, context: PullContext): RowBatches {
   yield* inBatches(alone, (row) => together(undefined, row, evaluateOrLog(right.on, row, context.log)));
 }
 
-async function byKey({ step, on }: JoinSide, context: PullContext): Promise<Map<string, Row[]>> {
+async function byKey({ step, on }: JoinSide, context: PullQueryContext): Promise<Map<string, Row[]>> {
   const rowsByKey = new Map<string, Row[]>();
   const count = { size: 0 };
   for await (const rows of executePullStep(step, context))

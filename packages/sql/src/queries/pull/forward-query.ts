@@ -3,23 +3,23 @@
  * client: the caller passes the function that sends the request.
  */
 
-import { readJson } from "../../formats/json-digits.ts";
-import { valueReader } from "../../formats/json-readers.ts";
-import { printName } from "../../parser/names.ts";
-import { relationOf } from "../../plan/read-source.ts";
-import type { Source } from "../../sources/source.ts";
+import { readJsonWithExactRetry } from "../../formats/json-digits.ts";
+import { jsonValueReader } from "../../formats/json-readers.ts";
+import { printIdentifier } from "../../parser/names.ts";
+import { relationOfSource } from "../../plan/read-source.ts";
+import type { DataSource } from "../../sources/source.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 import type { LookupKey } from "./key-lookup.ts";
 
 /** Sends `POST /query-stream` to the endpoint with this JSON body, and returns the lines of the response. */
-export type ForwardQuery = (request: {
+export type QueryForwarder = (request: {
   /** `host:port`, as the other server advertises it. */
   readonly endpoint: string;
   readonly body: string;
   readonly signal: AbortSignal;
 }) => AsyncIterable<string>;
 
-export type RemoteKeyLookup = (source: Source, endpoint: string, key: LookupKey) => Promise<readonly Row[]>;
+export type RemoteKeyLookup = (source: DataSource, endpoint: string, key: LookupKey) => Promise<readonly Row[]>;
 
 /** Marks a forwarded request, so that it is not forwarded again. ksqlDB uses the same name. */
 const skipForwarding = "request.ksql.query.pull.skip.forwarding";
@@ -31,21 +31,21 @@ export function isForwardedRequest(properties: ReadonlyMap<string, string>): boo
 /** Columns that a store does not have. */
 export const recordPositionColumns: ReadonlySet<string> = new Set(["ROWPARTITION", "ROWOFFSET"]);
 
-export function createRemoteKeyLookup(send: ForwardQuery, signal: AbortSignal): RemoteKeyLookup {
+export function createRemoteKeyLookup(send: QueryForwarder, signal: AbortSignal): RemoteKeyLookup {
   return async (source, endpoint, { condition }) => {
-    const { columns } = relationOf(source, source.name);
+    const { columns } = relationOfSource(source, source.name);
     const selected = columns.filter(({ name }) => !recordPositionColumns.has(name));
-    const written = (name: string): string => printName({ name });
+    const written = (name: string): string => printIdentifier({ name });
     const names = selected.map(({ name }) => written(name)).join(", ");
     const sql = `SELECT ${names} FROM ${written(source.name)} WHERE ${condition};`;
     const body = JSON.stringify({ sql, properties: { [skipForwarding]: "true" } });
-    const readers = new Map(selected.map(({ name, type }) => [name, valueReader(type, name)]));
+    const readers = new Map(selected.map(({ name, type }) => [name, jsonValueReader(type, name)]));
     const rows: Row[] = [];
     for await (const line of send({ endpoint, body, signal })) {
       // The first line has the names and types of the columns.
       if (line.startsWith('{"queryId"')) continue;
       if (!line.startsWith("[")) throw new Error(`${endpoint} responded: ${line}`);
-      readJson(line, true, (json) => {
+      readJsonWithExactRetry(line, true, (json) => {
         // The response has only the requested columns, which are those with a reader.
         const values = (json as unknown[]).values();
         const read = ({ name }: { readonly name: string }): SqlValue =>

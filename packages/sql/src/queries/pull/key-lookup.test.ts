@@ -1,15 +1,15 @@
 /** Which WHERE conditions restrict a query to certain keys. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { planContext } from "../../catalogue/apply-statement.ts";
+import { createPlanContext } from "../../catalogue/apply-statement.ts";
 import { emptyCatalogue } from "../../catalogue/catalogue.ts";
 import { FunctionRegistry } from "../../expressions/calls/registry.ts";
 import { parseStatements } from "../../parser/read-statements.ts";
-import type { Source } from "../../sources/source.ts";
-import { bigint, int, varchar } from "../../values/sql-type.ts";
-import { lookupKeysOf, requireKeys } from "./key-lookup.ts";
+import type { DataSource } from "../../sources/source.ts";
+import { bigintType, intType, varcharType } from "../../values/sql-type.ts";
+import { lookupKeysOf, requireKeyLookup } from "./key-lookup.ts";
 
-const source: Source = {
+const source: DataSource = {
   name: "T",
   kind: "TABLE",
   isReadOnly: false,
@@ -17,13 +17,13 @@ const source: Source = {
   keyFormat: { name: "JSON" },
   valueFormat: { name: "JSON" },
   columns: [
-    { name: "A", type: int, role: "key" },
-    { name: "B", type: varchar, role: "key" },
-    { name: "V", type: bigint, role: "value" },
+    { name: "A", type: intType, role: "key" },
+    { name: "B", type: varcharType, role: "key" },
+    { name: "V", type: bigintType, role: "value" },
   ],
 };
 const catalogue = { ...emptyCatalogue, sources: new Map([["T", source]]) };
-const context = planContext(catalogue, new FunctionRegistry([], []));
+const context = createPlanContext(catalogue, new FunctionRegistry([], []));
 
 function keysIn(where: string): string[] | undefined {
   const [select] = parseStatements(`SELECT * FROM t AS x WHERE ${where};`);
@@ -54,7 +54,7 @@ test("with table scans disabled, a range of the key is allowed and a range of an
   const check = (where: string) => {
     const [select] = parseStatements(`SELECT * FROM t WHERE ${where};`);
     assert(select?.type === "select");
-    requireKeys(select, { ...context, source: () => single });
+    requireKeyLookup(select, { ...context, source: () => single });
   };
   for (const where of ["a <= 10", "10 > a AND v = 1", "a < 1 OR a = 5"]) check(where);
   for (const where of ["v <= 10", "a < 1 OR v = 5", "a <> 1", "a < v"])

@@ -1,14 +1,14 @@
 /** The keys that a WHERE condition restricts a query to: `id = 5`, `id IN (5, 6)`. Only their rows are read. */
 import type { Expression } from "../../parser/expression-tree.ts";
-import { printName } from "../../parser/names.ts";
+import { printIdentifier } from "../../parser/names.ts";
 import { printExpression } from "../../parser/print-expression.ts";
-import type { Select } from "../../parser/select.ts";
+import type { SelectStatement } from "../../parser/select.ts";
 import { type PlanContext, planExpression } from "../../plan/plan-context.ts";
-import { relationOf } from "../../plan/read-source.ts";
-import { findColumn, type Relation } from "../../plan/relation.ts";
-import { scopeOf } from "../../plan/stage.ts";
-import { StatementError } from "../../refusal.ts";
-import { castOf } from "../../values/casts.ts";
+import { relationOfSource } from "../../plan/read-source.ts";
+import { findColumnIndex, type Relation } from "../../plan/relation.ts";
+import { scopeOfRelation } from "../../plan/stage.ts";
+import { StatementError } from "../../statement-error.ts";
+import { findCast } from "../../values/casts.ts";
 import type { Row, SqlValue } from "../../values/sql-value.ts";
 
 export interface LookupKey {
@@ -22,9 +22,12 @@ export interface LookupKey {
 const namedKeysMax = 1000;
 
 /** Returns undefined if WHERE does not restrict the keys. */
-export function lookupKeysOf({ from, joins, where }: Select, context: PlanContext): readonly LookupKey[] | undefined {
+export function lookupKeysOf(
+  { from, joins, where }: SelectStatement,
+  context: PlanContext,
+): readonly LookupKey[] | undefined {
   if (joins.length > 0 || where === undefined) return undefined;
-  const relation = relationOf(context.source(from.name), (from.alias ?? from.name).name);
+  const relation = relationOfSource(context.source(from.name), (from.alias ?? from.name).name);
   const conditions = conditionsOf(where);
   let keys: readonly LookupKey[] = [{ values: [], condition: "" }];
   for (const [index, { isKey }] of relation.columns.entries()) {
@@ -37,12 +40,12 @@ export function lookupKeysOf({ from, joins, where }: Select, context: PlanContex
 }
 
 /** Throws StatementError if a query over a table may need a full scan. */
-export function requireKeys(select: Select, context: PlanContext): void {
+export function requireKeyLookup(select: SelectStatement, context: PlanContext): void {
   const sources = [select.from, ...select.joins.map(({ source }) => source)];
   const table = sources.find(({ name }) => context.source(name).kind === "TABLE");
   if (table === undefined || lookupKeysOf(select, context) !== undefined) return;
   const { from, joins, where } = select;
-  const relation = relationOf(context.source(from.name), (from.alias ?? from.name).name);
+  const relation = relationOfSource(context.source(from.name), (from.alias ?? from.name).name);
   if (joins.length === 0 && where !== undefined && relation.keys.length === 1 && limitsKey(where, relation)) return;
   throw new StatementError(
     select.where ?? table,
@@ -57,7 +60,7 @@ function limitsKey(condition: Expression, relation: Relation): boolean {
   if (operator === "AND") return limitsKey(left, relation) || limitsKey(right, relation);
   if (operator === "OR") return limitsKey(left, relation) && limitsKey(right, relation);
   const isKey = (node: Expression): boolean =>
-    node.type === "column" && relation.columns[findColumn(relation, node) ?? -1]?.isKey === true;
+    node.type === "column" && relation.columns[findColumnIndex(relation, node) ?? -1]?.isKey === true;
   const isBound = (isKey(left) && isLiteral(right)) || (isKey(right) && isLiteral(left));
   return isBound && ["<", "<=", "=", ">=", ">"].includes(operator);
 }
@@ -83,7 +86,7 @@ function namedValues(
   relation: Relation,
   context: PlanContext,
 ): [LookupKey[]] | undefined {
-  const isColumn = (node: Expression): boolean => node.type === "column" && findColumn(relation, node) === column;
+  const isColumn = (node: Expression): boolean => node.type === "column" && findColumnIndex(relation, node) === column;
   const listed = (): readonly Expression[] => {
     if (condition.type === "in") return isColumn(condition.value) ? condition.list : [];
     if (condition.type !== "infix" || condition.operator !== "=") return [];
@@ -93,20 +96,20 @@ function namedValues(
   const literals = listed();
   const { name, type } = relation.columns[column] ?? {};
   if (literals.length === 0 || name === undefined || type === undefined || !literals.every(isLiteral)) return undefined;
-  const scope = scopeOf(relation);
+  const scope = scopeOfRelation(relation);
   const check = planExpression(condition, scope, context);
   const found = new Map<SqlValue, LookupKey>();
   for (const literal of literals) {
     if (literal.type === "null") continue;
     const { type: from, evaluate } = planExpression(literal, scope, context);
-    const convert = castOf(from, type);
+    const convert = findCast(from, type);
     // A number matches several texts: 5 equals '5' and '05'.
     if (convert === undefined || (type.kind === "VARCHAR" && from.kind !== "VARCHAR")) return undefined;
     const value = convert(evaluate([]));
     const row = relation.columns.map((_, index) => (index === column ? value : null));
     // The conversion rounds: 5.5 becomes 6, which does not satisfy the condition.
     if (check.evaluate(row) !== true) continue;
-    const written = `${printName({ name })} = ${printExpression(literal)}`;
+    const written = `${printIdentifier({ name })} = ${printExpression(literal)}`;
     found.set(value, { values: [value], condition: written });
   }
   return [[...found.values()]];

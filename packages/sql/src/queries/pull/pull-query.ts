@@ -1,13 +1,13 @@
 /** Runs a pull query over the current rows, with ORDER BY and LIMIT. */
 import type { ProcessingLog } from "../../graph/graph-context.ts";
-import type { PlannedPull } from "../../plan/plan-pull.ts";
+import type { PlannedPullQuery } from "../../plan/plan-pull.ts";
 import { compareValues } from "../../values/comparing.ts";
 import type { Row } from "../../values/sql-value.ts";
-import { bufferedRowsMax, executePullStep, type PullContext, type RowBatches } from "./execute-step.ts";
+import { bufferedRowsMax, executePullStep, type PullQueryContext, type RowBatches } from "./execute-step.ts";
 
-export async function* pullRows(
-  plan: PlannedPull,
-  read: PullContext["read"],
+export async function* runPullQuery(
+  plan: PlannedPullQuery,
+  read: PullQueryContext["read"],
   log: ProcessingLog,
 ): AsyncGenerator<Row, void, undefined> {
   const { step, orders, shownColumns, limit = Number.POSITIVE_INFINITY } = plan;
@@ -21,7 +21,7 @@ export async function* pullRows(
     }
 }
 
-async function* sorted(batches: RowBatches, plan: PlannedPull): RowBatches {
+async function* sorted(batches: RowBatches, plan: PlannedPullQuery): RowBatches {
   const all: Row[] = [];
   for await (const rows of batches) {
     for (const row of rows) all.push(row);
@@ -32,7 +32,7 @@ async function* sorted(batches: RowBatches, plan: PlannedPull): RowBatches {
 }
 
 /** NULL is the largest value, as in PostgreSQL. */
-function compareRows(one: Row, other: Row, { orders, shownColumns }: PlannedPull): number {
+function compareRows(one: Row, other: Row, { orders, shownColumns }: PlannedPullQuery): number {
   for (const [index, { isDescending }] of orders.entries()) {
     const [first = null, second = null] = [one[shownColumns + index], other[shownColumns + index]];
     const order =

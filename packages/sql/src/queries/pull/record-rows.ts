@@ -1,13 +1,19 @@
 /** The current rows of a stream or table, from all its records. */
 import { messageOf } from "@samsa/env";
 import { bufferOf } from "@samsa/values";
-import type { Key } from "../../graph/flow.ts";
+import type { SerializedKey } from "../../graph/flow.ts";
 import type { ProcessingLog } from "../../graph/graph-context.ts";
-import { keyBytes, prepareSchemas, type RecordHeader } from "../../graph/row-reader.ts";
-import { isTruncated, keylessRow, type Position, type RowChange, SourceChanges } from "../../graph/source-changes.ts";
-import { hasIrreproducibleKeys, sourceKeys } from "../../graph/source-keys.ts";
-import type { Read } from "../../plan/steps.ts";
-import type { Source } from "../../sources/source.ts";
+import { keyValueType, loadRecordSchemas, type RecordHeader } from "../../graph/row-reader.ts";
+import {
+  isRowTruncated,
+  keylessRowMessage,
+  type PartitionAndTimestamp,
+  type RowChange,
+  SourceChangeDecoder,
+} from "../../graph/source-changes.ts";
+import { hasOpaqueKeyBytes, sourceKeyValueType } from "../../graph/source-keys.ts";
+import type { ReadStep } from "../../plan/steps.ts";
+import type { DataSource } from "../../sources/source.ts";
 import type { Row } from "../../values/sql-value.ts";
 import { bufferedRowsMax, type RowBatches } from "./execute-step.ts";
 
@@ -26,9 +32,9 @@ type Batches = AsyncIterable<readonly StoredRecord[]> | Iterable<readonly Stored
 const batchMax = 500;
 
 /** For a table, returns only the latest row of each key, without deleted ones. */
-export async function* rowsOfRecords(step: Read, records: Batches, log: ProcessingLog): RowBatches {
+export async function* rowsOfRecords(step: ReadStep, records: Batches, log: ProcessingLog): RowBatches {
   const { source } = step;
-  if (source.kind === "TABLE" && hasIrreproducibleKeys(source)) {
+  if (source.kind === "TABLE" && hasOpaqueKeyBytes(source)) {
     yield* inBatches(await latestRows(step, records, log));
     return;
   }
@@ -44,20 +50,23 @@ export async function* rowsOfRecords(step: Read, records: Batches, log: Processi
 }
 
 function changeReader(
-  step: Read,
+  step: ReadStep,
   log: ProcessingLog,
-  previous?: (key: Key) => Row | undefined,
-): (batch: readonly StoredRecord[], apply: (change: RowChange, position: Position) => void) => Promise<void> {
-  const changes = new SourceChanges(step, log);
+  previous?: (key: SerializedKey) => Row | undefined,
+): (
+  batch: readonly StoredRecord[],
+  apply: (change: RowChange, position: PartitionAndTimestamp) => void,
+) => Promise<void> {
+  const changes = new SourceChangeDecoder(step, log);
   // `latestRecords` has checked the keys of a table.
-  const keys = step.source.kind === "TABLE" ? keyBytes(step.source.window) : sourceKeys(step.source, log);
+  const keys = step.source.kind === "TABLE" ? keyValueType(step.source.window) : sourceKeyValueType(step.source, log);
   return async (batch, apply) => {
     for (const stored of batch) {
       const { value, timestamp } = stored;
       const headers = stored.headers?.headers ?? [];
-      const preparing = prepareSchemas(step.source, { key: stored.key, value, headers });
+      const preparing = loadRecordSchemas(step.source, { key: stored.key, value, headers });
       if (preparing !== undefined) await preparing;
-      let key: Key | null;
+      let key: SerializedKey | null;
       try {
         key = stored.key === null ? null : keys.decode(stored.key);
       } catch (error) {
@@ -73,13 +82,13 @@ function changeReader(
 }
 
 /** Such keys are only known after decoding, and a row may depend on the one before it. */
-async function latestRows(step: Read, records: Batches, log: ProcessingLog): Promise<Row[]> {
-  const latest = new Map<string, Position & { readonly row: Row }>();
-  const keys = keyBytes(step.source.window);
-  const textOf = (key: Key): string => latin1(keys.encode(key));
+async function latestRows(step: ReadStep, records: Batches, log: ProcessingLog): Promise<Row[]> {
+  const latest = new Map<string, PartitionAndTimestamp & { readonly row: Row }>();
+  const keys = keyValueType(step.source.window);
+  const textOf = (key: SerializedKey): string => latin1(keys.encode(key));
   const changesOf = changeReader(step, log, (key) => latest.get(textOf(key))?.row);
-  const truncate = (position: Position): void => {
-    for (const [key, each] of latest) if (isTruncated(each, position)) latest.delete(key);
+  const truncate = (position: PartitionAndTimestamp): void => {
+    for (const [key, each] of latest) if (isRowTruncated(each, position)) latest.delete(key);
     if (latest.size === 0) return;
     const reason = `The table was truncated. Rows of other partitions with the same timestamp remain: ${latest.size}.`;
     log({ doing: `reading a record of ${step.source.topic}`, reason });
@@ -93,21 +102,21 @@ async function latestRows(step: Read, records: Batches, log: ProcessingLog): Pro
   return Array.from(latest.values(), ({ row }) => row);
 }
 
-async function latestRecords(source: Source, records: Batches, log: ProcessingLog): Promise<StoredRecord[]> {
+async function latestRecords(source: DataSource, records: Batches, log: ProcessingLog): Promise<StoredRecord[]> {
   const latest = new Map<string, StoredRecord>();
   // Equal keys get the same bytes, however they were serialized.
-  const keys = sourceKeys(source, log);
+  const keys = sourceKeyValueType(source, log);
   for await (const batch of records)
     for (const record of batch)
       if (record.key !== null)
         update(latest, latin1(keys.encode(keys.decode(record.key))), record.value === null ? null : record, source);
-      else if (record.value !== null) log({ doing: `reading a record of ${source.topic}`, reason: keylessRow });
+      else if (record.value !== null) log({ doing: `reading a record of ${source.topic}`, reason: keylessRowMessage });
   return [...latest.values()];
 }
 
 const latin1 = (bytes: string | Uint8Array): string => bufferOf(bytes as Uint8Array).toString("latin1");
 
-function update<Item>(latest: Map<string, Item>, key: string, item: Item | null, { name }: Source): void {
+function update<Item>(latest: Map<string, Item>, key: string, item: Item | null, { name }: DataSource): void {
   // Deleting the key first keeps the rows in the order of their latest update.
   latest.delete(key);
   if (item !== null) latest.set(key, item);

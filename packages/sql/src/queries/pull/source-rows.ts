@@ -1,24 +1,24 @@
 /** The current rows of a stream or table: from the store of the query that writes the table, or else from the topic. */
 import { type Kafka, KafkaError } from "@samsa/client";
 import { evaluateOrLog, type ProcessingLog } from "../../graph/graph-context.ts";
-import { rowReader } from "../../graph/row-reader.ts";
-import { expressionsOf, type Select } from "../../parser/select.ts";
-import { visit } from "../../parser/visit.ts";
+import { createRowReader } from "../../graph/row-reader.ts";
+import { expressionsOfSelect, type SelectStatement } from "../../parser/select.ts";
+import { visitExpression } from "../../parser/visit.ts";
 import type { PlanContext } from "../../plan/plan-context.ts";
-import type { Read } from "../../plan/steps.ts";
+import type { ReadStep } from "../../plan/steps.ts";
 import type { Row } from "../../values/sql-value.ts";
 import type { RunningQuery } from "../running/running-query.ts";
-import { topicRecords } from "../topic-records.ts";
-import type { PullContext, RowBatches } from "./execute-step.ts";
+import { readTopicRecords } from "../topic-records.ts";
+import type { PullQueryContext, RowBatches } from "./execute-step.ts";
 import {
   createRemoteKeyLookup,
-  type ForwardQuery,
+  type QueryForwarder,
   type RemoteKeyLookup,
   recordPositionColumns,
 } from "./forward-query.ts";
 import { type LookupKey, lookupKeysOf } from "./key-lookup.ts";
 import { rowsOfRecords } from "./record-rows.ts";
-import { storeOf } from "./store-rows.ts";
+import { tableStoreOf } from "./store-rows.ts";
 
 /** Rows that are returned in one batch. */
 const storedBatchMax = 500;
@@ -32,11 +32,15 @@ interface TopicRowsOptions {
 export interface SourceRowsOptions extends TopicRowsOptions {
   readonly queries: ReadonlyMap<string, RunningQuery>;
   /** Undefined if other servers are not queried. */
-  readonly forwardQuery: ForwardQuery | undefined;
+  readonly forwardQuery: QueryForwarder | undefined;
 }
 
 /** Returns the function by which a pull query reads its sources. */
-export function sourceReader(select: Select, context: PlanContext, options: SourceRowsOptions): PullContext["read"] {
+export function createSourceReader(
+  select: SelectStatement,
+  context: PlanContext,
+  options: SourceRowsOptions,
+): PullQueryContext["read"] {
   if (selectsRecordPosition(select)) return (step) => topicRows(step, options);
   const { queries, forwardQuery, signal } = options;
   const keys = lookupKeysOf(select, context);
@@ -45,10 +49,10 @@ export function sourceReader(select: Select, context: PlanContext, options: Sour
 }
 
 /** Only the topic has the partition and offset of a row. */
-function selectsRecordPosition(select: Select): boolean {
+function selectsRecordPosition(select: SelectStatement): boolean {
   let isForwarded = false;
-  for (const expression of expressionsOf(select))
-    visit(expression, (part) => {
+  for (const expression of expressionsOfSelect(select))
+    visitExpression(expression, (part) => {
       if (part.type === "column" && recordPositionColumns.has(part.name.name)) isForwarded = true;
       return undefined;
     });
@@ -62,7 +66,7 @@ interface RowsRequest extends TopicRowsOptions {
   readonly remoteKeyLookup: RemoteKeyLookup | undefined;
 }
 
-async function* sourceRows(step: Read, options: RowsRequest): RowBatches {
+async function* sourceRows(step: ReadStep, options: RowsRequest): RowBatches {
   let hasBegun = false;
   try {
     for await (const rows of storedRows(step, options)) {
@@ -78,10 +82,13 @@ async function* sourceRows(step: Read, options: RowsRequest): RowBatches {
 }
 
 /** Throws a retriable KafkaError if the rows must be read from the topic. */
-async function* storedRows({ source, time }: Read, { queries, keys, remoteKeyLookup, log }: RowsRequest): RowBatches {
-  const store = storeOf(source, queries);
+async function* storedRows(
+  { source, time }: ReadStep,
+  { queries, keys, remoteKeyLookup, log }: RowsRequest,
+): RowBatches {
+  const store = tableStoreOf(source, queries);
   const rows = (keys && (await store.ofKeys(keys, remoteKeyLookup))) ?? store.all();
-  const { timeAt } = rowReader(source);
+  const { timeAt } = createRowReader(source);
   let batch: Row[] = [];
   for await (const row of rows) {
     const timeMs = time === undefined ? 0 : Number(evaluateOrLog(time, row, log) ?? -1);
@@ -95,7 +102,7 @@ async function* storedRows({ source, time }: Read, { queries, keys, remoteKeyLoo
   yield batch;
 }
 
-function topicRows(step: Read, { kafka, signal, log }: TopicRowsOptions): RowBatches {
-  const records = topicRecords(kafka, new Map([[step.source.topic, "earliest"]]), { endsWithLast: true, signal });
+function topicRows(step: ReadStep, { kafka, signal, log }: TopicRowsOptions): RowBatches {
+  const records = readTopicRecords(kafka, new Map([[step.source.topic, "earliest"]]), { endsWithLast: true, signal });
   return rowsOfRecords(step, records, log);
 }

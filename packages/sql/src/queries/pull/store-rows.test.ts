@@ -3,11 +3,16 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { test } from "node:test";
 import { silentLogger } from "@samsa/env";
-import { fromBeginning as session, sortedJsonRows, startTestNodeFixture, until } from "../../../tools/node-bed.ts";
-import { openService } from "../../service/open-service.ts";
+import {
+  querySortedJsonRows,
+  fromBeginningSession as session,
+  startTestNodeFixture,
+  waitUntil,
+} from "../../../tools/node-fixture.ts";
+import { openSqlService } from "../../service/open-service.ts";
 import type { SqlService } from "../../service/sql-service.ts";
-import { rowJson } from "../../values/json-text.ts";
-import type { ForwardQuery } from "./forward-query.ts";
+import { rowToJson } from "../../values/json-text.ts";
+import type { QueryForwarder } from "./forward-query.ts";
 
 const { brokers, kafka, directory } = await startTestNodeFixture();
 
@@ -15,7 +20,7 @@ const { brokers, kafka, directory } = await startTestNodeFixture();
 const servers = new Map<string, SqlService>();
 const forwarded: string[] = [];
 
-const forwardQuery: ForwardQuery = async function* ({ endpoint, body, signal }) {
+const forwardQuery: QueryForwarder = async function* ({ endpoint, body, signal }) {
   const { sql, properties } = JSON.parse(body);
   forwarded.push(sql);
   const server = servers.get(endpoint);
@@ -25,7 +30,7 @@ const forwardQuery: ForwardQuery = async function* ({ endpoint, body, signal }) 
   assert(result.type === "rows");
   yield '{"queryId":"1"}';
   for await (const { columns } of result.rows)
-    yield rowJson(
+    yield rowToJson(
       columns,
       result.columns.map(({ type }) => type),
     );
@@ -36,7 +41,7 @@ async function open(name: string): Promise<SqlService> {
   const stateDirectory = join(directory, name);
   // The first server has the deprecated name of the option.
   const forwarding = servers.size === 0 ? { askServer: forwardQuery } : { forwardQuery };
-  const service = await openService({ brokers, stateDirectory, logger: silentLogger, endpoint, ...forwarding });
+  const service = await openSqlService({ brokers, stateDirectory, logger: silentLogger, endpoint, ...forwarding });
   servers.set(endpoint, service);
   return service;
 }
@@ -82,18 +87,20 @@ test("a pull query by key is served from the state stores through any server, wi
       const query = `SELECT *, ROWTIME FROM ${table};`;
       // ROWOFFSET is only in the topic, so this reads the topic.
       const read = `SELECT *, ROWTIME FROM ${table} WHERE ROWOFFSET >= 0;`;
-      await until(async () => (await sortedJsonRows(first, read)).length === rows);
-      await until(async () => `${await sortedJsonRows(first, read)}` === `${await sortedJsonRows(second, query)}`);
-      return sortedJsonRows(first, read);
+      await waitUntil(async () => (await querySortedJsonRows(first, read)).length === rows);
+      await waitUntil(
+        async () => `${await querySortedJsonRows(first, read)}` === `${await querySortedJsonRows(second, query)}`,
+      );
+      return querySortedJsonRows(first, read);
     }),
   );
   const [turnover, hours] = expected;
   assert.match(turnover?.[1] ?? "", /^\["Lima",90071992547409922,7200000\]$/);
   assert.match(hours?.[0] ?? "", /^\["Bern",3600000,7200000,1,3600000\]$/);
   // Wait until each server has some of the tasks.
-  await until(async () => {
+  await waitUntil(async () => {
     forwarded.length = 0;
-    for (const city of cities) await sortedJsonRows(first, `SELECT * FROM turnover WHERE city = '${city}';`);
+    for (const city of cities) await querySortedJsonRows(first, `SELECT * FROM turnover WHERE city = '${city}';`);
     return forwarded.length > 0 && forwarded.length < cities.length;
   });
   await emptyTopics(["TURNOVER", "HOURS"]);
@@ -101,7 +108,7 @@ test("a pull query by key is served from the state stores through any server, wi
     for (const [index, table] of tables.entries())
       for (const city of cities) {
         // Aliases with that name do not need the topic.
-        const found = await sortedJsonRows(
+        const found = await querySortedJsonRows(
           service,
           `SELECT *, ROWTIME FROM ${table} WHERE city IN ('${city}', 'ROWOFFSET');`,
         );
@@ -117,6 +124,6 @@ test("a pull query by key is served from the state stores through any server, wi
   await query("SELECT * FROM turnover WHERE city = 'Oslo';");
   await query("SELECT * FROM orders;");
   const bounded = "SELECT * FROM hours WHERE 'Oslo' = city AND WINDOWSTART > 3600000;";
-  assert.deepEqual(await sortedJsonRows(second, bounded), ['["Oslo",7200000,10800000,1]']);
+  assert.deepEqual(await querySortedJsonRows(second, bounded), ['["Oslo",7200000,10800000,1]']);
   await Promise.all([first, second].map((service) => service[Symbol.asyncDispose]()));
 });

@@ -1,8 +1,8 @@
 /** Reads the rows of a table from the stores of the query that writes it, and those on other servers from there. */
 import { KafkaError } from "@samsa/streams";
-import type { Key } from "../../graph/flow.ts";
+import type { SerializedKey } from "../../graph/flow.ts";
 import type { MaterializedRows } from "../../graph/query-graph.ts";
-import type { Source } from "../../sources/source.ts";
+import type { DataSource } from "../../sources/source.ts";
 import type { Row } from "../../values/sql-value.ts";
 import type { RunningQuery } from "../running/running-query.ts";
 import type { RemoteKeyLookup } from "./forward-query.ts";
@@ -12,7 +12,7 @@ import type { LookupKey } from "./key-lookup.ts";
 const forwardedKeysMax = 100;
 
 /** Throws KafkaError REBALANCE_IN_PROGRESS if no query on this server writes the table. */
-export function storeOf(source: Source, queries: ReadonlyMap<string, RunningQuery>): TableStore {
+export function tableStoreOf(source: DataSource, queries: ReadonlyMap<string, RunningQuery>): TableStore {
   for (const { target, application, graph } of queries.values())
     if (target === source && application !== undefined && graph.rows !== undefined)
       return new TableStore(source, application, graph.rows);
@@ -22,11 +22,11 @@ export function storeOf(source: Source, queries: ReadonlyMap<string, RunningQuer
 type Rows = Pick<NonNullable<RunningQuery["application"]>, "read" | "hasRows" | "locate">;
 
 export class TableStore {
-  readonly #source: Source;
+  readonly #source: DataSource;
   readonly #application: Rows;
   readonly #rows: MaterializedRows;
 
-  constructor(source: Source, application: Rows, rows: MaterializedRows) {
+  constructor(source: DataSource, application: Rows, rows: MaterializedRows) {
     this.#source = source;
     this.#application = application;
     this.#rows = rows;
@@ -52,7 +52,7 @@ export class TableStore {
       const bytes = keyOf(key.values);
       if (bytes === null) continue;
       // All windows of a key are in the same partition.
-      const storeKey: Key = hasWindows ? { key: bytes, startMs: 0, endMs: 0 } : bytes;
+      const storeKey: SerializedKey = hasWindows ? { key: bytes, startMs: 0, endMs: 0 } : bytes;
       let rows: readonly Row[];
       if (this.#application.hasRows(this.#rows.view, storeKey)) rows = await this.#ofKey(bytes);
       else {

@@ -10,7 +10,7 @@ export function applicationIdOf(prefix: string, queryId: string): string {
 }
 
 /** Group configs that delay the first assignment until more members have joined. */
-export const groupDelayConfigs: readonly string[] = [
+export const initialRebalanceDelayConfigs: readonly string[] = [
   "streams.initial.rebalance.delay.ms",
   "streams.assignment.interval.ms",
 ];

@@ -5,7 +5,7 @@
  */
 import type { Kafka } from "@samsa/client";
 import { backoffMs, type Clock, type FileSystem, type Logger, sleep } from "@samsa/env";
-import { applicationIdOf, groupDelayConfigs } from "./application-id.ts";
+import { applicationIdOf, initialRebalanceDelayConfigs } from "./application-id.ts";
 
 export interface QueryCleanupOptions {
   readonly kafka: Kafka;
@@ -86,7 +86,7 @@ export class QueryCleanup {
     if (group?.error !== undefined && group.error.code !== "GROUP_ID_NOT_FOUND") throw group.error;
     const own = (await topics.list()).map(({ name }) => name).filter((name) => this.#ownerOf(name) === applicationId);
     if (own.length > 0) await topics.delete(own);
-    await configs.alter([{ type: "group", name: applicationId, remove: groupDelayConfigs }]);
+    await configs.alter([{ type: "group", name: applicationId, remove: initialRebalanceDelayConfigs }]);
   }
 
   /** Returns the application id of an internal topic; the name itself for any other topic. */

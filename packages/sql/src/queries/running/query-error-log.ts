@@ -6,7 +6,7 @@ import type { Clock, Logger } from "@samsa/env";
 import type { ProcessingError, ProcessingLog } from "../../graph/graph-context.ts";
 import { escapeControlCharacters } from "../../values/readable-text.ts";
 
-export interface RecordedError extends ProcessingError {
+export interface RecordedQueryError extends ProcessingError {
   /** When it last occurred. */
   readonly timeMs: number;
   readonly times: number;
@@ -39,7 +39,7 @@ export class QueryErrorLog {
   readonly #environment: ErrorLogEnvironment;
   /** By the attempted operation, so the number is bounded by the size of the query. */
   readonly #kinds = new Map<string, Kind>();
-  #last: readonly RecordedError[] = [];
+  #last: readonly RecordedQueryError[] = [];
   #count = 0;
   #listener: ((warning: string) => void) | undefined;
 
@@ -54,7 +54,7 @@ export class QueryErrorLog {
   }
 
   /** The newest is last. */
-  get last(): readonly RecordedError[] {
+  get last(): readonly RecordedQueryError[] {
     return this.#last;
   }
 

@@ -2,17 +2,17 @@
 import type { Kafka, KafkaOptions } from "@samsa/client";
 import { backoffMs, type Logger, messageOf, type Timer, type World } from "@samsa/env";
 import { type Application, type RunOptions, run, type TaskStatus } from "@samsa/streams";
-import { sourcesOf } from "../../catalogue/new-query.ts";
+import { sourcesReadByStep } from "../../catalogue/new-query.ts";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
-import { type QueryGraph, queryGraph } from "../../graph/query-graph.ts";
-import { fetchWriterSchemas } from "../../sources/ready-to-write.ts";
-import { columnsOf, type Source } from "../../sources/source.ts";
+import { buildQueryTopology, type QueryTopology } from "../../graph/query-graph.ts";
+import { columnsWithRole, type DataSource } from "../../sources/source.ts";
+import { fetchWriterSchemas } from "../../sources/writer-schemas.ts";
 import { topicAccessOf } from "../../users/authorship.ts";
-import type { AclLoader, AuthorAuthorizer } from "../../users/user.ts";
-import { needsEncoding } from "../../values/sql-type.ts";
-import { applicationIdOf, groupDelayConfigs } from "./application-id.ts";
+import type { AclLoader, TopicAccessAuthorizer } from "../../users/user.ts";
+import { hasAmbiguousJsonForm } from "../../values/sql-type.ts";
+import { applicationIdOf, initialRebalanceDelayConfigs } from "./application-id.ts";
 import { QueryErrorLog } from "./query-error-log.ts";
-import { runSettings } from "./run-settings.ts";
+import { streamsRunOptionsOf } from "./run-settings.ts";
 
 export interface QueryEnvironment {
   /** Each application opens its own connections with these options. */
@@ -48,8 +48,8 @@ const startTimeoutMs = 10_000;
 export class RunningQuery {
   #query: PersistentQuery;
   /** The stream or table that the query writes to. */
-  readonly target: Source;
-  readonly graph: QueryGraph;
+  readonly target: DataSource;
+  readonly graph: QueryTopology;
   readonly problems: QueryErrorLog;
   readonly #environment: QueryEnvironment;
   #application: Application | undefined;
@@ -60,12 +60,12 @@ export class RunningQuery {
   #isClosed = false;
   #work: Promise<void>;
 
-  constructor(query: PersistentQuery, target: Source, environment: QueryEnvironment, before: Promise<void>) {
+  constructor(query: PersistentQuery, target: DataSource, environment: QueryEnvironment, before: Promise<void>) {
     this.#query = query;
     this.target = target;
     this.#environment = environment;
     this.problems = new QueryErrorLog(query.id, { clock: environment.world.clock, logger: environment.logger });
-    this.graph = queryGraph(query, target, this.problems.note);
+    this.graph = buildQueryTopology(query, target, this.problems.note);
     this.#work = before.then(() => this.#start());
   }
 
@@ -102,7 +102,7 @@ export class RunningQuery {
   }
 
   /** Stops the query if its author lacks a permission. It is retried like after any failure. */
-  judge(judge: AuthorAuthorizer): void {
+  judge(judge: TopicAccessAuthorizer): void {
     const application = this.#application;
     const refusal = this.#refusalBy(judge);
     if (application === undefined || refusal === undefined || this.#isClosed) return;
@@ -124,7 +124,7 @@ export class RunningQuery {
     });
   }
 
-  #refusalBy(judge: AuthorAuthorizer): string | undefined {
+  #refusalBy(judge: TopicAccessAuthorizer): string | undefined {
     const { author } = this.#query;
     return author && judge(author, topicAccessOf(this.#query, this.target));
   }
@@ -152,7 +152,7 @@ export class RunningQuery {
     try {
       await this.#requirePermissions();
       if (this.#query.outdatedBecause !== undefined) throw new Error(this.#query.outdatedBecause);
-      for (const source of sourcesOf(this.#query.plan.step)) requireRegistry(source, this.#query);
+      for (const source of sourcesReadByStep(this.#query.plan.step)) requireRegistry(source, this.#query);
       await this.#readySchema();
       const options = this.#options();
       await this.#hurry(options.applicationId);
@@ -179,7 +179,9 @@ export class RunningQuery {
    */
   async #hurry(group: string): Promise<void> {
     const { admin, logger } = this.#environment;
-    const changes = groupDelayConfigs.map((delay) => ({ type: "group", name: group, set: { [delay]: "0" } }) as const);
+    const changes = initialRebalanceDelayConfigs.map(
+      (delay) => ({ type: "group", name: group, set: { [delay]: "0" } }) as const,
+    );
     for (const { error } of await admin.admin().configs.alter(changes))
       if (error !== undefined) logger.debug(`${group} starts with a delay: ${error.message}`);
   }
@@ -188,7 +190,7 @@ export class RunningQuery {
     const { kafka, prefix, stateDirectory, endpoint } = this.#environment;
     return {
       ...kafka,
-      ...runSettings(this.#query.properties),
+      ...streamsRunOptionsOf(this.#query.properties),
       applicationId: applicationIdOf(prefix, this.#query.id),
       stateDirectory,
       startTimeoutMs,
@@ -221,10 +223,10 @@ export class RunningQuery {
  * Without a registry, records would be skipped as invalid, or times read in the wrong unit. Earlier releases read
  * JSON_SR without its schema, so their queries still run if no column depends on an encoding.
  */
-function requireRegistry(source: Source, { version }: PersistentQuery): void {
-  const isEncoded = source.columns.some(({ type }) => needsEncoding(type));
+function requireRegistry(source: DataSource, { version }: PersistentQuery): void {
+  const isEncoded = source.columns.some(({ type }) => hasAmbiguousJsonForm(type));
   const readsPlainJson = version < 3 && source.envelope === undefined && !isEncoded;
-  const formats = [source.valueFormat, ...(columnsOf(source, "key").length > 0 ? [source.keyFormat] : [])];
+  const formats = [source.valueFormat, ...(columnsWithRole(source, "key").length > 0 ? [source.keyFormat] : [])];
   const format = formats.find(
     ({ name, schemas }) => schemas?.registry.isConfigured === false && !(name === "JSON_SR" && readsPlainJson),
   );

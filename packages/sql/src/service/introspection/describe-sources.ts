@@ -1,23 +1,23 @@
 /** DESCRIBE for streams and tables. With EXTENDED it also has metrics from the brokers and the state of the queries. */
-import { type Catalogue, queriesOf } from "../../catalogue/catalogue.ts";
+import { type Catalogue, queriesUsingSource } from "../../catalogue/catalogue.ts";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
-import { printSource } from "../../sources/print-source.ts";
-import type { Source } from "../../sources/source.ts";
-import { timestampText } from "../../values/time-text.ts";
+import { printSourceDefinition } from "../../sources/print-source.ts";
+import type { DataSource } from "../../sources/source.ts";
+import { formatTimestamp } from "../../values/time-text.ts";
 import type { SourceDescription } from "../entities.ts";
 import { type IntrospectionContext, queryStatusOf } from "./introspection-context.ts";
-import { queryInfo } from "./query-info.ts";
-import { fieldInfos } from "./schema-info.ts";
-import { type TopicMetrics, topicMetrics } from "./topic-metrics.ts";
+import { queryInfoOf } from "./query-info.ts";
+import { fieldInfosOf } from "./schema-info.ts";
+import { fetchTopicMetrics, type TopicMetrics } from "./topic-metrics.ts";
 
 export async function describeSources(
-  sources: readonly Source[],
+  sources: readonly DataSource[],
   { isExtended }: { readonly isExtended: boolean },
   context: IntrospectionContext,
 ): Promise<SourceDescription[]> {
   if (!isExtended) return sources.map((source) => describePlain(source, context));
   const { kafka, world } = context;
-  const metrics = await topicMetrics(
+  const metrics = await fetchTopicMetrics(
     kafka,
     world.clock,
     sources.map(({ topic }) => topic),
@@ -25,15 +25,15 @@ export async function describeSources(
   return sources.map((source) => describeExtended(source, metrics.get(source.topic), context));
 }
 
-function describePlain(source: Source, context: IntrospectionContext): SourceDescription {
+function describePlain(source: DataSource, context: IntrospectionContext): SourceDescription {
   const { name, kind, columns, topic, keyFormat, valueFormat, window, timestamp } = source;
-  const { readers, writers } = queriesOf(source, context.state.catalogue);
+  const { readers, writers } = queriesUsingSource(source, context.state.catalogue);
   return {
     name,
     windowType: window?.type ?? null,
-    readQueries: readers.map((query) => queryInfo(query, context)),
-    writeQueries: writers.map((query) => queryInfo(query, context)),
-    fields: fieldInfos(columns),
+    readQueries: readers.map((query) => queryInfoOf(query, context)),
+    writeQueries: writers.map((query) => queryInfoOf(query, context)),
+    fields: fieldInfosOf(columns),
     type: kind,
     timestamp: timestamp?.column ?? "",
     statistics: "",
@@ -49,17 +49,17 @@ function describePlain(source: Source, context: IntrospectionContext): SourceDes
 }
 
 /** The statement of the query that writes the source, or else a CREATE statement with its columns. */
-function statementOf(source: Source, catalogue: Catalogue): string {
-  const maker = queriesOf(source, catalogue).writers.find(({ id }) => !id.startsWith("INSERTQUERY_"));
-  return maker?.statement ?? printSource(source);
+function statementOf(source: DataSource, catalogue: Catalogue): string {
+  const maker = queriesUsingSource(source, catalogue).writers.find(({ id }) => !id.startsWith("INSERTQUERY_"));
+  return maker?.statement ?? printSourceDefinition(source);
 }
 
 function describeExtended(
-  source: Source,
+  source: DataSource,
   metrics: TopicMetrics | undefined,
   context: IntrospectionContext,
 ): SourceDescription {
-  const { readers, writers } = queriesOf(source, context.state.catalogue);
+  const { readers, writers } = queriesUsingSource(source, context.state.catalogue);
   const queries = [...new Set([...writers, ...readers])];
   return {
     ...describePlain(source, context),
@@ -72,7 +72,7 @@ function describeExtended(
 }
 
 /** In ksqlDB's words, which scripts may parse. */
-function metricsText({ topic }: Source, metrics: TopicMetrics | undefined): string {
+function metricsText({ topic }: DataSource, metrics: TopicMetrics | undefined): string {
   if (metrics === undefined) return `The topic ${topic} no longer exists.`;
   const { recordsPerSecond, records, lastMs } = metrics;
   const rate = recordsPerSecond.toFixed(2);
@@ -104,5 +104,5 @@ function errorsText(queries: readonly PersistentQuery[], { state }: Introspectio
 }
 
 function timeText(ms: number | undefined): string {
-  return ms === undefined ? "n/a" : `${timestampText(ms)}Z`;
+  return ms === undefined ? "n/a" : `${formatTimestamp(ms)}Z`;
 }

@@ -10,7 +10,7 @@ import { startNode } from "samsa";
 import { Sql } from "../../program/open-sql.ts";
 import type { Session } from "../engine.ts";
 import type { Entity } from "../entities.ts";
-import { openService } from "../open-service.ts";
+import { openSqlService } from "../open-service.ts";
 import type { SqlService } from "../sql-service.ts";
 
 const session: Session = { properties: new Map([["auto.offset.reset", "earliest"]]), variables: new Map() };
@@ -41,7 +41,11 @@ test("SHOW and DESCRIBE report the topics and queries of a running node", async 
   });
   const kafka = new Kafka({ brokers: node.bootstrapServers });
   try {
-    await using service = await openService({ brokers: node.bootstrapServers, stateDirectory, logger: silentLogger });
+    await using service = await openSqlService({
+      brokers: node.bootstrapServers,
+      stateDirectory,
+      logger: silentLogger,
+    });
     await service.execute(
       `CREATE STREAM orders (id INT KEY, city VARCHAR) WITH (KAFKA_TOPIC = 'orders', VALUE_FORMAT = 'JSON', PARTITIONS = 1);
        CREATE STREAM copies AS SELECT * FROM orders;`,

@@ -1,11 +1,11 @@
 /** Read-only statements: SHOW, DESCRIBE and EXPLAIN. */
 import { findSource } from "../../catalogue/catalogue.ts";
-import type { Explain, Statement } from "../../parser/statement.ts";
-import type { Describe, DescribeFunctionOrConnector } from "../../parser/statements/describe.ts";
-import type { Show } from "../../parser/statements/show.ts";
+import type { ExplainStatement, Statement } from "../../parser/statement.ts";
+import type { DescribeFunctionOrConnector, DescribeStatement } from "../../parser/statements/describe.ts";
+import type { ShowStatement } from "../../parser/statements/show.ts";
 import type { EntityBody, SourceDescriptions } from "../entities.ts";
 import { describeSources } from "./describe-sources.ts";
-import { explain } from "./explain.ts";
+import { explainStatement } from "./explain.ts";
 import type { IntrospectionContext } from "./introspection-context.ts";
 import { describeConnector, showConnectorPlugins, showConnectors } from "./show-connectors.ts";
 import { describeFunction, showFunctions } from "./show-functions.ts";
@@ -16,7 +16,7 @@ import { showTopics } from "./show-topics.ts";
 import { showTypes } from "./show-types.ts";
 import { showVariables } from "./show-variables.ts";
 
-export type IntrospectionStatement = Show | Describe | DescribeFunctionOrConnector | Explain;
+export type IntrospectionStatement = ShowStatement | DescribeStatement | DescribeFunctionOrConnector | ExplainStatement;
 
 const types: ReadonlySet<string> = new Set<IntrospectionStatement["type"]>([
   "show",
@@ -25,12 +25,12 @@ const types: ReadonlySet<string> = new Set<IntrospectionStatement["type"]>([
   "explain",
 ]);
 
-export function isIntrospection(statement: Statement): statement is IntrospectionStatement {
+export function isIntrospectionStatement(statement: Statement): statement is IntrospectionStatement {
   return types.has(statement.type);
 }
 
 /** Rejects with StatementError if the object does not exist, and with an Error if no broker responds. */
-export async function introspect(
+export async function executeIntrospection(
   statement: IntrospectionStatement,
   context: IntrospectionContext,
 ): Promise<EntityBody> {
@@ -43,11 +43,11 @@ export async function introspect(
       if (statement.kind === "CONNECTOR") return describeConnector(statement, context);
       return describeFunction(statement.name, context.functions);
     case "explain":
-      return { "@type": "queryDescription", queryDescription: explain(statement, context) };
+      return { "@type": "queryDescription", queryDescription: explainStatement(statement, context) };
   }
 }
 
-async function show(statement: Show, context: IntrospectionContext): Promise<EntityBody> {
+async function show(statement: ShowStatement, context: IntrospectionContext): Promise<EntityBody> {
   const { isExtended } = statement;
   const { kafka, state, functions, session } = context;
   switch (statement.what) {
@@ -78,7 +78,7 @@ async function show(statement: Show, context: IntrospectionContext): Promise<Ent
   }
 }
 
-async function describe(statement: Describe, context: IntrospectionContext): Promise<SourceDescriptions> {
+async function describe(statement: DescribeStatement, context: IntrospectionContext): Promise<SourceDescriptions> {
   const { what } = statement;
   if (typeof what === "string") {
     const sources = sourcesOfKind(what === "STREAMS" ? "STREAM" : "TABLE", context);

@@ -1,11 +1,11 @@
 /** The state that read-only statements use. */
 import type { Kafka } from "@samsa/client";
 import type { World } from "@samsa/env";
-import type { ApplyOptions } from "../../catalogue/apply-statement.ts";
+import type { ApplyStatementOptions } from "../../catalogue/apply-statement.ts";
 import type { Catalogue } from "../../catalogue/catalogue.ts";
 import type { FunctionRegistry } from "../../expressions/calls/registry.ts";
 import type { RunningQuery } from "../../queries/running/running-query.ts";
-import type { SendToConnect } from "../connect-api.ts";
+import type { ConnectRequestSender } from "../connect-api.ts";
 import type { Session } from "../engine.ts";
 import type { TransientQueries } from "../transient-queries.ts";
 
@@ -19,13 +19,13 @@ export interface IntrospectionContext {
     /** Undefined without a user. */
     readonly mayReadInputOf?: (queryId: string) => boolean;
     /** For statements that are only planned. */
-    applyOptions(properties: ReadonlyMap<string, string>): ApplyOptions;
+    applyOptions(properties: ReadonlyMap<string, string>): ApplyStatementOptions;
   };
   readonly shown: Pick<TransientQueries, "push">;
   readonly functions: FunctionRegistry;
   readonly session: Session;
   /** Undefined without a Connect worker. */
-  readonly sendToConnect?: SendToConnect | undefined;
+  readonly sendToConnect?: ConnectRequestSender | undefined;
 }
 
 export interface QueryStatus extends Pick<RunningQuery, "state" | "failure" | "tasks"> {

@@ -1,15 +1,15 @@
 /** What SHOW, DESCRIBE and EXPLAIN return about a persistent query. */
 import type { Catalogue } from "../../catalogue/catalogue.ts";
 import type { PersistentQuery } from "../../catalogue/persistent-query.ts";
-import { queryGraph } from "../../graph/query-graph.ts";
-import { printSteps } from "../../plan/print-steps.ts";
+import { buildQueryTopology } from "../../graph/query-graph.ts";
+import { printPlanSteps } from "../../plan/print-steps.ts";
 import type { DescribedQuery, QueryDisplayState, QueryError, QueryInfo } from "../entities.ts";
 import { type IntrospectionContext, type QueryStatus, queryStatusOf } from "./introspection-context.ts";
-import { fieldInfos } from "./schema-info.ts";
+import { fieldInfosOf } from "./schema-info.ts";
 
 type WithState = Pick<IntrospectionContext, "state">;
 
-export function queryInfo(query: PersistentQuery, { state: { catalogue, queries } }: WithState): QueryInfo {
+export function queryInfoOf(query: PersistentQuery, { state: { catalogue, queries } }: WithState): QueryInfo {
   const { id, statement, into, isKeeper } = query;
   const status = queries.get(id);
   const state = shownState(status);
@@ -34,7 +34,7 @@ function shownState(status: QueryStatus | undefined): QueryDisplayState {
 export function describeQuery(query: PersistentQuery, { state }: WithState): DescribedQuery {
   const status = queryStatusOf({ state }, query.id);
   return {
-    ...describePlanned(query, state.catalogue),
+    ...describePlannedQuery(query, state.catalogue),
     id: query.id,
     state: shownState(status),
     queryErrors: status === undefined ? [] : errorsOf(status),
@@ -43,7 +43,7 @@ export function describeQuery(query: PersistentQuery, { state }: WithState): Des
 }
 
 /** Describes a query that is not running, as for EXPLAIN of a statement: without its id, state, errors and tasks. */
-export function describePlanned(query: PersistentQuery, { sources }: Catalogue): DescribedQuery {
+export function describePlannedQuery(query: PersistentQuery, { sources }: Catalogue): DescribedQuery {
   const { statement, plan, into, reads, properties, isKeeper } = query;
   const target = sources.get(into);
   if (target === undefined) throw new Error(`${query.id} writes to ${into}, which does not exist`);
@@ -51,11 +51,11 @@ export function describePlanned(query: PersistentQuery, { sources }: Catalogue):
     id: "",
     statementText: `${statement};`,
     windowType: plan.window?.type ?? null,
-    fields: fieldInfos(target.columns),
+    fields: fieldInfosOf(target.columns),
     sources: [...new Set(reads)],
     sinks: isKeeper ? [] : [into],
-    topology: queryGraph(query, target, () => {}).builder.describe(),
-    executionPlan: `${isKeeper ? "KEEP" : "WRITE"} ${into}\n${printSteps(plan.step, 1)}`,
+    topology: buildQueryTopology(query, target, () => {}).builder.describe(),
+    executionPlan: `${isKeeper ? "KEEP" : "WRITE"} ${into}\n${printPlanSteps(plan.step, 1)}`,
     overriddenProperties: Object.fromEntries(properties),
     state: null,
     queryType: "PERSISTENT",

@@ -1,18 +1,18 @@
 /** SHOW CONNECTORS, SHOW CONNECTOR PLUGINS and DESCRIBE CONNECTOR. */
 import type { DescribeFunctionOrConnector } from "../../parser/statements/describe.ts";
-import type { Show } from "../../parser/statements/show.ts";
-import { StatementError } from "../../refusal.ts";
+import type { ShowStatement } from "../../parser/statements/show.ts";
+import { StatementError } from "../../statement-error.ts";
 import { ConnectApi, missingConnectorMessage } from "../connect-api.ts";
-import type { ConnectorDescription, ConnectorPlugins, ConnectorStateInfo, Connectors } from "../entities.ts";
+import type { ConnectorDescription, ConnectorPlugins, ConnectorStateInfo, ConnectorsEntity } from "../entities.ts";
 import { describeSources } from "./describe-sources.ts";
 import type { IntrospectionContext } from "./introspection-context.ts";
 
 /** `type`: only sources or sinks. */
 export async function showConnectors(
-  statement: Show,
+  statement: ShowStatement,
   { sendToConnect }: IntrospectionContext,
   type?: "source" | "sink",
-): Promise<Connectors> {
+): Promise<ConnectorsEntity> {
   const all = await new ConnectApi(statement, sendToConnect).all();
   const connectors = all
     .filter(({ info }) => type === undefined || info.type === type)
@@ -33,7 +33,7 @@ function summaryOf({ connector: { state }, tasks }: ConnectorStateInfo): string 
 }
 
 export async function showConnectorPlugins(
-  statement: Show,
+  statement: ShowStatement,
   { sendToConnect }: IntrospectionContext,
 ): Promise<ConnectorPlugins> {
   const plugins = await new ConnectApi(statement, sendToConnect).plugins();

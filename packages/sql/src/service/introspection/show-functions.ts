@@ -1,9 +1,9 @@
 /** SHOW FUNCTIONS, and DESCRIBE FUNCTION with all overloads. */
 import type { FunctionRegistry } from "../../expressions/calls/registry.ts";
 import type { SqlFunction } from "../../functions/sql-function.ts";
-import { nearestName } from "../../parser/nearest-name.ts";
-import type { Name } from "../../parser/tree.ts";
-import { StatementError } from "../../refusal.ts";
+import { findClosestName } from "../../parser/nearest-name.ts";
+import type { Identifier } from "../../parser/tree.ts";
+import { StatementError } from "../../statement-error.ts";
 import type { FunctionDescription, FunctionNames } from "../entities.ts";
 
 export function showFunctions(functions: FunctionRegistry): FunctionNames {
@@ -14,13 +14,13 @@ export function showFunctions(functions: FunctionRegistry): FunctionNames {
   };
 }
 
-export function describeFunction(written: Name, functions: FunctionRegistry): FunctionDescription {
+export function describeFunction(written: Identifier, functions: FunctionRegistry): FunctionDescription {
   // Function names are case-insensitive, even in quotes.
   const name = written.name.toUpperCase();
   const forms = functions.find(name);
   const [first] = forms;
   if (first === undefined) {
-    const nearest = nearestName(name, functions.names());
+    const nearest = findClosestName(name, functions.names());
     const hint = nearest === undefined ? "SHOW FUNCTIONS lists the existing ones." : `Did you mean ${nearest}?`;
     throw new StatementError(written, `Function ${name} does not exist. ${hint}`);
   }

@@ -1,12 +1,12 @@
 /** SHOW PROPERTIES: all properties, with their values in the session. */
-import { settingName, settings } from "../../catalogue/settings.ts";
-import type { Properties } from "../entities.ts";
+import { normalizeSettingName, sessionSettings } from "../../catalogue/settings.ts";
+import type { PropertiesEntity } from "../entities.ts";
 
-export function showProperties(session: ReadonlyMap<string, string>): Properties {
-  const given = new Map(Array.from(session, ([name, value]) => [settingName(name), value]));
+export function showProperties(session: ReadonlyMap<string, string>): PropertiesEntity {
+  const given = new Map(Array.from(session, ([name, value]) => [normalizeSettingName(name), value]));
   return {
     "@type": "properties",
-    properties: Array.from(settings, ([name, setting]) => ({
+    properties: Array.from(sessionSettings, ([name, setting]) => ({
       name,
       scope: "KSQL",
       value: given.get(name) ?? setting.default ?? null,

@@ -1,9 +1,9 @@
 /** SHOW QUERIES: the persistent queries with their state on this server, and its push queries. */
-import type { Queries, QueryDescriptions, QueryInfo } from "../entities.ts";
+import type { QueriesEntity, QueryDescriptions, QueryInfo } from "../entities.ts";
 import type { IntrospectionContext } from "./introspection-context.ts";
-import { describeQuery, queryInfo } from "./query-info.ts";
+import { describeQuery, queryInfoOf } from "./query-info.ts";
 
-export function showQueries(isExtended: boolean, context: IntrospectionContext): Queries | QueryDescriptions {
+export function showQueries(isExtended: boolean, context: IntrospectionContext): QueriesEntity | QueryDescriptions {
   const { state, shown } = context;
   const persistent = [...state.catalogue.queries.values()];
   if (isExtended)
@@ -14,5 +14,5 @@ export function showQueries(isExtended: boolean, context: IntrospectionContext):
   const push = Array.from(shown.push, ([id, queryString]): QueryInfo => {
     return { id, queryString, sinks: [], sinkKafkaTopics: [], state: "RUNNING", queryType: "PUSH" };
   });
-  return { "@type": "queries", queries: [...persistent.map((query) => queryInfo(query, context)), ...push] };
+  return { "@type": "queries", queries: [...persistent.map((query) => queryInfoOf(query, context)), ...push] };
 }

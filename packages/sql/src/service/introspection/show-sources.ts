@@ -1,14 +1,14 @@
 /** SHOW STREAMS and SHOW TABLES. */
-import type { Source } from "../../sources/source.ts";
-import type { SourceDescriptions, SourceInfo, Sources } from "../entities.ts";
+import type { DataSource } from "../../sources/source.ts";
+import type { SourceDescriptions, SourceInfo, SourcesEntity } from "../entities.ts";
 import { describeSources } from "./describe-sources.ts";
 import type { IntrospectionContext } from "./introspection-context.ts";
 
 export async function showSources(
-  kind: Source["kind"],
+  kind: DataSource["kind"],
   isExtended: boolean,
   context: IntrospectionContext,
-): Promise<Sources | SourceDescriptions> {
+): Promise<SourcesEntity | SourceDescriptions> {
   const sources = sourcesOfKind(kind, context);
   if (isExtended)
     return {
@@ -21,11 +21,11 @@ export async function showSources(
 }
 
 /** In alphabetical order. */
-export function sourcesOfKind(kind: Source["kind"], { state }: Pick<IntrospectionContext, "state">): Source[] {
+export function sourcesOfKind(kind: DataSource["kind"], { state }: Pick<IntrospectionContext, "state">): DataSource[] {
   const sources = [...state.catalogue.sources.values()].filter((source) => source.kind === kind);
   return sources.sort((one, other) => (one.name < other.name ? -1 : 1));
 }
 
-function sourceInfo({ kind, name, topic, keyFormat, valueFormat }: Source): SourceInfo {
+function sourceInfo({ kind, name, topic, keyFormat, valueFormat }: DataSource): SourceInfo {
   return { type: kind, name, topic, keyFormat: keyFormat.name, valueFormat: valueFormat.name };
 }

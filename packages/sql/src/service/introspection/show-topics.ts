@@ -1,6 +1,6 @@
 /** SHOW TOPICS. */
 import type { Kafka } from "@samsa/client";
-import type { Topics } from "../entities.ts";
+import type { TopicsEntity } from "../entities.ts";
 
 /** Internal topics, such as the one of this service. Only SHOW ALL TOPICS lists them. */
 const hiddenNames = /^(?:__|_samsa-|_confluent|_schemas$|connect-(?:configs|offsets|status)$)/;
@@ -16,7 +16,7 @@ interface Readers {
 export async function showTopics(
   { isAll, isExtended }: { readonly isAll: boolean; readonly isExtended: boolean },
   kafka: Kafka,
-): Promise<Topics> {
+): Promise<TopicsEntity> {
   const all = await kafka.admin().topics.list();
   const shown = all.filter(({ name, isInternal }) => isAll || !(isInternal || hiddenNames.test(name)));
   const topics = shown.map(({ name, partitions }) => ({

@@ -1,6 +1,6 @@
 /** SHOW VARIABLES: the variables that DEFINE has set in the session. */
-import type { Variables } from "../entities.ts";
+import type { VariablesEntity } from "../entities.ts";
 
-export function showVariables(variables: ReadonlyMap<string, string>): Variables {
+export function showVariables(variables: ReadonlyMap<string, string>): VariablesEntity {
   return { "@type": "variables", variables: Array.from(variables, ([name, value]) => ({ name, value })) };
 }

@@ -15,7 +15,7 @@ export interface TopicMetrics {
 const rateMs = 60_000;
 
 /** Metrics by topic name. Missing topics are omitted. */
-export async function topicMetrics(
+export async function fetchTopicMetrics(
   kafka: Kafka,
   clock: Clock,
   names: Iterable<string>,

@@ -15,9 +15,9 @@ import { builtInFunctions } from "../../functions/built-in.ts";
 import { scalar } from "../../functions/sql-function.ts";
 import { parseStatements } from "../../parser/read-statements.ts";
 import type { Statement } from "../../parser/statement.ts";
-import { StatementError } from "../../refusal.ts";
+import { StatementError } from "../../statement-error.ts";
 import { TestService } from "../../testing/test-service.ts";
-import { introspect, isIntrospection } from "./introspect.ts";
+import { executeIntrospection, isIntrospectionStatement } from "./introspect.ts";
 import type { IntrospectionContext, QueryStatus } from "./introspection-context.ts";
 
 const directory = join(import.meta.dirname, "testdata");
@@ -66,7 +66,7 @@ async function transcriptOf(text: string): Promise<string> {
 }
 
 async function say(statement: Statement, service: TestService): Promise<string> {
-  if (!isIntrospection(statement)) return service.run(statement)?.message ?? "done";
+  if (!isIntrospectionStatement(statement)) return service.run(statement)?.message ?? "done";
   const { catalogue } = service;
   const properties = new Map([["auto.offset.reset", "earliest"]]);
   const context: IntrospectionContext = {
@@ -87,7 +87,10 @@ async function say(statement: Statement, service: TestService): Promise<string> 
     },
   };
   try {
-    const result = inspect(await introspect(statement, context), { depth: Number.POSITIVE_INFINITY, breakLength: 110 });
+    const result = inspect(await executeIntrospection(statement, context), {
+      depth: Number.POSITIVE_INFINITY,
+      breakLength: 110,
+    });
     // The topology is covered by the tests of graphs.
     return result.replaceAll(/(topology: 'Topologies:).*?(,\n +executionPlan)/gs, "$1 …'$2");
   } catch (error) {

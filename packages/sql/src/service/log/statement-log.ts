@@ -6,8 +6,8 @@
 import { KafkaError } from "@samsa/client";
 import { type ReplayedRecord, ReplayedTopic } from "@samsa/client/internals";
 import { type Clock, type Logger, messageOf, type Random } from "@samsa/env";
-import { newestVersion, type StatementVersion } from "../../sources/statement-version.ts";
-import type { Author } from "../../users/user.ts";
+import { newestStatementVersion, type StatementVersion } from "../../sources/statement-version.ts";
+import type { StatementAuthor } from "../../users/user.ts";
 import type { StatementTopic } from "./statement-topic.ts";
 
 /** The fields that all versions share: all releases must agree on which statements count. */
@@ -29,7 +29,7 @@ export interface NewStatement {
   /** The user-defined overloads of built-in functions that the statement calls, such as `SQRT(INTEGER)`. */
   readonly overloads?: readonly string[];
   /** The authenticated user. */
-  readonly author?: Author;
+  readonly author?: StatementAuthor;
 }
 
 export interface LoggedStatement extends NewStatement {
@@ -105,7 +105,7 @@ export class StatementLog<Outcome> {
       const statement = await check();
       if (statement === undefined) return undefined;
       const id = this.#options.random.bytes(16).toString("hex");
-      const replayed = await this.#append({ version: newestVersion, after, id, ...statement });
+      const replayed = await this.#append({ version: newestStatementVersion, after, id, ...statement });
       if (replayed !== undefined) return replayed;
     }
   }
@@ -211,5 +211,5 @@ function shuttingDown(): Error {
 }
 
 function isReadable(command: Envelope): command is Command {
-  return [1, 2, newestVersion].includes(command.version);
+  return [1, 2, newestStatementVersion].includes(command.version);
 }

@@ -12,7 +12,7 @@ export interface StatementTopic extends ReplaySource {
 /** Short, because a user is waiting for the statement. */
 const storingMsMax = 15_000;
 
-export function kafkaStatementTopic(kafka: Kafka, name: string): StatementTopic {
+export function createStatementTopic(kafka: Kafka, name: string): StatementTopic {
   const producer = kafka.producer({ key: text, value: text, deliveryTimeoutMs: storingMsMax });
   const configs = { "cleanup.policy": "delete", "retention.ms": "-1", "retention.bytes": "-1" };
   return {

@@ -2,8 +2,8 @@
 import { sleep, type World } from "@samsa/env";
 import type { SchemaRegistry } from "../../formats/registry/schema-registry.ts";
 import type { AssertSchema } from "../../parser/statements/assert-existence.ts";
-import { StatementError } from "../../refusal.ts";
-import { milliseconds } from "../../values/durations.ts";
+import { StatementError } from "../../statement-error.ts";
+import { durationToMs } from "../../values/durations.ts";
 import type { AssertionResult } from "../entities.ts";
 
 /** ksqlDB's `ksql.assert.schema.default.timeout.ms`. */
@@ -20,7 +20,7 @@ export async function assertSchema(
     throw new StatementError(statement, "ASSERT SCHEMA needs a SUBJECT, an ID, or both.");
   if (registry === undefined) throw new StatementError(statement, "ASSERT SCHEMA needs a schema registry.");
   const { clock } = world;
-  const endMs = clock.monotonicMs() + (timeout === undefined ? defaultTimeoutMs : milliseconds(timeout));
+  const endMs = clock.monotonicMs() + (timeout === undefined ? defaultTimeoutMs : durationToMs(timeout));
   for (;;) {
     if ((await registry.has(subject, id === undefined ? undefined : Number(id))) !== isNegated)
       return {

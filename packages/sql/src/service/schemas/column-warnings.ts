@@ -1,28 +1,34 @@
 /** Names the columns of a stream or table that do not get everything that its topic has. */
 import type { Type } from "@samsa/values";
-import { documentStringsMessage, hasDocumentStrings, operationColumn } from "../../formats/database-format.ts";
-import { hasWrappedColumns } from "../../formats/format-of.ts";
+import { hasWrappedColumns } from "../../formats/create-format.ts";
+import {
+  hasMongoDocumentStrings,
+  mongoDocumentStringsMessage,
+  operationColumnName,
+} from "../../formats/database-format.ts";
 import type { SchemaRegistry } from "../../formats/registry/schema-registry.ts";
 import { fieldsOfColumns } from "../../formats/typed/aligned-types.ts";
-import { columnsOf, type Source } from "../../sources/source.ts";
-import { type SqlType, typeText } from "../../values/sql-type.ts";
+import { columnsWithRole, type DataSource } from "../../sources/source.ts";
+import { formatSqlType, type SqlType } from "../../values/sql-type.ts";
 import type { SampleRecord } from "./newest-records.ts";
-import { TopicTypes } from "./topic-types.ts";
+import { TopicTypeDetector } from "./topic-types.ts";
 
 /** `recordsOf` is only called if there may be a warning. */
-export async function columnWarnings(
-  source: Source,
+export async function findColumnWarnings(
+  source: DataSource,
   registry: SchemaRegistry,
   recordsOf: (topic: string) => Promise<readonly SampleRecord[]>,
 ): Promise<string[]> {
   const { topic, valueFormat, envelope } = source;
-  const columns = columnsOf(source, "value").filter(({ name }) => envelope === undefined || name !== operationColumn);
+  const columns = columnsWithRole(source, "value").filter(
+    ({ name }) => envelope === undefined || name !== operationColumnName,
+  );
   const hasFields = valueFormat.schemas !== undefined || envelope !== undefined;
-  const hasTimes = valueFormat.name === "JSON" && columns.some(({ type }) => typeText(type).includes("TIME"));
+  const hasTimes = valueFormat.name === "JSON" && columns.some(({ type }) => formatSqlType(type).includes("TIME"));
   if (!(hasFields || hasTimes) || !hasWrappedColumns(valueFormat, columns, "value")) return [];
-  const found = await new TopicTypes(topic, await recordsOf(topic), registry).of("value", valueFormat);
+  const found = await new TopicTypeDetector(topic, await recordsOf(topic), registry).of("value", valueFormat);
   const needsRows = envelope === "DEBEZIUM" || (envelope !== undefined && source.kind === "TABLE");
-  if (needsRows && hasDocumentStrings(found?.plain)) return [documentStringsMessage];
+  if (needsRows && hasMongoDocumentStrings(found?.plain)) return [mongoDocumentStringsMessage];
   const type = envelope === "DEBEZIUM" ? found?.row : found?.type;
   if (type?.kind !== "struct") return [];
   const fields = fieldsOfColumns(type.fields, columns);

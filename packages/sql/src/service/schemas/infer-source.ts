@@ -5,24 +5,28 @@
 import { isPlainObject, type Type } from "@samsa/values";
 import type { Catalogue } from "../../catalogue/catalogue.ts";
 import type { DefaultFormats } from "../../catalogue/define-source.ts";
-import { documentStringsMessage, hasDocumentStrings, operationColumn } from "../../formats/database-format.ts";
-import { isRegistryFormat } from "../../formats/format-of.ts";
+import { isRegistryFormat } from "../../formats/create-format.ts";
+import {
+  hasMongoDocumentStrings,
+  mongoDocumentStringsMessage,
+  operationColumnName,
+} from "../../formats/database-format.ts";
 import type { FormatName } from "../../formats/row-format.ts";
-import { columnsOfFields, sqlTypeOf } from "../../formats/typed/sql-types.ts";
+import { columnsOfFields, sqlTypeOfValueType } from "../../formats/typed/sql-types.ts";
 import type { ColumnDefinition, ColumnRole } from "../../parser/columns.ts";
 import type { DataType } from "../../parser/data-types.ts";
 import type { Statement } from "../../parser/statement.ts";
 import type { CreateSource } from "../../parser/statements/create-source.ts";
-import type { Property, TextRange } from "../../parser/tree.ts";
-import { textOf } from "../../queries/detected-format.ts";
-import { StatementError } from "../../refusal.ts";
-import type { Envelope } from "../../sources/source.ts";
+import type { TextRange, WithClauseProperty } from "../../parser/tree.ts";
+import { tryDecodePrintableText } from "../../queries/detected-format.ts";
+import type { ChangeEnvelopeKind } from "../../sources/source.ts";
 import { readSourceProperties, type SourceProperties } from "../../sources/source-properties.ts";
-import { type SqlType, type StructField, varchar } from "../../values/sql-type.ts";
+import { StatementError } from "../../statement-error.ts";
+import { type SqlType, type StructField, varcharType } from "../../values/sql-type.ts";
 import type { SampleRecord } from "./newest-records.ts";
-import { type KeyOrValueType, TopicTypes } from "./topic-types.ts";
+import { type KeyOrValueType, TopicTypeDetector } from "./topic-types.ts";
 
-export interface InferenceContext {
+export interface SchemaInferenceContext {
   readonly catalogue: Catalogue;
   readonly formats: DefaultFormats;
   /** With the permissions of the user. */
@@ -30,7 +34,7 @@ export interface InferenceContext {
 }
 
 /** Returns other statements unchanged. Rejects with StatementError if nothing can be inferred. */
-export async function inferSource(statement: Statement, context: InferenceContext): Promise<Statement> {
+export async function inferSourceColumns(statement: Statement, context: SchemaInferenceContext): Promise<Statement> {
   if (statement.type !== "create source") return statement;
   if (statement.isIfNotExists && context.catalogue.sources.has(statement.name.name)) return statement;
   try {
@@ -51,7 +55,7 @@ const isKey = ({ role }: ColumnDefinition): boolean => role === "KEY" || role ==
 async function completed(
   create: CreateSource,
   given: SourceProperties,
-  context: InferenceContext,
+  context: SchemaInferenceContext,
 ): Promise<CreateSource> {
   const { formats, recordsOf } = context;
   const { topic, valueFormat = formats.value, valueSchemaId, valueFullName } = given;
@@ -66,7 +70,7 @@ async function completed(
   const keyFormat = given.keyFormat ?? (guessesKey ? undefined : formats.key);
   const needsKeys = keyFormat === undefined ? guessesKey : !hasKeys && (guessesKey || isRegistryFormat(keyFormat));
   if (topic === undefined || formats.registry === undefined || !(needsValues || needsKeys)) return create;
-  const types = new TopicTypes(topic, await recordsOf(topic), formats.registry);
+  const types = new TopicTypeDetector(topic, await recordsOf(topic), formats.registry);
   const value = needsValues
     ? await types.of("value", { name: valueFormat, schemaId: valueSchemaId, fullName: valueFullName })
     : undefined;
@@ -93,7 +97,7 @@ async function completed(
   return withAdded(create, keys, values, properties);
 }
 
-function nothingFound(name: string, topic: string, format: FormatName | undefined, types: TopicTypes): string {
+function nothingFound(name: string, topic: string, format: FormatName | undefined, types: TopicTypeDetector): string {
   if (format !== undefined && isRegistryFormat(format)) return `The registry has no schema ${topic}-value.`;
   const unknown = types.hasRegistry
     ? "is neither JSON nor has a schema in the registry"
@@ -108,9 +112,9 @@ function nothingFound(name: string, topic: string, format: FormatName | undefine
 async function envelopeOf(
   { columns }: CreateSource,
   value: KeyOrValueType,
-  types: TopicTypes,
+  types: TopicTypeDetector,
   keyFormat: FormatName | undefined,
-): Promise<Envelope | undefined> {
+): Promise<ChangeEnvelopeKind | undefined> {
   if (value.row !== undefined)
     return columns.some(({ name }) => name.name === "AFTER" || name.name === "BEFORE") ? undefined : "DEBEZIUM";
   // A database's row repeats the fields of its key, and the result of a query does not.
@@ -126,11 +130,11 @@ function valueColumns(
   { kind }: CreateSource,
   { format, type, row, plain }: KeyOrValueType,
   { isWrapped, valueSchemaId }: SourceProperties,
-  envelope: Envelope | undefined,
+  envelope: ChangeEnvelopeKind | undefined,
 ): StructField[] {
   const options = { keepsCase: valueSchemaId !== undefined, isJson: format.startsWith("JSON") };
-  if (isWrapped === false) return [{ name: "ROWVAL", type: sqlTypeOf(type, options) }];
-  if (envelope === "DEBEZIUM" && hasDocumentStrings(plain)) throw new Error(documentStringsMessage);
+  if (isWrapped === false) return [{ name: "ROWVAL", type: sqlTypeOfValueType(type, options) }];
+  if (envelope === "DEBEZIUM" && hasMongoDocumentStrings(plain)) throw new Error(mongoDocumentStringsMessage);
   const fields = fieldsOf(envelope === "DEBEZIUM" ? row : type) ?? [];
   if (fields.length === 0)
     throw new Error(
@@ -138,7 +142,8 @@ function valueColumns(
         ? "The values of the topic are not rows in Debezium's envelope."
         : "The values of the topic have no fields. List the columns, or add WRAP_SINGLE_VALUE = FALSE for a single one.",
     );
-  const operation = envelope === "DEBEZIUM" && kind === "STREAM" ? [{ name: operationColumn, type: varchar }] : [];
+  const operation =
+    envelope === "DEBEZIUM" && kind === "STREAM" ? [{ name: operationColumnName, type: varcharType }] : [];
   // It comes first, because CREATE OR REPLACE can only add columns at the end.
   return [...operation, ...columnsOfFields(fields, options)];
 }
@@ -150,9 +155,9 @@ interface InferredKey {
 
 /** Undefined if the topic has no keys that can be columns. */
 async function keyOf(
-  types: TopicTypes,
+  types: TopicTypeDetector,
   { keyFormat: name, keySchemaId: schemaId, keyFullName: fullName, window }: SourceProperties,
-  envelope: Envelope | undefined,
+  envelope: ChangeEnvelopeKind | undefined,
 ): Promise<InferredKey | undefined> {
   const { header, newest } = types;
   if (header?.window !== undefined && window === undefined)
@@ -165,8 +170,9 @@ async function keyOf(
   // The text 123 is also JSON, but more likely a string of the format KAFKA.
   const isText = found?.format === "JSON" && !name && !envelope && !header?.key && !/^["{]/.test(`${bytes}`);
   if (found === undefined || isText) {
-    const isString = (name ?? "KAFKA") === "KAFKA" && bytes !== undefined && textOf(bytes) !== undefined;
-    return isString ? { format: "KAFKA", columns: [{ name: "ROWKEY", type: varchar }] } : undefined;
+    const isString =
+      (name ?? "KAFKA") === "KAFKA" && bytes !== undefined && tryDecodePrintableText(bytes) !== undefined;
+    return isString ? { format: "KAFKA", columns: [{ name: "ROWKEY", type: varcharType }] } : undefined;
   }
   const { format, type, plain } = found;
   const options = { isKey: true, keepsCase: schemaId !== undefined };
@@ -175,7 +181,7 @@ async function keyOf(
   const fields = isNamed ? named : envelope !== undefined || format === "PROTOBUF" ? fieldsOf(type) : undefined;
   return {
     format,
-    columns: fields ? columnsOfFields(fields, options) : [{ name: "ROWKEY", type: sqlTypeOf(type, options) }],
+    columns: fields ? columnsOfFields(fields, options) : [{ name: "ROWKEY", type: sqlTypeOfValueType(type, options) }],
   };
 }
 
@@ -193,7 +199,7 @@ function withAdded(
     at,
   });
   const role = create.kind === "TABLE" ? "PRIMARY KEY" : "KEY";
-  const properties = Object.entries(added).flatMap(([name, value]): Property[] =>
+  const properties = Object.entries(added).flatMap(([name, value]): WithClauseProperty[] =>
     value === undefined ? [] : [{ name: { name, at }, value: { type: "text", value, at }, at }],
   );
   return {

@@ -3,20 +3,20 @@ import type { SchemaSource } from "@samsa/registry/schemas";
 import type { AnnotatedType } from "@samsa/registry/types";
 import type { StoredSchema } from "@samsa/registry/values";
 import { rowTypeOfEnvelope } from "@samsa/values";
-import { hasWrappedColumns, isRegistryFormat, type RecordPart } from "../../formats/format-of.ts";
-import { formatOfSchema, schemaTypes } from "../../formats/registry/schema-documents.ts";
-import type { Subject } from "../../formats/registry/subject.ts";
+import { hasWrappedColumns, isRegistryFormat, type RecordPart } from "../../formats/create-format.ts";
+import { formatOfSchema, schemaTypesByFormat } from "../../formats/registry/schema-documents.ts";
+import type { RegistrySubject } from "../../formats/registry/subject.ts";
 import type { FormatColumn, FormatSettings, RegistryFormatName } from "../../formats/row-format.ts";
 import { fieldsOfColumns } from "../../formats/typed/aligned-types.ts";
-import { generatedSchema } from "../../formats/typed/generated-schema.ts";
-import { sqlTypeOf } from "../../formats/typed/sql-types.ts";
-import { columnMismatch } from "../../formats/typed/typed-readers.ts";
-import { columnsOf, type Source } from "../../sources/source.ts";
+import { generateSchema } from "../../formats/typed/generated-schema.ts";
+import { sqlTypeOfValueType } from "../../formats/typed/sql-types.ts";
+import { findColumnTypeMismatch } from "../../formats/typed/typed-readers.ts";
+import { columnsWithRole, type DataSource } from "../../sources/source.ts";
 import { isSameType, type SqlType } from "../../values/sql-type.ts";
 
-export interface Registration {
+export interface SchemaRegistrationOptions {
   /** The same stream or table before the statement. */
-  readonly old: Source | undefined;
+  readonly old: DataSource | undefined;
   /** Whether a query writes the topic. */
   readonly isResult: boolean;
   /** A user who may only read the topic does not change its schemas. */
@@ -24,21 +24,21 @@ export interface Registration {
 }
 
 interface PartOfSource {
-  readonly source: Source;
+  readonly source: DataSource;
   readonly part: RecordPart;
   readonly format: FormatSettings & { readonly name: RegistryFormatName };
-  readonly subject: Subject;
+  readonly subject: RegistrySubject;
   readonly columns: readonly FormatColumn[];
 }
 
 /** Rejects with an Error whose message is shown to the user. Nothing is registered unless both parts are valid. */
-export async function registerSchemas(source: Source, registration: Registration): Promise<void> {
-  const needed: (readonly [Subject, SchemaSource])[] = [];
+export async function registerSchemas(source: DataSource, registration: SchemaRegistrationOptions): Promise<void> {
+  const needed: (readonly [RegistrySubject, SchemaSource])[] = [];
   for (const [part, { name, ...format }] of [
     ["key", source.keyFormat],
     ["value", source.valueFormat],
   ] as const) {
-    const [subject, columns] = [format.schemas, columnsOf(source, part)];
+    const [subject, columns] = [format.schemas, columnsWithRole(source, part)];
     if (subject === undefined || !isRegistryFormat(name) || (part === "key" && columns.length === 0)) continue;
     const schema = await schemaToRegister(
       { source, part, format: { ...format, name }, subject, columns },
@@ -50,7 +50,10 @@ export async function registerSchemas(source: Source, registration: Registration
   for (const [{ registry, name }, schema] of needed) await registry.register(name, schema);
 }
 
-async function schemaToRegister(own: PartOfSource, { old, isResult }: Registration): Promise<SchemaSource | undefined> {
+async function schemaToRegister(
+  own: PartOfSource,
+  { old, isResult }: SchemaRegistrationOptions,
+): Promise<SchemaSource | undefined> {
   const { source, part, format, subject, columns } = own;
   const latest = await subject.registry.latest(subject.name);
   if (format.schemaId !== undefined) {
@@ -63,7 +66,7 @@ async function schemaToRegister(own: PartOfSource, { old, isResult }: Registrati
   // A schema that ksqlDB or Connect has registered for the same columns may differ from SQL's own in other ways.
   if (isResult) return hasColumns(own, latest) ? undefined : schemaOf(own, latest);
   checkColumns(own, latest);
-  const before = old === undefined ? undefined : { ...own, columns: columnsOf(old, part) };
+  const before = old === undefined ? undefined : { ...own, columns: columnsWithRole(old, part) };
   const isExtended = before !== undefined && before.columns.length < columns.length;
   return isExtended && source.envelope === undefined && isGenerated(before, latest) ? schemaOf(own, latest) : undefined;
 }
@@ -80,7 +83,7 @@ function schemaOf(own: PartOfSource, latest: StoredSchema | undefined): SchemaSo
   // ksqlDB names an Avro key after its stream: PAGE_VIEWS has a PageViewsKey.
   const words = source.name.toLowerCase().split(/[^a-z0-9]+/);
   const keyName = `${avroNamespace}.${words.map((word) => word.charAt(0).toUpperCase() + word.slice(1)).join("")}Key`;
-  return generatedSchema(schemaTypes[format.name], wholeType(own), {
+  return generateSchema(schemaTypesByFormat[format.name], wholeType(own), {
     fullName: format.fullName ?? (part === "key" && format.name === "AVRO" ? keyName : undefined),
     nullable: format.nullable ?? "OPTIONAL",
     // Earlier releases wrote these, and entries are not compatible with them.
@@ -95,7 +98,7 @@ function hasColumns(own: PartOfSource, stored: StoredSchema): boolean {
   try {
     const type = own.subject.typeOf(stored);
     const hasRequired = type.kind === "struct" && type.fields.some(({ isRequired }) => isRequired === true);
-    return !hasRequired && isSameType(sqlTypeOf(type, { keepsCase: true }), wholeType(own));
+    return !hasRequired && isSameType(sqlTypeOfValueType(type, { keepsCase: true }), wholeType(own));
   } catch {
     // It lacks the message of VALUE_SCHEMA_FULL_NAME.
     return false;
@@ -130,7 +133,8 @@ function checkColumns(own: PartOfSource, stored: StoredSchema): void {
     const fields = fieldsOfColumns(type.kind === "struct" ? type.fields : [], columns);
     for (const [index, column] of columns.entries()) {
       const written = isStruct ? fields[index]?.type : type;
-      const reason = written && !(isJson && readsAnyJson(written, column.type)) && columnMismatch(written, column);
+      const reason =
+        written && !(isJson && readsAnyJson(written, column.type)) && findColumnTypeMismatch(written, column);
       if (reason) refuse(reason);
     }
   }

@@ -1,10 +1,10 @@
 /** The formats and types of a topic, in this order: from the header `samsa.types`, a schema, or JSON's own types. */
 import type { AnnotatedType } from "@samsa/registry/types";
 import {
-  envelopeType,
+  debeziumEnvelopeType,
   type Field,
-  fieldOf,
-  isEnvelope,
+  getOwnField,
+  isDebeziumEnvelope,
   isExactNumber,
   isPlainObject,
   type PlainObject,
@@ -16,13 +16,13 @@ import {
   typesHeaderName,
   withDeclaredTypes,
 } from "@samsa/values";
-import { type DecodedDocument, jsonDocuments } from "../../formats/documents.ts";
-import { isRegistryFormat, type RecordPart } from "../../formats/format-of.ts";
-import { detectDocument, formatOfSchema } from "../../formats/registry/schema-documents.ts";
+import { isRegistryFormat, type RecordPart } from "../../formats/create-format.ts";
+import { createJsonDocumentParser, type DecodedDocument } from "../../formats/documents.ts";
+import { formatOfSchema, tryDecodeWithRegistry } from "../../formats/registry/schema-documents.ts";
 import type { SchemaRegistry } from "../../formats/registry/schema-registry.ts";
-import { Subject } from "../../formats/registry/subject.ts";
+import { RegistrySubject } from "../../formats/registry/subject.ts";
 import type { FormatName, FormatSettings } from "../../formats/row-format.ts";
-import { lastHeader, recordOriginOf } from "../../graph/row-reader.ts";
+import { lastHeaderValue, recordOriginOf } from "../../graph/row-reader.ts";
 import type { SampleRecord } from "./newest-records.ts";
 
 /** The keys or the values of a topic. */
@@ -40,7 +40,7 @@ export interface KeyOrValueType {
 /** The format properties of a statement. */
 export type DeclaredFormat = Pick<FormatSettings, "schemaId" | "fullName"> & { readonly name?: FormatName | undefined };
 
-export class TopicTypes {
+export class TopicTypeDetector {
   /** That of the newest record. */
   readonly header: RecordTypes | undefined;
   readonly newest: SampleRecord | undefined;
@@ -55,7 +55,7 @@ export class TopicTypes {
     this.#topic = topic;
     this.#records = records.slice(this.newest === undefined ? 0 : records.indexOf(this.newest));
     this.#registry = registry;
-    this.header = new TypesHeaderReader().read(lastHeader(this.newest?.headers ?? [], typesHeaderName), topic);
+    this.header = new TypesHeaderReader().read(lastHeaderValue(this.newest?.headers ?? [], typesHeaderName), topic);
   }
 
   get hasRegistry(): boolean {
@@ -77,13 +77,14 @@ export class TopicTypes {
     const [registry, { newest }, { name, schemaId }] = [this.#registry, this, given];
     if (name === undefined && !registry.isConfigured) return undefined;
     const bytes = newest?.[part] ?? undefined;
-    const document = bytes && (await detectDocument(registry, bytes, recordOriginOf(part, newest?.headers ?? [])));
+    const document =
+      bytes && (await tryDecodeWithRegistry(registry, bytes, recordOriginOf(part, newest?.headers ?? [])));
     if (name === undefined && newest !== undefined && schemaId === undefined) return document;
     const subjectName = `${this.#topic}-${part}`;
     const stored = await (schemaId === undefined ? registry.latest(subjectName) : registry.fetch(schemaId));
     if (stored === undefined) return document?.format === name ? document : undefined;
     const format = name !== undefined && isRegistryFormat(name) ? name : formatOfSchema(stored);
-    const subject = new Subject(registry, subjectName, { ...given, name: format });
+    const subject = new RegistrySubject(registry, subjectName, { ...given, name: format });
     return { format, type: subject.typeOf(await subject.required()), plain: document?.plain, isJson: false };
   }
 
@@ -93,13 +94,13 @@ export class TopicTypes {
   ): KeyOrValueType {
     const { [part]: own, envelope } = this.header ?? {};
     const row = part === "value" ? (envelope ? own : rowTypeOfOldEnvelope(plain)) : undefined;
-    const declared = row === undefined ? own : envelopeType(row);
+    const declared = row === undefined ? own : debeziumEnvelopeType(row);
     const type = declared === undefined ? schema : withDeclaredTypes(schema, declared);
     return { format, type, row: rowTypeOfEnvelope(type), plain };
   }
 
   #ofJson(part: RecordPart): KeyOrValueType | undefined {
-    const documentOf = jsonDocuments();
+    const documentOf = createJsonDocumentParser();
     const documents = this.#records.map(({ [part]: bytes }) => {
       try {
         return bytes === null ? undefined : documentOf(bytes);
@@ -113,11 +114,11 @@ export class TopicTypes {
       return { ...this.#withHeader(part, { ...newest, format: "JSON" }), hasPayload: true };
     const plains = documents.map((document) => document?.plain);
     const declared = this.header?.[part];
-    if (part === "key" || !isEnvelope(newest.plain))
+    if (part === "key" || !isDebeziumEnvelope(newest.plain))
       return { format: "JSON", type: overlaid(typeOfJson(plains), declared), row: undefined, plain: newest.plain };
-    const rows = plains.filter(isEnvelope).map(({ after, before }) => after ?? before);
+    const rows = plains.filter(isDebeziumEnvelope).map(({ after, before }) => after ?? before);
     const row = overlaid(typeOfJson(rows), declared ?? rowTypeOfOldEnvelope(newest.plain));
-    return { format: "JSON", type: envelopeType(row), row, plain: newest.plain };
+    return { format: "JSON", type: debeziumEnvelopeType(row), row, plain: newest.plain };
   }
 }
 
@@ -125,7 +126,7 @@ const text: Type = { kind: "string" };
 
 /** `source.columns` does not say how values are encoded, so only types that are written as text are taken from it. */
 function rowTypeOfOldEnvelope(plain: unknown): Type | undefined {
-  if (!isEnvelope(plain)) return undefined;
+  if (!isDebeziumEnvelope(plain)) return undefined;
   const row = (plain.after ?? plain.before) as PlainObject;
   const fields = rowTypeOfSourceColumns(plain)?.fields.filter(({ name, type }) => {
     const encoding = "encoding" in type ? type.encoding : undefined;
@@ -151,7 +152,7 @@ function typeOfJson(values: readonly unknown[]): Type {
   if (newest === undefined || !isPlainObject(values.find((value) => (value ?? null) !== null)))
     return scalarType(values);
   const fields = Object.keys(newest).map(
-    (name): Field => ({ name, type: scalarType(objects.map((object) => fieldOf(object, name))) }),
+    (name): Field => ({ name, type: scalarType(objects.map((object) => getOwnField(object, name))) }),
   );
   return { kind: "struct", fields };
 }

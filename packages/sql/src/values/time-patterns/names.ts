@@ -4,7 +4,7 @@ const months = "January February March April May June July August September Octo
 const days = "Sunday Monday Tuesday Wednesday Thursday Friday Saturday".split(" ");
 const quarters = ["1st quarter", "2nd quarter", "3rd quarter", "4th quarter"];
 
-export interface NameList {
+export interface CalendarNames {
   /** The number of the first name. */
   readonly first: number;
   readonly long: readonly string[];
@@ -16,9 +16,9 @@ export interface NameList {
 const shortened = (long: readonly string[]) => long.map((name) => name.slice(0, 3));
 const initials = (long: readonly string[]) => long.map((name) => name.slice(0, 1));
 
-const monthNames: NameList = { first: 1, long: months, short: shortened(months), narrow: initials(months) };
-const dayNames: NameList = { first: 1, long: days, short: shortened(days), narrow: initials(days) };
-const quarterNames: NameList = {
+const monthNames: CalendarNames = { first: 1, long: months, short: shortened(months), narrow: initials(months) };
+const dayNames: CalendarNames = { first: 1, long: days, short: shortened(days), narrow: initials(days) };
+const quarterNames: CalendarNames = {
   first: 1,
   long: quarters,
   short: ["Q1", "Q2", "Q3", "Q4"],
@@ -26,7 +26,7 @@ const quarterNames: NameList = {
 };
 
 /** By pattern letter. */
-export const nameLists: ReadonlyMap<string, NameList> = new Map([
+export const calendarNamesByLetter: ReadonlyMap<string, CalendarNames> = new Map([
   ["M", monthNames],
   ["L", monthNames],
   ["E", dayNames],
@@ -39,17 +39,17 @@ export const nameLists: ReadonlyMap<string, NameList> = new Map([
 ]);
 
 /** Whether the field is written as a name. Fewer than three letters, and all other letters, mean a number. */
-export function isName(letter: string, count: number): boolean {
-  return nameLists.has(letter) && (count >= 3 || "EGa".includes(letter));
+export function isTextPatternField(letter: string, count: number): boolean {
+  return calendarNamesByLetter.has(letter) && (count >= 3 || "EGa".includes(letter));
 }
 
-export function namesForPatternWidth({ long, short, narrow }: NameList, count: number): readonly string[] {
+export function namesForPatternWidth({ long, short, narrow }: CalendarNames, count: number): readonly string[] {
   if (count === 5) return narrow;
   return count === 4 ? long : short;
 }
 
 /** The period of the day, for the letter B. */
-export function dayPeriod(ms: number, isNarrow: boolean): string {
+export function dayPeriodName(ms: number, isNarrow: boolean): string {
   const minutes = Math.floor(ms / 60_000);
   if (minutes === 0) return isNarrow ? "mi" : "midnight";
   if (minutes === 12 * 60) return isNarrow ? "n" : "noon";

@@ -4,9 +4,9 @@
  */
 
 import { LocalDate } from "@js-joda/core";
-import { reportMisfit } from "../misfits.ts";
-import { isName, nameLists } from "./names.ts";
-import type { FieldPart, PatternPart } from "./read-pattern.ts";
+import { reportValueLoss } from "../value-losses.ts";
+import { calendarNamesByLetter, isTextPatternField } from "./names.ts";
+import type { FieldPatternPart, TimePatternPart } from "./read-pattern.ts";
 
 /** The fields by pattern letter. */
 type Fields = Map<string, number>;
@@ -15,7 +15,7 @@ type Fields = Map<string, number>;
 const firstShortYear = 1950;
 
 /** Returns the days since 1970-01-01. Throws an Error if the text does not match. */
-export function readDate(parts: readonly PatternPart[], text: string): number {
+export function parseDateWithPattern(parts: readonly TimePatternPart[], text: string): number {
   const fields: Fields = new Map();
   if (readParts(parts, text, 0, fields) === undefined) throw new Error(`'${text}' does not match the pattern.`);
   const year = fields.get("y") ?? fields.get("u") ?? 1970;
@@ -30,12 +30,12 @@ export function readDate(parts: readonly PatternPart[], text: string): number {
     dayOfYear === undefined
       ? date.monthValue() === month && date.dayOfMonth() === (fields.get("d") ?? 1)
       : date.dayOfYear() === dayOfYear;
-  if (!isValid) reportMisfit(`The date '${text}' does not exist, so it is ${date}.`);
+  if (!isValid) reportValueLoss(`The date '${text}' does not exist, so it is ${date}.`);
   return date.toEpochDay();
 }
 
 /** Returns the index after the parsed text; undefined if it does not match. */
-function readParts(parts: readonly PatternPart[], text: string, start: number, fields: Fields): number | undefined {
+function readParts(parts: readonly TimePatternPart[], text: string, start: number, fields: Fields): number | undefined {
   let at: number | undefined = start;
   for (const [index, part] of parts.entries()) {
     if (part.kind === "literal") at = endOfWord(text, at, part.text);
@@ -46,8 +46,8 @@ function readParts(parts: readonly PatternPart[], text: string, start: number, f
   return at;
 }
 
-function isNumber(part: PatternPart | undefined): boolean {
-  return part?.kind === "field" && !isName(part.letter, part.count);
+function isNumber(part: TimePatternPart | undefined): boolean {
+  return part?.kind === "field" && !isTextPatternField(part.letter, part.count);
 }
 
 /** Case-insensitive. */
@@ -58,14 +58,14 @@ function endOfWord(text: string, at: number, word: string): number | undefined {
 
 /** `isCounted`: a number follows directly, so this one has at most as many digits as letters. */
 function readField(
-  { letter, count, of }: FieldPart,
+  { letter, count, of }: FieldPatternPart,
   isCounted: boolean,
   text: string,
   at: number,
   fields: Fields,
 ): number | undefined {
   if (of !== "date") throw new Error(`The pattern letter ${letter} is for times, but this is a date.`);
-  const isNamed = isName(letter, count);
+  const isNamed = isTextPatternField(letter, count);
   if (!(isNamed ? "MLEG" : "yuMLdD").includes(letter))
     throw new Error(`${letter.repeat(count)} is only supported for formatting, not for parsing.`);
   if (isNamed) return readName(letter, text, at, fields);
@@ -79,7 +79,7 @@ function readField(
 
 /** Accepts long and short names. */
 function readName(letter: string, text: string, at: number, fields: Fields): number | undefined {
-  const { first, long, short } = nameLists.get(letter) ?? { first: 0, long: [], short: [] };
+  const { first, long, short } = calendarNamesByLetter.get(letter) ?? { first: 0, long: [], short: [] };
   for (const names of [long, short])
     for (const [index, name] of names.entries()) {
       const end = endOfWord(text, at, name);

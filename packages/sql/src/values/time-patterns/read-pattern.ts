@@ -1,26 +1,26 @@
 /** Parses patterns: letters for fields, literal text, and optional parts in `[ ]`. */
 
-export type PatternPart = LiteralPart | FieldPart | OptionalPart;
+export type TimePatternPart = LiteralPatternPart | FieldPatternPart | OptionalPatternPart;
 
-export interface LiteralPart {
+export interface LiteralPatternPart {
   readonly kind: "literal";
   readonly text: string;
 }
 
-export interface FieldPart {
+export interface FieldPatternPart {
   readonly kind: "field";
   readonly letter: string;
   readonly count: number;
   readonly of: "date" | "ms" | "zone";
 }
 
-export interface OptionalPart {
+export interface OptionalPatternPart {
   readonly kind: "optional";
-  readonly parts: readonly PatternPart[];
+  readonly parts: readonly TimePatternPart[];
 }
 
 /** How often each letter may be repeated. */
-const letters = new Map<string, { readonly of: FieldPart["of"]; readonly counts: readonly [number, number] }>([
+const letters = new Map<string, { readonly of: FieldPatternPart["of"]; readonly counts: readonly [number, number] }>([
   ...lettersOf("date", { 1: "F", 2: "dw", 3: "D", 5: "GMLQqEec", 19: "uyYg" }),
   ...lettersOf("ms", { 1: "a", 2: "hHkKms", 5: "B", 9: "S", 19: "AnN" }),
   ...lettersOf("zone", { 4: "zO", 5: "XxZ" }),
@@ -28,7 +28,7 @@ const letters = new Map<string, { readonly of: FieldPart["of"]; readonly counts:
   ["V", { of: "zone", counts: [2, 2] }],
 ]);
 
-function lettersOf(of: FieldPart["of"], byCount: Readonly<Record<number, string>>) {
+function lettersOf(of: FieldPatternPart["of"], byCount: Readonly<Record<number, string>>) {
   return Object.entries(byCount).flatMap(([countMax, names]) => {
     return Array.from(names, (letter) => [letter, { of, counts: [1, Number(countMax)] as const }] as const);
   });
@@ -39,10 +39,10 @@ const token = /'(?:[^']|'')*'|(?<letter>[A-Za-z])\k<letter>*|./gs;
 /** Maximum length in characters. Longer patterns are never useful, and would be slow to parse. */
 const patternLengthMax = 1000;
 
-export function readPattern(pattern: string): readonly PatternPart[] {
+export function parseTimePattern(pattern: string): readonly TimePatternPart[] {
   if (pattern.length > patternLengthMax) throw new Error(`A pattern has at most ${patternLengthMax} characters.`);
-  const open: PatternPart[][] = [[]];
-  const add = (part: PatternPart) => open.at(-1)?.push(part);
+  const open: TimePatternPart[][] = [[]];
+  const add = (part: TimePatternPart) => open.at(-1)?.push(part);
   for (const [text] of pattern.matchAll(token)) {
     if (text === "[") open.push([]);
     else if (text === "]") {
@@ -62,7 +62,7 @@ export function readPattern(pattern: string): readonly PatternPart[] {
   return open[0] ?? [];
 }
 
-function fieldOf(text: string): FieldPart {
+function fieldOf(text: string): FieldPatternPart {
   const [letter = ""] = text;
   const known = letters.get(letter);
   if (known === undefined) throw new Error(`Unknown pattern letter ${letter}. Literal text needs quotes.`);

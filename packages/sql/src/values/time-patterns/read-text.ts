@@ -1,17 +1,17 @@
 /** Parses texts according to a pattern, case-insensitively. */
-import { isName, nameLists, namesForPatternWidth } from "./names.ts";
-import type { FieldPart, PatternPart } from "./read-pattern.ts";
-import { zonesByName } from "./time-zones.ts";
+import { calendarNamesByLetter, isTextPatternField, namesForPatternWidth } from "./names.ts";
+import type { FieldPatternPart, TimePatternPart } from "./read-pattern.ts";
+import { timeZonesByName } from "./time-zones.ts";
 
 /** The parsed fields, by pattern letter. */
-export type Fields = Map<string, number | string>;
+export type ParsedTimeFields = Map<string, number | string>;
 
 /** Returns the index after the parsed text; undefined if it does not match. */
-export type FieldParser = (text: string, at: number, fields: Fields) => number | undefined;
+export type TimeFieldParser = (text: string, at: number, fields: ParsedTimeFields) => number | undefined;
 
 const digitsMax = 19;
 
-export function patternParserOf(parts: readonly PatternPart[]): FieldParser {
+export function patternParserOf(parts: readonly TimePatternPart[]): TimeFieldParser {
   const readers = parts.map((part, index) => {
     if (part.kind === "literal") return literalReader(part.text);
     return part.kind === "optional" ? optionalReader(part.parts) : fieldReader(part, digitsBehind(parts, index));
@@ -26,7 +26,7 @@ export function patternParserOf(parts: readonly PatternPart[]): FieldParser {
   };
 }
 
-function literalReader(literal: string): FieldParser {
+function literalReader(literal: string): TimeFieldParser {
   const expected = literal.toUpperCase();
   return (text, at) => {
     const end = at + literal.length;
@@ -34,10 +34,10 @@ function literalReader(literal: string): FieldParser {
   };
 }
 
-function optionalReader(parts: readonly PatternPart[]): FieldParser {
+function optionalReader(parts: readonly TimePatternPart[]): TimeFieldParser {
   const read = patternParserOf(parts);
   return (text, at, fields) => {
-    const found: Fields = new Map();
+    const found: ParsedTimeFields = new Map();
     const end = read(text, at, found);
     if (end === undefined) return at;
     for (const [letter, value] of found) fields.set(letter, value);
@@ -45,18 +45,18 @@ function optionalReader(parts: readonly PatternPart[]): FieldParser {
   };
 }
 
-function fieldReader(part: FieldPart, reserved: number): FieldParser {
+function fieldReader(part: FieldPatternPart, reserved: number): TimeFieldParser {
   const { letter, count, of } = part;
   if (of === "zone") return letter === "z" || letter === "V" ? readZone : readOffset;
-  const isNamed = isName(letter, count);
-  const names = isNamed && count < 5 && "MLEGa".includes(letter) ? nameLists.get(letter) : undefined;
+  const isNamed = isTextPatternField(letter, count);
+  const names = isNamed && count < 5 && "MLEGa".includes(letter) ? calendarNamesByLetter.get(letter) : undefined;
   if (names !== undefined) return nameReader(letter, namesForPatternWidth(names, count), names.first);
   if (isNamed || !"yuMLdDHkKhmsSAnN".includes(letter))
     throw new Error(`${letter.repeat(count)} is only supported for formatting, not for parsing.`);
   return letter === "y" || letter === "u" ? yearReader(part, reserved) : numberReader(part, reserved);
 }
 
-function nameReader(letter: string, names: readonly string[], first: number): FieldParser {
+function nameReader(letter: string, names: readonly string[], first: number): TimeFieldParser {
   const expected = names.map((name) => name.toUpperCase());
   return (text, at, fields) => {
     const found = expected.findIndex((name) => text.slice(at, at + name.length).toUpperCase() === name);
@@ -67,17 +67,17 @@ function nameReader(letter: string, names: readonly string[], first: number): Fi
 }
 
 /** One letter accepts any number of digits, two letters exactly two. */
-function digitsOf({ letter, count }: FieldPart): { readonly min: number; readonly max: number } {
+function digitsOf({ letter, count }: FieldPatternPart): { readonly min: number; readonly max: number } {
   if (letter === "D") return { min: count, max: 3 };
   const isOpen = count === 1 ? letter !== "S" : "AnN".includes(letter) || ("yu".includes(letter) && count > 2);
   return { min: count, max: isOpen ? digitsMax : count };
 }
 
 /** In `yyyyMMdd` the year must leave four digits for the other fields. */
-function digitsBehind(parts: readonly PatternPart[], index: number): number {
+function digitsBehind(parts: readonly TimePatternPart[], index: number): number {
   let digits = 0;
   for (const part of parts.slice(index + 1)) {
-    if (part.kind !== "field" || part.of === "zone" || isName(part.letter, part.count)) return digits;
+    if (part.kind !== "field" || part.of === "zone" || isTextPatternField(part.letter, part.count)) return digits;
     const { min, max } = digitsOf(part);
     if (min !== max) return digits;
     digits += max;
@@ -85,7 +85,7 @@ function digitsBehind(parts: readonly PatternPart[], index: number): number {
   return digits;
 }
 
-function numberReader(part: FieldPart, reserved: number): FieldParser {
+function numberReader(part: FieldPatternPart, reserved: number): TimeFieldParser {
   const { letter } = part;
   const { min, max } = digitsOf(part);
   return (text, at, fields) => {
@@ -99,7 +99,7 @@ function numberReader(part: FieldPart, reserved: number): FieldParser {
 }
 
 /** With four letters or more, a longer year needs a plus sign. No other year may have one. */
-function yearReader(part: FieldPart, reserved: number): FieldParser {
+function yearReader(part: FieldPatternPart, reserved: number): TimeFieldParser {
   const { letter, count } = part;
   const readNumber = numberReader(part, reserved);
   return (text, at, fields) => {
@@ -139,7 +139,7 @@ function isDigit(code: number): boolean {
 /** `Z`, `+01`, `+0100`, `+01:00` and `GMT+1`, for every zone letter. */
 const offset = /(?:GMT|UTC)?(?<sign>[+-])(?<hours>\d\d?)(?::?(?<minutes>\d\d)(?::?(?<seconds>\d\d))?)?|GMT|UTC|Z/iy;
 
-function readOffset(text: string, at: number, fields: Fields): number | undefined {
+function readOffset(text: string, at: number, fields: ParsedTimeFields): number | undefined {
   offset.lastIndex = at;
   const found = offset.exec(text);
   if (found === null) return undefined;
@@ -151,14 +151,14 @@ function readOffset(text: string, at: number, fields: Fields): number | undefine
 const wordOfZone = /[A-Za-z][\w/+-]*(?::\d\d)*/y;
 
 /** `PST`, `Pacific Standard Time`, `America/Los_Angeles`, or an offset. */
-function readZone(text: string, at: number, fields: Fields): number | undefined {
+function readZone(text: string, at: number, fields: ParsedTimeFields): number | undefined {
   wordOfZone.lastIndex = at;
   const word = wordOfZone.exec(text)?.[0];
   if (word === undefined) return readOffset(text, at, fields);
   const rest = text.slice(at).toUpperCase();
-  const name = zonesByName.has(word.toUpperCase())
+  const name = timeZonesByName.has(word.toUpperCase())
     ? word
-    : [...zonesByName.keys()].find((each) => rest.startsWith(each));
-  fields.set("zone", zonesByName.get(name?.toUpperCase() ?? "") ?? word);
+    : [...timeZonesByName.keys()].find((each) => rest.startsWith(each));
+  fields.set("zone", timeZonesByName.get(name?.toUpperCase() ?? "") ?? word);
   return at + (name ?? word).length;
 }

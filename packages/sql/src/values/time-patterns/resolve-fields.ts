@@ -1,19 +1,19 @@
 /** Combines the parsed fields. Missing ones have their minimum, and the year is 1970. */
 
 import { LocalDate, type ZoneId } from "@js-joda/core";
-import { reportMisfit } from "../misfits.ts";
-import { timeZone } from "./time-zones.ts";
+import { reportValueLoss } from "../value-losses.ts";
+import { parseTimeZone } from "./time-zones.ts";
 
 type Fields = ReadonlyMap<string, number | string>;
 
 /** Returns the days since 1970-01-01. As in java.time, the 31st of a shorter month is its last day. */
-export function dateOf(fields: Fields): number {
+export function resolveEpochDay(fields: Fields): number {
   const year = yearOf(fields);
   const dayOfYear = numberOf(fields, "D", 1, LocalDate.of(year, 1, 1).lengthOfYear());
   const first = LocalDate.of(year, numberOf(fields, "M", 1, 12) ?? numberOf(fields, "L", 1, 12) ?? 1, 1);
   const day = Math.min(numberOf(fields, "d", 1, 31) ?? 1, first.lengthOfMonth());
   if (day < Number(fields.get("d")))
-    reportMisfit(`The month has no day ${fields.get("d")}, so the date is ${first.withDayOfMonth(day)}.`);
+    reportValueLoss(`The month has no day ${fields.get("d")}, so the date is ${first.withDayOfMonth(day)}.`);
   const date = dayOfYear === undefined ? first.withDayOfMonth(day) : LocalDate.ofYearDay(year, dayOfYear);
   const weekday = (date.dayOfWeek().value() % 7) + 1;
   if ((fields.get("E") ?? weekday) !== weekday) throw new Error(`${date} is not the day of the week in the text.`);
@@ -28,7 +28,7 @@ function yearOf(fields: Fields): number {
 }
 
 /** Returns the milliseconds since midnight; 24:00 is a whole day. */
-export function timeOf(fields: Fields): number {
+export function resolveTimeOfDayMs(fields: Fields): number {
   const ms = numberOf(fields, "A", 0, 86_399_999);
   if (ms !== undefined) return ms;
   const nanosOfDay = numberOf(fields, "N", 0, 86_399_999_999_999);
@@ -53,9 +53,9 @@ function hourOf(fields: Fields): number {
   return (hourOfHalf % 12) + 12 * half;
 }
 
-export function zoneOf(fields: Fields): ZoneId | undefined {
+export function resolveTimeZone(fields: Fields): ZoneId | undefined {
   const name = fields.get("zone");
-  return name === undefined ? undefined : timeZone(String(name));
+  return name === undefined ? undefined : parseTimeZone(String(name));
 }
 
 function numberOf(fields: Fields, letter: string, min: number, max: number): number | undefined {

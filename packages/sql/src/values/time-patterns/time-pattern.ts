@@ -3,22 +3,22 @@
  * have English names. Fields that are not in the pattern have their minimum.
  */
 import { LocalDate } from "@js-joda/core";
-import { readDate } from "./read-date.ts";
-import { readPattern } from "./read-pattern.ts";
-import { type FieldParser, patternParserOf } from "./read-text.ts";
-import { dateOf, timeOf, zoneOf } from "./resolve-fields.ts";
-import { offsetAt, offsetOfLocal, timeZone } from "./time-zones.ts";
+import { parseDateWithPattern } from "./read-date.ts";
+import { parseTimePattern } from "./read-pattern.ts";
+import { patternParserOf, type TimeFieldParser } from "./read-text.ts";
+import { resolveEpochDay, resolveTimeOfDayMs, resolveTimeZone } from "./resolve-fields.ts";
+import { parseTimeZone, utcOffsetOfLocalTime, utcOffsetSecondsAt } from "./time-zones.ts";
 import { formatDateTime } from "./write-text.ts";
 
 const dayMs = 86_400_000;
 
 export class TimePattern {
-  readonly #parts: ReturnType<typeof readPattern>;
-  #reader: FieldParser | undefined;
+  readonly #parts: ReturnType<typeof parseTimePattern>;
+  #reader: TimeFieldParser | undefined;
 
   /** Throws an Error that names the invalid letter. */
   constructor(pattern: string) {
-    this.#parts = readPattern(pattern);
+    this.#parts = parseTimePattern(pattern);
   }
 
   writeDate(days: number): string {
@@ -31,8 +31,8 @@ export class TimePattern {
 
   /** The zone is a name like Europe/London or PST, or an offset like +02:00. */
   writeTimestamp(ms: number, zoneName = "UTC"): string {
-    const zone = timeZone(zoneName);
-    const offsetSeconds = offsetAt(zone, ms);
+    const zone = parseTimeZone(zoneName);
+    const offsetSeconds = utcOffsetSecondsAt(zone, ms);
     const localMs = ms + offsetSeconds * 1000;
     const days = Math.floor(localMs / dayMs);
     return formatDateTime(this.#parts, {
@@ -43,23 +43,23 @@ export class TimePattern {
   }
 
   readDate(text: string): number {
-    return dateOf(this.#read(text));
+    return resolveEpochDay(this.#read(text));
   }
 
   /** Parses like PARSE_DATE; see `read-date.ts`. */
   readLenientDate(text: string): number {
-    return readDate(this.#parts, text);
+    return parseDateWithPattern(this.#parts, text);
   }
 
   readTime(text: string): number {
-    return timeOf(this.#read(text)) % dayMs;
+    return resolveTimeOfDayMs(this.#read(text)) % dayMs;
   }
 
   /** The zone applies if the text has none. */
   readTimestamp(text: string, zoneName = "UTC"): number {
     const fields = this.#read(text);
-    const localMs = dateOf(fields) * dayMs + timeOf(fields);
-    return localMs - offsetOfLocal(zoneOf(fields) ?? timeZone(zoneName), localMs) * 1000;
+    const localMs = resolveEpochDay(fields) * dayMs + resolveTimeOfDayMs(fields);
+    return localMs - utcOffsetOfLocalTime(resolveTimeZone(fields) ?? parseTimeZone(zoneName), localMs) * 1000;
   }
 
   #read(text: string): ReadonlyMap<string, number | string> {

@@ -61,23 +61,23 @@ const rows = Array.from(knownNames.matchAll(/^(\S+) (.+) = (.+)$/gm), ([, short 
 });
 const shortNames = new Map(rows.map(({ short, long }) => [long, short]));
 /** By abbreviation and full name, in upper case. The first of several wins. */
-export const zonesByName: ReadonlyMap<string, string> = new Map(
+export const timeZonesByName: ReadonlyMap<string, string> = new Map(
   rows.toReversed().flatMap(({ short, long, zone }) => [short, long].map((name) => [name.toUpperCase(), zone])),
 );
 
 /** Accepts `Europe/London`, `+02:00`, `UTC+2`, and the abbreviations above. */
-export function timeZone(name: string): ZoneId {
+export function parseTimeZone(name: string): ZoneId {
   try {
     return ZoneId.of(name);
   } catch {
-    const known = zonesByName.get(name.toUpperCase());
+    const known = timeZonesByName.get(name.toUpperCase());
     if (known !== undefined) return ZoneId.of(known);
     throw new Error(`Unknown time zone '${name}'. Use for example Europe/London or +02:00.`);
   }
 }
 
 /** The offset from UTC at that time, in seconds. */
-export function offsetAt(zone: ZoneId, ms: number): number {
+export function utcOffsetSecondsAt(zone: ZoneId, ms: number): number {
   return zone.rules().offset(Instant.ofEpochMilli(ms)).totalSeconds();
 }
 
@@ -85,7 +85,7 @@ export function offsetAt(zone: ZoneId, ms: number): number {
  * The offset for a local time. A time in the gap of a clock change gets the offset before the change, and an ambiguous
  * time the earlier one.
  */
-export function offsetOfLocal(zone: ZoneId, localMs: number): number {
+export function utcOffsetOfLocalTime(zone: ZoneId, localMs: number): number {
   if (zone instanceof ZoneOffset) return zone.totalSeconds();
   const local = LocalDateTime.ofEpochSecond(Math.floor(localMs / 1000), 0, ZoneOffset.UTC);
   return zone.rules().offset(local).totalSeconds();
@@ -100,7 +100,7 @@ const fullNames = new Map<string, string>();
  * The name of the zone at that offset: PDT, or Pacific Daylight Time. Falls back to the full name if no abbreviation is
  * known.
  */
-export function zoneName(id: string, offsetSeconds: number, isFull: boolean): string {
+export function timeZoneDisplayName(id: string, offsetSeconds: number, isFull: boolean): string {
   if (/^(?:UTC?|GMT)?[+-]|^Z$/.test(id)) return id;
   const key = `${id} ${offsetSeconds}`;
   const name = fullNames.get(key) ?? fullName(id, offsetSeconds);
@@ -109,7 +109,7 @@ export function zoneName(id: string, offsetSeconds: number, isFull: boolean): st
 }
 
 function fullName(id: string, offsetSeconds: number): string {
-  const isWinter = offsetAt(timeZone(id), januaryMs) === offsetSeconds;
+  const isWinter = utcOffsetSecondsAt(parseTimeZone(id), januaryMs) === offsetSeconds;
   // Intl treats GMT as UTC.
   const writer = new Intl.DateTimeFormat("en-US", {
     timeZone: id === "GMT" ? "Africa/Abidjan" : id,

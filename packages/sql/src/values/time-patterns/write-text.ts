@@ -1,8 +1,8 @@
 /** Formats dates and times with a pattern. */
 import type { LocalDate } from "@js-joda/core";
-import { dayPeriod, isName, nameLists, namesForPatternWidth } from "./names.ts";
-import type { FieldPart, PatternPart } from "./read-pattern.ts";
-import { zoneName } from "./time-zones.ts";
+import { calendarNamesByLetter, dayPeriodName, isTextPatternField, namesForPatternWidth } from "./names.ts";
+import type { FieldPatternPart, TimePatternPart } from "./read-pattern.ts";
+import { timeZoneDisplayName } from "./time-zones.ts";
 
 /** A DATE has no `ms`, and a TIME no date. */
 export interface DateTimeFields {
@@ -17,7 +17,7 @@ interface MomentZone {
   readonly offsetSeconds: number;
 }
 
-export function formatDateTime(parts: readonly PatternPart[], moment: DateTimeFields): string {
+export function formatDateTime(parts: readonly TimePatternPart[], moment: DateTimeFields): string {
   let text = "";
   for (const part of parts) {
     if (part.kind === "literal") text += part.text;
@@ -28,7 +28,7 @@ export function formatDateTime(parts: readonly PatternPart[], moment: DateTimeFi
   return text;
 }
 
-function fieldText({ letter, count, of }: FieldPart, { date, ms, zone }: DateTimeFields): string {
+function fieldText({ letter, count, of }: FieldPatternPart, { date, ms, zone }: DateTimeFields): string {
   if (of === "date" && date !== undefined) return dateText(letter, count, date);
   if (of === "ms" && ms !== undefined) return timeText(letter, count, ms);
   if (of === "zone" && zone !== undefined) return zoneText(letter, count, zone);
@@ -38,7 +38,7 @@ function fieldText({ letter, count, of }: FieldPart, { date, ms, zone }: DateTim
 
 function dateText(letter: string, count: number, date: LocalDate): string {
   const value = dateNumber(letter, date);
-  const names = isName(letter, count) ? nameLists.get(letter) : undefined;
+  const names = isTextPatternField(letter, count) ? calendarNamesByLetter.get(letter) : undefined;
   if (names !== undefined) return namesForPatternWidth(names, count)[value - names.first] ?? "";
   if ("uyY".includes(letter)) return yearText(value, count);
   return value < 0 ? `-${padded(-value, count)}` : padded(value, count);
@@ -100,7 +100,7 @@ function timeText(letter: string, count: number, ms: number): string {
     case "a":
       return hour < 12 ? "AM" : "PM";
     case "B":
-      return dayPeriod(ms, count === 5);
+      return dayPeriodName(ms, count === 5);
     case "H":
       return padded(hour, count);
     case "k":
@@ -133,7 +133,7 @@ function zoneText(letter: string, count: number, { id, offsetSeconds }: MomentZo
     case "V":
       return id;
     case "z":
-      return zoneName(id, offsetSeconds, count === 4);
+      return timeZoneDisplayName(id, offsetSeconds, count === 4);
     case "O":
       return localOffset(offsetSeconds, count === 4);
     case "Z":

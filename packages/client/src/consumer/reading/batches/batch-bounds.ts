@@ -1,6 +1,6 @@
 /** Finds the batches in a response, and the single messages from before Kafka 0.11 (formats 0 and 1). */
 import { ProtocolError } from "@samsa/protocol";
-import { endOfBatch, recordBatch, recordBatchHeaderBytes } from "@samsa/protocol/records";
+import { findBatchEndPosition, recordBatch, recordBatchHeaderBytes } from "@samsa/protocol/records";
 import type { LogPosition } from "../../../offsets/topic-partition.ts";
 
 /** The number of bytes up to and including the one with the format. */
@@ -24,7 +24,7 @@ export function isCompleteBatch(records: Buffer, at: number): boolean {
 
 /** Returns the end of the batch or message. Throws ProtocolError if its length is invalid. */
 export function batchEndPosition(records: Buffer, at: number): number {
-  if (!isLegacyMessage(records, at)) return endOfBatch(records, at);
+  if (!isLegacyMessage(records, at)) return findBatchEndPosition(records, at);
   const sizeInBytes = recordBatch.sizeInBytes(records, at);
   if (sizeInBytes < messageBytesMin || sizeInBytes > records.length - at)
     throw new ProtocolError("length", `invalid message size ${sizeInBytes}; ${records.length - at} bytes remain`);

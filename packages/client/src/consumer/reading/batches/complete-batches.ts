@@ -2,7 +2,13 @@
  * Iterates over the batches of a response by their headers, for callers that count or search and do not need every
  * record. It skips what a consumer does not see: transaction markers and records of aborted transactions.
  */
-import { endOfBatch, isAbortMarker, recordBatch, recordBatchHeaderBytes, visitRecords } from "@samsa/protocol/records";
+import {
+  findBatchEndPosition,
+  isAbortMarker,
+  recordBatch,
+  recordBatchHeaderBytes,
+  visitRecords,
+} from "@samsa/protocol/records";
 import { batchEndPosition, isCompleteBatch, isLegacyMessage, lastOffsetOfBatch } from "./batch-bounds.ts";
 
 export interface AbortedTransaction {
@@ -38,7 +44,7 @@ export class ReadableBatchFilter {
 function isAbort(records: Buffer, at: number): boolean {
   let isAbort = false;
   const cursor = { at: at + recordBatchHeaderBytes, index: 0 };
-  visitRecords(records, at, records, endOfBatch(records, at), cursor, 1, ({ key }) => {
+  visitRecords(records, at, records, findBatchEndPosition(records, at), cursor, 1, ({ key }) => {
     isAbort = isAbortMarker(key);
   });
   return isAbort;

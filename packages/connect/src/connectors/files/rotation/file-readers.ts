@@ -4,12 +4,12 @@
  * Invariant: the rest of a rotated file is read before the file that has its name now.
  */
 import type { SourceBatch, SourceContext } from "../../../connector/index.ts";
-import { isAssignedToTask } from "../../shared-work.ts";
 import { SourceStatus } from "../../source-status.ts";
-import { warnOnce } from "../../warn-once.ts";
-import { FileGlob, isPattern, type ListedFile } from "../file-glob.ts";
-import { FileReader, fileIdleMsMin, type ReadingOptions } from "../file-reader.ts";
-import { FileChanged, FollowedFile, fileStart } from "../followed-file.ts";
+import { isAssignedToTask } from "../../task-split.ts";
+import { createWarnOnce } from "../../warn-once.ts";
+import { FileGlob, isGlobPattern, type ListedFile } from "../file-glob.ts";
+import { FileReader, type FileReaderOptions, fileIdleMsMin } from "../file-reader.ts";
+import { FileChanged, FollowedFile, fileStartPosition } from "../followed-file.ts";
 import { type FileMove, findFileMoves } from "./find-moves.ts";
 import {
   duplicateLinesMessage,
@@ -18,7 +18,7 @@ import {
   unfinishedFileMessage,
   unreadCopyMessage,
 } from "./lost-lines.ts";
-import { isRotatedName, rotatedNameMatcher, unrotatedName } from "./rotated-names.ts";
+import { isRotatedFileName, rotatedNameMatcher, stripRotationSuffix } from "./rotated-names.ts";
 
 /** So many files stay open between polls, so that their rest can be read after they are deleted. */
 const openFilesMax = 100;
@@ -32,10 +32,10 @@ type Context = Pick<
 type Batches = AsyncGenerator<SourceBatch, void, undefined>;
 type Files = Map<string, ListedFile>;
 
-export class FileReaders {
+export class RotatingFileReaders {
   readonly #setting: string;
   readonly #pattern: FileGlob;
-  readonly #options: ReadingOptions;
+  readonly #options: FileReaderOptions;
   readonly #context: Context;
   /** By their files' names. That of a missing file stays, because the file may come back. */
   readonly #readings = new Map<string, FileReader>();
@@ -44,13 +44,13 @@ export class FileReaders {
   readonly #status: SourceStatus;
   #noMatch: string | undefined;
 
-  constructor(setting: string, options: ReadingOptions, context: Context) {
+  constructor(setting: string, options: FileReaderOptions, context: Context) {
     this.#setting = setting;
     this.#pattern = new FileGlob(setting, context.allowedPath, context.files);
     this.#options = options;
     this.#context = context;
     const owner = { task: context.task.part ?? "0" };
-    this.#status = new SourceStatus(context, { owner, warn: warnOnce(context.logger), isFirst: false });
+    this.#status = new SourceStatus(context, { owner, warn: createWarnOnce(context.logger), isFirst: false });
     for (const { partition, offset } of context.offsets ?? []) {
       const { filename } = partition;
       if (typeof filename !== "string") continue;
@@ -101,7 +101,7 @@ export class FileReaders {
 
   /** A file and its rotated files belong to the same task. */
   #isOwn(filename: string): boolean {
-    return this.#pattern.includes(filename) && isAssignedToTask(unrotatedName(filename), this.#context.task);
+    return this.#pattern.includes(filename) && isAssignedToTask(stripRotationSuffix(filename), this.#context.task);
   }
 
   #add(filename: string, offset: SourceBatch["offset"] | undefined): FileReader {
@@ -120,7 +120,7 @@ export class FileReaders {
     }
     const followed = [...this.#readings.values()].filter(({ isMissing }) => !isMissing);
     const files = await this.#pattern.list(new Set([...own, ...followed.map(({ filename }) => filename)]));
-    const isFound = isPattern(this.#setting) ? names.length > 0 : files.has(this.#setting);
+    const isFound = isGlobPattern(this.#setting) ? names.length > 0 : files.has(this.#setting);
     const path = await this.#context.allowedPath(this.#setting);
     this.#noMatch = isFound ? undefined : `No file matches ${this.#setting} yet, which is ${path} on the worker.`;
     return files;
@@ -147,8 +147,9 @@ export class FileReaders {
     const origins = displaced.map(({ origin }) => origin);
     const isRelatedName = rotatedNameMatcher(origins);
     const isRelated = (filename: string): boolean => !this.#pattern.includes(filename) && isRelatedName(filename);
-    const families = new Set(origins.map(unrotatedName));
-    const isWatched = (filename: string): boolean => this.#isOwn(filename) && families.has(unrotatedName(filename));
+    const families = new Set(origins.map(stripRotationSuffix));
+    const isWatched = (filename: string): boolean =>
+      this.#isOwn(filename) && families.has(stripRotationSuffix(filename));
     const list = async (): Promise<Files> => {
       // A single file can be read without the permission to list its folder.
       const names = await this.#pattern.namesInFolder().catch(() => [...files.keys()]);
@@ -199,10 +200,10 @@ export class FileReaders {
       const { filename, modifiedMs } = file;
       // A name such as app-1.log can be another program's, unless this file is rotated to such names.
       const isAlike =
-        unrotatedName(rotated.filename) !== origin &&
-        isRotatedName(rotated.filename, origin) &&
-        isRotatedName(filename, origin);
-      const isRotation = unrotatedName(filename) === origin || (isAlike && !this.#pattern.includes(filename));
+        stripRotationSuffix(rotated.filename) !== origin &&
+        isRotatedFileName(rotated.filename, origin) &&
+        isRotatedFileName(filename, origin);
+      const isRotation = stripRotationSuffix(filename) === origin || (isAlike && !this.#pattern.includes(filename));
       if (filename === origin || !isRotation || modifiedMs < rotated.modifiedMs) continue;
       if (this.#readings.get(filename)?.isMissing === false || (await this.#isFreshCopy(file, files))) continue;
       this.#release(filename);
@@ -270,14 +271,14 @@ export class FileReaders {
       if (!this.#isOwn(filename) || this.#readings.get(filename)?.isMissing === false) continue;
       // The file has two names, or was renamed while the folder was listed.
       if ((id !== undefined && ids.has(id)) || (await this.#isFreshCopy(file, files))) continue;
-      this.#add(filename, undefined).moveTo(file, fileStart);
+      this.#add(filename, undefined).moveTo(file, fileStartPosition);
       ids.add(id);
     }
   }
 
   /** copytruncate truncates the original next, and its reading then continues in the copy. */
   async #isFreshCopy(file: ListedFile, files: Files): Promise<boolean> {
-    const original = files.get(unrotatedName(file.filename));
+    const original = files.get(stripRotationSuffix(file.filename));
     if (original === undefined || original === file || !this.#readings.get(original.filename)?.hasContent) return false;
     if (Math.abs(this.#context.clock.nowMs() - file.modifiedMs) >= fileIdleMsMin) return false;
     const headOf = async (listed: ListedFile): Promise<Buffer> => {

@@ -9,9 +9,9 @@ import { gzipSync } from "node:zlib";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
 import type { SourceOffset, SourcePartition, TaskSettings } from "../../../connector/index.ts";
-import { isAssignedToTask, splitIntoTasks } from "../../shared-work.ts";
-import { isPattern } from "../file-glob.ts";
-import { FileReaders } from "./file-readers.ts";
+import { isAssignedToTask, splitIntoTasks } from "../../task-split.ts";
+import { isGlobPattern } from "../file-glob.ts";
+import { RotatingFileReaders } from "./file-readers.ts";
 
 const root = fs.mkdtempSync(join(tmpdir(), "samsa-rotations-"));
 after(() => fs.rmSync(root, { recursive: true }));
@@ -26,7 +26,7 @@ class Folder implements AsyncDisposable {
   readonly #lastLine: string;
   readonly #parts: readonly TaskSettings[];
   readonly #problems = new Map<TaskSettings, string>();
-  #tasks: FileReaders[] = [];
+  #tasks: RotatingFileReaders[] = [];
   #nowMs = 0;
   #modifiedMs = Date.now();
 
@@ -92,11 +92,11 @@ class Folder implements AsyncDisposable {
     return this.stop();
   }
 
-  #start(task: TaskSettings): FileReaders {
+  #start(task: TaskSettings): RotatingFileReaders {
     const options = { format: "auto", key: "", encoding: "auto", delimiter: "auto", hasHeader: true, recordsMax: 2 };
-    return new FileReaders(
+    return new RotatingFileReaders(
       this.#setting,
-      { ...options, lastLine: this.#lastLine, isOneOfSeveral: isPattern(this.#setting) },
+      { ...options, lastLine: this.#lastLine, isOneOfSeveral: isGlobPattern(this.#setting) },
       {
         ...world,
         task,
@@ -119,7 +119,7 @@ for (const seed of seeds)
   test(`every line of a rotated log is read once and in order, with stops and kills (SAMSA_SEED=${seed})`, async () => {
     const { random } = createSimulation({ seed }).world("rotations");
     const setting = ["app.log", "app.log*", "*.log"][random.integer(3)] ?? "";
-    await using folder = new Folder(setting, { tasks: isPattern(setting) ? 1 + random.integer(3) : 1 });
+    await using folder = new Folder(setting, { tasks: isGlobPattern(setting) ? 1 + random.integer(3) : 1 });
     const isCopied = random.integer(3) === 0;
     const written: string[] = [];
     const write = (): void => {

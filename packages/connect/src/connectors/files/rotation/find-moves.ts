@@ -7,7 +7,7 @@
 import type { ListedFile } from "../file-glob.ts";
 import type { FileReader } from "../file-reader.ts";
 import type { FilePosition } from "../followed-file.ts";
-import { isRotatedName, rotatedNameMatcher, unrotatedName } from "./rotated-names.ts";
+import { isRotatedFileName, rotatedNameMatcher, stripRotationSuffix } from "./rotated-names.ts";
 
 export interface FileMove {
   readonly reading: FileReader;
@@ -25,12 +25,12 @@ export async function findFileMoves(
   isIncluded: (filename: string) => boolean,
 ): Promise<readonly FileMove[]> {
   const byId = Map.groupBy(files.values(), ({ id }) => id);
-  const byUnrotatedName = Map.groupBy(files.values(), ({ filename }) => unrotatedName(filename));
+  const byUnrotatedName = Map.groupBy(files.values(), ({ filename }) => stripRotationSuffix(filename));
   const withId = ({ id }: FileReader): ListedFile[] => (id === undefined ? [] : (byId.get(id) ?? []));
   const renamed = (reading: FileReader): ListedFile[] =>
     withId(reading).filter(
       ({ filename, createdMs }) =>
-        isRotatedName(filename, reading.origin) ||
+        isRotatedFileName(filename, reading.origin) ||
         (isIncluded(filename) && (createdMs !== undefined || reading.isOpen)),
     );
   // Editors and rsync replace a file by a longer copy, and some keep the original as a backup.
@@ -44,7 +44,7 @@ export async function findFileMoves(
       : [];
   // logrotate's copytruncate, or a rotation before the offset had an id.
   const copied = ({ filename, hasContent }: FileReader): ListedFile[] =>
-    hasContent && files.has(filename) ? (byUnrotatedName.get(unrotatedName(filename)) ?? []) : [];
+    hasContent && files.has(filename) ? (byUnrotatedName.get(stripRotationSuffix(filename)) ?? []) : [];
   // The task has stopped after it had stored the offset of the copy.
   const copiedBefore = (reading: FileReader): ListedFile[] => copied(reading);
 

@@ -2,7 +2,7 @@
 
 import type { ListedFile } from "../file-glob.ts";
 import type { FileReader } from "../file-reader.ts";
-import { isCompressedName, isRotatedName, unrotatedName } from "./rotated-names.ts";
+import { isCompressedFileName, isRotatedFileName, stripRotationSuffix } from "./rotated-names.ts";
 
 /**
  * For a reading whose file is gone or overwritten, and not open. Returns undefined if the file was read to its end and
@@ -11,7 +11,7 @@ import { isCompressedName, isRotatedName, unrotatedName } from "./rotated-names.
 export function lostLinesMessage(reading: FileReader, files: ReadonlyMap<string, ListedFile>): string | undefined {
   const { filename, origin, position } = reading;
   const names = [...files.keys()];
-  const compressed = reading.isRotated ? undefined : names.find((name) => isCompressedName(name, origin));
+  const compressed = reading.isRotated ? undefined : names.find((name) => isCompressedFileName(name, origin));
   if (compressed !== undefined && files.has(filename))
     return `${filename} was rotated and compressed before its end was seen. Lines after byte ${position} of the old file are not read; look for them in files such as ${compressed}. The files that were rotated after it are only read if the pattern matches them. logrotate's delaycompress avoids this for one rotation.`;
   const event = files.has(filename) ? "was replaced or truncated" : "was deleted or moved";
@@ -36,4 +36,6 @@ export const unreadCopyMessage = (filename: string, copy: string): string =>
 
 export const isRotationOf = (filename: string, origin: string): boolean =>
   filename !== origin &&
-  (unrotatedName(filename) === origin || isRotatedName(filename, origin) || isCompressedName(filename, origin));
+  (stripRotationSuffix(filename) === origin ||
+    isRotatedFileName(filename, origin) ||
+    isCompressedFileName(filename, origin));

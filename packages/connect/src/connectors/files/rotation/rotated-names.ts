@@ -1,24 +1,26 @@
 /** The names that programs give to rotated files. */
 
 /** Returns `app.log` for itself, for `app.log.1` and for `app.log-20260131`. */
-export function unrotatedName(filename: string): string {
+export function stripRotationSuffix(filename: string): string {
   return /^(.*\.[a-z]+)[._-]\d[\d._T-]*$/is.exec(filename)?.[1] ?? filename;
 }
 
 /** Returns whether a name begins like an original without its extension, as `app.log.old` and `app-1.log` do. */
 export function rotatedNameMatcher(originals: readonly string[]): (filename: string) => boolean {
-  const stems = new Set(originals.map((original) => unrotatedName(original).replace(/(?<=[^/\\])\.[^./\\]*$/, "")));
+  const stems = new Set(
+    originals.map((original) => stripRotationSuffix(original).replace(/(?<=[^/\\])\.[^./\\]*$/, "")),
+  );
   const lengths = [...new Set(Array.from(stems, ({ length }) => length))];
   return (filename) => lengths.some((length) => stems.has(filename.slice(0, length)));
 }
 
 /** The backups of editors, such as `app.log~`, get no number. */
-export function isRotatedName(filename: string, original: string): boolean {
+export function isRotatedFileName(filename: string, original: string): boolean {
   const shape = (name: string): string => name.replace(/[._-]?\d[\d_T-]*/g, "");
   return filename !== original && rotatedNameMatcher([original])(filename) && shape(filename) === shape(original);
 }
 
-export function isCompressedName(filename: string, original: string): boolean {
+export function isCompressedFileName(filename: string, original: string): boolean {
   const plain = filename.replace(/\.(?:gz|bz2|xz|zst|zip)$/, "");
-  return plain !== filename && isRotatedName(plain, original);
+  return plain !== filename && isRotatedFileName(plain, original);
 }

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { isDeepStrictEqual } from "node:util";
 import { startNode } from "samsa";
-import { until } from "../../../testing/open-worker.ts";
+import { waitUntil } from "../../../testing/open-worker.ts";
 import { openTwoClusters } from "../../../testing/two-clusters.ts";
 import type { Acl } from "./copied-acls.ts";
 
@@ -58,11 +58,13 @@ test("ACLs are mirrored with the DENY entries that cover them, and revoked ACLs 
   ];
   const { worker, kafka } = clusters.target;
   const targetHas = (expected: readonly string[]): Promise<void> =>
-    until(kafka, async () => isDeepStrictEqual((await target.acls.list()).map(textOf).toSorted(), expected.toSorted()));
+    waitUntil(kafka, async () =>
+      isDeepStrictEqual((await target.acls.list()).map(textOf).toSorted(), expected.toSorted()),
+    );
   await clusters.mirror("moved", {});
   await clusters.mirror("mm2", { "connector.class": "MirrorSourceConnector", "source.cluster.alias": "old" });
   await targetHas([...kept, ...revoked]);
-  await until(
+  await waitUntil(
     kafka,
     () => worker.storage.offsets.of("moved").filter(({ partition }) => "acls" in partition).length === 4,
   );

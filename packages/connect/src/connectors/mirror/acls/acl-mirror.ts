@@ -6,23 +6,23 @@ import { type Kafka, KafkaError } from "@samsa/client";
 import { messageWithCauses } from "../../../connect-error.ts";
 import type { SourceBatch, SourceContext, SourceOffset, SourcePartition } from "../../../connector/index.ts";
 import type { ReplicationPolicy } from "../replication-policy.ts";
-import type { flowSettings, MigrationOptions } from "../settings.ts";
+import type { MigrationOptions, replicationFlowSettings } from "../settings.ts";
 import {
   type Acl,
-  entryKey,
-  literalResource,
+  type AclResource,
+  aclEntryKey,
+  aclResourceKey,
+  literalAclResource,
   matchesWorkerResources,
-  migratedResources,
+  migratedAclResources,
   mirroredAclEntries,
-  type Resource,
-  resourceKey,
 } from "./copied-acls.ts";
 
 /** The ACLs of one request. Apache Kafka's controller refuses more than 10,000. */
 const requestAclsMax = 1000;
 
 export interface AclMirrorOptions {
-  readonly context: Pick<SourceContext<typeof flowSettings>, "config" | "kafka" | "offsetOf" | "logger">;
+  readonly context: Pick<SourceContext<typeof replicationFlowSettings>, "config" | "kafka" | "offsetOf" | "logger">;
   readonly source: Kafka;
   readonly policy: ReplicationPolicy;
   readonly move: MigrationOptions | undefined;
@@ -69,14 +69,14 @@ export class AclMirror {
   async #copy(topics: readonly string[]): Promise<SourceBatch[]> {
     const { source, context, move } = this.#options;
     const acls = await source.admin().acls.list();
-    const present = Map.groupBy(await context.kafka.admin().acls.list(), resourceKey);
+    const present = Map.groupBy(await context.kafka.admin().acls.list(), aclResourceKey);
     const created: Acl[] = [];
     const revoked: Acl[] = [];
     const offsets = new Map<string, SourceOffset>();
     for (const [key, { target, name }] of await this.#resources(topics, acls, present)) {
       const entries = mirroredAclEntries({ ...target, resourceName: name }, acls, move !== undefined);
-      const expected = new Map(entries.map((entry) => [entryKey(entry), { ...target, ...entry }]));
-      const existing = new Map(present.get(key)?.map((acl) => [entryKey(acl), acl]));
+      const expected = new Map(entries.map((entry) => [aclEntryKey(entry), { ...target, ...entry }]));
+      const existing = new Map(present.get(key)?.map((acl) => [aclEntryKey(acl), acl]));
       const before = this.#copiedTo(key)?.entries ?? [];
       for (const [entry, acl] of expected) if (!existing.has(entry)) created.push(acl);
       for (const [entry, acl] of existing) if (!expected.has(entry) && before.includes(entry)) revoked.push(acl);
@@ -94,27 +94,27 @@ export class AclMirror {
     topics: readonly string[],
     acls: readonly Acl[],
     present: ReadonlyMap<string, readonly Acl[]>,
-  ): Promise<Map<string, { readonly target: Resource; readonly name: string }>> {
-    const resources = new Map<string, { readonly target: Resource; readonly name: string }>();
-    const add = ({ resourceType, patternType, resourceName }: Resource, name = resourceName): void => {
+  ): Promise<Map<string, { readonly target: AclResource; readonly name: string }>> {
+    const resources = new Map<string, { readonly target: AclResource; readonly name: string }>();
+    const add = ({ resourceType, patternType, resourceName }: AclResource, name = resourceName): void => {
       const target = { resourceType, patternType, resourceName };
-      resources.set(resourceKey(target), { target, name });
+      resources.set(aclResourceKey(target), { target, name });
     };
     for (const [key, [acl]] of present) {
       const copied = this.#copiedTo(key);
       if (acl !== undefined && copied !== undefined) add(acl, copied.name);
     }
-    for (const topic of topics) add(literalResource("TOPIC", this.#options.policy.remoteTopic(topic)), topic);
+    for (const topic of topics) add(literalAclResource("TOPIC", this.#options.policy.remoteTopic(topic)), topic);
     for (const resource of await this.#moved(acls)) add(resource);
     return resources;
   }
 
-  async #moved(acls: readonly Acl[]): Promise<readonly Resource[]> {
+  async #moved(acls: readonly Acl[]): Promise<readonly AclResource[]> {
     const { source, move } = this.#options;
     if (move === undefined) return [];
     const { groups, transactions } = source.admin();
     const listsIds = acls.some((acl) => acl.resourceType === "TRANSACTIONAL_ID" && matchesWorkerResources(acl));
-    return migratedResources(acls, {
+    return migratedAclResources(acls, {
       groups: (await groups.list()).map(({ groupId }) => groupId).filter(move.isGroupSelected),
       transactionalIds: listsIds ? (await transactions.list()).map(({ transactionalId }) => transactionalId) : [],
       isGroupSelected: move.isGroupSelected,

@@ -7,39 +7,39 @@
 import type { Kafka } from "@samsa/client";
 
 export type Acl = Awaited<ReturnType<ReturnType<Kafka["admin"]>["acls"]["list"]>>[number];
-export type Resource = Pick<Acl, "resourceType" | "patternType" | "resourceName">;
-export type Entry = Pick<Acl, "principal" | "host" | "operation" | "permissionType">;
+export type AclResource = Pick<Acl, "resourceType" | "patternType" | "resourceName">;
+export type AclEntry = Pick<Acl, "principal" | "host" | "operation" | "permissionType">;
 
 /** The default names of workers' groups, of sinks' groups and of sources' transactional ids start with it. */
 const workersPrefix = "connect-";
 
-export function resourceKey({ resourceType, patternType, resourceName }: Resource): string {
+export function aclResourceKey({ resourceType, patternType, resourceName }: AclResource): string {
   return `${resourceType}:${patternType}:${resourceName}`;
 }
 
-export function entryKey({ permissionType, operation, host, principal }: Entry): string {
+export function aclEntryKey({ permissionType, operation, host, principal }: AclEntry): string {
   return `${permissionType} ${operation} ${host} ${principal}`;
 }
 
 /** Whether the pattern covers the workers' names. It is copied for each name that it covers, not as a pattern. */
-export function matchesWorkerResources({ patternType, resourceName }: Resource): boolean {
+export function matchesWorkerResources({ patternType, resourceName }: AclResource): boolean {
   if (patternType === "LITERAL") return resourceName === "*" || resourceName.startsWith(workersPrefix);
   return workersPrefix.startsWith(resourceName) || resourceName.startsWith(workersPrefix);
 }
 
-function covers(pattern: Resource, { resourceType, patternType, resourceName }: Resource): boolean {
+function covers(pattern: AclResource, { resourceType, patternType, resourceName }: AclResource): boolean {
   if (pattern.resourceType !== resourceType) return false;
   if (pattern.patternType === "PREFIXED") return resourceName.startsWith(pattern.resourceName);
   return pattern.resourceName === "*" || (patternType === "LITERAL" && pattern.resourceName === resourceName);
 }
 
 /** `isMove`: applications write to the target, too. Otherwise only what MirrorMaker 2 allows is allowed. */
-export function mirroredAclEntries(resource: Resource, acls: readonly Acl[], isMove: boolean): Entry[] {
-  return acls.flatMap((acl): Entry[] => {
+export function mirroredAclEntries(resource: AclResource, acls: readonly Acl[], isMove: boolean): AclEntry[] {
+  return acls.flatMap((acl): AclEntry[] => {
     if (!covers(acl, resource)) return [];
     const { principal, host, operation, permissionType } = acl;
     const entry = { principal, host, operation, permissionType };
-    const isOwn = resourceKey(acl) === resourceKey(resource);
+    const isOwn = aclResourceKey(acl) === aclResourceKey(resource);
     if (permissionType === "DENY") return [entry];
     if (isMove) return isOwn || resource.resourceType === "TOPIC" || matchesWorkerResources(acl) ? [entry] : [];
     if (!isOwn || operation === "WRITE") return [];
@@ -55,10 +55,10 @@ export interface MigratedResourceNames {
 }
 
 /** The groups and transactional ids whose ACLs a move copies. */
-export function migratedResources(acls: readonly Acl[], names: MigratedResourceNames): Resource[] {
+export function migratedAclResources(acls: readonly Acl[], names: MigratedResourceNames): AclResource[] {
   const existing = [
-    ...names.groups.map((name) => literalResource("GROUP", name)),
-    ...names.transactionalIds.map((name) => literalResource("TRANSACTIONAL_ID", name)),
+    ...names.groups.map((name) => literalAclResource("GROUP", name)),
+    ...names.transactionalIds.map((name) => literalAclResource("TRANSACTIONAL_ID", name)),
   ].filter((resource) => !matchesWorkerResources(resource));
   const patterns = acls.filter((acl) => {
     if (matchesWorkerResources(acl)) return false;
@@ -70,6 +70,6 @@ export function migratedResources(acls: readonly Acl[], names: MigratedResourceN
   return [...patterns, ...existing.filter((resource) => wide.some((acl) => covers(acl, resource)))];
 }
 
-export function literalResource(resourceType: Resource["resourceType"], resourceName: string): Resource {
+export function literalAclResource(resourceType: AclResource["resourceType"], resourceName: string): AclResource {
   return { resourceType, patternType: "LITERAL", resourceName };
 }

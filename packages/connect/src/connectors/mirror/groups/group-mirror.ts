@@ -7,21 +7,27 @@ import type { Kafka } from "@samsa/client";
 import type { RawRecord } from "@samsa/client/internals";
 import { messageWithCauses } from "../../../connect-error.ts";
 import type { SourceBatch, SourceContext } from "../../../connector/index.ts";
-import { isAssignedToTask } from "../../shared-work.ts";
-import { createInternalTopic, InternalTopic, nonZeroTopicId } from "../internal-topics.ts";
-import { type Checkpoint, checkpointRecord, readCheckpoint, readOffsetSync } from "../mirror-records.ts";
+import { isAssignedToTask } from "../../task-split.ts";
+import { createInternalTopic, MirrorInternalTopic, nonZeroTopicId } from "../internal-topics.ts";
+import { decodeCheckpoint, decodeOffsetSync, encodeCheckpoint, type MirrorCheckpoint } from "../mirror-records.ts";
 import type { ReplicationPolicy } from "../replication-policy.ts";
-import { type flowSettings, type groupSettings, type MigrationOptions, nameFilter, policyOf } from "../settings.ts";
-import { OffsetSyncs } from "./offset-syncs.ts";
+import {
+  createNameFilter,
+  type groupMirrorSettings,
+  type MigrationOptions,
+  type replicationFlowSettings,
+  replicationPolicyOf,
+} from "../settings.ts";
+import { OffsetSyncStore } from "./offset-syncs.ts";
 
-type Context = SourceContext<typeof flowSettings & typeof groupSettings>;
+type Context = SourceContext<typeof replicationFlowSettings & typeof groupMirrorSettings>;
 
-interface Translated extends Checkpoint {
+interface Translated extends MirrorCheckpoint {
   /** The end of the synced records in the target. A checkpoint after it belongs to a deleted topic. */
   readonly end: number;
 }
 
-const nameOf = ({ topic, partition }: Pick<Checkpoint, "topic" | "partition">): string => `${topic}-${partition}`;
+const nameOf = ({ topic, partition }: Pick<MirrorCheckpoint, "topic" | "partition">): string => `${topic}-${partition}`;
 
 export class GroupMirror {
   readonly #context: Context;
@@ -29,9 +35,9 @@ export class GroupMirror {
   readonly #policy: ReplicationPolicy;
   readonly #isGroupSelected: (group: string) => boolean;
   readonly #isTopicSelected: (topic: string) => boolean;
-  readonly #syncs = new OffsetSyncs();
+  readonly #syncs = new OffsetSyncStore();
   /** The last ones, by group and then by partition. */
-  readonly #checkpoints = new Map<string, Map<string, Checkpoint>>();
+  readonly #checkpoints = new Map<string, Map<string, MirrorCheckpoint>>();
   #groups: readonly string[] = [];
   #nextRefreshMs = 0;
   #nextCommitMs = 0;
@@ -40,9 +46,9 @@ export class GroupMirror {
     const { config } = context;
     this.#context = context;
     this.#source = source;
-    this.#policy = policyOf(config, move);
-    this.#isGroupSelected = nameFilter(config.groups, config["groups.exclude"]);
-    this.#isTopicSelected = nameFilter(config.topics, config["topics.exclude"]);
+    this.#policy = replicationPolicyOf(config, move);
+    this.#isGroupSelected = createNameFilter(config.groups, config["groups.exclude"]);
+    this.#isTopicSelected = createNameFilter(config.topics, config["topics.exclude"]);
   }
 
   async *run(): AsyncGenerator<SourceBatch, void, undefined> {
@@ -56,11 +62,11 @@ export class GroupMirror {
     const kafka = isAtSource ? this.#source : target;
     // The connector for topics may create it later.
     await createInternalTopic(kafka, logger, syncsTopic, -1);
-    const syncs = new InternalTopic(kafka, syncsTopic, (record) =>
-      this.#replay(record, (binary) => this.#syncs.add(readOffsetSync(binary))),
+    const syncs = new MirrorInternalTopic(kafka, syncsTopic, (record) =>
+      this.#replay(record, (binary) => this.#syncs.add(decodeOffsetSync(binary))),
     );
-    const checkpoints = new InternalTopic(target, checkpointsTopic, (record) =>
-      this.#replay(record, (binary) => this.#remember(readCheckpoint(binary))),
+    const checkpoints = new MirrorInternalTopic(target, checkpointsTopic, (record) =>
+      this.#replay(record, (binary) => this.#remember(decodeCheckpoint(binary))),
     );
     try {
       await checkpoints.catchUp(signal);
@@ -86,8 +92,8 @@ export class GroupMirror {
     }
   }
 
-  #remember(checkpoint: Checkpoint): void {
-    const ofGroup = this.#checkpoints.get(checkpoint.group) ?? new Map<string, Checkpoint>();
+  #remember(checkpoint: MirrorCheckpoint): void {
+    const ofGroup = this.#checkpoints.get(checkpoint.group) ?? new Map<string, MirrorCheckpoint>();
     ofGroup.set(nameOf(checkpoint), checkpoint);
     this.#checkpoints.set(checkpoint.group, ofGroup);
   }
@@ -110,7 +116,7 @@ export class GroupMirror {
       }
       for (const checkpoint of translated.filter((each) => this.#isNews(each))) {
         this.#remember(checkpoint);
-        const { key, value } = checkpointRecord(checkpoint);
+        const { key, value } = encodeCheckpoint(checkpoint);
         const record = { topic: this.#policy.checkpointsTopic, partition: 0, timestampMs: clock.nowMs() };
         yield {
           records: [{ ...record, key: { value: key }, value: { value } }],
@@ -151,7 +157,7 @@ export class GroupMirror {
     });
   }
 
-  async #sourceOffsets(): Promise<Omit<Checkpoint, "downstream">[]> {
+  async #sourceOffsets(): Promise<Omit<MirrorCheckpoint, "downstream">[]> {
     const found = this.#groups.length === 0 ? [] : await this.#source.admin().groups.offsetsOf(this.#groups);
     return found.flatMap(({ groupId: group, error, offsets = [] }) => {
       if (error !== undefined)
@@ -162,11 +168,11 @@ export class GroupMirror {
     });
   }
 
-  #lastOf(checkpoint: Checkpoint): Checkpoint | undefined {
+  #lastOf(checkpoint: MirrorCheckpoint): MirrorCheckpoint | undefined {
     return this.#checkpoints.get(checkpoint.group)?.get(nameOf(checkpoint));
   }
 
-  #isReset(checkpoint: Checkpoint): boolean {
+  #isReset(checkpoint: MirrorCheckpoint): boolean {
     return checkpoint.upstream < (this.#lastOf(checkpoint)?.upstream ?? 0);
   }
 
@@ -223,7 +229,7 @@ async function idsOf(kafka: Kafka, topics: readonly string[]): Promise<ReadonlyM
 /** The first and the end offsets, by partition. Unavailable partitions are missing. */
 async function rangesOf(
   kafka: Kafka,
-  named: readonly Pick<Checkpoint, "topic" | "partition">[],
+  named: readonly Pick<MirrorCheckpoint, "topic" | "partition">[],
 ): Promise<ReadonlyMap<string, { readonly start: number; readonly end: number }>> {
   const partitions = [
     ...new Map(named.map(({ topic, partition }) => [nameOf({ topic, partition }), { topic, partition }])).values(),

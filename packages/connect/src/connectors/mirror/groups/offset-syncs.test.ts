@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import { OffsetSyncs } from "./offset-syncs.ts";
+import { OffsetSyncStore } from "./offset-syncs.ts";
 
 test("translated group offsets skip no record, and repeat none within a contiguous range", () => {
   const steps = fc.array(fc.record({ gap: fc.nat(2), markers: fc.nat(2), length: fc.integer({ min: 1, max: 4 }) }), {
@@ -12,7 +12,7 @@ test("translated group offsets skip no record, and repeat none within a contiguo
   });
   fc.assert(
     fc.property(steps, fc.boolean(), (runs, hasSince) => {
-      const syncs = new OffsetSyncs();
+      const syncs = new OffsetSyncStore();
       /** The offsets of each record in both clusters. */
       const records: { readonly up: number; readonly down: number }[] = [];
       let [up, down] = [0, 0];
@@ -42,18 +42,18 @@ test("translated group offsets skip no record, and repeat none within a contiguo
 });
 
 /** Runs of ten records, each followed by a transaction marker in the target. */
-function withRuns(syncs: OffsetSyncs, count: number): OffsetSyncs {
+function withRuns(syncs: OffsetSyncStore, count: number): OffsetSyncStore {
   for (let run = 0; run < count; run++)
     syncs.add({ topic: "t", partition: 0, since: run * 10, upstream: run * 10 + 9, downstream: run * 11 + 9 });
   return syncs;
 }
 
 test("an offset far behind the mirror's position is translated exactly", () => {
-  assert.equal(withRuns(new OffsetSyncs(), 20_000).translate({ topic: "t", partition: 0 }, 70_155), 7015 * 11 + 5);
+  assert.equal(withRuns(new OffsetSyncStore(), 20_000).translate({ topic: "t", partition: 0 }, 70_155), 7015 * 11 + 5);
 });
 
 test("the mirror translates old group offsets exactly and skips no record, also beyond its limit of stored ranges", () => {
-  const syncs = withRuns(new OffsetSyncs(1000), 20_000);
+  const syncs = withRuns(new OffsetSyncStore(1000), 20_000);
   for (let offset = 0; offset < 200_000; offset += 777) {
     const repeated = offset + Math.floor(offset / 10) - (syncs.translate({ topic: "t", partition: 0 }, offset) ?? -1e9);
     assert.ok(repeated >= 0 && repeated < 1000, `${repeated} records are repeated at ${offset}`);
@@ -61,7 +61,7 @@ test("the mirror translates old group offsets exactly and skips no record, also 
 });
 
 test("offset syncs of a deleted topic are not used for a recreated topic, in either cluster", () => {
-  const syncs = new OffsetSyncs();
+  const syncs = new OffsetSyncStore();
   const synced = { topic: "t", partition: 0, topicId: "a", targetTopicId: "b" };
   syncs.add({ ...synced, since: 0, upstream: 4, downstream: 4 });
   assert.equal(syncs.translate({ ...synced, topicId: "c" }, 3), undefined);

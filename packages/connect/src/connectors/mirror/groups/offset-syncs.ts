@@ -21,7 +21,7 @@ interface PartitionRuns {
 
 const nameOf = ({ topic, partition }: OffsetSyncPartition): string => `${topic}-${partition}`;
 
-export class OffsetSyncs {
+export class OffsetSyncStore {
   readonly #partitions = new Map<string, PartitionRuns>();
   readonly #runsMax: number;
   #runCount = 0;

@@ -4,7 +4,7 @@
  * It reads the bytes, because the driver's objects move fields such as `2024` to the front, reorder the fields of a DBRef,
  * and lose dates outside JavaScript's range.
  */
-import { timestampText } from "@samsa/values";
+import { formatIsoTimestamp } from "@samsa/values";
 import type { MongoDriver } from "../connection.ts";
 
 export interface BsonValue {
@@ -13,7 +13,7 @@ export interface BsonValue {
 }
 
 /** The first names of the objects that stand for a BSON type. */
-export const extendedJsonMarker =
+export const extendedJsonKeyPattern =
   /^\$(?:oid|date|number(?:Int|Long|Double|Decimal)|binary|regex|regularExpression|timestamp|code|symbol|m(?:in|ax)Key|undefined|dbPointer)$/;
 
 const bsonType = {
@@ -59,7 +59,7 @@ function textOf(bytes: Buffer, start: number, end: number): string {
 }
 
 /** The fields of a document or the items of an array, in their order. */
-export function* bsonFields(document: Buffer): Generator<[name: string, value: BsonValue]> {
+export function* readBsonFields(document: Buffer): Generator<[name: string, value: BsonValue]> {
   for (let at = 4; at < document.length - 1; ) {
     const type = document.readUInt8(at);
     const start = document.indexOf(0, at + 1) + 1;
@@ -73,7 +73,7 @@ export const asBsonDocument = (bytes: Buffer): BsonValue => ({ type: bsonType.do
 
 export const isBsonDocument = (value: BsonValue | undefined): value is BsonValue => value?.type === bsonType.document;
 
-export const bsonString = (bytes: Buffer): string => textOf(bytes, 4, 3 + bytes.readInt32LE());
+export const decodeBsonString = (bytes: Buffer): string => textOf(bytes, 4, 3 + bytes.readInt32LE());
 
 /** With a fraction or an exponent, so that it is not read as an integer. */
 function doubleText(value: number): string {
@@ -96,11 +96,11 @@ export class ExtendedJsonWriter {
   write({ type, bytes }: BsonValue): string {
     switch (type) {
       case bsonType.string:
-        return JSON.stringify(bsonString(bytes));
+        return JSON.stringify(decodeBsonString(bytes));
       case bsonType.document:
         return this.#document(bytes);
       case bsonType.array:
-        return `[${Array.from(bsonFields(bytes), ([, item]) => this.write(item)).join(",")}]`;
+        return `[${Array.from(readBsonFields(bytes), ([, item]) => this.write(item)).join(",")}]`;
       case bsonType.double:
         return doubleText(bytes.readDoubleLE());
       case bsonType.int32:
@@ -125,7 +125,7 @@ export class ExtendedJsonWriter {
   }
 
   #rareValue(type: number, bytes: Buffer): string {
-    const quoted = (start = 0): string => JSON.stringify(bsonString(bytes.subarray(start)));
+    const quoted = (start = 0): string => JSON.stringify(decodeBsonString(bytes.subarray(start)));
     switch (type) {
       case bsonType.timestamp:
         return `{"$timestamp": {"t": ${bytes.readUInt32LE(4)},"i": ${bytes.readUInt32LE()}}}`;
@@ -150,8 +150,8 @@ export class ExtendedJsonWriter {
 
   /** A user's field such as `$date` gets an escape, which tells it from the type and changes nothing in JSON. */
   #document(bytes: Buffer): string {
-    const members = Array.from(bsonFields(bytes), ([name, value]) => {
-      const quoted = extendedJsonMarker.test(name) ? `"\\u0024${name.slice(1)}"` : JSON.stringify(name);
+    const members = Array.from(readBsonFields(bytes), ([name, value]) => {
+      const quoted = extendedJsonKeyPattern.test(name) ? `"\\u0024${name.slice(1)}"` : JSON.stringify(name);
       return `${quoted}: ${this.write(value)}`;
     });
     return `{${members.join(",")}}`;
@@ -161,7 +161,7 @@ export class ExtendedJsonWriter {
     if (!this.#isRelaxed) return String(timeMs);
     if (timeMs < 0 || timeMs > isoDateMsMax) return `{"$numberLong": "${timeMs}"}`;
     // Java omits the trailing zeros of a fraction.
-    return `"${timestampText(Number(timeMs), 3).replace(/(\.\d*[1-9])0+$|\.0+$/, "$1")}Z"`;
+    return `"${formatIsoTimestamp(Number(timeMs), 3).replace(/(\.\d*[1-9])0+$|\.0+$/, "$1")}Z"`;
   }
 
   #binary(bytes: Buffer): string {

@@ -10,7 +10,7 @@ import { parseExtendedJson } from "./json-to-bson.ts";
 const objectId = /^[\da-f]{24}$/;
 const json = /^(?:["{].*|-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?|true|false|null|)$/s;
 
-export function rowIdOf(extendedJson: string): string {
+export function rowKeyOfDocumentId(extendedJson: string): string {
   if (!extendedJson.startsWith('"')) return /^\{"\$oid": "(\w+)"\}$/.exec(extendedJson)?.[1] ?? extendedJson;
   const text = JSON.parse(extendedJson) as string;
   // PostgreSQL's text cannot have U+0000.

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import * as driver from "mongodb";
 import { mongoUrlError } from "../connection.ts";
 import { asBsonDocument, ExtendedJsonWriter } from "./bson-to-json.ts";
-import { parseDocumentId, rowIdOf } from "./document-ids.ts";
+import { parseDocumentId, rowKeyOfDocumentId } from "./document-ids.ts";
 import { type BsonDocument, parseExtendedJson } from "./json-to-bson.ts";
 
 const jsonOf = (bytes: Uint8Array, mode: "strict" | "relaxed" = "strict"): string =>
@@ -43,8 +43,9 @@ test("BSON values that the MongoDB driver cannot write are converted to JSON, an
 test("a MongoDB _id round-trips through its row key, and ids of different BSON types get different keys", () => {
   const hex = "65ab00000000000000000001";
   const ids = [`{"$oid": "${hex}"}`, `"${hex}"`, "1", '"1"', '"ada"', '""', "null", '"null"'];
-  assert.deepEqual(ids.map(rowIdOf), [hex, `"${hex}"`, "1", '"1"', "ada", '""', "null", '"null"']);
-  for (const id of ids) assert.deepEqual(parseDocumentId(driver, rowIdOf(id)), parseExtendedJson(driver, id));
+  assert.deepEqual(ids.map(rowKeyOfDocumentId), [hex, `"${hex}"`, "1", '"1"', "ada", '""', "null", '"null"']);
+  for (const id of ids)
+    assert.deepEqual(parseDocumentId(driver, rowKeyOfDocumentId(id)), parseExtendedJson(driver, id));
 });
 
 test("a MongoDB URL is rejected if it names a local file or uses the worker's cloud credentials", () => {

@@ -1,7 +1,7 @@
 /** Reads Extended JSON into the driver's values. Documents become Maps, which keep the order of all fields. */
 import { JsonScanner } from "@samsa/values";
 import type { MongoDriver } from "../connection.ts";
-import { extendedJsonMarker } from "./bson-to-json.ts";
+import { extendedJsonKeyPattern } from "./bson-to-json.ts";
 
 export type BsonDocument = Map<string, unknown>;
 
@@ -32,7 +32,7 @@ function readValue(driver: MongoDriver, scanner: JsonScanner, depth: number): un
   let marker: string | undefined;
   for (let more = scanner.enterObject(); more; more = scanner.nextMember()) {
     const name = scanner.readName();
-    if (fields.size === 0 && !scanner.hasEscapes && extendedJsonMarker.test(name)) marker = name;
+    if (fields.size === 0 && !scanner.hasEscapes && extendedJsonKeyPattern.test(name)) marker = name;
     if (fields.has(name)) throw new Error(`the document has the field ${name} twice`);
     fields.set(name, readValue(driver, scanner, depth + 1));
   }

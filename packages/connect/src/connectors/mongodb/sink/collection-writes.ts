@@ -15,7 +15,7 @@ const dataErrorCodes: ReadonlySet<number> = new Set([
   2, 9, 14, 15, 22, 52, 53, 54, 55, 56, 57, 66, 73, 121, 171, 10334, 11000, 16755, 17280, 17419, 17420, 51091,
 ]);
 
-export interface WriteTarget {
+export interface MongoWriteTarget {
   readonly driver: MongoDriver;
   readonly database: Db;
   readonly collection: string;
@@ -32,7 +32,10 @@ export async function runWriteCommand(database: Db, command: Document): Promise<
  * Deletions go first, without the writes that they supersede, so a batch needs two commands. Returns the writes that have
  * created a document.
  */
-export async function writeDocuments(target: WriteTarget, writes: readonly DocumentWrite[]): Promise<DocumentWrite[]> {
+export async function writeDocuments(
+  target: MongoWriteTarget,
+  writes: readonly DocumentWrite[],
+): Promise<DocumentWrite[]> {
   const lastDeletions = new Map<string, number>();
   for (const [at, { idText, document }] of writes.entries()) if (document === undefined) lastDeletions.set(idText, at);
   const remaining = writes.filter(({ idText }, at) => at >= (lastDeletions.get(idText) ?? 0));
@@ -69,7 +72,7 @@ function sizeOf({ BSON }: MongoDriver, write: DocumentWrite, statement: Document
 }
 
 async function send(
-  target: WriteTarget,
+  target: MongoWriteTarget,
   kind: "update" | "delete",
   writes: readonly DocumentWrite[],
 ): Promise<DocumentWrite[]> {
@@ -92,7 +95,7 @@ const isEmptyTimestamp = ({ Timestamp }: MongoDriver, value: unknown): boolean =
   value instanceof Timestamp && value.isZero();
 
 async function sendCommand(
-  { driver, database, collection }: WriteTarget,
+  { driver, database, collection }: MongoWriteTarget,
   kind: "update" | "delete",
   writes: readonly DocumentWrite[],
 ): Promise<DocumentWrite[]> {

@@ -10,24 +10,24 @@ import {
   type SinkRecord,
   sink,
 } from "../../../connector/index.ts";
-import { partitionsOf } from "../../../connector/topic-records.ts";
+import { listTopicPartitions } from "../../../connector/topic-records.ts";
 import { hasMergedTables, mergedTablesReason, type RowChange, rowChangeOf } from "../../row-changes/row-change.ts";
-import { missingValuesMessage, rowSettings } from "../../row-changes/row-settings.ts";
+import { missingValuesMessage, rowSinkSettings } from "../../row-changes/row-settings.ts";
 import { canTableNamesCollide, mergeTablesSetting, sharedTableMessage } from "../../row-names/collisions.ts";
-import { formatTableName } from "../../row-names/table-names.ts";
-import { trustedCertificates } from "../../trusted-certificates.ts";
-import { warnOnce } from "../../warn-once.ts";
+import { expandTableNameFormat } from "../../row-names/table-names.ts";
+import { trustedCertificatesSetting } from "../../trusted-certificates.ts";
+import { createWarnOnce } from "../../warn-once.ts";
 import {
   connectToMongo,
-  databaseOfUrl,
-  grantStatement,
+  databaseOfMongoUrl,
+  grantRoleCommand,
   type MongoConnection,
   mongoErrorCodeOf,
+  mongoUnauthorizedCode,
   mongoUrlError,
-  unauthorizedCode,
 } from "../connection.ts";
 import { runWriteCommand, writeDocuments } from "./collection-writes.ts";
-import { RowDocuments } from "./row-documents.ts";
+import { RowToDocumentConverter } from "./row-documents.ts";
 
 const definitions = {
   url: {
@@ -35,9 +35,10 @@ const definitions = {
     importance: "high",
     doc: "The server and the database, as mongodb://user:password@host:port/database.",
     check: (url: string) =>
-      mongoUrlError(url) ?? (databaseOfUrl(url) ? undefined : "The URL must end with a database other than admin."),
+      mongoUrlError(url) ??
+      (databaseOfMongoUrl(url) ? undefined : "The URL must end with a database other than admin."),
   },
-  "ssl.truststore.certificates": trustedCertificates,
+  "ssl.truststore.certificates": trustedCertificatesSetting,
   "collection.format": {
     type: "string",
     default: "${table}",
@@ -50,8 +51,8 @@ const definitions = {
     values: ["date", "string"],
     doc: "Whether dates and timestamps of rows become MongoDB's dates, with milliseconds, or ISO text with all digits.",
   },
-  ...rowSettings,
-  "decode.keys": { ...rowSettings["decode.keys"], default: true },
+  ...rowSinkSettings,
+  "decode.keys": { ...rowSinkSettings["decode.keys"], default: true },
 } as const;
 
 type Context = SinkContext<typeof definitions>;
@@ -67,15 +68,15 @@ export const mongodbSink: SinkConnector<typeof definitions> = sink({
   doc: "Keeps rows and documents in MongoDB, a collection for each table.",
   async check(context): Promise<SettingError[]> {
     await using connection = await connect(context);
-    const name = databaseOfUrl(context.config.url) ?? "";
+    const name = databaseOfMongoUrl(context.config.url) ?? "";
     try {
       // It matches nothing, but needs the privilege to write.
       const deletes = [{ q: { _id: { $in: [] } }, limit: 1 }];
       await connection.client.db(name).command({ delete: topicsCollection, deletes });
       return [];
     } catch (error) {
-      if (mongoErrorCodeOf(error) !== unauthorizedCode) throw error;
-      const grant = await grantStatement(connection, "readWrite", name);
+      if (mongoErrorCodeOf(error) !== mongoUnauthorizedCode) throw error;
+      const grant = await grantRoleCommand(connection, "readWrite", name);
       return [{ setting: "url", message: `The user may not write to ${name}. ${grant}` }];
     }
   },
@@ -90,17 +91,17 @@ class MongoWriter {
   readonly #connection: MongoConnection;
   readonly #database: Db;
   readonly #context: Context;
-  readonly #documents: RowDocuments;
+  readonly #documents: RowToDocumentConverter;
   readonly #warn: (text: string) => void;
   readonly #claimed = new Set<string>();
 
   constructor(connection: MongoConnection, context: Context) {
     const { config } = context;
     this.#connection = connection;
-    this.#database = connection.client.db(databaseOfUrl(config.url));
+    this.#database = connection.client.db(databaseOfMongoUrl(config.url));
     this.#context = context;
-    this.#warn = warnOnce(context.logger);
-    this.#documents = new RowDocuments(connection.driver, {
+    this.#warn = createWarnOnce(context.logger);
+    this.#documents = new RowToDocumentConverter(connection.driver, {
       writesDates: config["time.handling.mode"].toLowerCase() === "date",
       isPlaceholder: placeholderPredicate(config["unavailable.value.placeholder"]),
       report: (problem) => this.#report(problem),
@@ -110,7 +111,7 @@ class MongoWriter {
   async write(records: readonly SinkRecord[]): Promise<void> {
     const { "collection.format": format, "decode.keys": decodesKeys } = this.#context.config;
     const all = records.flatMap((record) => rowChangeOf(record, decodesKeys) ?? []);
-    for (const [collection, changes] of Map.groupBy(all, (change) => formatTableName(format, change))) {
+    for (const [collection, changes] of Map.groupBy(all, (change) => expandTableNameFormat(format, change))) {
       for (const topic of new Set(changes.map(({ record }) => record.originalTopic)))
         if (!this.#claimed.has(`${topic} ${collection}`)) await this.#claim(collection, topic);
       let start = 0;
@@ -159,7 +160,7 @@ class MongoWriter {
     const { config, kafka } = this.#context;
     const own = change.record.originalTopic;
     if (hasMergedTables(change, config["collection.format"])) return mergedTablesReason;
-    if ((await partitionsOf(kafka, own)).length !== 1)
+    if ((await listTopicPartitions(kafka, own)).length !== 1)
       return "records of different partitions of the topic are not ordered";
     const other = (await this.#claim(collection, own)).find((topic) => topic !== own);
     return other && `the topic ${other} writes to it, too`;

@@ -1,15 +1,15 @@
 /** Turns the change of a row into the write of a document. */
 import { messageOf } from "@samsa/env";
 import {
-  decoder,
+  createDecoder,
+  createValuePrinter,
   isExactNumber,
   isMap,
   isPlainObject,
-  Misfit,
   parseExactJson,
   printJson,
   type Type,
-  textPrinter,
+  UnconvertibleValue,
   type Value,
 } from "@samsa/values";
 import { RecordRefused } from "../../../connector/index.ts";
@@ -49,7 +49,7 @@ const dateMsMax = 8.64e15;
 const keyText = (key: Row): string =>
   printJson(Array.from(key, ([name, { value }]) => (key.size > 1 ? [name, value] : value)));
 
-export class RowDocuments {
+export class RowToDocumentConverter {
   readonly #driver: MongoDriver;
   readonly #options: RowDocumentOptions;
 
@@ -105,9 +105,9 @@ export class RowDocuments {
     return new Map(
       Array.from(row, ([name, { value, type }]) => {
         if (!isKey && this.#options.isPlaceholder(value)) return [name, null];
-        const decoded = type && decoder(type)(value ?? null);
+        const decoded = type && createDecoder(type)(value ?? null);
         // Such as the date `infinity`.
-        if (type === undefined || decoded instanceof Misfit) return [name, this.#untyped(value)];
+        if (type === undefined || decoded instanceof UnconvertibleValue) return [name, this.#untyped(value)];
         return [name, this.#typed(decoded ?? null, type, { topic, name, isKey })];
       }),
     );
@@ -126,13 +126,13 @@ export class RowDocuments {
       case "int64":
         return Long.fromBigInt(BigInt(value as number));
       case "float32":
-        return new Double(Number(textPrinter(type)(value)));
+        return new Double(Number(createValuePrinter(type)(value)));
       case "float64":
         return new Double(value as number);
       case "uint64":
       case "decimal":
       case "numeric":
-        return this.#decimal(textPrinter(type)(value));
+        return this.#decimal(createValuePrinter(type)(value));
       case "uuid":
         return new UUID(value as string);
       case "json":
@@ -140,15 +140,15 @@ export class RowDocuments {
       case "date":
       case "timestamp":
       case "timestamptz":
-        return this.#date(value as number | bigint, type, column) ?? textPrinter(type)(value);
+        return this.#date(value as number | bigint, type, column) ?? createValuePrinter(type)(value);
       case "time":
-        return textPrinter(type)(value);
+        return createValuePrinter(type)(value);
       case "list":
         return items.map((item) => this.#typed(item, type.items, column));
       case "struct":
         return new Map(type.fields.map((each, at) => [each.name, this.#typed(items[at] ?? null, each.type, column)]));
       case "map": {
-        const nameOf = (key: Value): string => (typeof key === "string" ? key : textPrinter(type.keys)(key));
+        const nameOf = (key: Value): string => (typeof key === "string" ? key : createValuePrinter(type.keys)(key));
         const entries = [...(value as ReadonlyMap<Value, Value>)];
         return new Map(entries.map(([key, item]) => [nameOf(key), this.#typed(item, type.values, column)]));
       }

@@ -1,48 +1,54 @@
 /** Makes Debezium's records of MongoDB's change events and of the documents of a snapshot. */
 import { BoundedMap, messageOf } from "@samsa/env";
-import { memoize } from "../../../connector/cached.ts";
 import type { Schema, SchemaField, SourceRecord } from "../../../connector/index.ts";
-import { envelopeSchema, keySchema, schemaField, sourceField, topicName } from "../../debezium/envelope-schema.ts";
+import { memoize } from "../../../connector/memoize.ts";
+import {
+  createEnvelopeSchema,
+  createKeySchema,
+  createSchemaField,
+  createSourceInfoField,
+  sanitizeTopicName,
+} from "../../debezium/envelope-schema.ts";
 import type { MongoDriver } from "../connection.ts";
 import {
   asBsonDocument,
   type BsonValue,
-  bsonFields,
   ExtendedJsonWriter,
   isBsonDocument,
+  readBsonFields,
 } from "../documents/bson-to-json.ts";
-import { rowIdOf } from "../documents/document-ids.ts";
+import { rowKeyOfDocumentId } from "../documents/document-ids.ts";
 import type { OplogTime } from "./position.ts";
-import type { ChangeEvent } from "./replica-set.ts";
-import type { MongoSourceSettings, Namespace } from "./settings.ts";
+import type { ChangeStreamEvent } from "./replica-set.ts";
+import type { MongoNamespace, MongoSourceSettings } from "./settings.ts";
 
 const topicsMax = 10_000;
-const idField = schemaField("id", "string", false);
+const idField = createSchemaField("id", "string", false);
 const jsonField = (field: string): SchemaField => ({
-  ...schemaField(field, "string", true),
+  ...createSchemaField(field, "string", true),
   ...{ name: "io.debezium.data.Json", version: 1 },
 });
 
 const ownSourceFields = [
-  schemaField("collection", "string", false),
-  schemaField("ord", "int32", false),
-  schemaField("lsid", "string", true),
-  schemaField("txnNumber", "int64", true),
-  schemaField("wallTime", "int64", true),
+  createSchemaField("collection", "string", false),
+  createSchemaField("ord", "int32", false),
+  createSchemaField("lsid", "string", true),
+  createSchemaField("txnNumber", "int64", true),
+  createSchemaField("wallTime", "int64", true),
 ];
 
 const updateDescriptionField: SchemaField = {
-  ...schemaField("updateDescription", "struct", true),
+  ...createSchemaField("updateDescription", "struct", true),
   ...{ name: "io.debezium.connector.mongodb.changestream.updatedescription", version: 1 },
   fields: [
-    { ...schemaField("removedFields", "array", true), items: { type: "string", optional: false } },
+    { ...createSchemaField("removedFields", "array", true), items: { type: "string", optional: false } },
     jsonField("updatedFields"),
     {
-      ...schemaField("truncatedArrays", "array", true),
+      ...createSchemaField("truncatedArrays", "array", true),
       items: {
         ...{ type: "struct", optional: false, version: 1 },
         name: "io.debezium.connector.mongodb.changestream.truncatedarray",
-        fields: [schemaField("field", "string", false), schemaField("size", "int32", false)],
+        fields: [createSchemaField("field", "string", false), createSchemaField("size", "int32", false)],
       },
     },
   ],
@@ -50,29 +56,29 @@ const updateDescriptionField: SchemaField = {
 
 /** Sinks, SQL and tables read it like the envelope of any table. */
 function rowEnvelope(topic: string): Schema {
-  const names = ["schema", "table"].map((name) => schemaField(name, "string", false));
-  const source = sourceField("mongo", [...ownSourceFields, ...names], true);
-  return envelopeSchema(topic, [idField, jsonField("document")], source);
+  const names = ["schema", "table"].map((name) => createSchemaField(name, "string", false));
+  const source = createSourceInfoField("mongo", [...ownSourceFields, ...names], true);
+  return createEnvelopeSchema(topic, [idField, jsonField("document")], source);
 }
 
 function stringEnvelope(topic: string): Schema {
-  const { fields = [] } = envelopeSchema(topic, [], sourceField("mongo", ownSourceFields, false));
+  const { fields = [] } = createEnvelopeSchema(topic, [], createSourceInfoField("mongo", ownSourceFields, false));
   const transaction = fields.filter(({ field }) => field === "transaction");
   const own = [jsonField("before"), jsonField("after"), updateDescriptionField];
   const source = fields.filter(({ field }) => field === "source");
-  const rest = [schemaField("op", "string", true), schemaField("ts_ms", "int64", true), ...transaction];
+  const rest = [createSchemaField("op", "string", true), createSchemaField("ts_ms", "int64", true), ...transaction];
   return { type: "struct", optional: false, name: `${topic}.Envelope`, fields: [...own, ...source, ...rest] };
 }
 
 interface Change {
   readonly op: string;
-  readonly namespace: Namespace;
+  readonly namespace: MongoNamespace;
   readonly time: OplogTime;
   readonly isSnapshot: boolean;
   /** A document with `_id`; undefined for a truncate record. */
   readonly key?: BsonValue | undefined;
   readonly after?: BsonValue | undefined;
-  readonly event?: ChangeEvent;
+  readonly event?: ChangeStreamEvent;
 }
 
 export interface MongoRecordOptions {
@@ -83,7 +89,7 @@ export interface MongoRecordOptions {
   nowMs(): number;
 }
 
-export class MongoChangeRecords {
+export class MongoRecordBuilder {
   readonly #driver: MongoDriver;
   readonly #options: MongoRecordOptions;
   readonly #isRow: boolean;
@@ -99,21 +105,22 @@ export class MongoChangeRecords {
     this.#ids = new ExtendedJsonWriter(driver, "relaxed");
   }
 
-  topicOf({ db, coll }: Namespace): string {
-    return topicName(`${this.#options.prefix}.${db}.${coll}`);
+  topicOf({ db, coll }: MongoNamespace): string {
+    return sanitizeTopicName(`${this.#options.prefix}.${db}.${coll}`);
   }
 
-  ofSnapshot(namespace: Namespace, time: OplogTime, bytes: Buffer): SourceRecord {
+  ofSnapshot(namespace: MongoNamespace, time: OplogTime, bytes: Buffer): SourceRecord {
     const document = asBsonDocument(bytes);
     return this.#record({ op: "r", namespace, time, isSnapshot: true, key: document, after: document });
   }
 
   /** An update can give `_id` an equal value of another type, such as 1.0 for 1. That is a change of the key. */
-  ofEvent(op: string, namespace: Namespace, time: OplogTime, event: ChangeEvent): SourceRecord[] {
+  ofEvent(op: string, namespace: MongoNamespace, time: OplogTime, event: ChangeStreamEvent): SourceRecord[] {
     const [key, after] = [event.get("documentKey"), event.get("fullDocument")];
     const change = { op, namespace, time, isSnapshot: false, key, after, event };
     if (op !== "u" || haveSameId(key, after)) return this.#withTombstone(change);
-    const without = (...names: string[]): ChangeEvent => new Map([...event].filter(([name]) => !names.includes(name)));
+    const without = (...names: string[]): ChangeStreamEvent =>
+      new Map([...event].filter(([name]) => !names.includes(name)));
     return [
       ...this.#withTombstone({ ...change, op: "d", after: undefined, event: without("updateDescription") }),
       this.#record({ ...change, op: "c", key: after, event: without("updateDescription", "fullDocumentBeforeChange") }),
@@ -127,14 +134,14 @@ export class MongoChangeRecords {
   }
 
   /** Tells sinks to delete all earlier documents of the collection. */
-  truncate(namespace: Namespace, time: OplogTime): SourceRecord {
+  truncate(namespace: MongoNamespace, time: OplogTime): SourceRecord {
     return { ...this.#record({ op: "t", namespace, time, isSnapshot: false }), isOrdered: true };
   }
 
   #record(change: Change): SourceRecord {
     const topic = this.topicOf(change.namespace);
     const schemas = memoize(this.#schemas, topic, () => ({
-      key: keySchema(topic, [idField], ["id"]),
+      key: createKeySchema(topic, [idField], ["id"]),
       value: this.#isRow ? rowEnvelope(topic) : stringEnvelope(topic),
     }));
     let key: SourceRecord["key"];
@@ -151,7 +158,7 @@ export class MongoChangeRecords {
   #idOf(document: BsonValue): string {
     const id = idIn(document);
     if (id === undefined) throw new Error("The document has no _id.");
-    return this.#isRow ? rowIdOf(this.#ids.write(id)) : this.#ids.write(id);
+    return this.#isRow ? rowKeyOfDocumentId(this.#ids.write(id)) : this.#ids.write(id);
   }
 
   #json(value: BsonValue | undefined): string | null {
@@ -190,7 +197,7 @@ export class MongoChangeRecords {
 
   #updateDescription(description: BsonValue | undefined): object | null {
     if (!isBsonDocument(description)) return null;
-    const fields = new Map(bsonFields(description.bytes));
+    const fields = new Map(readBsonFields(description.bytes));
     const listOf = (name: string): unknown[] | null => {
       const value = fields.get(name);
       const items = value === undefined ? [] : Object.values(this.#driver.BSON.deserialize(value.bytes));
@@ -206,7 +213,7 @@ export class MongoChangeRecords {
 }
 
 function idIn(document: BsonValue): BsonValue | undefined {
-  for (const [name, value] of bsonFields(document.bytes)) if (name === "_id") return value;
+  for (const [name, value] of readBsonFields(document.bytes)) if (name === "_id") return value;
   return undefined;
 }
 

@@ -1,11 +1,11 @@
 /** Finds what would keep documents or changes from the connector, before it is created. */
 import type { SettingError } from "../../../connector/index.ts";
-import { grantStatement, type MongoConnection, mongoErrorCodeOf, unauthorizedCode } from "../connection.ts";
+import { grantRoleCommand, type MongoConnection, mongoErrorCodeOf, mongoUnauthorizedCode } from "../connection.ts";
 import { ReplicaSet } from "./replica-set.ts";
 import {
+  formatMongoNamespace,
+  type MongoNamespace,
   type MongoSourceSettings,
-  type Namespace,
-  namespaceText,
   usesPostImages,
   watchedDatabase,
 } from "./settings.ts";
@@ -13,11 +13,11 @@ import {
 const unknownStageCode = 40324;
 const unknownFieldCode = 40415;
 
-export const storeImagesStatement = ({ db, coll }: Namespace): string =>
+export const enablePreAndPostImagesCommand = ({ db, coll }: MongoNamespace): string =>
   `db.getSiblingDB(${JSON.stringify(db)}).runCommand({ collMod: ${JSON.stringify(coll)}, changeStreamPreAndPostImages: { enabled: true } })`;
 
 /** Returns why the server has no usable change stream. */
-export async function topologyError({ client }: MongoConnection): Promise<string | undefined> {
+export async function mongoTopologyError({ client }: MongoConnection): Promise<string | undefined> {
   const { setName, msg } = await client.db("admin").command({ hello: 1 });
   if (msg === "isdbgrid") return "Sharded clusters are not supported as a source.";
   return setName === undefined
@@ -33,7 +33,7 @@ export async function checkMongoSource(
   const database = watchedDatabase(config);
   if (database === undefined && config["capture.scope"].toLowerCase() === "database")
     return [{ setting: "capture.target", message: "A value is required with capture.scope=database." }];
-  const message = await topologyError(connection);
+  const message = await mongoTopologyError(connection);
   if (message !== undefined) return [{ setting, message }];
   const server = new ReplicaSet(connection, config);
   try {
@@ -41,13 +41,13 @@ export async function checkMongoSource(
     const lacking = (await server.collections()).filter(({ uuid, storesImages }) => uuid && !storesImages);
     return (usesPostImages(config) ? lacking : []).map((each) => ({
       setting: "capture.mode.full.update.type",
-      message: `${namespaceText(each)} does not store post-images of updates. To enable them: ${storeImagesStatement(each)}`,
+      message: `${formatMongoNamespace(each)} does not store post-images of updates. To enable them: ${enablePreAndPostImagesCommand(each)}`,
     }));
   } catch (error) {
     if ([unknownStageCode, unknownFieldCode].includes(mongoErrorCodeOf(error)))
       return [{ setting, message: "The server must be MongoDB 6.0.9 or later." }];
-    if (mongoErrorCodeOf(error) !== unauthorizedCode) throw error;
-    const grant = await grantStatement(connection, database ? "read" : "readAnyDatabase", database ?? "admin");
+    if (mongoErrorCodeOf(error) !== mongoUnauthorizedCode) throw error;
+    const grant = await grantRoleCommand(connection, database ? "read" : "readAnyDatabase", database ?? "admin");
     return [{ setting, message: `The user may not read ${database ?? "all databases"}. ${grant}` }];
   }
 }

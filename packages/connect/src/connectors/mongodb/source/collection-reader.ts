@@ -14,31 +14,31 @@ import {
   type SourceContext,
   type SourceRecord,
 } from "../../../connector/index.ts";
-import { hasRecords } from "../../../connector/topic-records.ts";
-import { hasEarlierRows, isCompacted } from "../../debezium/earlier-rows.ts";
-import { KnownTables } from "../../debezium/known-tables.ts";
+import { topicHasRecords } from "../../../connector/topic-records.ts";
+import { isTopicCompacted, topicHasEarlierRows } from "../../debezium/earlier-rows.ts";
+import { SnapshottedTables } from "../../debezium/known-tables.ts";
 import { SourceStatus } from "../../source-status.ts";
-import { warnOnce } from "../../warn-once.ts";
+import { createWarnOnce } from "../../warn-once.ts";
 import type { MongoConnection, MongoDriver } from "../connection.ts";
-import { bsonString, isBsonDocument } from "../documents/bson-to-json.ts";
-import { MongoChangeRecords } from "./change-records.ts";
-import { storeImagesStatement } from "./checks.ts";
+import { decodeBsonString, isBsonDocument } from "../documents/bson-to-json.ts";
+import { MongoRecordBuilder } from "./change-records.ts";
+import { enablePreAndPostImagesCommand } from "./checks.ts";
 import {
   compareOplogTimes,
   type OplogPosition,
   type OplogTime,
   offsetOfPosition,
   positionOfOffset,
-  positionOfToken,
+  positionOfResumeToken,
 } from "./position.ts";
-import { type ChangeEvent, isHistoryLost, type ListedCollection, ReplicaSet } from "./replica-set.ts";
-import { RestoreCheck, unverifiedSnapshotMessage } from "./restore-check.ts";
+import { type ChangeStreamEvent, isChangeStreamHistoryLost, type ListedCollection, ReplicaSet } from "./replica-set.ts";
+import { BackupRestoreDetector, unverifiedSnapshotMessage } from "./restore-check.ts";
 import {
-  isCollectionCaptured,
-  isDatabaseCaptured,
+  capturedCollectionFilter,
+  capturedDatabaseFilter,
+  formatMongoNamespace,
+  type MongoNamespace,
   type mongoSourceSettings,
-  type Namespace,
-  namespaceText,
   usesPostImages,
 } from "./settings.ts";
 
@@ -61,10 +61,10 @@ const operations: ReadonlyMap<string, string> = new Map([
   ["delete", "d"],
 ]);
 
-const collectionUuidOf = (event: ChangeEvent): string | undefined =>
+const collectionUuidOf = (event: ChangeStreamEvent): string | undefined =>
   event.get("collectionUUID")?.bytes.toString("hex", 5);
 
-function namespaceOf(name: string): Namespace {
+function namespaceOf(name: string): MongoNamespace {
   const dot = name.indexOf(".");
   return { db: name.slice(0, dot), coll: name.slice(dot + 1) };
 }
@@ -73,14 +73,14 @@ export class CollectionReader {
   readonly #context: Context;
   readonly #driver: MongoDriver;
   readonly #server: ReplicaSet;
-  readonly #records: MongoChangeRecords;
+  readonly #records: MongoRecordBuilder;
   readonly #partition: { readonly server_id: string };
   readonly #status: SourceStatus;
-  readonly #restores: RestoreCheck;
-  readonly #isCaptured: (namespace: Namespace) => boolean;
+  readonly #restores: BackupRestoreDetector;
+  readonly #isCaptured: (namespace: MongoNamespace) => boolean;
   readonly #skipped: ReadonlySet<string>;
   readonly #takesSnapshots: boolean;
-  readonly #stored: KnownTables<KnownCollection>;
+  readonly #stored: SnapshottedTables<KnownCollection>;
   readonly #known = new Map<string, KnownCollection>();
   #isKnownStored = false;
   /** The listing of the start, without collections that an event has created or removed since. */
@@ -98,15 +98,15 @@ export class CollectionReader {
     this.#context = context;
     this.#driver = connection.driver;
     this.#server = new ReplicaSet(connection, config);
-    this.#records = new MongoChangeRecords(connection.driver, { config, prefix, version, nowMs: () => clock.nowMs() });
+    this.#records = new MongoRecordBuilder(connection.driver, { config, prefix, version, nowMs: () => clock.nowMs() });
     this.#partition = { server_id: prefix };
     const isFirst = context.offsetOf(this.#partition) === undefined;
-    this.#status = new SourceStatus(context, { owner: this.#partition, warn: warnOnce(context.logger), isFirst });
-    this.#restores = new RestoreCheck(this.#server, context.offsetOf(this.#partition));
-    this.#isCaptured = isCollectionCaptured(config);
+    this.#status = new SourceStatus(context, { owner: this.#partition, warn: createWarnOnce(context.logger), isFirst });
+    this.#restores = new BackupRestoreDetector(this.#server, context.offsetOf(this.#partition));
+    this.#isCaptured = capturedCollectionFilter(config);
     this.#skipped = new Set(config["skipped.operations"].map((operation) => operation.toLowerCase()));
     this.#takesSnapshots = /^initial/i.test(config["snapshot.mode"]);
-    this.#stored = new KnownTables(context, prefix);
+    this.#stored = new SnapshottedTables(context, prefix);
   }
 
   async *read(): Batches {
@@ -118,13 +118,13 @@ export class CollectionReader {
     try {
       yield* this.#follow(listedTime);
     } catch (error) {
-      if (!isHistoryLost(error)) throw error;
+      if (!isChangeStreamHistoryLost(error)) throw error;
       throw this.#lost(`The oplog no longer has the connector's position (${messageOf(error)}).`);
     }
   }
 
   async #checkRestore(): Promise<void> {
-    if (await this.#restores.isEventMissing(isDatabaseCaptured(this.#context.config)))
+    if (await this.#restores.isEventMissing(capturedDatabaseFilter(this.#context.config)))
       throw this.#lost(
         "The oplog no longer has the connector's last change event. The server may have been replaced or restored.",
       );
@@ -139,7 +139,7 @@ export class CollectionReader {
       throw this.#lost("The connector's stored oplog position is later than the server's last write.");
     this.#position = stored ?? { time: { t, i: i + 1 }, token: undefined };
     const listed = await this.#server.collections();
-    for (const each of listed) if (each.uuid !== undefined) this.#listed.set(namespaceText(each), each);
+    for (const each of listed) if (each.uuid !== undefined) this.#listed.set(formatMongoNamespace(each), each);
     for (const [name, known] of (stored && this.#stored.tables) ?? [])
       if (this.#isCaptured(namespaceOf(name))) this.#known.set(name, known);
     // Debezium has read all collections, but stores no list.
@@ -147,7 +147,7 @@ export class CollectionReader {
       for (const name of this.#listed.keys()) if (!this.#known.has(name)) this.#known.set(name, {});
     for (const name of this.#known.keys()) this.#unverified.add(name);
     const hasList = this.#context.config["collection.include.list"].length > 0;
-    const unreadable = listed.filter(({ uuid }) => uuid === undefined).map(namespaceText);
+    const unreadable = listed.filter(({ uuid }) => uuid === undefined).map(formatMongoNamespace);
     this.#isEmptyReported = listed.length === 0 && hasList;
     this.#status.setProblems(
       this.#isEmptyReported
@@ -205,9 +205,9 @@ export class CollectionReader {
     );
   }
 
-  async *#apply(event: ChangeEvent): Batches {
-    const textOf = (name: string): string => bsonString(event.get(name)?.bytes ?? Buffer.alloc(4));
-    const after = positionOfToken(this.#driver.BSON.deserialize(event.get("_id")?.bytes ?? Buffer.of()));
+  async *#apply(event: ChangeStreamEvent): Batches {
+    const textOf = (name: string): string => decodeBsonString(event.get(name)?.bytes ?? Buffer.alloc(4));
+    const after = positionOfResumeToken(this.#driver.BSON.deserialize(event.get("_id")?.bytes ?? Buffer.of()));
     const { time } = after;
     const type = textOf("operationType");
     const namespace = this.#capturedNamespace(event, "ns");
@@ -217,8 +217,8 @@ export class CollectionReader {
     else if (type === "create" && namespace !== undefined) {
       yield* this.#flush();
       if (uuid === undefined || textOf("nsType") === "timeseries")
-        this.#status.setProblems([unreadableMessage(namespaceText(namespace))]);
-      else this.#created(namespaceText(namespace), uuid);
+        this.#status.setProblems([unreadableMessage(formatMongoNamespace(namespace))]);
+      else this.#created(formatMongoNamespace(namespace), uuid);
     } else if (type === "drop" || type === "rename") {
       const target = this.#capturedNamespace(event, "to");
       if ((namespace ?? target) !== undefined) yield* this.#flush();
@@ -231,8 +231,8 @@ export class CollectionReader {
     this.#position = after;
   }
 
-  #addChange(op: string, namespace: Namespace, time: OplogTime, event: ChangeEvent): void {
-    const [name, uuid] = [namespaceText(namespace), collectionUuidOf(event)];
+  #addChange(op: string, namespace: MongoNamespace, time: OplogTime, event: ChangeStreamEvent): void {
+    const [name, uuid] = [formatMongoNamespace(namespace), collectionUuidOf(event)];
     if (!this.#known.has(name)) {
       // Its snapshot will have this change.
       if (this.#listed.has(name)) return;
@@ -244,7 +244,7 @@ export class CollectionReader {
       // The lookup has found nothing, so a later event deletes the document or its collection.
       if (!usesPostImages(this.#context.config)) return;
       throw new ConfigurationRefused(
-        `The post-image of an update in ${name} is not stored, or has expired. Set capture.mode.full.update.type=lookup to continue. For later updates: ${storeImagesStatement(namespace)}`,
+        `The post-image of an update in ${name} is not stored, or has expired. Set capture.mode.full.update.type=lookup to continue. For later updates: ${enablePreAndPostImagesCommand(namespace)}`,
       );
     }
     this.#pending.push(...this.#records.ofEvent(op, namespace, time, event));
@@ -258,16 +258,16 @@ export class CollectionReader {
     this.#unverified.delete(name);
   }
 
-  async #removed(namespace: Namespace, time: OplogTime, cause: string): Promise<void> {
-    const name = namespaceText(namespace);
+  async #removed(namespace: MongoNamespace, time: OplogTime, cause: string): Promise<void> {
+    const name = formatMongoNamespace(namespace);
     await this.#clear(namespace, time, cause);
     this.#setKnown(name, undefined);
     this.#listed.delete(name);
     this.#unverified.delete(name);
   }
 
-  async *#renamedTo(namespace: Namespace, time: OplogTime, uuid: string | undefined): Batches {
-    const name = namespaceText(namespace);
+  async *#renamedTo(namespace: MongoNamespace, time: OplogTime, uuid: string | undefined): Batches {
+    const name = formatMongoNamespace(namespace);
     await this.#removed(namespace, time, "was replaced by a renamed collection");
     if (this.#takesSnapshots) return yield* this.#snapshot(namespace, uuid);
     this.#setKnown(name, { uuid });
@@ -277,13 +277,13 @@ export class CollectionReader {
   }
 
   /** Removes the collection's earlier documents from the copies, or reports that they remain. */
-  async #clear(namespace: Namespace, time: OplogTime, cause: string): Promise<void> {
+  async #clear(namespace: MongoNamespace, time: OplogTime, cause: string): Promise<void> {
     const { kafka } = this.#context;
-    const [name, topic] = [namespaceText(namespace), this.#records.topicOf(namespace)];
-    if (!this.#known.has(name) && !(await hasEarlierRows(this.#context, topic))) return;
+    const [name, topic] = [formatMongoNamespace(namespace), this.#records.topicOf(namespace)];
+    if (!this.#known.has(name) && !(await topicHasEarlierRows(this.#context, topic))) return;
     // A compacted topic refuses records without a key.
     const isAllowed =
-      !this.#skipped.has("t") && !((await hasRecords(kafka, topic)) && (await isCompacted(kafka, topic)));
+      !this.#skipped.has("t") && !((await topicHasRecords(kafka, topic)) && (await isTopicCompacted(kafka, topic)));
     if (isAllowed) this.#pending.push(this.#records.truncate(namespace, time));
     else
       this.#status.addDifference(
@@ -291,8 +291,8 @@ export class CollectionReader {
       );
   }
 
-  async *#snapshot(namespace: Namespace, uuid: string | undefined): Batches {
-    const name = namespaceText(namespace);
+  async *#snapshot(namespace: MongoNamespace, uuid: string | undefined): Batches {
+    const name = formatMongoNamespace(namespace);
     // The truncate record is not repeated for an unfinished snapshot, so it comes first.
     yield* this.#flush();
     this.#setKnown(name, { uuid, isUnfinished: true });
@@ -333,7 +333,7 @@ export class CollectionReader {
         );
   }
 
-  #capturedNamespace(event: ChangeEvent, field: "ns" | "to"): Namespace | undefined {
+  #capturedNamespace(event: ChangeStreamEvent, field: "ns" | "to"): MongoNamespace | undefined {
     const value = event.get(field);
     const { db, coll } = isBsonDocument(value) ? this.#driver.BSON.deserialize(value.bytes) : {};
     return typeof coll === "string" && this.#isCaptured({ db, coll }) ? { db, coll } : undefined;

@@ -1,8 +1,8 @@
 /** The connector `mongodb`: documents of a MongoDB replica set and all their changes, in Debezium's envelope. */
 import { ConfigurationRefused, type SourceConnector, source } from "../../../connector/index.ts";
-import { checkMongoSource, topologyError } from "./checks.ts";
+import { checkMongoSource, mongoTopologyError } from "./checks.ts";
 import { CollectionReader } from "./collection-reader.ts";
-import { connectSource, mongoSourceRules, mongoSourceSettings } from "./settings.ts";
+import { connectToMongoSource, mongoSourceRules, mongoSourceSettings } from "./settings.ts";
 
 export const mongodbSource = (version: string): SourceConnector<typeof mongoSourceSettings> =>
   source({
@@ -10,12 +10,12 @@ export const mongodbSource = (version: string): SourceConnector<typeof mongoSour
     rules: mongoSourceRules,
     doc: "Reads the documents of MongoDB collections, then all their changes.",
     async check({ config, signal }) {
-      await using connection = await connectSource(config, signal);
+      await using connection = await connectToMongoSource(config, signal);
       return await checkMongoSource(connection, config);
     },
     async *read(context) {
-      await using connection = await connectSource(context.config, context.signal);
-      const error = await topologyError(connection);
+      await using connection = await connectToMongoSource(context.config, context.signal);
+      const error = await mongoTopologyError(connection);
       if (error !== undefined) throw new ConfigurationRefused(error);
       yield* new CollectionReader(context, connection, version).read();
     },

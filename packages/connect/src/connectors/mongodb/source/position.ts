@@ -17,7 +17,7 @@ export interface OplogPosition {
 export const compareOplogTimes = (a: OplogTime, b: OplogTime): number => a.t - b.t || a.i - b.i;
 
 /** A token's hexadecimal data begins with a type and the time. */
-export function positionOfToken(token: Document): OplogPosition {
+export function positionOfResumeToken(token: Document): OplogPosition {
   const bytes = Buffer.from(String(token._data), "hex");
   return { time: { t: bytes.readUInt32BE(1), i: bytes.readUInt32BE(5) }, token };
 }
@@ -34,7 +34,7 @@ export function positionOfOffset({ BSON }: MongoDriver, offset: SourceOffset | u
   try {
     // Earlier versions of Debezium stored only the data.
     if (typeof token === "string")
-      return positionOfToken(
+      return positionOfResumeToken(
         /^82[\dA-F]+$/.test(token) ? { _data: token } : BSON.deserialize(Buffer.from(token, "base64")),
       );
   } catch (cause) {

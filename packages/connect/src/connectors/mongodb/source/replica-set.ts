@@ -5,28 +5,28 @@
  */
 import type { Document } from "mongodb";
 import { type MongoConnection, mongoErrorCodeOf } from "../connection.ts";
-import { type BsonValue, bsonFields } from "../documents/bson-to-json.ts";
-import { compareOplogTimes, type OplogPosition, type OplogTime, positionOfToken } from "./position.ts";
+import { type BsonValue, readBsonFields } from "../documents/bson-to-json.ts";
+import { compareOplogTimes, type OplogPosition, type OplogTime, positionOfResumeToken } from "./position.ts";
 import {
-  isCollectionCaptured,
-  isDatabaseCaptured,
+  capturedCollectionFilter,
+  capturedDatabaseFilter,
+  type MongoNamespace,
   type MongoSourceSettings,
-  type Namespace,
   usesPostImages,
   usesPreImages,
   watchedDatabase,
 } from "./settings.ts";
 
-export interface ListedCollection extends Namespace {
+export interface ListedCollection extends MongoNamespace {
   /** Undefined for views and time series, which have no change events. */
   readonly uuid: string | undefined;
   readonly storesImages: boolean;
 }
 
-export type ChangeEvent = ReadonlyMap<string, BsonValue>;
+export type ChangeStreamEvent = ReadonlyMap<string, BsonValue>;
 
-export interface ChangeBatch {
-  readonly events: readonly ChangeEvent[];
+export interface ChangeStreamBatch {
+  readonly events: readonly ChangeStreamEvent[];
   /** After the events. Undefined before the server has searched, and if a large event continues in the next batch. */
   readonly position: OplogPosition | undefined;
 }
@@ -35,7 +35,8 @@ const awaitMs = 1000;
 const rawBatches = { fieldsAsRaw: { firstBatch: true, nextBatch: true }, promoteLongs: false, useBigInt64: false };
 const documentOperations = ["insert", "update", "replace", "delete"];
 
-export const isHistoryLost = (error: unknown): boolean => [136, 260, 280, 286].includes(mongoErrorCodeOf(error));
+export const isChangeStreamHistoryLost = (error: unknown): boolean =>
+  [136, 260, 280, 286].includes(mongoErrorCodeOf(error));
 
 export class ReplicaSet {
   readonly #connection: MongoConnection;
@@ -65,8 +66,9 @@ export class ReplicaSet {
     const command = { aggregate: 1, pipeline, cursor: { batchSize: 0 } };
     for await (const { documents, token } of this.#cursor(database, command, { maxTimeMS: awaitMs, batchSize: 1 })) {
       const [first] = documents;
-      if (first !== undefined) return compareOplogTimes(positionOfToken(BSON.deserialize(first)._id).time, time) === 0;
-      if (token !== undefined && compareOplogTimes(positionOfToken(token).time, time) > 0) break;
+      if (first !== undefined)
+        return compareOplogTimes(positionOfResumeToken(BSON.deserialize(first)._id).time, time) === 0;
+      if (token !== undefined && compareOplogTimes(positionOfResumeToken(token).time, time) > 0) break;
     }
     return false;
   }
@@ -78,24 +80,24 @@ export class ReplicaSet {
     const databases =
       only === undefined ? (await client.db().admin().listDatabases({ nameOnly: true })).databases : [{ name: only }];
     const listed: ListedCollection[] = [];
-    for (const db of databases.map(({ name }) => name).filter(isDatabaseCaptured(this.#config))) {
+    for (const db of databases.map(({ name }) => name).filter(capturedDatabaseFilter(this.#config))) {
       for await (const { name, type, info, options } of client.db(db).listCollections({}, { nameOnly: false })) {
         const uuid = type === "collection" ? info?.uuid?.toString("hex").replaceAll("-", "") : undefined;
         listed.push({ db, coll: name, uuid, storesImages: options?.changeStreamPreAndPostImages?.enabled === true });
       }
     }
-    return listed.filter(isCollectionCaptured(this.#config));
+    return listed.filter(capturedCollectionFilter(this.#config));
   }
 
   /** Each document is at least as new as the call. A snapshot session would expire after five minutes. */
-  async *documents({ db, coll }: Namespace): AsyncGenerator<readonly Buffer[]> {
+  async *documents({ db, coll }: MongoNamespace): AsyncGenerator<readonly Buffer[]> {
     const afterClusterTime = new this.#connection.driver.Timestamp(await this.lastWriteTime());
     const command = { find: coll, readConcern: { level: "majority", afterClusterTime } };
     for await (const { documents } of this.#cursor(db, command, {})) yield documents;
   }
 
   /** Yields at least every second. It ends when the watched database is dropped. */
-  async *changes({ time, token }: OplogPosition): AsyncGenerator<ChangeBatch> {
+  async *changes({ time, token }: OplogPosition): AsyncGenerator<ChangeStreamBatch> {
     const database = watchedDatabase(this.#config);
     const stream = {
       ...(token ? { startAfter: token } : { startAtOperationTime: new this.#connection.driver.Timestamp(time) }),
@@ -110,16 +112,19 @@ export class ReplicaSet {
     for await (const { documents, token, isFirst } of this.#cursor(database ?? "admin", command, {
       maxTimeMS: awaitMs,
     })) {
-      const events: ChangeEvent[] = [];
+      const events: ChangeStreamEvent[] = [];
       for (const fragment of documents) {
-        for (const [name, value] of bsonFields(fragment)) event.set(name, value);
+        for (const [name, value] of readBsonFields(fragment)) event.set(name, value);
         const split = event.get("splitEvent");
         const { fragment: number, of } = split ? this.#connection.driver.BSON.deserialize(split.bytes) : {};
         if (number !== of) continue;
         events.push(event);
         event = new Map();
       }
-      yield { events, position: isFirst || token === undefined || event.size > 0 ? undefined : positionOfToken(token) };
+      yield {
+        events,
+        position: isFirst || token === undefined || event.size > 0 ? undefined : positionOfResumeToken(token),
+      };
     }
   }
 

@@ -6,12 +6,12 @@
  */
 import type { SourceOffset } from "../../../connector/index.ts";
 import type { OplogTime } from "./position.ts";
-import { isHistoryLost, type ReplicaSet } from "./replica-set.ts";
+import { isChangeStreamHistoryLost, type ReplicaSet } from "./replica-set.ts";
 
 export const unverifiedSnapshotMessage =
   "The primary has restarted or changed, and there was no change event since the last snapshot. If it was restored from a backup, copies may differ from it: reset the offsets.";
 
-export class RestoreCheck {
+export class BackupRestoreDetector {
   readonly #server: ReplicaSet;
   #event: { readonly db: string; readonly time: OplogTime } | undefined;
   #snapshotProcess: string | undefined;
@@ -48,7 +48,7 @@ export class RestoreCheck {
       return !(await this.#server.hasEventAt(this.#event.db, this.#event.time));
     } catch (error) {
       // The oplog begins after the event. If it still has the position, the backup was not older than the event.
-      if (isHistoryLost(error)) return false;
+      if (isChangeStreamHistoryLost(error)) return false;
       throw error;
     }
   }

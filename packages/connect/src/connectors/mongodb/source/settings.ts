@@ -1,16 +1,16 @@
 /** The settings of the connector `mongodb`, with Debezium's names. */
 import { ConfigurationRefused, type SettingRules, type Settings } from "../../../connector/index.ts";
 import {
-  databasePassword,
+  databasePasswordSetting,
   debeziumDefaults,
-  maxBatchSize,
-  skippedOperations,
-  snapshotMode,
-  tombstonesOnDelete,
+  maxBatchSizeSetting,
+  skippedOperationsSetting,
+  snapshotModeSetting,
+  tombstonesOnDeleteSetting,
 } from "../../debezium/common-settings.ts";
 import { tableNameMatcher } from "../../debezium/table-names.ts";
-import { trustedCertificates } from "../../trusted-certificates.ts";
-import { connectToMongo, databaseOfUrl, type MongoConnection, mongoUrlError } from "../connection.ts";
+import { trustedCertificatesSetting } from "../../trusted-certificates.ts";
+import { connectToMongo, databaseOfMongoUrl, type MongoConnection, mongoUrlError } from "../connection.ts";
 
 const connection = { optional: true, group: "Connection" } as const;
 const list = { type: "list", default: [], importance: "medium", group: "Collections" } as const;
@@ -30,7 +30,7 @@ export const mongoSourceSettings = {
     doc: "Instead of url. Its database does not limit what is read.",
   },
   "mongodb.user": { ...connection, type: "string", doc: "The user, if the URL has none." },
-  "mongodb.password": { ...databasePassword, importance: "medium" },
+  "mongodb.password": { ...databasePasswordSetting, importance: "medium" },
   "mongodb.authsource": { ...connection, type: "string", doc: "The database of mongodb.user; admin by default." },
   "mongodb.ssl.enabled": {
     type: "boolean",
@@ -38,7 +38,7 @@ export const mongoSourceSettings = {
     group: "Connection",
     doc: "The same as tls=true in the URL.",
   },
-  "ssl.truststore.certificates": trustedCertificates,
+  "ssl.truststore.certificates": trustedCertificatesSetting,
   "topic.prefix": {
     type: "string",
     optional: true,
@@ -84,10 +84,10 @@ export const mongoSourceSettings = {
     group: "Values",
     doc: "Whether before and after are rows with the columns id and document, or only the document's JSON as in Debezium.",
   },
-  "snapshot.mode": snapshotMode,
-  "skipped.operations": skippedOperations,
-  "tombstones.on.delete": tombstonesOnDelete,
-  "max.batch.size": maxBatchSize,
+  "snapshot.mode": snapshotModeSetting,
+  "skipped.operations": skippedOperationsSetting,
+  "tombstones.on.delete": tombstonesOnDeleteSetting,
+  "max.batch.size": maxBatchSizeSetting,
 } as const;
 
 export const mongoSourceRules: SettingRules = {
@@ -116,14 +116,14 @@ export const mongoSourceRules: SettingRules = {
 
 export type MongoSourceSettings = Settings<typeof mongoSourceSettings>;
 
-export interface Namespace {
+export interface MongoNamespace {
   readonly db: string;
   readonly coll: string;
 }
 
-export const namespaceText = ({ db, coll }: Namespace): string => `${db}.${coll}`;
+export const formatMongoNamespace = ({ db, coll }: MongoNamespace): string => `${db}.${coll}`;
 
-export function connectSource(config: MongoSourceSettings, signal: AbortSignal): Promise<MongoConnection> {
+export function connectToMongoSource(config: MongoSourceSettings, signal: AbortSignal): Promise<MongoConnection> {
   const url = config.url ?? config["mongodb.connection.string"];
   if (url === undefined) throw new ConfigurationRefused("Either url or mongodb.connection.string is required.");
   const { "mongodb.user": username, "mongodb.password": password = "", "mongodb.authsource": source } = config;
@@ -138,7 +138,7 @@ export function connectSource(config: MongoSourceSettings, signal: AbortSignal):
 /** Undefined if all databases are watched. */
 export function watchedDatabase(config: MongoSourceSettings): string | undefined {
   const target = config["capture.scope"].toLowerCase() === "database" ? config["capture.target"] : undefined;
-  return target ?? (config.url === undefined ? undefined : databaseOfUrl(config.url));
+  return target ?? (config.url === undefined ? undefined : databaseOfMongoUrl(config.url));
 }
 
 export const usesPostImages = (config: MongoSourceSettings): boolean =>
@@ -149,15 +149,15 @@ export const usesPreImages = (config: MongoSourceSettings): boolean => /pre_imag
 /** The server fills temporary collections for `$out` and similar commands, and then renames them. */
 const internalCollection = /^(?:system\.|tmp\.agg_out\.|tmp\w{5}\.(?:renameCollection|convertToCapped))/;
 
-export function isDatabaseCaptured(config: MongoSourceSettings): (name: string) => boolean {
+export function capturedDatabaseFilter(config: MongoSourceSettings): (name: string) => boolean {
   const only = watchedDatabase(config);
   const matches = tableNameMatcher(config["database.include.list"], config["database.exclude.list"]);
   return (name) => !["admin", "config", "local"].includes(name) && (only ?? name) === name && matches(name);
 }
 
-export function isCollectionCaptured(config: MongoSourceSettings): (namespace: Namespace) => boolean {
-  const ofDatabase = isDatabaseCaptured(config);
+export function capturedCollectionFilter(config: MongoSourceSettings): (namespace: MongoNamespace) => boolean {
+  const ofDatabase = capturedDatabaseFilter(config);
   const matches = tableNameMatcher(config["collection.include.list"], config["collection.exclude.list"]);
   return (namespace) =>
-    ofDatabase(namespace.db) && !internalCollection.test(namespace.coll) && matches(namespaceText(namespace));
+    ofDatabase(namespace.db) && !internalCollection.test(namespace.coll) && matches(formatMongoNamespace(namespace));
 }

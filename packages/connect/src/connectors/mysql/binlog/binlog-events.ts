@@ -7,9 +7,9 @@ import type {
   TableMapEvent,
 } from "@vlasky/zongji";
 import type { Row } from "../records/change-records.ts";
-import type { Flavor } from "../settings.ts";
+import type { ServerFlavor } from "../settings.ts";
 import type { CharacterSets } from "./character-sets.ts";
-import { parseStatement, type Statement, type TableName } from "./statements.ts";
+import { type BinlogStatement, parseBinlogStatement, type TableName } from "./statements.ts";
 import { type BinlogTable, TableMap } from "./table-map.ts";
 
 export interface ChangedRow {
@@ -18,7 +18,7 @@ export interface ChangedRow {
 }
 
 /** Where a transaction of MySQL was executed. */
-export interface TransactionWriter {
+export interface TransactionOrigin {
   readonly serverId: number;
   readonly threadId: number | null;
 }
@@ -33,11 +33,11 @@ type Content =
       readonly gtid: string;
       readonly isStandalone: boolean;
       readonly xid: string | undefined;
-      readonly writer?: TransactionWriter;
+      readonly writer?: TransactionOrigin;
     }
   /** `problem` continues "Rows of TABLE". */
   | { readonly type: "undecodable"; readonly table: TableName; readonly problem: string }
-  | { readonly type: "statement"; readonly statement: Statement }
+  | { readonly type: "statement"; readonly statement: BinlogStatement }
   /** `isPartial`: the rows lack columns, because binlog_row_image was not FULL. */
   | {
       readonly type: "rows";
@@ -63,7 +63,7 @@ const compressedQuery = 165;
 const [insertCodes, updateCodes, deleteCodes] = [0, 1, 2].map((kind) => [23, 30, 166, 169].map((code) => code + kind));
 const rowsCodes: ReadonlySet<number | undefined> = new Set([insertCodes, updateCodes, deleteCodes].flat());
 
-export const isRowsCode = (code: number): boolean => rowsCodes.has(code);
+export const isRowsEventType = (code: number): boolean => rowsCodes.has(code);
 
 interface RowsEvent {
   readonly tableId: number;
@@ -73,13 +73,13 @@ interface RowsEvent {
   readonly rows: readonly Record<string, unknown>[];
 }
 
-export class EventDecoder {
+export class BinlogEventDecoder {
   readonly #characterSets: CharacterSets;
-  readonly #flavor: Flavor;
+  readonly #flavor: ServerFlavor;
   /** By the ids of the tables. */
   readonly #maps = new Map<number, TableMap>();
 
-  constructor(characterSets: CharacterSets, flavor: Flavor) {
+  constructor(characterSets: CharacterSets, flavor: ServerFlavor) {
     this.#flavor = flavor;
     this.#characterSets = characterSets;
   }
@@ -106,7 +106,7 @@ export class EventDecoder {
       case compressedQuery:
         return {
           type: "statement",
-          statement: parseStatement((event as QueryEvent).query, (event as QueryEvent).schema),
+          statement: parseBinlogStatement((event as QueryEvent).query, (event as QueryEvent).schema),
         };
       case executeLoad:
         return { type: "statement", statement: loadStatement(body) };
@@ -114,7 +114,7 @@ export class EventDecoder {
         this.#learn(event as TableMapEvent, body);
         return { type: "harmless" };
       default:
-        if (isRowsCode(code)) return this.#rowsOf(code, event as unknown as RowsEvent);
+        if (isRowsEventType(code)) return this.#rowsOf(code, event as unknown as RowsEvent);
         return harmlessCodes.has(code) ? { type: "harmless" } : { type: "unknown", code };
     }
   }
@@ -153,8 +153,8 @@ function beginOf({ gtid, standalone, xidFormatId, xidGtrid, xidBqual }: MariadbG
 const loadHeaderBytes = 26;
 
 /** LOAD DATA has the form of a query event with a longer header. */
-function loadStatement(body: Buffer): Statement {
+function loadStatement(body: Buffer): BinlogStatement {
   const database = loadHeaderBytes + body.readUInt16LE(11);
   const end = database + body.readUInt8(8);
-  return parseStatement(body.toString("utf8", end + 1), body.toString("utf8", database, end));
+  return parseBinlogStatement(body.toString("utf8", end + 1), body.toString("utf8", database, end));
 }

@@ -3,9 +3,9 @@
  * from 1 again, so an old position can be valid in them. The time at which a file was created differs.
  */
 import { ConfigurationRefused } from "../../../connector/index.ts";
-import type { Database } from "../database.ts";
-import { hasMoreGtids, serversOf } from "../gtids.ts";
-import { type BinlogIdentity, fileNumber, resetOffsetsHint } from "../position.ts";
+import type { MysqlDatabase } from "../database.ts";
+import { hasGtidsMissingFrom, serverUuidsOfGtidSet } from "../gtids.ts";
+import { type BinlogIdentity, binlogFileNumber, resetOffsetsHint } from "../position.ts";
 import type { BinlogStreamOpener } from "./event-groups.ts";
 
 const firstEventPos = 4;
@@ -20,7 +20,7 @@ interface ReadBinlog {
 
 /** Returns the identity of the server's binlog. Throws if it has replaced the stored one. */
 export async function verifyBinlogIdentity(
-  database: Database,
+  database: MysqlDatabase,
   open: BinlogStreamOpener,
   read: ReadBinlog,
   addDifference: (text: string) => void,
@@ -46,7 +46,7 @@ export async function verifyBinlogIdentity(
 
 /** MySQL sends its whole binlog to a replica whose GTIDs it does not know. */
 async function verifyOnMysql(
-  database: Database,
+  database: MysqlDatabase,
   open: BinlogStreamOpener,
   { identity: stored, gtids }: ReadBinlog,
 ): Promise<BinlogIdentity> {
@@ -59,12 +59,12 @@ async function verifyOnMysql(
     throw new ConfigurationRefused(
       `The server ${uuid} has replaced ${stored.uuid}. Without GTIDs, a position is only valid on its own server. ${resetOffsetsHint}`,
     );
-  const writers = serversOf(gtids);
-  const isUnrelated = writers.length > 0 && !serversOf(executed).some((each) => writers.includes(each));
+  const writers = serverUuidsOfGtidSet(gtids);
+  const isUnrelated = writers.length > 0 && !serverUuidsOfGtidSet(executed).some((each) => writers.includes(each));
   if (isUnrelated || (stored?.uuid === uuid && (await isReplaced(open, stored, current))))
     throw new ConfigurationRefused(replacedMessage("RESET BINARY LOGS or RESET MASTER"));
   // A replica can catch up, so this is retried.
-  if (hasMoreGtids(gtids, executed))
+  if (hasGtidsMissingFrom(gtids, executed))
     throw new Error(
       `The server has executed the GTIDs ${executed}, but the connector has already read ${gtids}. If the server has lost transactions, the topics differ from its tables. ${resetOffsetsHint}`,
     );
@@ -73,7 +73,7 @@ async function verifyOnMysql(
 
 async function isReplaced(open: BinlogStreamOpener, stored: BinlogIdentity, current: BinlogIdentity): Promise<boolean> {
   if (current.file === stored.file) return current.createdMs !== stored.createdMs;
-  if (fileNumber(current.file) < fileNumber(stored.file)) return true;
+  if (binlogFileNumber(current.file) < binlogFileNumber(stored.file)) return true;
   try {
     return (await createdMsOf(open, stored.file)) !== stored.createdMs;
   } catch (error) {
@@ -84,7 +84,7 @@ async function isReplaced(open: BinlogStreamOpener, stored: BinlogIdentity, curr
 }
 
 /** The nodes of a Galera cluster can share their id, and a restored server can be given its `gtid_binlog_state`. */
-async function continuesGtids(database: Database, file: string): Promise<boolean> {
+async function continuesGtids(database: MysqlDatabase, file: string): Promise<boolean> {
   if ((await database.variable("wsrep_on")) === "ON") return true;
   const first = file.replace(/\d+$/, "000001");
   const [row] = await database.query(`SELECT BINLOG_GTID_POS(?, ${firstEventPos}) AS gtids`, [first]);

@@ -2,31 +2,31 @@
 import ZongJi, { type BinlogEvent as LibraryEvent } from "@vlasky/zongji";
 import { messageWithCauses } from "../../../connect-error.ts";
 import { ConfigurationRefused } from "../../../connector/index.ts";
-import { valueBytes } from "../../../connector/value-bytes.ts";
-import { connectionOptions, sessionTimeouts } from "../database.ts";
+import { estimateValueBytes } from "../../../connector/value-bytes.ts";
+import { mysqlConnectionOptions, sessionTimeoutAssignments } from "../database.ts";
 import { emptyGtidSet } from "../gtids.ts";
 import { type BinlogPosition, resetOffsetsHint } from "../position.ts";
-import type { Address, Flavor } from "../settings.ts";
-import { type BinlogEvent, EventDecoder } from "./binlog-events.ts";
+import type { MysqlAddress, ServerFlavor } from "../settings.ts";
+import { type BinlogEvent, BinlogEventDecoder } from "./binlog-events.ts";
 import type { CharacterSets } from "./character-sets.ts";
-import { bodyAt, codeAt, MysqlEventDecoder, payloadCode } from "./mysql-events.ts";
-import { payloadPackets } from "./transaction-payload.ts";
+import { bodyAt, codeAt, MysqlEventDecoder, transactionPayloadEventType } from "./mysql-events.ts";
+import { unpackTransactionPayload } from "./transaction-payload.ts";
 
-export interface EventWithSize {
+export interface SizedBinlogEvent {
   readonly event: BinlogEvent;
   readonly bytes: number;
 }
 
-export interface EventStream {
+export interface BinlogEventStream {
   readonly hasWaiting: boolean;
   /** Rejects if the connection ends, or if the server no longer has the position. */
-  next(): Promise<EventWithSize>;
+  next(): Promise<SizedBinlogEvent>;
   stop(): void;
 }
 
-export interface StreamOptions {
-  readonly address: Address;
-  readonly flavor: Flavor;
+export interface BinlogStreamOptions {
+  readonly address: MysqlAddress;
+  readonly flavor: ServerFlavor;
   readonly serverId: number;
   readonly characterSets: CharacterSets;
   readonly signal: AbortSignal;
@@ -63,12 +63,12 @@ interface Connection {
 const lostPosition =
   /ER_MASTER_FATAL_ERROR_READING_BINLOG|Could not find|purged|not in the (?:master|source)'s binlog|has more GTIDs|position > file size|bogus data|anonymous transaction/i;
 
-export class BinlogStream implements EventStream {
+export class BinlogStream implements BinlogEventStream {
   readonly #zongji: ZongJi;
-  readonly #options: StreamOptions;
-  readonly #decoder: EventDecoder;
+  readonly #options: BinlogStreamOptions;
+  readonly #decoder: BinlogEventDecoder;
   #mysql: MysqlEventDecoder | undefined;
-  readonly #waiting: EventWithSize[] = [];
+  readonly #waiting: SizedBinlogEvent[] = [];
   #waitingBytes = 0;
   /** The packet that the library is decoding. Its events have neither their code nor their bytes. */
   #packet: Buffer = Buffer.alloc(0);
@@ -81,12 +81,12 @@ export class BinlogStream implements EventStream {
   readonly #onAbort = (): void => this.#wake();
 
   /** Starts at `gtids` if there are any. */
-  constructor({ file, pos, gtids }: BinlogPosition, options: StreamOptions) {
+  constructor({ file, pos, gtids }: BinlogPosition, options: BinlogStreamOptions) {
     const { address, serverId, characterSets, flavor, signal } = options;
     this.#options = options;
-    this.#decoder = new EventDecoder(characterSets, flavor);
+    this.#decoder = new BinlogEventDecoder(characterSets, flavor);
     signal.addEventListener("abort", this.#onAbort);
-    this.#zongji = new ZongJi(connectionOptions(address) as never);
+    this.#zongji = new ZongJi(mysqlConnectionOptions(address) as never);
     this.#zongji.on("ready", () => this.#prepare());
     this.#zongji.on("binlog", (event: LibraryEvent) => this.#receive(event));
     this.#zongji.on("error", (error: unknown) => this.#fail(this.#isDecoding ? undecodable(error) : error));
@@ -94,7 +94,7 @@ export class BinlogStream implements EventStream {
     this.#zongji.start({ ...(gtids === "" ? { filename: file, position: pos } : { gtidSet }), serverId });
   }
 
-  async next(): Promise<EventWithSize> {
+  async next(): Promise<SizedBinlogEvent> {
     for (;;) {
       this.#options.signal.throwIfAborted();
       const next = this.#waiting.shift();
@@ -133,7 +133,7 @@ export class BinlogStream implements EventStream {
     if (!connection) return;
     const { flavor, characterSets } = this.#options;
     if (flavor === "mysql") this.#mysql = new MysqlEventDecoder(characterSets, this.#checksumBytes);
-    connection.query(`SET ${sessionTimeouts(flavor)}, ${heartbeats}`, (error) => error && this.#fail(error));
+    connection.query(`SET ${sessionTimeoutAssignments(flavor)}, ${heartbeats}`, (error) => error && this.#fail(error));
     const handlePacket = connection.handlePacket.bind(connection);
     connection.handlePacket = (packet) => {
       const isEvent = packet && packet.buffer[packet.offset] === 0 && packet.end - packet.offset >= bodyAt;
@@ -178,7 +178,7 @@ export class BinlogStream implements EventStream {
     if (this.#failure !== undefined) return;
     try {
       for (const event of this.#eventsOf(decoded)) {
-        const bytes = eventBytes + (event.type === "rows" ? valueBytes(event.changes) : 0);
+        const bytes = eventBytes + (event.type === "rows" ? estimateValueBytes(event.changes) : 0);
         this.#waiting.push({ event, bytes });
         this.#waitingBytes += bytes;
       }
@@ -194,11 +194,12 @@ export class BinlogStream implements EventStream {
 
   #eventsOf(decoded: LibraryEvent): readonly BinlogEvent[] {
     const code = this.#packet.readUInt8(codeAt);
-    if (this.#mysql !== undefined && code !== payloadCode) return this.#mysql.decode(this.#packet, decoded);
+    if (this.#mysql !== undefined && code !== transactionPayloadEventType)
+      return this.#mysql.decode(this.#packet, decoded);
     const body = this.#packet.subarray(bodyAt, bodyAt + decoded.size);
     const command = this.#connection?._command;
     if (this.#mysql === undefined || command === undefined) return [this.#decoder.decode(code, decoded, body)];
-    this.#payload = { packets: payloadPackets(body, decoded.nextPosition, this.#checksumBytes), command };
+    this.#payload = { packets: unpackTransactionPayload(body, decoded.nextPosition, this.#checksumBytes), command };
     return [];
   }
 

@@ -1,5 +1,5 @@
 /** Reads the fields of an event's body in order. Throws at its end. */
-export class BodyReader {
+export class BinlogEventBodyReader {
   at: number;
   readonly #body: Buffer;
 

@@ -6,13 +6,13 @@
  */
 
 /** Takes a text with one character for each byte. */
-export type TextDecoding = (bytes: string) => string;
+export type CharsetDecoder = (bytes: string) => string;
 
 export interface CharacterSet {
   /** The lowest id of its collations, which is the same in MySQL. */
   readonly firstCollation: number;
   /** Undefined if the library decodes it. */
-  readonly decode: TextDecoding | undefined;
+  readonly decode: CharsetDecoder | undefined;
 }
 
 /** By the ids of their collations. */
@@ -29,11 +29,11 @@ const multiByteForms: ReadonlyMap<string, readonly string[]> = new Map(
 );
 
 /** `convert`: returns the server's text for bytes of the set. Returns undefined for Unicode, which includes gb18030. */
-export async function readTextDecoding(
+export async function loadCharsetDecoder(
   name: string,
   isSingleByte: boolean,
   convert: (bytes: Buffer) => Promise<string>,
-): Promise<TextDecoding | undefined> {
+): Promise<CharsetDecoder | undefined> {
   const own = multiByteForms.get(name);
   if (own === undefined && !isSingleByte) return undefined;
   const forms = (own === undefined ? ["00-ff"] : ["00-7f", ...own]).map((form) => form.split(" "));

@@ -7,17 +7,22 @@
 import { ConfigurationRefused } from "../../../connector/index.ts";
 import {
   type BinlogPosition,
-  isAtOrAfter,
-  type Position,
+  isAtOrAfterPosition,
+  type MysqlSourcePosition,
   type PreparedXaTransaction,
   resetOffsetsHint,
 } from "../position.ts";
-import type { TransactionWriter } from "./binlog-events.ts";
-import { type BinlogStreamOpener, type EventGroup, EventGroups, type GroupEvent } from "./event-groups.ts";
+import type { TransactionOrigin } from "./binlog-events.ts";
+import {
+  type BinlogEventGroup,
+  BinlogEventGroupReader,
+  type BinlogGroupEvent,
+  type BinlogStreamOpener,
+} from "./event-groups.ts";
 
-export interface TransactionEvent extends GroupEvent {
+export interface TransactionEvent extends BinlogGroupEvent {
   readonly gtid: string;
-  readonly writer: TransactionWriter | undefined;
+  readonly writer: TransactionOrigin | undefined;
   readonly file: string;
   /** The event belongs to an XA PREPARE, earlier in the binlog than the position. */
   readonly isPrepared: boolean;
@@ -35,24 +40,28 @@ export interface CommittedTransaction {
 const preparedMax = 1000;
 const firstEventPos = 4;
 
-export class CommittedTransactions {
-  readonly #groups: EventGroups;
+export class CommittedTransactionReader {
+  readonly #groups: BinlogEventGroupReader;
   readonly #heldBytesMax: number;
   readonly #isTakenOver: boolean;
   #prepared: readonly PreparedXaTransaction[];
   /** The prepared transactions that fit into memory together, by their ids. */
-  readonly #held = new Map<string, EventGroup>();
+  readonly #held = new Map<string, BinlogEventGroup>();
 
   /** `heldBytesMax`: the limit for the current transaction, and for all prepared ones. */
-  constructor(open: BinlogStreamOpener, { file, pos, gtids, prepared, isTakenOver }: Position, heldBytesMax: number) {
-    this.#groups = new EventGroups(open, { file, pos, gtids }, heldBytesMax);
+  constructor(
+    open: BinlogStreamOpener,
+    { file, pos, gtids, prepared, isTakenOver }: MysqlSourcePosition,
+    heldBytesMax: number,
+  ) {
+    this.#groups = new BinlogEventGroupReader(open, { file, pos, gtids }, heldBytesMax);
     this.#heldBytesMax = heldBytesMax;
     this.#prepared = prepared;
     this.#isTakenOver = isTakenOver;
   }
 
   /** Behind the last transaction, once all its events are read. */
-  get position(): BinlogPosition & Pick<Position, "prepared"> {
+  get position(): BinlogPosition & Pick<MysqlSourcePosition, "prepared"> {
     return { ...this.#groups.position, prepared: this.#prepared };
   }
 
@@ -71,7 +80,7 @@ export class CommittedTransactions {
     this.#groups.stop();
   }
 
-  async *#committed(group: EventGroup): AsyncGenerator<TransactionEvent, void, undefined> {
+  async *#committed(group: BinlogEventGroup): AsyncGenerator<TransactionEvent, void, undefined> {
     const { outcome, xid = "" } = group;
     if (outcome === "prepare") this.#hold(xid, group);
     else if (outcome === "commit" || outcome === "rollback") yield* this.#eventsOf(group);
@@ -82,7 +91,7 @@ export class CommittedTransactions {
     }
   }
 
-  #hold(xid: string, group: EventGroup): void {
+  #hold(xid: string, group: BinlogEventGroup): void {
     const others = this.#prepared.filter((each) => each.xid !== xid);
     if (others.length === preparedMax)
       throw new ConfigurationRefused(
@@ -110,9 +119,9 @@ export class CommittedTransactions {
   async #search(xid: string, commit: BinlogPosition): Promise<PreparedXaTransaction> {
     for (let end = commit, file: string | undefined = commit.file; file !== undefined; file = fileBefore(file)) {
       const start = { file, pos: firstEventPos, gtids: "" };
-      let last: EventGroup | undefined;
+      let last: BinlogEventGroup | undefined;
       this.#groups.seek(start);
-      while (!isAtOrAfter(this.#groups.position, end)) {
+      while (!isAtOrAfterPosition(this.#groups.position, end)) {
         const group = await this.#groups.next();
         if (group?.xid === xid) last = group;
       }
@@ -125,7 +134,7 @@ export class CommittedTransactions {
     );
   }
 
-  async *#eventsOf(group: EventGroup): AsyncGenerator<TransactionEvent, void, undefined> {
+  async *#eventsOf(group: BinlogEventGroup): AsyncGenerator<TransactionEvent, void, undefined> {
     const { gtid, writer, start, undone } = group;
     const isPrepared = group.outcome === "prepare";
     let range = 0;

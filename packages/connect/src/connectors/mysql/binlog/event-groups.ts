@@ -5,14 +5,14 @@
  * is read twice.
  */
 import { ConfigurationRefused } from "../../../connector/index.ts";
-import { withGtid } from "../gtids.ts";
-import { type BinlogPosition, isAtOrAfter, resetOffsetsHint } from "../position.ts";
-import type { BinlogEvent, TransactionWriter } from "./binlog-events.ts";
-import type { EventStream } from "./binlog-stream.ts";
+import { addGtidToSet } from "../gtids.ts";
+import { type BinlogPosition, isAtOrAfterPosition, resetOffsetsHint } from "../position.ts";
+import type { BinlogEvent, TransactionOrigin } from "./binlog-events.ts";
+import type { BinlogEventStream } from "./binlog-stream.ts";
 
-export type BinlogStreamOpener = (from: BinlogPosition) => EventStream;
+export type BinlogStreamOpener = (from: BinlogPosition) => BinlogEventStream;
 
-export interface GroupEvent {
+export interface BinlogGroupEvent {
   readonly event: BinlogEvent;
   /** Counts from the beginning of the group, which is 0. */
   readonly number: number;
@@ -20,27 +20,27 @@ export interface GroupEvent {
   readonly pos: number;
 }
 
-export interface EventGroup {
+export interface BinlogEventGroup {
   /** Empty for an anonymous transaction of MySQL. */
   readonly gtid: string;
-  readonly writer: TransactionWriter | undefined;
+  readonly writer: TransactionOrigin | undefined;
   readonly xid: string | undefined;
   readonly start: BinlogPosition;
   readonly outcome: Outcome;
   /** The ranges of event numbers that were rolled back, in order. */
   readonly undone: readonly (readonly [first: number, last: number])[];
   /** Undefined if they are too large to be held. */
-  readonly events: readonly GroupEvent[] | undefined;
+  readonly events: readonly BinlogGroupEvent[] | undefined;
   readonly bytes: number;
 }
 
 type Outcome = "commit" | "rollback" | "prepare" | "xaCommit" | "xaRollback";
 type Begin = Extract<BinlogEvent, { type: "begin" }>;
 
-export class EventGroups {
+export class BinlogEventGroupReader {
   readonly #open: BinlogStreamOpener;
   readonly #heldBytesMax: number;
-  #stream: EventStream | undefined;
+  #stream: BinlogEventStream | undefined;
   #position: BinlogPosition;
 
   constructor(open: BinlogStreamOpener, from: BinlogPosition, heldBytesMax: number) {
@@ -60,22 +60,22 @@ export class EventGroups {
   }
 
   /** Returns undefined after an event between groups. */
-  async next(): Promise<EventGroup | undefined> {
+  async next(): Promise<BinlogEventGroup | undefined> {
     const begin = await this.#nextBegin();
     return begin && this.#scan(begin);
   }
 
   /** Reads the events of a group again. Afterwards the position is behind that group. */
-  async *reread({ gtid, start }: EventGroup): AsyncGenerator<GroupEvent, void, undefined> {
+  async *reread({ gtid, start }: BinlogEventGroup): AsyncGenerator<BinlogGroupEvent, void, undefined> {
     const end = this.#position;
     // The server finds a position in a file at once, but has to search for a GTID.
     this.seek({ ...start, gtids: "" });
     for await (const { groupEvent } of this.#events(await this.#beginOf(gtid, end))) yield groupEvent;
-    this.#position = { ...this.#position, gtids: withGtid(start.gtids, gtid) };
+    this.#position = { ...this.#position, gtids: addGtidToSet(start.gtids, gtid) };
   }
 
   /** Reads the group with this GTID, which is the first one at `start` unless the server has changed. */
-  async find(gtid: string, start: BinlogPosition, end: BinlogPosition): Promise<EventGroup> {
+  async find(gtid: string, start: BinlogPosition, end: BinlogPosition): Promise<BinlogEventGroup> {
     this.seek(start);
     return this.#scan(await this.#beginOf(gtid, end));
   }
@@ -96,7 +96,7 @@ export class EventGroups {
       const begin = await this.#nextBegin();
       if (begin?.gtid === gtid) return begin;
       if (begin !== undefined) await this.#scan(begin);
-    } while (!isAtOrAfter(this.#position, end));
+    } while (!isAtOrAfterPosition(this.#position, end));
     throw new Error(`The transaction ${gtid} is no longer at its position in the binlog.`);
   }
 
@@ -104,12 +104,12 @@ export class EventGroups {
     const { event } = await this.#nextEvent();
     if (event.type === "begin") return event;
     if (event.type === "rotate") this.#position = { ...this.#position, file: event.file, pos: event.pos };
-    else if (!isHarmless(event)) throw unknownEvent(event, this.#position);
+    else if (!isHarmless(event)) throw unknownBinlogEventError(event, this.#position);
     else if (event.end > this.#position.pos) this.#position = { ...this.#position, pos: event.end };
     return undefined;
   }
 
-  async #scan(begin: Begin): Promise<EventGroup> {
+  async #scan(begin: Begin): Promise<BinlogEventGroup> {
     const start = this.#position;
     const savepoints = new Map<string, number>();
     const undone: [number, number][] = [];
@@ -117,7 +117,7 @@ export class EventGroups {
       while ((undone.at(-1)?.[0] ?? -1) >= first) undone.pop();
       undone.push([first, last]);
     };
-    let events: GroupEvent[] | undefined = [];
+    let events: BinlogGroupEvent[] | undefined = [];
     let bytes = 0;
     let outcome: Outcome = "commit";
     for await (const { groupEvent, size } of this.#events(begin)) {
@@ -142,7 +142,7 @@ export class EventGroups {
   }
 
   /** Moves the position behind the group at its end. */
-  async *#events(begin: Begin): AsyncGenerator<{ groupEvent: GroupEvent; size: number }, void, undefined> {
+  async *#events(begin: Begin): AsyncGenerator<{ groupEvent: BinlogGroupEvent; size: number }, void, undefined> {
     let pos = begin.end || this.#position.pos;
     for (let number = 1; ; number++) {
       const { event, bytes } = await this.#nextEvent();
@@ -152,10 +152,10 @@ export class EventGroups {
       pos = event.end || pos;
       if (outcomeOf(event) !== undefined || (begin.isStandalone && event.type !== "harmless")) break;
     }
-    this.#position = { ...this.#position, pos, gtids: withGtid(this.#position.gtids, begin.gtid) };
+    this.#position = { ...this.#position, pos, gtids: addGtidToSet(this.#position.gtids, begin.gtid) };
   }
 
-  #nextEvent(): ReturnType<EventStream["next"]> {
+  #nextEvent(): ReturnType<BinlogEventStream["next"]> {
     this.#stream ??= this.#open(this.#position);
     return this.#stream.next();
   }
@@ -175,7 +175,10 @@ function outcomeOf(event: BinlogEvent): Outcome | undefined {
 
 const incident = 26;
 
-export function unknownEvent(event: BinlogEvent, { file, pos }: Omit<BinlogPosition, "gtids">): ConfigurationRefused {
+export function unknownBinlogEventError(
+  event: BinlogEvent,
+  { file, pos }: Omit<BinlogPosition, "gtids">,
+): ConfigurationRefused {
   const code = event.type === "unknown" ? event.code : event.type;
   const what =
     code === incident ? "an incident: the server has not logged some changes" : `an unexpected event (${code})`;

@@ -5,14 +5,14 @@
  * become one `begin`. That also numbers the events of a transaction as Debezium's offsets do.
  */
 import type { GtidEvent, BinlogEvent as LibraryEvent, QueryEvent } from "@vlasky/zongji";
-import { type BinlogEvent, EventDecoder, isRowsCode } from "./binlog-events.ts";
+import { type BinlogEvent, BinlogEventDecoder, isRowsEventType } from "./binlog-events.ts";
 import type { CharacterSets } from "./character-sets.ts";
 import type { TableName } from "./statements.ts";
 import { blobType, readTableMapHead, vectorType } from "./table-map.ts";
 
 /** A packet has a status byte, and then the event's header. */
 export const [codeAt, bodyAt] = [5, 20];
-export const payloadCode = 40;
+export const transactionPayloadEventType = 40;
 const [query, format, tableMap, ignorable, anonymousGtid, partialUpdate] = [2, 15, 19, 28, 34, 39];
 const gtidCodes: ReadonlySet<number> = new Set([33, anonymousGtid, 42]);
 const harmlessCodes: ReadonlySet<number> = new Set(
@@ -37,7 +37,7 @@ interface MappedTable {
 }
 
 export class MysqlEventDecoder {
-  readonly #decoder: EventDecoder;
+  readonly #decoder: BinlogEventDecoder;
   readonly #checksumBytes: number;
   /** By their ids. */
   readonly #tables = new Map<number, MappedTable>();
@@ -47,7 +47,7 @@ export class MysqlEventDecoder {
   #isBeforeFirstGroup = true;
 
   constructor(characterSets: CharacterSets, checksumBytes: number) {
-    this.#decoder = new EventDecoder(characterSets, "mysql");
+    this.#decoder = new BinlogEventDecoder(characterSets, "mysql");
     this.#checksumBytes = checksumBytes;
   }
 
@@ -56,7 +56,9 @@ export class MysqlEventDecoder {
     const code = packet.readUInt8(codeAt);
     if (code === tableMap) return this.#maskTableMap(packet);
     const isMasked =
-      code === payloadCode || code === partialUpdate || (isRowsCode(code) && this.#tableOf(packet)?.problem);
+      code === transactionPayloadEventType ||
+      code === partialUpdate ||
+      (isRowsEventType(code) && this.#tableOf(packet)?.problem);
     return isMasked ? ignored(packet) : packet;
   }
 
@@ -89,7 +91,8 @@ export class MysqlEventDecoder {
   #eventOf(code: number, packet: Buffer, decoded: LibraryEvent): BinlogEvent {
     const { nextPosition: end, timestamp: timestampMs } = decoded;
     if (code === format) this.#tables.clear();
-    const mapped = code === tableMap || code === partialUpdate || isRowsCode(code) ? this.#tableOf(packet) : undefined;
+    const mapped =
+      code === tableMap || code === partialUpdate || isRowsEventType(code) ? this.#tableOf(packet) : undefined;
     const problem = code === partialUpdate ? partialJson : mapped?.problem;
     const isMasked = mapped !== undefined && problem !== undefined;
     if (isMasked && code !== tableMap) return { type: "undecodable", table: mapped.table, problem, end, timestampMs };

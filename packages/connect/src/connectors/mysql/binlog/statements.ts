@@ -5,7 +5,7 @@ export interface TableName {
   readonly table: string;
 }
 
-export type Statement =
+export type BinlogStatement =
   | { readonly type: "harmless" | "unknown" | "commit" | "rollback" | "xaCommit" | "xaRollback" | "grant" }
   | { readonly type: "savepoint" | "rollbackTo"; readonly name: string }
   /** `isEmpty`: the table has no rows after the statement. */
@@ -34,15 +34,15 @@ const partitionVerbs = words("DROP TRUNCATE EXCHANGE CONVERT");
 const alterVerbs = words("ADD ALTER DROP");
 /** What ALTER TABLE adds and drops besides columns. */
 const tableParts = words("INDEX KEY PRIMARY FOREIGN CONSTRAINT CHECK PARTITION");
-const harmless: Statement = { type: "harmless" };
-const unknown: Statement = { type: "unknown" };
+const harmless: BinlogStatement = { type: "harmless" };
+const unknown: BinlogStatement = { type: "unknown" };
 
 /** `database`: the session's default. */
-export function parseStatement(sql: string, database: string): Statement {
+export function parseBinlogStatement(sql: string, database: string): BinlogStatement {
   return statementOf(new Tokens(sql, database));
 }
 
-function statementOf(tokens: Tokens): Statement {
+function statementOf(tokens: Tokens): BinlogStatement {
   if (tokens.hasEnded) return harmless;
   const verb = tokens.word();
   switch (verb) {
@@ -83,16 +83,16 @@ function statementOf(tokens: Tokens): Statement {
   }
 }
 
-const otherObject = (tokens: Tokens): Statement => (harmlessObjects.has(tokens.word()) ? harmless : unknown);
+const otherObject = (tokens: Tokens): BinlogStatement => (harmlessObjects.has(tokens.word()) ? harmless : unknown);
 
 /** DROP or CREATE OR REPLACE of something other than a table. */
-function removal(tokens: Tokens): Statement {
+function removal(tokens: Tokens): BinlogStatement {
   if (!tokens.skip("DATABASE") && !tokens.skip("SCHEMA")) return otherObject(tokens);
   tokens.skip("IF", "EXISTS");
   return { type: "dropDatabase", database: tokens.text() };
 }
 
-function creation(tokens: Tokens): Statement {
+function creation(tokens: Tokens): BinlogStatement {
   const isReplacement = tokens.skip("OR", "REPLACE");
   if (!tokens.skip("TABLE")) return isReplacement ? removal(tokens) : otherObject(tokens);
   const isEmpty = !tokens.skip("IF", "NOT", "EXISTS");
@@ -105,7 +105,7 @@ function creation(tokens: Tokens): Statement {
   return { type: "create", table, isEmpty, isReplacement };
 }
 
-function renaming(tokens: Tokens): Statement {
+function renaming(tokens: Tokens): BinlogStatement {
   const sources: TableName[] = [];
   const targets: TableName[] = [];
   do {
@@ -116,7 +116,7 @@ function renaming(tokens: Tokens): Statement {
   return { type: "dropOrRename", tables: [...sources, ...targets], targets };
 }
 
-function alteration(tokens: Tokens): Statement {
+function alteration(tokens: Tokens): BinlogStatement {
   tokens.skip("ONLINE");
   // IGNORE deletes the rows that violate a new unique key.
   let movesRows = tokens.skip("IGNORE");
@@ -164,7 +164,7 @@ function losesCharacters(tokens: Tokens): boolean {
   return isConversion && tokens.text().toLowerCase() !== "utf8mb4";
 }
 
-function writing(verb: string, tokens: Tokens): Statement {
+function writing(verb: string, tokens: Tokens): BinlogStatement {
   tokens.skipAll(modifiers);
   switch (verb) {
     case "INSERT":

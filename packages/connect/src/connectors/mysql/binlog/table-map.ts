@@ -6,22 +6,22 @@
  */
 import type { TableMapEvent } from "@vlasky/zongji";
 import type { Row } from "../records/change-records.ts";
-import type { Column } from "../records/table-shape.ts";
-import type { Flavor } from "../settings.ts";
-import { BodyReader } from "./body-reader.ts";
-import type { CharacterSets, TextDecoding } from "./character-sets.ts";
+import type { MysqlColumn } from "../records/table-mapping.ts";
+import type { ServerFlavor } from "../settings.ts";
+import { BinlogEventBodyReader } from "./body-reader.ts";
+import type { CharacterSets, CharsetDecoder } from "./character-sets.ts";
 import type { TableName } from "./statements.ts";
 
 export interface BinlogTable extends TableName {
   /** Undefined without binlog_row_metadata=FULL. */
-  readonly columns: readonly Column[] | undefined;
+  readonly columns: readonly MysqlColumn[] | undefined;
 }
 
 export const [vectorType, blobType] = [242, 252];
 const [jsonType, enumType, setType, geometryType] = [245, 247, 248, 255];
 /** Compressed, variable and fixed strings, and blobs. Unlike MySQL, MariaDB counts geometry, too. */
 const stringTypes = [15, 140, 141, 249, 250, 251, blobType, 253, 254];
-const characterTypes: Readonly<Record<Flavor, ReadonlySet<number>>> = {
+const characterTypes: Readonly<Record<ServerFlavor, ReadonlySet<number>>> = {
   mariadb: new Set([...stringTypes, geometryType]),
   mysql: new Set(stringTypes),
 };
@@ -38,12 +38,12 @@ export class TableMap {
   readonly #collations: readonly (number | undefined)[];
   readonly #byteColumns: readonly number[];
   /** For the labels of enum and set, which the library gets as UTF-8. */
-  readonly #labelDecodings: readonly (TextDecoding | undefined)[];
+  readonly #labelDecodings: readonly (CharsetDecoder | undefined)[];
   /** The library's text of binary JSON differs from the server's, so the bytes are kept. */
   readonly #jsonColumns: readonly number[];
   readonly #corrections: readonly (readonly [string, Correction])[];
 
-  constructor(event: TableMapEvent, body: Buffer, characterSets: CharacterSets, flavor: Flavor) {
+  constructor(event: TableMapEvent, body: Buffer, characterSets: CharacterSets, flavor: ServerFlavor) {
     const { nullable, types, fields } = readTableMapHead(body);
     const collations = collationsOf(fields, event.columnTypes, flavor);
     const sets = collations.map((id) => {
@@ -89,7 +89,7 @@ export class TableMap {
 
 const isLabel = (type: number | undefined): boolean => type === enumType || type === setType;
 
-function columnsOf(event: TableMapEvent, types: Buffer, nullable: Buffer): Column[] {
+function columnsOf(event: TableMapEvent, types: Buffer, nullable: Buffer): MysqlColumn[] {
   const stored = event.tableMap[event.tableId]?.columnSchemas;
   return event.buildColumnSchemas().map(({ COLUMN_NAME: name, COLUMN_TYPE: text, ENUM_VALUES, SET_VALUES }, at) => ({
     name,
@@ -103,7 +103,7 @@ function columnsOf(event: TableMapEvent, types: Buffer, nullable: Buffer): Colum
   }));
 }
 
-function correctionOf(type: string, decode: TextDecoding | undefined): Correction | undefined {
+function correctionOf(type: string, decode: CharsetDecoder | undefined): Correction | undefined {
   if (decode !== undefined) return (value) => decode(String(value));
   // Without strict mode, an invalid label is stored as the empty text.
   if (type.startsWith("enum")) return (value) => value ?? "";
@@ -132,7 +132,7 @@ interface TableMapHead {
 }
 
 export function readTableMapHead(body: Buffer): TableMapHead {
-  const reader = new BodyReader(body, tableIdAndFlagsBytes);
+  const reader = new BinlogEventBodyReader(body, tableIdAndFlagsBytes);
   // The names end with a zero.
   const name = (): string =>
     reader
@@ -152,11 +152,11 @@ export function readTableMapHead(body: Buffer): TableMapHead {
 function collationsOf(
   fields: TableMapHead["fields"],
   types: readonly number[],
-  flavor: Flavor,
+  flavor: ServerFlavor,
 ): (number | undefined)[] {
   const collations: (number | undefined)[] = types.map(() => undefined);
   for (const [field, bytes] of fields) {
-    const reader = new BodyReader(bytes, 0);
+    const reader = new BinlogEventBodyReader(bytes, 0);
     const isOfLabels = field === enumDefaultCharset || field === enumColumnCharset;
     const columns = types.flatMap((type, each) =>
       (isOfLabels ? isLabel(type) : characterTypes[flavor].has(type)) ? each : [],

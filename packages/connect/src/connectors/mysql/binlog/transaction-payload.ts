@@ -1,6 +1,6 @@
 /** The events in a compressed transaction of MySQL. A large one is decompressed while its events are read. */
 import { createZstdDecompress, zstdDecompressSync } from "node:zlib";
-import { BodyReader } from "./body-reader.ts";
+import { BinlogEventBodyReader } from "./body-reader.ts";
 
 const [endField, compressionField, sizeField] = [0, 2, 3];
 const [zstd, uncompressed] = [0, 255];
@@ -12,15 +12,15 @@ const wholeBytesMax = 1024 * 1024;
  * Returns packets as the server would send them, with a status byte and room for a checksum.
  * `end`: the position behind the transaction, which its last event gets. The others have none.
  */
-export async function* payloadPackets(
+export async function* unpackTransactionPayload(
   body: Buffer,
   end: number,
   checksumBytes: number,
 ): AsyncGenerator<Buffer, void, undefined> {
-  const reader = new BodyReader(body, 0);
+  const reader = new BinlogEventBodyReader(body, 0);
   const fields = new Map<number, number>();
   for (let field = reader.number(); field !== endField; field = reader.number())
-    fields.set(field, new BodyReader(reader.bytes(reader.number()), 0).number());
+    fields.set(field, new BinlogEventBodyReader(reader.bytes(reader.number()), 0).number());
   const payload = body.subarray(reader.at);
   let remaining = fields.get(sizeField) ?? payload.length;
   let parts: Buffer[] = [];

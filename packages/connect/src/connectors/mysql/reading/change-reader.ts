@@ -7,22 +7,22 @@
 import { ConfigurationRefused, type SnapshotRequest } from "../../../connector/index.ts";
 import type {
   CommittedTransaction,
-  CommittedTransactions,
+  CommittedTransactionReader,
   TransactionEvent,
 } from "../binlog/committed-transactions.ts";
-import { unknownEvent } from "../binlog/event-groups.ts";
-import type { Statement, TableName } from "../binlog/statements.ts";
+import { unknownBinlogEventError } from "../binlog/event-groups.ts";
+import type { BinlogStatement, TableName } from "../binlog/statements.ts";
 import type { BinlogTable } from "../binlog/table-map.ts";
-import { fullName, readColumns } from "../catalog.ts";
-import { hasMoreGtids } from "../gtids.ts";
-import { type BinlogPosition, isAtOrAfter, isSamePosition, resetOffsetsHint } from "../position.ts";
+import { fullTableName, readCatalogColumns } from "../catalog.ts";
+import { hasGtidsMissingFrom } from "../gtids.ts";
+import { type BinlogPosition, isAtOrAfterPosition, isSameBinlogPosition, resetOffsetsHint } from "../position.ts";
 import type { ChangeOrigin } from "../records/change-records.ts";
-import { mappingOfTable, type TableMapping } from "../records/table-shape.ts";
-import { takesSnapshots } from "../settings.ts";
-import { layoutOfBinlogTable } from "./logged-shapes.ts";
-import { StatementWriteDetector } from "./logged-writes.ts";
-import type { SourceBatches, SourceRun } from "./reading.ts";
+import { mappingOfTable, type TableMapping } from "../records/table-mapping.ts";
+import { isSnapshotEnabled } from "../settings.ts";
+import { mappingOfBinlogTable } from "./binlog-table-mapping.ts";
 import type { SnapshotStart } from "./snapshot-start.ts";
+import type { MysqlSourceRun, SourceBatches } from "./source-run.ts";
+import { StatementWriteDetector } from "./statement-writes.ts";
 
 /** While no table that is read changes, the position is committed so often, so that it does not become too old. */
 const idleCommitMs = 10_000;
@@ -38,11 +38,11 @@ export interface SourceServerInfo {
   readonly hasLowerCaseNames: boolean;
 }
 
-export class ChangeReader {
+export class BinlogChangeReader {
   /** Tables were dropped, renamed or granted since this was reset. */
   haveTablesChanged = false;
-  readonly #reading: SourceRun;
-  readonly #transactions: CommittedTransactions;
+  readonly #reading: MysqlSourceRun;
+  readonly #transactions: CommittedTransactionReader;
   readonly #server: SourceServerInfo;
   readonly #writes: StatementWriteDetector;
   /** Null for tables that are not read. */
@@ -54,7 +54,7 @@ export class ChangeReader {
   #yieldedMs: number;
   #yielded: BinlogPosition | undefined;
 
-  constructor(reading: SourceRun, transactions: CommittedTransactions, server: SourceServerInfo) {
+  constructor(reading: MysqlSourceRun, transactions: CommittedTransactionReader, server: SourceServerInfo) {
     this.#reading = reading;
     this.#transactions = transactions;
     this.#server = server;
@@ -103,12 +103,12 @@ export class ChangeReader {
   async *catchUp(end: SnapshotStart): SourceBatches<ReadonlySet<string>> {
     const reading = this.#reading;
     this.#created.clear();
-    while (!isSamePosition(reading.position, end)) {
+    while (!isSameBinlogPosition(reading.position, end)) {
       yield* this.#step();
-      if (isAtOrAfter(reading.position, end)) break;
+      if (isAtOrAfterPosition(reading.position, end)) break;
     }
     // With binlog_order_commits=OFF, a snapshot without a lock can lack a transaction that precedes one which it has.
-    if (!end.isExact && hasMoreGtids(reading.position.gtids, end.gtids))
+    if (!end.isExact && hasGtidsMissingFrom(reading.position.gtids, end.gtids))
       throw new Error("The table's snapshot lacks a transaction that the connector has already read from the binlog.");
     yield reading.batch();
     return this.#created;
@@ -154,10 +154,10 @@ export class ChangeReader {
       const { event } = each;
       // A rollback does not undo a statement on a table without transactions.
       if (event.type === "statement") yield* this.#statement(event.statement, each);
-      if (event.type === "unknown") throw unknownEvent(event, each);
+      if (event.type === "unknown") throw unknownBinlogEventError(event, each);
       if (event.type === "undecodable" && !each.isUndone && each.number >= firstEvent && reading.isRead(event.table))
         throw new ConfigurationRefused(
-          `Rows of ${fullName(event.table)} in ${transactionOf(each)} ${event.problem}. ${resetOffsetsHint}`,
+          `Rows of ${fullTableName(event.table)} in ${transactionOf(each)} ${event.problem}. ${resetOffsetsHint}`,
         );
       if (event.type !== "rows") continue;
       const { table, changes, isPartial } = event;
@@ -165,7 +165,7 @@ export class ChangeReader {
       if (each.number >= firstEvent) toSkip -= skipped;
       const shape = each.isUndone || skipped === changes.length ? null : yield* this.#shapeOf(table);
       if (shape !== null && !this.#isInSnapshot(shape)) {
-        if (isPartial) throw wrongFormat(`Rows of ${fullName(table)} lack columns`, "binlog_row_image=FULL", each);
+        if (isPartial) throw wrongFormat(`Rows of ${fullTableName(table)} lack columns`, "binlog_row_image=FULL", each);
         for (const [row, { before, after }] of changes.entries()) {
           if (row < skipped) continue;
           reading.records.add(shape, before, after, this.#originOf(each, row));
@@ -183,17 +183,17 @@ export class ChangeReader {
 
   /** Changes before a snapshot are only written with a key, so that rows of an earlier attempt get their deletions. */
   #isInSnapshot(shape: TableMapping): boolean {
-    return shape.keySchema === undefined && this.#reading.position.unfinished.includes(fullName(shape));
+    return shape.keySchema === undefined && this.#reading.position.unfinished.includes(fullTableName(shape));
   }
 
   async *#shapeOf(table: BinlogTable): SourceBatches<TableMapping | null> {
     const known = this.#shapes.get(table);
     if (known !== undefined) return known;
-    const shape = this.#reading.isRead(table) ? await layoutOfBinlogTable(this.#reading, table) : null;
+    const shape = this.#reading.isRead(table) ? await mappingOfBinlogTable(this.#reading, table) : null;
     this.#shapes.set(table, shape);
     if (shape === null) return null;
     // Such as a table whose GRANT had not taken effect when the tables were listed.
-    if (!this.#reading.tables.has(fullName(table))) this.haveTablesChanged = true;
+    if (!this.#reading.tables.has(fullTableName(table))) this.haveTablesChanged = true;
     if (!this.#isInSnapshot(shape)) this.#reading.noteKey(shape);
     yield* this.#reading.storeTables();
     return shape;
@@ -213,7 +213,7 @@ export class ChangeReader {
     };
   }
 
-  async *#statement(statement: Statement, at: TransactionEvent): SourceBatches {
+  async *#statement(statement: BinlogStatement, at: TransactionEvent): SourceBatches {
     const reading = this.#reading;
     switch (statement.type) {
       case "harmless":
@@ -225,8 +225,8 @@ export class ChangeReader {
         return;
       case "create":
         for (const table of this.#readAmong([statement.table])) {
-          if (statement.isReplacement && this.#hasRows(fullName(table))) await this.#truncate(table, at);
-          this.#create(fullName(table), statement.isEmpty);
+          if (statement.isReplacement && this.#hasRows(fullTableName(table))) await this.#truncate(table, at);
+          this.#create(fullTableName(table), statement.isEmpty);
         }
         return yield* reading.storeTables();
       case "truncate":
@@ -235,7 +235,7 @@ export class ChangeReader {
       case "write":
         return this.#requireUnread(this.#stored(statement.tables), at);
       case "moveRows":
-        for (const name of this.#readAmong(statement.tables).map(fullName)) {
+        for (const name of this.#readAmong(statement.tables).map(fullTableName)) {
           this.haveTablesChanged = true;
           reading.status.addDifference(
             `ALTER TABLE has added or removed rows of ${name} without row change events. ${resetOffsetsHint}`,
@@ -243,7 +243,7 @@ export class ChangeReader {
         }
         return;
       case "changeValues":
-        for (const name of this.#readAmong(statement.tables).map(fullName))
+        for (const name of this.#readAmong(statement.tables).map(fullTableName))
           if (this.#hasRows(name))
             reading.status.addDifference(
               `ALTER TABLE may have changed values or keys of ${name} without a change each. If its key has changed, first delete its topic and its rows in the sinks, which would have them twice. ${resetOffsetsHint}`,
@@ -253,7 +253,7 @@ export class ChangeReader {
         return this.#dropOrRename(statement, at);
       case "dropDatabase": {
         const prefix = this.#stored([{ database: statement.database, table: "" }])
-          .map(fullName)
+          .map(fullTableName)
           .join();
         for (const name of reading.tables.keys()) if (name.startsWith(prefix)) this.#reportDropped(name);
         this.haveTablesChanged = true;
@@ -278,12 +278,12 @@ export class ChangeReader {
   }
 
   async #dropOrRename(
-    { tables, targets }: Extract<Statement, { type: "dropOrRename" }>,
+    { tables, targets }: Extract<BinlogStatement, { type: "dropOrRename" }>,
     at: TransactionEvent,
   ): Promise<void> {
-    const replaced = new Set(this.#readAmong(targets).map(fullName));
+    const replaced = new Set(this.#readAmong(targets).map(fullTableName));
     this.#writes.clear();
-    for (const [name, table] of new Map(this.#readAmong(tables).map((each) => [fullName(each), each]))) {
+    for (const [name, table] of new Map(this.#readAmong(tables).map((each) => [fullTableName(each), each]))) {
       this.haveTablesChanged = true;
       this.#renamed.set(name, table);
       if (!replaced.has(name)) this.#reportDropped(name);
@@ -308,9 +308,9 @@ export class ChangeReader {
   async #replace(table: TableName, at: TransactionEvent): Promise<void> {
     const reading = this.#reading;
     const { config } = reading.context;
-    const name = fullName(table);
+    const name = fullTableName(table);
     const fact = `RENAME has replaced ${name} by another table`;
-    if (!config["snapshot.on.alter"] || !takesSnapshots(config))
+    if (!config["snapshot.on.alter"] || !isSnapshotEnabled(config))
       return reading.status.addDifference(
         `${fact}. If its rows differ, the topic is outdated. With snapshots and snapshot.on.alter=true, such tables are read again. ${resetOffsetsHint}`,
       );
@@ -340,9 +340,9 @@ export class ChangeReader {
     const reading = this.#reading;
     if (this.#skipsTruncations)
       return reading.status.addDifference(
-        `${fullName(table)} was truncated or replaced, and sinks keep its rows. With skipped.operations=none, a truncate record deletes the rows in sinks.`,
+        `${fullTableName(table)} was truncated or replaced, and sinks keep its rows. With skipped.operations=none, a truncate record deletes the rows in sinks.`,
       );
-    const columns = await readColumns(reading.database, table);
+    const columns = await readCatalogColumns(reading.database, table);
     const settings = { ...reading.shapeSettings, keyColumnsOf: () => [] };
     reading.records.addTruncate(mappingOfTable(table, columns, {}, settings), this.#originOf(at, 0));
   }
@@ -353,7 +353,7 @@ export class ChangeReader {
       return this.#reading.warn(
         "Changes that are logged as statements are skipped, because they affect no captured table.",
       );
-    const name = fullName(effect.table);
+    const name = fullTableName(effect.table);
     if (effect.type === "possible") return this.#reportPossibleLoss(`A statement on ${name}`, at);
     throw wrongFormat(`A change of ${name} is logged as a statement`, "binlog_format=ROW", at);
   }

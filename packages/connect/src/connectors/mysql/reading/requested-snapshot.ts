@@ -7,14 +7,14 @@
  * The request is completed after the last row, so a restart begins the snapshot again.
  */
 import type { SnapshotRequest } from "../../../connector/index.ts";
-import { droppedRequestMessage, planTruncate } from "../../debezium/requested-snapshots.ts";
-import { currentColumnRoles, fullName, readColumns, readTables } from "../catalog.ts";
-import { Database } from "../database.ts";
-import { mappingOfTable } from "../records/table-shape.ts";
-import type { ChangeReader } from "./change-reader.ts";
-import type { SourceBatches, SourceRun } from "./reading.ts";
-import { reportDoubledRows, snapshotOrigin } from "./snapshot.ts";
-import { beginLaterSnapshot, SnapshotLockTimeout, type SnapshotStart } from "./snapshot-start.ts";
+import { droppedSnapshotRequestMessage, planTruncateRecord } from "../../debezium/requested-snapshots.ts";
+import { currentColumnRoles, fullTableName, readCatalogColumns, readCatalogTables } from "../catalog.ts";
+import { MysqlDatabase } from "../database.ts";
+import { mappingOfTable } from "../records/table-mapping.ts";
+import type { BinlogChangeReader } from "./change-reader.ts";
+import { reportPossibleDuplicateRows, snapshotOrigin } from "./snapshot.ts";
+import { beginUpToDateSnapshot, SnapshotLockTimeout, type SnapshotStart } from "./snapshot-start.ts";
+import type { MysqlSourceRun, SourceBatches } from "./source-run.ts";
 
 /** With more changed keys than this, changes wait until the rows are written. */
 const changedKeysMax = 500_000;
@@ -22,18 +22,20 @@ const changedKeysMax = 500_000;
 const lockWaitSeconds = 10;
 
 export async function* writeRequestedSnapshot(
-  reading: SourceRun,
-  changes: ChangeReader,
+  reading: MysqlSourceRun,
+  changes: BinlogChangeReader,
   request: SnapshotRequest,
 ): SourceBatches {
   const { context, records, status } = reading;
   const name = request.table;
-  const table = (await readTables(reading.database)).find((each) => fullName(each) === name && reading.isRead(each));
+  const table = (await readCatalogTables(reading.database)).find(
+    (each) => fullTableName(each) === name && reading.isRead(each),
+  );
   // The run's own connection reads the catalog for the changes.
-  await using database = await Database.open(reading.database.address, reading.database.flavor);
+  await using database = await MysqlDatabase.open(reading.database.address, reading.database.flavor);
   let start: SnapshotStart | undefined;
   try {
-    start = table && (await beginLaterSnapshot(reading, database, async () => [table]));
+    start = table && (await beginUpToDateSnapshot(reading, database, async () => [table]));
   } catch (error) {
     if (!SnapshotLockTimeout.is(error)) throw error;
     context.logger.warn(
@@ -42,18 +44,18 @@ export async function* writeRequestedSnapshot(
     return changes.postpone(request);
   }
   if (table === undefined || start === undefined || (await database.access(table)) !== "readable") {
-    status.addDifference(droppedRequestMessage(name));
+    status.addDifference(droppedSnapshotRequestMessage(name));
     return yield request.completion;
   }
   await reading.database.query(`SET lock_wait_timeout = ${lockWaitSeconds}`);
   yield* changes.catchUp(start);
-  const columns = await readColumns(database, table);
+  const columns = await readCatalogColumns(database, table);
   const roles = currentColumnRoles(table.roles, reading.tables.get(name));
   const shape = mappingOfTable(table, columns, roles, reading.shapeSettings);
   const origin = snapshotOrigin(reading, start);
   reading.noteKey(shape);
-  reportDoubledRows(reading, table, shape, start);
-  const plan = shape.keySchema && (await planTruncate(context, request, shape.topic));
+  reportPossibleDuplicateRows(reading, table, shape, start);
+  const plan = shape.keySchema && (await planTruncateRecord(context, request, shape.topic));
   if (plan?.warning !== undefined) status.addDifference(plan.warning);
   if (plan?.truncates ?? true) records.addTruncate(shape, origin);
   // Only a unique key tells which row a change has outdated.

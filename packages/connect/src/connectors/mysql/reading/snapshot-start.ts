@@ -6,11 +6,11 @@
  */
 import { ConfigurationRefused } from "../../../connector/index.ts";
 import type { TableName } from "../binlog/statements.ts";
-import { fullName } from "../catalog.ts";
-import { Database, qualified } from "../database.ts";
-import { hasMoreGtids } from "../gtids.ts";
-import { type BinlogPosition, isSamePosition } from "../position.ts";
-import type { MysqlSourceContext, SourceRun } from "./reading.ts";
+import { fullTableName } from "../catalog.ts";
+import { MysqlDatabase, quoteQualifiedName } from "../database.ts";
+import { hasGtidsMissingFrom } from "../gtids.ts";
+import { type BinlogPosition, isSameBinlogPosition } from "../position.ts";
+import type { MysqlSourceContext, MysqlSourceRun } from "./source-run.ts";
 
 export interface SnapshotStart extends BinlogPosition {
   /** False if the snapshot may have changes that follow the position. */
@@ -42,7 +42,7 @@ export class SnapshotLockTimeout extends Error {
 /** Without `tables`, only the position is needed. `isFilePosition`: the reader uses no GTIDs, even if the server has some. */
 export async function beginSnapshot(
   context: MysqlSourceContext,
-  database: Database,
+  database: MysqlDatabase,
   tables: TableLister | undefined,
   isFilePosition = false,
 ): Promise<SnapshotStart> {
@@ -64,14 +64,15 @@ export async function beginSnapshot(
 }
 
 /** A snapshot that has all changes that are read. The binlog has a transaction a moment before snapshots have it. */
-export async function beginLaterSnapshot(
-  { position, context }: SourceRun,
-  database: Database,
+export async function beginUpToDateSnapshot(
+  { position, context }: MysqlSourceRun,
+  database: MysqlDatabase,
   tables: TableLister | undefined,
 ): Promise<SnapshotStart> {
   for (let attempt = 0; attempt < attemptsMax; attempt++) {
     const at = await beginSnapshot(context, database, tables, position.gtids === "");
-    if (!hasMoreGtids(position.gtids, at.gtids) && !(position.rows > 0 && isSamePosition(position, at))) return at;
+    if (!hasGtidsMissingFrom(position.gtids, at.gtids) && !(position.rows > 0 && isSameBinlogPosition(position, at)))
+      return at;
     await context.sleep(pollMs);
   }
   throw new Error(
@@ -79,12 +80,12 @@ export async function beginLaterSnapshot(
   );
 }
 
-async function beginTransaction(database: Database): Promise<void> {
+async function beginTransaction(database: MysqlDatabase): Promise<void> {
   await database.query("SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ");
   await database.query("START TRANSACTION WITH CONSISTENT SNAPSHOT");
 }
 
-async function beginOnMariadb(database: Database): Promise<SnapshotStart> {
+async function beginOnMariadb(database: MysqlDatabase): Promise<SnapshotStart> {
   await beginTransaction(database);
   const found = await database.query("SHOW STATUS LIKE 'binlog_snapshot_%'");
   const status = new Map(found.map((row) => [String(row.Variable_name).toLowerCase(), String(row.Value)]));
@@ -98,13 +99,13 @@ async function beginOnMariadb(database: Database): Promise<SnapshotStart> {
  * Hosted servers refuse the global lock, and it waits for long queries. The locks of several tables can deadlock with
  * writers, so they come second.
  */
-async function beginWithLock(database: Database, tables: TableLister): Promise<SnapshotStart | "busy" | "denied"> {
+async function beginWithLock(database: MysqlDatabase, tables: TableLister): Promise<SnapshotStart | "busy" | "denied"> {
   // Its end releases the lock. START TRANSACTION would release the locks of its own session too early.
-  await using locker = await Database.open(database.address, database.flavor);
+  await using locker = await MysqlDatabase.open(database.address, database.flavor);
   await locker.query(`SET lock_wait_timeout = ${lockWaitSeconds}`);
   const listed = await tables();
   const ofTables =
-    listed.length === 0 ? [] : [`LOCK TABLES ${listed.map((table) => `${qualified(table)} READ`).join(", ")}`];
+    listed.length === 0 ? [] : [`LOCK TABLES ${listed.map((table) => `${quoteQualifiedName(table)} READ`).join(", ")}`];
   const statements = listed.length === 1 ? [...ofTables, globalLock] : [globalLock, ...ofTables];
   let outcome: "locked" | "busy" | "denied" = listed.length === 0 ? "locked" : "denied";
   for (const statement of statements) {
@@ -118,11 +119,11 @@ async function beginWithLock(database: Database, tables: TableLister): Promise<S
   // This fails if the lock was lost with its connection.
   await locker.query("UNLOCK TABLES");
   // A new table may not be locked.
-  if ((await tables()).map(fullName).join() !== listed.map(fullName).join()) return "busy";
+  if ((await tables()).map(fullTableName).join() !== listed.map(fullTableName).join()) return "busy";
   return { ...at, isExact: true };
 }
 
-async function lock(locker: Database, statement: string): Promise<"locked" | "busy" | "denied"> {
+async function lock(locker: MysqlDatabase, statement: string): Promise<"locked" | "busy" | "denied"> {
   try {
     await locker.query(statement);
     return "locked";

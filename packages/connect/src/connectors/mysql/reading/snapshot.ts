@@ -1,22 +1,22 @@
 /** Writes the rows of the unfinished tables, as they are in the open snapshot. */
 import { ConfigurationRefused } from "../../../connector/index.ts";
-import { hasEarlierRows } from "../../debezium/earlier-rows.ts";
-import { type CatalogTable, fullName, readColumns } from "../catalog.ts";
+import { topicHasEarlierRows } from "../../debezium/earlier-rows.ts";
+import { type CatalogTable, fullTableName, readCatalogColumns } from "../catalog.ts";
 import type { ChangeOrigin } from "../records/change-records.ts";
-import { mappingOfTable, type TableMapping } from "../records/table-shape.ts";
-import type { SourceBatches, SourceRun } from "./reading.ts";
+import { mappingOfTable, type TableMapping } from "../records/table-mapping.ts";
 import type { SnapshotStart } from "./snapshot-start.ts";
+import type { MysqlSourceRun, SourceBatches } from "./source-run.ts";
 
 /** `at`: the snapshot's position. */
 export async function* writeSnapshot(
-  reading: SourceRun,
+  reading: MysqlSourceRun,
   tables: readonly CatalogTable[],
   at: SnapshotStart,
 ): SourceBatches {
   const { database } = reading;
   const unfinished = new Set(reading.position.unfinished);
-  for (const table of tables.filter((each) => unfinished.has(fullName(each)))) {
-    const name = fullName(table);
+  for (const table of tables.filter((each) => unfinished.has(fullTableName(each)))) {
+    const name = fullTableName(table);
     // Without it, the table could not be altered until the end of the snapshot.
     await database.query("SAVEPOINT before_table");
     const access = await database.access(table);
@@ -32,18 +32,18 @@ export async function* writeSnapshot(
   yield* reading.storeTables();
 }
 
-async function* writeTable(reading: SourceRun, table: CatalogTable, start: SnapshotStart): SourceBatches {
+async function* writeTable(reading: MysqlSourceRun, table: CatalogTable, start: SnapshotStart): SourceBatches {
   const { database, records, context } = reading;
-  const name = fullName(table);
-  const columns = await readColumns(database, table);
+  const name = fullTableName(table);
+  const columns = await readCatalogColumns(database, table);
   const shape = mappingOfTable(table, columns, table.roles, reading.shapeSettings);
   reading.noteKey(shape);
   const origin = snapshotOrigin(reading, start);
   const { begun } = reading.position;
   // Without a key, a sink cannot tell that it already has a row.
-  if (shape.keySchema === undefined && (begun.includes(name) || (await hasEarlierRows(context, shape.topic))))
+  if (shape.keySchema === undefined && (begun.includes(name) || (await topicHasEarlierRows(context, shape.topic))))
     records.addTruncate(shape, origin);
-  reportDoubledRows(reading, table, shape, start);
+  reportPossibleDuplicateRows(reading, table, shape, start);
   reading.position = { ...reading.position, begun: [...new Set([...begun, name])] };
   let rows = 0;
   for await (const row of database.rows(table, columns)) {
@@ -56,19 +56,19 @@ async function* writeTable(reading: SourceRun, table: CatalogTable, start: Snaps
   context.logger.info(`The rows of ${name} are read`, { rows });
 }
 
-export function snapshotOrigin({ context }: SourceRun, { file, pos }: SnapshotStart): ChangeOrigin {
+export function snapshotOrigin({ context }: MysqlSourceRun, { file, pos }: SnapshotStart): ChangeOrigin {
   const timestampMs = context.clock.nowMs();
   return { snapshot: "true", timestampMs, serverId: 0, threadId: null, gtid: null, file, pos, row: 0 };
 }
 
 /** Changes that a snapshot already has are harmless only with a key. */
-export function reportDoubledRows(
-  { status }: SourceRun,
+export function reportPossibleDuplicateRows(
+  { status }: MysqlSourceRun,
   table: CatalogTable,
   shape: TableMapping,
   start: SnapshotStart,
 ): void {
-  const name = fullName(table);
+  const name = fullTableName(table);
   if (shape.keySchema !== undefined) return;
   if (!table.isTransactional)
     status.addDifference(

@@ -8,7 +8,7 @@ const [timestamp, date, time, datetime, decimal] = [7, 10, 11, 12, 246];
 /** The server allows 100. */
 const depthMax = 200;
 
-export function binaryJsonText(bytes: Buffer): string {
+export function decodeBinaryJson(bytes: Buffer): string {
   // Without strict mode, a NOT NULL column can be empty.
   if (bytes.length === 0) return "null";
   try {

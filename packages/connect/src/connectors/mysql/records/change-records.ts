@@ -1,14 +1,14 @@
 /** Makes Debezium's records of changes and of the rows of a snapshot. */
 import type { SourceRecord } from "../../../connector/index.ts";
-import { valueBytes } from "../../../connector/value-bytes.ts";
+import { estimateValueBytes } from "../../../connector/value-bytes.ts";
 import type { snapshotFieldValues } from "../../debezium/envelope-schema.ts";
-import type { Flavor } from "../settings.ts";
-import type { TableMapping } from "./table-shape.ts";
+import type { ServerFlavor } from "../settings.ts";
+import type { TableMapping } from "./table-mapping.ts";
 
-export interface RecordSettings {
+export interface MysqlRecordSettings {
   /** The connector's version. */
   readonly version: string;
-  readonly flavor: Flavor;
+  readonly flavor: ServerFlavor;
   readonly prefix: string;
   readonly hasTombstones: boolean;
   /** The values of `op` that get no record. */
@@ -34,15 +34,15 @@ export type Row = Readonly<Record<string, unknown>>;
 const batchBytesMax = 4 * 1024 * 1024;
 
 /** Collects the records of the next batch. */
-export class ChangeRecords {
-  readonly #settings: RecordSettings;
+export class MysqlRecordBuilder {
+  readonly #settings: MysqlRecordSettings;
   readonly #nowMs: () => number;
   #records: SourceRecord[] = [];
   #bytes = 0;
   /** The keys that have changed since the running snapshot of a table began. */
   #changed: (Pick<TableMapping, "database" | "table"> & { readonly keys: Set<string> }) | undefined;
 
-  constructor(settings: RecordSettings, nowMs: () => number) {
+  constructor(settings: MysqlRecordSettings, nowMs: () => number) {
     this.#settings = settings;
     this.#nowMs = nowMs;
   }
@@ -80,7 +80,7 @@ export class ChangeRecords {
       else if (row !== null && keys.size > 0 && keys.has(keyText(shape, row))) return;
     }
     this.#records.push(...this.#of(shape, old, row, origin));
-    this.#bytes += valueBytes(old) + valueBytes(row);
+    this.#bytes += estimateValueBytes(old) + estimateValueBytes(row);
   }
 
   /** Tells sinks to delete all earlier rows of the table. */
@@ -149,7 +149,7 @@ const openEnds: ReadonlySet<unknown> = new Set(["2038-01-19 03:14:07.999999", "2
 function written(
   { database, table, columns, periodEnd }: TableMapping,
   row: Row | null,
-  settings: RecordSettings,
+  settings: MysqlRecordSettings,
 ): Row | null {
   if (row === null || (periodEnd !== undefined && !openEnds.has(row[periodEnd]))) return null;
   const result: Record<string, unknown> = {};

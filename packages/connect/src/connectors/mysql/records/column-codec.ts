@@ -1,12 +1,17 @@
 /** How the values of a column are written. They come as texts, numbers or bytes, from a query or from the binlog. */
-import { epochDayOf, integerOf, shortestFloat32 } from "@samsa/values";
+import { epochDayOf, normalizeInteger, shortestFloat32 } from "@samsa/values";
 import type { Schema } from "../../../connector/index.ts";
 import { bitsCodec, byteaCodec } from "../../postgresql/values/binary.ts";
-import { type Codec, semanticStringCodec, stringCodec, type ValueModes } from "../../postgresql/values/codec.ts";
+import {
+  type Codec,
+  semanticStringCodec,
+  stringCodec,
+  type ValueHandlingModes,
+} from "../../postgresql/values/codec.ts";
 import { enumCodec } from "../../postgresql/values/composed.ts";
 import { numericCodec } from "../../postgresql/values/numeric.ts";
 import { dateCodec, timeCodec, timestampCodec, zonedTimestampCodec } from "../../postgresql/values/times.ts";
-import { binaryJsonText } from "./binary-json.ts";
+import { decodeBinaryJson } from "./binary-json.ts";
 
 export interface ColumnCodec {
   readonly schema: Schema;
@@ -17,7 +22,9 @@ export interface ColumnCodec {
   differenceOf?(read: unknown, value?: unknown): string | undefined;
 }
 
-export type MysqlValueModes = ValueModes & { readonly "bigint.unsigned.handling.mode": "long" | "precise" };
+export type MysqlValueHandlingModes = ValueHandlingModes & {
+  readonly "bigint.unsigned.handling.mode": "long" | "precise";
+};
 
 export interface ColumnType {
   /** As `SHOW COLUMNS` has it, such as `int(10) unsigned`. */
@@ -39,9 +46,9 @@ const integer = (type: "int8" | "int16" | "int32", sqlType: string): ColumnCodec
 });
 
 /** Returns undefined for types that are left out, such as geometry. */
-export function columnCodec(
+export function createColumnCodec(
   { text, labels }: ColumnType,
-  modes: MysqlValueModes,
+  modes: MysqlValueHandlingModes,
   isNullable = true,
 ): ColumnCodec | undefined {
   const [, base = "", parameters = "", attributes = ""] = /^(\w+)(?:\((.*?)\))?(.*)$/s.exec(text.toLowerCase()) ?? [];
@@ -120,7 +127,7 @@ export function columnCodec(
 const longCodec: ColumnCodec = {
   schema: { type: "int64" },
   sqlType: "bigint",
-  read: (value) => integerOf(BigInt(String(value))),
+  read: (value) => normalizeInteger(BigInt(String(value))),
 };
 
 const yearCodec: ColumnCodec = {
@@ -133,7 +140,7 @@ const yearCodec: ColumnCodec = {
 const jsonCodec: ColumnCodec = {
   schema: semanticStringCodec("io.debezium.data.Json").schema,
   sqlType: "jsonb",
-  read: (value) => (Buffer.isBuffer(value) ? binaryJsonText(value) : value),
+  read: (value) => (Buffer.isBuffer(value) ? decodeBinaryJson(value) : value),
 };
 
 const vectorCodec: ColumnCodec = {
@@ -150,13 +157,13 @@ const vectorCodec: ColumnCodec = {
   },
 };
 
-function unsignedCodec(modes: MysqlValueModes): ColumnCodec {
+function unsignedCodec(modes: MysqlValueHandlingModes): ColumnCodec {
   // Twenty digits without a fraction.
   if (modes["bigint.unsigned.handling.mode"] === "precise")
     return ofText(numericCodec((20 << 16) + 4, modes), "numeric(20,0)");
   return {
     ...longCodec,
-    read: (value) => integerOf(BigInt.asIntN(64, BigInt(String(value)))),
+    read: (value) => normalizeInteger(BigInt.asIntN(64, BigInt(String(value)))),
     differenceOf: (read) =>
       Number(read) < 0
         ? "are written as negative numbers from 2^63 on. bigint.unsigned.handling.mode=precise keeps them"
@@ -216,7 +223,7 @@ function bitCodec(length: number): ColumnCodec {
 }
 
 /** `length`: that of columns with a fixed one, whose last zeros are not in the binlog. */
-function bytesCodec(modes: MysqlValueModes, length: number): ColumnCodec {
+function bytesCodec(modes: MysqlValueHandlingModes, length: number): ColumnCodec {
   const codec = byteaCodec(modes);
   return {
     schema: codec.schema,

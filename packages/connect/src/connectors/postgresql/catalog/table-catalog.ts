@@ -1,12 +1,12 @@
 /** Tables and their columns, as PostgreSQL's catalogue has them now. */
-import type { Database } from "../connections/database.ts";
+import type { PostgresDatabase } from "../connections/database.ts";
 
 export interface TableName {
   readonly schema: string;
   readonly table: string;
 }
 
-export interface Partition extends TableName {
+export interface TablePartition extends TableName {
   readonly id: number;
   /** Its own id, and those of the tables above it. */
   readonly ancestors: readonly number[];
@@ -23,7 +23,7 @@ export interface TableState extends TableName {
   readonly fileId: number;
   readonly isPartitioned: boolean;
   /** Those that hold rows. */
-  readonly partitions: readonly Partition[];
+  readonly partitions: readonly TablePartition[];
   /** The table or a partition whose old rows PostgreSQL cannot identify. Its updates fail once it is published. */
   readonly withoutIdentity: TableName | undefined;
   readonly isReadable: boolean;
@@ -57,15 +57,15 @@ export interface CatalogColumn {
 }
 
 /** "schema.table", as the settings have it. */
-export const tableText = ({ schema, table }: TableName): string => `${schema}.${table}`;
+export const formatTableName = ({ schema, table }: TableName): string => `${schema}.${table}`;
 
 const quoted = (name: string): string => `"${name.replaceAll('"', '""')}"`;
 
 /** For statements. */
-export const quotedTable = ({ schema, table }: TableName): string => `${quoted(schema)}.${quoted(table)}`;
-export const quotedName = quoted;
+export const quoteTableName = ({ schema, table }: TableName): string => `${quoted(schema)}.${quoted(table)}`;
+export const quoteIdentifier = quoted;
 
-// No query of this file but `isEmpty` locks a table, so none waits for an ALTER TABLE that itself waits for a snapshot.
+// No query of this file but `isTableEmpty` locks a table, so none waits for an ALTER TABLE that itself waits for a snapshot.
 
 /** The columns of an index `i`, without those of INCLUDE. */
 const indexKey = "(i.indkey::int2[])[0:i.indnkeyatts - 1]";
@@ -77,7 +77,7 @@ const hidesRows = `row_security_active(c.oid) AND NOT COALESCE((
       FROM pg_policy WHERE polrelid = c.oid AND polcmd IN ('r', '*')
        AND EXISTS (SELECT FROM unnest(polroles) r WHERE CASE r WHEN 0 THEN true ELSE pg_has_role(r, 'USAGE') END)), false)`;
 
-interface RelationRow extends Omit<TableState, "partitions" | "withoutIdentity">, Partition {
+interface RelationRow extends Omit<TableState, "partitions" | "withoutIdentity">, TablePartition {
   readonly rootId: number | null;
   readonly isFull: boolean;
   /** Whether an index is its replica identity. A deferrable primary key is none. */
@@ -88,7 +88,7 @@ interface RelationRow extends Omit<TableState, "partitions" | "withoutIdentity">
 }
 
 /** All tables of applications. The rows of partitions come under the name of the partitioned table. */
-export async function listTables(database: Database): Promise<TableState[]> {
+export async function listTables(database: PostgresDatabase): Promise<TableState[]> {
   const rows = await database.query<RelationRow>(
     `SELECT c.oid::int8::float8 AS id, n.oid::int8::float8 AS "schemaId", c.relfilenode::int8::float8 AS "fileId",
             n.nspname AS schema, c.relname AS table, c.relkind = 'p' AS "isPartitioned",
@@ -129,7 +129,7 @@ export interface CatalogTableState extends TableName {
 }
 
 /** The table with this id, or its root if it is a partition. Undefined if it was dropped. */
-export async function findRoot(database: Database, id: number): Promise<CatalogTableState | undefined> {
+export async function findRootTable(database: PostgresDatabase, id: number): Promise<CatalogTableState | undefined> {
   const [found] = await database.query<CatalogTableState>(
     `SELECT c.oid::int8::float8 AS id, n.nspname AS schema, c.relname AS table, c.relkind = 'p' AS "isPartitioned",
             ${hidesRows} AS "hidesRows"
@@ -140,7 +140,7 @@ export async function findRoot(database: Database, id: number): Promise<CatalogT
   return found;
 }
 
-export function listColumns(database: Database, tableIds: readonly number[]): Promise<CatalogColumn[]> {
+export function listColumns(database: PostgresDatabase, tableIds: readonly number[]): Promise<CatalogColumn[]> {
   const isIn = (index: string): string =>
     `EXISTS (SELECT FROM pg_index i WHERE indrelid = a.attrelid AND ${index} AND a.attnum = ANY(${indexKey}))`;
   return database.query<CatalogColumn>(
@@ -164,7 +164,7 @@ const emptyLockTimeoutMs = 1000;
 const lockNotAvailable = "55P03";
 
 /** False if the table may have rows, or is locked. It needs no privilege. */
-export async function isEmpty(database: Database, id: number): Promise<boolean> {
+export async function isTableEmpty(database: PostgresDatabase, id: number): Promise<boolean> {
   try {
     const [row] = await database.textRows("SELECT pg_relation_size($1::text::oid)", [String(id)], emptyLockTimeoutMs);
     return row?.[0] === "0";

@@ -1,5 +1,5 @@
 /** The types of a database, as far as columns use them. */
-import type { Database } from "../connections/database.ts";
+import type { PostgresDatabase } from "../connections/database.ts";
 
 export interface PostgresType {
   /** `typname`, such as `int4`; of the base type if it is a domain. */
@@ -24,10 +24,10 @@ interface TypeRow {
 const textTypeId = 25;
 
 export class TypeCatalog {
-  readonly #database: Database;
+  readonly #database: PostgresDatabase;
   readonly #rows = new Map<number, TypeRow>();
 
-  constructor(database: Database) {
+  constructor(database: PostgresDatabase) {
     this.#database = database;
   }
 

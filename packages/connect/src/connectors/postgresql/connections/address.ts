@@ -9,12 +9,12 @@ interface Certificates {
   readonly key?: string | undefined;
 }
 
-export interface Tls {
+export interface PostgresTlsSettings {
   readonly sslMode: string;
   readonly certificates: Certificates;
 }
 
-export interface Address extends Tls {
+export interface PostgresAddress extends PostgresTlsSettings {
   readonly host: string;
   readonly port: number;
   readonly user: string;
@@ -22,12 +22,12 @@ export interface Address extends Tls {
   readonly database: string;
 }
 
-export const defaultPort = 5432;
+export const defaultPostgresPort = 5432;
 
 export const sslModes = ["disable", "allow", "prefer", "require", "verify-ca", "verify-full"] as const;
 
 /** Parameters such as `?user=app` override the other parts, as in libpq. Throws if the URL has another form. */
-export function addressOfUrl(text: string, defaults: Tls): Address {
+export function parsePostgresUrl(text: string, defaults: PostgresTlsSettings): PostgresAddress {
   const url = URL.parse(text);
   if (url === null || !/^postgres(ql)?:$/.test(url.protocol)) {
     throw new Error("url must have the form postgres://user:password@host:port/database");
@@ -40,7 +40,7 @@ export function addressOfUrl(text: string, defaults: Tls): Address {
   const { ca, cert, key } = defaults.certificates;
   return {
     host: part("host", url.hostname.replace(/^\[(.*)\]$/, "$1")) ?? "localhost",
-    port: Number(part("port", url.port)) || defaultPort,
+    port: Number(part("port", url.port)) || defaultPostgresPort,
     user,
     password: part("password", url.password),
     database: part("dbname", url.pathname.slice(1)) ?? user,
@@ -51,9 +51,9 @@ export function addressOfUrl(text: string, defaults: Tls): Address {
 
 /** Reads the files of the certificates. Rejects if the worker's connectors may not use their folder. */
 export async function withCertificates(
-  address: Address,
+  address: PostgresAddress,
   context: Pick<ConnectorContext<SettingDefinitions>, "allowedPath" | "files">,
-): Promise<Address> {
+): Promise<PostgresAddress> {
   if (address.sslMode === "disable") return address;
   const read = async (given: string | undefined): Promise<string | undefined> => {
     if (given === undefined || given === "") return undefined;
@@ -70,7 +70,7 @@ export async function withCertificates(
 }
 
 /** As in libpq, a given CA is always checked, and the host name only with `verify-full`. */
-function sslOf({ sslMode, certificates }: Tls): NonNullable<Options["ssl"]> {
+function sslOf({ sslMode, certificates }: PostgresTlsSettings): NonNullable<Options["ssl"]> {
   if (sslMode === "disable") return false;
   const { ca, cert } = certificates;
   if (ca === undefined && cert === undefined) return sslMode as "prefer";
@@ -90,7 +90,7 @@ const textForms = {
 
 const connectTimeoutSeconds = 10;
 
-export function connectionOptions(address: Address, applicationName: string): Options {
+export function postgresConnectionOptions(address: PostgresAddress, applicationName: string): Options {
   const { host, port, user, password, database } = address;
   return {
     host,
@@ -108,8 +108,8 @@ export function connectionOptions(address: Address, applicationName: string): Op
 }
 
 /** Snapshots and the creation of a slot take as long as they need, whatever the role's timeouts are. */
-export function sourceConnectionOptions(address: Address, applicationName: string): Options {
-  const options = connectionOptions(address, applicationName);
+export function sourceConnectionOptions(address: PostgresAddress, applicationName: string): Options {
+  const options = postgresConnectionOptions(address, applicationName);
   const timeouts = ["statement_timeout", "lock_timeout", "idle_in_transaction_session_timeout"];
   return {
     ...options,

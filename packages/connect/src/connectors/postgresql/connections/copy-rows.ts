@@ -11,7 +11,7 @@ function valueIn(field: string): string | null {
   return field === "\\N" ? null : field.replaceAll(/\\(.)/gs, (_, letter: string) => escapes[letter] ?? letter);
 }
 
-export class CopyRows {
+export class CopyRowParser {
   /** The start of a row whose end is in a later chunk. */
   #parts: Buffer[] = [];
 

@@ -1,7 +1,7 @@
 /** SQL connections of one connector. */
 import type { Sql } from "postgres";
-import { type Address, sourceConnectionOptions } from "./address.ts";
-import { CopyRows, type TextRow } from "./copy-rows.ts";
+import { type PostgresAddress, sourceConnectionOptions } from "./address.ts";
+import { CopyRowParser, type TextRow } from "./copy-rows.ts";
 
 /** One for the stream's queries, one for statements that wait for other transactions. */
 const connectionsMax = 2;
@@ -11,7 +11,7 @@ export interface BatchLimits {
   readonly bytesMax: number;
 }
 
-export class Database {
+export class PostgresDatabase {
   readonly #sql: Sql;
   readonly #connection: Pick<Sql, "unsafe">;
 
@@ -20,13 +20,13 @@ export class Database {
     this.#connection = connection;
   }
 
-  static async open(address: Address, applicationName: string): Promise<Database> {
+  static async open(address: PostgresAddress, applicationName: string): Promise<PostgresDatabase> {
     const sql = await connect(address, applicationName);
-    return new Database(sql, sql);
+    return new PostgresDatabase(sql, sql);
   }
 
   /** All queries run in one transaction, which sees the state at the time of its first query. */
-  static async beginReading(address: Address, applicationName: string): Promise<Database> {
+  static async beginReading(address: PostgresAddress, applicationName: string): Promise<PostgresDatabase> {
     const sql = await connect(address, applicationName);
     try {
       const connection = await sql.reserve();
@@ -35,7 +35,7 @@ export class Database {
         "SELECT set_config(name, '0', false) FROM pg_settings WHERE name = 'transaction_timeout'",
       );
       await connection.unsafe("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY");
-      return new Database(sql, connection);
+      return new PostgresDatabase(sql, connection);
     } catch (error) {
       await sql.end({ timeout: 0 });
       throw error;
@@ -48,9 +48,9 @@ export class Database {
   }
 
   /** All queries of `read` see the same state. */
-  async atOneMoment<Result>(read: (database: Database) => Promise<Result>): Promise<Result> {
+  async atOneMoment<Result>(read: (database: PostgresDatabase) => Promise<Result>): Promise<Result> {
     const { result } = await this.#sql.begin("ISOLATION LEVEL REPEATABLE READ READ ONLY", async (transaction) => ({
-      result: await read(new Database(this.#sql, transaction)),
+      result: await read(new PostgresDatabase(this.#sql, transaction)),
     }));
     return result;
   }
@@ -67,7 +67,7 @@ export class Database {
   /** The rows of a query. Unlike a cursor, COPY lets the reader stop after any row, however large the next ones are. */
   async *copy(query: string, { rowsMax, bytesMax }: BatchLimits): AsyncGenerator<TextRow[]> {
     const stream = await this.#connection.unsafe(`COPY (${query}) TO STDOUT`).readable();
-    const parser = new CopyRows();
+    const parser = new CopyRowParser();
     let rows: TextRow[] = [];
     let bytes = 0;
     for await (const chunk of stream as unknown as AsyncIterable<Buffer>) {
@@ -88,7 +88,7 @@ export class Database {
   }
 }
 
-async function connect(address: Address, applicationName: string): Promise<Sql> {
+async function connect(address: PostgresAddress, applicationName: string): Promise<Sql> {
   const { default: postgres } = await import("postgres");
   return postgres({ ...sourceConnectionOptions(address, applicationName), max: connectionsMax });
 }

@@ -7,10 +7,10 @@
  */
 import type { Clock, Timer } from "@samsa/env";
 import type { Sql } from "postgres";
-import { quotedName } from "../catalog/table-catalog.ts";
-import { lsnText } from "../lsn.ts";
-import { type LogicalMessage, postgresEpochUs, readLogicalMessage } from "../pgoutput.ts";
-import { type Address, sourceConnectionOptions } from "./address.ts";
+import { quoteIdentifier } from "../catalog/table-catalog.ts";
+import { formatLsn } from "../lsn.ts";
+import { type PgoutputMessage, postgresEpochUs, readPgoutputMessage } from "../pgoutput.ts";
+import { type PostgresAddress, sourceConnectionOptions } from "./address.ts";
 
 const heldMessagesMax = 10_000;
 const heldBytesMax = 16 * 1024 * 1024;
@@ -34,12 +34,12 @@ interface ByteStream {
 
 export interface ReplicationMessage {
   /** Undefined for a keepalive. */
-  readonly message: LogicalMessage | undefined;
+  readonly message: PgoutputMessage | undefined;
   /** Where the message begins in the write-ahead log; for a keepalive, how far PostgreSQL has sent everything. */
   readonly lsn: bigint;
 }
 
-export interface StreamStart {
+export interface ReplicationStreamStart {
   readonly slot: string;
   readonly publication: string;
   /** PostgreSQL begins at the slot's confirmed position if that is later. */
@@ -80,7 +80,12 @@ export class ReplicationStream {
   }
 
   /** Rejects if the slot does not exist or is in use. */
-  static async open(address: Address, name: string, start: StreamStart, clock: Clock): Promise<ReplicationStream> {
+  static async open(
+    address: PostgresAddress,
+    name: string,
+    start: ReplicationStreamStart,
+    clock: Clock,
+  ): Promise<ReplicationStream> {
     const { default: postgres } = await import("postgres");
     const { connection, ...options } = sourceConnectionOptions(address, name);
     const sql = postgres({
@@ -92,8 +97,8 @@ export class ReplicationStream {
     try {
       const stream = await sql
         .unsafe(
-          `START_REPLICATION SLOT ${start.slot} LOGICAL ${lsnText(start.lsn)} ` +
-            `(proto_version '1', publication_names '${quotedName(start.publication).replaceAll("'", "''")}')`,
+          `START_REPLICATION SLOT ${start.slot} LOGICAL ${formatLsn(start.lsn)} ` +
+            `(proto_version '1', publication_names '${quoteIdentifier(start.publication).replaceAll("'", "''")}')`,
         )
         .writable();
       return new ReplicationStream(sql, stream as unknown as ByteStream, clock, start.lsn);
@@ -146,7 +151,7 @@ export class ReplicationStream {
     if (bytes[0] === walData) {
       // The library may use the bytes again, so they are decoded at once.
       this.serverLsn = bytes.readBigUInt64BE(9);
-      const message = readLogicalMessage(bytes.subarray(walDataHeaderBytes));
+      const message = readPgoutputMessage(bytes.subarray(walDataHeaderBytes));
       this.#held.push({ message, lsn: bytes.readBigUInt64BE(1) });
       this.#heldBytes += bytes.length;
     } else if (bytes[0] === keepalive) {

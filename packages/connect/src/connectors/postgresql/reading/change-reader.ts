@@ -5,15 +5,15 @@
  * position never passes a change that is not in a batch before it, or part of a table's snapshot.
  */
 import type { SourceRecord } from "../../../connector/index.ts";
-import { tableText } from "../catalog/table-catalog.ts";
+import { formatTableName } from "../catalog/table-catalog.ts";
 import type { ReplicationMessage } from "../connections/replication-stream.ts";
-import type { Change, LogicalMessage } from "../pgoutput.ts";
-import type { PartialTransaction, Position } from "../position.ts";
+import type { PgoutputChange, PgoutputMessage } from "../pgoutput.ts";
+import type { PartialTransaction, PostgresSourcePosition } from "../position.ts";
 import type { ChangeOrigin } from "../records/change-records.ts";
 import type { PendingChanges } from "./pending-changes.ts";
-import type { TableMappings } from "./shapes.ts";
+import type { TableMappings } from "./table-mappings.ts";
 
-export interface ChangeReaderOptions {
+export interface WalChangeReaderOptions {
   readonly shapes: TableMappings;
   readonly pending: PendingChanges;
   readonly writesTruncates: boolean;
@@ -32,22 +32,22 @@ interface Transaction {
 
 export interface ChangeBatch {
   readonly records: readonly SourceRecord[];
-  readonly position: Position;
+  readonly position: PostgresSourcePosition;
   /** When the newest transaction was committed; undefined if there is none. */
   readonly newestChangeMs: number | undefined;
 }
 
-export class ChangeReader {
-  readonly #options: ChangeReaderOptions;
+export class WalChangeReader {
+  readonly #options: WalChangeReaderOptions;
   #lsn: bigint;
-  #yielded: Omit<Position, "unfinished">;
+  #yielded: Omit<PostgresSourcePosition, "unfinished">;
   /** What was written of the next transaction before the start. Undefined once its first new change has come. */
   #resumed: PartialTransaction | undefined;
   #changesAtResumedLsn = 0;
   #transaction: Transaction | undefined;
   #newestChangeMs: number | undefined;
 
-  constructor(position: Position, options: ChangeReaderOptions) {
+  constructor(position: PostgresSourcePosition, options: WalChangeReaderOptions) {
     this.#lsn = position.lsn;
     this.#yielded = position;
     this.#resumed = position.partial;
@@ -71,7 +71,7 @@ export class ChangeReader {
   }
 
   /** The position behind the last batch. */
-  get position(): Position {
+  get position(): PostgresSourcePosition {
     return { ...this.#yielded, unfinished: this.#options.unfinished() };
   }
 
@@ -83,7 +83,7 @@ export class ChangeReader {
     return { records, position: this.position, newestChangeMs: this.#newestChangeMs };
   }
 
-  #take(message: Exclude<LogicalMessage, { type: "relation" }>, lsn: bigint): void {
+  #take(message: Exclude<PgoutputMessage, { type: "relation" }>, lsn: bigint): void {
     switch (message.type) {
       case "begin":
         this.#transaction = { ...message, changes: 0 };
@@ -118,7 +118,7 @@ export class ChangeReader {
     return { snapshot: "false", committedUs, transactionId, lsn, lastCommitLsn };
   }
 
-  #change(change: Change, lsn: bigint): void {
+  #change(change: PgoutputChange, lsn: bigint): void {
     const transaction = this.#current();
     transaction.changes++;
     const shape = this.#options.shapes.ofRelation(change.relationId);
@@ -140,7 +140,7 @@ export class ChangeReader {
         ? resumed.commitLsn === transaction.commitLsn && transaction.changes < resumed.changes
         : lsn < resumed.lsn);
     if (shape === undefined || isWritten) return;
-    const name = tableText(shape);
+    const name = formatTableName(shape);
     if (!writesTruncates)
       addDifference(
         `${name} was truncated, and sinks keep its rows. With skipped.operations=none, a truncate record deletes the rows in sinks.`,

@@ -1,25 +1,25 @@
 /** The changes of the next batch. They become records together, so that one query finds the values that they lack. */
 import type { SourceRecord } from "../../../connector/index.ts";
-import type { Change, Tuple } from "../pgoutput.ts";
-import { type ChangeOrigin, type ChangeRecords, isKeyChanged } from "../records/change-records.ts";
-import type { TableMapping } from "../records/table-shape.ts";
-import type { TableChange, TablesInSnapshot } from "./loading-tables.ts";
+import type { PgoutputChange, PgoutputTuple } from "../pgoutput.ts";
+import { type ChangeOrigin, isKeyChanged, type PostgresRecordBuilder } from "../records/change-records.ts";
+import type { TableMapping } from "../records/table-mapping.ts";
+import { DeferredKeyConflicts } from "./deferred-key-conflicts.ts";
 import type { IncompleteRows } from "./reselect.ts";
-import { DeferredKeyConflicts } from "./shared-keys.ts";
+import type { TableChange, TablesInSnapshot } from "./tables-in-snapshot.ts";
 
 /** The size of such values is unknown until they are read, so a batch has few of them. */
 const largeValuesMax = 16;
 
 const operations = { insert: "c", update: "u", delete: "d", truncate: "t" } as const;
 
-export interface PendingOptions {
-  readonly records: ChangeRecords;
+export interface PendingChangesOptions {
+  readonly records: PostgresRecordBuilder;
   readonly loading: TablesInSnapshot;
   readonly batchSize: number;
   /** The letters of `skipped.operations`. */
   readonly skipped: ReadonlySet<string>;
   /** `transactionIds`: the query must see them. */
-  reselect(rows: IncompleteRows, transactionIds: readonly number[]): Promise<readonly (Tuple | undefined)[]>;
+  reselect(rows: IncompleteRows, transactionIds: readonly number[]): Promise<readonly (PgoutputTuple | undefined)[]>;
 }
 
 interface Pending {
@@ -33,12 +33,12 @@ interface Pending {
 }
 
 export class PendingChanges {
-  readonly #options: PendingOptions;
+  readonly #options: PendingChangesOptions;
   readonly #sharedKeys = new DeferredKeyConflicts();
   #pending: Pending[] = [];
   #largeValues = 0;
 
-  constructor(options: PendingOptions) {
+  constructor(options: PendingChangesOptions) {
     this.#options = options;
   }
 
@@ -57,12 +57,12 @@ export class PendingChanges {
   }
 
   /** The change was written before the start. */
-  skip(shape: TableMapping, change: Change, transactionId: number): void {
+  skip(shape: TableMapping, change: PgoutputChange, transactionId: number): void {
     this.#sharedKeys.note(shape, change, transactionId);
   }
 
   /** Writes the row that has the key of `left` again, after the deletion of that key. */
-  #addKeyHolder(shape: TableMapping, left: Tuple, origin: ChangeOrigin): void {
+  #addKeyHolder(shape: TableMapping, left: PgoutputTuple, origin: ChangeOrigin): void {
     const after = shape.columns.map(({ isKey }, index) => (isKey ? left[index] : null));
     const missing = shape.columns.flatMap(({ codec }, index) => (codec === undefined ? [] : [index]));
     const change = { type: "insert", relationId: shape.tableId, after } as const;
@@ -71,7 +71,7 @@ export class PendingChanges {
   }
 
   /** A sink takes an unchanged large value from the row with the same key. It is queried if there may be no such row. */
-  #missingIn(shape: TableMapping, change: Change & { readonly after: Tuple }): number[] {
+  #missingIn(shape: TableMapping, change: PgoutputChange & { readonly after: PgoutputTuple }): number[] {
     const { columns, identity } = shape;
     const { after } = change;
     if (identity.length === 0 || (after.length === columns.length && !after.includes(undefined))) return [];
@@ -113,7 +113,7 @@ export class PendingChanges {
 }
 
 /** The old row has those large values that belong to the replica identity. It has null for the others. */
-function withOldValues(change: Extract<Change, { type: "update" }>): Change {
+function withOldValues(change: Extract<PgoutputChange, { type: "update" }>): PgoutputChange {
   const { before, after } = change;
   if (before === undefined || !after.includes(undefined)) return change;
   return {

@@ -4,28 +4,28 @@
  * The values are those of now, so they can be newer than the change. A later change of the row follows in that case, and
  * also if the row is gone.
  */
-import { findRoot, listColumns, quotedName, quotedTable } from "../catalog/table-catalog.ts";
-import type { Database } from "../connections/database.ts";
-import type { Tuple } from "../pgoutput.ts";
-import type { TableMapping } from "../records/table-shape.ts";
+import { findRootTable, listColumns, quoteIdentifier, quoteTableName } from "../catalog/table-catalog.ts";
+import type { PostgresDatabase } from "../connections/database.ts";
+import type { PgoutputTuple } from "../pgoutput.ts";
+import type { TableMapping } from "../records/table-mapping.ts";
 import { rowSecurityMessage } from "../table-problems.ts";
 
 export interface IncompleteRows {
   readonly shape: TableMapping;
   /** The indexes of the columns to query. */
   readonly missing: readonly number[];
-  readonly tuples: readonly Tuple[];
+  readonly tuples: readonly PgoutputTuple[];
   /** Whether rows are found by the record's key instead of the replica identity. */
   readonly isByKey: boolean;
 }
 
 /** Returns the completed tuples in their order, and undefined for rows that were not found. `filter`: an SQL condition. */
-export async function reselect(
-  database: Database,
+export async function reselectMissingColumns(
+  database: PostgresDatabase,
   { shape, missing, tuples, isByKey }: IncompleteRows,
   { user, lockTimeoutMs, filter }: { readonly user: string; readonly lockTimeoutMs: number; readonly filter: string },
-): Promise<readonly (Tuple | undefined)[]> {
-  const table = await findRoot(database, shape.tableId);
+): Promise<readonly (PgoutputTuple | undefined)[]> {
+  const table = await findRootTable(database, shape.tableId);
   if (table === undefined) return [];
   if (table.hidesRows) throw new Error(rowSecurityMessage(table, user));
   const catalog = await listColumns(database, [shape.tableId]);
@@ -36,7 +36,7 @@ export async function reselect(
   for (const [at, index] of identity.entries()) {
     const current = currentOf(index);
     if (current === undefined) return [];
-    const [column, given] = [`t.${quotedName(current.name)}`, `(k.key->>${at})`];
+    const [column, given] = [`t.${quoteIdentifier(current.name)}`, `(k.key->>${at})`];
     const isSameType = current.typeId === shape.columns[index]?.typeId;
     conditions.push(isSameType ? `${column} = ${given}::${current.typeName}` : `${column}::text = ${given}`);
   }
@@ -44,14 +44,14 @@ export async function reselect(
   const requested = missing.filter((index) => currentOf(index)?.typeId === shape.columns[index]?.typeId);
   if (requested.length === 0) return [];
   const rows = await database.textRows(
-    `SELECT k.position, ${requested.map((index) => `t.${quotedName(currentOf(index)?.name ?? "")}`).join(", ")}
+    `SELECT k.position, ${requested.map((index) => `t.${quoteIdentifier(currentOf(index)?.name ?? "")}`).join(", ")}
        FROM jsonb_array_elements($1::text::jsonb) WITH ORDINALITY AS k (key, position),
-            LATERAL (SELECT * FROM ${table.isPartitioned ? "" : "ONLY "}${quotedTable(table)} t
+            LATERAL (SELECT * FROM ${table.isPartitioned ? "" : "ONLY "}${quoteTableName(table)} t
                       WHERE ${conditions.join(" AND ")} LIMIT 1) t`,
     [JSON.stringify(tuples.map((tuple) => identity.map((index) => tuple[index])))],
     lockTimeoutMs,
   );
-  const completed: Tuple[] = [];
+  const completed: PgoutputTuple[] = [];
   for (const [position, ...values] of rows) {
     const tuple = [...(tuples[Number(position) - 1] ?? [])];
     for (const [at, index] of requested.entries()) tuple[index] = values[at];

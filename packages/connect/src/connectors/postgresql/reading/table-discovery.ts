@@ -10,25 +10,25 @@ import {
   type SourceBatch,
   type SourceContext,
 } from "../../../connector/index.ts";
-import { truncateObstacle } from "../../debezium/earlier-rows.ts";
-import { topicName } from "../../debezium/envelope-schema.ts";
-import { KnownTables } from "../../debezium/known-tables.ts";
-import { droppedRequestMessage, planTruncate } from "../../debezium/requested-snapshots.ts";
-import { keyColumns, tableNameMatcher } from "../../debezium/table-names.ts";
+import { findTruncateProblem } from "../../debezium/earlier-rows.ts";
+import { sanitizeTopicName } from "../../debezium/envelope-schema.ts";
+import { SnapshottedTables } from "../../debezium/known-tables.ts";
+import { droppedSnapshotRequestMessage, planTruncateRecord } from "../../debezium/requested-snapshots.ts";
+import { parseMessageKeyColumns, tableNameMatcher } from "../../debezium/table-names.ts";
 import type { SourceStatus } from "../../source-status.ts";
 import {
-  isEmpty,
+  formatTableName,
+  isTableEmpty,
   listColumns,
   listTables,
   type TableName,
   type TableState,
-  tableText,
 } from "../catalog/table-catalog.ts";
-import type { Database } from "../connections/database.ts";
-import type { Relation } from "../pgoutput.ts";
+import type { PostgresDatabase } from "../connections/database.ts";
+import type { PgoutputRelation } from "../pgoutput.ts";
 import type { Publication, PublicationEntry } from "../replication/publication.ts";
 import { resnapshotHint } from "../replication/start-position.ts";
-import { isTableCaptured, type settingDefinitions, topicPrefix } from "../settings.ts";
+import { capturedTableFilter, type postgresSettingDefinitions, topicPrefixOf } from "../settings.ts";
 import {
   cannotPublishMessage,
   droppedKeyMessage,
@@ -40,16 +40,16 @@ import {
   replicaIdentityMessage,
   unpublishedOperationsMessage,
 } from "../table-problems.ts";
-import type { TablesInSnapshot } from "./loading-tables.ts";
 import {
-  type AlterationChecks,
+  type AlterTableChecks,
   type CurrentTableDefinition,
-  describeAlteration,
-  fingerprintOf,
+  describeTableAlteration,
   isKeyRedefined,
   removedTableFingerprint,
   type TableFingerprint,
+  tableFingerprintOf,
 } from "./table-fingerprints.ts";
+import type { TablesInSnapshot } from "./tables-in-snapshot.ts";
 
 /** So many tables are remembered that are no longer read. */
 const formerTablesMax = 1000;
@@ -68,7 +68,7 @@ interface RememberedTable extends TableName {
 }
 
 export interface TableDiscoveryOptions {
-  readonly database: Database;
+  readonly database: PostgresDatabase;
   readonly publication: Publication;
   readonly loading: TablesInSnapshot;
   readonly status: SourceStatus;
@@ -76,24 +76,24 @@ export interface TableDiscoveryOptions {
 }
 
 export class TableDiscovery {
-  readonly #context: SourceContext<typeof settingDefinitions>;
+  readonly #context: SourceContext<typeof postgresSettingDefinitions>;
   readonly #options: TableDiscoveryOptions;
   readonly #isRead: (table: TableName) => boolean;
   readonly #isColumnRead: (column: string) => boolean;
   readonly #customKeyOf: (table: string) => readonly string[] | undefined;
-  readonly #known: KnownTables<TableFingerprint>;
+  readonly #known: SnapshottedTables<TableFingerprint>;
   readonly #remembered = new Map<number, RememberedTable>();
   /** The names of all tables and partitions at the last survey, by their ids. */
   #names = new Map<number, string>();
   #readable: readonly DiscoveredTable[] = [];
 
-  constructor(context: SourceContext<typeof settingDefinitions>, options: TableDiscoveryOptions) {
+  constructor(context: SourceContext<typeof postgresSettingDefinitions>, options: TableDiscoveryOptions) {
     this.#context = context;
     this.#options = options;
-    this.#isRead = isTableCaptured(context.config);
+    this.#isRead = capturedTableFilter(context.config);
     this.#isColumnRead = tableNameMatcher(context.config["column.include.list"], context.config["column.exclude.list"]);
-    this.#customKeyOf = keyColumns(context.config["message.key.columns"]);
-    this.#known = new KnownTables(context, topicPrefix(context.config, context.name));
+    this.#customKeyOf = parseMessageKeyColumns(context.config["message.key.columns"]);
+    this.#known = new SnapshottedTables(context, topicPrefixOf(context.config, context.name));
     for (const [name, mark] of this.#known.tables ?? []) {
       const dot = name.indexOf(".");
       this.#remember({ schema: name.slice(0, dot), table: name.slice(dot + 1) }, mark, undefined);
@@ -109,8 +109,8 @@ export class TableDiscovery {
     return this.#remembered.get(relationId);
   }
 
-  isNew(relation: Relation): boolean {
-    return this.#isRead(relation) && this.#names.get(relation.id) !== tableText(relation);
+  isNew(relation: PgoutputRelation): boolean {
+    return this.#isRead(relation) && this.#names.get(relation.id) !== formatTableName(relation);
   }
 
   /** `position` returns a batch with the current position. `isFirst`: there was no position before. */
@@ -124,7 +124,7 @@ export class TableDiscovery {
     const problems = unpublishedOperationsMessage(publisher);
     const readable: DiscoveredTable[] = [];
     for (const state of states) {
-      const name = tableText(state.table);
+      const name = formatTableName(state.table);
       const published = publisher.publication?.of(state.table);
       const unreadable = missingReadPrivilegeMessage(state.table, publisher.user);
       const unpublishable = published
@@ -135,7 +135,7 @@ export class TableDiscovery {
       const customKey = (this.#customKeyOf(name) ?? []).filter((each) =>
         state.columns.some((column) => column.name === each),
       );
-      const mark = { ...fingerprintOf(state, earlier), customKey };
+      const mark = { ...tableFingerprintOf(state, earlier), customKey };
       this.#remember(table, mark, published);
       const hasNewKey = earlier?.id === table.id && earlier.entry !== null && isKeyRedefined(earlier, state, customKey);
       const request = requests.get(name);
@@ -164,10 +164,10 @@ export class TableDiscovery {
       if (isRekeyed) loading.requireTruncate(table);
     }
     // The changes of a table without a key are held until its rows are written, so it is read first.
-    const hasKey = (table: TableName): number => Math.sign(marks.get(tableText(table))?.key.length ?? 0);
+    const hasKey = (table: TableName): number => Math.sign(marks.get(formatTableName(table))?.key.length ?? 0);
     this.#readable = readable.toSorted((a, b) => hasKey(a) - hasKey(b));
     status.setProblems(problems);
-    for (const name of requests.keys()) if (!marks.has(name)) status.addDifference(droppedRequestMessage(name));
+    for (const name of requests.keys()) if (!marks.has(name)) status.addDifference(droppedSnapshotRequestMessage(name));
     yield* status.store();
     if (isFirst || loading.unfinished.join() !== unfinished) yield position();
     yield* this.#known.store(new Map([...marks, ...(isFirst ? [] : this.#formerTables(marks))]));
@@ -186,9 +186,9 @@ export class TableDiscovery {
   ): Promise<boolean> {
     if (key.length + customKey.length === 0) return true;
     const { config, name } = this.#context;
-    const topic = topicName(`${topicPrefix(config, name)}.${tableText(table)}`);
-    if (request === undefined) return (await truncateObstacle(this.#context, topic)) === undefined;
-    const { truncates, warning } = await planTruncate(this.#context, request, topic);
+    const topic = sanitizeTopicName(`${topicPrefixOf(config, name)}.${formatTableName(table)}`);
+    if (request === undefined) return (await findTruncateProblem(this.#context, topic)) === undefined;
+    const { truncates, warning } = await planTruncateRecord(this.#context, request, topic);
     if (warning !== undefined) this.#options.status.addDifference(warning);
     return truncates;
   }
@@ -196,7 +196,7 @@ export class TableDiscovery {
   /** PostgreSQL sends no changes for the rows of a table or partition that is dropped or detached. */
   #reportRemovedRows(states: readonly CurrentTableDefinition[], existing: ReadonlySet<string>): void {
     const { status } = this.#options;
-    const current = new Map(states.map(({ table }) => [tableText(table), table]));
+    const current = new Map(states.map(({ table }) => [formatTableName(table), table]));
     for (const [name, { id, entry, partitions }] of this.#known.tables ?? []) {
       if (entry === null || id === removedTableFingerprint.id) continue;
       if (!existing.has(name)) status.addDifference(droppedTableMessage(name));
@@ -228,14 +228,14 @@ export class TableDiscovery {
       );
     }
     this.#names = new Map(
-      all.flatMap((table) => [table, ...table.partitions]).map((each) => [each.id, tableText(each)]),
+      all.flatMap((table) => [table, ...table.partitions]).map((each) => [each.id, formatTableName(each)]),
     );
     const tables = all.filter(this.#isRead);
     const columns = Map.groupBy(catalog, ({ tableId }) => tableId);
     const states = tables.map((table): CurrentTableDefinition => {
       return { table, columns: columns.get(table.id) ?? [], entry: publication.of(table)?.id ?? null };
     });
-    return { states, publisher: { settings, user, publication }, existing: new Set(all.map(tableText)) };
+    return { states, publisher: { settings, user, publication }, existing: new Set(all.map(formatTableName)) };
   }
 
   /** The most recent ones first. Their deletions are lost, which the status says if they are read again. */
@@ -261,11 +261,11 @@ export class TableDiscovery {
     hasNewKey: boolean,
   ): Promise<string | undefined> {
     const { status } = this.#options;
-    const name = tableText(table);
+    const name = formatTableName(table);
     const isReplaced =
       earlier !== undefined && earlier.entry !== null && (earlier.id !== table.id || earlier.entry !== state.entry);
     // A truncate record precedes the snapshot of a table without a key.
-    const hasKey = fingerprintOf(state, undefined).key.length > 0 || this.#customKeyOf(name) !== undefined;
+    const hasKey = tableFingerprintOf(state, undefined).key.length > 0 || this.#customKeyOf(name) !== undefined;
     if (isReplaced && (hasKey || !this.#takesSnapshots)) {
       status.addDifference(
         `${name} was replaced, or was not read or published for some time. Sinks keep the rows that were deleted then, so delete those there.`,
@@ -276,7 +276,7 @@ export class TableDiscovery {
     if (earlier === undefined || earlier.id !== table.id) return "it is new";
     if (earlier.entry !== state.entry) return "its entry in the publication is new";
     if (hasNewKey) return this.#context.config["snapshot.on.alter"] ? "its key has changed" : undefined;
-    const alteration = await describeAlteration(earlier, state, this.#alterationChecks(table));
+    const alteration = await describeTableAlteration(earlier, state, this.#alterationChecks(table));
     if (alteration === undefined || this.#context.config["snapshot.on.alter"]) return alteration;
     status.addDifference(
       `The records of ${name} may be outdated, because ${alteration}. Reset the offsets to read it again; with snapshot.on.alter=true that happens by itself.`,
@@ -284,13 +284,13 @@ export class TableDiscovery {
     return undefined;
   }
 
-  #alterationChecks(table: DiscoveredTable): AlterationChecks {
-    const customKey = this.#customKeyOf(tableText(table));
+  #alterationChecks(table: DiscoveredTable): AlterTableChecks {
+    const customKey = this.#customKeyOf(formatTableName(table));
     return {
       isWritten: ({ name, isPrimaryKey, isInIdentityIndex }) =>
         (customKey?.includes(name) ?? (isPrimaryKey || isInIdentityIndex)) ||
-        (this.#isColumnRead(`${tableText(table)}.${name}`) && (table.published?.columns?.includes(name) ?? true)),
-      isEmpty: ({ id }) => isEmpty(this.#options.database, id),
+        (this.#isColumnRead(`${formatTableName(table)}.${name}`) && (table.published?.columns?.includes(name) ?? true)),
+      isEmpty: ({ id }) => isTableEmpty(this.#options.database, id),
     };
   }
 
@@ -303,5 +303,5 @@ export class TableDiscovery {
 
 /** Debezium and earlier versions stored no tables. Those that are published count as known. */
 function adopted(state: CurrentTableDefinition): ReadonlyMap<string, TableFingerprint> {
-  return new Map([[tableText(state.table), fingerprintOf(state, undefined)]]);
+  return new Map([[formatTableName(state.table), tableFingerprintOf(state, undefined)]]);
 }

@@ -1,5 +1,5 @@
 /** What is stored about a table, to find out later whether its topic still has all its rows. */
-import type { CatalogColumn, Partition, TableState } from "../catalog/table-catalog.ts";
+import type { CatalogColumn, TablePartition, TableState } from "../catalog/table-catalog.ts";
 
 /** `version` is null if a rewrite changes it by itself, as it does for a column that was added with a default. */
 type ColumnMark = readonly [
@@ -42,7 +42,7 @@ export interface CurrentTableDefinition {
   readonly entry: string | null;
 }
 
-export function fingerprintOf(
+export function tableFingerprintOf(
   { table, columns, entry }: CurrentTableDefinition,
   earlier: TableFingerprint | undefined,
 ): TableFingerprint {
@@ -85,7 +85,7 @@ export function isKeyRedefined(
     return chosen.length > 0 ? chosen : columns.filter(([position]) => key.includes(position));
   };
   const before = keyOf(earlier, earlier.customKey ?? customKey);
-  const now = keyOf(fingerprintOf(current, earlier), customKey);
+  const now = keyOf(tableFingerprintOf(current, earlier), customKey);
   const isRewritten = hasNewFiles(earlier, current.table);
   const isSame = ([position, name, typeId, typeModifier, version]: ColumnMark, index: number): boolean => {
     const [oldPosition, oldName, oldType = 0, oldModifier, oldVersion] = before[index] ?? [];
@@ -97,20 +97,20 @@ export function isKeyRedefined(
   return before.length !== now.length || !now.every(isSame);
 }
 
-export interface AlterationChecks {
+export interface AlterTableChecks {
   /** Whether records have the column. */
   isWritten(column: CatalogColumn): boolean;
-  isEmpty(partition: Partition): Promise<boolean>;
+  isEmpty(partition: TablePartition): Promise<boolean>;
 }
 
 /**
  * Describes an ALTER TABLE that may have changed records, for which PostgreSQL sends no changes. Undefined if there was
  * none. After a rewrite any altered column counts, since the catalogue does not show the expression of USING.
  */
-export async function describeAlteration(
+export async function describeTableAlteration(
   earlier: TableFingerprint,
   current: CurrentTableDefinition,
-  { isWritten, isEmpty }: AlterationChecks,
+  { isWritten, isEmpty }: AlterTableChecks,
 ): Promise<string | undefined> {
   const { table, columns } = current;
   const files = new Map(earlier.partitions);

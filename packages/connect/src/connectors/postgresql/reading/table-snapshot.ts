@@ -1,13 +1,19 @@
 /** Reads the rows that tables have at one moment. */
-import { findRoot, listColumns, quotedName, quotedTable, tableText } from "../catalog/table-catalog.ts";
-import type { Database } from "../connections/database.ts";
+import {
+  findRootTable,
+  formatTableName,
+  listColumns,
+  quoteIdentifier,
+  quoteTableName,
+} from "../catalog/table-catalog.ts";
+import type { PostgresDatabase } from "../connections/database.ts";
 import { parseLsn } from "../lsn.ts";
-import type { Tuple } from "../pgoutput.ts";
+import type { PgoutputTuple } from "../pgoutput.ts";
 import type { ChangeOrigin } from "../records/change-records.ts";
-import type { TableMapping } from "../records/table-shape.ts";
-import { rowFilter } from "../replication/publication.ts";
-import type { TableMappings } from "./shapes.ts";
+import type { TableMapping } from "../records/table-mapping.ts";
+import { readPublicationRowFilter } from "../replication/publication.ts";
 import type { DiscoveredTable } from "./table-discovery.ts";
+import type { TableMappings } from "./table-mappings.ts";
 
 const batchBytesMax = 4 * 1024 * 1024;
 /** PostgreSQL's errors for a table or schema that does not exist. */
@@ -16,14 +22,14 @@ const goneCodes: ReadonlySet<unknown> = new Set(["42P01", "3F000"]);
 /** In the order in which they are written. */
 export type SnapshotEntry =
   | { readonly type: "truncate"; readonly shape: TableMapping; readonly origin: ChangeOrigin }
-  | { readonly type: "row"; readonly shape: TableMapping; readonly tuple: Tuple; readonly origin: ChangeOrigin }
+  | { readonly type: "row"; readonly shape: TableMapping; readonly tuple: PgoutputTuple; readonly origin: ChangeOrigin }
   | { readonly type: "end"; readonly table: string };
 
 type Row = Extract<SnapshotEntry, { type: "row" }>;
 
 export interface SnapshotContext {
   /** Sees the current state of the database. */
-  readonly database: Database;
+  readonly database: PostgresDatabase;
   readonly shapes: TableMappings;
   readonly rowsMax: number;
   /** Whether the topic may have earlier rows that this snapshot does not replace. */
@@ -35,10 +41,10 @@ export class TableSnapshot {
   readonly visible: string;
   /** Transactions that commit behind this position are not contained. */
   readonly untilLsn: bigint;
-  readonly #transaction: Database;
+  readonly #transaction: PostgresDatabase;
   readonly #origin: Omit<ChangeOrigin, "snapshot">;
 
-  private constructor(transaction: Database, moment: { visible: string; untilLsn: bigint; us: bigint }) {
+  private constructor(transaction: PostgresDatabase, moment: { visible: string; untilLsn: bigint; us: bigint }) {
     const { visible, untilLsn, us: committedUs } = moment;
     this.#transaction = transaction;
     this.visible = visible;
@@ -48,7 +54,7 @@ export class TableSnapshot {
   }
 
   /** `transaction`: one that has not run a query yet. */
-  static async begin(transaction: Database): Promise<TableSnapshot> {
+  static async begin(transaction: PostgresDatabase): Promise<TableSnapshot> {
     // The first statement decides what the transaction sees; the position is read after that.
     const [moment] = await transaction.query<{ visible: string; lsn: string; us: string }>(
       `SELECT s::text AS visible, pg_current_wal_insert_lsn()::text AS lsn,
@@ -95,7 +101,7 @@ export class TableSnapshot {
           }
           yield entries;
         }
-        behindHeld.push({ type: "end", table: tableText(table) });
+        behindHeld.push({ type: "end", table: formatTableName(table) });
       }
       // Releases the lock, so that the table can be altered while the others are read.
       await this.#transaction.query("ROLLBACK TO SAVEPOINT unlocked");
@@ -113,8 +119,9 @@ export class TableSnapshot {
     }
     const [then, now] = await Promise.all([definitionOf(this.#transaction, table), definitionOf(database, table)]);
     if (then !== now) return undefined;
-    const current = await findRoot(database, table.id);
-    if (current?.id !== table.id || tableText(current) !== tableText(table) || current.hidesRows) return undefined;
+    const current = await findRootTable(database, table.id);
+    if (current?.id !== table.id || formatTableName(current) !== formatTableName(table) || current.hidesRows)
+      return undefined;
     return shapes.ofCatalog(table, await listColumns(database, [table.id]));
   }
 
@@ -122,22 +129,22 @@ export class TableSnapshot {
     table: DiscoveredTable,
     shape: TableMapping,
     rowsMax: number,
-  ): Promise<AsyncIterable<readonly Tuple[]>> {
+  ): Promise<AsyncIterable<readonly PgoutputTuple[]>> {
     const isNeeded = (index: number): boolean => shape.identity.length === 0 || shape.identity.includes(index);
     const columns = shape.columns.map(({ name, codec }, index) =>
-      codec || isNeeded(index) ? quotedName(name) : "NULL",
+      codec || isNeeded(index) ? quoteIdentifier(name) : "NULL",
     );
-    const filter = await rowFilter(this.#transaction, table, table.published);
+    const filter = await readPublicationRowFilter(this.#transaction, table, table.published);
     const query = `SELECT ${columns.join(", ")} FROM ${fromOf(table)} WHERE ${filter}`;
     return this.#transaction.copy(query, { rowsMax, bytesMax: batchBytesMax });
   }
 }
 
 /** Tables that inherit from this one are read by themselves. */
-const fromOf = (table: DiscoveredTable): string => `${table.isPartitioned ? "" : "ONLY "}${quotedTable(table)}`;
+const fromOf = (table: DiscoveredTable): string => `${table.isPartitioned ? "" : "ONLY "}${quoteTableName(table)}`;
 
 /** The files and columns of a table and its partitions, as the connection's snapshot sees them. */
-async function definitionOf(database: Database, { id }: DiscoveredTable): Promise<string> {
+async function definitionOf(database: PostgresDatabase, { id }: DiscoveredTable): Promise<string> {
   const files = await database.query(
     `WITH RECURSIVE tree (id) AS (SELECT $1::text::oid UNION SELECT inhrelid FROM pg_inherits JOIN tree ON inhparent = id)
      SELECT relname, relnamespace, relfilenode FROM pg_class JOIN tree ON oid = id ORDER BY oid`,

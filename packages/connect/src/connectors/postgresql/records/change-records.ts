@@ -1,13 +1,13 @@
 /** Makes Debezium's records of changes and of the rows of a snapshot. */
-import { integerOf, setField } from "@samsa/values";
+import { normalizeInteger, setOwnField } from "@samsa/values";
 import type { SourceRecord } from "../../../connector/index.ts";
 import type { snapshotFieldValues } from "../../debezium/envelope-schema.ts";
-import { tableText } from "../catalog/table-catalog.ts";
-import type { Change, Tuple } from "../pgoutput.ts";
+import { formatTableName } from "../catalog/table-catalog.ts";
+import type { PgoutputChange, PgoutputTuple } from "../pgoutput.ts";
 import { keyNotInReplicaIdentityMessage } from "../table-problems.ts";
-import type { MappedColumn, TableMapping } from "./table-shape.ts";
+import type { MappedColumn, TableMapping } from "./table-mapping.ts";
 
-export interface RecordSettings {
+export interface PostgresRecordSettings {
   /** The connector's version. */
   readonly version: string;
   readonly prefix: string;
@@ -32,18 +32,18 @@ export interface ChangeOrigin {
 type Row = Record<string, unknown>;
 type Operation = "r" | "c" | "u" | "d" | "t";
 
-export class ChangeRecords {
-  readonly #settings: RecordSettings;
+export class PostgresRecordBuilder {
+  readonly #settings: PostgresRecordSettings;
   readonly #nowMs: () => number;
   /** Why a new row has null in the place of a value. Its record is a bad record. */
   readonly #misfits = new WeakMap<Row, string>();
 
-  constructor(settings: RecordSettings, nowMs: () => number) {
+  constructor(settings: PostgresRecordSettings, nowMs: () => number) {
     this.#settings = settings;
     this.#nowMs = nowMs;
   }
 
-  ofSnapshot(shape: TableMapping, tuple: Tuple, origin: ChangeOrigin): SourceRecord {
+  ofSnapshot(shape: TableMapping, tuple: PgoutputTuple, origin: ChangeOrigin): SourceRecord {
     return this.#record(shape, "r", { before: null, after: this.#row(shape, tuple) }, origin);
   }
 
@@ -53,7 +53,7 @@ export class ChangeRecords {
   }
 
   /** One record, or three for an update that changes the key: the old key is deleted, the new one created. */
-  ofChange(shape: TableMapping, change: Change, origin: ChangeOrigin): SourceRecord[] {
+  ofChange(shape: TableMapping, change: PgoutputChange, origin: ChangeOrigin): SourceRecord[] {
     if (change.type === "insert") {
       return [this.#record(shape, "c", { before: null, after: this.#row(shape, change.after) }, origin)];
     }
@@ -82,7 +82,7 @@ export class ChangeRecords {
 
   /** A key is never invented: its unknown columns are null in `before`, and the record has none. */
   #deletionWithoutKey(shape: TableMapping, before: Row, origin: ChangeOrigin): SourceRecord {
-    for (const { name, isKey, isInOldRow } of shape.columns) if (isKey && !isInOldRow) setField(before, name, null);
+    for (const { name, isKey, isInOldRow } of shape.columns) if (isKey && !isInOldRow) setOwnField(before, name, null);
     const record = this.#record(shape, "d", { before, after: null }, origin);
     return { ...record, key: undefined, value: { ...record.value, schema: shape.nullableEnvelope } };
   }
@@ -136,12 +136,12 @@ export class ChangeRecords {
       snapshot,
       db: database,
       sequence: `[${lastCommitLsn === undefined ? "null" : `"${lastCommitLsn}"`},"${lsn}"]`,
-      ts_us: integerOf(committedUs),
+      ts_us: normalizeInteger(committedUs),
       ts_ns: committedUs * 1000n,
       schema: shape.schema,
       table: shape.table,
       txId: transactionId,
-      lsn: integerOf(lsn),
+      lsn: normalizeInteger(lsn),
       xmin: null,
       origin: null,
       origin_lsn: null,
@@ -149,25 +149,26 @@ export class ChangeRecords {
     };
   }
 
-  #row(shape: TableMapping, tuple: Tuple): Row {
+  #row(shape: TableMapping, tuple: PgoutputTuple): Row {
     const row: Row = {};
     for (const [index, column] of shape.columns.entries()) {
       if (column.codec === undefined) continue;
       const text = tuple[index];
       const value = this.#value(shape, column, text);
-      setField(row, column.name, value);
+      setOwnField(row, column.name, value);
       const misfit = text && (value === null || Array.isArray(value)) ? column.codec.misfitOf?.(text) : undefined;
-      if (misfit !== undefined) this.#misfits.set(row, `The column ${tableText(shape)}.${column.name} has ${misfit}.`);
+      if (misfit !== undefined)
+        this.#misfits.set(row, `The column ${formatTableName(shape)}.${column.name} has ${misfit}.`);
     }
     return row;
   }
 
   /** With REPLICA IDENTITY FULL the whole row is there; otherwise only the columns that identify it. */
-  #oldRow(shape: TableMapping, tuple: Tuple): Row {
+  #oldRow(shape: TableMapping, tuple: PgoutputTuple): Row {
     const row: Row = {};
     for (const [index, column] of shape.columns.entries()) {
       if (column.codec === undefined) continue;
-      setField(
+      setOwnField(
         row,
         column.name,
         column.isInOldRow ? this.#value(shape, column, tuple[index]) : column.valueWhenUnknown,
@@ -183,7 +184,7 @@ export class ChangeRecords {
     if (text === null) return null;
     const value = codec?.read(text);
     const loss = codec?.lossOf?.(text);
-    if (loss !== undefined) this.#settings.addDifference(`Values of ${tableText(shape)}.${name} ${loss}`);
+    if (loss !== undefined) this.#settings.addDifference(`Values of ${formatTableName(shape)}.${name} ${loss}`);
     return value;
   }
 
@@ -201,7 +202,7 @@ export class ChangeRecords {
 const lacksRequired = ({ columns }: TableMapping, row: Row | null): boolean =>
   row !== null && columns.some(({ name, isRequired }) => isRequired && row[name] === null);
 
-export function isKeyChanged({ columns }: TableMapping, change: Change): boolean {
+export function isKeyChanged({ columns }: TableMapping, change: PgoutputChange): boolean {
   if (change.type !== "update" || change.before === undefined) return false;
   const { before, after } = change;
   return columns.some(
@@ -212,6 +213,6 @@ export function isKeyChanged({ columns }: TableMapping, change: Change): boolean
 
 function keyOf(shape: TableMapping, row: Row): { schema: TableMapping["keySchema"]; value: unknown } {
   const value: Row = {};
-  for (const { field } of shape.keySchema?.fields ?? []) setField(value, field, row[field]);
+  for (const { field } of shape.keySchema?.fields ?? []) setOwnField(value, field, row[field]);
   return { schema: shape.keySchema, value };
 }

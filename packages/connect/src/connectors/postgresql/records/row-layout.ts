@@ -4,7 +4,7 @@
  * A change can be older than the catalogue, so its relation message decides wherever it can.
  */
 import type { CatalogColumn } from "../catalog/table-catalog.ts";
-import type { Relation, RelationColumn } from "../pgoutput.ts";
+import type { PgoutputRelation, RelationColumn } from "../pgoutput.ts";
 
 export interface RowColumn {
   readonly name: string;
@@ -29,7 +29,7 @@ export interface RowLayout {
   readonly isOldRowWhole: boolean;
 }
 
-export function layoutOfCatalog(catalog: readonly CatalogColumn[]): RowLayout {
+export function rowLayoutOfCatalog(catalog: readonly CatalogColumn[]): RowLayout {
   const columns = catalog.map((current): RowColumn => {
     const { name, typeId, typeModifier } = current;
     return { name, typeId, typeModifier, current, isInOldRow: true, isReselected: false };
@@ -47,8 +47,8 @@ export interface KnownTable {
   readonly reselectsGenerated: boolean;
 }
 
-export function layoutOfRelation(
-  relation: Relation,
+export function rowLayoutOfRelation(
+  relation: PgoutputRelation,
   { catalog, formerKey, reselectsGenerated }: KnownTable,
 ): RowLayout {
   const marked =
@@ -73,7 +73,7 @@ export function layoutOfRelation(
   const isKeySent = relation.identity === "key" && sent.length > 0;
   const layout = layoutOf(columns, isKeySent ? sent : primary, sent, isOldRowWhole);
   if (!reselectsGenerated || layout.identity.length === 0) return layout;
-  const generated = layoutOfCatalog(catalog.filter((each) => each.isGenerated && !matches.includes(each))).columns;
+  const generated = rowLayoutOfCatalog(catalog.filter((each) => each.isGenerated && !matches.includes(each))).columns;
   return {
     ...layout,
     columns: [...columns, ...generated.map((each) => ({ ...each, isInOldRow: false, isReselected: true }))],

@@ -1,17 +1,23 @@
 /** Drops the slot and the publication of a deleted connector, but nothing that others have created or may use. */
 import { toPostgresIdentifier } from "../../../configuration/samsa-defaults.ts";
 import type { SourceContext } from "../../../connector/index.ts";
-import type { Database } from "../connections/database.ts";
+import type { PostgresDatabase } from "../connections/database.ts";
 import type { PostgresOffset } from "../position.ts";
-import { type settingDefinitions, topicPrefix } from "../settings.ts";
+import { type postgresSettingDefinitions, topicPrefixOf } from "../settings.ts";
 import { Publication } from "./publication.ts";
 import { ReplicationSlot } from "./slot.ts";
 
-type Context = Pick<SourceContext<typeof settingDefinitions>, "config" | "name" | "logger" | "offsetOf" | "sleep">;
+type Context = Pick<
+  SourceContext<typeof postgresSettingDefinitions>,
+  "config" | "name" | "logger" | "offsetOf" | "sleep"
+>;
 
-export async function cleanUp(database: Database, { config, name, logger, offsetOf, sleep }: Context): Promise<void> {
+export async function dropSlotAndPublication(
+  database: PostgresDatabase,
+  { config, name, logger, offsetOf, sleep }: Context,
+): Promise<void> {
   const slot = new ReplicationSlot(database, config["slot.name"]);
-  const offset: PostgresOffset | undefined = offsetOf({ server: topicPrefix(config, name) });
+  const offset: PostgresOffset | undefined = offsetOf({ server: topicPrefixOf(config, name) });
   const hasReadSlot = offset !== undefined && (offset.samsa_slot ?? slot.name) === slot.name;
   const isOwnSlot = hasReadSlot || slot.name === toPostgresIdentifier(name);
   if (isOwnSlot) await slot.drop(name, sleep);

@@ -1,6 +1,6 @@
 /** The publication: which tables' changes PostgreSQL sends. */
-import { quotedName, quotedTable, type TableName, type TableState } from "../catalog/table-catalog.ts";
-import type { Database } from "../connections/database.ts";
+import { quoteIdentifier, quoteTableName, type TableName, type TableState } from "../catalog/table-catalog.ts";
+import type { PostgresDatabase } from "../connections/database.ts";
 
 /** How a table is published. */
 export interface PublicationEntry {
@@ -44,9 +44,9 @@ const commentOf = (connector: string): string => `Created by the Samsa connector
 
 export class Publication {
   readonly name: string;
-  readonly #database: Database;
+  readonly #database: PostgresDatabase;
 
-  constructor(database: Database, name: string) {
+  constructor(database: PostgresDatabase, name: string) {
     this.#database = database;
     this.name = name;
   }
@@ -84,7 +84,7 @@ export class Publication {
 
   /** The rows of partitions come under the name of the partitioned table. */
   async create(connector: string): Promise<void> {
-    const name = quotedName(this.name);
+    const name = quoteIdentifier(this.name);
     const comment = commentOf(connector).replaceAll(/['\\]/g, "$&$&");
     await this.#database.query(
       `CREATE PUBLICATION ${name} WITH (publish_via_partition_root = true); COMMENT ON PUBLICATION ${name} IS E'${comment}'`,
@@ -101,12 +101,12 @@ export class Publication {
 
   /** Tables that inherit from these are published only if they are read themselves. */
   async add(tables: readonly TableName[]): Promise<void> {
-    const listed = tables.map((table) => `ONLY ${quotedTable(table)}`).join(", ");
-    await this.#database.query(`ALTER PUBLICATION ${quotedName(this.name)} ADD TABLE ${listed}`);
+    const listed = tables.map((table) => `ONLY ${quoteTableName(table)}`).join(", ");
+    await this.#database.query(`ALTER PUBLICATION ${quoteIdentifier(this.name)} ADD TABLE ${listed}`);
   }
 
   async drop(): Promise<void> {
-    await this.#database.query(`DROP PUBLICATION IF EXISTS ${quotedName(this.name)}`);
+    await this.#database.query(`DROP PUBLICATION IF EXISTS ${quoteIdentifier(this.name)}`);
   }
 }
 
@@ -132,8 +132,8 @@ function publishedOf(
 }
 
 /** The condition of the rows that are published. */
-export async function rowFilter(
-  database: Database,
+export async function readPublicationRowFilter(
+  database: PostgresDatabase,
   table: TableState,
   published: PublicationEntry | undefined,
 ): Promise<string> {
@@ -155,7 +155,7 @@ export async function rowFilter(
  * are missing in the stream, so the table's snapshot must contain them.
  */
 export async function waitForRunningTransactions(
-  database: Database,
+  database: PostgresDatabase,
   sleep: (delayMs: number) => Promise<void>,
 ): Promise<void> {
   const pollMs = 200;

@@ -1,5 +1,5 @@
 /** The replication slot: how much of its log PostgreSQL keeps for the connector. */
-import type { Database } from "../connections/database.ts";
+import type { PostgresDatabase } from "../connections/database.ts";
 import { parseLsn } from "../lsn.ts";
 
 interface SlotState {
@@ -30,9 +30,9 @@ const releaseMs = 50;
 
 export class ReplicationSlot {
   readonly name: string;
-  readonly #database: Database;
+  readonly #database: PostgresDatabase;
 
-  constructor(database: Database, name: string) {
+  constructor(database: PostgresDatabase, name: string) {
     this.#database = database;
     this.name = name;
   }

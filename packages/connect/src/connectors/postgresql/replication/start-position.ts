@@ -1,10 +1,10 @@
 /** Finds the position at which the replication stream starts, and checks that the slot still has its changes. */
 import { ConfigurationRefused, type SourceContext } from "../../../connector/index.ts";
 import { listTables } from "../catalog/table-catalog.ts";
-import type { Database } from "../connections/database.ts";
+import type { PostgresDatabase } from "../connections/database.ts";
 import { parseLsn } from "../lsn.ts";
-import { isSamsaOffset, type Position, type PostgresOffset, positionOf } from "../position.ts";
-import { isTableCaptured, type settingDefinitions } from "../settings.ts";
+import { isSamsaOffset, type PostgresOffset, type PostgresSourcePosition, positionOfOffset } from "../position.ts";
+import { capturedTableFilter, type postgresSettingDefinitions } from "../settings.ts";
 import { cannotPublishMessage, replicaIdentityMessage } from "../table-problems.ts";
 import { type Publication, waitForRunningTransactions } from "./publication.ts";
 import type { ReplicationSlot } from "./slot.ts";
@@ -12,17 +12,17 @@ import type { ReplicationSlot } from "./slot.ts";
 export const resnapshotHint =
   "To start again with a snapshot of all rows, stop the connector, delete its offsets and resume it.";
 
-export interface Replication {
-  readonly database: Database;
+export interface ReplicationContext {
+  readonly database: PostgresDatabase;
   readonly publication: Publication;
   readonly slot: ReplicationSlot;
   readonly user: string;
 }
 
-type Context = SourceContext<typeof settingDefinitions>;
+type Context = SourceContext<typeof postgresSettingDefinitions>;
 
 /** A standby has the same identity as its primary. Undefined if the user may not read it. */
-export async function databaseIdentity(database: Database): Promise<string | undefined> {
+export async function readDatabaseIdentity(database: PostgresDatabase): Promise<string | undefined> {
   const permitted = await database.query("SELECT WHERE has_function_privilege('pg_control_system()', 'EXECUTE')");
   if (permitted.length === 0) return undefined;
   const [found] = await database.query<{ identity: string }>(
@@ -33,13 +33,13 @@ export async function databaseIdentity(database: Database): Promise<string | und
 }
 
 /** Returns undefined if the connector starts from the beginning. */
-export async function storedPosition(
+export async function resolveStoredPosition(
   { config }: Context,
-  { database, slot }: Replication,
+  { database, slot }: ReplicationContext,
   offset: PostgresOffset | undefined,
   identity: string | undefined,
-): Promise<Position | undefined> {
-  const position = positionOf(offset);
+): Promise<PostgresSourcePosition | undefined> {
+  const position = positionOfOffset(offset);
   if (offset === undefined || position === undefined) return undefined;
   const state = await slot.state();
   if (state === undefined && config["slot.drop.on.stop"]) return undefined;
@@ -77,10 +77,10 @@ export async function possibleLossMessage(
 }
 
 /** Prepares the publication and the slot. */
-export async function firstPosition(
+export async function prepareInitialPosition(
   { config: settings, name, sleep }: Context,
-  { database, publication, slot, user }: Replication,
-): Promise<Position> {
+  { database, publication, slot, user }: ReplicationContext,
+): Promise<PostgresSourcePosition> {
   const state = await slot.state();
   if (state?.isActive) {
     throw new Error(
@@ -90,7 +90,7 @@ export async function firstPosition(
   const published = await publication.state();
   if (published === undefined) await publication.create(name);
   const missing = (await listTables(database))
-    .filter(isTableCaptured(settings))
+    .filter(capturedTableFilter(settings))
     .filter((table) => published?.of(table) === undefined)
     .filter(
       (table) =>

@@ -1,5 +1,5 @@
 /** bytea, bit strings and points. */
-import { booleanCodec, type Codec, stringCodec, type ValueModes, withLogicalType } from "./codec.ts";
+import { booleanCodec, type Codec, stringCodec, type ValueHandlingModes, withLogicalType } from "./codec.ts";
 
 /** The connection sets `bytea_output` to hex, so the text begins with \x. */
 const hexOf = (text: string): string => text.slice(2);
@@ -8,7 +8,7 @@ const bytesOf = (text: string): Buffer => Buffer.from(hexOf(text), "hex");
 const asText = (encoding: "hex" | "base64" | "base64url", read: Codec["read"]): Codec =>
   withLogicalType({ ...stringCodec, read }, { kind: "bytes", encoding });
 
-export function byteaCodec(modes: ValueModes): Codec {
+export function byteaCodec(modes: ValueHandlingModes): Codec {
   switch (modes["binary.handling.mode"]) {
     case "bytes":
       return { schema: { type: "bytes" }, read: bytesOf };
@@ -42,7 +42,7 @@ export function bitsCodec(modifier: number, isVarying: boolean): Codec {
 }
 
 /** Bytes do not say how many bits there are. Sinks use the column's limit, or else drop leading zeros. */
-export function varbitCodec(modifier: number, modes: ValueModes): Codec {
+export function varbitCodec(modifier: number, modes: ValueHandlingModes): Codec {
   if (modes["varbit.handling.mode"] === "string") return stringCodec;
   const isKept = (text: string): boolean => (modifier > 0 ? text.length === modifier : !text.startsWith("0"));
   const loss = "have lost their length or leading zeros: set varbit.handling.mode=string, and take a new snapshot";

@@ -10,13 +10,13 @@ import {
   longCodec,
   semanticStringCodec,
   stringCodec,
-  type ValueModes,
+  type ValueHandlingModes,
 } from "./codec.ts";
 import { arrayCodec, enumCodec, hstoreCodec } from "./composed.ts";
 import { moneyCodec, numericCodec } from "./numeric.ts";
 import { dateCodec, intervalCodec, timeCodec, timestampCodec, zonedTimeCodec, zonedTimestampCodec } from "./times.ts";
 
-type MakeCodec = (modifier: number, modes: ValueModes) => Codec;
+type MakeCodec = (modifier: number, modes: ValueHandlingModes) => Codec;
 const always =
   (codec: Codec): MakeCodec =>
   () =>
@@ -58,13 +58,13 @@ const codecs: ReadonlyMap<string, MakeCodec> = new Map<string, MakeCodec>([
 ]);
 
 /** PostgreSQL's text of the value. Debezium writes it as bytes. */
-export function unknownTypeCodec(modes: ValueModes): Codec {
+export function unknownTypeCodec(modes: ValueHandlingModes): Codec {
   const isBytes = modes["binary.handling.mode"] === "bytes";
   return isBytes ? { schema: { type: "bytes" }, read: (text) => Buffer.from(text) } : stringCodec;
 }
 
 /** Undefined for types that Debezium leaves out, such as composite types and polygons. */
-export function codecOfType(type: PostgresType, typeModifier: number, modes: ValueModes): Codec | undefined {
+export function codecOfType(type: PostgresType, typeModifier: number, modes: ValueHandlingModes): Codec | undefined {
   const modifier = type.domainModifier ?? typeModifier;
   if (type.labels !== undefined) return enumCodec(type.labels);
   if (type.element !== undefined) {

@@ -1,5 +1,5 @@
 /** How the values of one column are read: their Connect schema, and the function that makes them from PostgreSQL's text. */
-import { integerOf, type Type } from "@samsa/values";
+import { normalizeInteger, type Type } from "@samsa/values";
 import type { Schema } from "../../../connector/index.ts";
 
 export interface Codec {
@@ -14,7 +14,7 @@ export interface Codec {
 }
 
 /** The settings that decide how values are written. All but the last are Debezium's. */
-export interface ValueModes {
+export interface ValueHandlingModes {
   readonly "decimal.handling.mode": "precise" | "double" | "string";
   readonly "time.precision.mode":
     | "adaptive"
@@ -51,5 +51,5 @@ export const intCodec = (type: "int16" | "int32"): Codec => plain(type, Number);
 
 const safeDigits = 15;
 export const longCodec: Codec = plain("int64", (text) =>
-  text.length <= safeDigits ? Number(text) : integerOf(BigInt(text)),
+  text.length <= safeDigits ? Number(text) : normalizeInteger(BigInt(text)),
 );

@@ -1,5 +1,5 @@
 /** Arrays, hstore and enumerations. */
-import { type Codec, semanticStringCodec, type ValueModes } from "./codec.ts";
+import { type Codec, semanticStringCodec, type ValueHandlingModes } from "./codec.ts";
 
 export function enumCodec(labels: readonly string[]): Codec {
   const { schema, read } = semanticStringCodec("io.debezium.data.Enum");
@@ -76,7 +76,7 @@ class ArrayReader {
 const hstorePair = /"((?:[^"\\]|\\.)*)"=>(?:NULL|"((?:[^"\\]|\\.)*)")/g;
 const unescaped = (text: string): string => text.replaceAll(/\\(.)/gs, "$1");
 
-export function hstoreCodec(modes: ValueModes): Codec {
+export function hstoreCodec(modes: ValueHandlingModes): Codec {
   const entries = (text: string): Record<string, string | null> =>
     Object.fromEntries(
       [...text.matchAll(hstorePair)].map(([, key = "", value]) => [

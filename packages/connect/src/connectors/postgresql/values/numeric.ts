@@ -1,7 +1,7 @@
 /** numeric and money. */
-import { parseDecimal, type Type, twosComplementOf } from "@samsa/values";
-import { logicalNames } from "../../../connector/logical-names.ts";
-import { type Codec, doubleCodec, stringCodec, type ValueModes, withLogicalType } from "./codec.ts";
+import { parseDecimal, type Type, toTwosComplement } from "@samsa/values";
+import { logicalTypeNames } from "../../../connector/logical-names.ts";
+import { type Codec, doubleCodec, stringCodec, type ValueHandlingModes, withLogicalType } from "./codec.ts";
 
 const variableScaleSchema: Codec["schema"] = {
   type: "struct",
@@ -17,7 +17,7 @@ const variableScaleSchema: Codec["schema"] = {
 /** The modifier of numeric(precision, scale) has both, plus the length of PostgreSQL's header. */
 const headerBytes = 4;
 
-export function numericCodec(modifier: number, modes: ValueModes): Codec {
+export function numericCodec(modifier: number, modes: ValueHandlingModes): Codec {
   const mode = modes["decimal.handling.mode"];
   if (mode === "double") return doubleCodec;
   if (modifier < headerBytes) {
@@ -40,7 +40,7 @@ const decimalType = (precision: number, scale: number): Type => ({
 });
 
 /** The connection sets `lc_monetary` to C, so the text is like -$1,234.50. It stands for an int64 of cents. */
-export function moneyCodec(modes: ValueModes): Codec {
+export function moneyCodec(modes: ValueHandlingModes): Codec {
   const amount = (text: string): string => text.replaceAll(/[^\d.-]/g, "");
   const mode = modes["decimal.handling.mode"];
   if (mode === "double") return { ...doubleCodec, read: (text) => Number(amount(text)) };
@@ -49,7 +49,7 @@ export function moneyCodec(modes: ValueModes): Codec {
 }
 
 const decimal = (parameters: Readonly<Record<string, string>>): Codec => ({
-  schema: { type: "bytes", name: logicalNames.decimal, version: 1, parameters },
+  schema: { type: "bytes", name: logicalTypeNames.decimal, version: 1, parameters },
   read: (text) => (isNumber(text) ? text : null),
   misfitOf,
 });
@@ -62,5 +62,5 @@ const misfitOf = (text: string): string | undefined =>
 
 function variableScale(text: string): unknown {
   const parsed = parseDecimal(text);
-  return parsed === undefined ? null : { scale: parsed.scale, value: twosComplementOf(parsed.digits) };
+  return parsed === undefined ? null : { scale: parsed.scale, value: toTwosComplement(parsed.digits) };
 }

@@ -2,8 +2,8 @@
  * Dates, times and intervals. The connections set DateStyle to ISO, IntervalStyle to iso_8601 and TimeZone to UTC, so
  * PostgreSQL's text has one form.
  */
-import { epochDayOf, integerOf, isInRange, multiplyAdd, type TimeType } from "@samsa/values";
-import { type Codec, semanticStringCodec, type ValueModes, withLogicalType } from "./codec.ts";
+import { epochDayOf, isInIntegerRange, multiplyAdd, normalizeInteger, type TimeType } from "@samsa/values";
+import { type Codec, semanticStringCodec, type ValueHandlingModes, withLogicalType } from "./codec.ts";
 
 /** What PostgreSQL has where no precision is declared, and at most. */
 const microsecondDigits = 6;
@@ -25,7 +25,7 @@ const asText = (name: string, kind: TimeType["kind"], modifier: number, read: Co
     encoding: "text",
   });
 
-export function dateCodec(modes: ValueModes): Codec {
+export function dateCodec(modes: ValueHandlingModes): Codec {
   const mode = modes["time.precision.mode"];
   if (mode === "isostring") return semanticStringCodec("io.debezium.time.IsoDate", (text) => isoDate(text));
   const name = mode === "connect" ? "org.apache.kafka.connect.data.Date" : "io.debezium.time.Date";
@@ -47,7 +47,7 @@ function daysOf(text: string): number {
   return dateParts(text).epochDay;
 }
 
-export function timeCodec(modifier: number, modes: ValueModes): Codec {
+export function timeCodec(modifier: number, modes: ValueHandlingModes): Codec {
   const mode = modes["time.precision.mode"];
   if (mode === "isostring") return asText("io.debezium.time.IsoTime", "time", modifier, (text) => `${text}Z`);
   if (mode === "connect") {
@@ -84,7 +84,7 @@ export const zonedTimeCodec: Codec = {
   lossOf: (text) => (text.endsWith("+00") ? undefined : "are written in UTC, without their own time zone"),
 };
 
-export function timestampCodec(modifier: number, modes: ValueModes): Codec {
+export function timestampCodec(modifier: number, modes: ValueHandlingModes): Codec {
   const mode = modes["time.precision.mode"];
   const precision = precisionOf(modifier);
   if (mode === "isostring")
@@ -123,7 +123,7 @@ function epochCodec(name: string, digits: TimeType["digits"]): Codec {
   };
   const read = (text: string): unknown => {
     const units = unitsOf(text);
-    return isInRange(units, "int64") ? units : null;
+    return isInIntegerRange(units, "int64") ? units : null;
   };
   const misfitOf = (text: string): string | undefined =>
     read(text) === null
@@ -176,7 +176,7 @@ function readInterval(text: string): Interval {
 
 const daysPerMonth = 365.25 / 12;
 
-export function intervalCodec(modes: ValueModes): Codec {
+export function intervalCodec(modes: ValueHandlingModes): Codec {
   if (modes["interval.handling.mode"] === "string") {
     return semanticStringCodec("io.debezium.time.Interval", (text) => {
       const { years, months, days, hours, minutes, seconds } = readInterval(text);
@@ -187,6 +187,6 @@ export function intervalCodec(modes: ValueModes): Codec {
     const { years, months, days, hours, minutes, seconds } = readInterval(text);
     const wholeDays = (Number(years) * 12 + Number(months)) * daysPerMonth + Number(days);
     const clockSeconds = (Number(hours) * 60 + Number(minutes)) * 60 + Number(seconds);
-    return integerOf(BigInt(Math.round(wholeDays * dayMs)) * 1000n + BigInt(Math.round(clockSeconds * 1e6)));
+    return normalizeInteger(BigInt(Math.round(wholeDays * dayMs)) * 1000n + BigInt(Math.round(clockSeconds * 1e6)));
   });
 }

@@ -1,14 +1,14 @@
 /** Values as Debezium 3.7.1 wrote them for the same columns; the recordings are in its JSON. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { decoder, parseLosslessJson, parseType, printType } from "@samsa/values";
-import { encodedTypeOf } from "../../../connector/types.ts";
+import { createDecoder, parseLosslessJson, parseType, printType } from "@samsa/values";
+import { encodedTypeOfSchema } from "../../../connector/types.ts";
 import { toJsonValue } from "../../../converters/json-values.ts";
 import type { PostgresType } from "../catalog/type-catalog.ts";
-import type { ValueModes } from "./codec.ts";
+import type { ValueHandlingModes } from "./codec.ts";
 import { codecOfType } from "./codec-of-type.ts";
 
-const debezium: ValueModes = {
+const debezium: ValueHandlingModes = {
   "decimal.handling.mode": "precise",
   "time.precision.mode": "adaptive",
   "interval.handling.mode": "numeric",
@@ -16,7 +16,7 @@ const debezium: ValueModes = {
   "hstore.handling.mode": "json",
   "varbit.handling.mode": "bytes",
 };
-const readable: ValueModes = {
+const readable: ValueHandlingModes = {
   ...debezium,
   "decimal.handling.mode": "string",
   "time.precision.mode": "isostring",
@@ -127,7 +127,7 @@ test("a varbit keeps its leading zeros as a string, and their loss is reported i
 
 test("in every handling mode, the declared type of a PostgreSQL column decodes its JSON to the same value", () => {
   const times = ["adaptive_time_microseconds", "connect", "microseconds", "nanoseconds"] as const;
-  const allModes: readonly ValueModes[] = [
+  const allModes: readonly ValueHandlingModes[] = [
     debezium,
     readable,
     ...times.map((mode) => ({ ...debezium, "time.precision.mode": mode })),
@@ -149,11 +149,15 @@ test("in every handling mode, the declared type of a PostgreSQL column decodes i
   for (const modes of allModes)
     for (const [name, modifier, text, column, expected] of rows) {
       const { schema, read } = codecOfType(type(name), modifier, modes)!;
-      const written = encodedTypeOf(schema, { decimals: "number" });
+      const written = encodedTypeOfSchema(schema, { decimals: "number" });
       const json = JSON.stringify(toJsonValue(schema, read(text), "NUMERIC"));
       const declared = parseType(printType(written));
       assert.equal(declared.kind, parseType(column).kind, json);
-      assert.deepEqual(decoder(declared, parseType(column))(parseLosslessJson(json)), expected, `${json} ${column}`);
+      assert.deepEqual(
+        createDecoder(declared, parseType(column))(parseLosslessJson(json)),
+        expected,
+        `${json} ${column}`,
+      );
     }
 });
 

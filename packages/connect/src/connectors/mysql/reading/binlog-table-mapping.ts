@@ -1,0 +1,59 @@
+/** The shapes of tables as they were when they were changed. Only the roles of columns come from the catalog. */
+import { ConfigurationRefused } from "../../../connector/index.ts";
+import type { BinlogTable } from "../binlog/table-map.ts";
+import {
+  type ColumnRoles,
+  currentColumnRoles,
+  fullTableName,
+  readCatalogColumns,
+  readCatalogTables,
+} from "../catalog.ts";
+import { resetOffsetsHint } from "../position.ts";
+import { type MysqlColumn, mappingOfTable, type TableMapping } from "../records/table-mapping.ts";
+import { isSnapshotEnabled } from "../settings.ts";
+import type { MysqlSourceRun } from "./source-run.ts";
+
+/** A unique index on a long column has such a column, which only the binlog shows. */
+const hashColumn = /^DB_ROW_HASH_\d+$/;
+
+export async function mappingOfBinlogTable(reading: MysqlSourceRun, table: BinlogTable): Promise<TableMapping> {
+  const { database, tables, context } = reading;
+  const name = fullTableName(table);
+  const { columns } = table;
+  if (columns === undefined)
+    throw new ConfigurationRefused(
+      `The binlog does not name the columns of ${name}. For future changes, run: SET GLOBAL binlog_row_metadata = 'FULL'; ${resetOffsetsHint}`,
+    );
+  const [listed] = await readCatalogTables(database, table);
+  if (listed === undefined && !tables.has(name) && isSnapshotEnabled(context.config)) {
+    if ((await database.access(table)) === "denied")
+      reading.status.addDifference(`The user may not read ${name}, so its topic has only changes. Grant SELECT on it.`);
+  }
+  const stored = tables.get(name) ?? {};
+  const roles = rolesOf(
+    columns,
+    await readCatalogColumns(database, table),
+    currentColumnRoles(listed?.roles ?? {}, stored),
+    stored,
+  );
+  if (tables.has(name)) tables.set(name, { ...tables.get(name), ...roles });
+  return mappingOfTable(table, columns, roles, reading.shapeSettings);
+}
+
+/** `remembered`: from earlier times, for columns and tables that are renamed or dropped by now. */
+function rolesOf(
+  logged: readonly MysqlColumn[],
+  current: readonly MysqlColumn[],
+  listed: ColumnRoles,
+  remembered: ColumnRoles,
+): ColumnRoles {
+  const names = new Set(current.map(({ name }) => name));
+  const [now, before] = [new Map(Object.entries(listed)), new Map(Object.entries(remembered))];
+  const roles = logged.flatMap(({ name }, at) => {
+    const successor = logged.length === current.length ? now.get(current[at]?.name ?? "") : undefined;
+    const earlier = hashColumn.test(name) ? "hidden" : (before.get(name) ?? successor);
+    const role = now.get(name) ?? (names.has(name) ? undefined : earlier);
+    return role === undefined ? [] : [[name, role] as const];
+  });
+  return Object.fromEntries(roles);
+}

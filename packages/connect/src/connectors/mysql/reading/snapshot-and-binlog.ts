@@ -1,0 +1,218 @@
+/**
+ * One run of the connector: the rows of the tables that have no snapshot yet, and the changes.
+ *
+ * Invariant: the position never jumps. Before the rows of a later snapshot are written, the binlog is read up to it.
+ */
+import { ConfigurationRefused, type SourceBatch } from "../../../connector/index.ts";
+import { verifyBinlogIdentity } from "../binlog/binlog-identity.ts";
+import { BinlogStream } from "../binlog/binlog-stream.ts";
+import { CommittedTransactionReader } from "../binlog/committed-transactions.ts";
+import type { BinlogStreamOpener } from "../binlog/event-groups.ts";
+import {
+  type CatalogTable,
+  currentColumnRoles,
+  fullTableName,
+  readCascadingTables,
+  readCatalogTables,
+  readCharacterSets,
+  versionedTableRoles,
+} from "../catalog.ts";
+import type { MysqlDatabase } from "../database.ts";
+import { initialPosition, positionOfOffset, type StoredPosition } from "../position.ts";
+import { capturedTableFilter, isSnapshotEnabled, productNamesByFlavor } from "../settings.ts";
+import { BinlogChangeReader } from "./change-reader.ts";
+import { writeRequestedSnapshot } from "./requested-snapshot.ts";
+import { writeSnapshot } from "./snapshot.ts";
+import { beginSnapshot, beginUpToDateSnapshot, type SnapshotStart } from "./snapshot-start.ts";
+import { type MysqlSourceContext, MysqlSourceRun, type SourceBatches, topicPrefixOf } from "./source-run.ts";
+
+/** A larger transaction is read twice. */
+const heldBytesMax = 32 * 1024 * 1024;
+const pollMs = 100;
+
+/** `version`: the connector's, for the records. */
+export async function* readSnapshotAndBinlog(
+  context: MysqlSourceContext,
+  database: MysqlDatabase,
+  version: string,
+): SourceBatches {
+  const stored = positionOfOffset(context.offsetOf({ server: topicPrefixOf(context) }));
+  const isSnapshotOnly = context.config["snapshot.mode"] === "initial_only";
+  if (isSnapshotOnly && stored?.isInSnapshot === false) return;
+  const isRead = capturedTableFilter(context.config);
+  const tables = isSnapshotEnabled(context.config) ? () => listTables({ database, isRead }) : undefined;
+  const start = stored ?? (await beginSnapshot(context, database, tables));
+  const reading = new MysqlSourceRun(
+    context,
+    database,
+    version,
+    "position" in start ? start.position : initialPosition(start),
+  );
+  // The server would refuse the GTIDs.
+  if (database.flavor === "mysql" && (await database.variable("gtid_mode")) !== "ON")
+    reading.position = { ...reading.position, gtids: "" };
+  if (context.config["include.schema.changes"])
+    reading.warn("include.schema.changes has no effect: DDL statements are not written to a topic.");
+  const cascades = await cascadeProblems(reading);
+  let hadTables: boolean | undefined;
+  for await (const batch of readRowsAndChanges(reading, start)) {
+    // The first batch precedes the first list of tables.
+    const hasTables = reading.tables.size > 0 || (hadTables === undefined && !reading.hasStoredTables);
+    if (hasTables !== hadTables) reading.status.setProblems(hasTables ? cascades : [noTables]);
+    hadTables = hasTables;
+    yield* reading.status.store();
+    yield batch;
+  }
+}
+
+const noTables =
+  "No table matches the include and exclude lists yet, or the user has no SELECT on it. The entries of table.include.list are DATABASE.TABLE.";
+
+async function* readRowsAndChanges(reading: MysqlSourceRun, start: StoredPosition | SnapshotStart): SourceBatches {
+  const { database, context } = reading;
+  const isSnapshotOnly = context.config["snapshot.mode"] === "initial_only";
+  const open = await streamOpener(reading);
+  // No stream may be open, because the server allows one for each id.
+  const checkBinlog = async (): Promise<void> => {
+    // Without changes, the user may lack the privilege to read the binlog.
+    if (isSnapshotOnly) return;
+    const identity = await verifyBinlogIdentity(database, open, reading.position, (text) =>
+      reading.status.addDifference(text),
+    );
+    reading.position = { ...reading.position, identity };
+  };
+  await checkBinlog();
+  if (!("position" in start)) {
+    reading.tables.clear();
+    const tables = await listTables(reading);
+    yield* addTables(reading, tables);
+    yield* writeSnapshot(reading, tables, start);
+    await database.query("ROLLBACK");
+    if (isSnapshotOnly) return;
+    await checkBinlog();
+  } else await takeOver(reading, start);
+  const transactions = new CommittedTransactionReader(open, reading.position, heldBytesMax);
+  const changes = new BinlogChangeReader(reading, transactions, {
+    id: Number(await database.variable("server_id")),
+    hasLowerCaseNames: (await database.variable("lower_case_table_names")) === "1",
+  });
+  try {
+    for (;;) {
+      if (yield* updateTables(reading, changes, transactions)) await checkBinlog();
+      if (isSnapshotOnly) return;
+      for (const request of yield* changes.follow()) yield* writeRequestedSnapshot(reading, changes, request);
+    }
+  } catch (error) {
+    if (ConfigurationRefused.is(error)) yield* commit(reading);
+    throw error;
+  } finally {
+    transactions.stop();
+  }
+}
+
+async function listTables({
+  database,
+  isRead,
+}: Pick<MysqlSourceRun, "database" | "isRead">): Promise<readonly CatalogTable[]> {
+  return (await readCatalogTables(database)).filter((table) => isRead(table));
+}
+
+/** Without a list of tables, all current ones count as known, and as begun if the snapshot was interrupted. */
+async function takeOver(reading: MysqlSourceRun, { isForeign, isInSnapshot }: StoredPosition): Promise<void> {
+  if (!isForeign && reading.hasStoredTables) return;
+  const tables = await listTables(reading);
+  // Debezium and earlier versions write the history of system-versioned tables, and the keys must not change.
+  const { isTakenOver } = reading.position;
+  for (const table of tables)
+    reading.tables.set(fullTableName(table), isTakenOver ? versionedTableRoles(table.roles) : table.roles);
+  const names = tables.map(fullTableName);
+  if (isForeign && isInSnapshot) reading.position = { ...reading.position, unfinished: names, begun: names };
+}
+
+/** Lists new tables as unfinished, and forgets those that the settings no longer include. */
+function* addTables(reading: MysqlSourceRun, tables: readonly CatalogTable[]): Generator<SourceBatch> {
+  const names = tables.map(fullTableName);
+  const listed = new Set(reading.position.unfinished);
+  const needed = names.filter((name) => listed.has(name) || !reading.tables.has(name));
+  const unfinished = isSnapshotEnabled(reading.context.config) ? needed : [];
+  const begun = reading.position.begun.filter((name) => unfinished.includes(name));
+  reading.position = { ...reading.position, unfinished, begun };
+  yield reading.batch();
+  const current = new Set(names);
+  for (const name of reading.tables.keys()) {
+    const dot = name.indexOf(".");
+    if (!current.has(name) && !reading.isRead({ database: name.slice(0, dot), table: name.slice(dot + 1) }))
+      reading.tables.delete(name);
+  }
+  for (const table of tables) {
+    const stored = reading.tables.get(fullTableName(table));
+    reading.tables.set(fullTableName(table), { ...stored, ...currentColumnRoles(table.roles, stored) });
+  }
+  yield* reading.storeTables();
+}
+
+/**
+ * Takes the snapshots that are missing, such as of a table that was added to the list or renamed.
+ * Returns whether it has closed the stream for that.
+ */
+async function* updateTables(
+  reading: MysqlSourceRun,
+  changes: BinlogChangeReader,
+  transactions: CommittedTransactionReader,
+): SourceBatches<boolean> {
+  changes.haveTablesChanged = false;
+  await changes.untilCatalogIsCurrent();
+  const tables = await listTables(reading);
+  yield* addTables(reading, tables);
+  const current = new Set(tables.map(fullTableName));
+  const gone = [...reading.tables.keys()].filter((name) => !current.has(name));
+  if (gone.length === 0 && reading.position.unfinished.length === 0) return false;
+  const isSnapshotNeeded = reading.position.unfinished.length > 0;
+  const end = await beginUpToDateSnapshot(reading, reading.database, isSnapshotNeeded ? async () => tables : undefined);
+  if (!isSnapshotNeeded) await reading.database.query("ROLLBACK");
+  const created = yield* changes.catchUp(end);
+  // Until here, their changes needed the roles of their columns.
+  for (const name of gone) if (!created.has(name)) reading.tables.delete(name);
+  yield* reading.storeTables();
+  // A table that was replaced on the way gets its snapshot in the next call.
+  if (!isSnapshotNeeded) return false;
+  const isStopped = reading.position.unfinished.length > 0;
+  if (isStopped) transactions.stop();
+  yield* writeSnapshot(reading, tables, end);
+  await reading.database.query("ROLLBACK");
+  return isStopped;
+}
+
+async function streamOpener({ context, database }: MysqlSourceRun): Promise<BinlogStreamOpener> {
+  const { config, name, signal } = context;
+  const serverId = config["database.server.id"] ?? serverIdOf(name);
+  const { address, flavor } = database;
+  const options = { address, flavor, serverId, characterSets: await readCharacterSets(database), signal };
+  return (from) => new BinlogStream(from, options);
+}
+
+/** The worker drops uncommitted batches when a source fails. */
+async function* commit(reading: MysqlSourceRun): SourceBatches {
+  const batch = reading.batch();
+  let isCommitted = false;
+  reading.context.onCommitted((offset) => {
+    isCommitted ||= offset === batch.offset;
+  });
+  yield batch;
+  while (!isCommitted) await reading.context.sleep(pollMs);
+}
+
+async function cascadeProblems(reading: MysqlSourceRun): Promise<readonly string[]> {
+  const cascading = (await readCascadingTables(reading.database)).filter((table) => reading.isRead(table));
+  if (cascading.length === 0) return [];
+  return [
+    `${productNamesByFlavor[reading.database.flavor]} does not log what ON DELETE and ON UPDATE of foreign keys change in ${cascading.slice(0, 10).map(fullTableName).join(", ")}. Change such rows with statements or triggers.`,
+  ];
+}
+
+/** The same for each start, so that the server ends what is left of the connection before. */
+function serverIdOf(name: string): number {
+  let hash = 0;
+  for (const byte of Buffer.from(name)) hash = (hash * 31 + byte) % 1_000_000_007;
+  return 1_000_000 + hash;
+}

@@ -1,0 +1,107 @@
+/** What the snapshot and the binlog's reader share in one run of the connector: settings, position and the next batch. */
+import type { SourceBatch, SourceContext } from "../../../connector/index.ts";
+import { changedKeyMessage } from "../../debezium/earlier-rows.ts";
+import { SnapshottedTables } from "../../debezium/known-tables.ts";
+import { parseMessageKeyColumns, tableNameMatcher } from "../../debezium/table-names.ts";
+import { SourceStatus } from "../../source-status.ts";
+import { createWarnOnce } from "../../warn-once.ts";
+import type { TableName } from "../binlog/statements.ts";
+import { type ColumnRoles, fullTableName } from "../catalog.ts";
+import type { MysqlDatabase } from "../database.ts";
+import { type MysqlSourcePosition, offsetOfPosition } from "../position.ts";
+import { MysqlRecordBuilder } from "../records/change-records.ts";
+import type { MysqlValueHandlingModes } from "../records/column-codec.ts";
+import type { TableMapping, TableMappingSettings } from "../records/table-mapping.ts";
+import { capturedTableFilter, type mysqlSettingDefinitions } from "../settings.ts";
+
+export type MysqlSourceContext = SourceContext<typeof mysqlSettingDefinitions>;
+export type SourceBatches<Result = void> = AsyncGenerator<SourceBatch, Result, undefined>;
+
+export const topicPrefixOf = ({ config, name }: MysqlSourceContext): string => config["topic.prefix"] ?? name;
+
+export class MysqlSourceRun {
+  readonly context: MysqlSourceContext;
+  readonly database: MysqlDatabase;
+  readonly isRead: (name: TableName) => boolean;
+  readonly shapeSettings: TableMappingSettings;
+  readonly records: MysqlRecordBuilder;
+  /** Behind the collected records. */
+  position: MysqlSourcePosition;
+  /** The tables that have a snapshot, need none, or are listed as unfinished. */
+  readonly tables: Map<string, ColumnRoles>;
+  /** Whether a run has stored them. */
+  readonly hasStoredTables: boolean;
+  readonly status: SourceStatus;
+  /** Logs each text once. */
+  readonly warn: (text: string) => void;
+  readonly #known: SnapshottedTables<ColumnRoles>;
+  /** The key columns of each table's last records. */
+  readonly #keys: Map<string, readonly string[]>;
+  readonly #knownKeys: SnapshottedTables<readonly string[]>;
+
+  /** `version`: the connector's, for the records. */
+  constructor(context: MysqlSourceContext, database: MysqlDatabase, version: string, position: MysqlSourcePosition) {
+    const { config, clock } = context;
+    const prefix = topicPrefixOf(context);
+    this.context = context;
+    this.database = database;
+    this.position = position;
+    this.warn = createWarnOnce(context.logger);
+    const owner = { server: prefix };
+    this.status = new SourceStatus(context, { owner, warn: this.warn, isFirst: context.offsetOf(owner) === undefined });
+    this.isRead = capturedTableFilter(config);
+    this.shapeSettings = {
+      flavor: database.flavor,
+      prefix,
+      // The settings allow only the names of modes.
+      modes: config as unknown as MysqlValueHandlingModes,
+      namesTypes: config["column.propagate.source.type"] !== "",
+      isIncluded: tableNameMatcher(config["column.include.list"], config["column.exclude.list"]),
+      keyColumnsOf: parseMessageKeyColumns(config["message.key.columns"]),
+      warn: (message) => this.status.addDifference(message),
+    };
+    const skipped = new Set(config["skipped.operations"].map((operation) => operation.toLowerCase()));
+    const { "tombstones.on.delete": hasTombstones, "max.batch.size": batchRecordsMax } = config;
+    const addDifference = (text: string): void => this.status.addDifference(text);
+    const settings = {
+      version,
+      flavor: database.flavor,
+      prefix,
+      hasTombstones,
+      skipped,
+      batchRecordsMax,
+      addDifference,
+    };
+    this.records = new MysqlRecordBuilder(settings, () => clock.nowMs());
+    this.#known = new SnapshottedTables(context, prefix);
+    this.tables = new Map(this.#known.tables);
+    this.hasStoredTables = this.#known.tables !== undefined;
+    this.#knownKeys = new SnapshottedTables(context, prefix, "keys");
+    this.#keys = new Map(this.#knownKeys.tables);
+  }
+
+  /** Statements do not show each change of a key: a unique index can become one, and `message.key.columns` can change. */
+  noteKey(shape: TableMapping): void {
+    const name = fullTableName(shape);
+    const key = shape.keySchema?.fields?.map(({ field }) => field) ?? [];
+    if ((this.#keys.get(name) ?? key).join() !== key.join()) this.status.addDifference(changedKeyMessage(name));
+    this.#keys.set(name, key);
+  }
+
+  batch(): SourceBatch {
+    const offset = offsetOfPosition(this.position, this.context.clock.nowMs());
+    return { records: this.records.take(), partition: { server: this.shapeSettings.prefix }, offset };
+  }
+
+  /** Returns batches if `tables` or their keys have changed. */
+  storeTables(): SourceBatch[] {
+    const keys = new Map([...this.#keys].filter(([name]) => this.tables.has(name)));
+    return [...this.#known.store(new Map(this.tables)), ...this.#knownKeys.store(keys)];
+  }
+
+  finish(table: string): void {
+    const without = (tables: readonly string[]): string[] => tables.filter((each) => each !== table);
+    const { unfinished, begun } = this.position;
+    this.position = { ...this.position, unfinished: without(unfinished), begun: without(begun) };
+  }
+}

@@ -1,0 +1,112 @@
+/** How the rows of one table become records: topic, schemas, and a codec for each column. */
+import { ConfigurationRefused, type Schema, type SchemaField } from "../../../connector/index.ts";
+import { withColumnType } from "../../../connector/types.ts";
+import {
+  createEnvelopeSchema,
+  createKeySchema,
+  createSchemaField,
+  createSourceInfoField,
+  formatSourceColumns,
+  sanitizeTopicName,
+} from "../../debezium/envelope-schema.ts";
+import type { TableName } from "../binlog/statements.ts";
+import type { ColumnRoles } from "../catalog.ts";
+import type { ServerFlavor } from "../settings.ts";
+import { type ColumnCodec, type ColumnType, createColumnCodec, type MysqlValueHandlingModes } from "./column-codec.ts";
+
+export interface MysqlColumn {
+  readonly name: string;
+  readonly type: ColumnType;
+  readonly isNullable: boolean;
+  /** Only known for columns of the catalog. */
+  readonly isUcs2?: boolean;
+  /** The place in the primary key, from 0 on; -1 if it is not part of it. */
+  readonly keyPosition: number;
+}
+
+export interface MappedColumn {
+  readonly name: string;
+  /** Undefined if the column is left out. */
+  readonly codec: ColumnCodec | undefined;
+}
+
+export interface TableMapping {
+  readonly database: string;
+  readonly table: string;
+  readonly topic: string;
+  readonly columns: readonly MappedColumn[];
+  /** In a system-versioned table, the column that tells current rows from history. */
+  readonly periodEnd: string | undefined;
+  readonly keySchema: Schema | undefined;
+  readonly envelope: Schema;
+  /** The SQL types of the columns that are written; undefined if records do not name them. */
+  readonly columnTypes: string | undefined;
+}
+
+export interface TableMappingSettings {
+  readonly flavor: ServerFlavor;
+  readonly prefix: string;
+  readonly modes: MysqlValueHandlingModes;
+  /** Whether records without a schema say which types their columns have. */
+  readonly namesTypes: boolean;
+  isIncluded(column: string): boolean;
+  /** The columns of `message.key.columns`; undefined if the table's own key counts. */
+  keyColumnsOf(table: string): readonly string[] | undefined;
+  warn(message: string): void;
+}
+
+const ownFields: readonly SchemaField[] = [
+  createSchemaField("table", "string", true),
+  createSchemaField("server_id", "int64", false),
+  createSchemaField("gtid", "string", true),
+  createSchemaField("file", "string", false),
+  createSchemaField("pos", "int64", false),
+  createSchemaField("row", "int32", false),
+  createSchemaField("thread", "int64", true),
+  createSchemaField("query", "string", true),
+];
+
+export function mappingOfTable(
+  { database, table }: TableName,
+  all: readonly MysqlColumn[],
+  roles: ColumnRoles,
+  { flavor, prefix, modes, namesTypes, isIncluded, keyColumnsOf, warn }: TableMappingSettings,
+): TableMapping {
+  const name = `${database}.${table}`;
+  const topic = sanitizeTopicName(`${prefix}.${name}`);
+  const roleOf = (column: MysqlColumn): string => (Object.hasOwn(roles, column.name) ? (roles[column.name] ?? "") : "");
+  const periodEnd = all.find((column) => roleOf(column).endsWith("end") && column.type.text.startsWith("timestamp"));
+  const columns = all.filter((column) => !roleOf(column).startsWith("hidden"));
+  const primaryKey = primaryKeyOf(columns.filter((column) => column !== periodEnd));
+  const keys = keyColumnsOf(name) ?? primaryKey;
+  const fields: SchemaField[] = [];
+  const types: [string, string][] = [];
+  const shaped = columns.map((column): MappedColumn => {
+    const isWritten = keys.includes(column.name) || isIncluded(`${name}.${column.name}`);
+    const isUuid = roleOf(column) === "uuid" && column.type.text === "binary(16)";
+    const type = isUuid ? { text: "uuid", labels: [] } : column.type;
+    const codec = isWritten ? createColumnCodec(type, modes, column.isNullable) : undefined;
+    if (codec !== undefined) {
+      fields.push({ ...withColumnType(codec.schema), optional: column.isNullable, field: column.name });
+      types.push([column.name, codec.sqlType]);
+    } else if (isWritten) warn(`The column ${name}.${column.name} is left out, because its type is ${type.text}.`);
+    return { name: column.name, codec };
+  });
+  const present = keys.filter((key) => fields.some(({ field }) => field === key));
+  const isUnique = primaryKey.length > 0 && primaryKey.every((key) => present.includes(key));
+  if (present.length < keys.length && !isUnique && all.length > 0)
+    throw new ConfigurationRefused(
+      `The rows of ${name} lack the key column ${keys.find((key) => !present.includes(key))}. Set message.key.columns to some of these: ${fields.map(({ field }) => field).join(", ")}. The connector continues with these rows.`,
+    );
+  return {
+    ...{ database, table, topic, columns: shaped, periodEnd: periodEnd?.name },
+    keySchema: createKeySchema(topic, fields, keys),
+    envelope: createEnvelopeSchema(topic, fields, createSourceInfoField(flavor, ownFields, namesTypes)),
+    columnTypes: namesTypes ? formatSourceColumns(types) : undefined,
+  };
+}
+
+function primaryKeyOf(columns: readonly MysqlColumn[]): readonly string[] {
+  const keys = columns.filter(({ keyPosition }) => keyPosition >= 0);
+  return keys.toSorted((a, b) => a.keyPosition - b.keyPosition).map(({ name }) => name);
+}

@@ -1,0 +1,114 @@
+/** Builds the parts that turn rows and changes into records from the connector's settings. */
+import type { SourceContext } from "../../../connector/index.ts";
+import { parseMessageKeyColumns, tableNameMatcher } from "../../debezium/table-names.ts";
+import { SourceStatus } from "../../source-status.ts";
+import { createWarnOnce } from "../../warn-once.ts";
+import type { PostgresAddress } from "../connections/address.ts";
+import type { PostgresSourcePosition } from "../position.ts";
+import { PostgresRecordBuilder } from "../records/change-records.ts";
+import type { TableMappingSettings } from "../records/table-mapping.ts";
+import { readPublicationRowFilter } from "../replication/publication.ts";
+import type { ReplicationContext } from "../replication/start-position.ts";
+import {
+  capturedTableFilter,
+  type PostgresSettings,
+  type postgresSettingDefinitions,
+  topicPrefixOf,
+} from "../settings.ts";
+import { waitUntilTransactionsVisible } from "../snapshot-visibility.ts";
+import type { ValueHandlingModes } from "../values/codec.ts";
+import { WalChangeReader } from "./change-reader.ts";
+import { PendingChanges } from "./pending-changes.ts";
+import { reselectMissingColumns } from "./reselect.ts";
+import { TableDiscovery } from "./table-discovery.ts";
+import { TableMappings } from "./table-mappings.ts";
+import { TablesInSnapshot } from "./tables-in-snapshot.ts";
+
+/** An ALTER TABLE that waits for the snapshot blocks queries of its table, and the snapshot waits for those queries. */
+const lockTimeoutInSnapshotMs = 10_000;
+
+export interface ReaderComponents {
+  readonly loading: TablesInSnapshot;
+  readonly survey: TableDiscovery;
+  readonly status: SourceStatus;
+  readonly shapes: TableMappings;
+  readonly records: PostgresRecordBuilder;
+  readonly changes: WalChangeReader;
+}
+
+interface PartsOptions {
+  readonly position: PostgresSourcePosition;
+  /** There was no position before. */
+  readonly isFirst: boolean;
+  readonly address: PostgresAddress;
+  readonly version: string;
+}
+
+export function createReaderComponents(
+  context: SourceContext<typeof postgresSettingDefinitions>,
+  { database, publication, user }: ReplicationContext,
+  { position, isFirst, address, version }: PartsOptions,
+): ReaderComponents {
+  const { config, name, clock, logger, sleep } = context;
+  const prefix = topicPrefixOf(config, name);
+  const warn = createWarnOnce(logger);
+  const loading = new TablesInSnapshot(position.unfinished);
+  const status = new SourceStatus(context, { owner: { server: prefix }, warn, isFirst });
+  const addDifference = (text: string): void => status.addDifference(text);
+  const survey = new TableDiscovery(context, { database, publication, loading, status, user });
+  const shapes = new TableMappings({
+    database,
+    settings: shapeSettings(config, prefix),
+    survey,
+    isRead: capturedTableFilter(config),
+    addDifference,
+  });
+  const records = new PostgresRecordBuilder(
+    {
+      version,
+      prefix,
+      database: address.database,
+      hasTombstones: config["tombstones.on.delete"],
+      placeholder: config["unavailable.value.placeholder"],
+      addDifference,
+    },
+    () => clock.nowMs(),
+  );
+  const skipped = new Set(config["skipped.operations"].map((operation) => operation.toLowerCase()));
+  const pending = new PendingChanges({
+    records,
+    loading,
+    skipped,
+    batchSize: config["max.batch.size"],
+    async reselect(rows, transactionIds) {
+      await waitUntilTransactionsVisible(database, transactionIds, sleep);
+      const lockTimeoutMs = loading.has(rows.shape) ? lockTimeoutInSnapshotMs : 0;
+      // Unlike the row of a change, the row that has a key now may be one that the publication hides.
+      const table = rows.isByKey ? survey.readable.find(({ id }) => id === rows.shape.tableId) : undefined;
+      const filter = table === undefined ? "true" : await readPublicationRowFilter(database, table, table.published);
+      return reselectMissingColumns(database, rows, { user, lockTimeoutMs, filter });
+    },
+  });
+  const changes = new WalChangeReader(position, {
+    shapes,
+    pending,
+    addDifference,
+    writesTruncates: !skipped.has("t"),
+    unfinished: () => loading.unfinished,
+    untilVisible: (transactionId) => waitUntilTransactionsVisible(database, [transactionId], sleep),
+  });
+  return { loading, survey, status, shapes, records, changes };
+}
+
+function shapeSettings(config: PostgresSettings, prefix: string): TableMappingSettings {
+  return {
+    prefix,
+    // The settings allow only the names of modes.
+    modes: config as unknown as ValueHandlingModes,
+    namesTypes: config["column.propagate.source.type"] !== "",
+    includesUnknownTypes: config["include.unknown.datatypes"],
+    reselectsGenerated: config["reselect.generated.columns"],
+    isIncluded: tableNameMatcher(config["column.include.list"], config["column.exclude.list"]),
+    keyColumnsOf: parseMessageKeyColumns(config["message.key.columns"]),
+  };
+}

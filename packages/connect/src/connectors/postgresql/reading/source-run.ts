@@ -1,0 +1,252 @@
+/**
+ * One run of the connector: follows the replication stream, and reads the rows of tables that need a snapshot.
+ *
+ * Invariants: positions are confirmed to PostgreSQL only when Kafka has committed them; a new table is named in a
+ * committed offset before it is published, so a connector that is killed between the two reads its rows later; only the
+ * loop in `#follow` yields batches, so their positions never go back.
+ */
+import { sleep } from "@samsa/env";
+import type { SourceBatch, SourceContext, SourceRecord } from "../../../connector/index.ts";
+import { AsyncIteratorMerger } from "../../async-iterator-merger.ts";
+import { topicHasEarlierRows } from "../../debezium/earlier-rows.ts";
+import { formatTableName } from "../catalog/table-catalog.ts";
+import type { PostgresAddress } from "../connections/address.ts";
+import { PostgresDatabase } from "../connections/database.ts";
+import { type ReplicationMessage, ReplicationStream } from "../connections/replication-stream.ts";
+import { offsetOfPosition, type PostgresSourcePosition, positionOfOffset } from "../position.ts";
+import { Publication, waitForRunningTransactions } from "../replication/publication.ts";
+import { ReplicationSlot } from "../replication/slot.ts";
+import {
+  possibleLossMessage,
+  prepareInitialPosition,
+  type ReplicationContext,
+  readDatabaseIdentity,
+  resolveStoredPosition,
+} from "../replication/start-position.ts";
+import { type postgresSettingDefinitions, topicPrefixOf } from "../settings.ts";
+import { createReaderComponents, type ReaderComponents } from "./reader-components.ts";
+import type { DiscoveredTable } from "./table-discovery.ts";
+import { type SnapshotEntry, TableSnapshot } from "./table-snapshot.ts";
+
+/** How often the connector looks for new and altered tables. */
+const surveyIntervalMs = 5000;
+/** While nothing is written, the position is committed so often, so that PostgreSQL can remove its log. */
+const idleCommitMs = 10_000;
+/** How often the connector looks whether an offset is committed, or whether the stream has reached a position. */
+const pollMs = 100;
+
+type Context = SourceContext<typeof postgresSettingDefinitions>;
+
+type Item =
+  | { readonly type: "changes"; readonly received: readonly ReplicationMessage[] }
+  | { readonly type: "rows"; readonly entries: readonly SnapshotEntry[] }
+  | { readonly type: "survey" }
+  /** Its producer continues when the items before it are processed. */
+  | { readonly type: "barrier" };
+
+interface Running extends ReaderComponents {
+  readonly stream: ReplicationStream;
+}
+
+export interface PostgresSourceRunOptions {
+  readonly database: PostgresDatabase;
+  readonly address: PostgresAddress;
+  /** The connector's, for the records. */
+  readonly version: string;
+}
+
+export class PostgresSourceRun {
+  readonly #context: Context;
+  readonly #options: PostgresSourceRunOptions;
+  readonly #replication: ReplicationContext;
+  readonly #partition: { readonly server: string };
+  #committedUnfinished: ReadonlySet<string> = new Set();
+  #identity: string | undefined;
+  #stream: ReplicationStream | undefined;
+  #snapshotConnection: PostgresDatabase | undefined;
+  #yieldedMs: number;
+
+  constructor(context: Context, options: PostgresSourceRunOptions) {
+    const { config, name, clock } = context;
+    const { database, address } = options;
+    this.#context = context;
+    this.#options = options;
+    const publication = new Publication(database, config["publication.name"]);
+    this.#replication = {
+      database,
+      publication,
+      slot: new ReplicationSlot(database, config["slot.name"]),
+      user: address.user,
+    };
+    this.#partition = { server: topicPrefixOf(config, name) };
+    this.#yieldedMs = clock.monotonicMs();
+  }
+
+  async *run(): AsyncGenerator<SourceBatch> {
+    const context = this.#context;
+    context.onCommitted((committed) => {
+      const position = positionOfOffset(committed);
+      if (position === undefined) return;
+      this.#committedUnfinished = new Set(position.unfinished);
+      this.#stream?.confirm(position.lsn);
+    });
+    this.#identity = await readDatabaseIdentity(this.#options.database);
+    const offset = context.offsetOf(this.#partition);
+    const stored = await resolveStoredPosition(context, this.#replication, offset, this.#identity);
+    const position = stored ?? (await prepareInitialPosition(context, this.#replication));
+    this.#committedUnfinished = new Set(position.unfinished);
+    try {
+      const isFirst = stored === undefined;
+      const parts = createReaderComponents(context, this.#replication, { ...this.#options, position, isFirst });
+      const loss = isFirst ? undefined : await possibleLossMessage(this.#replication.slot, offset);
+      if (loss !== undefined) parts.status.addDifference(loss);
+      yield* parts.survey.run(() => this.#batch([], parts.changes.position), { isFirst });
+      yield* this.#follow(parts);
+    } finally {
+      if (context.signal.aborted && context.config["slot.drop.on.stop"]) {
+        await this.#replication.slot.drop(context.name, (delayMs) => sleep(context.clock, delayMs));
+      }
+    }
+  }
+
+  async *#follow(parts: ReaderComponents): AsyncGenerator<SourceBatch> {
+    const { config, clock, name, signal } = this.#context;
+    const { slot, publication } = this.#replication;
+    const items = new AsyncIteratorMerger<Item>();
+    const stop = () => items.fail(signal.reason);
+    signal.addEventListener("abort", stop);
+    if (signal.aborted) stop();
+    const start = { slot: slot.name, publication: publication.name, lsn: parts.changes.position.lsn };
+    const stream = await ReplicationStream.open(this.#options.address, name, start, clock);
+    try {
+      this.#stream = stream;
+      const running = { ...parts, stream };
+      items.add(this.#received(running));
+      items.add(this.#surveys());
+      items.add(this.#snapshots(running));
+      const isWholeRun = config["snapshot.mode"] !== "initial_only";
+      while (isWholeRun || parts.loading.unfinished.length > 0) yield* this.#take(await items.next(), running);
+    } finally {
+      signal.removeEventListener("abort", stop);
+      this.#stream = undefined;
+      await Promise.all([stream.close(), this.#snapshotConnection?.[Symbol.asyncDispose]()]);
+    }
+  }
+
+  async *#take(item: Item, running: Running): AsyncGenerator<SourceBatch> {
+    const { stream, changes, survey, status } = running;
+    const hasNewTable =
+      item.type === "changes" &&
+      item.received.some(({ message }) => message?.type === "relation" && survey.isNew(message.relation));
+    if (item.type === "survey" || hasNewTable) yield* survey.run(() => this.#batch([], changes.position));
+    if (item.type === "rows") {
+      const records = item.entries.flatMap((entry) => recordsOf(entry, running));
+      yield* status.store();
+      yield this.#batch(records, changes.position);
+    }
+    if (item.type !== "changes") return;
+    for await (const { records, position, newestChangeMs } of changes.read(item.received)) {
+      const behindBytes = Number(stream.serverLsn - position.lsn);
+      this.#context.report({ behindBytes, ...(newestChangeMs === undefined ? {} : { newestChangeMs }) });
+      yield* status.store();
+      if (records.length > 0 || this.#isIdle()) yield this.#batch(records, position);
+    }
+  }
+
+  #isIdle(): boolean {
+    return this.#context.clock.monotonicMs() - this.#yieldedMs >= idleCommitMs;
+  }
+
+  #batch(records: readonly SourceRecord[], position: PostgresSourcePosition): SourceBatch {
+    this.#yieldedMs = this.#context.clock.monotonicMs();
+    const identity = this.#identity === undefined ? {} : { samsa_database: this.#identity };
+    const offset = { ...offsetOfPosition(position), samsa_slot: this.#replication.slot.name, ...identity };
+    return { records, offset, partition: this.#partition };
+  }
+
+  /** Rejects when the run has ended, so that the producers of items end, too. */
+  async #sleep(delayMs: number): Promise<void> {
+    await this.#context.sleep(delayMs);
+    if (this.#stream === undefined) throw new Error("the replication stream is closed");
+  }
+
+  async *#received({ stream, loading }: Running): AsyncGenerator<Item> {
+    for (;;) {
+      await loading.room();
+      yield { type: "changes", received: await stream.next() };
+    }
+  }
+
+  async *#surveys(): AsyncGenerator<Item> {
+    for (;;) {
+      await this.#sleep(surveyIntervalMs);
+      yield { type: "survey" };
+    }
+  }
+
+  async *#snapshots(running: Running): AsyncGenerator<Item> {
+    const { loading, survey } = running;
+    const { database, publication } = this.#replication;
+    const unread = (): DiscoveredTable[] =>
+      survey.readable.filter((table) => loading.has(table) && this.#committedUnfinished.has(formatTableName(table)));
+    for (;;) {
+      await this.#sleep(pollMs);
+      if (loading.unfinished.length === 0 || unread().length === 0) continue;
+      yield* surveyNow;
+      const missing = unread().filter(({ isToPublish }) => isToPublish);
+      if (missing.length > 0) {
+        await publication.add(missing);
+        yield* surveyNow;
+      }
+      const tables = unread().filter(({ isToPublish }) => !isToPublish);
+      if (tables.length === 0) continue;
+      this.#context.logger.info("reading the rows of tables", { tables: tables.length, first: tables[0]?.table });
+      loading.claim(tables);
+      await waitForRunningTransactions(database, (delayMs) => this.#sleep(delayMs));
+      while (!(yield* this.#rowsOf(tables, running))) await this.#sleep(pollMs);
+      yield { type: "barrier" };
+      loading.end();
+    }
+  }
+
+  /** Returns false if the snapshot was too early. */
+  async *#rowsOf(tables: readonly DiscoveredTable[], running: Running): AsyncGenerator<Item, boolean> {
+    const { stream, changes, loading, shapes } = running;
+    const { config, name } = this.#context;
+    const { database, address } = this.#options;
+    await using transaction = await PostgresDatabase.beginReading(address, name);
+    if (this.#stream === undefined) return false;
+    this.#snapshotConnection = transaction;
+    const snapshot = await TableSnapshot.begin(transaction);
+    if (!loading.begin(snapshot.visible)) return false;
+    // Its commit is behind the snapshot, so the stream gets there also if nobody else writes.
+    await database.query("SELECT pg_logical_emit_message(true, 'samsa', 'snapshot')::text");
+    while (changes.position.lsn < snapshot.untilLsn) {
+      stream.requestPosition();
+      await this.#sleep(pollMs);
+    }
+    loading.beginRows();
+    const entries = snapshot.read(tables, {
+      database,
+      shapes,
+      rowsMax: config["snapshot.fetch.size"],
+      needsTruncate: async (shape) =>
+        loading.beginsWithTruncate(shape) ||
+        (shape.keySchema === undefined &&
+          (loading.hasRows(shape) || (await topicHasEarlierRows(this.#context, shape.topic)))),
+    });
+    for await (const each of entries) yield { type: "rows", entries: each };
+    return true;
+  }
+}
+
+const surveyNow: readonly Item[] = [{ type: "survey" }, { type: "barrier" }];
+
+/** Changes may have outdated a row since it was read, so this is decided when it is written. */
+function recordsOf(entry: SnapshotEntry, { loading, records }: ReaderComponents): readonly SourceRecord[] {
+  if (entry.type === "end") return loading.finish(entry.table);
+  if (entry.type === "truncate")
+    return loading.takeTruncate(entry.shape) ? [records.ofTruncate(entry.shape, entry.origin)] : [];
+  const { shape, tuple, origin } = entry;
+  return loading.isOutdated(shape, tuple) ? [] : [records.ofSnapshot(shape, tuple, origin)];
+}

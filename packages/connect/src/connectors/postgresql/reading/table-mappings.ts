@@ -1,0 +1,123 @@
+/** The shapes of the tables that are read, each looked up when it is first needed. */
+import {
+  type CatalogColumn,
+  type CatalogTableState,
+  findRootTable,
+  formatTableName,
+  listColumns,
+  type TableName,
+} from "../catalog/table-catalog.ts";
+import { TypeCatalog } from "../catalog/type-catalog.ts";
+import type { PostgresDatabase } from "../connections/database.ts";
+import type { PgoutputRelation } from "../pgoutput.ts";
+import { type RowLayout, rowLayoutOfCatalog, rowLayoutOfRelation } from "../records/row-layout.ts";
+import { mappingOfTable, type TableMapping, type TableMappingSettings } from "../records/table-mapping.ts";
+import { droppedPartitionMessage, droppedTableMessage } from "../table-problems.ts";
+import type { DiscoveredTable, TableDiscovery } from "./table-discovery.ts";
+
+export interface TableMappingsOptions {
+  readonly database: PostgresDatabase;
+  readonly settings: TableMappingSettings;
+  readonly survey: Pick<TableDiscovery, "remembered">;
+  isRead(table: TableName): boolean;
+  addDifference(text: string): void;
+}
+
+export class TableMappings {
+  readonly #options: TableMappingsOptions;
+  readonly #ofRelations = new Map<number, TableMapping>();
+  /** With `publish_via_partition_root`, the announcement of a partition follows that of its root. */
+  #announcedRoot: CatalogTableState | undefined;
+
+  constructor(options: TableMappingsOptions) {
+    this.#options = options;
+  }
+
+  /** The columns of a snapshot are those that the table's changes have. */
+  ofCatalog(table: DiscoveredTable, catalog: readonly CatalogColumn[]): Promise<TableMapping> {
+    const { settings, addDifference } = this.#options;
+    const listed = table.published?.columns;
+    let columns = catalog.filter(({ name }) => listed?.includes(name) ?? true);
+    const generated = this.#generatedAmong(table, columns);
+    if (generated !== "" && settings.reselectsGenerated && rowLayoutOfCatalog(columns).identity.length === 0) {
+      addDifference(
+        `The generated columns ${generated} of ${formatTableName(table)} are left out, because the table has no key. Add a primary key, or list them in column.exclude.list.`,
+      );
+      columns = columns.filter(({ isGenerated }) => !isGenerated);
+    }
+    return this.#shape(table, table.id, rowLayoutOfCatalog(columns));
+  }
+
+  /** Returns undefined if the relation was not announced, or is not read. */
+  ofRelation(relationId: number): TableMapping | undefined {
+    this.#announcedRoot = undefined;
+    return this.#ofRelations.get(relationId);
+  }
+
+  /**
+   * PostgreSQL announces a relation before its first change, and again when its columns have changed. Without
+   * `publish_via_partition_root` it announces partitions, whose changes belong to their root.
+   */
+  async announce(relation: PgoutputRelation): Promise<void> {
+    const { database, survey, settings, isRead, addDifference } = this.#options;
+    const remembered = survey.remembered(relation.id);
+    const found = await findRootTable(database, relation.id);
+    const parent = this.#announcedRoot;
+    this.#announcedRoot = found?.isPartitioned && found.id === relation.id ? found : undefined;
+    // It may have come and gone between two surveys.
+    const isLostPartition = parent !== undefined && found?.id !== parent.id;
+    if (isLostPartition && isRead(parent)) addDifference(droppedPartitionMessage(parent));
+    else if (found === undefined && remembered === undefined && isRead(relation))
+      addDifference(droppedTableMessage(formatTableName(relation)));
+    const root = found ?? remembered;
+    const table = root !== undefined && root.id !== relation.id && isRead(root) ? root : relation;
+    if (!isRead(table)) {
+      this.#ofRelations.delete(relation.id);
+      return;
+    }
+    const catalog = await listColumns(database, [table.id]);
+    const listed = remembered?.publishedColumns;
+    const layout = rowLayoutOfRelation(relation, {
+      catalog: catalog.filter(({ name, isGenerated }) => !isGenerated || (listed?.includes(name) ?? true)),
+      formerKey: remembered?.key ?? [],
+      reselectsGenerated: settings.reselectsGenerated,
+    });
+    const sent = new Set(relation.columns.map(({ name }) => name));
+    const unsent = this.#generatedAmong(
+      table,
+      catalog.filter(({ name }) => !sent.has(name) && (listed?.includes(name) ?? true)),
+    );
+    if (unsent !== "" && !settings.reselectsGenerated) {
+      addDifference(
+        `Changes of ${formatTableName(table)} lack the generated columns ${unsent}. Set reselect.generated.columns=true, or list them in column.exclude.list.`,
+      );
+    }
+    this.#ofRelations.set(relation.id, await this.#shape(table, table.id, layout));
+  }
+
+  /** Returns the names of those that records should have, as one text. */
+  #generatedAmong(table: TableName, columns: readonly CatalogColumn[]): string {
+    const { isIncluded } = this.#options.settings;
+    return columns
+      .filter(({ name, isGenerated }) => isGenerated && isIncluded(`${formatTableName(table)}.${name}`))
+      .map(({ name }) => name)
+      .join(", ");
+  }
+
+  async #shape({ schema, table }: TableName, tableId: number, layout: RowLayout): Promise<TableMapping> {
+    const { database, settings, addDifference } = this.#options;
+    // Types are not cached, since an enumeration can get new labels.
+    const catalog = new TypeCatalog(database);
+    const byId = await catalog.resolve(layout.columns.map(({ typeId }) => typeId));
+    const texts = settings.namesTypes ? await catalog.textsOf(layout.columns) : [];
+    const shape = mappingOfTable({ schema, table, tableId }, layout, { byId, texts }, settings);
+    for (const { name, codec } of shape.columns) {
+      const column = `${formatTableName(shape)}.${name}`;
+      if (codec !== undefined || !settings.isIncluded(column)) continue;
+      addDifference(
+        `The column ${column} is left out, because its type has no equivalent in Connect. Set include.unknown.datatypes=true, or list it in column.exclude.list.`,
+      );
+    }
+    return shape;
+  }
+}

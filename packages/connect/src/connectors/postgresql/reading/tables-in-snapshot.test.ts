@@ -1,0 +1,68 @@
+/** Changes of tables whose snapshot is in progress. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { PgoutputChange } from "../pgoutput.ts";
+import type { TableMapping } from "../records/table-mapping.ts";
+import { TablesInSnapshot } from "./tables-in-snapshot.ts";
+
+const keyless = { schema: "public", table: "items", identity: [0], keySchema: undefined } as unknown as TableMapping;
+const keyed: TableMapping = { ...keyless, keySchema: { type: "struct" } };
+const change: PgoutputChange = { type: "delete", relationId: 1, before: ["7"] };
+const records = [{ value: { value: "deletion" } }];
+const truncate = { value: { value: "truncate" } };
+
+/** The snapshot contains the transactions before 100. */
+function restarted({ isRequested = false } = {}): TablesInSnapshot {
+  const loading = new TablesInSnapshot(["public.items"]);
+  if (isRequested) loading.requireTruncate(keyed);
+  loading.claim([keyed]);
+  assert(loading.begin("100:100:"));
+  return loading;
+}
+
+test("a restarted snapshot emits all deletes of a keyed table and skips rows that have changed since", () => {
+  const loading = restarted();
+  assert.deepEqual(
+    loading.admit({ shape: keyed, change, transactionId: 99 }, records, () => truncate),
+    records,
+  );
+  assert.equal(loading.isOutdated(keyed, ["7"]), false);
+  assert.deepEqual(
+    loading.admit({ shape: keyed, change, transactionId: 100 }, records, () => truncate),
+    records,
+  );
+  assert.deepEqual([loading.isOutdated(keyed, ["7"]), loading.isOutdated(keyed, ["8"])], [true, false]);
+});
+
+test("changes of a keyless table are emitted after its snapshot rows, unless the snapshot contains them", () => {
+  const loading = restarted();
+  for (const transactionId of [99, 100])
+    assert.deepEqual(
+      loading.admit({ shape: keyless, change, transactionId }, records, () => truncate),
+      [],
+    );
+  assert.deepEqual(loading.finish("public.items"), records);
+  assert.deepEqual(loading.unfinished, []);
+});
+
+test("a snapshot's truncate record is written once, before the first later change or row of a keyed table", () => {
+  const admit = (loading: TablesInSnapshot, transactionId: number) =>
+    loading.admit({ shape: keyed, change, transactionId }, records, () => truncate);
+  const changed = restarted({ isRequested: true });
+  assert.deepEqual(
+    [99, 100, 101].map((id) => admit(changed, id)),
+    [records, [truncate, ...records], records],
+  );
+  assert.deepEqual([changed.takeTruncate(keyed), changed.isOutdated(keyed, ["7"])], [false, true]);
+  const read = restarted({ isRequested: true });
+  assert.deepEqual([read.takeTruncate(keyed), admit(read, 100)], [true, records]);
+});
+
+test("changes of a keyless table are written before its requested snapshot, which contains them", () => {
+  const loading = restarted({ isRequested: true });
+  assert.deepEqual(
+    loading.admit({ shape: keyless, change, transactionId: 99 }, records, () => truncate),
+    records,
+  );
+  assert.equal(loading.takeTruncate(keyless), true);
+});

@@ -1,0 +1,252 @@
+/**
+ * The tables whose rows are being read, and what happens to their changes meanwhile.
+ *
+ * 1. Changes that the snapshot contains are left out. If the topic may have rows of the table already, and these have a
+ *    key, the changes are written, because the snapshot does not show deletions. So are those before a requested snapshot.
+ * 2. The snapshot's rows are written when the stream has passed the snapshot's position, so no older change follows them.
+ * 3. Later changes of rows with a key are written at once, and the snapshot skips these rows. If it has a truncate record,
+ *    that precedes the first of these changes and rows.
+ * 4. Later changes of rows without a key are held until the table's rows are written. A truncate record precedes each
+ *    snapshot after the first, so a restart may forget them.
+ */
+import type { SourceRecord } from "../../../connector/index.ts";
+import { estimateValueBytes } from "../../../connector/value-bytes.ts";
+import { formatTableName, type TableName } from "../catalog/table-catalog.ts";
+import type { PgoutputChange, PgoutputTuple } from "../pgoutput.ts";
+import type { TableMapping } from "../records/table-mapping.ts";
+import { SnapshotVisibility } from "../snapshot-visibility.ts";
+
+/** With more to remember than this, the stream waits until the rows are read. */
+const rememberedBytesMax = 64 * 1024 * 1024;
+/** What an entry of a set takes besides its content. */
+const entryBytes = 48;
+const earlierMax = 100_000;
+
+export interface TableHistory {
+  /** Changes of the table may have been written. */
+  readonly isStreamed: boolean;
+  /** Rows of the table may have been written. */
+  readonly hasRows: boolean;
+}
+
+/** A table in the snapshot that is being prepared or read. */
+interface Attempt {
+  readonly beginsWithTruncate: boolean;
+  hasTruncateRecord: boolean;
+  readonly changedKeys: Set<string>;
+  readonly held: SourceRecord[];
+  readonly heldTransactions: Set<number>;
+  bytes: number;
+  isTruncated: boolean;
+  /** The table needs another snapshot after this one. */
+  isOutdated: boolean;
+}
+
+interface Loading {
+  history: TableHistory;
+  beginsWithTruncate?: true;
+  attempt: Attempt | undefined;
+  /** Transactions that were left out, and that the table's next snapshot must contain. */
+  readonly earlier: Set<number>;
+}
+
+export interface TableChange {
+  readonly shape: TableMapping;
+  readonly change: PgoutputChange | { readonly type: "truncate" };
+  readonly transactionId: number;
+}
+
+export class TablesInSnapshot {
+  /** All tables whose rows are not written completely, by "schema.table". */
+  readonly #tables = new Map<string, Loading>();
+  #snapshot: SnapshotVisibility | undefined;
+  #isReading = false;
+  #progress: (() => void)[] = [];
+
+  /** `unfinished`: the tables that an earlier run of the connector may have begun. */
+  constructor(unfinished: readonly string[]) {
+    const history = { isStreamed: true, hasRows: true };
+    for (const name of unfinished) this.#tables.set(name, { history, attempt: undefined, earlier: new Set() });
+  }
+
+  get unfinished(): readonly string[] {
+    return [...this.#tables.keys()];
+  }
+
+  has(table: TableName): boolean {
+    return this.#tables.size > 0 && this.#tables.has(formatTableName(table));
+  }
+
+  hasRows(table: TableName): boolean {
+    return this.#tables.get(formatTableName(table))?.history.hasRows === true;
+  }
+
+  expect(table: TableName, history: TableHistory): void {
+    const known = this.#tables.get(formatTableName(table));
+    if (known === undefined)
+      this.#tables.set(formatTableName(table), { history, attempt: undefined, earlier: new Set() });
+    else if (known.attempt !== undefined) known.attempt.isOutdated = true;
+  }
+
+  /** The table's key was redefined, or a user has requested it: its next snapshots begin with a truncate record. */
+  requireTruncate(table: TableName): void {
+    const loading = this.#tables.get(formatTableName(table));
+    if (loading !== undefined) loading.beginsWithTruncate = true;
+  }
+
+  /** Whether `requireTruncate` applies to the current snapshot. */
+  beginsWithTruncate(table: TableName): boolean {
+    return this.#tables.get(formatTableName(table))?.attempt?.beginsWithTruncate === true;
+  }
+
+  /** Returns true only once for a table's snapshot. The caller then writes the truncate record. */
+  takeTruncate(table: TableName): boolean {
+    const attempt = this.#tables.get(formatTableName(table))?.attempt;
+    if (attempt === undefined || attempt.hasTruncateRecord) return false;
+    attempt.hasTruncateRecord = true;
+    return true;
+  }
+
+  /** The table is gone, or cannot be read. */
+  forget(name: string): void {
+    this.#tables.delete(name);
+    this.#wake();
+  }
+
+  /** These tables are in the next snapshot. */
+  claim(tables: readonly TableName[]): void {
+    for (const table of tables) {
+      const loading = this.#tables.get(formatTableName(table));
+      if (loading === undefined) continue;
+      loading.attempt = {
+        beginsWithTruncate: loading.beginsWithTruncate === true,
+        hasTruncateRecord: false,
+        changedKeys: new Set(),
+        held: [],
+        heldTransactions: new Set(),
+        bytes: 0,
+        isTruncated: false,
+        isOutdated: false,
+      };
+    }
+  }
+
+  /** Returns false if a transaction that was left out is missing in the snapshot. Another one is needed then. */
+  begin(snapshot: string): boolean {
+    const visibility = new SnapshotVisibility(snapshot);
+    const claimed = [...this.#tables.values()].filter(({ attempt }) => attempt !== undefined);
+    if (!claimed.every(({ earlier }) => [...earlier].every((id) => visibility.contains(id)))) return false;
+    for (const { earlier } of claimed) earlier.clear();
+    this.#snapshot = visibility;
+    return true;
+  }
+
+  /** The stream has passed the snapshot's position, so it may wait for the rows. */
+  beginRows(): void {
+    this.#isReading = true;
+  }
+
+  /** The table's rows are written. Returns the changes that follow them. */
+  finish(name: string): readonly SourceRecord[] {
+    const loading = this.#tables.get(name);
+    if (loading?.attempt === undefined) return [];
+    const { held, isOutdated } = loading.attempt;
+    if (!isOutdated) {
+      this.forget(name);
+      return held;
+    }
+    this.#release(loading, { isStreamed: true, hasRows: true });
+    return [];
+  }
+
+  /** Tables that the snapshot has not read wait for the next one. */
+  end(): void {
+    for (const loading of this.#tables.values()) {
+      if (loading.attempt !== undefined) this.#release(loading, { ...loading.history, isStreamed: true });
+    }
+    this.#snapshot = undefined;
+    this.#isReading = false;
+    this.#wake();
+  }
+
+  #release(loading: Loading, history: TableHistory): void {
+    for (const id of loading.attempt?.heldTransactions ?? []) loading.earlier.add(id);
+    loading.attempt = undefined;
+    loading.history = history;
+    this.#wake();
+  }
+
+  /** Returns what is written now for a change with these records. `truncateRecord` creates that of the snapshot. */
+  admit(
+    { shape, change, transactionId }: TableChange,
+    records: readonly SourceRecord[],
+    truncateRecord: () => SourceRecord,
+  ): readonly SourceRecord[] {
+    const loading = this.#tables.size === 0 ? undefined : this.#tables.get(formatTableName(shape));
+    if (loading === undefined) return records;
+    const { attempt, history } = loading;
+    const hasKey = shape.keySchema !== undefined;
+    const contained = (hasKey || loading.beginsWithTruncate) && history.isStreamed ? records : [];
+    if (attempt === undefined || this.#snapshot === undefined) {
+      // A transaction is invisible only for a moment after its commit, so the newest ones are enough.
+      if (loading.earlier.size >= earlierMax) loading.earlier.delete(loading.earlier.values().next().value ?? 0);
+      loading.earlier.add(transactionId);
+      return contained;
+    }
+    if (this.#snapshot.contains(transactionId)) return contained;
+    if (!hasKey) {
+      attempt.held.push(...records);
+      attempt.heldTransactions.add(transactionId);
+      for (const { value } of records) attempt.bytes += estimateValueBytes(value.value);
+      return [];
+    }
+    // An operation that is skipped must not hide the row.
+    if (records.length === 0) return records;
+    noteChange(attempt, shape, change);
+    return attempt.beginsWithTruncate && this.takeTruncate(shape) ? [truncateRecord(), ...records] : records;
+  }
+
+  /** Whether a newer state of the snapshot's row is written already. */
+  isOutdated(shape: TableMapping, tuple: PgoutputTuple): boolean {
+    const attempt = this.#tables.get(formatTableName(shape))?.attempt;
+    if (attempt === undefined || attempt.isTruncated) return true;
+    return attempt.changedKeys.size > 0 && attempt.changedKeys.has(identityOf(shape, tuple));
+  }
+
+  /** Resolves when there is room to remember more changes. */
+  async room(): Promise<void> {
+    while (this.#isReading && this.#rememberedBytes >= rememberedBytesMax) {
+      await new Promise<void>((resolve) => this.#progress.push(resolve));
+    }
+  }
+
+  get #rememberedBytes(): number {
+    let bytes = 0;
+    for (const { attempt } of this.#tables.values()) bytes += attempt?.bytes ?? 0;
+    return bytes;
+  }
+
+  #wake(): void {
+    for (const resolve of this.#progress.splice(0)) resolve();
+  }
+}
+
+function noteChange(attempt: Attempt, shape: TableMapping, change: TableChange["change"]): void {
+  if (change.type === "truncate") attempt.isTruncated = true;
+  const tuples = ["before" in change ? change.before : undefined, "after" in change ? change.after : undefined];
+  for (const tuple of tuples) {
+    if (tuple === undefined) continue;
+    const key = identityOf(shape, tuple);
+    if (!attempt.changedKeys.has(key)) attempt.bytes += entryBytes + key.length;
+    attempt.changedKeys.add(key);
+  }
+}
+
+/** A table with `message.key.columns` may have no unique columns. Its changes have whole rows then. */
+function identityOf({ identity, columns }: TableMapping, tuple: PgoutputTuple): string {
+  if (identity.length > 0) return JSON.stringify(identity.map((index) => tuple[index]));
+  const values = columns.flatMap(({ name, current }, index) =>
+    current?.isGenerated ? [] : [`${name}=${tuple[index]}`],
+  );
+  return JSON.stringify(values.toSorted());
+}

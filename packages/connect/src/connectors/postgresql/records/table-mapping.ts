@@ -1,0 +1,164 @@
+/** How the rows of one table become records: topic, schemas, and a codec for each column. */
+import type { Schema, SchemaField } from "../../../connector/index.ts";
+import { withColumnType } from "../../../connector/types.ts";
+import {
+  createEnvelopeSchema,
+  createKeySchema,
+  createSchemaField,
+  createSourceInfoField,
+  formatSourceColumns,
+  sanitizeTopicName,
+} from "../../debezium/envelope-schema.ts";
+import { formatTableName, type TableName } from "../catalog/table-catalog.ts";
+import type { PostgresType } from "../catalog/type-catalog.ts";
+import type { Codec, ValueHandlingModes } from "../values/codec.ts";
+import { codecOfType, unknownTypeCodec } from "../values/codec-of-type.ts";
+import type { RowColumn, RowLayout } from "./row-layout.ts";
+
+const ownFields: readonly SchemaField[] = [
+  createSchemaField("schema", "string", false),
+  createSchemaField("table", "string", false),
+  createSchemaField("txId", "int64", true),
+  createSchemaField("lsn", "int64", true),
+  createSchemaField("xmin", "int64", true),
+  createSchemaField("origin", "string", true),
+  createSchemaField("origin_lsn", "int64", true),
+];
+const source = createSourceInfoField("postgresql", ownFields, false);
+const sourceWithTypes = createSourceInfoField("postgresql", ownFields, true);
+
+export interface MappedColumn extends RowColumn {
+  /** Undefined if the column is left out. */
+  readonly codec: Codec | undefined;
+  /** Whether it is part of the record's key. */
+  readonly isKey: boolean;
+  /** Whether the schema forbids null. */
+  readonly isRequired: boolean;
+  /** Stands in `before` for columns whose old value PostgreSQL does not send. */
+  readonly valueWhenUnknown: unknown;
+}
+
+export interface TableMapping extends TableName, RowLayout {
+  /** Of the root if the rows are those of a partition. */
+  readonly tableId: number;
+  readonly topic: string;
+  readonly columns: readonly MappedColumn[];
+  /** Undefined if the table has no key. */
+  readonly keySchema: Schema | undefined;
+  /** Whether the key is that of `message.key.columns`. */
+  readonly hasCustomKey: boolean;
+  /** Two rows can have the same key until their transaction ends. */
+  readonly isKeyDeferrable: boolean;
+  readonly envelope: Schema;
+  /** For rows that are older than a NOT NULL constraint. */
+  readonly nullableEnvelope: Schema;
+  /** The SQL types of the columns that are written; undefined if records do not name them. */
+  readonly columnTypes: string | undefined;
+}
+
+export interface TableMappingSettings {
+  readonly prefix: string;
+  readonly modes: ValueHandlingModes;
+  /** Whether records without a schema say which types their columns have. */
+  readonly namesTypes: boolean;
+  readonly includesUnknownTypes: boolean;
+  readonly reselectsGenerated: boolean;
+  isIncluded(column: string): boolean;
+  /** The columns of `message.key.columns`; undefined if the table's own key counts. */
+  keyColumnsOf(table: string): readonly string[] | undefined;
+}
+
+export interface ColumnTypes {
+  readonly byId: ReadonlyMap<number, PostgresType>;
+  /** In the order of the columns. */
+  readonly texts: readonly string[];
+}
+
+export function mappingOfTable(
+  table: TableName & { readonly tableId: number },
+  layout: RowLayout,
+  types: ColumnTypes,
+  settings: TableMappingSettings,
+): TableMapping {
+  const topic = sanitizeTopicName(`${settings.prefix}.${formatTableName(table)}`);
+  const customKey = (settings.keyColumnsOf(formatTableName(table)) ?? []).flatMap(
+    (requested) =>
+      layout.columns.find(({ name, current }) => requested === name || requested === current?.name)?.name ?? [],
+  );
+  const key = customKey.length > 0 ? customKey : layout.key;
+  const fields: SchemaField[] = [];
+  const columnTypes: [string, string][] = [];
+  const columns = layout.columns.map((column, index): MappedColumn => {
+    const { name, current } = column;
+    const isKey = key.includes(name);
+    const type = types.byId.get(column.typeId);
+    const isIncluded = isKey || settings.isIncluded(`${formatTableName(table)}.${name}`);
+    const known = type && codecOfType(type, column.typeModifier, settings.modes);
+    const other = isKey || settings.includesUnknownTypes ? unknownTypeCodec(settings.modes) : undefined;
+    const codec = isIncluded ? (known ?? other) : undefined;
+    if (codec === undefined) return { ...column, codec, isKey, isRequired: false, valueWhenUnknown: undefined };
+    // Columns that earlier versions left out are optional, so that a registry accepts the new schema.
+    const isRequired = current?.isNotNull === true && (isKey || (known !== undefined && !column.isReselected));
+    const field = fieldOf(column, codec, isRequired);
+    fields.push(field);
+    columnTypes.push([name, types.texts[index] ?? "text"]);
+    return { ...column, codec, isKey, isRequired, valueWhenUnknown: valueWhenUnknown(field) };
+  });
+  const origin = settings.namesTypes ? sourceWithTypes : source;
+  const nullable = fields.map(({ default: _, ...each }): SchemaField => ({ ...each, optional: true }));
+  return {
+    ...table,
+    ...layout,
+    topic,
+    columns,
+    keySchema: createKeySchema(topic, fields, key),
+    hasCustomKey: customKey.length > 0,
+    isKeyDeferrable: hasDeferrableKey(columns),
+    envelope: createEnvelopeSchema(topic, fields, origin),
+    nullableEnvelope: createEnvelopeSchema(topic, nullable, origin),
+    columnTypes: settings.namesTypes ? formatSourceColumns(columnTypes) : undefined,
+  };
+}
+
+/** Whether the record's key is the deferrable primary key, and changes have its old value. */
+function hasDeferrableKey(columns: readonly MappedColumn[]): boolean {
+  return (
+    columns.some(({ isKey }) => isKey) &&
+    columns.every(({ isKey, isInOldRow, current }) => (isKey && isInOldRow) === (current?.isInDeferrableKey === true))
+  );
+}
+
+function fieldOf({ name, typeId, current }: RowColumn, codec: Codec, isRequired: boolean): SchemaField {
+  const constant = current?.defaultText && current.typeId === typeId ? constantOf(current.defaultText) : undefined;
+  const defaultValue = constant === undefined ? undefined : codec.read(constant);
+  return {
+    ...withColumnType(codec.schema),
+    optional: !isRequired,
+    ...(defaultValue === undefined || defaultValue === null ? {} : { default: defaultValue }),
+    field: name,
+  };
+}
+
+/** The text of a constant such as `5`, `'-1'::integer` or `'new'::text`; undefined for other expressions. */
+function constantOf(expression: string): string | undefined {
+  const [, quoted, number, truth] =
+    /^(?:'((?:[^']|'')*)'(?:::.*)?|\(?(-?\d+(?:\.\d+)?)\)?(?:::.*)?|(true|false))$/s.exec(expression) ?? [];
+  return quoted?.replaceAll("''", "'") ?? number ?? truth;
+}
+
+const emptyValues: Readonly<Partial<Record<Schema["type"], unknown>>> = {
+  boolean: false,
+  string: "",
+  bytes: Buffer.alloc(0),
+  array: [],
+  map: {},
+};
+
+/** As in Debezium: the default, else null, else the empty value of the type. */
+function valueWhenUnknown({ type, name, optional, default: defaultValue }: SchemaField): unknown {
+  if (defaultValue !== undefined) return defaultValue;
+  if (optional) return null;
+  if (name === "org.apache.kafka.connect.data.Decimal") return "0";
+  if (type === "struct") return null;
+  return emptyValues[type] ?? 0;
+}

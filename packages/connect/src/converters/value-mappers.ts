@@ -1,0 +1,99 @@
+/** The parts from which converters compile the change of a whole value. They throw MisfitError. */
+import {
+  bufferOf,
+  decodeTextToBytes,
+  getOwnField,
+  isMap,
+  isPlainObject,
+  MisfitError,
+  multiplyAdd,
+  type PlainObject,
+  setOwnField,
+  typeOfConnectName,
+  UnconvertibleValue,
+} from "@samsa/values";
+import type { Schema } from "../connector/index.ts";
+
+export type ValueMapper = (value: unknown) => unknown;
+
+export function throwConversionError(value: unknown, reason: string): never {
+  throw new MisfitError(new UnconvertibleValue(value, reason));
+}
+
+const within = (error: unknown, step: string | number): unknown =>
+  error instanceof MisfitError ? new MisfitError(error.misfit.within(step)) : error;
+
+export function listMapper(change: ValueMapper): ValueMapper {
+  return (value) => {
+    if (!Array.isArray(value)) return throwConversionError(value, "is not a list");
+    const items: unknown[] = [];
+    try {
+      for (const item of value) items.push(change(item));
+    } catch (error) {
+      throw within(error, items.length);
+    }
+    return items;
+  };
+}
+
+export interface FieldMapper {
+  readonly from: string;
+  /** By default the same name. */
+  readonly to?: string;
+  readonly change: ValueMapper;
+}
+
+const hasMembers = (value: unknown): value is object =>
+  isPlainObject(value) || (typeof value === "object" && value !== null && !ArrayBuffer.isView(value) && !isDate(value));
+
+export function structMapper(fields: readonly FieldMapper[]): ValueMapper {
+  // Other names are read directly, so that the getters of a class work.
+  const steps = fields.map(({ from, to = from, change }) => ({ from, to, change, isInherited: from in {} }));
+  return (value) => {
+    if (!hasMembers(value) || Array.isArray(value)) return throwConversionError(value, "is not an object");
+    const given = (isMap(value) ? Object.fromEntries(value) : value) as PlainObject;
+    const changed: Record<string, unknown> = {};
+    for (const { from, to, change, isInherited } of steps) {
+      try {
+        setOwnField(changed, to, change(isInherited ? getOwnField(given, from) : given[from]));
+      } catch (error) {
+        throw within(error, from);
+      }
+    }
+    return changed;
+  };
+}
+
+export function mapEntriesOf(value: unknown): (readonly [unknown, unknown])[] {
+  if (isMap(value)) return [...value];
+  return hasMembers(value) ? Object.entries(value) : throwConversionError(value, "is not a map");
+}
+
+/** JSON has bytes in base64. */
+export function toBytes(value: unknown): Buffer {
+  if (ArrayBuffer.isView(value)) return bufferOf(value);
+  return (
+    (typeof value === "string" ? decodeTextToBytes(value, "base64") : undefined) ??
+    throwConversionError(value, "is not base64")
+  );
+}
+
+const dayMs = 86_400_000;
+
+export const isDate = (value: unknown): value is { toJSON(): string } =>
+  typeof value === "object" && Object.prototype.toString.call(value) === "[object Date]";
+
+/** Turns a JavaScript Date into the number that the schema's name stands for, or into ISO text. Other values stay. */
+export function dateValueMapper({ type, name }: Schema): ValueMapper {
+  const named = typeOfConnectName(name);
+  return (value) => {
+    if (!isDate(value)) return value;
+    const ms = Number(value);
+    if (Number.isNaN(ms)) return throwConversionError(String(value), "is not a time");
+    if (type === "string") return value.toJSON();
+    if (named?.kind === "date")
+      return ms % dayMs === 0 ? ms / dayMs : throwConversionError(value, "is not midnight in UTC");
+    if (named === undefined || !("digits" in named)) return throwConversionError(value, `does not fit ${type}`);
+    return multiplyAdd(ms, 10 ** (named.digits - 3), 0);
+  };
+}

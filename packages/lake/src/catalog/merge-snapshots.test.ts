@@ -1,0 +1,67 @@
+/** Which new snapshots need the permission to delete records. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { createSimulation } from "@samsa/env/simulated";
+import { writeManifestList } from "../files/manifest.ts";
+import { createUniqueFileId } from "../table/file-names.ts";
+import { createTableMetadata, type Snapshot, type TableMetadata } from "../table/table-metadata.ts";
+import { withoutMergeSnapshot } from "./merge-snapshots.ts";
+import { mayRemoveRows } from "./removes-rows.ts";
+
+const location = "s3://lake/orders";
+const ownList = `${createUniqueFileId({ "table-uuid": "u" }, createSimulation({ seed: 1 }).world("writer").random, 1_800_000_000_000)}-snap.avro`;
+const empty = createTableMetadata({
+  uuid: "u",
+  topic: "orders",
+  topicId: "1",
+  nowMs: 1,
+  location,
+  columns: [],
+  lastColumnId: 0,
+});
+
+function withSnapshot(metadata: TableMetadata, id: number, changes: Partial<Snapshot> = {}): TableMetadata {
+  const snapshot: Snapshot = {
+    ...{ "snapshot-id": id, "sequence-number": id, "timestamp-ms": id, "manifest-list": `${location}/metadata/${id}` },
+    ...(id > 1 && { "parent-snapshot-id": id - 1 }),
+    summary: { operation: "replace" },
+    ...changes,
+  };
+  return {
+    ...metadata,
+    ...{ "current-snapshot-id": id, "last-sequence-number": id, snapshots: [...metadata.snapshots, snapshot] },
+    refs: { main: { type: "branch", "snapshot-id": id } },
+  };
+}
+
+/** The list whose name is a number has one manifest, which that snapshot has added. */
+async function read(url: string): Promise<Buffer> {
+  const id = url.endsWith(ownList) ? 3 : Number(url.split("/").at(-1));
+  const manifest = {
+    ...{ manifest_path: "m", manifest_length: 1, partition_spec_id: 0, content: 0 },
+    ...{ sequence_number: id, min_sequence_number: id, added_snapshot_id: id },
+    ...{ added_files_count: 1, existing_files_count: 0, deleted_files_count: 0 },
+    ...{ added_rows_count: 1, existing_rows_count: 0, deleted_rows_count: 0 },
+  };
+  return writeManifestList([manifest], { id, parentId: undefined, sequenceNumber: id });
+}
+
+test("a compaction commit with its own manifest needs no DELETE permission, but other snapshot changes do", async () => {
+  const before = withSnapshot(withSnapshot(empty, 1), 2);
+  const merged = withSnapshot(before, 3);
+  const needsDelete = async (after: TableMetadata) =>
+    mayRemoveRows(before, await withoutMergeSnapshot({ read }, before, after));
+  assert.equal(await needsDelete(merged), false);
+  const others = {
+    "a deletion": withSnapshot(before, 3, { summary: { operation: "delete" } }),
+    "an earlier list": withSnapshot(before, 3, { "manifest-list": `${location}/metadata/1` }),
+    "an earlier list with its id": withSnapshot(before, 0, { "parent-snapshot-id": 2 }),
+    "another table's list": withSnapshot(before, 3, { "manifest-list": `${location}/../users/3` }),
+    "a list from before a rebuild": withSnapshot(before, 3, { "manifest-list": `${location}/metadata/${ownList}` }),
+    "another parent": withSnapshot(before, 3, { "parent-snapshot-id": 1 }),
+    "a second snapshot": { ...merged, snapshots: withSnapshot(merged, 4).snapshots },
+    "a reset": { ...merged, "current-snapshot-id": 1 },
+    "another reference": { ...merged, refs: { ...merged.refs, old: { type: "tag", "snapshot-id": 1 } } },
+  };
+  for (const [name, after] of Object.entries(others)) assert.equal(await needsDelete(after), true, name);
+});

@@ -1,0 +1,67 @@
+/**
+ * Predicts from the header of a v2 batch how much it decompresses to, and whether processing its records would block
+ * the event loop. Also defines the limits for decompression.
+ */
+import { ProtocolError } from "@samsa/protocol";
+import {
+  type Compression,
+  canDecompressIncrementally,
+  compression,
+  declaredDecompressedBytes,
+  decompressedSizeExceeds,
+  recordBatch,
+  recordBatchHeaderBytes,
+} from "@samsa/protocol/records";
+
+/** The most bytes that a stored batch may decompress to. Kafka has no limit. */
+export const decompressedBatchBytesMax = 256 * 1024 * 1024;
+/**
+ * The most bytes that an appended batch may decompress to, since its records are held in memory in one piece. Kafka has
+ * no limit.
+ */
+export const appendDecompressedBytesMax = 64 * 1024 * 1024;
+/** The most bytes that a batch may decompress to at once if `wouldBlockEventLoop` is false: one zstd block. */
+export const inlineDecompressedBytesMax = 128 * 1024;
+/** The most bytes that are decompressed or converted at once. That takes 0.1 to 0.2 ms. */
+export const inlineBatchBytesMax = 64 * 1024;
+/** The most records that are parsed at once. */
+export const inlineBatchRecordsMax = 32 * 1024;
+/** A zstd frame may omit its decompressed size. Up to this compressed size, simply trying is worthwhile. */
+const shortZstdBytesMax = 16 * 1024;
+
+/** Returns true for any codec, known or not. `b` must contain the whole header. */
+export function isCompressedBatch(b: Buffer): boolean {
+  return recordBatch.compressionCode(b, 0) !== compression.NONE;
+}
+
+/** Returns NONE for an unknown codec, too. */
+export function batchCompression(b: Buffer): Compression {
+  return recordBatch.compressionCode(b, 0) <= compression.ZSTD ? recordBatch.compression(b, 0) : compression.NONE;
+}
+
+/**
+ * Returns whether processing the records of the v2 batch would block the event loop, judged without decompressing them.
+ */
+export function wouldBlockEventLoop(b: Buffer): boolean {
+  if (recordBatch.recordCount(b, 0) > inlineBatchRecordsMax) return true;
+  const codec = batchCompression(b);
+  // Uncompressed, or an unknown codec.
+  if (codec === compression.NONE) return false;
+  const stored = b.subarray(recordBatchHeaderBytes);
+  if (canDecompressIncrementally(codec)) return isOver(codec, stored);
+  // Reading this many compressed bytes takes time even if they decompress to almost nothing.
+  if (stored.length > inlineBatchBytesMax) return true;
+  const claimed = declaredDecompressedBytes(codec, stored) ?? 0;
+  if (codec === compression.ZSTD && stored.length <= shortZstdBytesMax) return claimed > inlineDecompressedBytesMax;
+  return claimed > inlineBatchBytesMax;
+}
+
+/** Returns false for malformed content, which is rejected when it is decompressed. */
+function isOver(codec: Parameters<typeof decompressedSizeExceeds>[0], stored: Buffer): boolean {
+  try {
+    return decompressedSizeExceeds(codec, stored, inlineBatchBytesMax);
+  } catch (error) {
+    if (error instanceof ProtocolError) return false;
+    throw error;
+  }
+}

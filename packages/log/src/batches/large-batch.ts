@@ -1,0 +1,198 @@
+/**
+ * Processes a batch that would block the event loop, because it decompresses to more than 64 KiB or has very many
+ * records. The work is a generator that yields regularly: gzip and zstd run in the thread pool, everything else in
+ * steps of about 0.1 ms. `incremental-work-runner.ts` runs it.
+ *
+ * Invariants: memory is taken only within the node's budget, and returned by `release` however the work ends; the
+ * batch must not change until then.
+ */
+import type { SharedBuffer, ThreadPoolTask } from "@samsa/env";
+import { ProtocolError } from "@samsa/protocol";
+import {
+  type Compression,
+  type CompressionTask,
+  canDecompressIncrementally,
+  compression,
+  createCompressionTask,
+  createIncrementalDecompressor,
+  DecompressedSizeError,
+  declaredDecompressedBytes,
+  decompressTask,
+  forEachRecord,
+  type RecordView,
+  recordBatch,
+  recordBatchHeaderBytes,
+  releaseDecompressed,
+  visitRecords,
+} from "@samsa/protocol/records";
+import {
+  batchCompression,
+  inlineDecompressedBytesMax,
+  isCompressedBatch,
+  wouldBlockEventLoop,
+} from "./batch-decompression.ts";
+
+/** The bytes that are decompressed, checksummed or compressed per step. */
+export const largeBatchBytesPerStep = 64 * 1024;
+/** The records that are parsed per step. */
+export const largeBatchRecordsPerStep = 8 * 1024;
+
+/** Returns the v2 batch at `at`. */
+export function sliceBatch(b: Buffer, at: number): Buffer {
+  return b.subarray(at, at + recordBatch.sizeInBytes(b, at));
+}
+
+/**
+ * Visits the records of a stored v2 batch synchronously. If that would take too long, it visits none and returns false:
+ * use `LargeBatchMemory.records` with `sliceBatch` then. Throws ProtocolError.
+ */
+export function tryVisitRecordsSync(b: Buffer, at: number, visit: (record: RecordView) => void): boolean {
+  if (wouldBlockEventLoop(sliceBatch(b, at))) return false;
+  try {
+    forEachRecord(b, at, { decompressedBytesMax: inlineDecompressedBytesMax }, visit);
+    return true;
+  } catch (error) {
+    // The stream consists of several gzip members, and only the size of the last one was known.
+    if (error instanceof DecompressedSizeError) return false;
+    throw error;
+  }
+}
+
+/** Yields to other work, then continues. */
+export class YieldToEventLoop {}
+export const yieldToEventLoop = new YieldToEventLoop();
+
+/** Continues when the thread pool has finished the work. */
+export class WaitForThreadPool {
+  readonly work: ThreadPoolTask<Buffer>;
+  error: Error | undefined;
+  result: Buffer | undefined;
+
+  constructor(work: CompressionTask<Buffer>) {
+    this.work = work;
+  }
+}
+
+/** Continues when the node's memory budget has room for this many bytes. */
+export class WaitForMemory {
+  readonly bytes: number;
+  /** The bytes are reserved from then on, even if the work is cancelled before it continues. */
+  isGranted = false;
+
+  constructor(bytes: number) {
+    this.bytes = bytes;
+  }
+}
+
+export type IncrementalWorkPause = YieldToEventLoop | WaitForThreadPool | WaitForMemory;
+export type IncrementalWork<T> = Generator<IncrementalWorkPause, T, undefined>;
+
+export interface MemoryAllocator {
+  takeMemory(sizeInBytes: number): SharedBuffer;
+  releaseReserved(bytes: number): void;
+}
+
+/** The memory for one batch: its share of the node's memory budget, and the buffer that it is decompressed into. */
+export class LargeBatchMemory {
+  readonly #tools: MemoryAllocator;
+  readonly #inflatedBytesMax: number;
+  #reservedBytes = 0;
+  #memory: SharedBuffer | undefined;
+  #inflated: Buffer | undefined;
+
+  /** Batches that decompress to more than `inflatedBytesMax` are refused. */
+  constructor(tools: MemoryAllocator, inflatedBytesMax: number) {
+    this.#tools = tools;
+    this.#inflatedBytesMax = inflatedBytesMax;
+  }
+
+  *reserve(bytes: number): IncrementalWork<void> {
+    const granted = new WaitForMemory(bytes);
+    try {
+      yield granted;
+    } finally {
+      if (granted.isGranted) this.#reservedBytes = bytes;
+    }
+  }
+
+  /**
+   * Returns the decompressed records of a v2 batch, valid until `release`. `times`: reserves this multiple of their
+   * size. Throws ProtocolError.
+   */
+  *records(framed: Buffer, times = 1): IncrementalWork<Buffer> {
+    const stored = framed.subarray(recordBatchHeaderBytes);
+    if (!isCompressedBatch(framed)) return stored;
+    const codec = batchCompression(framed);
+    if (codec === compression.NONE) throw new ProtocolError("", "unknown compression type");
+    if (canDecompressIncrementally(codec)) {
+      const inflation = createIncrementalDecompressor(codec, stored, this.#inflatedBytesMax);
+      yield* this.reserve(inflation.memoryBytes * times);
+      this.#memory = this.#tools.takeMemory(inflation.memoryBytes);
+      inflation.begin(this.#memory.bytes);
+      for (;;) {
+        const inflated = inflation.step(largeBatchBytesPerStep);
+        yield yieldToEventLoop;
+        if (inflated !== undefined) return inflated;
+      }
+    }
+    const most = this.#inflatedBytesMax;
+    const claimed = Math.min(most, declaredDecompressedBytes(codec, stored) ?? most);
+    yield* this.reserve(claimed * times);
+    try {
+      this.#inflated = yield* elsewhere(decompressTask(codec, stored, claimed));
+    } catch (error) {
+      if (!(error instanceof DecompressedSizeError) || claimed === most) throw error;
+      // The stream has several gzip members, or contains a wrong size.
+      this.release();
+      yield* this.reserve(most * times);
+      this.#inflated = yield* elsewhere(decompressTask(codec, stored, most));
+    }
+    return this.#inflated;
+  }
+
+  release(): void {
+    if (this.#inflated !== undefined) releaseDecompressed(this.#inflated);
+    this.#inflated = undefined;
+    this.#memory?.release();
+    this.#memory = undefined;
+    this.#tools.releaseReserved(this.#reservedBytes);
+    this.#reservedBytes = 0;
+  }
+}
+
+/**
+ * Visits the batch's `records` (from `LargeBatchMemory.records`) until `areEnough` returns true, which is checked once
+ * per step. Throws ProtocolError.
+ */
+export function* visitRecordsIncrementally(
+  framed: Buffer,
+  records: Buffer,
+  visit: (record: RecordView) => void,
+  areEnough: () => boolean = () => false,
+): IncrementalWork<void> {
+  const cursor = { at: 0, index: 0 };
+  while (!visitRecords(framed, 0, records, records.length, cursor, largeBatchRecordsPerStep, visit) && !areEnough())
+    yield yieldToEventLoop;
+}
+
+/** `level` as for `compress`. */
+export function* compressIncrementally(
+  codec: Compression,
+  level: number | undefined,
+  bytes: Buffer,
+): IncrementalWork<Buffer> {
+  const work = createCompressionTask(codec, level, bytes);
+  if ("start" in work) return yield* elsewhere(work);
+  for (;;) {
+    const compressed = work.step(largeBatchBytesPerStep);
+    yield yieldToEventLoop;
+    if (compressed !== undefined) return compressed;
+  }
+}
+
+function* elsewhere(work: CompressionTask<Buffer>): IncrementalWork<Buffer> {
+  const inPool = new WaitForThreadPool(work);
+  yield inPool;
+  if (inPool.error !== undefined) throw inPool.error;
+  return inPool.result as Buffer;
+}

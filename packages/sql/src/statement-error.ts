@@ -1,0 +1,25 @@
+/**
+ * Thrown for a statement that cannot be carried out, with the node that is at fault. Where the text is known, it
+ * becomes an SqlError with line, column and caret.
+ */
+import { SqlError } from "./parser/sql-error.ts";
+import type { SyntaxNode, TextRange } from "./parser/tree.ts";
+
+export class StatementError extends Error {
+  override readonly name = "Refusal";
+  readonly at: TextRange;
+
+  constructor({ at }: SyntaxNode, reason: string) {
+    super(reason);
+    this.at = at;
+  }
+}
+
+/** Runs `work` on the tree of that text, and converts StatementError to an SqlError. */
+export function withSqlErrors<Result>(text: string, work: () => Result): Result {
+  try {
+    return work();
+  } catch (error) {
+    throw error instanceof StatementError ? new SqlError(text, error.at.start, error.message) : error;
+  }
+}

@@ -1,0 +1,55 @@
+/**
+ * For tests of services: a node whose streams groups start without delay, and a temporary directory. Both are
+ * gone after the test file.
+ */
+import assert from "node:assert/strict";
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after } from "node:test";
+import { Kafka } from "@samsa/client";
+import { startNode } from "samsa";
+import type { Session } from "../src/service/engine.ts";
+import type { SqlService } from "../src/service/sql-service.ts";
+import { rowToJson } from "../src/values/json-text.ts";
+
+export interface TestNodeFixture {
+  readonly brokers: string;
+  readonly kafka: Kafka;
+  readonly directory: string;
+}
+
+export async function startTestNodeFixture(): Promise<TestNodeFixture> {
+  const directory = await mkdtemp(join(tmpdir(), "samsa-sql-"));
+  const node = await startNode({
+    properties: { "group.streams.heartbeat.interval.ms": "100", "group.streams.min.heartbeat.interval.ms": "100" },
+  });
+  const brokers = node.bootstrapServers;
+  const kafka = new Kafka({ brokers });
+  after(async () => {
+    await kafka.close();
+    await node.stop();
+    await rm(directory, { recursive: true, force: true });
+  });
+  return { brokers, kafka, directory };
+}
+
+/** A session whose queries read from the beginning. */
+export const fromBeginningSession: Session = {
+  properties: new Map([["auto.offset.reset", "earliest"]]),
+  variables: new Map(),
+};
+
+/** Returns each row as JSON, sorted. */
+export async function querySortedJsonRows(service: SqlService, text: string): Promise<string[]> {
+  const result = await service.query(text, fromBeginningSession, { signal: new AbortController().signal });
+  assert(result.type === "rows");
+  const types = result.columns.map(({ type }) => type);
+  const rows: string[] = [];
+  for await (const { columns } of result.rows) rows.push(rowToJson(columns, types));
+  return rows.sort();
+}
+
+export async function waitUntil(isSo: () => Promise<boolean>): Promise<void> {
+  while (!(await isSo())) await new Promise((resolve) => setImmediate(resolve));
+}
