@@ -33,8 +33,8 @@ export class UnconvertibleValue {
   }
 }
 
-export class MisfitError extends Error {
-  override readonly name = "MisfitError";
+export class ConversionError extends Error {
+  override readonly name = "ConversionError";
   readonly misfit: UnconvertibleValue;
 
   constructor(misfit: UnconvertibleValue) {
@@ -43,8 +43,8 @@ export class MisfitError extends Error {
   }
 }
 
-/** Returns the result of a conversion, or throws MisfitError. */
+/** Returns the result of a conversion, or throws ConversionError. */
 export function throwIfUnconvertible<T>(result: T | UnconvertibleValue): T {
-  if (result instanceof UnconvertibleValue) throw new MisfitError(result);
+  if (result instanceof UnconvertibleValue) throw new ConversionError(result);
   return result;
 }

@@ -1,10 +1,10 @@
 /** Connect's Decimal: its text in values, and in JSON and Avro the bytes of its digits at the schema's scale. */
 import {
+  ConversionError,
   decimalDigitsMax,
   exactNumber,
   formatDecimal,
   integerOfTwosComplement,
-  MisfitError,
   parseDecimal,
   printUnquotedJson,
   rescaleDecimalExactly,
@@ -21,7 +21,7 @@ export function decimalScaleOf({ parameters }: Schema): number {
 
 function decimalOf(value: unknown) {
   const decimal = parseDecimal(printUnquotedJson(value));
-  if (decimal === undefined) throw new MisfitError(new UnconvertibleValue(value, "is not a decimal"));
+  if (decimal === undefined) throw new ConversionError(new UnconvertibleValue(value, "is not a decimal"));
   return decimal;
 }
 
@@ -29,7 +29,7 @@ function decimalOf(value: unknown) {
 export function decimalToBytes(value: unknown, scale: number): Buffer {
   const digits = rescaleDecimalExactly(decimalOf(value), scale);
   if (digits === undefined)
-    throw new MisfitError(new UnconvertibleValue(value, `has more digits than the scale ${scale} allows`));
+    throw new ConversionError(new UnconvertibleValue(value, `has more digits than the scale ${scale} allows`));
   return toTwosComplement(digits);
 }
 

@@ -60,7 +60,7 @@ export function schemaOfJson(json: unknown, depth = 0): Schema {
     : { ...schema, default: createJsonDecoder(schema, false)(given) };
 }
 
-/** `replacesNull`: a field that is null gets its default, as those that are missing. Throws MisfitError. */
+/** `replacesNull`: a field that is null gets its default, as those that are missing. Throws ConversionError. */
 export function createJsonDecoder(schema: Schema | undefined, replacesNull: boolean): ValueMapper {
   if (schema === undefined) return (value) => value ?? null;
   const change = presentDecoder(schema, replacesNull);

@@ -1,11 +1,11 @@
-/** The parts from which converters compile the change of a whole value. They throw MisfitError. */
+/** The parts from which converters compile the change of a whole value. They throw ConversionError. */
 import {
   bufferOf,
+  ConversionError,
   decodeTextToBytes,
   getOwnField,
   isMap,
   isPlainObject,
-  MisfitError,
   multiplyAdd,
   type PlainObject,
   setOwnField,
@@ -17,11 +17,11 @@ import type { Schema } from "../connector/index.ts";
 export type ValueMapper = (value: unknown) => unknown;
 
 export function throwConversionError(value: unknown, reason: string): never {
-  throw new MisfitError(new UnconvertibleValue(value, reason));
+  throw new ConversionError(new UnconvertibleValue(value, reason));
 }
 
 const within = (error: unknown, step: string | number): unknown =>
-  error instanceof MisfitError ? new MisfitError(error.misfit.within(step)) : error;
+  error instanceof ConversionError ? new ConversionError(error.misfit.within(step)) : error;
 
 export function listMapper(change: ValueMapper): ValueMapper {
   return (value) => {

@@ -17,7 +17,7 @@ const compactedProperty = "samsa.missed.compacted";
 export interface CompactionCheck {
   /** The end offsets in the topic. */
   readonly ends: ReadonlyMap<number, number>;
-  /** See `ReadResult`. */
+  /** See `TopicReadResult`. */
   readonly gapEnds: ReadonlyMap<number, number>;
   /** Since then, the topic has had the table without interruption. */
   readonly writerStartMs: number;

@@ -20,7 +20,7 @@ export interface QueryTopology {
   readonly rows: MaterializedRows | undefined;
 }
 
-/** The materialized rows of a query's table, laid out as in `Read`, as if they came from its topic. */
+/** The materialized rows of a query's table, laid out as in `ReadStep`, as if they came from its topic. */
 export interface MaterializedRows extends Omit<MaterializedStore, "rowOf"> {
   readonly view: View<SerializedKey, Row>;
   /** Returns null if there is no such row. */

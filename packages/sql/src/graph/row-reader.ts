@@ -1,4 +1,4 @@
-/** Decodes a record into a row, laid out as in `Read`. */
+/** Decodes a record into a row, laid out as in `ReadStep`. */
 import type { RecordOrigin } from "@samsa/client";
 import { bytes, sessionWindowed, timeWindowed, type ValueType } from "@samsa/streams";
 import { bufferOf, debeziumEnvelopeType, type RecordTypes, TypesHeaderReader, typesHeaderName } from "@samsa/values";

@@ -23,7 +23,7 @@ import { convertEach, memoizeByType, type ScalarType } from "./compiled.ts";
 
 type Encode = (value: Value) => unknown;
 
-/** The value must be valid for the type, as results of `decoder` and `convert` are. Throws MisfitError. */
+/** The value must be valid for the type, as results of `decoder` and `convert` are. Throws ConversionError. */
 export function createEncoder(type: Type): (value: Value) => unknown {
   const encode = encoderOf(type);
   return (value) => throwIfUnconvertible(encode(value));
@@ -119,7 +119,9 @@ function structEncoder(type: StructType): Encode {
     for (const { name, property = name, isRequired, index, encode } of fields) {
       const value = (struct as Value[])[index] ?? null;
       const plain =
-        value === null && isRequired === true ? new UnconvertibleValue(null, "is not allowed in a required field") : encode(value);
+        value === null && isRequired === true
+          ? new UnconvertibleValue(null, "is not allowed in a required field")
+          : encode(value);
       if (plain instanceof UnconvertibleValue) return plain.within(name);
       setOwnField(object, property, plain);
     }

@@ -1,4 +1,4 @@
-/** Turns the values of the registry's codecs into Connect's. Throws MisfitError. */
+/** Turns the values of the registry's codecs into Connect's. Throws ConversionError. */
 import type { AnnotatedType } from "@samsa/registry/types";
 import { createDecoder, isExactNumber, printUnquotedJson, shortestFloat32, throwIfUnconvertible } from "@samsa/values";
 import { decimalOfBytes, formatDecimalAtScale } from "../decimals.ts";

@@ -1,4 +1,4 @@
-/** Turns Connect's values into those that the registry's codecs take. Throws MisfitError. */
+/** Turns Connect's values into those that the registry's codecs take. Throws ConversionError. */
 import type { AnnotatedType } from "@samsa/registry/types";
 import { createDecoder, createEncoder, isExactNumber, type Type, throwIfUnconvertible } from "@samsa/values";
 import type { Schema } from "../../connector/index.ts";

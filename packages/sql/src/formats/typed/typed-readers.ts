@@ -1,11 +1,11 @@
 /** Converts plain values whose type is known, from a schema or from the header `samsa.types`, to column values. */
 import type { AnnotatedType } from "@samsa/registry/types";
 import {
+  ConversionError,
   createDecoder,
   findTypeMismatch,
   getOwnField,
   isPlainObject,
-  MisfitError,
   type Type,
   throwIfUnconvertible,
   UnconvertibleValue,
@@ -38,7 +38,7 @@ export function typedValueReader(written: AnnotatedType, column: SqlType, path: 
     try {
       return decoded === null ? null : finish(decoded);
     } catch (error) {
-      throw error instanceof MisfitError ? new MisfitError(error.misfit.within(path)) : error;
+      throw error instanceof ConversionError ? new ConversionError(error.misfit.within(path)) : error;
     }
   };
 }

@@ -13,7 +13,7 @@ import type { Row, SqlValue } from "../../values/sql-value.ts";
 export type RowBatches = AsyncGenerator<readonly Row[], void, undefined>;
 
 export interface PullQueryContext {
-  /** Reads the current rows of a stream or table, laid out as in `Read`. */
+  /** Reads the current rows of a stream or table, laid out as in `ReadStep`. */
   readonly read: (step: ReadStep) => AsyncIterable<readonly Row[]>;
   readonly log: ProcessingLog;
 }

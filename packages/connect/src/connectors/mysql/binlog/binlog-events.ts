@@ -10,7 +10,7 @@ import type { Row } from "../records/change-records.ts";
 import type { ServerFlavor } from "../settings.ts";
 import type { CharacterSets } from "./character-sets.ts";
 import { type BinlogStatement, parseBinlogStatement, type TableName } from "./statements.ts";
-import { type BinlogTable, TableMap } from "./table-map.ts";
+import { type BinlogTable, BinlogTableMap } from "./table-map.ts";
 
 export interface ChangedRow {
   readonly before: Row | null;
@@ -77,7 +77,7 @@ export class BinlogEventDecoder {
   readonly #characterSets: CharacterSets;
   readonly #flavor: ServerFlavor;
   /** By the ids of the tables. */
-  readonly #maps = new Map<number, TableMap>();
+  readonly #maps = new Map<number, BinlogTableMap>();
 
   constructor(characterSets: CharacterSets, flavor: ServerFlavor) {
     this.#flavor = flavor;
@@ -122,7 +122,7 @@ export class BinlogEventDecoder {
   #learn(event: TableMapEvent, body: Buffer): void {
     const known = this.#maps.get(event.tableId);
     if (known?.body.equals(body) === true) known.prepare(event);
-    else this.#maps.set(event.tableId, new TableMap(event, body, this.#characterSets, this.#flavor));
+    else this.#maps.set(event.tableId, new BinlogTableMap(event, body, this.#characterSets, this.#flavor));
   }
 
   #rowsOf(code: number, event: RowsEvent): Content {

@@ -31,7 +31,7 @@ const utf8Collation = 45;
 
 type Correction = (value: unknown) => unknown;
 
-export class TableMap {
+export class BinlogTableMap {
   readonly table: BinlogTable;
   /** The event without its header and checksum. */
   readonly body: Buffer;

@@ -3,7 +3,7 @@ import { epochDayOf, normalizeInteger, shortestFloat32 } from "@samsa/values";
 import type { Schema } from "../../../connector/index.ts";
 import { bitsCodec, byteaCodec } from "../../postgresql/values/binary.ts";
 import {
-  type Codec,
+  type PostgresCodec,
   semanticStringCodec,
   stringCodec,
   type ValueHandlingModes,
@@ -33,7 +33,7 @@ export interface ColumnType {
   readonly labels: readonly string[];
 }
 
-const ofText = (codec: Codec, sqlType: string): ColumnCodec => ({
+const ofText = (codec: PostgresCodec, sqlType: string): ColumnCodec => ({
   schema: codec.schema,
   sqlType,
   read: (value) => codec.read(String(value)),
@@ -172,7 +172,7 @@ function unsignedCodec(modes: MysqlValueHandlingModes): ColumnCodec {
 }
 
 /** 0000-00-00 is no date. As in Debezium, it becomes null, or the epoch if the column is NOT NULL. */
-function ofDate(codec: Codec, sqlType: string, isNullable: boolean): ColumnCodec {
+function ofDate(codec: PostgresCodec, sqlType: string, isNullable: boolean): ColumnCodec {
   const zero = isNullable ? null : codec.read("1970-01-01 00:00:00");
   const isZero = (value: unknown): boolean => /^\d{4}-(?:00|\d\d-00)/.test(String(value));
   const difference = `are written as ${isNullable ? "null" : "1970-01-01"} if their month or day is zero`;
@@ -196,7 +196,7 @@ function isPastMonth(text: string): boolean {
 }
 
 /** Times are durations here, and may be negative or longer than a day. */
-function ofTime(codec: Codec): ColumnCodec {
+function ofTime(codec: PostgresCodec): ColumnCodec {
   const kind = codec.schema.type as "string" | "int32" | "int64";
   return {
     schema: { ...codec.schema, logical: { kind } },

@@ -11,7 +11,7 @@ import {
 } from "../../debezium/envelope-schema.ts";
 import { formatTableName, type TableName } from "../catalog/table-catalog.ts";
 import type { PostgresType } from "../catalog/type-catalog.ts";
-import type { Codec, ValueHandlingModes } from "../values/codec.ts";
+import type { PostgresCodec, ValueHandlingModes } from "../values/codec.ts";
 import { codecOfType, unknownTypeCodec } from "../values/codec-of-type.ts";
 import type { RowColumn, RowLayout } from "./row-layout.ts";
 
@@ -29,7 +29,7 @@ const sourceWithTypes = createSourceInfoField("postgresql", ownFields, true);
 
 export interface MappedColumn extends RowColumn {
   /** Undefined if the column is left out. */
-  readonly codec: Codec | undefined;
+  readonly codec: PostgresCodec | undefined;
   /** Whether it is part of the record's key. */
   readonly isKey: boolean;
   /** Whether the schema forbids null. */
@@ -128,7 +128,7 @@ function hasDeferrableKey(columns: readonly MappedColumn[]): boolean {
   );
 }
 
-function fieldOf({ name, typeId, current }: RowColumn, codec: Codec, isRequired: boolean): SchemaField {
+function fieldOf({ name, typeId, current }: RowColumn, codec: PostgresCodec, isRequired: boolean): SchemaField {
   const constant = current?.defaultText && current.typeId === typeId ? constantOf(current.defaultText) : undefined;
   const defaultValue = constant === undefined ? undefined : codec.read(constant);
   return {

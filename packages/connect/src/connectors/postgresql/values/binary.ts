@@ -1,14 +1,14 @@
 /** bytea, bit strings and points. */
-import { booleanCodec, type Codec, stringCodec, type ValueHandlingModes, withLogicalType } from "./codec.ts";
+import { booleanCodec, type PostgresCodec, stringCodec, type ValueHandlingModes, withLogicalType } from "./codec.ts";
 
 /** The connection sets `bytea_output` to hex, so the text begins with \x. */
 const hexOf = (text: string): string => text.slice(2);
 const bytesOf = (text: string): Buffer => Buffer.from(hexOf(text), "hex");
 
-const asText = (encoding: "hex" | "base64" | "base64url", read: Codec["read"]): Codec =>
+const asText = (encoding: "hex" | "base64" | "base64url", read: PostgresCodec["read"]): PostgresCodec =>
   withLogicalType({ ...stringCodec, read }, { kind: "bytes", encoding });
 
-export function byteaCodec(modes: ValueHandlingModes): Codec {
+export function byteaCodec(modes: ValueHandlingModes): PostgresCodec {
   switch (modes["binary.handling.mode"]) {
     case "bytes":
       return { schema: { type: "bytes" }, read: bytesOf };
@@ -24,7 +24,7 @@ export function byteaCodec(modes: ValueHandlingModes): Codec {
 const unlimitedBits = 2_147_483_647;
 
 /** `bit(n)` and `varbit(n)`: the last bit is the lowest one of the first byte. */
-export function bitsCodec(modifier: number, isVarying: boolean): Codec {
+export function bitsCodec(modifier: number, isVarying: boolean): PostgresCodec {
   const length = modifier > 0 ? modifier : unlimitedBits;
   if (length === 1) return { ...booleanCodec, read: (text) => text === "1" };
   const fixedBytes = isVarying ? 0 : Math.ceil(length / 8);
@@ -42,7 +42,7 @@ export function bitsCodec(modifier: number, isVarying: boolean): Codec {
 }
 
 /** Bytes do not say how many bits there are. Sinks use the column's limit, or else drop leading zeros. */
-export function varbitCodec(modifier: number, modes: ValueHandlingModes): Codec {
+export function varbitCodec(modifier: number, modes: ValueHandlingModes): PostgresCodec {
   if (modes["varbit.handling.mode"] === "string") return stringCodec;
   const isKept = (text: string): boolean => (modifier > 0 ? text.length === modifier : !text.startsWith("0"));
   const loss = "have lost their length or leading zeros: set varbit.handling.mode=string, and take a new snapshot";
@@ -52,7 +52,7 @@ export function varbitCodec(modifier: number, modes: ValueHandlingModes): Codec 
 /** Well-known binary: the byte order, the type and two doubles, all little-endian. */
 const pointType = 1;
 
-export const pointCodec: Codec = {
+export const pointCodec: PostgresCodec = {
   schema: {
     type: "struct",
     fields: [

@@ -3,11 +3,11 @@ import type { PostgresType } from "../catalog/type-catalog.ts";
 import { bitsCodec, byteaCodec, pointCodec, varbitCodec } from "./binary.ts";
 import {
   booleanCodec,
-  type Codec,
   doubleCodec,
   floatCodec,
   intCodec,
   longCodec,
+  type PostgresCodec,
   semanticStringCodec,
   stringCodec,
   type ValueHandlingModes,
@@ -16,9 +16,9 @@ import { arrayCodec, enumCodec, hstoreCodec } from "./composed.ts";
 import { moneyCodec, numericCodec } from "./numeric.ts";
 import { dateCodec, intervalCodec, timeCodec, timestampCodec, zonedTimeCodec, zonedTimestampCodec } from "./times.ts";
 
-type MakeCodec = (modifier: number, modes: ValueHandlingModes) => Codec;
+type MakeCodec = (modifier: number, modes: ValueHandlingModes) => PostgresCodec;
 const always =
-  (codec: Codec): MakeCodec =>
+  (codec: PostgresCodec): MakeCodec =>
   () =>
     codec;
 
@@ -58,13 +58,17 @@ const codecs: ReadonlyMap<string, MakeCodec> = new Map<string, MakeCodec>([
 ]);
 
 /** PostgreSQL's text of the value. Debezium writes it as bytes. */
-export function unknownTypeCodec(modes: ValueHandlingModes): Codec {
+export function unknownTypeCodec(modes: ValueHandlingModes): PostgresCodec {
   const isBytes = modes["binary.handling.mode"] === "bytes";
   return isBytes ? { schema: { type: "bytes" }, read: (text) => Buffer.from(text) } : stringCodec;
 }
 
 /** Undefined for types that Debezium leaves out, such as composite types and polygons. */
-export function codecOfType(type: PostgresType, typeModifier: number, modes: ValueHandlingModes): Codec | undefined {
+export function codecOfType(
+  type: PostgresType,
+  typeModifier: number,
+  modes: ValueHandlingModes,
+): PostgresCodec | undefined {
   const modifier = type.domainModifier ?? typeModifier;
   if (type.labels !== undefined) return enumCodec(type.labels);
   if (type.element !== undefined) {

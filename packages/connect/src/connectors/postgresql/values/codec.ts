@@ -2,7 +2,7 @@
 import { normalizeInteger, type Type } from "@samsa/values";
 import type { Schema } from "../../../connector/index.ts";
 
-export interface Codec {
+export interface PostgresCodec {
   /** Without `optional` and `default`, which belong to the column. */
   readonly schema: Schema;
   /** Returns null for values that have no counterpart in the schema, such as numeric NaN. */
@@ -29,27 +29,27 @@ export interface ValueHandlingModes {
   readonly "varbit.handling.mode"?: "bytes" | "string";
 }
 
-const plain = (type: Schema["type"], read: Codec["read"]): Codec => ({ schema: { type }, read });
+const plain = (type: Schema["type"], read: PostgresCodec["read"]): PostgresCodec => ({ schema: { type }, read });
 
 /** The same codec with the column's type, where the schema alone does not say it. */
-export const withLogicalType = (codec: Codec, logical: Type): Codec => ({
+export const withLogicalType = (codec: PostgresCodec, logical: Type): PostgresCodec => ({
   ...codec,
   schema: { ...codec.schema, logical },
 });
 
 /** A string with the name of a semantic type. */
-export const semanticStringCodec = (name: string, read: Codec["read"] = (text) => text): Codec => ({
+export const semanticStringCodec = (name: string, read: PostgresCodec["read"] = (text) => text): PostgresCodec => ({
   schema: { type: "string", name, version: 1 },
   read,
 });
 
-export const stringCodec: Codec = plain("string", (text) => text);
-export const booleanCodec: Codec = plain("boolean", (text) => text === "t" || text === "true");
-export const doubleCodec: Codec = plain("double", Number);
-export const floatCodec: Codec = plain("float", Number);
-export const intCodec = (type: "int16" | "int32"): Codec => plain(type, Number);
+export const stringCodec: PostgresCodec = plain("string", (text) => text);
+export const booleanCodec: PostgresCodec = plain("boolean", (text) => text === "t" || text === "true");
+export const doubleCodec: PostgresCodec = plain("double", Number);
+export const floatCodec: PostgresCodec = plain("float", Number);
+export const intCodec = (type: "int16" | "int32"): PostgresCodec => plain(type, Number);
 
 const safeDigits = 15;
-export const longCodec: Codec = plain("int64", (text) =>
+export const longCodec: PostgresCodec = plain("int64", (text) =>
   text.length <= safeDigits ? Number(text) : normalizeInteger(BigInt(text)),
 );

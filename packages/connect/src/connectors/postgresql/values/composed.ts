@@ -1,14 +1,14 @@
 /** Arrays, hstore and enumerations. */
-import { type Codec, semanticStringCodec, type ValueHandlingModes } from "./codec.ts";
+import { type PostgresCodec, semanticStringCodec, type ValueHandlingModes } from "./codec.ts";
 
-export function enumCodec(labels: readonly string[]): Codec {
+export function enumCodec(labels: readonly string[]): PostgresCodec {
   const { schema, read } = semanticStringCodec("io.debezium.data.Enum");
   return { schema: { ...schema, parameters: { allowed: labels.join(",") } }, read };
 }
 
 /** An array of one dimension. More dimensions come as arrays in arrays, though the schema has one. */
-export function arrayCodec(element: Codec): Codec {
-  const codec: Codec = {
+export function arrayCodec(element: PostgresCodec): PostgresCodec {
+  const codec: PostgresCodec = {
     schema: { type: "array", items: { ...element.schema, optional: true } },
     read: (text) => new ArrayReader(text, element).read(),
   };
@@ -27,10 +27,10 @@ const dimensionsMax = 6;
 /** Reads texts like {1,NULL,"a \"quoted\" one"}. */
 class ArrayReader {
   readonly #text: string;
-  readonly #element: Codec;
+  readonly #element: PostgresCodec;
   #at: number;
 
-  constructor(text: string, element: Codec) {
+  constructor(text: string, element: PostgresCodec) {
     this.#text = text;
     this.#element = element;
     // Arrays that do not begin at 1 have their bounds in front, such as [0:1]={7,8}.
@@ -76,7 +76,7 @@ class ArrayReader {
 const hstorePair = /"((?:[^"\\]|\\.)*)"=>(?:NULL|"((?:[^"\\]|\\.)*)")/g;
 const unescaped = (text: string): string => text.replaceAll(/\\(.)/gs, "$1");
 
-export function hstoreCodec(modes: ValueHandlingModes): Codec {
+export function hstoreCodec(modes: ValueHandlingModes): PostgresCodec {
   const entries = (text: string): Record<string, string | null> =>
     Object.fromEntries(
       [...text.matchAll(hstorePair)].map(([, key = "", value]) => [

@@ -1,9 +1,9 @@
 /** numeric and money. */
 import { parseDecimal, type Type, toTwosComplement } from "@samsa/values";
 import { logicalTypeNames } from "../../../connector/logical-names.ts";
-import { type Codec, doubleCodec, stringCodec, type ValueHandlingModes, withLogicalType } from "./codec.ts";
+import { doubleCodec, type PostgresCodec, stringCodec, type ValueHandlingModes, withLogicalType } from "./codec.ts";
 
-const variableScaleSchema: Codec["schema"] = {
+const variableScaleSchema: PostgresCodec["schema"] = {
   type: "struct",
   fields: [
     { type: "int32", optional: false, field: "scale" },
@@ -17,7 +17,7 @@ const variableScaleSchema: Codec["schema"] = {
 /** The modifier of numeric(precision, scale) has both, plus the length of PostgreSQL's header. */
 const headerBytes = 4;
 
-export function numericCodec(modifier: number, modes: ValueHandlingModes): Codec {
+export function numericCodec(modifier: number, modes: ValueHandlingModes): PostgresCodec {
   const mode = modes["decimal.handling.mode"];
   if (mode === "double") return doubleCodec;
   if (modifier < headerBytes) {
@@ -40,7 +40,7 @@ const decimalType = (precision: number, scale: number): Type => ({
 });
 
 /** The connection sets `lc_monetary` to C, so the text is like -$1,234.50. It stands for an int64 of cents. */
-export function moneyCodec(modes: ValueHandlingModes): Codec {
+export function moneyCodec(modes: ValueHandlingModes): PostgresCodec {
   const amount = (text: string): string => text.replaceAll(/[^\d.-]/g, "");
   const mode = modes["decimal.handling.mode"];
   if (mode === "double") return { ...doubleCodec, read: (text) => Number(amount(text)) };
@@ -48,7 +48,7 @@ export function moneyCodec(modes: ValueHandlingModes): Codec {
   return withLogicalType({ schema, read: amount }, decimalType(19, 2));
 }
 
-const decimal = (parameters: Readonly<Record<string, string>>): Codec => ({
+const decimal = (parameters: Readonly<Record<string, string>>): PostgresCodec => ({
   schema: { type: "bytes", name: logicalTypeNames.decimal, version: 1, parameters },
   read: (text) => (isNumber(text) ? text : null),
   misfitOf,

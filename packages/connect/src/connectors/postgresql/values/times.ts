@@ -3,13 +3,13 @@
  * PostgreSQL's text has one form.
  */
 import { epochDayOf, isInIntegerRange, multiplyAdd, normalizeInteger, type TimeType } from "@samsa/values";
-import { type Codec, semanticStringCodec, type ValueHandlingModes, withLogicalType } from "./codec.ts";
+import { type PostgresCodec, semanticStringCodec, type ValueHandlingModes, withLogicalType } from "./codec.ts";
 
 /** What PostgreSQL has where no precision is declared, and at most. */
 const microsecondDigits = 6;
 const dayMs = 86_400_000;
 
-const integer = (type: "int32" | "int64", name: string, read: Codec["read"]): Codec => ({
+const integer = (type: "int32" | "int64", name: string, read: PostgresCodec["read"]): PostgresCodec => ({
   schema: { type, name, version: 1 },
   read,
 });
@@ -18,14 +18,14 @@ function precisionOf(modifier: number): number {
   return modifier < 0 ? microsecondDigits : modifier;
 }
 
-const asText = (name: string, kind: TimeType["kind"], modifier: number, read: Codec["read"]): Codec =>
+const asText = (name: string, kind: TimeType["kind"], modifier: number, read: PostgresCodec["read"]): PostgresCodec =>
   withLogicalType(semanticStringCodec(name, read), {
     kind,
     digits: precisionOf(modifier) <= 3 ? 3 : 6,
     encoding: "text",
   });
 
-export function dateCodec(modes: ValueHandlingModes): Codec {
+export function dateCodec(modes: ValueHandlingModes): PostgresCodec {
   const mode = modes["time.precision.mode"];
   if (mode === "isostring") return semanticStringCodec("io.debezium.time.IsoDate", (text) => isoDate(text));
   const name = mode === "connect" ? "org.apache.kafka.connect.data.Date" : "io.debezium.time.Date";
@@ -47,7 +47,7 @@ function daysOf(text: string): number {
   return dateParts(text).epochDay;
 }
 
-export function timeCodec(modifier: number, modes: ValueHandlingModes): Codec {
+export function timeCodec(modifier: number, modes: ValueHandlingModes): PostgresCodec {
   const mode = modes["time.precision.mode"];
   if (mode === "isostring") return asText("io.debezium.time.IsoTime", "time", modifier, (text) => `${text}Z`);
   if (mode === "connect") {
@@ -63,7 +63,7 @@ export function timeCodec(modifier: number, modes: ValueHandlingModes): Codec {
 }
 
 /** In UTC, since Connect has no times with another zone. */
-const utcTimeCodec: Codec = semanticStringCodec("io.debezium.time.ZonedTime", (text) => {
+const utcTimeCodec: PostgresCodec = semanticStringCodec("io.debezium.time.ZonedTime", (text) => {
   const [, time = "", sign = "+", hours = "0", minutes = "0", seconds = "0"] =
     /^([\d:.]+)([+-])(\d+):?(\d+)?:?(\d+)?$/.exec(text) ?? [];
   const offsetSeconds = (Number(hours) * 60 + Number(minutes)) * 60 + Number(seconds);
@@ -79,12 +79,12 @@ const utcTimeCodec: Codec = semanticStringCodec("io.debezium.time.ZonedTime", (t
   return `${clock.join(":")}${fraction === "" ? "" : `.${fraction}`}Z`;
 });
 
-export const zonedTimeCodec: Codec = {
+export const zonedTimeCodec: PostgresCodec = {
   ...utcTimeCodec,
   lossOf: (text) => (text.endsWith("+00") ? undefined : "are written in UTC, without their own time zone"),
 };
 
-export function timestampCodec(modifier: number, modes: ValueHandlingModes): Codec {
+export function timestampCodec(modifier: number, modes: ValueHandlingModes): PostgresCodec {
   const mode = modes["time.precision.mode"];
   const precision = precisionOf(modifier);
   if (mode === "isostring")
@@ -96,7 +96,7 @@ export function timestampCodec(modifier: number, modes: ValueHandlingModes): Cod
   return epochCodec("io.debezium.time.MicroTimestamp", 6);
 }
 
-export function zonedTimestampCodec(modifier: number): Codec {
+export function zonedTimestampCodec(modifier: number): PostgresCodec {
   return asText("io.debezium.time.ZonedTimestamp", "timestamptz", modifier, (text) =>
     isoTimestamp(text, precisionOf(modifier)),
   );
@@ -113,7 +113,7 @@ function isoTimestamp(text: string, fractionDigits: number): string {
 
 const longMax = 2n ** 63n - 1n;
 
-function epochCodec(name: string, digits: TimeType["digits"]): Codec {
+function epochCodec(name: string, digits: TimeType["digits"]): PostgresCodec {
   const unitsOf = (text: string): number | bigint => {
     if (text === "infinity") return longMax;
     if (text === "-infinity") return -longMax - 1n;
@@ -176,7 +176,7 @@ function readInterval(text: string): Interval {
 
 const daysPerMonth = 365.25 / 12;
 
-export function intervalCodec(modes: ValueHandlingModes): Codec {
+export function intervalCodec(modes: ValueHandlingModes): PostgresCodec {
   if (modes["interval.handling.mode"] === "string") {
     return semanticStringCodec("io.debezium.time.Interval", (text) => {
       const { years, months, days, hours, minutes, seconds } = readInterval(text);
