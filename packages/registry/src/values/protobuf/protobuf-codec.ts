@@ -10,7 +10,8 @@ import {
 import type { SchemaSource } from "../../schemas/schema.ts";
 import type { Decoder, Encoder } from "../codec.ts";
 import { recordInvalidUtf8Text, resetInvalidUtf8Text } from "../invalid-utf8.ts";
-import { fromProtobufMessage, type SkippedFieldListener, toProtobufMessage } from "./protobuf-fields.ts";
+import { fromProtobufMessage, toProtobufMessage } from "./protobuf-fields.ts";
+import { refuseOtherWireType, type SkippedFieldListener } from "./skipped-fields.ts";
 
 export interface ProtobufEncoder extends Encoder {
   /** The message's indexes in its file. */
@@ -67,10 +68,6 @@ export function protobufDecoders(
       },
     };
   };
-}
-
-function refuseOtherWireType(_: number, name: string | undefined): void {
-  if (name !== undefined) throw new Error(`the field ${name} has another type than in the schema`);
 }
 
 /** The library refuses invalid UTF-8 in proto3, and calls `string` only where it does not. */

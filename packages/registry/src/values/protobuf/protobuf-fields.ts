@@ -2,6 +2,7 @@
  * Converts Protobuf messages to plain objects and back: enums are names, and 64-bit integers are numbers, or bigints
  * beyond 2^53. Fields without presence have their defaults if they are missing, as in all languages.
  */
+
 import protobuf from "protobufjs";
 import { isMapEntry } from "../../schemas/protobuf/index.ts";
 import {
@@ -13,6 +14,7 @@ import {
   mapOrObjectEntries,
 } from "../codec.ts";
 import { isIntegerText } from "../json-forms.ts";
+import type { SkippedFieldListener } from "./skipped-fields.ts";
 
 /** The library's representation of a 64-bit integer. */
 interface Halves {
@@ -125,9 +127,6 @@ function withCanonicalNames(type: protobuf.Type, given: Values, path: string): V
   }
   return Object.fromEntries(values);
 }
-
-/** Gets each field that the decoder has skipped. It has a `name` if the schema has its number, with another wire type. */
-export type SkippedFieldListener = (number: number, name: string | undefined) => void;
 
 export function fromProtobufMessage(
   type: protobuf.Type,
