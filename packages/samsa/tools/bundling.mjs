@@ -8,7 +8,13 @@ import { fileURLToPath } from "node:url";
 const tools = dirname(fileURLToPath(import.meta.url));
 export const root = join(tools, "..", "..", "..");
 
-const neverNeeded = ["@fastify/ajv-compiler", "@fastify/fast-json-stringify-compiler", "light-my-request", "pino"];
+const neverNeeded = [
+  "@fastify/ajv-compiler",
+  "@fastify/fast-json-stringify-compiler",
+  "light-my-request",
+  "pino",
+  "aws-ssl-profiles",
+];
 
 /** @type {import("esbuild").BuildOptions} */
 export const bundling = {

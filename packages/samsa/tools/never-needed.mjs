@@ -1,3 +1,6 @@
-/** Replaces dependencies of fastify that the console does not use: its logger, its validation, and glob patterns. */
+/**
+ * Replaces dependencies that are never used: fastify's logger, validation and glob patterns, and the certificates of
+ * Amazon RDS, which mysql2 only loads for a named TLS profile.
+ */
 export const glob = undefined;
 export default undefined;
