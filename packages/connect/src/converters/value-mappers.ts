@@ -97,3 +97,8 @@ export function dateValueMapper({ type, name }: Schema): ValueMapper {
     return multiplyAdd(ms, 10 ** (named.digits - 3), 0);
   };
 }
+
+/** Without a schema, an object with `toJSON` stands for its result. Dates and bytes have types of their own. */
+export function jsonFormOf(value: unknown): unknown {
+  return hasMembers(value) && "toJSON" in value && typeof value.toJSON === "function" ? value.toJSON() : value;
+}

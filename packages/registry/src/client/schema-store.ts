@@ -86,10 +86,17 @@ export class SchemaStore {
 
   /** Loads all current versions of a subject. */
   async loadVersions(subject: string, retry: RetryOptions): Promise<void> {
+    for (const schema of await this.versions(subject, retry)) this.add(schema);
+  }
+
+  /** Returns all current versions of a subject, the oldest first. */
+  async versions(subject: string, retry: RetryOptions): Promise<StoredSchema[]> {
     const path = `/subjects/${encodeURIComponent(subject)}/versions`;
     const versions = (await this.#api.request("GET", path, retry)) as readonly number[];
+    const schemas: StoredSchema[] = [];
     // One after the other: registries limit requests, and old versions are few.
-    for (const version of versions) this.add(await this.version(subject, version, retry));
+    for (const version of versions) schemas.push(await this.version(subject, version, retry));
+    return schemas;
   }
 
   async version(subject: string, version: number | "latest", retry: RetryOptions): Promise<StoredSchema> {

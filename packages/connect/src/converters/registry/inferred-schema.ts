@@ -2,27 +2,32 @@
  * Schemas for values that come without one. They grow with the records: all fields are optional, since others may lack
  * them, and a field is known from its first value on.
  */
+import { sanitizeName } from "@samsa/registry/types";
 import { isExactNumber, isMap, parseFloatExactly, printUnquotedJson } from "@samsa/values";
 import type { Schema, SchemaField } from "../../connector/index.ts";
 import { logicalTypeNames, timestampSchema } from "../../connector/logical-names.ts";
-import { isDate, mapEntriesOf, throwConversionError } from "../value-mappers.ts";
+import { isDate, jsonFormOf, mapEntriesOf, throwConversionError } from "../value-mappers.ts";
 
 const depthMax = 50;
 const optional = true;
 
-/** Returns `known` itself if the value fits. Throws if the value is too deep. */
-export function widenSchema(known: Schema | undefined, value: unknown, depth = 0): Schema {
+/** Returns `known` itself if the value fits. Throws if the value is too deep. `isSanitized`: the format replaces characters in names. */
+export function widenSchema(known: Schema | undefined, given: unknown, isSanitized: boolean, depth = 0): Schema {
+  const value = jsonFormOf(given);
   if (depth > depthMax) throw new Error(`The value is nested more than ${depthMax} levels deep.`);
   if (value === null || value === undefined) return known ?? { type: "string", optional };
   if (ArrayBuffer.isView(value)) return among(known, ["bytes"], "bytes");
   if (Array.isArray(value)) {
     const items = known?.type === "array" ? known.items : undefined;
-    const requested = value.reduce<Schema | undefined>((schema, item) => widenSchema(schema, item, depth + 1), items);
+    const requested = value.reduce<Schema | undefined>(
+      (schema, item) => widenSchema(schema, item, isSanitized, depth + 1),
+      items,
+    );
     if (known?.type === "array" && requested === items) return known;
     return { type: "array", items: requested ?? { type: "string", optional }, optional };
   }
   if (isDate(value)) return known ?? { ...timestampSchema, optional };
-  if (typeof value === "object" && !isExactNumber(value)) return structWith(known, value, depth);
+  if (typeof value === "object" && !isExactNumber(value)) return structWith(known, value, isSanitized, depth);
   if (typeof value === "boolean") return among(known, ["boolean"], "boolean");
   if (known?.name === logicalTypeNames.decimal) return known;
   if (typeof value === "string") return among(known, ["string"], "string");
@@ -37,10 +42,10 @@ function among(known: Schema | undefined, types: readonly Schema["type"][], type
   return known !== undefined && types.includes(known.type) ? known : { type, optional };
 }
 
-function structWith(known: Schema | undefined, value: object, depth: number): Schema {
+function structWith(known: Schema | undefined, value: object, isSanitized: boolean, depth: number): Schema {
   if (known?.type === "map") {
     const values = mapEntriesOf(value).reduce<Schema | undefined>(
-      (schema, [, each]) => widenSchema(schema, each, depth + 1),
+      (schema, [, each]) => widenSchema(schema, each, isSanitized, depth + 1),
       known.values,
     );
     return values === known.values ? known : { ...known, values };
@@ -50,18 +55,31 @@ function structWith(known: Schema | undefined, value: object, depth: number): Sc
   let hasChanged = known?.type !== "struct";
   if (Symbol.iterator in value && !isMap(value))
     throwConversionError([...(value as Iterable<unknown>)], "is not an array");
-  for (const [key, each] of mapEntriesOf(value)) {
+  const entries = mapEntriesOf(value);
+  for (const [key, each] of entries) {
     const field = String(key);
-    const present = fields.get(field);
+    const name = isSanitized && !fields.has(field) ? registeredNameOf(field, fields, entries) : field;
+    const present = fields.get(name);
     // Null says nothing about the type.
     if (each === null || each === undefined) continue;
-    const schema = widenSchema(present, each, depth + 1);
-    if (schema === present) continue;
+    const schema = widenSchema(present, each, isSanitized, depth + 1);
+    if (schema === present && name === field) continue;
     hasChanged = true;
-    fields.set(field, { ...schema, field });
+    fields.set(name, { ...schema, field });
   }
   if (!hasChanged && known !== undefined) return known;
   return { type: "struct", ...(depth > 0 ? { optional } : {}), ...named(known), fields: [...fields.values()] };
+}
+
+/** A registered schema has the sanitized name. Without a letter, that could stand for any other name. */
+function registeredNameOf(
+  field: string,
+  fields: ReadonlyMap<string, SchemaField>,
+  entries: readonly (readonly [unknown, unknown])[],
+): string {
+  const name = sanitizeName(field);
+  const isFree = fields.get(name)?.field === name && !entries.some(([key]) => key === name);
+  return isFree && /[a-z]/i.test(name) ? name : field;
 }
 
 function named(known: Schema | undefined): Pick<Schema, "name"> {

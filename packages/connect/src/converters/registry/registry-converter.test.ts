@@ -297,7 +297,7 @@ test("the Avro converter reports decimals that it leaves as bytes because they a
   assert.match(String((await readWithId("avro", id, [2, 1, 2, 2, 2, 1, 2, 0, 0])).loss), /decimals within parts/);
 });
 
-test("a Protobuf schema is extended for schemaless values only if its fields keep their numbers", async () => {
+test("a Protobuf schema that is extended for schemaless values keeps its field numbers, and a recursive one is not extended", async () => {
   const written = async (topic: string, fields: string, value: object) => {
     registry.add(`${topic}-value`, `syntax="proto3"; message M { ${fields} }`, { schemaType: "PROTOBUF" });
     return (await converterNamed("protobuf").toBytes(topic, { value }))?.subarray(6);
@@ -305,7 +305,7 @@ test("a Protobuf schema is extended for schemaless values only if its fields kee
   const swapped = "int32 a = 2; int32 b = 1;";
   assert.deepEqual(await written("ordered", "int32 a = 1;", { c: 3, a: 7 }), Buffer.of(8, 7, 16, 3));
   assert.deepEqual(await written("fitting", swapped, { a: 7 }), Buffer.of(16, 7));
-  await assert.rejects(written("swapped", swapped, { a: 7, c: 3 }), /other numbers/);
+  assert.deepEqual(await written("swapped", swapped, { a: 7, c: 3 }), Buffer.of(16, 7, 24, 3));
   await assert.rejects(written("recursive", "int32 a = 1; int32 b = 2; M next = 3;", { b: 7 }), /other numbers/);
 });
 
@@ -330,4 +330,64 @@ test("a Date or bytes in place of a struct are refused", async () => {
     const value = { items: [other, { id: 1 }] };
     await assert.rejects(async () => converterNamed("avro").toBytes("mixed", { value }), /is not an object/);
   }
+});
+
+const structOfIntegers = (names: string): Schema => ({
+  type: "struct",
+  fields: [...names].map((field) => ({ field, type: "int32", optional: true })),
+});
+const newestSchemaOf = (topic: string): string =>
+  registry.versions.findLast(({ subject }) => subject === `${topic}-value`)?.schema ?? "";
+
+test("Protobuf fields keep their numbers when columns are dropped, and new columns get unused numbers", async () => {
+  const numbersOf = async (names: string) => {
+    const items = structOfIntegers(names);
+    const schema: Schema = { type: "struct", fields: [{ field: "rows", type: "array", items }] };
+    const bytes = await converterNamed("protobuf").toBytes("altered", { schema, value: { rows: [] } });
+    const text = registry.versions.find(({ id }) => id === bytes?.readInt32BE(1))?.schema ?? "";
+    return Array.from(text.matchAll(/int32 (\w) = (\d)/g), ([, name, number]) => `${name}${number}`).join(" ");
+  };
+  assert.equal(await numbersOf("abc"), "a1 b2 c3");
+  assert.equal(await numbersOf("ac"), "a1 c3");
+  assert.equal(await numbersOf("a"), "a1");
+  assert.equal(await numbersOf("da"), "d4 a1");
+  assert.equal(await numbersOf("abc"), "a1 b2 c3");
+});
+
+test("Protobuf records use their registered version, even if a later one has other field numbers", async () => {
+  for (const names of ["xyz", "xz"]) {
+    await converterNamed("protobuf").toBytes(names, { schema: structOfIntegers(names), value: {} });
+    registry.add("shifted-value", newestSchemaOf(names), { schemaType: "PROTOBUF" });
+  }
+  const converter = converterNamed("protobuf", { "auto.register.schemas": false });
+  for (const names of ["xyz", "xz"])
+    assert.ok(await converter.toBytes("shifted", { schema: structOfIntegers(names), value: {} }));
+});
+
+test("schemaless values with names that the format replaces are still written after a restart", async () => {
+  for (const name of ["avro", "protobuf"]) {
+    const written = () => converterNamed(name).toBytes(`${name}-names`, { value: { "a-b": { "@c": 1 }, d: 2 } });
+    const [first, second] = [await written(), await written()];
+    assert.deepEqual(second?.subarray(5), first?.subarray(5));
+  }
+});
+
+test("an object with toJSON in a schemaless value is written as in JSON", async () => {
+  for (const name of ["avro", "json-schema", "protobuf"]) {
+    const converter = converterNamed(name);
+    const bytes = await converter.toBytes(`${name}-links`, { value: { links: [new URL("http://shop.example/")] } });
+    assert.deepEqual((await converter.fromBytes("", bytes)).value, { links: ["http://shop.example/"] });
+  }
+});
+
+test("an Avro schema that is extended for schemaless values keeps its logical types", async () => {
+  const names = ["timestamp-micros", "timestamp-nanos", "local-timestamp-millis", "time-micros", "uuid"];
+  const fields = names.map((logicalType, index) => ({
+    name: `f${index}`,
+    type: ["null", { type: logicalType === "uuid" ? "string" : "long", logicalType }],
+    default: null,
+  }));
+  registry.add("logical-value", JSON.stringify({ type: "record", name: "R", fields }));
+  await converterNamed("avro").toBytes("logical", { value: { f0: 5, added: 1 } });
+  assert.deepEqual(JSON.parse(newestSchemaOf("logical")).fields.slice(0, -1), fields);
 });

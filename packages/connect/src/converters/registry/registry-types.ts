@@ -14,11 +14,13 @@ const connectTimes: ReadonlySet<unknown> = new Set([
   logicalTypeNames.timestamp,
 ]);
 
-/** Only Connect's own logical types have a counterpart in the formats. `logical` is ignored. */
-export function registryTypeOf(schema: Schema, decimals: DecimalEncoding): AnnotatedType {
+/** Only Connect's own logical types have a counterpart in the formats. `keepsLogical`: so do the times and UUIDs of `logical`. */
+export function registryTypeOf(schema: Schema, decimals: DecimalEncoding, keepsLogical = false): AnnotatedType {
+  const logical = keepsLogical ? schema.logical : undefined;
+  if (logical !== undefined && ("digits" in logical || logical.kind === "uuid")) return logical;
   const { type, name, version, parameters, items = unknownSchema, values = unknownSchema } = schema;
   const connect = { name, version, parameters };
-  const inner = (member: Schema): AnnotatedType => registryTypeOf(member, decimals);
+  const inner = (member: Schema): AnnotatedType => registryTypeOf(member, decimals, keepsLogical);
   if (name === logicalTypeNames.decimal) {
     const precision = Number(parameters?.["connect.decimal.precision"] ?? defaultPrecision);
     return { kind: "decimal", precision, scale: decimalScaleOf(schema), encoding: decimals, connect };

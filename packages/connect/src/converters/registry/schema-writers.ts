@@ -3,6 +3,7 @@
  * schema are written with the newest one of their subject, as long as they fit.
  */
 import { KafkaError, type ValueType } from "@samsa/client";
+import { BoundedMap } from "@samsa/env";
 import { Registry } from "@samsa/registry";
 import { RegistryError, type RegistryOptions } from "@samsa/registry/api";
 import {
@@ -16,9 +17,10 @@ import type { SchemaStore } from "@samsa/registry/values";
 import { messageWithCauses } from "../../connect-error.ts";
 import type { Schema } from "../../connector/index.ts";
 import { ConverterUnavailableError } from "../converter.ts";
+import { withFieldNumbers } from "./field-numbers.ts";
 import { widenSchema } from "./inferred-schema.ts";
 import { registryRetryOptions, type SubjectNameStrategy } from "./registry-settings.ts";
-import { physicalTypeOf, registryTypeOf, schemaOfType } from "./registry-types.ts";
+import { registryTypeOf, schemaOfType } from "./registry-types.ts";
 import { registryValueWriter } from "./written-values.ts";
 
 export interface RegistryFormat {
@@ -43,14 +45,18 @@ export interface SchemaWritersOptions {
 
 type Write = (value: unknown) => Buffer;
 
+const numberedTextsMax = 1000;
+
 export class SchemaWriters {
   readonly #options: SchemaWritersOptions;
   readonly #registry: Registry;
   readonly #writers = new WeakMap<Schema, Map<string, Write>>();
   /** The schemas of values that come without one, by topic. */
   readonly #inferred = new Map<string, Schema | undefined>();
-  /** The topics whose Protobuf schema cannot be extended, because new schemas number their fields by position. */
-  readonly #ownNumbers = new Set<string>();
+  /** The topics whose Protobuf schema cannot be extended, because Connect has no type for a part of it. */
+  readonly #unextendable = new Set<string>();
+  /** Protobuf schemas by subject and text without their numbers. Each record may come with its own copy of a schema. */
+  readonly #numberedTexts = new BoundedMap<string, string>(numberedTextsMax);
 
   constructor(options: SchemaWritersOptions) {
     this.#options = options;
@@ -62,9 +68,9 @@ export class SchemaWriters {
     if (schema !== undefined) return this.#write(topic, schema, value, false);
     if (!this.#inferred.has(topic)) return this.#readNewest(topic).then(() => this.write(topic, schema, value));
     const known = this.#inferred.get(topic);
-    const fitting = widenSchema(known, value);
+    const fitting = widenSchema(known, value, this.#options.format.type !== "JSON");
     if (fitting === known) return this.#write(topic, fitting, value, true);
-    if (this.#ownNumbers.has(topic))
+    if (this.#unextendable.has(topic))
       throw new Error(
         `The value needs a new version of the schema ${this.#subjectOf(topic, undefined)}, whose fields would get other numbers. Register that version, and restart the connector.`,
       );
@@ -83,15 +89,35 @@ export class SchemaWriters {
   async #register(topic: string, schema: Schema, isInferred: boolean): Promise<Write> {
     const { format } = this.#options;
     const subject = this.#subjectOf(topic, schema);
-    const text = generateSchemaText(format.type, registryTypeOf(schema, format.decimals), {
-      dialect: "connect",
-      isNullable: format.type === "JSON" && schema.optional === true,
-      // Only closed objects can get more fields later.
-      isClosed: !format.isOpen || isInferred,
-    });
+    const type = registryTypeOf(schema, format.decimals, isInferred && format.type === "AVRO");
+    const text =
+      format.type === "PROTOBUF"
+        ? await this.#protobufText(subject, type)
+        : generateSchemaText(format.type, type, {
+            dialect: "connect",
+            isNullable: format.type === "JSON" && schema.optional === true,
+            // Only closed objects can get more fields later.
+            isClosed: !format.isOpen || isInferred,
+          });
     const source = { schemaType: format.type, schema: text, references: [], dependencies: new Map() };
-    const change = this.#valueWriter(topic, schema, typeOfSchema(source));
+    const change = this.#valueWriter(topic, schema, typeOfSchema(source), isInferred);
     return this.#keep(topic, schema, change, await this.#typeOf(subject, text));
+  }
+
+  async #protobufText(subject: string, type: AnnotatedType): Promise<string> {
+    const textOf = (each: AnnotatedType): string => generateSchemaText("PROTOBUF", each, { dialect: "connect" });
+    const key = `${subject} ${textOf(type)}`;
+    const known = this.#numberedTexts.get(key);
+    if (known !== undefined) return known;
+    const stored = await wrapRegistryOutage(this.#options.schemas.versions(subject, registryRetryOptions)).catch(
+      notThere,
+    );
+    const versions = (stored ?? []).flatMap(({ source }) =>
+      source.schemaType === "PROTOBUF" ? [typeOfSchema(source)] : [],
+    );
+    const text = textOf(withFieldNumbers(type, versions.toReversed()));
+    this.#numberedTexts.set(key, text);
+    return text;
   }
 
   async #readNewest(topic: string): Promise<void> {
@@ -102,21 +128,20 @@ export class SchemaWriters {
     const type = stored && typeOfSchema(stored.source);
     const schema = type && schemaOfType(type);
     if (type !== undefined && schema !== undefined) {
-      const [change, omit] = [this.#valueWriter(topic, schema, type), createNullFieldRemover(type)];
+      const [change, omit] = [this.#valueWriter(topic, schema, type, true), createNullFieldRemover(type)];
       this.#keep(topic, schema, (value) => omit(change(value)), await this.#typeOf(subject, undefined));
     }
-    if (type !== undefined && stored?.source.schemaType === "PROTOBUF" && !(schema && isNumberedByPosition(type)))
-      this.#ownNumbers.add(topic);
+    if (schema === undefined && stored?.source.schemaType === "PROTOBUF") this.#unextendable.add(topic);
     this.#inferred.set(topic, schema);
   }
 
-  #valueWriter(topic: string, schema: Schema, type: AnnotatedType): (value: unknown) => unknown {
+  #valueWriter(topic: string, schema: Schema, type: AnnotatedType, isInferred: boolean): (value: unknown) => unknown {
     const { replacesNull, warn } = this.#options;
     const onLostNull = (field: string): void =>
       warn(
         `The field ${field} of ${topic} is null, which its schema cannot keep. Readers get its default or empty value.`,
       );
-    return registryValueWriter(schema, type, { replacesNull, onLostNull });
+    return registryValueWriter(schema, type, { replacesNull, isInferred, onLostNull });
   }
 
   #typeOf(subject: string, text: string | undefined): Promise<ValueType<unknown>> {
@@ -141,14 +166,6 @@ export class SchemaWriters {
     const record = schema.name.split(".").map(sanitizeName).join(".");
     return strategy === "RecordNameStrategy" ? record : `${topic}-${record}`;
   }
-}
-
-function isNumberedByPosition(given: AnnotatedType): boolean {
-  const type = physicalTypeOf(given);
-  if (type.kind === "list") return isNumberedByPosition(type.items);
-  if (type.kind === "map") return isNumberedByPosition(type.values);
-  if (type.kind !== "struct") return true;
-  return type.fields.every(({ number, type }, index) => number === index + 1 && isNumberedByPosition(type));
 }
 
 function notThere(error: unknown): undefined {

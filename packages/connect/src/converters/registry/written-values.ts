@@ -2,7 +2,14 @@
 import type { AnnotatedType } from "@samsa/registry/types";
 import { createDecoder, createEncoder, isExactNumber, type Type, throwIfUnconvertible } from "@samsa/values";
 import type { Schema } from "../../connector/index.ts";
-import { dateValueMapper, listMapper, mapEntriesOf, structMapper, type ValueMapper } from "../value-mappers.ts";
+import {
+  dateValueMapper,
+  jsonFormOf,
+  listMapper,
+  mapEntriesOf,
+  structMapper,
+  type ValueMapper,
+} from "../value-mappers.ts";
 import { physicalTypeOf, typeOfDecodedValues } from "./registry-types.ts";
 
 const text: Schema = { type: "string" };
@@ -10,6 +17,8 @@ const text: Schema = { type: "string" };
 interface WriteOptions {
   /** A field that is null gets its default. */
   readonly replacesNull: boolean;
+  /** The values have no schema of their own. */
+  readonly isInferred: boolean;
   /** Called once for each field whose null the format cannot keep. */
   readonly onLostNull: (field: string) => void;
 }
@@ -17,7 +26,8 @@ interface WriteOptions {
 /** `type` is that of the registered schema. */
 export function registryValueWriter(schema: Schema, type: AnnotatedType, options: WriteOptions): ValueMapper {
   const change = presentWriterOf(schema, physicalTypeOf(type), options);
-  return (value) => {
+  return (original) => {
+    const value = options.isInferred ? jsonFormOf(original) : original;
     const given = value === undefined || (value === null && options.replacesNull) ? (schema.default ?? null) : value;
     return given === null ? null : change(given);
   };

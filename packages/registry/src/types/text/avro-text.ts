@@ -83,8 +83,11 @@ class AvroWriter {
       case "time":
         return [type.digits === 3 ? "int" : "long", { logicalType: `time-${units[type.digits]}` }];
       case "timestamp":
-      case "timestamptz":
-        return ["long", { logicalType: `timestamp-${units[type.digits]}` }];
+      case "timestamptz": {
+        // The timestamps of ksqlDB, and Connect's named one, are written as instants.
+        const isLocal = type.kind === "timestamp" && this.#options.dialect === "connect" && !type.connect?.name;
+        return ["long", { logicalType: `${isLocal ? "local-" : ""}timestamp-${units[type.digits]}` }];
+      }
     }
     const primitive = primitives[type.kind];
     if (primitive === undefined) throw unsupportedTypeError("AVRO", type);

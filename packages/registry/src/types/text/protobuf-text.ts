@@ -77,7 +77,7 @@ class ProtobufFile {
     const position = scope.push("") - 1;
     const nested: string[] = [];
     const inner = this.#options.dialect === "connect" ? scope : nested;
-    const lines = fields.map((field, index) => `${this.#field(field, index + 1, inner)}\n`);
+    const lines = fields.map((field, index) => `${this.#field(field, field.number ?? index + 1, inner)}\n`);
     const meta = this.#meta({ "connect.name": connect?.name });
     const body = [meta === "" ? "" : `option (confluent.message_meta) = ${meta};\n`, ...lines, ...nested].join("");
     scope[position] = `message ${name} {\n${body.replaceAll(/[^\n]+/g, "  $&")}}\n`;

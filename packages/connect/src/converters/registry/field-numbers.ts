@@ -1,0 +1,41 @@
+/** Protobuf's field numbers. Generated classes find fields by number, so a number must never pass to another field. */
+import { type AnnotatedField, type AnnotatedType, sanitizeName } from "@samsa/registry/types";
+import { physicalTypeOf } from "./registry-types.ts";
+
+/** Fields keep the numbers that they have in `versions`, of which the newest is the first. Others get unused numbers. */
+export function withFieldNumbers(type: AnnotatedType, versions: readonly AnnotatedType[]): AnnotatedType {
+  const earlier = versions.map(physicalTypeOf);
+  if (type.kind === "list") {
+    const items = earlier.flatMap((each) => (each.kind === "list" ? [each.items] : []));
+    return { ...type, items: withFieldNumbers(type.items, items) };
+  }
+  if (type.kind === "map") {
+    const values = earlier.flatMap((each) => (each.kind === "map" ? [each.values] : []));
+    return { ...type, values: withFieldNumbers(type.values, values) };
+  }
+  if (type.kind !== "struct") return type;
+  const messages = earlier.flatMap((each) => (each.kind === "struct" ? [each.fields] : []));
+  const known = Map.groupBy(messages.flat(), ({ name }) => name);
+  // Other writers may have renumbered fields. Then a version with the same fields has precedence.
+  const names = namesOf(type.fields);
+  const numbers = numbersByName([messages.find((fields) => namesOf(fields) === names) ?? [], ...messages].flat());
+  let highest = messages.flat().reduce((max, { number = 0 }) => Math.max(max, number), 0);
+  const fields = type.fields.map((field) => {
+    const name = sanitizeName(field.name);
+    const types = known.get(name)?.map((each) => each.type) ?? [];
+    return { ...field, number: numbers.get(name) ?? ++highest, type: withFieldNumbers(field.type, types) };
+  });
+  return { ...type, fields };
+}
+
+const namesOf = (fields: readonly AnnotatedField[]): string => fields.map(({ name }) => sanitizeName(name)).join();
+
+/** The first use of a name or a number counts. */
+function numbersByName(fields: readonly AnnotatedField[]): Map<string, number> {
+  const [numbers, used] = [new Map<string, number>(), new Set<number>()];
+  for (const { name, number = 0 } of fields) {
+    if (!numbers.has(name) && !used.has(number)) numbers.set(name, number);
+    used.add(number);
+  }
+  return numbers;
+}
