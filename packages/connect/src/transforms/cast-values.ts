@@ -47,7 +47,7 @@ const decimalReaders = new WeakMap<Type, (value: unknown) => string>();
 
 /** The text of a decimal that is in bytes, a message or a JSON number. Undefined for other values. */
 function decodedDecimalOf(data: Data): string | undefined {
-  const type = typeOfData(data);
+  const type = isBlankText(data.value) ? undefined : typeOfData(data);
   if ((type?.kind !== "decimal" && type?.kind !== "numeric") || (type.encoding ?? "text") === "text") return undefined;
   return memoize(decimalReaders, type, () => {
     const [decode, print] = [createDecoder(type), createValuePrinter(type)];

@@ -1,8 +1,10 @@
 /** Transforms of the user: one function from a record to a record. */
 // biome-ignore lint/style/noRestrictedImports: a pure function
 import { isDeepStrictEqual } from "node:util";
-import { isPlainObject } from "@samsa/values";
+import { isMap, isPlainObject } from "@samsa/values";
 import type { Data, Schema, SettingDefinitions, Settings } from "../connector/index.ts";
+import { isDate, mapEntriesOf } from "../converters/value-mappers.ts";
+import { isClassInstance } from "./structs.ts";
 import type { ConnectRecord, TransformPlugin } from "./transform.ts";
 
 export interface CustomTransform<Definitions extends SettingDefinitions = SettingDefinitions> {
@@ -53,7 +55,10 @@ function copyOf<Copied extends Data>(data: Copied): Copied {
   const copy = (value: unknown): unknown => {
     if (Array.isArray(value)) return value.map(copy);
     if (Buffer.isBuffer(value)) return Buffer.from(value);
-    if (!isPlainObject(value)) return value;
+    if (isMap(value)) return new Map(Array.from(value, ([key, member]) => [copy(key), copy(member)]));
+    if (value instanceof Set) return new Set(Array.from(value, copy));
+    if (isDate(value) || ArrayBuffer.isView(value)) return structuredClone(value);
+    if (!isPlainObject(value) || isClassInstance(value)) return value;
     return Object.fromEntries(Object.entries(value).map(([name, member]) => [name, copy(member)]));
   };
   return { ...data, value: copy(data.value) };
@@ -77,10 +82,10 @@ const dataFields: readonly string[] = ["value", "schema", "logical", "columns", 
 
 /** Converters would omit such a field. */
 function fieldOutside(schema: Schema | undefined, value: unknown): string | undefined {
-  if (schema === undefined || !(Array.isArray(value) || isPlainObject(value))) return undefined;
-  for (const [name, member] of Object.entries(value)) {
+  if (schema === undefined || !(Array.isArray(value) || isPlainObject(value) || isMap(value))) return undefined;
+  for (const [name, member] of mapEntriesOf(value)) {
     const own = schema.fields?.find(({ field }) => field === name) ?? schema.items ?? schema.values;
-    const found = own === undefined && schema.type === "struct" ? name : fieldOutside(own, member);
+    const found = own === undefined && schema.type === "struct" ? String(name) : fieldOutside(own, member);
     if (found !== undefined) return found;
   }
   return undefined;

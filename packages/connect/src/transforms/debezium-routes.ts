@@ -3,9 +3,10 @@ import { isPlainObject, parseIsoTimestamp, parseLosslessJson, printUnquotedJson 
 import type { Data, Header, Schema } from "../connector/index.ts";
 import { typeOfData } from "../connector/types.ts";
 import { toJsonValue } from "../converters/json-values.ts";
+import { dayMs } from "./date-patterns/hybrid-calendar.ts";
 import { isChangeEvent } from "./debezium-unwrap.ts";
 import { compileRegex, regexSyntaxError } from "./patterns.ts";
-import { fieldDataAtPath, type NamedFieldData, SchemaUpdateCache, withFields } from "./structs.ts";
+import { fieldDataAtPath, type NamedFieldData, requireStructValue, SchemaUpdateCache, withFields } from "./structs.ts";
 import { defineTransformPlugin } from "./transform.ts";
 
 const sameKeys = "so rows of different tables with the same key replace each other";
@@ -59,7 +60,8 @@ export const logicalTableRouter = defineTransformPlugin({
       const table = keys?.replaced(record.topic, config["key.field.replacement"]) ?? record.topic;
       if (table === "") report?.(emptyTableName);
       const field: NamedFieldData = { name: config["key.field.name"], schema: { type: "string" }, value: table };
-      return { ...record, topic, key: withFields(record.key, [field], schemas) };
+      const key = { ...record.key, value: requireStructValue(record.key, "route") };
+      return { ...record, topic, key: withFields(key, [field], schemas) };
     };
   },
 });
@@ -240,6 +242,7 @@ function timeMsOf(data: Data, column: string): number | undefined {
   const { value } = data;
   if (value === null) return undefined;
   const type = typeOfData(data);
+  if (type?.kind === "date" && typeof value === "number") return value * dayMs;
   const digits = typeof value === "string" ? 9 : type !== undefined && "digits" in type ? type.digits : 3;
   const units = typeof value === "string" ? parseIsoTimestamp(value, digits) : value;
   const isCounted = typeof units === "bigint" || (typeof units === "number" && Number.isFinite(units));

@@ -6,6 +6,7 @@ import type { Data, Header } from "../connector/index.ts";
 import { truncateHeaderName } from "../connector/truncate-header.ts";
 import {
   fieldDataAtPath,
+  fieldDataOf,
   type NamedFieldData,
   replaceNullSetting,
   requireStructValue,
@@ -133,6 +134,8 @@ export const unwrapEnvelopeTransform = defineTransformPlugin({
       const before = fieldDataAtPath(record.value, ["before"]) ?? { value: null };
       const topic = topicOf(before);
       lastDeletions.set(record, topic);
+      if (mode === "drop" && !keepsTombstones) return undefined;
+      if (topic !== undefined && hasOnlyKey(before, record.key, route)) report?.(guessedRoute);
       if (mode === "drop") return undefined;
       const routed = routedDeletion(record, topic, report);
       if (mode === "tombstone") return { ...routed, value: { value: null } };
@@ -165,8 +168,23 @@ export const unwrapEnvelopeTransform = defineTransformPlugin({
 
 const unroutedDeletion =
   "A deletion has no value for route.by.field, so the transform unwrap leaves it in its original topic, and copies may keep that row. The source must send the whole old row, as with REPLICA IDENTITY FULL, and its topic must not be compacted.";
+const guessedRoute =
+  "The transform unwrap has routed a deletion whose old row has only defaults and empty values besides its key, so route.by.field may name the wrong topic, and copies may keep that row. The source must send the whole old row, as with REPLICA IDENTITY FULL.";
 const missingOldRow =
   "The transform unwrap has dropped a deletion without its old row, such as a tombstone after compaction, so copies may lack its __deleted=true. Set delete.tombstone.handling.mode=rewrite-with-tombstone to keep such deletions.";
+
+const emptyValues: readonly unknown[] = [null, "", 0, "0", false, [], {}, Buffer.alloc(0)];
+
+/** Sources put defaults and empty values into the columns that the database has not sent. False if `route` is in the key. */
+function hasOnlyKey(before: Data, key: Data, route: string): boolean {
+  const isKey = (name: string): boolean => fieldDataAtPath(key, [name]) !== undefined;
+  const isFiller = ({ schema, value }: Data): boolean =>
+    [schema?.default, ...emptyValues].some((filler) => isDeepStrictEqual(filler, value));
+  return (
+    !isKey(route) &&
+    Object.keys(before.value as object).every((name) => isKey(name) || isFiller(fieldDataOf(before, name)))
+  );
+}
 
 /** The last record of each partition, if it is a deletion. Its tombstone follows it, unless compaction has removed it. */
 class LastDeletions {

@@ -3,6 +3,7 @@ import type { Type, Field as TypeField } from "@samsa/values";
 import { isPlainObject, setOwnField } from "@samsa/values";
 import type { Data, Schema, SchemaField } from "../connector/index.ts";
 import { timestampSchema } from "../connector/logical-names.ts";
+import { jsonFormOf } from "../converters/value-mappers.ts";
 import {
   fieldDataOf,
   type NamedFieldData,
@@ -233,7 +234,8 @@ const flatten = defineTransformPlugin({
         const inner = prefix + name + delimiter;
         if (schema === undefined && value === null && logical?.kind === "struct")
           for (const field of flatTypes(logical, inner)) add(field.name, null);
-        else if (schema === undefined ? !isPlainObject(value) : schema.type !== "struct") add(prefix + name, value);
+        else if (schema === undefined ? !isPlainObject(jsonFormOf(value)) : schema.type !== "struct")
+          add(prefix + name, value);
         else if (value !== null) flat({ schema, logical, value }, inner, add, depth + 1);
         else if (schema !== undefined) for (const { field } of flatFields(schema, inner, true)) add(field, null);
       }

@@ -8,6 +8,7 @@ import { isPlainObject, type PlainObject, setOwnField } from "@samsa/values";
 import type { Data, Schema, SchemaField } from "../connector/index.ts";
 import { memoize } from "../connector/memoize.ts";
 import { typeOfData } from "../connector/types.ts";
+import { jsonFormOf } from "../converters/value-mappers.ts";
 
 export interface NamedFieldData extends Data {
   readonly name: string;
@@ -23,15 +24,27 @@ export const replaceNullSetting = {
   },
 } as const;
 
+/** Such an object can have getters and `toJSON`, which a copy of its properties lacks. */
+export const isClassInstance = (value: unknown): value is PlainObject =>
+  isPlainObject(value) && Object.getPrototypeOf(Object.getPrototypeOf(value) ?? Object.prototype) !== null;
+
+/** Returns the value as converters read it. */
+function plainValueOf({ schema, value }: Data): unknown {
+  if (schema === undefined) return jsonFormOf(value);
+  if (schema.fields === undefined || !isClassInstance(value)) return value;
+  return Object.fromEntries(schema.fields.flatMap(({ field }) => (field in value ? [[field, value[field]]] : [])));
+}
+
 /** Throws if the value has no fields. `replacesNull`: fields that are null get their defaults. */
-export function requireStructValue({ schema, value }: Data, what: string, replacesNull = false): PlainObject {
+export function requireStructValue(data: Data, what: string, replacesNull = false): PlainObject {
+  const value = plainValueOf(data);
   if (!isPlainObject(value))
     throw new Error(
       `${what} needs a record with fields, and this one is ${value === null ? "null" : `a ${typeof value}`}.`,
     );
   if (!replacesNull) return value;
   const replaced = { ...value };
-  for (const { field, default: defaultValue } of schema?.fields ?? [])
+  for (const { field, default: defaultValue } of data.schema?.fields ?? [])
     if (defaultValue !== undefined) setOwnField(replaced, field, value[field] ?? defaultValue);
   return replaced;
 }

@@ -48,11 +48,14 @@ function timeMsOf(data: Data, forms: TimeForms): number {
   if (typeof value === "string") return timeMsOfText(value, type, forms);
   const notTime = (): Error => new Error(`${printJson(value).slice(0, 100)} is not a time.`);
   if (typeof value !== "bigint" && !(typeof value === "number" && Number.isFinite(value))) throw notTime();
-  const unit = type !== undefined && "digits" in type ? 10n ** BigInt(9 - type.digits) : forms.unit;
+  const isDeclared = type !== undefined && "digits" in type;
+  const unit = isDeclared ? 10n ** BigInt(9 - type.digits) : forms.unit;
+  // Kafka rounds towards 1970, which can move an earlier time into the next day.
+  const offset = isDeclared && value < 0 ? nanosecondsPerMs - 1n : 0n;
   let timeMs: number;
   if (type?.kind === "date") timeMs = Number(value) * dayMs;
   else if (typeof value === "bigint" || Number.isInteger(value))
-    timeMs = Number((BigInt(value) * unit) / nanosecondsPerMs);
+    timeMs = Number((BigInt(value) * unit - offset) / nanosecondsPerMs);
   else timeMs = Math.floor((value * Number(unit)) / Number(nanosecondsPerMs));
   if (!Number.isSafeInteger(timeMs)) throw notTime();
   return timeMs;

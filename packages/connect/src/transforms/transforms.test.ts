@@ -6,6 +6,8 @@ import { createTransformChain } from "../configuration/transform-chain.ts";
 import type { Schema, SinkRecord } from "../connector/index.ts";
 import { truncateHeaderName } from "../connector/truncate-header.ts";
 import { rowChangeOf } from "../connectors/row-changes/row-change.ts";
+import { plainConverter } from "../converters/plain-converter.ts";
+import { customTransformPlugin, transform } from "./custom-transform.ts";
 import type { ConnectRecord } from "./transform.ts";
 
 const text: Schema = { type: "string", optional: true };
@@ -229,4 +231,72 @@ test("MaskField reports that it does not mask the fields within Debezium's envel
   const mask = { type: "MaskField", fields: "price" };
   assert.match(applied(mask, deletion(1, order)).problems, /not masked price/);
   assert.equal(applied(mask, recordOf(order)).problems, "");
+});
+
+test("unwrap reports a deletion that it routes by the placeholder of an unknown old value", () => {
+  const problemsOf = (record: ConnectRecord) => applied({ type: "unwrap", "route.by.field": "shop" }, record).problems;
+  assert.match(problemsOf(deletion(1, { id: 1, shop: 0, name: "", note: null })), /route.by.field/);
+  assert.equal(problemsOf(deletion(1, { id: 1, shop: 0, name: "lamp" })), "");
+  assert.equal(problemsOf({ ...deletion(1, { shop: 0 }), key: { value: { shop: 0 } } }), "");
+  const before = {
+    type: "struct",
+    field: "before",
+    fields: [{ field: "shop", type: "string", default: "east" }],
+  } as const;
+  const typed = (shop: string): ConnectRecord => {
+    const record = deletion(1, { id: 1, shop });
+    return { ...record, value: { ...record.value, schema: { type: "struct", fields: [before] } } };
+  };
+  assert.match(problemsOf(typed("east")), /route.by.field/);
+  assert.equal(problemsOf(typed("west")), "");
+});
+
+test("TimestampConverter keeps a declared time before 1970 in its day", () => {
+  const convert = chainOf({ type: "TimestampConverter", field: "at", "target.type": "Date" });
+  assert.deepEqual(convert(declared("struct<at timestamp(6)>", { at: -1 }))?.value.value, { at: -1 });
+});
+
+test("outbox reads a date column as days for the record's timestamp", () => {
+  const after = { id: 1, aggregateid: 1, aggregatetype: "order", payload: "{}", day: 2 };
+  const event = declared("struct<after struct<day date>>", { op: "c", source: {}, after });
+  const published = chainOf({ type: "outbox", "table.field.event.timestamp": "day" })(event);
+  assert.equal(published?.timestampMs, Date.UTC(1970, 0, 3));
+});
+
+test("a custom transform gets copies of Maps, Sets, Dates and bytes", () => {
+  const create = () => ({ map: new Map([["a", [1]]]), set: new Set([1]), at: new Date(5), raw: Uint8Array.of(1) });
+  const custom = transform((record) => {
+    const { map, set, at, raw } = record.value.value as ReturnType<typeof create>;
+    assert.deepEqual(record.value.value, create());
+    map.get("a")?.pop();
+    set.clear();
+    at.setTime(6);
+    raw.fill(0);
+    return record;
+  });
+  const record = recordOf(create());
+  customTransformPlugin("custom", custom).create({}, "value", Date.now)(record);
+  assert.deepEqual(record.value.value, create());
+});
+
+test("transforms keep what converters read from getters and toJSON", () => {
+  class Order {
+    readonly #id = "7";
+    get id(): string {
+      return this.#id;
+    }
+  }
+  class Price {
+    readonly #text = "12.30";
+    toJSON(): string {
+      return this.#text;
+    }
+  }
+  const unchanged = transform((record) => record);
+  const custom = customTransformPlugin("custom", unchanged).create({}, "value", Date.now);
+  const written = (record: ConnectRecord | undefined) => String(record && plainConverter.toBytes("", record.value));
+  for (const apply of [custom, chainOf({ type: "Flatten" }), chainOf({ type: "ReplaceField", exclude: "other" })]) {
+    assert.match(written(apply(recordOf(new Order(), true))), /"id":"7"/);
+    assert.equal(written(apply(recordOf({ price: new Price() }))), '{"price":"12.30"}');
+  }
 });
