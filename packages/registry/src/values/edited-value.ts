@@ -26,8 +26,7 @@ export function requireLosslessJson(source: SchemaSource, bytes: Buffer): void {
     throw new Error(`the original value has a member twice, and only the last one is shown. ${hint}`);
   }
   const type = source.schemaType === "PROTOBUF" ? messageTypeOf(source, bytes) : undefined;
-  if (type !== undefined && hasUnknownFields(type, bytes.subarray(decodeMessageIndexes(bytes).length)))
-    throw new Error(`the original value has fields that its schema lacks, which would be lost. ${hint}`);
+  type?.decode(new LosslessReader(bytes.subarray(decodeMessageIndexes(bytes).length)));
   const message = type?.fullName.slice(1);
   const encoder = type === undefined ? avroEncoder(source) : protobufEncoder(source, message);
   const encode = (value: unknown) => encoder.encode(value, Buffer.alloc(0), new SlabAllocator());
@@ -46,13 +45,37 @@ function messageTypeOf(source: SchemaSource, bytes: Buffer): protobuf.Type {
   return messageTypeAtIndexes(parseProtobuf(source), decodeMessageIndexes(bytes).indexes);
 }
 
-function hasUnknownFields(type: protobuf.Type, data: Buffer): boolean {
-  const encodedLength = (discardUnknown: boolean): number => {
-    const reader = protobuf.Reader.create(data);
-    reader.discardUnknown = discardUnknown;
-    return type.encode(type.decode(reader)).finish().length;
-  };
-  return encodedLength(false) > encodedLength(true);
+/** Throws where a Protobuf decoder drops data: it skips unknown fields, and truncates integers to the field's type. */
+class LosslessReader extends protobuf.BufferReader {
+  override skipType(): never {
+    throw new Error(`the original value has fields that its schema lacks, which would be lost. ${hint}`);
+  }
+
+  override int32(): number {
+    return requireInRange(this.int64(), -(2 ** 31), 2 ** 31);
+  }
+
+  /** The library also reads a sint32 with it. */
+  override uint32(): number {
+    return requireInRange(this.uint64(), 0, 2 ** 32);
+  }
+
+  override bool(): boolean {
+    return requireInRange(this.uint64(), 0, 2) === 1;
+  }
+
+  override bools(array: boolean[] = []): boolean[] {
+    for (const value of this.uint32s()) array.push(requireInRange(value, 0, 2) === 1);
+    return array;
+  }
+}
+
+function requireInRange(integer: protobuf.Long | number, min: number, end: number): number {
+  const value = Number(integer);
+  if (value >= min && value < end) return value;
+  throw new Error(
+    `the original value has the integer ${integer}, which is too large for the type of its field. ${hint}`,
+  );
 }
 
 interface Edit {

@@ -63,6 +63,20 @@ test("a value edited in the console is encoded with its subject's latest schema 
 
   await context.test("an edited value is refused if it has Protobuf fields that its schema lacks", async () => {
     await assert.rejects(writeEdited("events-value", '{"id":"b"}', events, "000a01611005"), /would be lost/);
+    const id = addProtobuf("maps-value", "message M { string id = 1; map<string, string> m = 2; }");
+    await assert.rejects(writeEdited("maps-value", '{"id":"b"}', id, "0012050a01611805"), /would be lost/);
+  });
+
+  await context.test("an edited value is refused if a Protobuf integer is larger than its field's type", async () => {
+    const scalars = "int32 a = 2; uint32 b = 3; sint32 c = 4; bool d = 5; E e = 6;";
+    const others = "repeated int32 f = 7; repeated bool g = 8; map<int32, bool> h = 9;";
+    const id = addProtobuf("wide-value", `message M { string id = 1; ${scalars} ${others} } enum E { ZERO = 0; }`);
+    const write = (hex: string) => writeEdited("wide-value", '{"id":"b"}', id, `00${hex}`);
+    const wide = "8180808010";
+    const fields = ["10", "18", "20", "30", "3a05", "4a0608"].map((start) => start + wide);
+    for (const hex of [...fields, "10ffffffff0f", "2802", "420102"])
+      await assert.rejects(write(hex), /too large for the type of its field/, hex);
+    assert.equal(await write("10ffffffffffffffffff0118ffffffff0f20ffffffff0f280142020001"), "000a0162");
   });
 
   await context.test(
