@@ -8,6 +8,7 @@
 import type { RawRecord } from "@samsa/client/internals";
 import { type Static, Type } from "typebox";
 import type { SchemaReader } from "../context.ts";
+import { findInvalidHeaderNames } from "./header-names.ts";
 import { decodeWithSchema } from "./record-schemas.ts";
 import { type BytesPreview, toBytesPreview } from "./record-value.ts";
 
@@ -18,6 +19,8 @@ const schemaTextMax = 16 * 1024;
 
 export interface HeaderDto {
   readonly name: string;
+  /** The name has invalid UTF-8, so it cannot be written again. */
+  readonly hasInvalidName?: true;
   readonly value: BytesPreview | null;
 }
 
@@ -45,6 +48,7 @@ export type PartitionPosition = Readonly<Static<typeof partitionPositionSchema>>
 
 export function toRecordDto(partition: number, record: RawRecord, schemas?: SchemaReader): RecordDto {
   const headers = record.headers?.headers ?? [];
+  const invalidNames = findInvalidHeaderNames(record);
   return {
     partition,
     offset: record.offset,
@@ -52,8 +56,9 @@ export function toRecordDto(partition: number, record: RawRecord, schemas?: Sche
     timestampType: record.timestampType,
     key: shownPart("key", record, schemas),
     value: shownPart("value", record, schemas),
-    headers: headers.slice(0, headersMax).map(({ key, value }) => ({
+    headers: headers.slice(0, headersMax).map(({ key, value }, index) => ({
       name: key.length > headerBytesMax ? `${key.slice(0, headerBytesMax)}…` : key,
+      ...(invalidNames.has(index) && { hasInvalidName: true }),
       value: toBytesPreview(value, headerBytesMax),
     })),
     headerCount: headers.length,

@@ -8,12 +8,21 @@
  */
 import { isUtf8 } from "node:buffer";
 import type { SchemaReader } from "../context.ts";
+import { findInvalidHeaderNames } from "../records/header-names.ts";
 import type { RecordWithPartition } from "../records/read-page.ts";
 import { decodeWithSchema } from "../records/record-schemas.ts";
 
 export type ExportFormat = "jsonl" | "csv";
 
 type Encoding = "schema" | "text" | "base64" | "null";
+
+interface ExportedHeader {
+  readonly name: string;
+  /** Only if the name has invalid UTF-8. */
+  readonly nameBase64?: string | undefined;
+  readonly value: string | null;
+  readonly encoding: Encoding;
+}
 
 interface ExportedRecord {
   readonly partition: number;
@@ -24,7 +33,7 @@ interface ExportedRecord {
   readonly keyEncoding: Encoding;
   readonly value: string | null;
   readonly valueEncoding: Encoding;
-  readonly headers: readonly { readonly name: string; readonly value: string | null; readonly encoding: Encoding }[];
+  readonly headers: readonly ExportedHeader[];
   /** Only with the encoding `schema`. */
   readonly keyBase64?: string | undefined;
   readonly valueBase64?: string | undefined;
@@ -84,6 +93,7 @@ function exportedRecord({ partition, record }: RecordWithPartition, schemas: Sch
     return text === undefined ? written(record[part]) : { text, encoding: "schema" };
   };
   const [key, value] = [decoded("key"), decoded("value")];
+  const invalidNames = findInvalidHeaderNames(record);
   return {
     partition,
     offset,
@@ -93,9 +103,9 @@ function exportedRecord({ partition, record }: RecordWithPartition, schemas: Sch
     keyEncoding: key.encoding,
     value: value.text,
     valueEncoding: value.encoding,
-    headers: (headers?.headers ?? []).map((header) => {
+    headers: (headers?.headers ?? []).map((header, index) => {
       const { text, encoding } = written(header.value);
-      return { name: header.key, value: text, encoding };
+      return { name: header.key, nameBase64: invalidNames.get(index)?.toString("base64"), value: text, encoding };
     }),
     keyBase64: key.encoding === "schema" ? record.key?.toString("base64") : undefined,
     valueBase64: value.encoding === "schema" ? record.value?.toString("base64") : undefined,

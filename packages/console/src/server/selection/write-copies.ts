@@ -1,6 +1,7 @@
 /** Writes copies of records to a topic, in order. */
 import { KafkaError, type Producer } from "@samsa/client";
 import { asProduceError, errorMessageOf } from "../failure.ts";
+import { findInvalidHeaderNames } from "../records/header-names.ts";
 import type { RecordWithPartition } from "../records/read-page.ts";
 
 export interface RecordCopyOptions {
@@ -20,15 +21,18 @@ export async function produceRecordCopies(
   { keepsPartition, keepsTime, before }: RecordCopyOptions,
 ): Promise<number> {
   const sent = await Promise.allSettled(
-    records.map(({ partition, record: { key, value, headers, timestamp } }) =>
-      producer.send(topic, {
+    records.map(({ partition, record }) => {
+      if (findInvalidHeaderNames(record).size > 0)
+        return Promise.reject(new KafkaError("BAD_VALUE", "The name of a header has invalid UTF-8."));
+      const { key, value, headers, timestamp } = record;
+      return producer.send(topic, {
         key,
         value,
         ...(headers && { headers: headers.headers }),
         ...(keepsPartition && { partition }),
         ...(keepsTime && timestamp >= 0 && { timestamp }),
-      }),
-    ),
+      });
+    }),
   );
   const written = sent.filter(({ status }) => status === "fulfilled").length;
   for (const [at, result] of sent.entries()) {

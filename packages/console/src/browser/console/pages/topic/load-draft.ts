@@ -12,6 +12,8 @@ export async function loadRecordDraft(topic: string, record: RecordDto): Promise
   if (record.headerCount > record.headers.length) throw new Error("The record has too many headers to be edited here.");
   if (record.headers.some(({ name }) => name.length > headerNameMax))
     throw new Error("The record has a header whose name is too long to be edited here.");
+  if (record.headers.some(({ hasInvalidName }) => hasInvalidName))
+    throw new Error("The record has a header whose name has invalid UTF-8, so it cannot be edited here.");
   const address = recordDownloadUrl(topic, record);
   const [key, value, ...headers] = await Promise.all([
     load(`${address}/key`, record.key, editableJsonOf(record.key, record.headers)),
