@@ -37,6 +37,8 @@ export function registerExportRoutes(server: FastifyInstance, contextOf: Context
     reply.raw.once("close", () => ending.abort());
     try {
       const { sources } = await openSelectedRecords(context, input, ending.signal);
+      // A missing permission only shows in the first fetch, and the status cannot change once the download is sent.
+      await peekNextSource(sources, "newer");
       const name = topic.replaceAll(/[^\w.-]/g, "_");
       return reply
         .header("content-disposition", `attachment; filename="${name}.${format}"`)

@@ -107,6 +107,17 @@ test("signed-in users see and do only what their ACLs allow", async (context) =>
     assert.equal(await hintOf("describeSubject", { subject: "shop.Order" }), "Describe --topic _schemas");
   });
 
+  await context.test("an export is refused with status 403 if the user may not read the topic", async () => {
+    await kafka.producer().send("orders", { value: "a" });
+    const input = JSON.stringify({ topic: "orders", from: [{ partition: 0, offset: 0 }], format: "csv" });
+    const url = `${address}/export?${new URLSearchParams({ input })}`;
+    const response = await fetch(url, { headers: { cookie: anna.cookie } });
+    assert.deepEqual(
+      [response.status, await response.text()],
+      [403, "You are not authorized to do this with the topic."],
+    );
+  });
+
   await context.test("the data flow has no warning for groups that the user may list but not describe", async () => {
     await kafka.admin().groups.alterOffsets("billing", [{ topic: "orders", partition: 0, offset: 0 }]);
     const { missing } = (await anna.ask("readDataFlow")).result;
