@@ -95,6 +95,58 @@ test("a group with members is not reset, and the page says what to do", async ()
   await page.close();
 });
 
+const placeOf = (offset: number) => [{ topic: "orders", partition: 1, offset }];
+const committedBy = async (group: string) => (await kafka.admin().groups.offsets(group))[0]?.offset;
+
+test("a reset is previewed again when the members have left, and its undo restores their last commit", async () => {
+  await kafka.admin().topics.create([{ name: "paid", partitions: 1 }]);
+  const consumer = kafka.consumer({ group: "mails", topics: "paid", from: "earliest" });
+  await kafka.producer().send("paid", { value: "a" });
+  await kafka.producer().send("paid", { value: "b" });
+  const records = consumer[Symbol.asyncIterator]();
+  await records.next();
+  const page = await openPage("/groups/mails/reset?topics=paid:0");
+  await page.getByText("Stop its applications.").waitFor();
+  await page.getByRole("table", { name: "What changes" }).waitFor();
+  await records.next();
+  await consumer.commit();
+  await consumer.close();
+  const last = (await committedBy("mails")) ?? assert.fail("the group has committed");
+  await page.getByRole("button", { name: "Reset 1 partition" }).click();
+  await page.getByRole("button", { name: "Undo the reset" }).click();
+  await page.getByRole("button", { name: "Undo", exact: true }).click();
+  await page.getByRole("dialog").waitFor({ state: "detached" });
+  assert.equal(await committedBy("mails"), last);
+  await page.close();
+});
+
+test("a reset is refused and not shown as done if the group has committed since the preview", async () => {
+  await kafka.admin().groups.alterOffsets("late", [...placeOf(10), { topic: "orders", partition: 2, offset: 0 }]);
+  const page = await openPage("/groups/late/reset?to=shift&value=-2", { expectsRefusals: true });
+  await page.getByText("Reads 2 records again.").waitFor();
+  await kafka.admin().groups.alterOffsets("late", placeOf(30));
+  await page.getByRole("button", { name: "Reset 2 partitions" }).click();
+  await page.getByText(/since the preview|^Done/).waitFor();
+  assert.deepEqual([await committedBy("late"), await page.getByText(/^Done/).count()], [30, 0]);
+  await page.close();
+});
+
+test("offsets are shifted once after a double click", async () => {
+  await kafka.admin().groups.alterOffsets("twice", placeOf(20));
+  const page = await openPage("/groups/twice/reset?to=shift&value=-2");
+  await page.getByRole("button", { name: "Reset 1 partition" }).click();
+  await page.getByRole("cell", { name: "16", exact: true }).waitFor();
+  let resets = 0;
+  page.on("request", (request) => {
+    if (request.url().endsWith("/resetGroup")) resets++;
+  });
+  await page.mouse.down({ clickCount: 2 });
+  await page.mouse.up({ clickCount: 2 });
+  await page.getByRole("button", { name: "Undo the reset" }).click();
+  assert.deepEqual([resets, await committedBy("twice")], [0, 18]);
+  await page.close();
+});
+
 test("a group with any name is shown, and disappears when it is deleted", async () => {
   const page = await openPage("/groups?find=100%25");
   await page.getByRole("link", { name: "team/bill ing 100%" }).click();

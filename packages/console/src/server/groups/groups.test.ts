@@ -76,7 +76,6 @@ test("a group is shown with its members, including assigned partitions without c
 test("an offset reset applies exactly the previewed offsets, and is refused for a group with members", async () => {
   const { context } = running;
   const { planned } = await planReset.handle(context, { group: "billing", goal: { to: "earliest" } });
-  const offsets = planned.map(({ topic, partition, offset }) => ({ topic, partition, offset }));
   assert.deepEqual(
     planned.map(({ current, offset }) => [current, offset]),
     [
@@ -85,9 +84,9 @@ test("an offset reset applies exactly the previewed offsets, and is refused for 
     ],
   );
   const consumer = await startReader("billing");
-  await assert.rejects(resetGroup.handle(context, { group: "billing", offsets }), { code: "NON_EMPTY_GROUP" });
+  await assert.rejects(resetGroup.handle(context, { group: "billing", offsets: planned }), { code: "NON_EMPTY_GROUP" });
   await consumer.close();
-  assert.deepEqual(await resetGroup.handle(context, { group: "billing", offsets }), []);
+  assert.deepEqual(await resetGroup.handle(context, { group: "billing", offsets: planned }), []);
   const { partitions, outlook } = await progressOf("billing");
   assert.deepEqual([partitions.map(({ lag }) => lag), outlook], [[7, 3], { kind: "unread" }]);
   assert(partitions.every(({ waitingMs }) => waitingMs !== null && waitingMs > 0));
@@ -118,8 +117,7 @@ test("a share group is shown with its lag, members and record states", async () 
   assert(partitions.some(({ shared }) => (shared?.redelivered ?? 0) > 0));
   await consumer.close();
   const { planned } = await planReset.handle(context, { group: "jobs", goal: { to: "latest" } });
-  const offsets = planned.map(({ topic, partition, offset }) => ({ topic, partition, offset }));
-  assert.deepEqual(await resetGroup.handle(context, { group: "jobs", offsets }), []);
+  assert.deepEqual(await resetGroup.handle(context, { group: "jobs", offsets: planned }), []);
   assert.equal((await readGroupLags.handle(context, { groups: ["jobs"] }))[0]?.lag, 0);
 });
 
@@ -138,4 +136,22 @@ test("offsets and groups can be deleted, and a refusal includes the reason", asy
   assert.deepEqual(await deleteGroup.handle(context, { group: "billing" }), []);
   const [refusal] = await deleteGroup.handle(context, { group: "billing" });
   assert.match(refusal?.message ?? "", /GROUP_ID_NOT_FOUND/);
+});
+
+test("deleting a share group's offset for one partition keeps those of the topic's other partitions", async () => {
+  const { context } = running;
+  const [kept, deleted] = [
+    { topic: "orders", partition: 0 },
+    { topic: "orders", partition: 1 },
+  ];
+  await context.admin.shareGroups.alterOffsets("chores", [
+    { ...kept, offset: 2 },
+    { ...deleted, offset: 1 },
+  ]);
+  assert.deepEqual(await deleteGroupOffsets.handle(context, { group: "chores", partitions: [deleted] }), []);
+  const offsets = await context.admin.shareGroups.offsets("chores");
+  assert.deepEqual(
+    offsets.map(({ partition, startOffset }) => [partition, startOffset]),
+    [[0, 2]],
+  );
 });

@@ -8,7 +8,12 @@ const offset = Type.Integer({ minimum: 0 });
 const partitionsMax = 20_000;
 
 export const partitionListSchema = Type.Array(Type.Object(partition), { maxItems: partitionsMax });
-export const offsetListSchema = Type.Array(Type.Object({ ...partition, offset }), { maxItems: partitionsMax });
+const offsetListSchema = Type.Array(Type.Object({ ...partition, offset }), { maxItems: partitionsMax });
+/** `current` is the committed offset that the preview has shown; null if there was none. */
+export const plannedOffsetsSchema = Type.Array(
+  Type.Object({ ...partition, offset, current: Type.Union([offset, Type.Null()]) }),
+  { maxItems: partitionsMax },
+);
 
 export const resetTargetSchema = Type.Union([
   Type.Object({ to: Type.Union([Type.Literal("earliest"), Type.Literal("latest"), Type.Literal("current")]) }),

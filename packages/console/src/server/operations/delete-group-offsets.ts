@@ -14,8 +14,16 @@ export const deleteGroupOffsets = defineApiOperation({
   async handle({ admin }, { group, partitions }) {
     if (!(await isShareGroup(admin, group)))
       return collectItemErrors(await admin.groups.deleteOffsets(group, partitions));
-    // Share groups only forget whole topics.
-    const topics = [...new Set(partitions.map(({ topic }) => topic))];
-    return collectItemErrors(await admin.shareGroups.deleteOffsets(group, topics));
+    // Share groups only forget whole topics, so the offsets of the other partitions are set again.
+    const topics = new Set(partitions.map(({ topic }) => topic));
+    const deleted = new Set(partitions.map(({ topic, partition }) => `${topic}-${partition}`));
+    const kept = (await admin.shareGroups.offsets(group)).flatMap(({ topic, partition, startOffset, error }) => {
+      if (!topics.has(topic) || deleted.has(`${topic}-${partition}`)) return [];
+      if (error !== undefined) throw error;
+      return typeof startOffset === "number" ? [{ topic, partition, offset: startOffset }] : [];
+    });
+    const refused = collectItemErrors(await admin.shareGroups.deleteOffsets(group, [...topics]));
+    if (kept.length === 0) return refused;
+    return [...refused, ...collectItemErrors(await admin.shareGroups.alterOffsets(group, kept))];
   },
 });

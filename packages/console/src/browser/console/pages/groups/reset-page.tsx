@@ -8,6 +8,7 @@ import { Link } from "wouter";
 import { formatCount } from "../../../look/format.ts";
 import { type ApiResult, callApi } from "../../api.ts";
 import { useFeed } from "../../live.ts";
+import { activateOnce } from "../../parts/activate-once.ts";
 import { useCanModifyCluster } from "../../parts/change-dialog.tsx";
 import { ClusterCommandSnippet } from "../../parts/cluster-command.tsx";
 import { PageHeading } from "../../parts/heading.tsx";
@@ -143,10 +144,12 @@ interface PreviewProps {
 function Preview({ name, resetRequest, group }: PreviewProps) {
   const { goal, topics } = resetRequest;
   const { data, error, isPlaceholderData, refetch } = useQuery({
-    queryKey: ["plan", name, goal, topics],
+    // Members commit until they leave.
+    queryKey: ["plan", name, goal, topics, (group?.members.length ?? 0) > 0],
     queryFn: ({ signal }) => callApi("planReset", { group: name, goal, ...(topics && { topics }) }, signal),
     placeholderData: keepPreviousData,
     staleTime: Number.POSITIVE_INFINITY,
+    gcTime: 0,
   });
   if (error !== null) return <ErrorNotice error={error} />;
   if (data === undefined) return <LoadingNotice what="the offsets" />;
@@ -237,11 +240,15 @@ function Execute({ name, group, resetRequest, planned, isReady, done }: ExecuteP
   const [outcome, setOutcome] = useState<readonly { readonly message: string }[]>();
   const members = group?.members.length ?? 0;
   const execute = async (): Promise<void> => {
-    const offsets = planned.map(({ topic, partition, offset }) => ({ topic, partition, offset }));
-    const refused = await callApi("resetGroup", { group: name, offsets }).catch((error: Error) => [error]);
-    setOutcome(refused);
-    // Some partitions may have been reset although others were refused.
-    if (refused.length < offsets.length) setReset(saveOffsetResetForUndo(name, planned));
+    const offsets = planned.map(({ topic, partition, offset, current }) => ({ topic, partition, offset, current }));
+    try {
+      const refused = await callApi("resetGroup", { group: name, offsets });
+      setOutcome(refused);
+      // Some partitions may have been reset although others were refused.
+      if (refused.length < offsets.length) setReset(saveOffsetResetForUndo(name, planned));
+    } catch (error) {
+      setOutcome([error as Error]);
+    }
     done();
   };
   if (!mayChange) return <p className="notice quiet">This console is read-only.</p>;
@@ -254,7 +261,12 @@ function Execute({ name, group, resetRequest, planned, isReady, done }: ExecuteP
         </p>
       )}
       <ClusterCommandSnippet words={resetRequest.command} />
-      <button type="button" className="button main" disabled={!isReady || members > 0} onClick={() => void execute()}>
+      <button
+        type="button"
+        className="button main"
+        disabled={!isReady || members > 0}
+        {...activateOnce(() => void execute())}
+      >
         Reset {planned.length === 1 ? "1 partition" : `${formatCount(planned.length)} partitions`}
       </button>
       {outcome?.map(({ message }) => (

@@ -25,13 +25,12 @@ export function UndoOffsetReset({ name, tool, reset, done }: UndoResetProps) {
   const unknown = offsets.filter(({ before }) => before === null);
   if (!mayChange) return null;
   const undo = async (): Promise<readonly ErrorWithHint[]> => {
-    // First, because share groups only forget whole topics.
     const partitions = unknown.map(({ topic, partition }) => ({ topic, partition }));
     const kept = partitions.length === 0 ? [] : await callApi("deleteGroupOffsets", { group: name, partitions });
     if (known.length === 0) return kept;
     // Records may have been deleted since, and the plan stays within what is there.
     const { planned, refused } = await callApi("planReset", { group: name, goal: { offsets: known } });
-    const requested = planned.map(({ topic, partition, offset }) => ({ topic, partition, offset }));
+    const requested = planned.map(({ topic, partition, offset, current }) => ({ topic, partition, offset, current }));
     return [...kept, ...refused, ...(await callApi("resetGroup", { group: name, offsets: requested }))];
   };
   const lines = known.slice(0, linesShownMax).map(({ topic, partition, offset }) => `${topic},${partition},${offset}`);
