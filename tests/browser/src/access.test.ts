@@ -62,3 +62,32 @@ test("by keyboard, a permission check is denied, an ACL is added, and the check 
   await page.getByText("alice may not read topic orders.").waitFor();
   await page.close();
 });
+
+test("a password is set for exactly the chosen user, and adding a user never replaces a password", async () => {
+  const { users } = kafka.admin();
+  await users.alter([{ name: "bob ", mechanism: "SCRAM-SHA-256", password: "old" }]);
+  await users.alter([{ name: "carol", mechanism: "SCRAM-SHA-256", password: "old" }]);
+  const page = await openPage("/users");
+  await page.getByRole("button", { name: "Set the password of bob" }).click();
+  await page.getByLabel("Password", { exact: true }).fill("new");
+  await page.getByRole("dialog").getByRole("button", { name: "Set the password" }).click();
+  await page.getByRole("row", { name: /bob/ }).getByText("SCRAM-SHA-512").waitFor();
+  assert.deepEqual((await users.describe()).map(({ name }) => name).toSorted(), ["bob ", "carol"]);
+  await page.getByRole("button", { name: "Add a user" }).click();
+  await page.getByLabel("Name", { exact: true }).fill("carol");
+  await page.getByLabel("Password", { exact: true }).fill("new");
+  assert(await page.getByRole("button", { name: "Add the user" }).isDisabled());
+  await page.close();
+});
+
+test("a denied permission is allowed for exactly the principal that was checked", async () => {
+  for (const principal of ["User:*", "User:arn:aws:iam::1:role/shop"]) {
+    const page = await openPage(`/users?${new URLSearchParams({ user: principal, name: "orders", does: "ALTER" })}`);
+    await page.getByRole("button", { name: "Allow it" }).click();
+    await page.getByRole("button", { name: "Add the ACL" }).click();
+    await page.getByRole("dialog").waitFor({ state: "detached" });
+    const removed = await kafka.admin().acls.delete([{ resourceName: "orders", operation: "ALTER" }]);
+    assert.deepEqual(JSON.stringify(removed).match(/(?<="principal":")[^"]+/g), [principal]);
+    await page.close();
+  }
+});

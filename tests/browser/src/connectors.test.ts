@@ -123,6 +123,24 @@ test("a connector's settings are edited with the same form, and its password is 
   await fetch(`${url}/connectors/cache`, { method: "DELETE" });
 });
 
+test("the settings of a connector with any name are saved to that connector", async () => {
+  const config = { "connector.class": "file-source", file: "*.txt", topic: "named" };
+  const names = ["eu:a+b", "eu%3Aa%2Bb"];
+  const pathOf = (name: string) => `${url}/connectors/${encodeURIComponent(name)}`;
+  for (const name of names) await add(name, config);
+  const page = await openPage("/connectors");
+  await page.getByRole("link", { name: "Settings of eu:a+b" }).click();
+  await page.getByRole("textbox", { name: "topic required" }).fill("renamed");
+  await page.getByRole("button", { name: "Save the settings" }).click();
+  await page.getByRole("row", { name: /^eu:a/ }).waitFor();
+  await page.close();
+  const topicOf = async (name: string) =>
+    ((await (await fetch(`${pathOf(name)}/config`)).json()) as typeof config).topic;
+  const topics = await Promise.all(names.map(topicOf));
+  for (const name of names) await fetch(pathOf(name), { method: "DELETE" });
+  assert.deepEqual(topics, ["renamed", "named"]);
+});
+
 test("a sink whose records wait for a service that does not respond is not shown as healthy", async () => {
   await using service = createServer(() => {});
   await once(service.listen(0, "127.0.0.1"), "listening");

@@ -97,9 +97,7 @@ export function App({ userName, clusters }: AppProps) {
             <Route path="/cluster/:id">{({ id }) => <BrokerPage key={id} id={id} />}</Route>
             <Route path="/connectors" component={ConnectorsPage} />
             <Route path="/connectors/add" component={AddConnectorPage} />
-            <Route path="/connectors/:name/settings">
-              {({ name }) => <EditConnectorPage key={name} connector={name} />}
-            </Route>
+            <Route path="/connectors/:name/settings" component={EditConnectorPage} />
             <Route path="/connectors/:name" component={ConnectorPage} />
             <Route path="/flow" component={FlowPage} />
             <Route path="/queries/:id" component={QueryPage} />

@@ -148,7 +148,8 @@ function ChangeSetting({ resource, setting, done, close }: ChangeSettingProps) {
       title={setting.name}
       command={buildAlterConfigCommand(input)}
       action="Change the setting"
-      isReady={isInherited || requested !== setting.value}
+      // The field of a hidden value is empty, and must not overwrite it.
+      isReady={isInherited || requested !== (setting.value ?? "")}
       change={() => callApi("changeSetting", input)}
       done={done}
       close={close}

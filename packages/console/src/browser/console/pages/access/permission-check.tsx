@@ -94,7 +94,10 @@ export function PermissionCheckForm({ allow }: QuestionProps) {
 
 /** Consuming and producing take more than one ACL. */
 function formFor({ principal, operation, resourceType, resourceName: name }: AccessRequest): AclForm {
-  const form = { ...emptyAclForm, user: principalToUserName(principal), name, operation, resourceType };
+  const userName = principalToUserName(principal);
+  // "everybody", or a name with a colon, would be read as another principal.
+  const user = userNameToPrincipal(userName) === principal ? userName : principal;
+  const form = { ...emptyAclForm, user, name, operation, resourceType };
   const isOfRecords = resourceType === "TOPIC" && (operation === "READ" || operation === "WRITE");
   return { ...form, task: !isOfRecords ? "other" : operation === "READ" ? "consume" : "produce" };
 }

@@ -81,7 +81,7 @@ export function UsersSection({ rules }: { readonly rules: readonly Acl[] }) {
         </p>
       )}
       {(change?.kind === "add" || change?.kind === "password") && (
-        <SetPassword name={change.name} done={done} close={close} />
+        <SetPassword name={change.name} users={data ?? []} done={done} close={close} />
       )}
       {change?.kind === "remove" && (
         <RemoveUser name={change.name} rules={rulesOf(change.name)} done={done} close={close} />
@@ -97,18 +97,20 @@ interface UserDialogProps {
 }
 
 /** Without a name, a user is added. */
-function SetPassword({ name: known, done, close }: UserDialogProps) {
-  const [name, setName] = useState(known);
+function SetPassword({ name: known, users, done, close }: UserDialogProps & { readonly users: readonly User[] }) {
+  const [typed, setTyped] = useState("");
+  const name = known || typed.trim();
+  const isTaken = known === "" && users.some((user) => user.name === name);
   // React writes the value of a controlled field into the page's HTML, so only the field itself has the password.
   const field = useRef<HTMLInputElement>(null);
   const [hasPassword, setHasPassword] = useState(false);
   return (
     <ConfirmChangeDialog
       title={known === "" ? "Add a user" : `Set the password of ${known}`}
-      command={["users", "add", name.trim() || "NAME"]}
+      command={["users", "add", name || "NAME"]}
       action={known === "" ? "Add the user" : "Set the password"}
-      isReady={name.trim() !== "" && hasPassword}
-      change={() => callApi("setPassword", { name: name.trim(), password: field.current?.value ?? "" })}
+      isReady={name !== "" && !isTaken && hasPassword}
+      change={() => callApi("setPassword", { name, password: field.current?.value ?? "" })}
       done={done}
       close={close}
     >
@@ -116,13 +118,14 @@ function SetPassword({ name: known, done, close }: UserDialogProps) {
         <LabelledField title="Name">
           <input
             className="field"
-            value={name}
+            value={typed}
             autoComplete="off"
             spellCheck={false}
-            onChange={({ target }) => setName(target.value)}
+            onChange={({ target }) => setTyped(target.value)}
           />
         </LabelledField>
       )}
+      {isTaken && <p className="notice warning">The user {name} already exists.</p>}
       <LabelledField title="Password">
         <input
           ref={field}

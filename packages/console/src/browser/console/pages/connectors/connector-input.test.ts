@@ -51,3 +51,7 @@ test("the connector form keeps unedited settings that are empty, or have outer s
   const form = { ...connectorToFormValues(edited, fields), plugin: "jdbc", kept: [] };
   assert.deepEqual(buildConnectorRequest(form, fields).input.settings, settings);
 });
+
+test("the connector form does not trim the name of an existing connector", () => {
+  assert.equal(buildConnectorRequest({ ...form, kept: [] }, known).input.connector, " shop ");
+});

@@ -54,6 +54,7 @@ export function buildConnectorRequest(
   { name, plugin, values, others, kept }: Form,
   known: readonly ConnectorSetting[],
 ): ConnectorRequest {
+  const connector = kept === undefined ? name.trim() : name;
   const isPassword = new Set(known.filter(({ type }) => type === "PASSWORD").map((setting) => setting.name));
   const lines = others.split("\n").filter((line) => line.trim() !== "");
   const written = lines.map(settingOfLine);
@@ -62,13 +63,13 @@ export function buildConnectorRequest(
   const wrong = lines.find((_, index) => written[index]?.[0] === "");
   return {
     input: {
-      ...{ connector: name.trim(), plugin },
+      ...{ connector, plugin },
       settings: Object.fromEntries(given.filter(([key]) => !isPassword.has(key))),
       passwords: Object.fromEntries(given.filter(([key]) => isPassword.has(key))),
       ...(remaining === undefined ? {} : { kept: remaining }),
     },
     command: [
-      ...["connect", "add", name.trim() || "NAME", plugin],
+      ...["connect", "add", connector || "NAME", plugin],
       // The page is often shown to others.
       ...given.map(([key, value]) => `${key}=${isPassword.has(key) && !value.startsWith("${") ? "PASSWORD" : value}`),
       ...(remaining ?? []).map((key) => `${key}=PASSWORD`),

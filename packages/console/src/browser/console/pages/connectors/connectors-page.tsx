@@ -191,7 +191,7 @@ export function ConnectorActions({ connector, choose, isSmall = false }: Connect
     <div className="actions">
       <Link
         className={className}
-        href={`/connectors/${encodeURIComponent(connector.name)}/settings`}
+        href={`/connectors/${nameToPathSegment(connector.name)}/settings`}
         aria-label={`Settings of ${connector.name}`}
       >
         Settings

@@ -3,10 +3,12 @@ import { useQuery } from "@tanstack/react-query";
 import { Link } from "wouter";
 import { callApi } from "../../api.ts";
 import { PageHeading } from "../../parts/heading.tsx";
+import { resourceNameFromUrl } from "../../parts/name-path.ts";
 import { ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
 import { ConnectorForm } from "./connector-form.tsx";
 
-export function EditConnectorPage({ connector }: { readonly connector: string }) {
+export function EditConnectorPage() {
+  const connector = resourceNameFromUrl();
   const { data, error } = useQuery({
     queryKey: ["connector", connector],
     queryFn: () => callApi("readConnector", { connector }),
@@ -26,7 +28,7 @@ export function EditConnectorPage({ connector }: { readonly connector: string })
       </PageHeading>
       {error !== null && <ErrorNotice error={error} />}
       {data === undefined && error === null && <LoadingNotice what="its settings" />}
-      {data !== undefined && <ConnectorForm plugin={data.plugin} edited={data} />}
+      {data !== undefined && <ConnectorForm key={connector} plugin={data.plugin} edited={data} />}
     </>
   );
 }
