@@ -19,9 +19,12 @@ export class JsonText {
 /** The value of a field that belongs in `kafka_unfit`, whatever the field's column is. */
 export class UnfitValue {
   readonly value: unknown;
+  /** What an earlier row has in the column nevertheless, such as the other fields of a struct. */
+  readonly fitting: TypedValue | undefined;
 
-  constructor(value: unknown) {
+  constructor(value: unknown, fitting?: TypedValue) {
     this.value = value;
+    this.fitting = fitting;
   }
 }
 
@@ -70,6 +73,8 @@ export interface DecodedRecord extends DecodedValue {
   readonly offset: number;
   readonly timestampMs: number;
   readonly key: string | null;
+  /** Whether `key` is the base64 of bytes that are no text. */
+  readonly hasBinaryKey?: boolean;
   /** JSON; null if the record has no headers. */
   readonly headers: string | null;
 }

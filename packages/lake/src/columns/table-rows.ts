@@ -107,7 +107,10 @@ class RowMaker {
 
 function cellIn(target: Target | undefined, record: DecodedRecord, value: unknown, type?: Type): Cell | UnfitCellValue {
   if (value instanceof TypedValue) return cellIn(target, record, value.plain, value.type);
-  if (value instanceof UnfitValue) return new UnfitCellValue(value.value);
+  if (value instanceof UnfitValue) {
+    const cell = value.fitting === undefined ? null : cellIn(target, record, value.fitting);
+    return new UnfitCellValue(value.value, cell instanceof UnfitCellValue ? cell.cell : cell);
+  }
   if (target === undefined || isUnchangedPlaceholder(record, value)) return new UnfitCellValue(value);
   let cellOf = target.converters.get(type);
   if (cellOf === undefined) {

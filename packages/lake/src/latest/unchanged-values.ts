@@ -123,6 +123,7 @@ function incompleteRecords(records: readonly DecodedRecord[]): ReadonlyMap<Decod
 }
 
 function sizeOf(value: unknown): number {
+  if (value instanceof UnfitValue && value.fitting !== undefined) return sizeOf(value.value) + sizeOf(value.fitting);
   const plain = innerValue(value);
   if (plain instanceof JsonText) return plain.text.length;
   if (typeof plain === "string" || ArrayBuffer.isView(plain)) return (plain as string).length;
@@ -165,8 +166,11 @@ async function storedRows(
         const fields = new Map<string, unknown>(
           encoders.map(({ name, encode }, at) => [name, encode(cells[at]?.[row] ?? null)]),
         );
-        for (const [name, value] of parseJsonFields(Buffer.from(String(unfit[row]))) ?? [])
-          if (names.has(name)) fields.set(name, new UnfitValue(value));
+        for (const [name, value] of parseJsonFields(Buffer.from(String(unfit[row]))) ?? []) {
+          const [type, plain] = [types.get(name), fields.get(name) ?? null];
+          const fitting = type === undefined || plain === null ? undefined : new TypedValue(type, plain);
+          if (names.has(name)) fields.set(name, new UnfitValue(value, fitting));
+        }
         for (const value of fields.values()) bytes += sizeOf(value);
         if (bytes > bytesMax) return undefined;
         rows.set(key, { fields, types, partition, timestampMs });

@@ -2,6 +2,7 @@
 import { isNestedType, mapTypeMembers, type Type } from "@samsa/values";
 import type { DecodedRecord } from "../columns/decoded-record.ts";
 import { countRecordsByFieldTypes } from "../columns/schema-evolution.ts";
+import { sharedKeysWarning } from "../latest/key-encodings.ts";
 import { findMissingOrderColumn } from "../latest/required-columns.ts";
 import { isRecordTruncated, lastTruncateRecords } from "../latest/truncations.ts";
 import { outdatedBranchProblems, rollbackProblem } from "../table/replaced-columns.ts";
@@ -73,6 +74,7 @@ export function tableWarningsOf(metadata: TableMetadata): readonly string[] {
     rollbackProblem(metadata),
     rollbackWarning(metadata),
     compactionWarning(metadata),
+    sharedKeysWarning(metadata),
     ...outdatedBranchProblems(metadata),
     requiredValuesWarning(metadata),
     ...ignoredFeatureWarnings(metadata),

@@ -5,6 +5,7 @@ import { evolveColumns } from "../columns/schema-evolution.ts";
 import { toTableRows } from "../columns/table-rows.ts";
 import type { ParquetFileWriter } from "../files/parquet-file.ts";
 import { LakeError } from "../lake-error.ts";
+import { withDistinctKeys } from "../latest/key-encodings.ts";
 import { KeyIndex } from "../latest/key-index.ts";
 import { type LatestRecordsPerKey, selectLatestRecordsPerKey } from "../latest/latest-records.ts";
 import { PartitionOrder } from "../latest/partition-order.ts";
@@ -50,6 +51,8 @@ export interface RecordAppenderOptions {
 interface NextRecords extends TopicReadResult {
   /** The rows of the other records, which needed no decoding. */
   readonly scanned?: ParquetFileWriter;
+  /** The table's properties that must be committed with the records. */
+  readonly properties?: Readonly<Record<string, string>>;
 }
 
 export class RecordAppender {
@@ -89,7 +92,7 @@ export class RecordAppender {
     const problem = unsupportedFeatureProblem(metadata) ?? rollbackProblem(metadata);
     if (problem !== undefined) throw new LakeError("refused", problem);
     const listed = parseDeclaredTypes(typeMappingVersionOf(metadata) === 1 ? "" : listedColumns);
-    const { records: all, offsets, gapEnds, scanned } = await this.#read(metadata, progress, listed);
+    const { records: all, offsets, gapEnds, scanned, properties } = await this.#read(metadata, progress, listed);
     const positions = new Map(progress.moved);
     for (const [partition, { offset: from, leaderEpoch }] of progress.behind) {
       const offset = offsets.get(partition) ?? from;
@@ -115,6 +118,7 @@ export class RecordAppender {
       properties: {
         ...positionProperties(metadata, positions, progress),
         ...compaction,
+        ...properties,
         ...registryUseProperties(metadata, values, all, scanned?.rows),
         ...warningProperties(metadata, all, { names, partitions: progress.ends.size }),
       },
@@ -148,10 +152,11 @@ export class RecordAppender {
       const read = this.#order.cut(all, ends);
       if (read === undefined) continue;
       const table = { warehouse: versions.warehouse, metadata, index: this.#keys };
-      const records = await fillUnchangedValues(table, read.records, { isLimited: all.records.length > from.size });
+      const { records: keyed, properties } = withDistinctKeys(metadata, read.records);
+      const records = await fillUnchangedValues(table, keyed, { isLimited: all.records.length > from.size });
       if (records !== undefined) {
         this.#rowsMax *= 2;
-        return { ...all, ...read, records };
+        return { ...all, ...read, records, properties };
       }
       this.#rowsMax = Math.ceil(all.records.length / 4);
     }

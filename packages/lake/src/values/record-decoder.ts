@@ -28,7 +28,7 @@ import {
   UnfitValue,
 } from "../columns/decoded-record.ts";
 import type { TypeMappingVersion } from "../table/table-metadata.ts";
-import { decodeJsonValue, headersToJson, keyToText, lastHeaderValue, toTextOrBase64 } from "./json-values.ts";
+import { decodeJsonValue, headersToJson, lastHeaderValue, toTextOrBase64 } from "./json-values.ts";
 import { decodeKeyFields, describeKeyFormat, keyStructTypeOf, keyWithoutWindow } from "./key-fields.ts";
 import { toLegacyTypeMapping } from "./legacy-mapping.ts";
 import {
@@ -93,8 +93,10 @@ export class RecordDecoder {
   decode(partition: number, record: RawRecord): DecodedRecord {
     const { offset, timestamp: timestampMs } = record;
     try {
-      const [key, headers] = [keyToText(record.key), headersToJson(record)];
-      return { partition, offset, timestampMs, key, headers, ...this.#valueOf(record) };
+      const [text, headers] = [record.key && toTextOrBase64(record.key), headersToJson(record)];
+      const hasBinaryKey = text !== null && typeof text !== "string";
+      const key = hasBinaryKey ? text.base64 : text;
+      return { partition, offset, timestampMs, key, hasBinaryKey, headers, ...this.#valueOf(record) };
     } catch (error) {
       // A compressed key or header can be longer than the longest string.
       const text = () => ({ error: String(error) });
