@@ -55,7 +55,13 @@ async function statementsFor(...values: readonly unknown[]): Promise<unknown[]> 
   };
   const table = new TargetTable(
     { schema: "public", table: "items" },
-    { isPlaceholder: () => false, decodesKeys: true, isCompacted: async () => false, isEvolving: true, report() {} },
+    {
+      isPlaceholder: (value) => value === "same",
+      decodesKeys: true,
+      isCompacted: async () => false,
+      isEvolving: true,
+      report() {},
+    },
   );
   const records = values.map((value) => ({ topic: "items", key: { value: { id: 1 } }, value: { value }, headers: [] }));
   const changes = records.map((record) => rowChangeOf(record as unknown as SinkRecord, true)!);
@@ -79,4 +85,20 @@ test("the PostgreSQL sink tries UPDATE first for a record that omits a NOT NULL 
     ["UPDATE", row],
     ["INSERT", row],
   ]);
+});
+
+test("the PostgreSQL sink does not give a new row the large value of a deleted row with the same key", async () => {
+  const row = { id: 1, b: 2 };
+  const after = { ...row, a: "same" };
+  const envelopes = [
+    { op: "d", source: {}, before: row, after: null },
+    null,
+    { op: "c", source: {}, before: null, after },
+  ];
+  for (const values of [envelopes, [null, after]])
+    assert.deepEqual(await statementsFor(...values), [
+      ["DELETE", { id: 1 }],
+      ["UPDATE", row],
+      ["INSERT", row],
+    ]);
 });

@@ -98,7 +98,10 @@ export class TargetTable {
     changes: readonly RowChange[],
   ): Promise<void> {
     const newest = new Map<string, { readonly key: Row; readonly row: Row | undefined }>();
-    const deleted = new Set<string>();
+    /** The record key of each row's last deletion. */
+    const deleted = new Map<string, Row | undefined>();
+    /** New rows whose placeholders must not stand for the values of the deleted row with their key. */
+    const replaced = new Set<string>();
     const put = (change: RowChange, candidates: readonly (Row | undefined)[], row: Row | undefined): void => {
       const values = this.#keyValues(change, key, candidates);
       const identity = printJson(
@@ -108,7 +111,10 @@ export class TargetTable {
       );
       const before = newest.get(identity)?.row;
       newest.delete(identity);
-      if (change.row === undefined) deleted.add(identity);
+      if (change.row === undefined) deleted.set(identity, change.key);
+      // If only the source's key has changed, the stored row is still the same one.
+      else if (deleted.has(identity) && before === undefined && row !== undefined && this.#hasPlaceholder(row))
+        if (printKey(deleted.get(identity)) === printKey(change.key)) replaced.add(identity);
       // The key of a plain record may have columns that its value lacks.
       newest.set(identity, {
         key: values,
@@ -127,14 +133,14 @@ export class TargetTable {
     await statements.delete(
       key,
       [...newest].flatMap(([identity, { key, row }]) =>
-        row === undefined || (deleted.has(identity) && this.#omitsColumns(row)) ? [key] : [],
+        row === undefined || replaced.has(identity) || (deleted.has(identity) && this.#omitsColumns(row)) ? [key] : [],
       ),
     );
     const rows = [...newest.values()].flatMap(({ row }) => (row === undefined ? [] : [row]));
     const canUpsert = key === this.#primaryKey && !this.#columns.get(key[0] ?? "")?.isKeyDeferrable;
     for (const [text, group] of Map.groupBy(rows, (row) => JSON.stringify(this.#namesIn(row)))) {
       const names = JSON.parse(text) as string[];
-      const isPartial = group.some((row) => [...row.values()].some(({ value }) => this.#isPlaceholder(value)));
+      const isPartial = group.some((row) => this.#hasPlaceholder(row));
       const omitsRequired = [...this.#columns].some(([name, { isRequired }]) => isRequired && !names.includes(name));
       if (canUpsert && !isPartial && !omitsRequired) await statements.upsert(key, names, group);
       else if ((await statements.updateOrInsert(key, names, group)) > 0 && isPartial) {
@@ -163,7 +169,7 @@ export class TargetTable {
 
   /** False if the row needs a large value of the stored one. */
   #omitsColumns(row: Row): boolean {
-    if ([...row.values()].some(({ value }) => this.#isPlaceholder(value))) return false;
+    if (this.#hasPlaceholder(row)) return false;
     return [...this.#columns].some(([name, { isGenerated }]) => !isGenerated && !row.has(name));
   }
 
@@ -205,6 +211,10 @@ export class TargetTable {
     );
   }
 
+  #hasPlaceholder(row: Row): boolean {
+    return [...row.values()].some(({ value }) => this.#isPlaceholder(value));
+  }
+
   #isPlaceholder(value: unknown): boolean {
     return this.#options.isPlaceholder(value);
   }
@@ -222,4 +232,8 @@ export class TargetTable {
       `Deletions in ${formatTableName(this.name)} cascade to other tables, whose topics may be ahead. session.replication.role=replica prevents that.`,
     );
   }
+}
+
+function printKey(key: Row | undefined): string {
+  return printJson(Array.from(key?.values() ?? [], ({ value }) => value));
 }
