@@ -8,7 +8,7 @@ export interface TableState {
   readonly topic: string;
   readonly topicId: string;
   readonly location: string;
-  /** Null before the table exists. */
+  /** Null before the topic has its table. */
   readonly uuid: string | null;
   /** Whether it has only the latest row of each key. */
   readonly isLatest: boolean;

@@ -55,8 +55,10 @@ export function define(command: Command, terminal: Terminal): void {
       const options = called.optsWithGlobals<TablesOptions>();
       await using found = await findCatalog(options, terminal);
       const service = new TablesRestClient(found.url, found.access);
-      const { rows, topic } = tableCalled(name, await service.list());
-      const question = `The table ${name} has ${rows} rows. Only rows that are still in the topic ${topic} are restored. Rebuild it?`;
+      const { rows, topic, uuid, isRefused, problem } = tableCalled(name, await service.list());
+      // The state has no rows of another topic's table.
+      const content = uuid === null && isRefused ? problem : `The table ${name} has ${rows} rows.`;
+      const question = `${content} Only rows that are still in the topic ${topic} are restored. Rebuild it?`;
       if (options.yes !== true && !(await promptForConfirmation(terminal, question))) return;
       const rebuilt = await service.rebuild(topic);
       printResult(
@@ -83,7 +85,9 @@ function creationHint(): string {
 }
 
 function tableCalled(name: string, tables: readonly TableState[]): TableState {
-  const found = tables.find((each) => each.name === name);
+  // Several topics can name one table.
+  const named = tables.filter((each) => each.name === name);
+  const found = named.find(({ uuid }) => uuid !== null) ?? named[0];
   if (found === undefined) throw new StartError(`There is no table ${name}. ${creationHint()}`);
   return found;
 }

@@ -28,7 +28,7 @@ export interface ColumnState {
 export interface TableState extends TableTopic {
   readonly name: string;
   readonly location: string;
-  /** Null before the table exists. */
+  /** Null before the topic has its table. */
   readonly uuid: string | null;
   /** Whether it has only the latest row of each key. */
   readonly isLatest: boolean;
@@ -79,38 +79,38 @@ export async function tableStateOf({
   readonly problem: TableProblem | undefined;
 }): Promise<TableState> {
   let found: TableProblem | undefined;
-  const version = await writer.versions.load().catch((error: unknown) => {
+  const stored = await writer.versions.load().catch((error: unknown) => {
     found = tableProblemOf(error);
     return writer.versions.last;
   });
   let lag: number | null = null;
   try {
-    if (version !== undefined || found === undefined) ({ lag } = await writer.progress(version));
+    if (stored !== undefined || found === undefined) ({ lag } = await writer.progress(stored));
   } catch (error) {
     // The writer may not have seen this version yet, or run on another node.
     if (error instanceof LakeError) found = tableProblemOf(error);
   }
   const problem = found?.isRefused === true ? found : (ofCommit ?? found);
+  // Whoever may read this topic sees its state, so that has nothing of another topic's table.
+  const version = stored && topicOfTable(stored.metadata)?.topic === topic ? stored : undefined;
   const summary = (version && currentSnapshot(version.metadata)?.summary) ?? {};
   const count = (key: string) => Number(summary[key] ?? 0);
   const unlisted = version === undefined ? [] : differentColumns(version.metadata, listedColumns);
   const listedWarning = `These columns do not have the types of --columns: ${unlisted.join(", ")}. samsa topics alter ${topic} --table${version && keepsOnlyLatestRows(version.metadata) ? " --latest" : ""}${name === topic ? "" : ` --table-name ${name}`} --replace-table fills the table again from the topic, with these types.`;
-  // Whoever may read this topic sees its state, so that has no columns or keys of another topic's table.
-  const isOwn = version !== undefined && topicOfTable(version.metadata)?.topic === topic;
   return {
     ...{ name, topic, topicId, lag, listedColumns },
     hasOutdatedColumns: version !== undefined && (typeMappingVersionOf(version.metadata) === 1 || unlisted.length > 0),
     location: writer.versions.location,
     uuid: version?.metadata["table-uuid"] ?? null,
     isLatest: version !== undefined && keepsOnlyLatestRows(version.metadata),
-    columns: isOwn ? columnStatesOf(version.metadata) : [],
+    columns: version ? columnStatesOf(version.metadata) : [],
     // Deleted rows are in their files until these are merged.
     rows: count("total-records") - count("total-position-deletes"),
     files: count("total-data-files"),
     bytes: count("total-files-size"),
     unfitRows: Number(version?.metadata.properties[unfitRowsProperty] ?? 0),
     missedRecords: version === undefined ? 0 : lostOffsetsOf(version.metadata).missed,
-    warnings: isOwn ? [...warningsOf(version.metadata), ...(unlisted.length > 0 ? [listedWarning] : [])] : [],
+    warnings: version ? [...warningsOf(version.metadata), ...(unlisted.length > 0 ? [listedWarning] : [])] : [],
     problem: problem?.message ?? null,
     isRefused: problem?.isRefused === true,
   };

@@ -143,10 +143,10 @@ export class TableWriter {
     });
   }
 
-  /** Returns the topic to which the table belongs; undefined if there is none. */
+  /** Returns the topic to which the table belongs, or else that of its name; undefined if there is no table. */
   async owner(): Promise<TableTopic | undefined> {
     const version = await this.versions.load();
-    return version && topicOfTable(version.metadata);
+    return version && (topicOfTable(version.metadata) ?? { topic: this.#options.name, topicId: "" });
   }
 
   /** Begins again with an empty table, which gets all records that the topic still has. */

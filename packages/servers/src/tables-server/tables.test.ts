@@ -417,7 +417,13 @@ test("a user whose topic names the table of another topic can neither read nor r
     await setTopics("notes", "orders");
     await tables.state("notes");
     assert.equal(tables.topicOf("orders"), "orders");
-    assert.deepEqual((await request("GET", "/samsa/topics/notes", undefined, as("mia"))).body.columns, []);
+    const {
+      columns,
+      rows: count,
+      files,
+      bytes,
+    } = (await request("GET", "/samsa/topics/notes", undefined, as("mia"))).body;
+    assert.deepEqual([columns, count, files, bytes], [[], 0, 0, 0]);
     const rebuild = async (name: string) =>
       (await request("POST", "/samsa/topics/notes/rebuild", undefined, as(name))).status;
     await setTopics("notes");
@@ -425,5 +431,24 @@ test("a user whose topic names the table of another topic can neither read nor r
     await admin.topics.delete(["orders"]);
     assert.equal(await rebuild("mia"), 403);
     assert.equal((await rows("orders")).length, 1);
+    assert.equal(await rebuild("admin"), 200);
+  }, withAuthorizer));
+
+test("a user without permissions for its name cannot replace a table that belongs to no topic", () =>
+  withTables(async ({ kafka, tables, add, ask: request, rows }) => {
+    const acl = { resourceType: "TOPIC", resourceName: "orders", operation: "ALL", principal: "User:mia" } as const;
+    await kafka.admin().acls.create([acl]);
+    await kafka.producer().send("orders", { value: '{"salary":1}' });
+    await add("orders", "salaries");
+    const version = await tables.loadForReader("salaries");
+    const removals = Object.keys(version.metadata.properties);
+    const updates = [{ action: "remove-properties", removals }] as const;
+    await tables.writerOf("salaries").versions.commit(version, { updates, nowMs: Date.now() });
+    const rebuild = async (name: string) => {
+      const authorization = `Basic ${Buffer.from(`${name}:secret`).toString("base64")}`;
+      return (await request("POST", "/samsa/topics/orders/rebuild", undefined, { authorization })).status;
+    };
+    assert.equal(await rebuild("mia"), 403);
+    assert.equal((await rows("salaries")).length, 1);
     assert.equal(await rebuild("admin"), 200);
   }, withAuthorizer));

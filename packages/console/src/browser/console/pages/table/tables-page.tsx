@@ -171,8 +171,11 @@ export function TablePage() {
           close={close}
         >
           <p>
-            This empties the table, which has {formatCount(table.rows)} row{table.rows === 1 ? "" : "s"}, and fills it
-            again from the topic {topic}. Rows whose records the topic no longer has are lost.
+            This empties the table,{" "}
+            {table.isRefused && table.columns.length === 0
+              ? "which may have the rows of another topic"
+              : `which has ${formatCount(table.rows)} row${table.rows === 1 ? "" : "s"}`}
+            , and fills it again from the topic {topic}. Rows whose records the topic no longer has are lost.
           </p>
         </ConfirmChangeDialog>
       )}
