@@ -374,12 +374,12 @@ test("a table of an earlier release keeps its columns in a rebuild, and gets new
     assert.deepEqual(await after("?upgrade=true"), ["timestamptz", false, [cut]]);
   }));
 
-test("a node writes a table whose first partition is led by a node without tables", () =>
+test("a node writes a table whose first partition is led by a node without tables", (context) =>
   withTables(async ({ kafka, store, rows }) => {
     await kafka.producer().send("orders", { value: '{"n":1}' });
     const world = createRealWorld({ logger: silentLogger });
     const setTimer = world.clock.setTimer.bind(world.clock);
-    world.clock.setTimer = (ms, due) => setTimer(ms / 100, due);
+    context.mock.method(world.clock, "setTimer", (ms: number, due: () => void) => setTimer(ms / 100, due));
     const warehouse = new Warehouse({ store, url: `file://${store.location}`, prefix: "" });
     const written = Promise.withResolvers<void>();
     const tables = new TableService({
