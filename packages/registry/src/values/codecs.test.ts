@@ -5,7 +5,7 @@ import { parseExactJson, printJson } from "@samsa/values";
 import { parseSchema, type SchemaSource, type SchemaType } from "../schemas/index.ts";
 import { compileRe2Pattern } from "../schemas/json/index.ts";
 import { toJsonSafeValue } from "../value-text.ts";
-import { avroDecoder, createSchemaWriter, protobufDecoders, SlabAllocator } from "./index.ts";
+import { avroDecoder, createSchemaWriter, lastInvalidUtf8Text, protobufDecoders, SlabAllocator } from "./index.ts";
 import { createJsonTextParser } from "./text-parser.ts";
 
 function sourceOf(schemaType: SchemaType, schema: unknown): SchemaSource {
@@ -263,10 +263,44 @@ test("a Protobuf enum keeps a number that the schema does not know, also in prot
 test("a Protobuf field with another wire type than in its schema is an error", () => {
   assert.throws(() => read(proto("int32 a = 1;"), hex("0a0161")), /the field a has another type/);
   assert.equal(read(proto("int32 a = 1;"), hex("08011001")), '{"a":1}');
+  const map = proto("map<string, bytes> a = 1; bytes b = 2;");
+  assert.throws(() => read(map, hex("0a050a016b10011801120178")), /the field value has another type/);
+  assert.throws(() => read(map, hex("0a050801120178")), /the field key has another type/);
+  assert.equal(read(map, hex("0a060a016b1201781b08011c")), '{"a":{"k":"eA=="},"b":""}');
 });
 
 test("multipleOf of a JSON Schema compares decimal digits", () => {
   const cents = json({ type: "number", multipleOf: 0.01 });
   for (const price of [19.99, 0.07, -4.35, 0, 1e21]) write(cents, price);
   for (const price of [19.991, 1e-9]) assert.throws(() => write(cents, price), /must be multiple of 0\.01/);
+});
+
+const writeText = (source: SchemaSource, text: string): Buffer => write(source, createJsonTextParser(source)(text));
+
+test("JSON input selects the branch of an Avro union by its full name, or by a short name that only one has", () => {
+  const [first, second, bare] = [record("a.X"), record("b.X"), record("X")];
+  assert.deepEqual(writeText(avro([first, bare]), '{"a":{"X":{}}}'), hex("02"));
+  assert.deepEqual(writeText(avro([record("a.map"), { type: "map", values: "int" }]), '{"a":{"map":{}}}'), hex("0200"));
+  assert.deepEqual(writeText(avro([record("Y"), first]), '{"a":{"X":{}}}'), hex("02"));
+  assert.throws(() => writeText(avro([first, second]), '{"a":{"X":{}}}'), /a is an object/);
+});
+
+test("JSON input keeps the key of an Avro map that is also the name of a branch, if its value names a branch", () => {
+  const mapOf = (...values: string[]) => avro(["null", { type: "map", values }]);
+  assert.deepEqual(writeText(mapOf("int", "long"), '{"a":{"map":{"int":1}}}'), hex("0202066d6170000200"));
+  assert.deepEqual(writeText(mapOf("string", "bytes"), '{"a":{"map":{"bytes":"eA=="}}}'), hex("0202066d617002027800"));
+  assert.deepEqual(writeText(mapOf("int", "long"), '{"a":{"map":{"k":{"int":1}}}}'), hex("0202026b000200"));
+});
+
+test("JSON input is refused if a Protobuf Timestamp has digits beyond nanoseconds", () => {
+  const source = proto("google.protobuf.Timestamp a = 1;");
+  assert.throws(() => writeText(source, '{"a":"1970-01-01T00:00:00.0000000011Z"}'), /the schema has Timestamp/);
+  assert.deepEqual(writeText(source, '{"a":"1970-01-01T00:00:00.0000000010Z"}'), hex("0a021001"));
+});
+
+test("invalid UTF-8 is recorded if Avro bytes are read as a string", () => {
+  read(avro("bytes"), hex("02ff"), avro("string"));
+  assert.equal(lastInvalidUtf8Text(), "\ufffd");
+  read(avro("bytes"), hex("06efbfbd"), avro("string"));
+  assert.equal(lastInvalidUtf8Text(), undefined);
 });

@@ -58,16 +58,21 @@ function ofRecord({ fields }: AvroRecordType, json: PlainObject, path: string): 
 }
 
 function ofUnion(union: AvroUnionType, json: unknown, path: string): unknown {
-  const [[name, inner] = [], second] = isPlainObject(json) ? Object.entries(json) : [];
-  const named =
-    second === undefined
-      ? union.branches.find((each) => unionBranchName(each) === name || (isAvroNamedType(each) && each.name === name))
-      : undefined;
+  const [[name, inner] = []] = isPlainObject(json) ? Object.entries(json) : [];
+  const named = namedBranchOf(union, json);
   if (isUnionWrapped(union))
     return named === undefined ? json : { [unionBranchName(named)]: jsonToAvroValue(named, inner, path) };
   const bare = bareBranchOf(union, json);
   if (named !== undefined && !isBareValue(bare, name, inner)) return jsonToAvroValue(named, inner, path);
   return bare === undefined ? json : jsonToAvroValue(bare, json, path);
+}
+
+/** The branch that an object with one property names. A short name counts if it is that of only one branch. */
+function namedBranchOf({ branches }: AvroUnionType, json: unknown): AvroType | undefined {
+  const [name, second] = isPlainObject(json) ? Object.keys(json) : [];
+  if (second !== undefined) return undefined;
+  const [short, other] = branches.filter((each) => isAvroNamedType(each) && each.name === name);
+  return branches.find((each) => unionBranchName(each) === name) ?? (other === undefined ? short : undefined);
 }
 
 /** Text is also base64, or a float such as "NaN". */
@@ -80,8 +85,14 @@ function bareBranchOf({ branches }: AvroUnionType, json: unknown): AvroType | un
 function isBareValue(branch: AvroType | undefined, name: string | undefined, inner: unknown): boolean {
   if (branch?.kind === "record") return branch.fields.some((field) => field.name === name);
   if (branch?.kind !== "map") return false;
-  const types = branch.values.kind === "union" ? branch.values.branches : [branch.values];
-  return bareBranchOf({ kind: "union", branches: types }, inner) !== undefined;
+  const values: AvroUnionType =
+    branch.values.kind === "union" ? branch.values : { kind: "union", branches: [branch.values] };
+  if (bareBranchOf(values, inner) !== undefined) return true;
+  const named = namedBranchOf(values, inner);
+  if (named === undefined) return false;
+  // Only these values are printed with the name of their branch.
+  const isText = typeof Object.values(inner as PlainObject)[0] === "string";
+  return isUnionWrapped(values) || (isText && named !== bareBranchOf(values, ""));
 }
 
 /** Bytes, NaN and infinities are printed as strings. They name their branch if a string would belong to another one. */

@@ -8,6 +8,7 @@ import {
   javaScriptKindsByAvroKind,
   unionBranchName,
 } from "../../schemas/avro/plain-values.ts";
+import { recordInvalidUtf8Text } from "../invalid-utf8.ts";
 import { avscBranchName, toAvscName } from "./library-types.ts";
 import { javaScriptKindOf } from "./written-values.ts";
 
@@ -42,7 +43,13 @@ function compile(reader: AvroType, writer: AvroType): Resolve {
     throw new Error(`a value in ${written} cannot be read as one in ${read}`);
   if (reader.kind === writer.kind) return (value) => value;
   if (reader.kind === "bytes") return (value) => Buffer.from(value as string);
-  return reader.kind === "string" ? String : Number;
+  return reader.kind === "string" ? textOfBytes : Number;
+}
+
+function textOfBytes(bytes: unknown): string {
+  const text = String(bytes);
+  if (text.includes("\ufffd")) recordInvalidUtf8Text(text, bytes as Buffer);
+  return text;
 }
 
 /** Compatibility ignores logical types, but with another unit the same number is another value. */

@@ -64,16 +64,38 @@ export function protobufDecoders(
       decode(bytes, start) {
         fieldsLeft = fieldsMax;
         resetInvalidUtf8Text();
-        return fromProtobufMessage(as, as.decode(new CheckedReader(bytes.subarray(start))), onSkipped);
+        const input = new CheckedReader(bytes.subarray(start));
+        const message = as.decode(input);
+        const number = input.droppedNumber;
+        if (number !== undefined) onSkipped(number, mapEntryFieldNames[number - 1]);
+        return fromProtobufMessage(as, message, onSkipped);
       },
     };
   };
 }
 
-/** The library refuses invalid UTF-8 in proto3, and calls `string` only where it does not. */
+const mapEntryFieldNames = ["key", "value"];
+
 class CheckedReader extends protobuf.BufferReader {
   override discardUnknown = false;
+  /** A field that was skipped in the entry of a map. The library keeps all other skipped fields, by calling `raw`. */
+  droppedNumber: number | undefined;
+  #droppedBefore: number | undefined;
+  #skippedEnd = -1;
 
+  override skipType(wireType: number, depth?: number, fieldNumber?: number): protobuf.Reader {
+    const before = this.droppedNumber;
+    super.skipType(wireType, depth, fieldNumber);
+    [this.#droppedBefore, this.#skippedEnd, this.droppedNumber] = [before, this.pos, fieldNumber];
+    return this;
+  }
+
+  override raw(start: number, end: number): Uint8Array {
+    if (end === this.#skippedEnd) this.droppedNumber = this.#droppedBefore;
+    return super.raw(start, end);
+  }
+
+  /** The library refuses invalid UTF-8 in proto3, and calls this only where it does not. */
   override string(): string {
     const start = this.pos;
     const text = super.string();

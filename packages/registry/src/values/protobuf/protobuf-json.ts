@@ -48,7 +48,7 @@ function ofWellKnown(name: string, json: unknown): unknown {
   if (typeof json !== "string") return undefined;
   if (name === "Duration") return durationOf(json);
   if (name === "FieldMask") return { paths: json === "" ? [] : json.split(",").map(snakeCase) };
-  const time = name === "Timestamp" ? parseIsoTimestamp(json, 9) : undefined;
+  const time = name === "Timestamp" && !/[.,]\d{9}0*[1-9]/.test(json) ? parseIsoTimestamp(json, 9) : undefined;
   if (time === undefined) return undefined;
   const [seconds, nanos] = floorDivide(time, 1e9);
   return { seconds, nanos };
