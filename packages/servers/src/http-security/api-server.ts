@@ -2,6 +2,7 @@
  * The HTTP server of the registry, the Connect worker, the SQL server and the catalog of tables: TLS, limits, the checks
  * of host and origin, the login, `/healthz` and error responses. Each request passes them before its route.
  */
+import { isUtf8 } from "node:buffer";
 import { createServer, type RequestListener, type Server } from "node:http";
 import Fastify, { type FastifyInstance, type FastifyRequest } from "fastify";
 import { crossOriginError } from "./cross-origin.ts";
@@ -93,7 +94,9 @@ export function createApiServer<Session extends Disposable>(options: ApiServerOp
     else reply.raw.once("close", () => session[Symbol.dispose]());
   });
   server.removeAllContentTypeParsers();
-  server.addContentTypeParser(contentType, { parseAs: "string" }, async (request: FastifyRequest, text: string) => {
+  server.addContentTypeParser(contentType, { parseAs: "buffer" }, async (request: FastifyRequest, bytes: Buffer) => {
+    if (!isUtf8(bytes)) throw new HttpError(400, "The body is not valid UTF-8.");
+    const text = bytes.toString();
     texts.set(request, text);
     return options.parseBody(text);
   });

@@ -1,14 +1,14 @@
 /** Parses request bodies: JSON objects with statements and session settings. */
 import { messageOf } from "@samsa/env";
 import type { Session } from "@samsa/sql";
-import { isPlainObject, parseExactJson } from "@samsa/values";
+import { isExactNumber, isPlainObject, parseExactJson, parseLosslessJson } from "@samsa/values";
 import { RequestRefused } from "./request-refused.ts";
 
 export type JsonBody = Readonly<Record<string, unknown>>;
 
 /** Throws a 400 if the text is not a JSON object. `what`: the name of the text in error messages. */
 export function parseJsonObject(text: string, what: string): JsonBody {
-  return checkedObject(what, text, () => JSON.parse(text));
+  return checkedObject(what, text, () => parseLosslessJson(text));
 }
 
 /** Returns the values of a row by column name. Numbers keep all their digits. */
@@ -64,5 +64,6 @@ export function sessionFromRequestBody(body: JsonBody): Session {
 
 function valueText(name: string, value: unknown): string {
   if (typeof value !== "object") return String(value);
+  if (isExactNumber(value)) return value.rawJSON;
   throw new RequestRefused(400, `"${name}" must be a string, a number, true or false.`);
 }

@@ -1,6 +1,7 @@
 /** ksqlDB's HTTP API, as curl and ksqlDB's clients use it: each route, the rejected requests, and their error codes. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import type { SqlEngine } from "@samsa/sql";
 import { startTestSqlServer } from "./testing/test-sql-server.ts";
 
 const createOrders = "CREATE STREAM orders (id BIGINT, city VARCHAR) WITH (KAFKA_TOPIC='orders', VALUE_FORMAT='JSON');";
@@ -97,4 +98,22 @@ test("cross-origin POST requests are rejected, and the Accept header selects the
     assert.equal((await server.post("/ksql", show, { accept })).type, type);
   for (const accept of ["application/vnd.ksql.v1+protobuf", "application/json;q=0"])
     assert.equal((await server.post("/ksql", show, { accept })).status, 406);
+});
+
+test("a body that is not UTF-8 is refused", async () => {
+  await using server = await startTestSqlServer();
+  // The replacement character has as many bytes as this incomplete one.
+  const body = Buffer.from('{"ksql": "SHOW STREAMS; -- \xf0\x9f\x98"}', "latin1");
+  const response = await fetch(`${server.address}/ksql`, { method: "POST", body });
+  assert.equal(response.status, 400);
+  assert.match(await response.text(), /The body is not valid UTF-8/);
+});
+
+test("a number in sessionVariables keeps all its digits", async (context) => {
+  await using server = await startTestSqlServer();
+  const execute = context.mock.method(server.engine as SqlEngine, "execute");
+  const variables = '{"a": 9007199254740993, "b": 0.12345678901234567891, "c": 5.0}';
+  await server.post("/ksql", `{"ksql": "SHOW STREAMS;", "sessionVariables": ${variables}}`);
+  const values = execute.mock.calls[0]?.arguments[1].variables.values();
+  assert.deepEqual([...(values ?? [])], ["9007199254740993", "0.12345678901234567891", "5"]);
 });
