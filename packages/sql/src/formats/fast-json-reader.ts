@@ -5,6 +5,7 @@
 
 import type { SqlType } from "../values/sql-type.ts";
 import type { SqlValue } from "../values/sql-value.ts";
+import { isTimeOfDay } from "../values/time-text.ts";
 import type { FieldRenameDetector } from "./renamed-fields.ts";
 import type { FormatColumn } from "./row-format.ts";
 
@@ -237,6 +238,8 @@ function numberOf(type: SqlType, digits: number, scale: number): SqlValue | unde
     }
     case "INT":
       return scale === 0 && (digits | 0) === digits ? digits | 0 : undefined;
+    case "TIME":
+      return scale === 0 && isTimeOfDay(digits) ? digits + 0 : undefined;
     case "VARCHAR":
     case "BOOLEAN":
       return undefined;

@@ -40,9 +40,14 @@ export function runWithExactNumbers<Result>(read: () => Result): Result {
 }
 
 /** V8 searches several times faster for a repeated class than for `{16}`. */
-const longNumbers = new RegExp(`${"[\\d.]".repeat(16)}[\\d.eE+-]*|\\d[eE]-\\d\\d\\d+`, "g");
+const longNumbers = new RegExp(`${"[\\d.]".repeat(16)}[\\d.eE+-]*`, "g");
+/** Without a long whole part or an exponent, a hidden fraction begins with a run of zeros or nines. */
+const nearlyWhole = /\d(?:\.(?:000000|999999|(?<=\d{9}\.))|[eE][+-]?\d+(?![\w"-]))/;
+const tinyNumber = /\d[eE]-\d\d\d+(?![\w"-])/;
 
 /** Whether the text may have a fraction that becomes a whole double, such as 0.99999999999999999999. */
 export function hidesFraction(text: string): boolean {
-  return text.match(longNumbers)?.some((number) => /[.-]/.test(number) && Number.isInteger(Number(number))) === true;
+  if (!nearlyWhole.test(text)) return false;
+  const numbers = text.match(longNumbers) ?? [];
+  return tinyNumber.test(text) || numbers.some((number) => /[.-]/.test(number) && Number.isInteger(Number(number)));
 }

@@ -3,11 +3,12 @@
  * mismatch throws an Error that names the column.
  */
 
-import { isExactNumber, isPlainObject, printJson, type Type } from "@samsa/values";
+import { bufferOf, isExactNumber, isPlainObject, printJson, printUnquotedJson, type Type } from "@samsa/values";
 import { parseDecimal, rescaleDecimal } from "../values/decimals.ts";
 import { droppedFieldMessage, lossyTextWarnings } from "../values/insert-losses.ts";
 import { formatSqlType, type SqlType, type StructField } from "../values/sql-type.ts";
 import type { SqlValue } from "../values/sql-value.ts";
+import { isDate, isTimeOfDay } from "../values/time-text.ts";
 import { isReadingExactNumbers, requestExactNumbers } from "./json-digits.ts";
 import { createFieldRenameDetector, type FieldRenameDetector } from "./renamed-fields.ts";
 import type { FormatReadOptions } from "./row-format.ts";
@@ -48,7 +49,14 @@ export function jsonValueReader(type: SqlType, path: string, options: JsonReader
     };
   }
   const read = readerOf(type, path, options);
+  if (options.isInserted === true) return (json) => (json === null || json === undefined ? null : read(toJson(json)));
   return (json) => (json === null || json === undefined ? null : read(json));
+}
+
+/** Programs also insert Dates and bytes, which are texts in JSON. */
+function toJson(value: NonNullable<unknown>): NonNullable<unknown> {
+  if (isDate(value)) return value.toISOString();
+  return ArrayBuffer.isView(value) ? bufferOf(value).toString("base64") : value;
 }
 
 /** Whether the JSON alone would be misread: a number of microseconds, a decimal in base64, a map as a list. */
@@ -195,8 +203,9 @@ function readerOf(type: SqlType, path: string, options: JsonReaderOptions): Read
     case "TIMESTAMP": {
       const readOther = otherReader(type, path, options);
       return (json) => {
+        const isValid = Number.isSafeInteger(json) && (type.kind !== "TIME" || isTimeOfDay(json as number));
         // Adding zero turns -0 into 0.
-        return Number.isSafeInteger(json) ? (json as number) + 0 : readOther(json);
+        return isValid ? (json as number) + 0 : readOther(json);
       };
     }
     case "DOUBLE": {
@@ -291,7 +300,7 @@ function otherReader(type: SqlType, path: string, { report, isInserted, check }:
 
 /** JSON that is not a string, as text. Numbers keep their digits, even nested ones. */
 function textOf(json: NonNullable<unknown>): string | null {
-  return typeof json === "boolean" || isReadingExactNumbers() ? printJson(json) : requestExactNumbers();
+  return typeof json === "boolean" || isReadingExactNumbers() ? printUnquotedJson(json) : requestExactNumbers();
 }
 
 /** Characters of an invalid value that an error shows. */

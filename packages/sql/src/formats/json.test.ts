@@ -4,6 +4,8 @@ import { test } from "node:test";
 import { parseType } from "@samsa/values";
 import type { Row, SqlValue } from "../values/sql-value.ts";
 import { createRowFormat } from "./create-format.ts";
+import { runWithExactNumbers } from "./json-digits.ts";
+import { jsonValueReader } from "./json-readers.ts";
 import { parseFormatColumns } from "./parse-columns.ts";
 
 function read(columns: string, json: string, isWrapped?: boolean): Row {
@@ -79,6 +81,9 @@ test("a JSON field of the wrong type is an error that names the column and its t
     ["id BIGINT", '{"id":9223372036854775808}', "`ID` is BIGINT, but the JSON has 9223372036854775808."],
     ["d DECIMAL(4, 2)", '{"d":123.4}', "`D` is DECIMAL(4, 2), but the JSON has 123.4."],
     ["d DATE", '{"d":"2021-02-30"}', '`D` is DATE, but the JSON has "2021-02-30".'],
+    ["t TIME", '{"t":86400000}', "`T` is TIME, but the JSON has 86400000."],
+    ["t TIME", '{"t":"-1"}', '`T` is TIME, but the JSON has "-1".'],
+    ["t ARRAY<TIME>", '{"t":[-1]}', "`T`[] is TIME, but the JSON has -1."],
     ["b BYTES", '{"b":"*"}', '`B` is BYTES, but the JSON has "*".'],
     ["a ARRAY<INT>", '{"a":[1,true]}', "`A`[] is INTEGER, but the JSON has true."],
     ["s STRUCT<a INT>", '{"s":{"a":[]}}', "`S`->`A` is INTEGER, but the JSON has []."],
@@ -111,6 +116,9 @@ test("a JSON number that only its double makes whole loses its fraction with a r
     ["4503599627370497.5", 4503599627370497],
     ["0.99999999999999999999", 0],
     ["1e-400", 0],
+    ["0.0001e-322", 0],
+    ["99999999.000000001", 99999999],
+    ["1.2345678000000000001e7", 12345678],
   ] as const) {
     const [row, reports]: [SqlValue[], string[]] = [[], []];
     const format = createRowFormat({ name: "JSON" }, parseFormatColumns("b BIGINT"), "value", {
@@ -134,4 +142,16 @@ test("an integer column reads a JSON field that is declared as a decimal in base
     return row[0];
   };
   for (const column of ["INT", "BIGINT"]) assert.equal(readAs(column, "decimal(9,0) as bytes", '"1234"'), -2658824);
+});
+
+test("an inserted Date is read as its ISO text, and inserted bytes as their base64", () => {
+  const insert = (column: string, value: unknown): SqlValue => {
+    const type = { kind: "STRUCT", fields: parseFormatColumns(`a ${column}`) } as const;
+    return runWithExactNumbers(() => jsonValueReader(type, "", { isInserted: true })({ a: value }));
+  };
+  assert.deepEqual(insert("STRING", new Date(5)), ["1970-01-01T00:00:00.005Z"]);
+  assert.deepEqual(insert("ARRAY<TIMESTAMP>", [new Date(5)]), [[5]]);
+  assert.deepEqual(insert("BYTES", Uint8Array.of(1, 2)), [Buffer.from([1, 2])]);
+  assert.deepEqual(insert("STRING", Number.NaN), ["NaN"]);
+  assert.throws(() => insert("STRING", new Date(Number.NaN)), /Invalid time value/);
 });

@@ -4,6 +4,7 @@ import { findCast } from "../values/casts.ts";
 import { parseDecimal, rescaleDecimal, toDecimalType } from "../values/decimals.ts";
 import { type DecimalSqlType, type SqlType, varcharType } from "../values/sql-type.ts";
 import type { SqlValue } from "../values/sql-value.ts";
+import { isTimeOfDay } from "../values/time-text.ts";
 import { formatSqlValue } from "../values/value-text.ts";
 
 /** The returned function throws if the text is invalid. ARRAY, MAP and STRUCT have no text form here. */
@@ -44,7 +45,7 @@ function isMoment({ kind }: SqlType): boolean {
 function readMoment(text: string, kind: SqlType["kind"]): number {
   const parse = kind === "DATE" ? parseIsoDate : kind === "TIME" ? parseIsoTime : parseIsoTimestamp;
   const moment = /^-?\d+$/.test(text) ? Number(text) : parse(text, 3);
-  if (Number.isSafeInteger(moment)) return moment as number;
+  if (Number.isSafeInteger(moment) && (kind !== "TIME" || isTimeOfDay(moment as number))) return moment as number;
   throw new Error(`'${text}' is neither a number of days or milliseconds nor ISO 8601.`);
 }
 

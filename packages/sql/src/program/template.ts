@@ -6,6 +6,7 @@ import { readTokens, type Token } from "../parser/lexer.ts";
 import { parseStatements } from "../parser/read-statements.ts";
 import { SqlError } from "../parser/sql-error.ts";
 import type { Statement } from "../parser/statement.ts";
+import { isDate } from "../values/time-text.ts";
 
 /** The types of values that become literals. An array is an ARRAY, or a list after IN. */
 export type Parameter = string | number | bigint | boolean | null | Uint8Array | DateParameter | readonly Parameter[];
@@ -93,7 +94,7 @@ function literalOf(value: unknown, range: TextRange): Token[] | undefined {
     return items && [token("word", "ARRAY"), token("symbol", "["), ...items, token("symbol", "]")];
   }
   // A `Date`. Texts can be compared with TIMESTAMP columns.
-  return isMoment(value) ? [token("text", value.toISOString())] : undefined;
+  return isDate(value) ? [token("text", value.toISOString())] : undefined;
 }
 
 function listOf(values: readonly unknown[], range: TextRange): Token[] | undefined {
@@ -105,12 +106,6 @@ function listOf(values: readonly unknown[], range: TextRange): Token[] | undefin
     tokens.push(...literal);
   }
   return tokens;
-}
-
-function isMoment(value: unknown): value is DateParameter {
-  return (
-    typeof value === "object" && value !== null && "toISOString" in value && typeof value.toISOString === "function"
-  );
 }
 
 function describe(value: unknown): string {

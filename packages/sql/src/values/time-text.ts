@@ -15,9 +15,18 @@ export function formatTimestamp(ms: number): string {
   return isoTimestamp(ms, 3);
 }
 
+/** Whether a value of a program is a `Date`, also one of another realm. */
+export function isDate(value: unknown): value is { toISOString(): string } {
+  return (
+    typeof value === "object" && value !== null && "toISOString" in value && typeof value.toISOString === "function"
+  );
+}
+
+export const isTimeOfDay = (ms: number): boolean => ms >= 0 && ms < dayMs;
+
 /** For example `08:06:05.120`. Zero seconds and milliseconds are omitted. */
 export function formatTime(ms: number): string {
-  if (!(ms >= 0 && ms < dayMs)) throw new Error(`${ms} milliseconds are outside the range of TIME, which is one day.`);
+  if (!isTimeOfDay(ms)) throw new Error(`${ms} milliseconds are outside the range of TIME, which is one day.`);
   return isoTime(ms, 3).replace(/(?::00)?\.000$/, "");
 }
 
