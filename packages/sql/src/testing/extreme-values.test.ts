@@ -83,7 +83,8 @@ async function send(format: string, { name, type, values }: BoundaryValueSet): P
     const create = `CREATE STREAM out_${output} WITH (VALUE_FORMAT = '${output}'${nullable}) AS SELECT v, 1 AS one FROM s;`;
     await executeStatements(service, create).then(
       () => streams.push(`out_${output}`),
-      (error: Error) => assert.match(error.message, /does not support|has no \w+ within/, `${name} ${output}`),
+      (error: Error) =>
+        assert.match(error.message, /does not support|cannot represent the \w+ within/, `${name} ${output}`),
     );
   }
   const reported: string[] = [];
