@@ -16,19 +16,16 @@ after(() => kafka.close());
 const rule = { resourceType: "TOPIC", resourceName: "orders", principal: "User:ann" };
 const calls: Readonly<Record<string, readonly [call: () => Promise<unknown>, says: RegExp]>> = {
   "a name in place of a list": [() => topics.create("orders" as never), /topics is "orders"; expected a list$/],
-  "a list with something else in it": [
-    () => topics.delete(["orders", 5 as never]),
-    /names\[1\] is 5; expected a string$/,
-  ],
+  "a number in a list of names": [() => topics.delete(["orders", 5 as never]), /names\[1\] is 5; expected a string$/],
   "a misspelt field": [
     () => acls.create([{ ...rule, opration: "READ" } as never]),
     /acls\[0\]\.operation is missing; expected one of .*; opration is unknown$/,
   ],
-  "a password that is no text": [
+  "a password that is not a string": [
     () => users.alter([{ name: "ann", mechanism: "SCRAM-SHA-256", password: 1234 as never }]),
     /password is a number; expected a string$/,
   ],
-  "neither of two fields": [
+  "neither offset nor timestamp for a seek": [
     () => consumer.seek({ topic: "orders", partition: 0 } as never),
     /consumer\.seek: to needs one of offset, timestamp$/,
   ],
@@ -37,10 +34,11 @@ const calls: Readonly<Record<string, readonly [call: () => Promise<unknown>, say
 
 describe("a call with invalid arguments is rejected with BAD_OPTION", () => {
   for (const [name, [call, message]] of Object.entries(calls))
-    test(name, () => assert.rejects(call(), { code: "BAD_OPTION", message }));
+    test(`a client call with ${name} is rejected with BAD_OPTION`, () =>
+      assert.rejects(call(), { code: "BAD_OPTION", message }));
 });
 
-test("an unknown field in a call's options is ignored, with a warning that suggests a similar name", async () => {
+test("an unknown field in the options of an admin call is ignored, with a warning that suggests a similar name", async () => {
   const signal = AbortSignal.abort();
   const options = { signal, timeout: 5, other: 1 };
   const seen = [{ name: "orders", partitons: 3, id: "of an earlier answer" }];
@@ -55,14 +53,13 @@ test("an unknown field in a call's options is ignored, with a warning that sugge
 describe("invalid broker addresses are rejected", () => {
   const create = (options: KafkaOptions) => new Kafka({ world, logger: silentLogger, ...options });
   for (const brokers of ["https://host:443", "amqp://host:1"])
-    test(brokers, () =>
-      assert.throws(() => create({ brokers }), { code: "BAD_OPTION", message: /only supports Kafka's protocol/ }),
-    );
+    test(`the broker address ${brokers} is rejected for its scheme`, () =>
+      assert.throws(() => create({ brokers }), { code: "BAD_OPTION", message: /only supports Kafka's protocol/ }));
   test("an SSL:// address without the option tls is rejected", async () => {
     const brokers = "SASL_SSL://host:9093";
     assert.throws(() => create({ brokers }), { code: "BAD_OPTION", message: /requires the option tls: true/ });
     await create({ brokers, tls: true }).close();
   });
-  test("broker addresses may be written like a broker's listeners setting", () =>
+  test("the client accepts broker addresses in the format of a broker's listeners setting", () =>
     create({ brokers: "PLAINTEXT://host:9092,OUTSIDE://[::1]:9094,kafka://host" }).close());
 });

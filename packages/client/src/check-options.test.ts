@@ -24,13 +24,13 @@ describe("an invalid option is rejected with its name", () => {
     [{ brokers, sasl: { mechanism: "PLAIN", username: "a" } }, /password is missing/],
     [{ brokers, sasl: { mechanism: "PLAIN", username: "a", password: 1234 } }, /password is a number; expected/],
   ] as const) {
-    test(JSON.stringify(options) ?? "undefined", () => {
+    test(`the client options ${JSON.stringify(options)} are rejected with BAD_OPTION`, () => {
       assert.throws(() => new Kafka(options as never), { code: "BAD_OPTION", message: says });
     });
   }
 });
 
-test("undefined and null select an option's default, and an unknown option gets a warning with a suggestion", async () => {
+test("undefined and null select a client option's default, and an unknown option gets a warning with a suggestion", async () => {
   const warnings: string[] = [];
   const logger = { ...silentLogger, warn: (message: string) => void warnings.push(message) };
   const options = { brokers, logger, timeoutMs: undefined, requestTimeoutMs: null, clientid: "a", retries: 5 };
@@ -41,7 +41,7 @@ test("undefined and null select an option's default, and an unknown option gets 
   ]);
 });
 
-test("an invalid timeoutMs or signal is rejected, and an infinite timeout is capped at three weeks", () => {
+test("the client rejects an invalid timeoutMs or signal, and caps an infinite timeout at three weeks", () => {
   const { clock } = createSimulation({ seed: 1 }).world("client");
   for (const timeoutMs of [Number.NaN, -1, "5", undefined])
     assert.throws(() => new Deadline(clock, timeoutMs as never), { code: "BAD_OPTION", message: /timeoutMs/ });
@@ -49,6 +49,6 @@ test("an invalid timeoutMs or signal is rejected, and an infinite timeout is cap
   assert(new Deadline(clock, Number.POSITIVE_INFINITY).leftMs < 2 ** 31);
 });
 
-test("ssl without tls is refused, because the connection would not be encrypted", () => {
+test("the client option ssl without tls is refused, because the connection would not be encrypted", () => {
   assert.throws(() => new Kafka({ brokers, ssl: true } as never), { code: "BAD_OPTION", message: /use tls/ });
 });

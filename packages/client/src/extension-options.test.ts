@@ -65,7 +65,7 @@ test("a custom assignor gets the subscription bytes of each member, and onJoined
   );
 });
 
-test("an assignor that throws or returns an invalid assignment ends the loop with the reason", async () => {
+test("an assignor that throws or returns an invalid assignment ends the consumer's loop with the reason", async () => {
   const first = { topic: "orders", partition: 0 };
   const cases: [CustomAssignor["assign"], RegExp][] = [
     [() => Promise.reject(new Error("no plan")), /no plan/],
@@ -85,7 +85,7 @@ test("an assignor that throws or returns an invalid assignment ends the loop wit
   assert.throws(() => kafka.consumer({ group: "g", topics: "orders", protocol: "consumer", assignors }), /classic/);
 });
 
-test("the option from can set the start position per topic, and other topics start at their end", async () => {
+test("the consumer option `from` sets the start position per topic, and unlisted topics start at their end", async () => {
   await using producer = kafka.producer();
   const onAssigned = () => producer.send("fresh", { value: "second of fresh" });
   const values: string[] = [];

@@ -44,7 +44,7 @@ async function json<Value>(...args: string[]): Promise<Value> {
   return JSON.parse(output) as Value;
 }
 
-test("topics: the options of kafka-topics.sh and the short syntax have the same effect", async () => {
+test("in samsa topics, the options of kafka-topics.sh and the short syntax have the same effect", async () => {
   const byFlags = await samsa(
     "topics",
     "--create",
@@ -77,7 +77,7 @@ test("topics: the options of kafka-topics.sh and the short syntax have the same 
   assert.equal((await samsa("topics", "delete", "pa.*")).output, "Deleted topic paid.\n");
 });
 
-test("a misspelled argument gets a one-line error with a suggestion", async () => {
+test("a misspelled command-line argument gets a one-line error with a suggestion", async () => {
   for (const [args, sentence] of [
     [["topics", "descrbe", "orders"], 'Unknown action "samsa topics descrbe"; did you mean describe?'],
     [["topics", "describe", "ordres"], "Topic ordres does not exist; did you mean orders?"],
@@ -99,7 +99,7 @@ test("a misspelled argument gets a one-line error with a suggestion", async () =
   }
 });
 
-test("an unreachable bootstrap server fails at once with a one-line error", async () => {
+test("a command with an unreachable bootstrap server fails at once with a one-line error", async () => {
   const { code, stderr } = await call({ brokers: "127.0.0.1:1" }, ["topics"]);
   assert.deepEqual([code, stderr], [1, "connection refused by 127.0.0.1:1"]);
 });
@@ -118,7 +118,7 @@ test("missing arguments are reported before the command connects to the cluster"
   }
 });
 
-test("configs alters, describes and deletes settings", async () => {
+test("samsa configs alters, describes and deletes settings", async () => {
   await samsa(
     "configs",
     "--alter",
@@ -148,7 +148,7 @@ test("configs alters, describes and deletes settings", async () => {
   assert.deepEqual(await limits(), []);
 });
 
-test("lines sent with produce are printed unchanged by consume, with keys and headers", async () => {
+test("lines sent with samsa produce are printed unchanged by samsa consume, with keys and headers", async () => {
   const input = "trace:7,trace:6,2:b,1:a\tk1\tone\r\ntrace:8\tk2\ttwo";
   const properties = ["--property", "parse.key=true", "--reader-property", "parse.headers=true"];
   await samsa("topics", "create", "lines", "--partitions", "1");
@@ -186,7 +186,7 @@ test("lines sent with produce are printed unchanged by consume, with keys and he
   assert.deepEqual([none.code, none.output], [0, ""]);
 });
 
-test("groups shows the lag in records and in time, and resets offsets", async () => {
+test("samsa groups shows the lag in records and in time, and resets offsets", async () => {
   await samsa("topics", "create", "bills", "--partitions", "1");
   await call({ input: "a\nb\nc\nd\n" }, ["produce", "bills"]);
   await samsa("consume", "bills", "--group", "billing", "--from-beginning", "--max-messages", "1");
@@ -225,7 +225,7 @@ test("groups shows the lag in records and in time, and resets offsets", async ()
   assert.equal((await samsa("groups", "list")).output, "");
 });
 
-test("with many groups, the table shows those with the largest lag, and output for scripts shows all", async () => {
+test("with many groups, samsa groups shows those with the largest lag in its table, and all groups in output for scripts", async () => {
   await samsa("topics", "create", "crowded", "--partitions", "2");
   await call({ input: "a\n".repeat(30) }, ["produce", "crowded"]);
   const kafka = new Kafka({ brokers: node.bootstrapServers });
@@ -256,7 +256,7 @@ test("with many groups, the table shows those with the largest lag, and output f
   await kafka.close();
 });
 
-test("groups remove-member removes a member by its id", async () => {
+test("samsa groups remove-member removes a member by its id", async () => {
   const kafka = new Kafka({ brokers: node.bootstrapServers });
   await samsa("topics", "create", "removals", "--partitions", "1");
   await call({ input: "a\n" }, ["produce", "removals"]);
@@ -309,7 +309,7 @@ test("describing a streams group shows its threads, their tasks and the lag", as
   assert.deepEqual(thread?.slice(-3), ["2", "0:0,1", "-"]);
 });
 
-test("offsets lists offsets, and delete-records deletes by arguments or by a JSON file", async () => {
+test("samsa offsets lists offsets, and samsa delete-records takes its offsets from arguments or a JSON file", async () => {
   await samsa("topics", "create", "old", "--partitions", "1");
   await call({ input: "a\nb\nc\nd\n" }, ["produce", "old"]);
   assert.equal(
@@ -328,7 +328,7 @@ test("offsets lists offsets, and delete-records deletes by arguments or by a JSO
   assert.match(half.output, / 3\n$/);
 });
 
-test("the commands describe transactions, log directories, the cluster and its features", async () => {
+test("samsa's commands describe transactions, log directories, the cluster and its features", async () => {
   assert.equal((await samsa("transactions", "find-hanging")).code, 0);
   assert.match(
     (await samsa("transactions", "abort", "--topic", "orders", "--partition", "0", "--start-offset", "5")).stderr,
@@ -349,7 +349,7 @@ test("the commands describe transactions, log directories, the cluster and its f
   assert.match((await samsa("features")).output, /^metadata\.version +7 +33 +30$/m);
 });
 
-test("reassign with a reassignment JSON file moves a replica to another log directory of its broker", async () => {
+test("samsa reassign with a reassignment JSON file moves a replica to another log directory of its broker", async () => {
   const directories = ["a", "b"].map((name) => join(directory, name));
   await using two = await startNode({ topics: { orders: 1 }, properties: { "log.dirs": directories.join() } });
   const of = async (...args: string[]) => (await call({ brokers: two.bootstrapServers }, args)).output.toString();
@@ -390,7 +390,7 @@ test("reassign with a reassignment JSON file moves a replica to another log dire
   assert.equal(await moveRate(), undefined);
 });
 
-test("api-versions lists the brokers' supported APIs in the format of kafka-broker-api-versions.sh", async () => {
+test("samsa api-versions lists the brokers' supported APIs in the format of kafka-broker-api-versions.sh", async () => {
   const { output } = await samsa("api-versions");
   const lines = output.split("\n");
   assert.equal(lines[0], `${node.bootstrapServers} (id: 1 rack: null isFenced: false) -> (`);
@@ -423,7 +423,7 @@ test("invoked as kafka-*.sh, commands print the columns and separators of Kafka'
   ]);
 });
 
-test("deleting an unknown setting with configs fails", async () => {
+test("samsa configs fails when it is asked to delete an unknown setting", async () => {
   await samsa("topics", "create", "kept", "--config", "retention.ms=7200000");
   const misspelt = await samsa("configs", "alter", "--topic", "kept", "--delete-config", "retention.m");
   assert.deepEqual(misspelt, {
@@ -438,7 +438,7 @@ test("deleting an unknown setting with configs fails", async () => {
   assert.deepEqual(taken, { code: 0, output: "Updated the configuration of topic kept.\n", stderr: "" });
 });
 
-test("groups describe handles a group without partitions, such as a Kafka Connect group", async () => {
+test("samsa groups describe prints a group without partitions, such as a Kafka Connect group", async () => {
   const client = await connectFrameClient(createRealWorld({ logger: silentLogger }), {
     host: "127.0.0.1",
     port: node.port,
@@ -459,7 +459,7 @@ test("groups describe handles a group without partitions, such as a Kafka Connec
   client.close();
 });
 
-test("groups validates a subscription regex by the broker's rules", async () => {
+test("samsa groups validates a subscription regex by the broker's rules", async () => {
   const [valid, invalid] = [
     await samsa("groups", "--validate-regex", "a.*"),
     await samsa("groups", "--validate-regex", "a("),

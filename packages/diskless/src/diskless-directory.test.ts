@@ -82,7 +82,7 @@ test("a directory restored from the journal at a random moment equals the diskle
   }
 });
 
-simulated("the journal records the written part of a file write that fails halfway", async (cluster) => {
+simulated("the diskless journal records the written part of a file write that fails halfway", async (cluster) => {
   const directory = await cluster.open("a");
   cluster.simulation.files("a").capacityBytes = 64 * 1024;
   assert.throws(() => appendTextToFile(directory, "log", "x".repeat(100_000)), { code: "ENOSPC" });
@@ -104,7 +104,7 @@ simulated("an idle diskless node uploads nothing, even if files are rewritten un
 });
 
 simulated(
-  "journal objects are uploaded at most once per interval, and the first one after an idle period at once",
+  "diskless journal objects are uploaded at most once per interval, and the first object after an idle period at once",
   async (cluster) => {
     const directory = await cluster.open("a", { intervalMs: 250, checkpointObjects: 1000 });
     const startedMs = cluster.simulation.nowMs;
@@ -116,21 +116,24 @@ simulated(
   },
 );
 
-simulated("checkpoint packs stay within twice the directory's size as large files are deleted", async (cluster) => {
-  const directory = await cluster.open("a", { checkpointObjects: 2 });
-  const { files, clock, journal } = directory.world;
-  for (let round = 0; round < 30; round++) {
-    await appendTextToFile(directory, `small-${round}`, "s".repeat(100));
-    await appendTextToFile(directory, `large-${round}`, "l".repeat(20_000));
-    if (round > 1) await files.remove(`${testDirectoryPath}/large-${round - 2}`);
-    await sleep(clock, 200);
-  }
-  const packBytes = cluster.keys("packs/").map((key) => cluster.bucket.objects.get(key)?.length ?? 0);
-  assert(packBytes.reduce((sum, each) => sum + each) <= 2 * journal.status().directoryBytes + 20_000, `${packBytes}`);
-  assert(cluster.keys("journal/").length < 6);
-  await waitUntilJournalStored(directory);
-  assert.deepEqual(await cluster.restore(), readDirectoryContents(files));
-});
+simulated(
+  "diskless checkpoint packs stay within twice the directory's size as large files are deleted",
+  async (cluster) => {
+    const directory = await cluster.open("a", { checkpointObjects: 2 });
+    const { files, clock, journal } = directory.world;
+    for (let round = 0; round < 30; round++) {
+      await appendTextToFile(directory, `small-${round}`, "s".repeat(100));
+      await appendTextToFile(directory, `large-${round}`, "l".repeat(20_000));
+      if (round > 1) await files.remove(`${testDirectoryPath}/large-${round - 2}`);
+      await sleep(clock, 200);
+    }
+    const packBytes = cluster.keys("packs/").map((key) => cluster.bucket.objects.get(key)?.length ?? 0);
+    assert(packBytes.reduce((sum, each) => sum + each) <= 2 * journal.status().directoryBytes + 20_000, `${packBytes}`);
+    assert(cluster.keys("journal/").length < 6);
+    await waitUntilJournalStored(directory);
+    assert.deepEqual(await cluster.restore(), readDirectoryContents(files));
+  },
+);
 
 simulated("an idle diskless node detects a takeover, and can no longer change remote segments", async (cluster) => {
   const old = await cluster.open("a");
@@ -150,41 +153,47 @@ simulated("an idle diskless node detects a takeover, and can no longer change re
   );
 });
 
-simulated("neither a restore nor a failed start of another node fences the diskless node", async (cluster) => {
-  const directory = await cluster.open("a");
-  await appendTextToFile(directory, "log", "a");
-  await cluster.restore();
-  await assert.rejects(cluster.open("b", { beforeFence: () => Promise.reject(new Error("port in use")) }), /port/);
-  cluster.simulation.files("c").capacityBytes = 0;
-  await assert.rejects(cluster.open("c"));
-  await appendTextToFile(directory, "log", "b");
-});
+simulated(
+  "a running diskless node is fenced neither by a restore nor by another node's failed start",
+  async (cluster) => {
+    const directory = await cluster.open("a");
+    await appendTextToFile(directory, "log", "a");
+    await cluster.restore();
+    await assert.rejects(cluster.open("b", { beforeFence: () => Promise.reject(new Error("port in use")) }), /port/);
+    cluster.simulation.files("c").capacityBytes = 0;
+    await assert.rejects(cluster.open("c"));
+    await appendTextToFile(directory, "log", "b");
+  },
+);
 
-simulated("a diskless start never checks incomplete files if checkpoints interrupt downloads", async (cluster) => {
-  const busy = await cluster.open("a");
-  const { files, clock, random } = busy.world;
-  const rewrite = async (): Promise<void> => {
-    await files.replace(`${testDirectoryPath}/log`, random.bytes(1000));
-    await waitUntilJournalStored(busy);
-    await sleep(clock, 1000);
-  };
-  await appendTextToFile(busy, "meta.properties", "version=1");
-  while (cluster.keys("packs/").length === 0) await rewrite();
-  let checked: Map<string, string> | undefined;
-  cluster.wrap = (store) => ({
-    ...store,
-    async get(key, range) {
-      while (checked === undefined && cluster.bucket.objects.get(key)?.includes('"kind":"pack"')) await rewrite();
-      return store.get(key, range);
-    },
-  });
-  const beforeFence = async (): Promise<void> => {
-    checked = readDirectoryContents(cluster.simulation.world("b").files);
-  };
-  const successor = await cluster.open("b", { beforeFence });
-  assert.deepEqual(checked, new Map());
-  assert.equal(readDirectoryContents(successor.world.files).get("meta.properties"), "version=1");
-});
+simulated(
+  "a diskless start shows its pre-fence check no partial download when another node's checkpoints interrupt the download",
+  async (cluster) => {
+    const busy = await cluster.open("a");
+    const { files, clock, random } = busy.world;
+    const rewrite = async (): Promise<void> => {
+      await files.replace(`${testDirectoryPath}/log`, random.bytes(1000));
+      await waitUntilJournalStored(busy);
+      await sleep(clock, 1000);
+    };
+    await appendTextToFile(busy, "meta.properties", "version=1");
+    while (cluster.keys("packs/").length === 0) await rewrite();
+    let checked: Map<string, string> | undefined;
+    cluster.wrap = (store) => ({
+      ...store,
+      async get(key, range) {
+        while (checked === undefined && cluster.bucket.objects.get(key)?.includes('"kind":"pack"')) await rewrite();
+        return store.get(key, range);
+      },
+    });
+    const beforeFence = async (): Promise<void> => {
+      checked = readDirectoryContents(cluster.simulation.world("b").files);
+    };
+    const successor = await cluster.open("b", { beforeFence });
+    assert.deepEqual(checked, new Map());
+    assert.equal(readDirectoryContents(successor.world.files).get("meta.properties"), "version=1");
+  },
+);
 
 simulated("a diskless node refuses appends during an object store outage, and resumes after it", async (cluster) => {
   const directory = await cluster.open("a");
@@ -206,25 +215,28 @@ simulated("a diskless node refuses appends during an object store outage, and re
   assert.equal(journal.problem, undefined);
 });
 
-simulated("a store that is away does not block a stop", async (cluster) => {
+simulated("a diskless node can stop while its object store is unavailable", async (cluster) => {
   const directory = await cluster.open("a");
   cluster.bucket.faultOf = () => "unavailable";
   await Promise.all([assert.rejects(appendTextToFile(directory, "log", "a"), /is unavailable/), directory.close()]);
   assert(!directory.isFenced);
 });
 
-simulated("a start waits for an unavailable store, and stops at one that refuses it", async (cluster) => {
-  await appendTextToFile(await cluster.open("a"), "log", "a");
-  const untilMs = cluster.simulation.nowMs + 60_000;
-  let requests = 0;
-  cluster.bucket.faultOf = ({ kind }) =>
-    cluster.simulation.nowMs < untilMs || (kind === "get" && requests++ % 2 === 0) ? "unavailable" : undefined;
-  assert.equal(readDirectoryContents((await cluster.open("b")).world.files).get("log"), "a");
-  cluster.bucket.faultOf = ({ kind }) => (kind === "list" ? "refused" : undefined);
-  await assert.rejects(cluster.open("c"), /cannot be used: .*refused/);
-});
+simulated(
+  "a diskless start waits while the object store is unavailable, and fails if the object store denies access",
+  async (cluster) => {
+    await appendTextToFile(await cluster.open("a"), "log", "a");
+    const untilMs = cluster.simulation.nowMs + 60_000;
+    let requests = 0;
+    cluster.bucket.faultOf = ({ kind }) =>
+      cluster.simulation.nowMs < untilMs || (kind === "get" && requests++ % 2 === 0) ? "unavailable" : undefined;
+    assert.equal(readDirectoryContents((await cluster.open("b")).world.files).get("log"), "a");
+    cluster.bucket.faultOf = ({ kind }) => (kind === "list" ? "refused" : undefined);
+    await assert.rejects(cluster.open("c"), /cannot be used: .*refused/);
+  },
+);
 
-simulated("a store that ignores the condition of a write is refused", async (cluster) => {
+simulated("a diskless node refuses an object store that ignores conditional writes", async (cluster) => {
   cluster.wrap = (store) => ({
     ...store,
     putNew: (key, bytes) => store.put(key, objectContentFromBytes(bytes)).then(() => true),
@@ -243,30 +255,33 @@ async function fill(cluster: TestBucket): Promise<void> {
   await directory.close();
 }
 
-simulated("a missing or damaged object stops the start, is named, and the old cache is kept", async (cluster) => {
-  await fill(cluster);
-  const { objects } = cluster.bucket;
-  const journal = cluster.keys("journal/").slice(1);
-  assert.equal(journal.length, 3);
-  for (const key of [...cluster.keys("packs/"), ...journal]) {
-    const bytes = objects.get(key)!;
-    const flipped = (at: number) => Buffer.from(bytes.map((byte, index) => (index === at ? byte ^ 1 : byte)));
-    const damaged = [flipped(7), flipped(bytes.length - 1), bytes.subarray(0, -1), Buffer.alloc(0)];
-    for (const content of [...damaged, undefined, fenceObjectBytes]) {
-      if (content === undefined) objects.delete(key);
-      else objects.set(key, content);
-      await assert.rejects(cluster.open("a"), new RegExp(`${key} (is missing|is damaged|has the content)`));
+simulated(
+  "a diskless start fails with the name of a missing or damaged object, and keeps the old local cache",
+  async (cluster) => {
+    await fill(cluster);
+    const { objects } = cluster.bucket;
+    const journal = cluster.keys("journal/").slice(1);
+    assert.equal(journal.length, 3);
+    for (const key of [...cluster.keys("packs/"), ...journal]) {
+      const bytes = objects.get(key)!;
+      const flipped = (at: number) => Buffer.from(bytes.map((byte, index) => (index === at ? byte ^ 1 : byte)));
+      const damaged = [flipped(7), flipped(bytes.length - 1), bytes.subarray(0, -1), Buffer.alloc(0)];
+      for (const content of [...damaged, undefined, fenceObjectBytes]) {
+        if (content === undefined) objects.delete(key);
+        else objects.set(key, content);
+        await assert.rejects(cluster.open("a"), new RegExp(`${key} (is missing|is damaged|has the content)`));
+      }
+      objects.set(key, bytes);
     }
-    objects.set(key, bytes);
-  }
-  assert.equal(cluster.keys("journal/").length, 4, "no fence was written");
-  const disk = cluster.simulation.files("a");
-  assert.equal(disk.content(`${testDirectoryPath}/.samsa_previous_cache/log`)?.toString(), "01234567");
-  assert.equal(readDirectoryContents((await cluster.open("a")).world.files).get("log"), "01234567");
-  assert(!disk.list(testDirectoryPath).includes(".samsa_previous_cache"));
-});
+    assert.equal(cluster.keys("journal/").length, 4, "no fence was written");
+    const disk = cluster.simulation.files("a");
+    assert.equal(disk.content(`${testDirectoryPath}/.samsa_previous_cache/log`)?.toString(), "01234567");
+    assert.equal(readDirectoryContents((await cluster.open("a")).world.files).get("log"), "01234567");
+    assert(!disk.list(testDirectoryPath).includes(".samsa_previous_cache"));
+  },
+);
 
-simulated("a journal of a later format version is refused by name", async (cluster) => {
+simulated("a diskless start refuses a journal of a later format version, and names that version", async (cluster) => {
   await fill(cluster);
   const bytes = cluster.bucket.objects.get(cluster.keys("journal/").at(-1)!)!;
   bytes.writeUInt16BE(2, 4);
@@ -274,57 +289,66 @@ simulated("a journal of a later format version is refused by name", async (clust
   await assert.rejects(cluster.open("b"), /has format version 2, and this release reads version 1/);
 });
 
-simulated("a store that has lost its journal does not become an empty cluster", async (cluster) => {
-  await fill(cluster);
-  for (const key of cluster.keys("journal/")) cluster.bucket.objects.delete(key);
-  await assert.rejects(cluster.open("b"), /has packs but no journal/);
-  cluster.bucket.objects.clear();
-  await assert.rejects(cluster.open("a"), /is a cache of a journal, but .* has none/);
-  await assert.rejects(cluster.restore(), /has no journal/);
-});
+simulated(
+  "a diskless node refuses to start as an empty cluster if the object store has lost the journal",
+  async (cluster) => {
+    await fill(cluster);
+    for (const key of cluster.keys("journal/")) cluster.bucket.objects.delete(key);
+    await assert.rejects(cluster.open("b"), /has packs but no journal/);
+    cluster.bucket.objects.clear();
+    await assert.rejects(cluster.open("a"), /is a cache of a journal, but .* has none/);
+    await assert.rejects(cluster.restore(), /has no journal/);
+  },
+);
 
-simulated("a directory is uploaded to an empty store, and refused beside a journal", async (cluster) => {
-  for (const host of ["a", "b"]) {
-    const { files } = cluster.simulation.world(host);
-    await files.makeDirectory(`${testDirectoryPath}/orders-0/empty`);
-    await files.replace(`${testDirectoryPath}/orders-0/log`, `records of ${host}`);
-    await files.replace(`${testDirectoryPath}/nothing`, "");
-  }
-  const own = (host: string) => readDirectoryContents(cluster.simulation.world(host).files);
-  const [ofA, ofB] = [own("a"), own("b")];
-  cluster.bucket.faultOf = ({ key }) => (key.endsWith("journal/0000000000000002") ? "unavailable" : undefined);
-  void cluster.open("a");
-  await sleep(cluster.simulation.world("test").clock, 1000);
-  cluster.simulation.kill("a");
-  cluster.simulation.restart("a");
-  cluster.bucket.faultOf = () => undefined;
-  await assert.rejects(cluster.open("c"), /an upload was interrupted/);
-  const directory = await cluster.open("a");
-  assert.deepEqual(await cluster.restore(), ofA);
-  await assert.rejects(cluster.open("b"), /is not a cache, and .* already has a journal. Nothing was deleted/);
-  assert.deepEqual(own("b"), ofB);
-  await appendTextToFile(directory, "orders-0/log", "!");
-});
+simulated(
+  "a diskless start uploads an existing data directory to an empty object store, and refuses if the store has a journal",
+  async (cluster) => {
+    for (const host of ["a", "b"]) {
+      const { files } = cluster.simulation.world(host);
+      await files.makeDirectory(`${testDirectoryPath}/orders-0/empty`);
+      await files.replace(`${testDirectoryPath}/orders-0/log`, `records of ${host}`);
+      await files.replace(`${testDirectoryPath}/nothing`, "");
+    }
+    const own = (host: string) => readDirectoryContents(cluster.simulation.world(host).files);
+    const [ofA, ofB] = [own("a"), own("b")];
+    cluster.bucket.faultOf = ({ key }) => (key.endsWith("journal/0000000000000002") ? "unavailable" : undefined);
+    void cluster.open("a");
+    await sleep(cluster.simulation.world("test").clock, 1000);
+    cluster.simulation.kill("a");
+    cluster.simulation.restart("a");
+    cluster.bucket.faultOf = () => undefined;
+    await assert.rejects(cluster.open("c"), /an upload was interrupted/);
+    const directory = await cluster.open("a");
+    assert.deepEqual(await cluster.restore(), ofA);
+    await assert.rejects(cluster.open("b"), /is not a cache, and .* already has a journal. Nothing was deleted/);
+    assert.deepEqual(own("b"), ofB);
+    await appendTextToFile(directory, "orders-0/log", "!");
+  },
+);
 
-simulated("a store that lacks the newest objects of a cache is refused, and the cache is kept", async (cluster) => {
-  await fill(cluster);
-  const { files } = cluster.simulation.world("a");
-  const newest = cluster.keys("journal/").at(-1)!;
-  const bytes = cluster.bucket.objects.get(newest)!;
-  cluster.bucket.objects.delete(newest);
-  await assert.rejects(cluster.open("a"), new RegExp(`${newest} is missing`));
-  await assert.rejects(cluster.restore("a"), new RegExp(`${newest} is missing`));
-  assert.equal(readDirectoryContents(files).get("log"), "01234567");
+simulated(
+  "a diskless start refuses an object store that is older than the local cache, and keeps the cache",
+  async (cluster) => {
+    await fill(cluster);
+    const { files } = cluster.simulation.world("a");
+    const newest = cluster.keys("journal/").at(-1)!;
+    const bytes = cluster.bucket.objects.get(newest)!;
+    cluster.bucket.objects.delete(newest);
+    await assert.rejects(cluster.open("a"), new RegExp(`${newest} is missing`));
+    await assert.rejects(cluster.restore("a"), new RegExp(`${newest} is missing`));
+    assert.equal(readDirectoryContents(files).get("log"), "01234567");
 
-  cluster.bucket.objects.set(newest, bytes);
-  await (await cluster.open("b")).close();
-  // Only fences are left, as after a first start that has failed.
-  for (const key of cluster.keys(""))
-    if (!cluster.bucket.objects.get(key)?.equals(fenceObjectBytes)) cluster.bucket.objects.delete(key);
-  for (const host of ["a", "b"]) await assert.rejects(cluster.open(host), new RegExp(`${newest} is missing`));
-});
+    cluster.bucket.objects.set(newest, bytes);
+    await (await cluster.open("b")).close();
+    // Only fences are left, as after a first start that has failed.
+    for (const key of cluster.keys(""))
+      if (!cluster.bucket.objects.get(key)?.equals(fenceObjectBytes)) cluster.bucket.objects.delete(key);
+    for (const host of ["a", "b"]) await assert.rejects(cluster.open(host), new RegExp(`${newest} is missing`));
+  },
+);
 
-simulated("a cache whose download has failed is not uploaded", async (cluster) => {
+simulated("a diskless node does not upload a local cache whose download has failed", async (cluster) => {
   await fill(cluster);
   cluster.bucket.objects.delete(cluster.keys("packs/")[0]!);
   // The second host has no space to keep a previous cache.
@@ -339,31 +363,34 @@ simulated("a cache whose download has failed is not uploaded", async (cluster) =
 });
 
 for (const damage of ["removed", "emptied"]) {
-  simulated(`a file that another program has ${damage} does not reach the store as zeros`, async (cluster) => {
-    const directory = await cluster.open("a");
-    const { files, clock } = cluster.simulation.world("a");
-    await appendTextToFile(directory, "log", "acknowledged");
-    if (damage === "removed") await files.remove(`${testDirectoryPath}/log`);
-    const file = directory.world.files.openNow(`${testDirectoryPath}/log`, "write");
-    if (damage === "emptied") files.openNow(`${testDirectoryPath}/log`, "write").truncateNow(0);
-    assert.throws(() => file.writeNow([Buffer.from("more")], "acknowledged".length), /another program/);
-    assert.throws(() => file.truncateNow(3), /another program/);
-    // A transaction index that seems empty would be copied to tiered storage, and show aborted records.
-    const target = Buffer.alloc(3);
-    assert.throws(() => file.sizeNow(), /another program/);
-    await assert.rejects(file.size(), /another program/);
-    assert.throws(() => file.readNow(target, 0), /another program/);
-    assert.throws(() => file.readCached(target, 0), /another program/);
-    assert.match(String(await new Promise((resolve) => file.read(target, 0, resolve))), /another program/);
-    for (let count = 0; count < 8; count++) {
-      await appendTextToFile(directory, "other", "a");
-      await sleep(clock, 100);
-    }
-    assert.equal((await cluster.restore()).get("log"), "acknowledged");
-  });
+  simulated(
+    `a file that another program has ${damage} is not uploaded as zeros by a diskless node`,
+    async (cluster) => {
+      const directory = await cluster.open("a");
+      const { files, clock } = cluster.simulation.world("a");
+      await appendTextToFile(directory, "log", "acknowledged");
+      if (damage === "removed") await files.remove(`${testDirectoryPath}/log`);
+      const file = directory.world.files.openNow(`${testDirectoryPath}/log`, "write");
+      if (damage === "emptied") files.openNow(`${testDirectoryPath}/log`, "write").truncateNow(0);
+      assert.throws(() => file.writeNow([Buffer.from("more")], "acknowledged".length), /another program/);
+      assert.throws(() => file.truncateNow(3), /another program/);
+      // A transaction index that seems empty would be copied to tiered storage, and show aborted records.
+      const target = Buffer.alloc(3);
+      assert.throws(() => file.sizeNow(), /another program/);
+      await assert.rejects(file.size(), /another program/);
+      assert.throws(() => file.readNow(target, 0), /another program/);
+      assert.throws(() => file.readCached(target, 0), /another program/);
+      assert.match(String(await new Promise((resolve) => file.read(target, 0, resolve))), /another program/);
+      for (let count = 0; count < 8; count++) {
+        await appendTextToFile(directory, "other", "a");
+        await sleep(clock, 100);
+      }
+      assert.equal((await cluster.restore()).get("log"), "acknowledged");
+    },
+  );
 }
 
-simulated("a checkpoint that fails leaves no packs in the store", async (cluster) => {
+simulated("a failed diskless checkpoint leaves no packs in the object store", async (cluster) => {
   const directory = await cluster.open("a");
   const { files, clock } = cluster.simulation.world("a");
   await appendTextToFile(directory, "large", Buffer.alloc(checkpointPackBytesMax));
@@ -383,11 +410,14 @@ simulated("a checkpoint that fails leaves no packs in the store", async (cluster
   assert.equal((await cluster.restore()).get("log"), "acknowledged");
 });
 
-simulated("objects of two writers that share numbers after a deletion are not combined", async (cluster) => {
-  const old = await cluster.open("a", { checkpointObjects: 100 });
-  for (const text of ["a", "b", "c"]) await appendTextToFile(old, "log", text);
-  for (const key of cluster.keys("journal/").slice(-2)) cluster.bucket.objects.delete(key);
-  await appendTextToFile(await cluster.open("b", { checkpointObjects: 100 }), "log", "x");
-  await appendTextToFile(old, "log", "d");
-  await assert.rejects(cluster.restore(), /journal\/0+4 was replaced/);
-});
+simulated(
+  "a diskless restore fails instead of mixing two writers' journal objects after a deleted object's number was reused",
+  async (cluster) => {
+    const old = await cluster.open("a", { checkpointObjects: 100 });
+    for (const text of ["a", "b", "c"]) await appendTextToFile(old, "log", text);
+    for (const key of cluster.keys("journal/").slice(-2)) cluster.bucket.objects.delete(key);
+    await appendTextToFile(await cluster.open("b", { checkpointObjects: 100 }), "log", "x");
+    await appendTextToFile(old, "log", "d");
+    await assert.rejects(cluster.restore(), /journal\/0+4 was replaced/);
+  },
+);

@@ -138,7 +138,7 @@ const flaws: Readonly<Record<string, Flaw>> = {
 };
 
 for (const [rule, flaw] of Object.entries(flaws)) {
-  test(`the fencing simulation detects data loss without ${rule}`, async (context) => {
+  test(`the diskless fencing simulation detects data loss without ${rule}`, async (context) => {
     for (let seed = 1; seed <= 400; seed++) {
       const failure = await runSeed(seed, flaw).then(
         () => undefined,

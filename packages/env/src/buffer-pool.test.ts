@@ -65,7 +65,7 @@ test("the buffer pool evicts buffers of other sizes to make room", () => {
   assert.equal(pool.bytesHeld, 40 * 1024);
 });
 
-test("a buffer pool that overwrites released buffers exposes a use after release", () => {
+test("the buffer pool can overwrite released buffers, so that a use after release becomes visible", () => {
   const pool = createBufferPool({ bytesMax: 1 << 20, poison: true });
   for (const length of [10, 5 << 20]) {
     const shared = pool.take(length);

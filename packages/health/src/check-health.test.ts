@@ -42,7 +42,7 @@ function verdict(state: ClusterState, ...nodeIds: number[]): string {
   return [mayStop ? "may stop" : "wait", ...obstacles.map(({ kind }) => kind)].join(" ");
 }
 
-test("a node may not stop while a partition would fall below min.insync.replicas and another replica can catch up", () => {
+test("the health check forbids stopping a node while a partition would fall below min.insync.replicas and another replica can catch up", () => {
   assert.equal(verdict(withPartition([4, 2, 3], [4, 2, 3], 2), 4), "may stop");
   assert.equal(verdict(withPartition([4, 2, 3], [4, 2], 2), 4), "wait below-min-insync-replicas");
   assert.equal(verdict(withPartition([4, 2, 3], [2, 3], 2), 4), "may stop");
@@ -51,12 +51,12 @@ test("a node may not stop while a partition would fall below min.insync.replicas
   assert.equal(verdict(withPartition([4, 2, 3], [4, 2, 3]), 4), "wait unknown");
 });
 
-test("a node may stop although a partition has too few replicas to stay available, and the partition is reported", () => {
+test("the health check allows stopping a node although a partition has too few replicas to stay available, and reports the partition", () => {
   assert.equal(verdict(withPartition([4], [4], 1), 4), "may stop no-leader");
   assert.equal(verdict(withPartition([4, 2], [4, 2], 2), 4), "may stop below-min-insync-replicas");
 });
 
-test("a quorum voter may not stop until the other running, caught-up voters form a majority", () => {
+test("the health check forbids stopping a quorum voter until the other running, caught-up voters form a majority", () => {
   const lagging = stateWith({ quorum: quorumOf([replica(1), replica(2), replica(3, 5000)]) });
   assert.deepEqual(
     [1, 2, 3, 4].map((id) => verdict(lagging, id)),
@@ -70,7 +70,7 @@ test("a quorum voter may not stop until the other running, caught-up voters form
   assert.equal(verdict(stateWith({ quorum: quorumOf([replica(1)]) }), 1), "may stop quorum");
 });
 
-test("several nodes may not stop together if that would break the quorum or min.insync.replicas", () => {
+test("the health check forbids stopping several nodes together if that would break the quorum or min.insync.replicas", () => {
   assert.equal(verdict(stateWith({}), 1, 2), "wait quorum");
   assert.equal(verdict(withPartition([4, 2, 3], [4, 2, 3], 2), 4, 2), "wait below-min-insync-replicas");
 });
@@ -107,7 +107,7 @@ test("the health check reports an expired certificate and a failed SQL server as
   );
 });
 
-test("an unresponsive node that is not fenced yet may not stop if a partition would fall below min.insync.replicas", () => {
+test("the health check forbids stopping an unresponsive, unfenced node if a partition would fall below min.insync.replicas", () => {
   assert.equal(verdict(withPartition([4, 2, 3], [4, 2], 2, 4), 4), "wait below-min-insync-replicas");
 });
 

@@ -66,7 +66,7 @@ const next = (consumer: Consumer, name: keyof Consumer["events"]) =>
   );
 const numbers = (count: number) => Array.from({ length: count }, (_, number) => String(number));
 
-describe("the adapter", { concurrency: true }, () => {
+describe("the kafkajs adapter", { concurrency: true }, () => {
   test("concurrent kafkajs sends are batched, and keep their order even if their acks and compression differ", async (context) => {
     const producer = await producerOf(context);
     let requests = 0;
@@ -83,7 +83,7 @@ describe("the adapter", { concurrency: true }, () => {
   });
 
   for (const idempotent of [false, true]) {
-    test(`sends keep their order when the connection is cut, with idempotent: ${idempotent}`, async (context) => {
+    test(`kafkajs sends keep their order when the connection is cut, with idempotent: ${idempotent}`, async (context) => {
       const topic = `cut-${idempotent}`;
       const sockets: Socket[] = [];
       const kafka = kafkaWith({
@@ -111,7 +111,7 @@ describe("the adapter", { concurrency: true }, () => {
     });
   }
 
-  test("a send to a missing topic or partition, or of an oversized record, stores nothing and does not fail other sends", async (context) => {
+  test("a kafkajs send to a missing topic or partition, or of an oversized record, stores nothing and does not fail other sends", async (context) => {
     const topic = "missing";
     const producer = await producerOf(context, { retry: { retries: 1, initialRetryTime: 20 } });
     const admin = kafkaWith().admin();
@@ -150,7 +150,7 @@ describe("the adapter", { concurrency: true }, () => {
     assert.deepEqual(await valuesUpTo(context, topic, "3"), numbers(4));
   });
 
-  test("an unawaited send in a transaction is committed or aborted with that transaction", async (context) => {
+  test("an unawaited kafkajs send in a transaction is committed or aborted with that transaction", async (context) => {
     const producer = await producerOf(context, { transactionalId: "aborted" });
     for (const end of ["abort", "commit"] as const) {
       const transaction = await producer.transaction();
@@ -160,7 +160,7 @@ describe("the adapter", { concurrency: true }, () => {
     assert.deepEqual(await valuesUpTo(context, "aborted", "commit"), ["commit"]);
   });
 
-  test("a consumer stays in its group while its handler runs longer than the session timeout", async (context) => {
+  test("a kafkajs consumer stays in its group while its handler runs longer than the session timeout", async (context) => {
     await (await producerOf(context)).send({ topic: "slow", messages: [{ value: "v" }] });
     const consumer = await consumerOf(context, "slow", { sessionTimeout: 1500, heartbeatInterval: 200 });
     let joins = 0;
@@ -174,7 +174,7 @@ describe("the adapter", { concurrency: true }, () => {
     assert.equal(joins, 1);
   });
 
-  test("a consumer that starts at the latest offset and crashes before its first commit receives the failed record again", async (context) => {
+  test("a kafkajs consumer that starts at the latest offset and crashes before its first commit receives the failed record again", async (context) => {
     const consumer = await consumerOf(context, "first", { retry: { retries: 0, initialRetryTime: 10 } }, false);
     const offsets: string[] = [];
     await consumer.run({
@@ -188,7 +188,7 @@ describe("the adapter", { concurrency: true }, () => {
     assert.deepEqual(offsets, ["0", "0"]);
   });
 
-  test("a consumer that is stopped while it joins its group or handles a crash does not restart", async (context) => {
+  test("a kafkajs consumer that is stopped while it joins its group or handles a crash does not restart", async (context) => {
     await (await producerOf(context)).send({ topic: "stopped", messages: [{ value: "v" }] });
     const restartOnFailure = () => consumer.disconnect().then(() => true);
     const consumer: Consumer = await consumerOf(context, "stopped", { retry: { retries: 0, restartOnFailure } });
@@ -200,7 +200,7 @@ describe("the adapter", { concurrency: true }, () => {
     assert.equal((await crash).restart, false);
   });
 
-  test("an assigner or a partitioner that throws fails the join or the send, with its error as the cause", async (context) => {
+  test("a kafkajs assigner or partitioner that throws fails the join or the send, with its error as the cause", async (context) => {
     const cause = new Error("own");
     const fail = (): never => {
       throw cause;
@@ -232,7 +232,7 @@ describe("the adapter", { concurrency: true }, () => {
     await assert.rejects(adminWith(true).connect(), /not signed by a trusted CA/);
   });
 
-  test("a fetch that the broker refuses crashes the consumer, with a KafkaJSProtocolError as the cause", async (context) => {
+  test("a fetch that the broker refuses crashes the kafkajs consumer, with a KafkaJSProtocolError as the cause", async (context) => {
     const properties = {
       "group.initial.rebalance.delay.ms": "0",
       "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",

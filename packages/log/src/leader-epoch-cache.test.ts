@@ -9,7 +9,7 @@ const entries = [
   { epoch: 7, startOffset: 30 },
 ];
 
-test("a leader epoch ends where the next one starts, and the latest at the log end offset", () => {
+test("a leader epoch ends where the next epoch starts, and the latest epoch ends at the log end offset", () => {
   const cache = new LeaderEpochCache(entries);
   assert.deepStrictEqual(cache.endOffsetFor(2, 99), { epoch: 2, endOffset: 20 });
   assert.deepStrictEqual(
@@ -32,7 +32,7 @@ test("a new leader epoch entry removes conflicting entries", () => {
   assert.deepStrictEqual(cache.entries, [entries[0], { epoch: 4, startOffset: 15 }]);
 });
 
-test("the leader epoch cache is truncated from the end and from the start", () => {
+test("truncating the leader epoch cache at its end or its start removes the epochs outside the log", () => {
   const cache = new LeaderEpochCache(entries);
   assert.strictEqual(cache.truncateFromStart(5), false);
   assert.strictEqual(cache.truncateFromStart(25), true);

@@ -33,7 +33,7 @@ test("appends of one event loop iteration complete in order, never synchronously
   assert.deepStrictEqual(order, [0, 1, 2]);
 });
 
-test("segments are described oldest first, also after a restart and during deletions", async () => {
+test("a log describes its segments oldest first, also after a restart and during deletions", async () => {
   const t = await TestLog.open({ isSlow: true });
   for (let index = 0; index < 10; index++)
     await t.append(buildTestBatch({ values: ["x".repeat(1500)], timestamp: index }));
@@ -61,7 +61,7 @@ test("a full segment is rolled, with a producer snapshot at the new base offset"
   assert.strictEqual((await t.values()).length, 10);
 });
 
-test("rolling a segment truncates no file to zero, which would make closing it wait for the disk", async (context) => {
+test("rolling a segment truncates no file to zero, which would make closing the file wait for the disk", async (context) => {
   const t = await TestLog.open();
   const probe = t.world.files.openNow("/data/t-0/probe", "create");
   const cuts = context.mock.method(Object.getPrototypeOf(probe), "truncateNow").mock;
@@ -134,7 +134,7 @@ test("no index exceeds its maximum size, and no segment is rolled long before it
   );
 });
 
-test("a read limited by bytesMax ends at a batch boundary, and exceeds it for the first batch only on request", async () => {
+test("a log read limited by bytesMax ends at a batch boundary, and exceeds it for the first batch only on request", async () => {
   const t = await TestLog.open();
   const sizes: number[] = [];
   for (const value of ["a", "b", "c"]) {
@@ -164,7 +164,7 @@ async function cutShort(t: TestLog, offset: number, room: number, rest: { upTo?:
   return [result.sizeInBytes / size, result.cutShort];
 }
 
-test("a log read reports whether its byte limit or the end of a segment ended it early", async () => {
+test("a log read reports whether its byte limit or the end of a segment ended the read early", async () => {
   const t = await TestLog.open();
   // Three batches per segment; the last ones are cached for readers at the end of the log.
   for (let index = 0; index < 6; index++) {
@@ -226,7 +226,7 @@ test("a batch that is a small part of its request frame is copied out of the fra
   await t.restart();
 });
 
-test("a failed write fails all queued appends, and the partition's later appends and reads", async () => {
+test("a failed log write fails all queued appends, and the partition's later appends and reads", async () => {
   const t = await TestLog.open();
   await t.append(buildTestBatch({ values: ["a"] }));
   t.simulation.files("disk").failNext("write");
@@ -300,7 +300,7 @@ test("after a failed write, the producer can retry the batches that were queued"
   );
 });
 
-test("an older producer epoch is fenced, and a newer one starts at sequence 0", async () => {
+test("an older producer epoch is fenced, and a newer epoch starts at sequence 0", async () => {
   const t = await TestLog.open();
   const send = (producerEpoch: number, baseSequence: number) =>
     t.append(buildTestBatch({ values: ["v"], producerId: 7, producerEpoch, baseSequence }));
@@ -338,7 +338,7 @@ test("replicated batches keep their offsets and leader epochs, which must increa
   assert.deepStrictEqual(await t.values(), ["10:a", "11:b", "15:c"]);
 });
 
-test("a read in an offset gap returns the next batch", async () => {
+test("a log read in an offset gap returns the next batch", async () => {
   const t = await TestLog.open({ tailCacheBytesMax: 0 });
   await t.appendAtOffsets(buildTestBatch({ values: ["a"], baseOffset: 0 }));
   await t.appendAtOffsets(buildTestBatch({ values: ["b"], baseOffset: 100 }));
@@ -397,7 +397,7 @@ test("a log can be fully truncated and restarted at any offset", async () => {
   assert.deepStrictEqual(await t.values(), ["1000:a"]);
 });
 
-test("readers are notified after a new log start offset, a truncation or a failure has taken effect", async () => {
+test("log readers are notified after a new log start offset, a truncation or a failure has taken effect", async () => {
   const t = await TestLog.open();
   for (let index = 0; index < 8; index++) await t.append(buildTestBatch({ values: ["x".repeat(800)] }));
   t.log.updateHighWatermark(8);
@@ -416,7 +416,7 @@ test("readers are notified after a new log start offset, a truncation or a failu
   ]);
 });
 
-test("segments below a raised log start offset are removed, and their files are deleted after the delay", async () => {
+test("segments below a raised log start offset are removed, and their files are deleted after the file deletion delay", async () => {
   const t = await TestLog.open();
   for (let index = 0; index < 12; index++) await t.append(buildTestBatch({ values: ["x".repeat(800)] }));
   t.log.updateHighWatermark(12);
@@ -568,7 +568,7 @@ for (const isSlow of [false, true]) {
   });
 }
 
-test("a failed flush for flush.messages fails the appends that wait for it", async () => {
+test("a failed flush for flush.messages fails the appends that wait for that flush", async () => {
   const t = await TestLog.open({ config: { ...smallTestLogConfig, flushMessages: 1 } });
   t.simulation.files("disk").failNext("sync");
   assert.strictEqual((await t.append(buildTestBatch({ values: ["a"] }))).error, errorCode.KAFKA_STORAGE_ERROR);

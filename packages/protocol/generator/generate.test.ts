@@ -11,7 +11,7 @@ test("the generated protocol files are up to date with the schemas", () => {
   });
 });
 
-test("a generated file that is edited, missing or obsolete is detected", () => {
+test("the check of generated protocol files detects an edited, missing or obsolete file", () => {
   const expected = generateProtocolFiles();
   const present = new Map(expected);
   present.set("src/messages/fetch-request.ts", "// edited\n");
@@ -23,7 +23,7 @@ test("a generated file that is edited, missing or obsolete is detected", () => {
   });
 });
 
-test("version ranges of message schemas are parsed", () => {
+test("parseVersionRange parses 3, 2-7, 4+ and none, and rejects an incomplete range", () => {
   const none = { lowest: 0, highest: -1 };
   assert.deepEqual(parseVersionRange("3", none), { lowest: 3, highest: 3 });
   assert.deepEqual(parseVersionRange("2-7", none), { lowest: 2, highest: 7 });
@@ -33,7 +33,7 @@ test("version ranges of message schemas are parsed", () => {
   assert.throws(() => parseVersionRange("3-", none), /invalid version range/);
 });
 
-test("generated code compares the version only where the versions differ", () => {
+test("generated codecs check the message version only for fields that differ between versions", () => {
   const versions = { lowest: 2, highest: 6 };
   assert.equal(
     expressionByVersion(versions, () => "a"),

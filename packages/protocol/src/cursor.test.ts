@@ -73,7 +73,7 @@ test("Reader returns an int64 as a number if it is safe, and otherwise as a bigi
   }
 });
 
-test("any int64 round-trips in its canonical representation", () => {
+test("any int64 is unchanged after Writer and Reader, as a number if it is safe and otherwise as a bigint", () => {
   fc.assert(
     fc.property(fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n }), (value) => {
       const bytes = Buffer.alloc(8);
@@ -109,7 +109,7 @@ test("Writer rejects an integer that is out of range for its type, instead of wr
   for (const write of refused) assert.throws(() => written(write), ProtocolError, String(write));
 });
 
-test("unsigned varints of up to 32 bits are written and read", () => {
+test("Writer and Reader round-trip unsigned varints of up to 32 bits", () => {
   const cases: [string, number][] = [
     ["00", 0],
     ["7f", 127],
@@ -158,7 +158,7 @@ test("strings of any length and alphabet round-trip in compact and classic encod
   );
 });
 
-test("short strings of every length are decoded, all ASCII or with a non-ASCII character at any index", () => {
+test("Reader decodes short strings of every length, all ASCII or with a non-ASCII character at any index", () => {
   for (let length = 0; length <= 14; length++) {
     const ascii = "abcdefghijklmn".slice(0, length);
     for (let index = -1; index < length; index++) {
@@ -228,7 +228,7 @@ test("Writer emits large byte fields as separate parts, in order and without cop
   assert.equal(reader.remaining, 0);
 });
 
-test("Writer prefixes tagged fields with their size, also nested ones and ones with large byte fields", () => {
+test("Writer prefixes tagged fields with their size, also if they are nested or contain large byte fields", () => {
   for (const size of [0, 1, 126, 127, 128, 16_382, 16_383, 16_384, 70_000]) {
     const payload = Buffer.alloc(size, 5);
     const bytes = written((writer) => {

@@ -125,7 +125,7 @@ test(`decoding ${frames} mutated frames throws only ProtocolError and never read
   assert.ok(counts.decoded > frames / 20 && counts.refused > frames / 20, "both outcomes are seen often");
 });
 
-test("no decoder allocates memory by a length from the wire", () => {
+test("no message decoder allocates memory based on an unchecked length in the frame", () => {
   const folder = import.meta.dirname;
   const messages = readdirSync(join(folder, "messages")).map((name) => join(folder, "messages", name));
   for (const file of [...messages, join(folder, "reader.ts")]) {

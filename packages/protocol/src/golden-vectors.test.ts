@@ -21,7 +21,7 @@ test("the 1,496 golden vectors cover every Kafka message except SubscriptionInfo
   );
 });
 
-test("every golden vector decodes to its value, with defaults for absent fields", () => {
+test("every golden vector of a Kafka message decodes to its recorded value, with defaults for absent fields", () => {
   for (const { schema, version, value, bytes } of vectors) {
     const { codec } = codecs.get(schema.name) ?? assert.fail(schema.name);
     const decoded = decodeMessage(codec, version, bytes, { refuseTrailing: true });
@@ -30,7 +30,7 @@ test("every golden vector decodes to its value, with defaults for absent fields"
   }
 });
 
-test("every golden vector encodes to its bytes", () => {
+test("every golden vector of a Kafka message encodes to its recorded bytes", () => {
   for (const { schema, version, value, bytes } of vectors) {
     const { codec } = codecs.get(schema.name) ?? assert.fail(schema.name);
     const decoded = decodeMessage(codec, version, bytes);

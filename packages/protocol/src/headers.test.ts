@@ -74,7 +74,7 @@ test("a response frame references record buffers without copying them", () => {
   assert.deepEqual(decoded.responses[0]?.partitions[0]?.records, Buffer.concat(records));
 });
 
-test("trailing bytes after a message are ignored by default and rejected on request", () => {
+test("trailing bytes after a message are ignored by default and rejected if the caller asks for that check", () => {
   const bytes = Buffer.from("0000000001", "hex");
   assert.deepEqual(decodeMessage(metadataRequest, 0, bytes).topics, []);
   assert.throws(() => decodeMessage(metadataRequest, 0, bytes, { refuseTrailing: true }), {
@@ -83,7 +83,7 @@ test("trailing bytes after a message are ignored by default and rejected on requ
   });
 });
 
-test("the generated protocol tables match their source data", () => {
+test("the generated protocol tables contain all API keys and error codes, and the defaults of config keys", () => {
   // Kafka's, and five of our own.
   assert.equal(apis.length, 95 + 5);
   assert.equal(Object.keys(errors).length, 138);

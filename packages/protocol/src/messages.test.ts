@@ -50,7 +50,7 @@ test("unknown tagged fields are skipped in every struct of every flexible versio
   });
 });
 
-test("a message truncated at any byte is rejected with a field path that starts with its name", () => {
+test("a message truncated at any byte is rejected with a field path that starts with the message's name", () => {
   eachVersion(({ schema, codec }, version) => {
     const [message] = fc.sample(arbitraryMessage(schema, version), 1);
     const bytes = encodeMessage(codec, version, message ?? {});
@@ -73,7 +73,7 @@ test("encoding and decoding reject an unsupported message version", () => {
   }
 });
 
-test("a field that the version lacks is dropped if it is ignorable, and otherwise rejected with its path", () => {
+test("a field that the message version lacks is dropped if it is ignorable, and otherwise rejected with its path", () => {
   const counts = { dropped: 0, refused: 0 };
   eachVersion(({ schema, codec }, version) => {
     for (const field of schema.root.fields) {
@@ -115,7 +115,7 @@ function somethingElseOf(kind: string): unknown {
   return kind === "bytes" || kind === "records" ? Buffer.from("else") : 77;
 }
 
-test("a known tag in a version that does not support it is rejected, as in Kafka", () => {
+test("a known tagged field in a message version that does not have the field is rejected, as in Kafka", () => {
   const { schema, codec } = find("FetchRequest");
   const bytes = encodeMessage(codec, 12, {});
   const withReplicaState = Buffer.concat([bytes.subarray(0, -1), Buffer.from([1, 1, 0])]);

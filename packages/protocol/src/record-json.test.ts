@@ -18,7 +18,7 @@ const change = {
   lastKnownElr: null,
 };
 
-test("formatRecordAsJson omits a tagged field at its default, and otherwise prints it in schema order", () => {
+test("formatRecordAsJson omits a tagged field at its default, and otherwise prints the field in schema order", () => {
   assert.equal(
     formatRecordAsJson("PartitionChangeRecord", 2, change),
     '{"partitionId":3,"topicId":"AAAAAAAAAAAAAAAAAAAAAA"}',

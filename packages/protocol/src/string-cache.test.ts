@@ -10,7 +10,7 @@ function textOf(text: string, before = 0): string | undefined {
   return cachedAsciiString(bytes, before, bytes.length - before - 1);
 }
 
-test("the string cache returns the right string regardless of earlier reads", () => {
+test("the string cache returns the string that the bytes encode, regardless of earlier reads", () => {
   const few = fc.string({ unit: fc.constantFrom("a", "b", "é", "0"), maxLength: 6 });
   const any = fc.string({ unit: "grapheme", maxLength: cachedStringLengthMax / 8, size: "max" });
   const long = fc.string({
@@ -30,7 +30,7 @@ test("the string cache returns the right string regardless of earlier reads", ()
   );
 });
 
-test("the string cache returns the right strings when they collide in one slot", () => {
+test("the string cache returns distinct strings for different bytes that collide in one slot", () => {
   // More than the cache can contain.
   const names = Array.from({ length: 3000 }, (_, index) => `topic-${index}`);
   const longer = names.map((name) => name.padEnd(cachedStringLengthMax, "-of-many-"));
@@ -39,7 +39,7 @@ test("the string cache returns the right strings when they collide in one slot",
   }
 });
 
-test("the UUID cache returns the right UUIDs when they collide in one slot", () => {
+test("the UUID cache returns distinct UUIDs for different bytes that collide in one slot", () => {
   const ids = Array.from({ length: 3000 }, (_, index) => {
     const bytes = Buffer.alloc(16);
     bytes.writeUInt32BE(Math.imul(index, 0x9e3779b1) >>> 0, (index % 4) * 4);

@@ -308,7 +308,7 @@ test("a standalone metadata directory of Apache Kafka is loaded with its snapsho
   );
 });
 
-test("a Raft snapshot is written completely and only once, and later listeners load it", async () => {
+test("a Raft snapshot is written completely and only once, and later listeners load the snapshot", async () => {
   const { memory, client } = await firstRun();
   client.append(1, words("a"));
   client.append(1, words("b"));
@@ -332,7 +332,7 @@ test("a Raft snapshot is written completely and only once, and later listeners l
   await assert.rejects(client.createSnapshot({ offset: 9, epoch: 1 }, 5, []), /committed/);
 });
 
-test("size retention deletes old snapshots and the log below them, but never the newest snapshot", async () => {
+test("size retention deletes old Raft snapshots and the log below them, but never the newest snapshot", async () => {
   const { memory, log, client } = await firstRun({ retention: { retentionBytes: 0, retentionMs: -1 } });
   for (const text of ["a", "b", "c"]) {
     const last = client.append(1, words(text));
@@ -388,7 +388,7 @@ test("a Raft shutdown waits for a cleanup in progress", async () => {
   assert.deepEqual([...memory.files.keys()].sort(), files);
 });
 
-test("startup removes the partial snapshots of an unclean shutdown, and reports a missing snapshot", async () => {
+test("a Raft replica's startup removes the partial snapshots of an unclean shutdown, and reports a missing snapshot", async () => {
   const { memory, log, client } = await firstRun();
   client.append(1, words("a"));
   await memory.settle();
@@ -415,7 +415,7 @@ test("a snapshot beyond the log end offset replaces the Raft log", async () => {
   assert.deepEqual(listener.lines.slice(1), ["commit 542-542 epoch 3:", "leader 1 epoch 3"]);
 });
 
-test("repeated starts with an unusable snapshot delete neither the log nor older snapshots", async () => {
+test("repeated starts with an unusable Raft snapshot delete neither the log nor older snapshots", async () => {
   const { memory, log, client } = await firstRun();
   client.append(1, words("a", "b"));
   await memory.settle();
@@ -467,7 +467,7 @@ test("a Raft snapshot on a full disk leaves no file, and a later snapshot succee
   assert.deepEqual(faults, []);
 });
 
-test("a Raft cleanup that is interrupted between deleting the log and the snapshots is completed by the next one", async () => {
+test("a Raft cleanup that is interrupted between deleting the log and the snapshots is completed by the next cleanup", async () => {
   const { memory, log, client } = await firstRun({ retention: { retentionBytes: 0, retentionMs: -1 } });
   for (const text of ["a", "b"]) {
     const last = client.append(1, words(text));
@@ -504,7 +504,7 @@ test("an unsupported kraft.version and the maximum epoch are rejected before any
   assert.equal(log.appends, 0);
 });
 
-test("a file whose name only resembles a snapshot's, such as one with an epoch above 32 bits, is ignored", async () => {
+test("Raft ignores a file whose name only resembles a snapshot's, such as a name with an epoch above 32 bits", async () => {
   const memory = new MemoryWorld();
   const content = fixture("static/00000000000000000542-0000000002.checkpoint");
   const names = ["00000000000000000542-9999999999.checkpoint", "00000000000000000542-0000000003-foo.checkpoint"];

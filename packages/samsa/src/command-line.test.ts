@@ -28,7 +28,7 @@ function samsaIn(environment: Record<string, string>, ...args: string[]): Outcom
   return { code: result.status, output: result.stdout, stderr: result.stderr };
 }
 
-test("storage generates a cluster id, formats and describes directories, and rejects invalid input", (context) => {
+test("samsa storage generates a cluster id, formats and describes directories, and rejects invalid input", (context) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-command-line-"));
   context.after(() => rmSync(directory, { recursive: true }));
   const config = join(directory, "server.properties");
@@ -73,7 +73,7 @@ test("storage generates a cluster id, formats and describes directories, and rej
   );
 });
 
-test("--version prints Samsa's version, except in schemas, where it selects a schema version", () => {
+test("--version prints Samsa's version, except in samsa schemas, where the option selects a schema version", () => {
   assert.match(samsa("topics", "--version").output, /^\d+\.\d+\.\d+\n$/);
   assert.deepEqual(samsa("schemas", "show", "--version", "1"), {
     ...{ code: 1, output: "" },
@@ -81,7 +81,7 @@ test("--version prints Samsa's version, except in schemas, where it selects a sc
   });
 });
 
-test("an invalid start prints a one-line error without a stack trace and exits with code 1", () => {
+test("samsa start with invalid settings prints a one-line error without a stack trace and exits with code 1", () => {
   const bad = samsa("start", "--override", "num.partitions=0");
   assert.deepEqual(
     [bad.code, bad.stderr],
@@ -93,7 +93,7 @@ test("an invalid start prints a one-line error without a stack trace and exits w
   assert.equal(samsa("nonsense").code, 1);
 });
 
-test("start warns about unauthenticated access before it opens a non-loopback listener", (context) => {
+test("samsa start warns about unauthenticated access before it opens a non-loopback listener", (context) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-open-"));
   context.after(() => rmSync(directory, { recursive: true }));
   // A file is in the place of the directory, so the node fails before it listens.
@@ -125,7 +125,7 @@ test("--help lists the options, and a usage error points to --help", () => {
   assert.match(samsa("start", "--nonsense").stderr, /unknown option.*\n\(add --help after the command/);
 });
 
-test("unavailable ports and directories are reported with a hint", async (context) => {
+test("samsa start reports unavailable ports and directories with a hint", async (context) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-taken-"));
   context.after(() => rmSync(directory, { recursive: true }));
   const server = createServer();
@@ -151,7 +151,7 @@ test("unavailable ports and directories are reported with a hint", async (contex
   );
 });
 
-test("start logs when it is ready, stops cleanly on SIGTERM, and restarts on its data", async (context) => {
+test("samsa start logs when the node is ready, stops cleanly on SIGTERM, and restarts on its data", async (context) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-start-"));
   context.after(() => rmSync(directory, { recursive: true }));
   const settings = [
@@ -207,7 +207,7 @@ function startNode(
   return { node, waitForLine };
 }
 
-test("start stops cleanly on SIGTERM and SIGHUP after stdout and stderr are closed", async (context) => {
+test("samsa start stops cleanly on SIGTERM and SIGHUP after stdout and stderr are closed", async (context) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-unread-"));
   context.after(() => rmSync(directory, { recursive: true }));
   for (const signal of ["SIGTERM", "SIGHUP"] as const) {
@@ -223,7 +223,7 @@ test("start stops cleanly on SIGTERM and SIGHUP after stdout and stderr are clos
   }
 });
 
-test("start exits without an error on a signal before the node is ready", async (context) => {
+test("samsa start exits without an error on a signal before the node is ready", async (context) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-early-"));
   context.after(() => rmSync(directory, { recursive: true }));
   const { node, waitForLine } = startNode(directory, "--log-level", "debug");
@@ -267,7 +267,7 @@ test("a node exits when its parent process is killed", async (context) => {
 });
 
 if (process.platform === "linux") {
-  test("start grows the file descriptor table in advance and leaves no extra descriptors open", async (context) => {
+  test("samsa start grows the file descriptor table in advance and leaves no extra descriptors open", async (context) => {
     const directory = mkdtempSync(join(tmpdir(), "samsa-table-"));
     context.after(() => rmSync(directory, { recursive: true }));
     const freePorts = ["--override", "listeners=PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0"];

@@ -48,7 +48,7 @@ function refusedIn(message: string, commands: readonly string[]): string[] {
   return [...options, ...keys.filter((key) => !samsaKeyNames.includes(key) && !key.endsWith(".url"))];
 }
 
-test("the check of hints in error messages detects a hint with an unknown option or setting", () => {
+test("the lint of error message hints detects a hint that names an unknown option or setting", () => {
   assert.deepEqual(refusedIn("Add --endpoint or samsa.sql.name, not samsa gateway --metrics.", ["start"]), [
     "start --endpoint",
     "samsa.sql.name",

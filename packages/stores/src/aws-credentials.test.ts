@@ -17,7 +17,7 @@ Object.assign(process.env, {
   AWS_CONFIG_FILE: join(folder, "config"),
 });
 
-test("credentials are read from an AWS profile, and without any the error names the variables to set", async () => {
+test("S3 credentials are read from an AWS profile, and the error for missing credentials names the variables to set", async () => {
   writeFileSync(file, "[shop]\naws_access_key_id = key\naws_secret_access_key = secret\naws_session_token = token\n");
   process.env.AWS_PROFILE = "nothing";
   await assert.rejects(findAwsCredentials(), (error: unknown) => {

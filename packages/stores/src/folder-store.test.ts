@@ -5,7 +5,7 @@ import { objectContentFromBytes } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
 import { FolderStore } from "./folder-store.ts";
 
-test("of several writers of one new object, exactly one succeeds, and its content is complete", async () => {
+test("when several writers create the same object in a folder store, exactly one succeeds, and the object is complete", async () => {
   for (let seed = 1; seed <= 20; seed++) {
     const simulation = createSimulation({ seed });
     const { files } = simulation.world("host");
@@ -19,7 +19,7 @@ test("of several writers of one new object, exactly one succeeds, and its conten
   }
 });
 
-test("several writers of one object all succeed, and the content is that of one of them", async () => {
+test("concurrent writers of one object in a folder store all succeed, and the object has the content of one writer", async () => {
   for (let seed = 1; seed <= 20; seed++) {
     const simulation = createSimulation({ seed });
     const { files } = simulation.world("host");
@@ -34,7 +34,7 @@ test("several writers of one object all succeed, and the content is that of one 
   }
 });
 
-test("deleting an object also removes the temporary files of its crashed writers", async () => {
+test("deleting an object in a folder store also removes the temporary files of its crashed writers", async () => {
   const simulation = createSimulation({ seed: 1 });
   const { files } = simulation.world("host");
   const settle = <T>(work: Promise<T>) => simulation.settle(work, { eventsMax: 1000 });
@@ -45,7 +45,7 @@ test("deleting an object also removes the temporary files of its crashed writers
   assert.deepEqual(await settle(files.list("/store/a")), []);
 });
 
-test("several callers that delete the same object all succeed", async () => {
+test("several callers that delete the same object in a folder store all succeed", async () => {
   for (let seed = 1; seed <= 20; seed++) {
     const simulation = createSimulation({ seed });
     const settle = <T>(work: Promise<T>) => simulation.settle(work, { eventsMax: 1000 });
@@ -56,7 +56,7 @@ test("several callers that delete the same object all succeed", async () => {
   }
 });
 
-test("a failed write leaves no file, and can be retried", async () => {
+test("a failed write to a folder store leaves no file, and can be retried", async () => {
   const simulation = createSimulation({ seed: 1 });
   const settle = <T>(work: Promise<T>) => simulation.settle(work, { eventsMax: 1000 });
   const store = new FolderStore(simulation.world("host").files, "/store");
@@ -67,7 +67,7 @@ test("a failed write leaves no file, and can be retried", async () => {
   assert.equal((await settle(store.get("v1"))).toString(), "b");
 });
 
-test("a running listing omits an object that is deleted meanwhile, and includes a later one that is added", async () => {
+test("a folder store's running listing omits an object that is deleted meanwhile, and includes an added object with a later key", async () => {
   const simulation = createSimulation({ seed: 1 });
   const store = new FolderStore(simulation.world("host").files, "/store");
   const listed = async (): Promise<string[]> => {

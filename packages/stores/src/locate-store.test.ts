@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { parseStoreLocation } from "./locate-store.ts";
 import { resolveS3Location } from "./s3-location.ts";
 
-test("the scheme of a URL chooses a folder or a bucket, and other schemes are refused", () => {
+test("an object store URL's scheme selects a folder or a bucket, and unknown schemes are refused", () => {
   const locate = (text: string) => {
     const { open: _, ...location } = parseStoreLocation(text, { environment: {} });
     return location;
@@ -16,7 +16,7 @@ test("the scheme of a URL chooses a folder or a bucket, and other schemes are re
   for (const text of ["gs://lake", "s3://", "file://host/a"]) assert.throws(() => locate(text), /only folders and s3:/);
 });
 
-test("an endpoint without http:// or https:// is refused", () => {
+test("an S3 endpoint without http:// or https:// is refused", () => {
   for (const AWS_ENDPOINT_URL of ["localhost:9000", "127.0.0.1:9000", "s3://events"])
     assert.throws(
       () => parseStoreLocation("s3://events", { environment: { AWS_ENDPOINT_URL } }),
@@ -39,7 +39,7 @@ test("the AWS session token from the environment is sent only with the access ke
   );
 });
 
-test("a bucket with a dot in its name is addressed by path", () => {
+test("an S3 bucket with a dot in its name gets path-style requests", () => {
   assert.equal(resolveS3Location("events", {}, {}).isPathStyle, false);
   assert.equal(resolveS3Location("shop.events", {}, {}).isPathStyle, true);
 });

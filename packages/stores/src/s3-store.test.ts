@@ -113,7 +113,7 @@ async function withServer(
   }
 }
 
-test("objects are written whole or in parts, read in ranges, listed and deleted", () =>
+test("the S3 store writes objects whole or in parts, reads ranges, and lists and deletes objects", () =>
   withServer(async (server, storeOf) => {
     const store = storeOf("events");
     const large = Buffer.alloc(33 * megabyte, "0123456789");
@@ -136,7 +136,7 @@ test("objects are written whole or in parts, read in ranges, listed and deleted"
     assert.deepEqual([...server.objects.keys()], ["shop/a b+c/1.log", "shop/empty", "other"]);
   }));
 
-test("a truncated list without a continuation token fails instead of omitting objects", () =>
+test("a truncated S3 listing without a continuation token fails instead of omitting objects", () =>
   withServer(async (server, storeOf) => {
     for (const key of ["a", "b", "c"]) server.objects.set(key, Buffer.alloc(0));
     server.hasContinuationTokens = false;
@@ -166,7 +166,7 @@ test("S3 requests are retried on 503, and missing objects and denied access get 
     assert.match(refusal, /^refused: GET b in bucket nothing: HTTP 404 NoSuchBucket It is "missing"$/);
   }));
 
-test("putNew never replaces an object", () =>
+test("the S3 store's putNew never replaces an existing object", () =>
   withServer(async (server, storeOf) => {
     const store = storeOf("events");
     server.busy = 1;

@@ -56,7 +56,7 @@ test("a new connection waits until the connection rate throttle has ended", asyn
   assert.deepEqual(await closings(pace, 1200), { accepted: 3, closed: 3 });
 });
 
-test("a throttled connection is closed after its delay, or when the listener closes", async () => {
+test("a connection above its IP address's connection rate is closed after its delay, or when the listener closes", async () => {
   for (const openMs of [200, 700])
     assert.deepEqual(await closings({ letIn: () => 0, refusedMs: () => 500 }, openMs), { accepted: 0, closed: 3 });
 });

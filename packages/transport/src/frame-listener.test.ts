@@ -157,7 +157,7 @@ test("an invalid frame closes its connection with one log line, and other connec
   await listener.close();
 });
 
-test("a connection over max.connections.per.ip is closed, and closing another frees a slot", async () => {
+test("a connection over max.connections.per.ip is closed, and closing another connection frees a slot", async () => {
   const logger = collectLines();
   const world = createRealWorld({ logger });
   const listener = await echo(world, {
@@ -183,7 +183,7 @@ async function served(client: FrameClient): Promise<void> {
   (await client.request(request(1, 1))).release();
 }
 
-test("connections over max.connections wait in arrival order until another one closes", async () => {
+test("connections over max.connections wait in arrival order until another connection closes", async () => {
   const world = createRealWorld({ logger: collectLines() });
   const counts = new ConnectionCounts();
   const listener = await echo(world, { counts, limits: { ...options.limits, connectionsMax: 1 } });
@@ -206,7 +206,7 @@ test("connections over max.connections wait in arrival order until another one c
   await listener.close();
 });
 
-test("a connection is closed if the wait queue is full, and waiting ones are closed with the listener", async () => {
+test("a connection is closed if the queue for max.connections is full, and queued connections close with the listener", async () => {
   const logger = collectLines();
   const world = createRealWorld({ logger });
   const listener = await echo(world, {
@@ -222,7 +222,7 @@ test("a connection is closed if the wait queue is full, and waiting ones are clo
   await Promise.all(waiting.map((client) => client.over));
 });
 
-test("listeners share max.connections, and an inter-broker connection evicts the idlest of another listener", async () => {
+test("listeners share max.connections, and an inter-broker connection evicts the longest idle connection of another listener", async () => {
   const world = createRealWorld({ logger: collectLines() });
   const shared = { counts: new ConnectionCounts(), limits: { ...options.limits, connectionsMax: 2 } };
   const clients = await echo(world, shared);
@@ -260,7 +260,7 @@ test("listeners share max.connections, and an inter-broker connection evicts the
   await brokers.close();
 });
 
-test("lowering max.connections closes only the excess connections, and none to make room for waiting ones", async () => {
+test("lowering max.connections closes only the excess connections, and closes no connection to make room for waiting clients", async () => {
   const logger = collectLines();
   const world = createRealWorld({ logger });
   const limits = { ...options.limits, connectionsMax: 4 };
@@ -371,7 +371,7 @@ function sleep(simulation: Simulation, delayMs: number): Promise<void> {
   return new Promise((resolve) => void simulation.world("server").clock.setTimer(delayMs, resolve));
 }
 
-test("a client that reads none of its response counts as idle even while it sends, and a slow reader does not", async () => {
+test("a client that does not read its response counts as idle even while it sends, but a slow reader is not idle", async () => {
   const simulation = createSimulation({ seed: 1 });
   const whole = async () => {
     const standing = await slowReading(simulation);
@@ -398,7 +398,7 @@ test("a client that reads none of its response counts as idle even while it send
   assert.ok(simulation.nowMs > 3 * idleMsMax);
 });
 
-test("a connection is closed as stalled when two consecutive checks find that it has read nothing", async () => {
+test("a connection is closed as stalled when two consecutive checks find that the client has read nothing", async () => {
   const simulation = createSimulation({ seed: 1 });
   const whole = async () => {
     const first = await slowReading(simulation);

@@ -140,7 +140,7 @@ test("FrameReader allocates little for a length prefix, and grows the buffer as 
   assert.strictEqual(pool.outstanding, 0);
 });
 
-test("with lower limits FrameReader still delivers whole frames, allocates less and rejects longer ones", () => {
+test("with lower limits FrameReader still delivers whole frames, allocates less and rejects frames above the limit", () => {
   const pool = createBufferPool({ bytesMax: 1 << 26, poison: true });
   const options = { pool, scratch: createSharedReadBuffer(), frameBytesMax: 1 << 20 };
   const frames: SharedBuffer[] = [];

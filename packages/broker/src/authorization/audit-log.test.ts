@@ -100,7 +100,7 @@ test("the authorizer builds no audit log message for an allowed operation unless
   assert.deepEqual([reads, lines], [1, []], "the decision alone reads the name");
 });
 
-test("the audit log has a repeated denial once, and the number of repeats at the end of the minute", async () => {
+test("the audit log records a repeated denial once, and adds the number of repeats at the end of the minute", async () => {
   const { lines, check, passRound, authorizer } = audited();
   for (let times = 0; times < 1000; times++) check("shop", "WRITE", orders);
   assert.equal(lines.length, 1);

@@ -366,7 +366,7 @@ test("the authorization tests include a request for every supported API", () => 
   }
 });
 
-test("a client without ACLs gets Kafka's authorization errors, and hidden resources are omitted", async () => {
+test("a client without ACLs gets Kafka's authorization errors, and listings omit the resources that it may not describe", async () => {
   await withAuthorizer(async (node, rule) => {
     await node.createTopic("t");
     rule.allows = () => false;

@@ -66,7 +66,7 @@ test("only super users are authorized until the ACLs are loaded", () => {
   assert.deepEqual([mayRead("root"), mayRead("shop")], [true, true]);
 });
 
-test("a literal `*` ACL matches every name, and a prefixed `*` only names that begin with it", () => {
+test("a literal `*` ACL matches every name, and a prefixed `*` only names that begin with an asterisk", () => {
   const acl = (patternType: number) => ({
     resourceType: aclResourceType.GROUP,
     resourceName: "*",

@@ -6,7 +6,7 @@ import { sleep } from "@samsa/env";
 import { configResourceType } from "@samsa/protocol";
 import { combinedRoles, TestCluster } from "../node/test-cluster.ts";
 
-test("the balancer pauses while brokers' retention defaults differ, and changes no excluded topic or manual throttle", () => {
+test("the balancer pauses while brokers' retention defaults differ, and leaves excluded topics and manual throttles unchanged", () => {
   const cluster = new TestCluster({ 1: combinedRoles, 2: ["broker"] });
   const world = cluster.simulation.world("client");
   const kafka = new Kafka({ brokers: cluster.bootstrapServers, world });

@@ -111,7 +111,7 @@ test("with all log directories cordoned, only topics with a manual assignment ca
     ]);
   }));
 
-test("cordoning a path that is not a log directory is rejected and changes nothing", () =>
+test("cordoning a path that is not a log directory is rejected, and the configuration is unchanged", () =>
   withTwoDirectories(async ({ connect }) => {
     const client = await connect();
     const invalid = (sentence: string) => [errorCode.INVALID_REQUEST, `requirement failed: ${sentence}`];

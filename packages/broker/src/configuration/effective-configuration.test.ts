@@ -56,7 +56,7 @@ class Recorded {
   }
 }
 
-test("an invalid dynamic configuration leaves the previous one in effect until it is corrected", () => {
+test("a broker keeps its previous dynamic configuration while the new configuration is invalid", () => {
   const t = new Recorded();
   t.record(allBrokers, "log.retention.ms", "70000");
   const before = t.inForce;
@@ -147,7 +147,7 @@ test("max.connections.per.ip.overrides accepts host names, and an unknown host f
   );
 });
 
-test("broker-wide and per-listener connection limits both apply, and an invalid change alters neither", () => {
+test("broker-wide and per-listener connection limits both apply, and an invalid change alters neither limit", () => {
   const t = new Recorded();
   const bounds = new Map<string, readonly number[]>();
   const listeners = ["PLAINTEXT", "CONTROLLER"].map((name) => ({

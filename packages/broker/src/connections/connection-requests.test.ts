@@ -148,7 +148,7 @@ test("a connection counts once against queued.max.requests, until its oldest req
   assert.strictEqual(budget.bytesHeld, requestBytes);
 });
 
-test("requests that arrive before the node is open count against queued.max.requests", () => {
+test("requests that arrive while the node is still starting count against queued.max.requests", () => {
   const budget = new RequestMemoryBudget({ requestsMax: 2, bytesMax: 10_000 });
   const connections = [connect({ budget, open: false }), connect({ budget, open: false })];
   for (const { receive } of connections) receive(apiKey.FETCH, { count: 3 });
@@ -157,7 +157,7 @@ test("requests that arrive before the node is open count against queued.max.requ
   assert.deepStrictEqual([budget.full, budget.bytesHeld], [false, 0]);
 });
 
-test("a client that does not read its responses blocks no other client, and resumes when it reads them", () => {
+test("a client that does not read its responses blocks no other client, and is served again when it reads them", () => {
   const budget = new RequestMemoryBudget({ requestsMax: 3, bytesMax: 10_000 });
   const [reader, producer] = [connect({ budget }), connect({ budget })];
   reader.frames.unsentBytes = connectionResponseBytesUnsentMax + 1;
@@ -192,7 +192,7 @@ test("above the memory limit for blocked requests, the connections with the most
   assert.deepStrictEqual([budget.bytesHeld, pool.outstanding], [requestBytes, outstanding + 1]);
 });
 
-test("a request's diagnostics event has its duration, and is only published if the channel had a subscriber at its start", () => {
+test("a request's diagnostics event has its duration, and is only published if the channel had a subscriber when the request began", () => {
   let nowMs = 1000;
   const clock: Clock = {
     nowMs: () => nowMs,

@@ -106,7 +106,7 @@ test("a fetch that exceeds the partition limit of a session is served without a 
     assert.strictEqual(responses[0]?.partitions.length, fetchSessionPartitionsMax + 1);
   }));
 
-test("while the disk stalls, producers are paused and consumers are served", () => {
+test("while a broker's disk stalls, producers are paused and consumers are served", () => {
   const queuedRequestBytesMax = 8 << 20;
   const batch = buildTestBatch("x".repeat(poolBytes + 100_000));
   return withTestNode(
@@ -137,7 +137,7 @@ test("while the disk stalls, producers are paused and consumers are served", () 
   );
 });
 
-test("producers are served however much a client pipelines behind its waiting fetch", () =>
+test("producers are served however many requests another client pipelines behind its waiting fetch", () =>
   withTestNode(async (whole) => {
     const { connect, createTopic, node, simulation } = whole;
     await createTopic("t", { partitions: 2 });
@@ -184,7 +184,7 @@ test("a client that disconnects during a fetch's read leaks no waiting fetch and
     { config: largeRequests },
   ));
 
-test("a fetch wakes for records that arrive in one partition while it reads another", () =>
+test("a fetch does not keep waiting if records arrive in one partition while another partition is being read", () =>
   withTestNode(
     async (whole) => {
       await slowToRead(whole);

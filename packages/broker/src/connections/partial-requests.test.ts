@@ -3,7 +3,7 @@ import assert from "node:assert";
 import { test } from "node:test";
 import { PartialRequestLimiter } from "./partial-requests.ts";
 
-test("when memory for partly received requests runs out, the oldest are dropped until a growing request has room", () => {
+test("when memory for partly received requests runs out, the oldest requests are dropped to make room", () => {
   const partial = new PartialRequestLimiter({ bytesMax: 100 });
   const refused: string[] = [];
   const owner = (name: string) => ({ refuse: () => void refused.push(name) });

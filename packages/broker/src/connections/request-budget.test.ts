@@ -25,7 +25,7 @@ class Connection {
   }
 }
 
-test("producers are paused at queued.max.request.bytes, and resumed 25% below it", () => {
+test("producers are paused at queued.max.request.bytes, and resumed 25% below that limit", () => {
   const budget = new RequestMemoryBudget({ requestsMax: 100, bytesMax: 1000 });
   const [producer, gone] = [new Connection(budget), new Connection(budget)];
   budget.joinProducers(producer);
@@ -45,7 +45,7 @@ test("producers are paused at queued.max.request.bytes, and resumed 25% below it
   assert.deepStrictEqual([producer.resumedTimes, budget.full, budget.bytesHeld], [1, false, 700]);
 });
 
-test("producers are paused at queued.max.requests, and resumed 25% below it", () => {
+test("producers are paused at queued.max.requests, and resumed 25% below that limit", () => {
   const budget = new RequestMemoryBudget({ requestsMax: 8, bytesMax: 1000 });
   const producer = new Connection(budget);
   budget.joinProducers(producer);
@@ -73,7 +73,7 @@ test("with queued.max.requests=1, one queued request pauses producers and its co
   assert.deepStrictEqual([connection.resumedTimes, budget.full], [1, false]);
 });
 
-test("above the memory limit for blocked requests, the connections with the most bytes are closed, except the current one", () => {
+test("above the memory limit for blocked requests, the largest connections are closed, but never the connection that has just grown", () => {
   const budget = new RequestMemoryBudget({ requestsMax: 1, bytesMax: 10_000 });
   const connections = [
     new Connection(budget),

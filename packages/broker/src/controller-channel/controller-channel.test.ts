@@ -38,7 +38,7 @@ function creationOf(name: string, timeoutMs = 0) {
   return { topics: [topic], timeoutMs, validateOnly: false };
 }
 
-test("a client's request is forwarded with its principal, and completes when this node has the metadata", async () => {
+test("a request is forwarded to the controller with its client's principal, and completes when the broker has the new metadata", async () => {
   const requesters: AclRequester[] = [];
   const authorizer = {
     allows(requester: AclRequester) {
@@ -76,7 +76,7 @@ test("a broker's own request to the controller is sent without an envelope", () 
     await channel.close();
   }));
 
-test("without an active controller, a request waits for one until its timeout", () =>
+test("without an active controller, a broker's request waits for an election until the request times out", () =>
   withTestNode(async ({ simulation }) => {
     const { clock } = simulation.world("other");
     let known: Endpoint | undefined;
@@ -95,7 +95,7 @@ test("without an active controller, a request waits for one until its timeout", 
     await channel.close();
   }));
 
-test("a request to an unreachable controller is retried at the next leader as soon as that is known", () =>
+test("a request to an unreachable controller is retried at the next leader as soon as that leader is known", () =>
   withTestNode(async ({ simulation }) => {
     const { clock } = simulation.world("other");
     let known: Endpoint = { host: "gone", port: 9093 };
@@ -116,7 +116,7 @@ test("a request to an unreachable controller is retried at the next leader as so
     await channel.close();
   }));
 
-test("after close, requests on the controller channel fail at once", () =>
+test("requests on a closed controller channel fail at once", () =>
   withTestNode(async ({ simulation }) => {
     const channel = channelOf(simulation, { leaderEndpoint: () => undefined });
     const waiting = channel.controller.createTopics(creationOf("a"), { apiVersion: 7 });
@@ -124,7 +124,7 @@ test("after close, requests on the controller channel fail at once", () =>
     assert.strictEqual((await waiting).topics[0]?.errorCode, errorCode.NOT_CONTROLLER);
   }));
 
-test("an undecodable envelope fails only its own request", () =>
+test("an undecodable Envelope fails only the request that it forwards", () =>
   withTestNode(async ({ connect }) => {
     const client = await connect("controller");
     const requestData = Buffer.concat(encodeRequestFrame(createTopicsRequest, 7, 0, null, creationOf("a"))).subarray(4);
@@ -150,7 +150,7 @@ test("an undecodable envelope fails only its own request", () =>
     client.frames.close();
   }));
 
-test("principals and addresses round-trip through an envelope", () => {
+test("a client's principal and address are unchanged after forwarding in an Envelope request", () => {
   assert.deepStrictEqual(decodePrincipal(encodePrincipal(alice.principal)), alice.principal);
   const shown: Readonly<Record<string, string>> = {
     "192.168.0.7": "192.168.0.7",

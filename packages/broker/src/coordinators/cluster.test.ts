@@ -120,7 +120,7 @@ test("the next coordinator completes a transaction whose coordinator was killed 
   }));
 
 for (const protocol of ["classic", "consumer"] as const) {
-  test(`a ${protocol} group keeps its transactional offsets when one coordinator is killed and the next one stops`, () =>
+  test(`a ${protocol} group keeps its transactional offsets when one coordinator is killed and its successor stops`, () =>
     withCluster({ 1: combinedRoles, 2: combinedRoles, 3: combinedRoles }, async (cluster, kafka) => {
       await kafka.admin().topics.create(["in", "out"].map((name) => ({ name, partitions: 3, replicationFactor: 3 })));
       const source = kafka.producer();
@@ -162,7 +162,7 @@ for (const protocol of ["classic", "consumer"] as const) {
     }));
 }
 
-test("all brokers return the same coordinator, also while its topic is created, and only that broker serves it", () =>
+test("all brokers name the same coordinator, also while its internal topic is created, and only that broker acts as coordinator", () =>
   withCluster({ 1: combinedRoles, 2: combinedRoles, 3: combinedRoles }, async (cluster, kafka) => {
     const clients = await Promise.all(brokers.map((id) => cluster.client(id)));
     for (const keyType of [0, 1]) {

@@ -11,7 +11,7 @@ import { testNodeHost, withTestNode } from "../node/test-node.ts";
 
 const group = 0;
 
-test("the first FindCoordinator for a group returns a coordinator, and so do later ones", async () => {
+test("the first FindCoordinator for a group creates __consumer_offsets, and every version returns the coordinator", async () => {
   await withTestNode(async ({ connect, node }) => {
     const client = await connect();
     const send = async (version: number) => {

@@ -62,7 +62,7 @@ const step = fc.oneof(
   fc.record({ kind: fc.constant("go on" as const), amount: fc.integer({ min: 0, max: 20 }) }),
 );
 
-test("each fetch deadline fires at its time, and a removed one does not fire", () => {
+test("each fetch deadline fires at its time, and a removed deadline does not fire", () => {
   fc.assert(
     fc.property(fc.array(step, { maxLength: 80, size: "max" }), (steps) => {
       const clock = new TestClock();
@@ -98,7 +98,7 @@ test("fetch deadlines that are added and removed before they expire share one ti
   assert(clock.timersSet <= 3, `${clock.timersSet} timers in a second, for waits of half a second`);
 });
 
-test("an earlier fetch deadline fires on time although a later one was added first", () => {
+test("an earlier fetch deadline fires on time although a later deadline was added first", () => {
   const clock = new TestClock();
   const notified: string[] = [];
   const deadlines = new DeadlineQueue<string>(clock, (member) => notified.push(`${member} at ${clock.monotonicMs()}`));
@@ -149,7 +149,7 @@ test("expiring all fetch deadlines fires them at once and leaves no timer, also 
   assert.deepEqual([notified, deadlines.size, clock.timersLeft], [["a", "b", "c"], 0, 0]);
 });
 
-test("a fetch deadline whose callback throws does not prevent the others from firing", () => {
+test("a fetch deadline whose callback throws does not prevent other deadlines from firing", () => {
   const clock = new TestClock();
   const { deadlines, notified } = withThrowingCallback(clock);
   for (const member of ["a", "bad", "b"]) deadlines.add(member, 1010);

@@ -71,7 +71,7 @@ async function isWoken(happen: (session: FakeSession) => void, changesSeen = 2):
   return !isUp;
 }
 
-test("a fetch does not wait if records arrived while it read the log", async () => {
+test("a fetch does not wait if records arrived during its log read", async () => {
   assert.strictEqual(await isWoken(() => {}, 1), true);
   assert.strictEqual(await isWoken(() => {}, 2), false);
 });
@@ -99,7 +99,7 @@ test("a waiting fetch wakes at once when a partition's leadership is lost or its
   assert.strictEqual(await isWoken((session) => session.waiters.notifyEach((waiter) => waiter.sessionOver())), true);
 });
 
-test("a fetch returns at once if all waiting fetches together would have too many partitions, failed ones included", () => {
+test("a fetch returns at once if waiting would exceed the partition limit of all waiting fetches, failed partitions included", () => {
   const { clock } = createSimulation({ seed: 1 }).world("node");
   const fetches = new DelayedFetches(clock, 10);
   const park = (failedCount: number) =>

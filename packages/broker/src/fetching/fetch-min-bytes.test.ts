@@ -91,7 +91,7 @@ test("a fetch from an older segment does not wait for min.bytes", () =>
     assert.deepStrictEqual(await fetch(client, [0], { partitionMaxBytes: 1 << 22, minBytes: 1_700_000 }), [3]);
   }));
 
-test("a fetch that reaches the log end with less than min.bytes waits for more", () =>
+test("a fetch that reaches the log end with less than min.bytes waits for more records", () =>
   withTopic(1, async (client, { connect }) => {
     await produce(client, 0, 1);
     const waiting = fetch(client, [0], { partitionMaxBytes: 1 << 20, minBytes: 500_000 });
@@ -99,7 +99,7 @@ test("a fetch that reaches the log end with less than min.bytes waits for more",
     assert.deepStrictEqual(await waiting, [2]);
   }));
 
-test("a transaction that was open when a fetch began counts toward min.bytes when it ends", () =>
+test("a transaction that was open when a fetch began counts toward min.bytes when the transaction ends", () =>
   withTestNode(
     async ({ createTopic, connect, simulation }) => {
       await createTopic("t", { partitions: 2, configs });

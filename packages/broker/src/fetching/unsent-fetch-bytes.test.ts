@@ -14,7 +14,7 @@ function readOf(sizeInBytes: number) {
   return { error: 0, parts: [], sizeInBytes, cutShort: undefined, abortedTransactions: [], release() {} };
 }
 
-test("unsent fetch bytes count against the limit until they are released", () => {
+test("the bytes of unsent fetch responses count against the broker's memory limit until they are released", () => {
   const { clock } = createSimulation({ seed: 1 }).world("node");
   const unsent = new UnsentFetchBytes({ clock, readers: [], bytesMax: 100 });
   const [first, second] = [unsent.hold(readOf(60)), unsent.hold(readOf(70))];

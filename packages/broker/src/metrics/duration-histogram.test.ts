@@ -26,7 +26,7 @@ test("the duration histogram drops old samples after two scrapes that are a minu
   assert.equal(medianAt(180_000), 0);
 });
 
-test("durations outside the histogram's range are clamped", () => {
+test("the duration histogram clamps durations that are outside its range", () => {
   const durations = new DurationHistogram();
   durations.add(-1);
   durations.add(Number.POSITIVE_INFINITY);

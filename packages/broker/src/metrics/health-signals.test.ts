@@ -6,7 +6,7 @@ import { sleep } from "@samsa/env";
 import { combinedRoles, TestCluster } from "../node/test-cluster.ts";
 import { simulatedHostName } from "../simulated/index.ts";
 
-test("a restarted node reports that it has caught up once its replicas are in sync, even if one falls behind later", async () => {
+test("a restarted node reports that it has caught up once its replicas are in sync, even if a replica falls behind later", async () => {
   const cluster = new TestCluster({ 1: combinedRoles, 2: ["broker"], 3: ["broker"] }, 1, {
     "replica.lag.time.max.ms": "3000",
   });
@@ -32,7 +32,7 @@ test("a restarted node reports that it has caught up once its replicas are in sy
   });
 });
 
-test("metrics have the free space and the reserve of each disk, and the lag of a voter that is down", async () => {
+test("a node's metrics report the free space and the reserve of each disk, and the lag of a voter that is down", async () => {
   const roles = { 1: combinedRoles, 2: combinedRoles, 3: combinedRoles };
   const cluster = new TestCluster(roles, 1, { "samsa.disk.reserve.bytes": "1000000" });
   await cluster.settle(async () => {

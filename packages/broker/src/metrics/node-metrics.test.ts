@@ -50,7 +50,7 @@ async function fetchAll(client: TestClient, topic: string): Promise<number> {
   return responses[0]?.partitions[0]?.records?.length ?? 0;
 }
 
-test("records, bytes, requests and their errors are counted by topic and by API", () =>
+test("a node's metrics count records, bytes, requests and errors by topic and by API", () =>
   withTestNode(async ({ node, connect, createTopic }) => {
     await createTopic("orders", { configs: { "max.message.bytes": "1000" } });
     const client = await connect();
@@ -90,7 +90,7 @@ test("records, bytes, requests and their errors are counted by topic and by API"
     client.frames.close();
   }));
 
-test("the time that a fetch waits for records counts as remote time", () =>
+test("the time that a fetch waits for records counts as remote time in the request metrics", () =>
   withTestNode(async ({ node, connect, createTopic }) => {
     await createTopic("quiet");
     const client = await connect();

@@ -117,7 +117,7 @@ test("a broker that is cut off from the network is fenced, and serves again when
     assert.strictEqual(cluster.imageOf(2).cluster.broker(3)?.epoch, epoch, "it is the same registration");
   }));
 
-test("a controlled shutdown moves the node's leaderships before it closes", () =>
+test("a controlled shutdown moves the node's leaderships to other brokers before the node stops", () =>
   withCluster({ 1: combinedRoles, 2: combinedRoles, 3: combinedRoles }, async (cluster) => {
     await createTopic(cluster, 1, "t", 3);
     for (const id of [1, 2, 3]) {

@@ -74,7 +74,7 @@ const crashes: Record<string, (cluster: TestCluster) => void> = {
 };
 
 for (const [condition, crash] of Object.entries(crashes))
-  test(`a broker keeps its session if ${condition}`, () =>
+  test(`a failed broker is not fenced before its session expires if ${condition}`, () =>
     withCluster(separate, async (cluster) => {
       crash(cluster);
       await pause(cluster, sessionLeftMs);
@@ -82,7 +82,7 @@ for (const [condition, crash] of Object.entries(crashes))
       await cluster.until(() => fencedAt(cluster, 4).includes(1));
     }));
 
-test("a broker that is killed shortly after another one keeps its session", () =>
+test("a broker that is killed shortly after another broker is not fenced before its session expires", () =>
   withCluster(separate, async (cluster) => {
     cluster.kill(1);
     await cluster.until(() => fencedAt(cluster, 4).includes(1));
@@ -91,7 +91,7 @@ test("a broker that is killed shortly after another one keeps its session", () =
     assert.deepStrictEqual(fencedAt(cluster, 4), [1]);
   }));
 
-test("a living broker whose advertised port refuses the controller is not fenced when its connections close", () => {
+test("a running broker whose advertised port refuses the controller's connections is not fenced when its own connections close", () => {
   const connections: { destroy(): void }[] = [];
   let probes = 0;
   const withConnect = (change: (port: number) => number) => (world: World) => {
@@ -127,7 +127,7 @@ test("a living broker whose advertised port refuses the controller is not fenced
   );
 });
 
-test("a controller with a new disk that was formatted as standalone does not found a second quorum", () =>
+test("a controller with a new disk that was formatted as standalone does not start a second quorum", () =>
   withCluster(combined, async (cluster) => {
     cluster.kill(3);
     const world = cluster.simulation.world("replaced");

@@ -73,7 +73,7 @@ test("when the only log directory fails, clients get KAFKA_STORAGE_ERROR and the
     { expectFault: true },
   ));
 
-test("a second node cannot use the directory of a running node, which is unaffected", () =>
+test("a second node cannot use the directory of a running node, and the running node is unaffected", () =>
   withTestNode(async ({ simulation, connect }) => {
     const listeners = testNodeConfig.listeners.map((listener) => ({ ...listener, port: 0 }));
     const twin = await createNode(simulation.world(testNodeHost), { ...testNodeConfig, listeners });
@@ -107,7 +107,7 @@ function slowStarts({ simulation }: TestNode): void {
 
 const startMoments = Array.from({ length: 60 }, (_, index) => index * 50 + 10);
 
-test("stopping a node at any point of its startup aborts it, and the next start succeeds", () =>
+test("stopping a node at any point of its startup aborts the startup, and the next start succeeds", () =>
   withTestNode(async (whole) => {
     await whole.node.stop();
     slowStarts(whole);
@@ -122,7 +122,7 @@ test("stopping a node at any point of its startup aborts it, and the next start 
     assert.deepStrictEqual([...outcomes], ["Error: The node was stopped during its startup", "started"]);
   }));
 
-test("a metadata log failure at any point of the startup fails it with the reason", () =>
+test("a metadata log failure at any point of a node's startup fails the startup with the reason", () =>
   withTestNode(async (whole) => {
     await whole.node.stop();
     slowStarts(whole);

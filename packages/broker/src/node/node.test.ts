@@ -54,7 +54,7 @@ function valuesIn(records: Buffer): string[] {
   return values;
 }
 
-test("produced records are fetched, and the stopped node leaks no buffer", () =>
+test("a node returns produced records to a fetch, and has leaked no buffer when it stops", () =>
   withTestNode(async ({ connect, createTopic }) => {
     await createTopic("orders");
     const client = await connect();
@@ -87,7 +87,7 @@ test("a fetch below min.bytes returns the available records after max.wait.ms", 
     assert.ok(simulation.nowMs - begunMs >= 700);
   }));
 
-test("a client that disconnects while its fetch waits leaks nothing", () =>
+test("a client that disconnects while its fetch waits leaks no resources in the broker", () =>
   withTestNode(async ({ connect, createTopic, node, simulation }) => {
     await createTopic("orders");
     const [leaver, other] = [await connect(), await connect()];
@@ -123,7 +123,7 @@ test("a waiting fetch gets an error when its topic is deleted", () =>
     assert.ok(simulation.nowMs - begunMs < 1000);
   }));
 
-test("a restarted node has its topics and records, and accepts new ones", () =>
+test("a restarted node keeps its topics and records, and accepts new records", () =>
   withTestNode(async (test) => {
     await test.createTopic("orders", { partitions: 3 });
     await produce(await test.connect(), "orders", buildTestBatch("before"));
@@ -206,7 +206,7 @@ test("a client that pipelines 1,000 requests and reads late gets all responses i
     assert.strictEqual(node.inspect()?.connections, 1);
   }));
 
-test("cached Metadata for all topics reflects each change, the request's version and its authorized operations", () =>
+test("the cached Metadata response for all topics reflects metadata changes, the request's version and authorized operations", () =>
   withTestNode(async ({ connect, createTopic }) => {
     const client = await connect();
     const send = (version = 12, includeTopicAuthorizedOperations = false) =>
@@ -225,7 +225,7 @@ test("cached Metadata for all topics reflects each change, the request's version
     );
   }));
 
-test("pipelined requests of one connection get responses in order, and append in order", () =>
+test("pipelined requests of one connection get responses in order, and their records are appended in order", () =>
   withTestNode(async ({ connect, createTopic }) => {
     await createTopic("orders");
     const client = await connect();
@@ -250,7 +250,7 @@ test("a Metadata request auto-creates topics with the broker's defaults", () =>
     assert.strictEqual((await produce(client, "fresh", buildTestBatch("x")))?.errorCode, 0);
   }));
 
-test("garbage, an unknown API or an unsupported version closes only that connection, with one log line", () =>
+test("garbage, an unknown API or an unsupported version closes only the sender's connection, with one log line", () =>
   withTestNode(async ({ connect, createTopic, lines }) => {
     await createTopic("orders");
     const bystander = await connect();
@@ -345,7 +345,7 @@ test("ApiVersions lists exactly the handled APIs, each with all stable versions 
     }
   }));
 
-test("ApiVersions with an unknown version gets a version 0 response with its supported versions", () =>
+test("ApiVersions with an unknown version gets a version 0 response with the broker's supported versions", () =>
   withTestNode(async ({ connect }) => {
     const client = await connect();
     const frame = await client.frames.request((id) => {

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
 import { PerBrokerRequestBatcher } from "./per-broker-request-batcher.ts";
 
-test("requests to other brokers are batched while one is in flight, and a slow broker delays no other", async () => {
+test("requests to a broker are batched while an earlier request is in flight, and a slow broker delays no other broker", async () => {
   const simulation = createSimulation({ seed: 1 });
   const { clock } = simulation.world("broker");
   const sent: string[] = [];

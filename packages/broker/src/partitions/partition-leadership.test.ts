@@ -76,7 +76,7 @@ test("the high watermark is the end offset of the slowest in-sync replica", () =
   assert.strictEqual(scenario.highWatermark, 100);
 });
 
-test("the leader requests to remove a lagging replica from the ISR, and waits for it until it is removed", () => {
+test("the leader asks the controller to remove a lagging replica from the ISR, and the high watermark waits until the removal", () => {
   const scenario = new Scenario();
   scenario.fetch(2, 100);
   scenario.fetch(3, 100);
@@ -106,7 +106,7 @@ test("a replica that always reaches the log end of its previous fetch stays in t
   }
 });
 
-test("a caught-up replica stays in the ISR as long as its session's fetches continue", () => {
+test("a caught-up replica stays in the ISR as long as it keeps sending incremental fetches", () => {
   const scenario = new Scenario({ isr: [1, 2] });
   const session = { lastUsedMs: 0 };
   const behind = (msSinceFetch: number) => {
@@ -127,7 +127,7 @@ test("a caught-up replica stays in the ISR as long as its session's fetches cont
   assert.deepStrictEqual(behind(lagTimeMaxMs + 1), [1]);
 });
 
-test("the leader requests to add a caught-up replica to the ISR, and waits for it from then on", () => {
+test("the leader asks the controller to add a caught-up replica to the ISR, and the high watermark waits for that replica at once", () => {
   const scenario = new Scenario({ isr: [1, 2] });
   scenario.fetch(2, 100);
   assert.strictEqual(scenario.highWatermark, 100);
@@ -171,7 +171,7 @@ test("a fenced, stopping or restarted broker does not join the ISR, and its old 
   assert.deepStrictEqual(more(), [1, 2]);
 });
 
-test("a replica with an offline or full log directory is neither waited for nor added to the ISR", () => {
+test("a replica with an offline or full log directory neither holds back the high watermark nor joins the ISR", () => {
   const scenario = new Scenario({ directories: ["d", "d", "d"] });
   scenario.fetch(2, 100);
   scenario.fetch(3, 90);
@@ -245,7 +245,7 @@ test("a replica that has stopped fetching does not join the ISR, whatever its of
   assert.deepStrictEqual(idsOf(scenario.leadership.expandInSyncSet(100, 100)), [1, 2]);
 });
 
-test("during a reassignment, a replica joins the ISR only when the in-sync followers have its records too", () => {
+test("during a reassignment, a replica joins the ISR only when the in-sync followers have caught up with that replica", () => {
   const scenario = new Scenario({ replicas: [2, 3, 1], isr: [1, 2], addingReplicas: [3], removingReplicas: [1] });
   scenario.logEndOffset = 200;
   scenario.fetch(2, 150);

@@ -117,7 +117,7 @@ test("an error in applying a metadata image without new partitions is thrown to 
   await settle(store.close());
 });
 
-test("retention of a newly opened log waits until its metadata is visible and tables have set their retention holds", async () => {
+test("retention of a newly opened log waits until the topic's metadata is visible and Iceberg tables have set their holds", async () => {
   const heldFrom = (): number | undefined => partitions.get("a", 0)?.log.heldFrom;
   const whenVisible: (number | undefined)[] = [];
   const { settle, store, partitions } = await setUp((): void => void whenVisible.push(heldFrom()));

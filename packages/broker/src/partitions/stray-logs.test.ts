@@ -7,7 +7,7 @@ import { createSimulation } from "@samsa/env/simulated";
 import { replicaDirectoryId, testNodeHost, withTestNode } from "../node/test-node.ts";
 import { SimulatedCluster, simulatedHostName } from "../simulated/index.ts";
 
-test("a log that belongs to no topic is renamed as stray, and its name can be reused", () =>
+test("a log that belongs to no topic is renamed as stray, and the partition's name can be reused", () =>
   withTestNode(async ({ simulation, restart, createTopic, lines }) => {
     const { files } = simulation.world(testNodeHost);
     await files.makeDirectory("/data/late-0");

@@ -37,7 +37,7 @@ test("a waiter list contains exactly the remaining waiters, in any order of remo
   );
 });
 
-test("waiters can be removed while the list is iterated", () => {
+test("waiters can be removed from a WaiterList during an iteration", () => {
   const waiters = new WaiterList<string>();
   const entries = ["a", "b", "c"].map((member) => waiters.add(member));
   const seen: string[] = [];
@@ -71,7 +71,7 @@ function heldBytes(declaration: string, comeAndGo: string): number {
   return Number(stdout);
 }
 
-test("removed waiters are freed by minor garbage collections, however old the list is", () => {
+test("removed waiters are freed by minor garbage collections, however old their WaiterList is", () => {
   const ofWaiterList = heldBytes(
     "const waiters = new WaiterList()",
     "for (const entry of members.map((member) => waiters.add(member))) waiters.remove(entry);",

@@ -40,7 +40,7 @@ test("a user's clients share the user's quota, and a default quota applies to ea
   assert.deepEqual(waits([[{ user: null }, key, 1000]], mia, other, { ...mia, user: "joe" }), [10_000, 30_000, 10_000]);
 });
 
-test("a changed quota keeps the usage that was already recorded", () => {
+test("a changed client quota keeps the usage that was already recorded", () => {
   const quotas = new ClientQuotas();
   quotas.update(buildTestQuotasImage([[{ user: "mia" }, key, 1000]]));
   quotas.produce(mia, 20_000, 0);
@@ -75,7 +75,7 @@ test("request_percentage measures event loop time, and its throttle time is capp
   assert.equal(quotas.work(mia, 5000, 0), 1000);
 });
 
-test("a fetch returns at most ten seconds' worth of the client's byte rate quota, and nothing while it is throttled", () => {
+test("a fetch returns at most ten seconds' worth of the client's byte rate quota, and nothing while the client is throttled", () => {
   const quotas = new ClientQuotas();
   assert.equal(quotas.fetchBytesMax(mia, 0), Number.POSITIVE_INFINITY);
   quotas.update(buildTestQuotasImage([[{ user: "mia" }, "consumer_byte_rate", 1000]]));

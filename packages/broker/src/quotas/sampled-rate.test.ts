@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { quotaBurstSeconds, SampledRate } from "./sampled-rate.ts";
 
-test("a client may use ten seconds' worth of its quota in one burst, and is throttled above that", () => {
+test("a client may use ten seconds' worth of its quota in one burst, and is throttled for a larger burst", () => {
   const rate = new SampledRate();
   rate.record(10_000, 0);
   assert.equal(rate.overMs(1000, 0), 0);

@@ -117,7 +117,7 @@ test("partitions above controller_mutation_rate are rejected, and older clients 
     assert(waited > 19_500, `${waited} ms`);
   }));
 
-test("connections above an IP address's rate are delayed for a second, then closed", () =>
+test("connections above an IP address's connection rate quota are delayed for a second, then closed", () =>
   withTestNode(async (node) => {
     const first = await node.connect();
     await limit(first, "connection_creation_rate", 1, [{ entityType: "ip", entityName: null }]);
@@ -133,7 +133,7 @@ test("connections above an IP address's rate are delayed for a second, then clos
     await served(await node.connect());
   }));
 
-test("connections above a listener's rate are delayed", () =>
+test("connections above a listener's connection creation rate are delayed", () =>
   withTestNode(
     async (node) => {
       const began = node.simulation.nowMs;

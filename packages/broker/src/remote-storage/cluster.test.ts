@@ -193,7 +193,7 @@ function assertWhole(segments: readonly string[]): void {
   assert.equal(starts.length, 3 * new Set(starts).size, segments.join("\n"));
 }
 
-test("a topic's segments are copied although the store rejects its topic manifest", async () => {
+test("a topic's segments are copied to remote storage although the object store rejects the topic manifest", async () => {
   const t = new TieredCluster();
   await t.run(async () => {
     t.bucket.faultOf = ({ key }) => (/\d{20}-/.test(key) ? undefined : "refused");
@@ -220,7 +220,7 @@ test("a cluster removes a deleted topic's remote objects, and keeps __remote_log
   });
 });
 
-test("retention and deletion by the leader raise the log start of all replicas", async () => {
+test("retention and record deletion on a tiered partition's leader raise the log start offset of all replicas", async () => {
   const t = new TieredCluster();
   await t.run(async () => {
     await t.send(200);
@@ -314,7 +314,7 @@ test("a topic is recovered from remote storage on new brokers after all disks ar
   });
 });
 
-test("a follower of a recovered topic does not confuse new producers with old ones that had the same ids", async () => {
+test("a follower of a topic recovered from remote storage does not confuse new and old producers with the same ids", async () => {
   const t = new TieredCluster({}, { 1: ["broker"], 2: ["broker"], 3: ["broker"], 4: ["controller"] });
   await t.run(async () => {
     // The only batch of each producer has the sequence number 0.
@@ -330,7 +330,7 @@ test("a follower of a recovered topic does not confuse new producers with old on
   });
 });
 
-test("each broker backs up _schemas before it copies a segment, and a failing backup delays the copy for two minutes", async () => {
+test("each broker backs up _schemas before it uploads a segment, and a failing backup delays the upload for two minutes", async () => {
   const t = new TieredCluster(
     { "remote.log.manager.task.interval.ms": "2000" },
     { 1: ["broker"], 2: ["broker"], 3: ["broker"], 4: ["controller"] },
@@ -394,7 +394,7 @@ test("when tiered storage is enabled again, each replica cancels pending remote 
   });
 });
 
-test("a new leader that has not read the deletion of a segment yet does not report it as corrupt", async () => {
+test("a new leader does not report a deleted remote segment as corrupt before it has read the deletion's metadata record", async () => {
   const nodes = { 1: ["broker"], 2: ["broker"], 3: ["broker"], 4: ["controller"] } as const;
   const t = new TieredCluster({}, nodes, { partitions: 1, replicationFactor: 1 });
   await t.run(async () => {

@@ -152,7 +152,7 @@ test("a topic is recovered from its bucket with its id, offsets and settings, an
     });
   }));
 
-test("a topic is not recovered while its cluster is running, nor before its brokers' leases expire", () =>
+test("a topic is not recovered from remote storage while its old cluster runs, nor before the old brokers' leases expire", () =>
   run(async (simulation) => {
     await withCluster(simulation, "first", async ({ kafka, kill }) => {
       await writeOrders(simulation, kafka);

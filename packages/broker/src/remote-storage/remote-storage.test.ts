@@ -182,7 +182,7 @@ test("a deleted topic's remote objects are removed, and __remote_log_metadata ca
     assert.equal(deleted?.error, undefined);
   }));
 
-test("a record that does not decode is refused in __remote_log_metadata", () =>
+test("producing a record that is not valid remote log metadata to __remote_log_metadata gets INVALID_RECORD", () =>
   withOldRecords(async (kafka) => {
     await assert.rejects(kafka.producer().send("__remote_log_metadata", { value: "x" }), /INVALID_RECORD/);
   }));
@@ -203,7 +203,7 @@ test("a missing remote object is an error for its consumers, and later segments 
     assert.deepEqual(later, values.slice(100));
   }));
 
-test("during a store outage, remote reads wait, new records flow, and no uncopied segment is deleted", () =>
+test("during an object store outage, remote reads wait, new records are served, and no uncopied segment is deleted", () =>
   withOldRecords(async (kafka, simulation, node) => {
     isAway = true;
     const old = readAll(kafka, "orders", 800);
@@ -236,7 +236,7 @@ async function pageOf(node: Node): Promise<string> {
   return page;
 }
 
-test("with remote.copy.lag, segments are copied when they are old enough or have newer data behind them", () =>
+test("with remote.copy.lag, segments are uploaded when they are old enough or have newer data behind them", () =>
   withOldRecords(async (kafka, simulation) => {
     const alter = (set: Record<string, string>) =>
       kafka.admin().configs.alter([{ type: "topic", name: "orders", set }]);
@@ -304,7 +304,7 @@ test("a share group reads records from remote storage", () =>
     assert.deepEqual([...read], values);
   }));
 
-test("after crashes during segment copies, every record exists once and no object is orphaned", async () => {
+test("after crashes during segment uploads, every record exists once and no remote object is orphaned", async () => {
   const simulation = createSimulation({ seed: 2 });
   const { clock } = simulation.world("client");
   const whole = async () => {

@@ -57,7 +57,7 @@ test("a new replica far behind a leader with 6 MB/s of traffic catches up, altho
   assert(copyMs < 2000, `the copy took ${copyMs} ms`);
 });
 
-test("Produce with acks=1 stops waiting if a new replica joins the ISR without completing the reassignment", async () => {
+test("Produce with acks=1 is not stalled when a new replica joins the ISR without completing the reassignment", async () => {
   const { sendMsMax } = await moveUnderLoad({ from: [1, 3, 4], to: [2, 3], valueBytes: 1, backlog: 1 });
   assert(sendMsMax < 2000, `a record took ${sendMsMax} ms`);
 });

@@ -75,7 +75,7 @@ test("large fetch responses are replicated byte for byte, and their buffers are 
   );
 });
 
-test("an added replica catches up and joins the ISR, and a removed one leaves no files", async () => {
+test("an added replica catches up and joins the ISR, and a removed replica leaves no files", async () => {
   const cluster = await clusterOf([1, 2, 3]);
   cluster.createTopic([1, 2]);
   await cluster.until(() => broker(cluster, 1).get() !== undefined);
@@ -104,7 +104,7 @@ test("a replica that is added to a single-replica partition and then lags is rem
   await cluster.stop();
 });
 
-test("an isolated leader commits nothing more, and truncates its unreplicated records when it reconnects", async () => {
+test("an isolated leader commits nothing more, and truncates its unreplicated records on reconnecting", async () => {
   const cluster = await clusterOf([1, 2, 3]);
   cluster.createTopic([1, 2, 3]);
   await cluster.until(() => broker(cluster, 1).get() !== undefined);
@@ -165,7 +165,7 @@ test("Produce with acks=all waits for the ISR, and fails if there are too few in
   await cluster.stop();
 });
 
-test("pending records are committed when min.insync.replicas is lowered", async () => {
+test("records that wait for more in-sync replicas are committed when min.insync.replicas is lowered", async () => {
   const cluster = await clusterOf([1, 2]);
   cluster.configure({ type: 2, name: testTopic }, "min.insync.replicas", "2");
   cluster.createTopic([1, 2]);
@@ -238,7 +238,7 @@ test("DeleteRecords responds when all replicas have raised their log start offse
   await cluster.stop();
 });
 
-test("a consumer is redirected to the replica in its rack, which serves it up to the high watermark", async () => {
+test("a consumer is redirected to the replica in its rack, which serves records up to the high watermark", async () => {
   const selector = "org.apache.kafka.common.replica.RackAwareReplicaSelector";
   const cluster = new ReplicationTestCluster(1, { "replica.selector.class": selector });
   await cluster.start(1, { rack: "a" });
@@ -277,7 +277,7 @@ test("raising the replication throttle rate shortens the delay for bytes that ex
 });
 
 for (const role of ["leader", "follower"]) {
-  test(`a throttled ${role} stays within its rate for a replica that is out of sync`, async () => {
+  test(`a throttled ${role} stays within the replication throttle rate for a replica that is out of sync`, async () => {
     const rate = { [`${role}.replication.throttled.rate`]: "10000" };
     const cluster = await clusterOf([1, 2, 3], { properties: rate });
     cluster.configure({ type: 2, name: testTopic }, `${role}.replication.throttled.replicas`, "*");
@@ -294,7 +294,7 @@ for (const role of ["leader", "follower"]) {
     await cluster.stop();
   });
 
-  test(`a ${role} continues at once when its throttle is removed`, async () => {
+  test(`a ${role} resumes replication at once when its replication throttle is removed`, async () => {
     const cluster = await clusterOf([1, 2, 3], { properties: { [`${role}.replication.throttled.rate`]: "1" } });
     cluster.configure({ type: 2, name: testTopic }, `${role}.replication.throttled.replicas`, "*");
     cluster.createTopic([1, 2]);

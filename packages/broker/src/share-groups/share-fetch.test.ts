@@ -154,7 +154,7 @@ function withGroup(body: (scenario: Scenario) => Promise<void>, authorizer?: Aut
   );
 }
 
-test("share group members split the records, and one gets what another releases", () =>
+test("share group members split the records, and a member gets the records that another member releases", () =>
   withGroup(async ({ member, produce }) => {
     await produce("a", "b", "c");
     await produce("d");
@@ -179,7 +179,7 @@ test("a ShareFetch waits for new records, and for records that another member re
     assert.equal(await anna.got({ maxWaitMs: 500 }), "");
   }));
 
-test("a member's records are released at once when it leaves, and after the lock timeout when it is silent", () =>
+test("a share group member's records are released at once when the member leaves, and after the lock timeout if it is silent", () =>
   withGroup(async ({ member, produce, simulation }) => {
     await produce("a");
     const [anna, ben, carl] = [await member("anna"), await member("ben"), await member("carl")];
@@ -216,7 +216,7 @@ test("requests with an unknown share session or a wrong session epoch are reject
     assert.equal((await anna.fetch()).errorCode, errorCode.SHARE_SESSION_NOT_FOUND);
   }));
 
-test("a member without READ on a topic can neither fetch nor acknowledge its records", () => {
+test("a share group member without READ on a topic can neither fetch nor acknowledge its records", () => {
   let mayRead = true;
   const authorizer: Authorizer = { allows: (_member, _operation, { type }) => mayRead || type !== "TOPIC" };
   return withGroup(async ({ member, produce }) => {

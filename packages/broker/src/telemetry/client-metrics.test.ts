@@ -58,7 +58,7 @@ async function page({ node }: Pick<TestNode, "node">): Promise<string> {
   return text;
 }
 
-test("a client gets its metrics subscription, and its pushed metrics are exposed", () =>
+test("a client gets its metrics subscription, and its pushed metrics appear in the broker's metrics", () =>
   withTestNode(async (node) => {
     const client = await node.connect();
     const nothing = await send(client);

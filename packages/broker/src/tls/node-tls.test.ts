@@ -78,7 +78,7 @@ test("a changed certificate file applies to new connections", async () => {
   assert.deepEqual(state.renewed.map(subjectOf), ["ec"]);
 });
 
-test("a certificate's expiry is logged once two weeks before, and once when it has expired", async () => {
+test("a TLS certificate's expiry is logged once two weeks in advance, and once when the certificate has expired", async () => {
   const { tls, state, lines } = await open();
   const end = Date.parse(new X509Certificate(String(tls.ofListener("SSL")?.cert)).validTo);
   for (const nowMs of [end - 15 * 86_400_000, end - 13 * 86_400_000, end - 1, end + 1, end + 2]) {
@@ -88,7 +88,7 @@ test("a certificate's expiry is logged once two weeks before, and once when it h
   assert.match(lines.join("\n"), /^The certificate of SSL expires on .*\nThe certificate of SSL expired on [^\n]*$/);
 });
 
-test("a certificate with another subject is rejected unless ssl.allow.dn.changes was set at the start", async () => {
+test("a replacement TLS certificate with another subject is rejected unless ssl.allow.dn.changes was set at the start", async () => {
   const { state, replace } = await open();
   assert.match(
     await replace("authority.p12"),
@@ -121,7 +121,7 @@ test("a TLS listener without a certificate fails the start", async () => {
   await assert.rejects(open({ "ssl.keystore.location": "" }), /Listener SSL uses TLS but has no certificate/);
 });
 
-test("a certificate that the brokers' own truststore does not trust is refused, at the start and later", async () => {
+test("a broker's certificate that its own truststore does not trust is refused, at the start and as a replacement", async () => {
   const truststore = { "ssl.truststore.type": "PEM", "ssl.truststore.location": "trusted" };
   await assert.rejects(open(truststore), /certificate of listener SSL is not trusted by .*truststore/);
   const { tls, settings } = await open();

@@ -18,7 +18,7 @@ test("a topic with few partitions is usable when CreateTopics responds", () =>
     assert.strictEqual(await produceTo(await connect(), 99), errorCode.NONE);
   }));
 
-test("CreateTopics for many partitions responds before they are open, and they are usable soon after", () =>
+test("CreateTopics for many partitions responds before their logs are open, and the partitions are usable soon after", () =>
   withTestNode(async ({ connect, createTopic }) => {
     await createTopic("t", { partitions: 101 });
     const client = await connect();

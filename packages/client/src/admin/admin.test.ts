@@ -105,7 +105,7 @@ test("admin.records finds offsets by timestamp and deletes records before an off
   assert.equal((await records.offsets([partition], "earliest"))[0]?.offset, 2);
 });
 
-test("admin.transactions lists an open transaction and ends it on behalf of its producer", async () => {
+test("admin.transactions lists an open transaction and ends the transaction on behalf of its producer", async () => {
   const { transactions } = kafka.admin();
   const producer = kafka.producer({ transactionalId: "billing" });
   const work = producer.transaction(async (transaction) => {
@@ -162,7 +162,7 @@ test("admin.users stores SCRAM credentials, and ACL calls fail without an author
   await assert.rejects(acls.list(), { code: "SECURITY_DISABLED" });
 });
 
-test("on a single broker, reassignments, elections, feature updates and log directory moves have a result per item", async () => {
+test("on a single broker, admin calls for reassignments, elections, features and log directory moves return a result per item", async () => {
   const { partitions, cluster, logDirs } = kafka.admin();
   const requested = [
     { topic: "orders", partition: 0, replicas: [1] },
@@ -184,7 +184,7 @@ test("on a single broker, reassignments, elections, feature updates and log dire
   ]);
 });
 
-test("a config value that is not a string is reported by name, and a fractional timestamp is rounded", async () => {
+test("the admin client rejects a config value that is not a string by its key, and accepts a fractional timestamp", async () => {
   const { topics, configs, records } = kafka.admin();
   const wrong = { "retention.ms": 60_000 as unknown as string };
   const refused = { code: "BAD_OPTION", message: /retention\.ms is 60000; expected a string/ };

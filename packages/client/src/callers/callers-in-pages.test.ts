@@ -22,7 +22,7 @@ test("in browsers, the AsyncLocalStorage substitute survives awaits and nested c
   assert.equal(callers.current, undefined);
 });
 
-test("in browsers, a function that has read the async context keeps it, and other functions do not get it", async () => {
+test("in browsers, a function that has read the async context keeps that context, and other functions do not see it", async () => {
   const callers = new CallContext<string>();
   const result = {
     get done(): boolean {

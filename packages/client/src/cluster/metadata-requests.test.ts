@@ -57,7 +57,7 @@ test("repeated Metadata requests for a leaderless partition back off from 100 ms
   assert(gaps.length >= 10 && gaps.every((gap) => gap >= 100 && gap <= 1000), gaps.join());
 });
 
-test("fewer than ten Metadata requests are sent per second, even when hundreds of topics are requested in turn", async () => {
+test("the client sends fewer than ten Metadata requests per second, even when hundreds of topics are requested in turn", async () => {
   const simulation = createSimulation({ seed: 1 });
   const names = Array.from({ length: 300 }, (_, index) => `topic-${index}`);
   const broker = await startBroker(simulation, new Map(names.map((name) => [name, 1])));
@@ -93,7 +93,7 @@ test("producing to one new topic after another is not delayed by the metadata ba
   assert(requests(broker).length < 120, "no topic is asked about twice");
 });
 
-test("a topic is auto-created only while a record waits for it", async () => {
+test("the producer requests a topic's auto-creation only while a record waits for that topic", async () => {
   const simulation = createSimulation({ seed: 1 });
   const topics = new Map([["orders", 1]]);
   const broker = await startBroker(simulation, topics);

@@ -65,14 +65,14 @@ test("producing and consuming through a gateway work however the WebSocket messa
   assert.equal(`${group.coordinator.host}:${group.coordinator.port}`, node.bootstrapServers);
 });
 
-test("through a gateway, acks 0 completes when the bytes are sent, and close leaves no connection", async () => {
+test("through a gateway, a send with acks 0 completes when its bytes are sent, and close() leaves no connection open", async () => {
   const kafka = new Kafka({ brokers: gateway.url });
   await kafka.producer({ acks: 0 }).send("orders", { value: "4" });
   await kafka.close();
   while (gateway.openCount > 0) await new Promise((resolve) => setImmediate(resolve));
 });
 
-test("the error names the gateway if it is unreachable or does not know the broker", async () => {
+test("a connection error names the gateway if the gateway is unreachable or does not know the broker", async () => {
   const fails = async (brokers: string): Promise<string> => {
     await using kafka = new Kafka({ brokers, timeoutMs: 500 });
     return await kafka.connect().then(String, (error: Error) => error.message);

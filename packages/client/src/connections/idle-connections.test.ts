@@ -7,7 +7,7 @@ import { metadataResponse } from "@samsa/protocol/messages/metadata-response";
 import { Kafka } from "../kafka.ts";
 import { ScriptedBroker } from "../testing/scripted-broker.ts";
 
-test("a connection closes after three idle minutes and the next request is not delayed; a used one stays open", async () => {
+test("the client closes a connection after three idle minutes without delaying the next request, and keeps busy connections open", async () => {
   const simulation = createSimulation({ seed: 1 });
   const eventsMax = 100_000;
   const broker = new ScriptedBroker(simulation.world("broker")).on(metadataRequest, metadataResponse, () => ({

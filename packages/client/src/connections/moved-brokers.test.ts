@@ -9,7 +9,7 @@ import { Kafka } from "../kafka.ts";
 import { ScriptedBroker } from "../testing/scripted-broker.ts";
 
 for (const end of ["kill", "crash"] as const) {
-  test(`the name of a broker is looked up again after a ${end}`, async () => {
+  test(`the client resolves a broker's host name again after the broker's ${end}`, async () => {
     const simulation = createSimulation({ seed: 1 });
     const eventsMax = 100_000;
     const world = simulation.world("client");

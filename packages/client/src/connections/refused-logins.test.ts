@@ -23,7 +23,7 @@ async function startBroker(simulation: Simulation, host: string, isRefused: () =
   return simulation.settle(broker.listen(), { eventsMax: 100 });
 }
 
-test("an authentication failure is fatal only if no login has succeeded before", async () => {
+test("an authentication failure is fatal for the client only if no login has succeeded before", async () => {
   const simulation = createSimulation({ seed: 1 });
   let refusals = 1;
   const broker = await startBroker(simulation, "broker", () => refusals-- > 0);
@@ -46,7 +46,7 @@ test("an authentication failure is fatal only if no login has succeeded before",
   await connect();
 });
 
-test("a login rejected by one broker does not affect the others; one rejected by all fails at once", async () => {
+test("a login that one broker rejects does not affect other brokers, and a login that all brokers reject fails at once", async () => {
   const simulation = createSimulation({ seed: 1 });
   let isTwoRefusing = true;
   await startBroker(simulation, "one", () => true);
@@ -88,7 +88,7 @@ test("expiring SASL credentials are requested from the application for each logi
   await assert.rejects(simulation.settle(other.connect(), { eventsMax: 10_000 }), /must return { username, password }/);
 });
 
-test("an OAUTHBEARER token that is not a string is not sent", async () => {
+test("the client does not send an OAUTHBEARER token that is not a string", async () => {
   const simulation = createSimulation({ seed: 1 });
   await startBroker(simulation, "broker", () => false);
   for (const token of [{ value: "a.b.c" }, undefined, 5]) {

@@ -115,7 +115,7 @@ test("a failed reauthentication closes the connection, and the next request logs
   );
 });
 
-test("nothing is sent while the broker throttles the client, and no request times out", () => {
+test("the client sends nothing while the broker throttles it, and no request times out", () => {
   const throttledMs = 5000;
   return play(
     { throttleMs: (number) => (number === 1 ? throttledMs : 0) },
@@ -136,7 +136,7 @@ test("nothing is sent while the broker throttles the client, and no request time
   );
 });
 
-test("a request with a short timeout fails without affecting others on its connection", () =>
+test("a request with a short timeout fails without affecting other requests on its connection", () =>
   play({ delayMs: (number) => (number === 1 ? 500 : 0) }, async ({ broker, connect }) => {
     const connection = await connect();
     const slow = send(connection, 1);

@@ -61,11 +61,11 @@ interface Place {
 
 const cases: readonly Place[] = [
   {
-    what: "a port that ends each connection",
+    what: "a port that closes each connection",
     address: () => listen(closing()),
     says: (address) => `${address} accepts connections but does not speak Kafka's protocol`,
   },
-  { what: "a port that says nothing", address: () => listen(silent()), says: (address) => address },
+  { what: "a port that never responds", address: () => listen(silent()), says: (address) => address },
   {
     what: "a web server",
     address: () => listen(http()),
@@ -77,7 +77,7 @@ const cases: readonly Place[] = [
     says: (address) => `${address} accepts connections but does not speak Kafka's protocol`,
   },
   {
-    what: "a broker without TLS, asked for it",
+    what: "a plaintext broker with the option tls",
     address: async () => node.bootstrapServers,
     options: { tls: true },
     says: (address) => `${address} does not support TLS`,
@@ -104,7 +104,7 @@ async function readOne(kafka: Kafka, options: { readonly group?: string }): Prom
 
 describe("connecting to a wrong address fails in time, with an error that names the cause", { concurrency: 3 }, () => {
   for (const { what, address, options, says } of cases) {
-    test(what, async () => {
+    test(`connecting to ${what} fails in time, with an error that names the cause`, async () => {
       const brokers = await address();
       const kafka = new Kafka({ brokers, timeoutMs, ...options });
       const requested = [
@@ -124,7 +124,7 @@ describe("connecting to a wrong address fails in time, with an error that names 
   }
 });
 
-test("a closed port and an unknown host name give descriptive errors in the simulated network", async () => {
+test("client calls fail with errors that name a refused connection or an unknown host", async () => {
   const simulation = createSimulation({ seed: 1 });
   simulation.world("idle");
   for (const [brokers, says] of [
@@ -150,7 +150,7 @@ test("a closed port and an unknown host name give descriptive errors in the simu
 describe("one reachable bootstrap address is enough, whatever the others are", { concurrency: 3 }, () => {
   for (const { what, address, options } of cases) {
     if (options !== undefined) continue;
-    test(what, async () => {
+    test(`the client connects although another bootstrap address is ${what}`, async () => {
       const warnings: string[] = [];
       const logger = { ...silentLogger, warn: (_: string, fields = {}) => void warnings.push(JSON.stringify(fields)) };
       const wrong = await address();
@@ -169,7 +169,7 @@ test("the error for a missing topic names the topic and the cluster", async () =
   assert(error.message.includes(brokers), error.message);
 });
 
-test("an AbortSignal cancels its own call and no other", async () => {
+test("an AbortSignal cancels only the client call that it was passed to", async () => {
   const brokers = await listen(silent());
   await using kafka = new Kafka({ brokers, timeoutMs });
   const caller = new AbortController();
@@ -180,7 +180,7 @@ test("an AbortSignal cancels its own call and no other", async () => {
   assert.equal((await others).code, "TIMED_OUT");
 });
 
-test("a closed client does not keep the process alive, and failures of unawaited calls do not crash it", async () => {
+test("a closed client does not keep the process alive, and failures of unawaited calls do not crash the process", async () => {
   const [brokers, ending] = [await listen(silent()), await listen(closing())];
   const source = `
     import { Kafka } from ${JSON.stringify(join(import.meta.dirname, "..", "index.ts"))};

@@ -115,7 +115,7 @@ test("manually assigned partitions resume from their group's committed offsets",
 describe("a handler that exceeds handlerTimeoutMs", () => {
   const hanging = new Promise<never>(() => {});
 
-  test("in `run`, a record whose handler times out is treated as a bad record", async () => {
+  test("in a consumer's `run`, a record whose handler times out is treated as a bad record", async () => {
     await createTopic("hanging-run", 3);
     const consumer = kafka.consumer({ ...quick, topics: "hanging-run", handlerTimeoutMs: 50, onBadRecord: "skip" });
     const handled: string[] = [];
@@ -133,7 +133,7 @@ describe("a handler that exceeds handlerTimeoutMs", () => {
   });
 
   for (const protocol of ["classic", "consumer"] as const) {
-    test(`after handlerTimeoutMs in a loop, the consumer leaves its group, and rejoins for the next record (${protocol})`, async () => {
+    test(`a consumer whose loop body exceeds handlerTimeoutMs leaves its group, and rejoins for the next record (${protocol})`, async () => {
       const topic = `hanging-loop-${protocol}`;
       await createTopic(topic, 2);
       const options = { ...quick, group: topic, topics: topic, protocol, handlerTimeoutMs: 100 };
@@ -164,7 +164,7 @@ describe("the subscription can be changed while the consumer is running", () => 
     consumer: { group: "changing-consumer", protocol: "consumer" },
   };
   for (const [kind, how] of Object.entries(kinds)) {
-    test(kind, async () => {
+    test(`a running consumer follows changes of its subscription (${kind})`, async () => {
       const [before, after, pattern] = ["before", "after", "by-pattern"].map((name) => `${name}-${kind}`);
       assert(before !== undefined && after !== undefined && pattern !== undefined);
       for (const topic of [before, after, pattern]) await createTopic(topic, 1);
@@ -182,7 +182,7 @@ describe("the subscription can be changed while the consumer is running", () => 
   }
 });
 
-test("paused partitions leave their share of the fetch buffer to the others", async () => {
+test("paused partitions leave their share of the fetch buffer to the other partitions", async () => {
   const topic = "paused";
   await kafka.admin().topics.create([{ name: topic, partitions: 8 }]);
   const producer = kafka.producer();
@@ -228,7 +228,7 @@ describe("invalid consumer options are rejected by name", () => {
     [{ topics: "a", partitions: [] }, /`topics` or `partitions`, not both/],
     [{}, /requires `topics` or `partitions`/],
   ] as const) {
-    test(JSON.stringify(options), () => {
+    test(`the consumer options ${JSON.stringify(options)} are rejected with BAD_OPTION`, () => {
       assert.throws(() => kafka.consumer(options as never), { code: "BAD_OPTION", message: says });
     });
   }

@@ -45,7 +45,7 @@ function condition() {
   };
 }
 
-test("a partition with a long backlog does not starve the others", async () => {
+test("a partition with a long backlog does not starve a consumer's other partitions", async () => {
   const producer = kafka.producer();
   const value = "x".repeat(1000);
   for (let index = 0; index < 9000; index++) producer.send("turns", { value, partition: index % 3 });
@@ -65,7 +65,7 @@ for (const [topic, assignor] of [
   ["slow", "range"],
   ["slow-cooperative", "cooperative-sticky"],
 ] as const) {
-  test(`a member whose handler outlasts the session timeout stays in the group while others join (${assignor})`, async () => {
+  test(`a group member whose handler outlasts the session timeout stays in the group while other members join (${assignor})`, async () => {
     const sessionTimeoutMs = 1500;
     const options = { group: topic, topics: topic, from: "earliest", value: text, sessionTimeoutMs } as const;
     const { changed, until } = condition();
@@ -139,7 +139,7 @@ describe("`close()` awaited in the consumer's own loop", () => {
     });
   }
 
-  test("close() works at the consumer's first record, in a loop over batches, and in a nested loop", async () => {
+  test("close() stops a consumer at its first record, in a loop over batches, and in a nested loop", async () => {
     const group = await ofItsOwn("close-nested");
     const outer = kafka.consumer(group);
     const inner = kafka.consumer({ ...options, topics: group.topics });

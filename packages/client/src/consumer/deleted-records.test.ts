@@ -49,14 +49,14 @@ async function readWithGap(topic: string, of: Kafka, onDeleted?: (records: Delet
 
 const left = ["0", "1", "6", "7", "8", "9"];
 
-test("the application is notified of records that were deleted before they were read", async () => {
+test("a consumer notifies the application of records that were deleted before they were read", async () => {
   await using kafka = new Kafka({ brokers: node.bootstrapServers });
   const reported: DeletedRecords[] = [];
   assert.deepEqual(await readWithGap("told", kafka, (records) => reported.push(records)), left);
   assert.deepEqual(reported, [{ topic: "told", partition: 0, offset: 2, nextOffset: 6 }]);
 });
 
-test("through a gateway, deleted records are logged if the application has no callback for them", async () => {
+test("a consumer behind a gateway logs that unread records were deleted, if the application has no callback for them", async () => {
   const warnings: unknown[] = [];
   const logger = { ...silentLogger, warn: (_: string, fields?: object) => warnings.push(fields) };
   await using kafka = new Kafka({ brokers: gateway.url, logger });

@@ -29,7 +29,7 @@ after(async () => {
   await node?.stop();
 });
 
-test("`run` processes records concurrently, in order per key, and commits all of them", async () => {
+test("a consumer's `run` processes records concurrently, in order per key, and commits all their offsets", async () => {
   const producer = kafka.producer();
   const count = 200;
   for (let index = 0; index < count; index++) producer.send("work", { key: `${index % 8}`, value: `${index}` });
@@ -107,7 +107,7 @@ test("a record whose handler fails goes to the dead letter topic, and its partit
   }
 });
 
-test("bad records of any size and age block no good record, and `onBadRecord` gets all of them", async () => {
+test("bad records of any size and age block no good record, and `onBadRecord` gets every bad record", async () => {
   const admin = kafka.admin();
   await admin.topics.create([
     { name: "odd", partitions: 1, configs: { "max.message.bytes": "3000000" } },
@@ -164,7 +164,7 @@ test("bad records of any size and age block no good record, and `onBadRecord` ge
   ]);
 });
 
-test("a handler that throws ends `run`, and its record is delivered again", async () => {
+test("a handler that throws ends the consumer's `run`, and its record is delivered again", async () => {
   const options = { group: "throwing", topics: "poisoned", from: "earliest", value: text } as const;
   const consumer = kafka.consumer(options);
   const handled: string[] = [];
@@ -179,7 +179,7 @@ test("a handler that throws ends `run`, and its record is delivered again", asyn
   assert.deepEqual(handled, ["1", "poison", "poison", "2"]);
 });
 
-test("prefetching stays within its memory limit with 100 partitions of 1 MB records", async () => {
+test("a consumer's prefetching stays within its memory limit with 100 partitions of 1 MB records", async () => {
   const value = Buffer.alloc(1_000_000, 1);
   const producer = kafka.producer({ bufferBytes: 8_000_000 });
   for (let partition = 0; partition < 100; partition++) await producer.send("large", { value, partition });

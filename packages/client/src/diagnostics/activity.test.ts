@@ -15,7 +15,7 @@ before(async () => {
 
 after(() => node?.stop());
 
-test("requests, connections and rebalances are published on diagnostics channels and counted in the statistics", async (context) => {
+test("the client publishes requests, connections and rebalances on diagnostics channels, and counts them in its statistics", async (context) => {
   const clientId = "watched";
   const received: Record<string, unknown[]> = {};
   for (const name of ["request", "connection", "rebalance"]) {
@@ -58,7 +58,7 @@ test("requests, connections and rebalances are published on diagnostics channels
   assert.deepEqual(changes, ["g assigned", "g revoked"]);
 });
 
-test("undeliverable records are logged, and the logged counts add up to their number", async () => {
+test("the producer logs undeliverable records, and the logged counts add up to the number of those records", async () => {
   let lost = 0;
   const error = (_: string, { records = 0 } = {}): void => {
     lost += records;

@@ -42,7 +42,7 @@ async function commit({ isAwaited }: Pick<GroupOffsetCommit, "isAwaited">): Prom
   return tries;
 }
 
-test("an offset commit is retried once the member knows the new generation", async () => {
+test("an offset commit during a rebalance is retried once the member knows the new generation", async () => {
   assert.equal(await commit({ isAwaited: false }), 2);
 });
 

@@ -79,7 +79,7 @@ test("a failure to load a lazy module rejects the calls with a retriable error, 
   assert.deepEqual(calls, ["2"]);
 });
 
-test("closing an unused lazy module does not load it, and it stays closed", async () => {
+test("closing an unused lazy module does not load the module, and the module stays closed", async () => {
   const { calls, loading, stand, unused } = setUp();
   await stand.close();
   assert.equal(unused(), 1);

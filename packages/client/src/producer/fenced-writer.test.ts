@@ -14,7 +14,7 @@ async function valuesIn(kafka: Kafka, count: number): Promise<string[]> {
   return values;
 }
 
-test("a new FencedWriter fences the earlier ones without writing transaction markers", async () => {
+test("a new FencedWriter fences earlier writers without writing transaction markers", async () => {
   await using node: RunningNode = await startNode({ topics: { state: 1 } });
   await using kafka = new Kafka({ brokers: node.bootstrapServers });
   const deadline = () => new Deadline(kafka.cluster.world.clock, 10_000);

@@ -17,7 +17,7 @@ function keysOf(frames: Buffer): number[] {
   return keys;
 }
 
-test("an undeliverable record, and the flush that waits for it, report the error of the last attempt", async (context) => {
+test("the send of an undeliverable record and a waiting flush both reject with the error of the last attempt", async (context) => {
   const proxy = createServer();
   await once(proxy.listen(0, "127.0.0.1"), "listening");
   context.after(() => proxy.close());

@@ -42,7 +42,7 @@ const wrong: readonly (readonly [what: string, topic: unknown, record: unknown, 
 ];
 
 for (const isKnown of [false, true]) {
-  test(`an invalid record is rejected without affecting others, ${isKnown ? "after" : "before"} its topic's metadata is known`, () =>
+  test(`the producer rejects an invalid record without affecting other records, ${isKnown ? "after" : "before"} its topic's metadata is known`, () =>
     withProducerFixture(async ({ cluster, kafka }) => {
       const [orders] = cluster.create("orders", [0]);
       const producer = kafka.producer<string, string>();
@@ -59,7 +59,7 @@ for (const isKnown of [false, true]) {
     }));
 }
 
-test("a timestamp with a fraction is rounded to milliseconds", () =>
+test("the producer rounds a fractional record timestamp to whole milliseconds", () =>
   withProducerFixture(async ({ cluster, kafka }) => {
     cluster.create("times", [0]);
     const producer = kafka.producer();
@@ -108,7 +108,7 @@ test("an invalid producer option is rejected with its name", () =>
     assert.throws(() => kafka.producer({ transactionalId: "a", acks: 1 }), { code: "BAD_OPTION" });
   }));
 
-test("send accepts several records, and rejects only the invalid one among them", () =>
+test("a send of several records rejects only the invalid record", () =>
   withProducerFixture(async ({ cluster, kafka }) => {
     const [orders] = cluster.create("orders", [0]);
     const producer = kafka.producer();

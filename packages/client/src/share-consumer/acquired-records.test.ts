@@ -68,7 +68,7 @@ test("a share consumer rejects the acquired records of a corrupt batch, and read
   assert.match(reason ?? "", /^records of orders-0 are corrupt from offset 2 on/);
 });
 
-test("acknowledgements are merged into as few ranges as possible, sorted by offset", () => {
+test("a share consumer merges its acknowledgements into as few ranges as possible, sorted by offset", () => {
   const said = new Acknowledgements();
   for (const offset of [4, 5, 2, 3, 0]) said.add({ first: offset, last: offset, type: 1 });
   said.add({ first: 1, last: 1, type: 2 });

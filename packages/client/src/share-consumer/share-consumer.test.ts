@@ -145,7 +145,7 @@ async function play(
   await simulation.settle(playing(), { eventsMax: 1_000_000 });
 }
 
-test("acknowledgements are sent with the next ShareFetch, or separately if it is late; close releases the rest", () =>
+test("a share consumer acknowledges in its next ShareFetch or, after a delay, in ShareAcknowledge, and releases unfinished records on close", () =>
   play(async ({ consumer, sleep, heard: received }) => {
     for await (const { value } of consumer) {
       if (value === "4") await sleep(200);
@@ -160,7 +160,7 @@ test("acknowledgements are sent with the next ShareFetch, or separately if it is
     ]);
   }));
 
-test("acknowledgements that a broker failed to store are sent again", () =>
+test("a share consumer resends acknowledgements that a broker failed to store", () =>
   play(async ({ consumer, heard: received, refused, cluster }) => {
     for await (const record of consumer) {
       cluster.acknowledgeError = errorCode.COORDINATOR_NOT_AVAILABLE;
@@ -172,7 +172,7 @@ test("acknowledgements that a broker failed to store are sent again", () =>
     assert.deepEqual(refused, []);
   }));
 
-test("a lost share session drops its acquired records, and a new session starts at once", () =>
+test("a share consumer that loses its share session drops its acquired records and starts a new session at once", () =>
   play(async ({ consumer, heard: received, refused, cluster }) => {
     const seen: string[] = [];
     for await (const record of consumer) {
@@ -208,7 +208,7 @@ test("with a record limit, a share consumer fetches from one broker at a time", 
     { leaders: [0, 1], acquireMode: "record_limit", recordsMax: 3 },
   ));
 
-test("acquisition locks are renewed at half their timeout, until a record has been in progress too long", () =>
+test("a share consumer renews acquisition locks at half their timeout, until a record has been in progress too long", () =>
   play(
     async ({ consumer, sleep, heard: received }) => {
       for await (const _ of consumer) {
@@ -223,14 +223,14 @@ test("acquisition locks are renewed at half their timeout, until a record has be
     { handlerTimeoutMs: 1800 },
   ));
 
-test("without a running loop, prefetched records are released before their acquisition lock expires", () =>
+test("a share consumer that is not iterated releases prefetched records before their acquisition lock expires", () =>
   play(async ({ consumer, sleep, heard: received }) => {
     for await (const _ of consumer) break;
     await sleep(lockMs);
     assert.deepEqual(received, ["0 fetch 0:", "0 acknowledge 1: release 0-0", "0 acknowledge 2: release 1-2"]);
   }));
 
-test("if the broker cannot renew locks, a record can be acknowledged until its lock expires", () =>
+test("if the broker cannot renew acquisition locks, a share consumer can acknowledge a record until its lock expires", () =>
   play(
     async ({ consumer, sleep, heard: received, refused }) => {
       for await (const { value } of consumer) {

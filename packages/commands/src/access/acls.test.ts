@@ -37,7 +37,7 @@ async function rules(...args: string[]): Promise<string[]> {
     .toSorted();
 }
 
-test("acls add and remove with --producer and --consumer change the same ACLs as kafka-acls.sh", async () => {
+test("samsa acls add and remove with --producer and --consumer change the same ACLs as kafka-acls.sh", async () => {
   const roles = "--producer --consumer --topic orders --group billing --allow-principal User:shop".split(" ");
   assert.equal((await acls("--add", ...roles)).code, 0);
   const given = [
@@ -60,7 +60,7 @@ test("acls add and remove with --producer and --consumer change the same ACLs as
   assert.deepEqual(await rules(), []);
 });
 
-test("acls explain shows the deciding ACL: DENY overrides ALLOW, and ACLs for single hosts are listed", async () => {
+test("samsa acls explain shows the deciding ACL: DENY overrides ALLOW, and ACLs for single hosts are listed", async () => {
   await acls(
     "add",
     "--allow",
@@ -107,7 +107,7 @@ test("acls explain shows the deciding ACL: DENY overrides ALLOW, and ACLs for si
   assert.deepEqual(await rules(), []);
 });
 
-test("acls rejects invalid arguments with a one-line error", async () => {
+test("samsa acls rejects invalid arguments with a one-line error", async () => {
   for (const [line, sentence] of [
     ["add --allow shop --topic t", "shop is not a principal: expected User:shop"],
     ["add --topic t", "Specify a principal: --allow User:name or --deny User:name."],

@@ -44,7 +44,7 @@ async function as(name: string, ...args: string[]) {
 const ids = async (name: string) =>
   (JSON.parse((await as(name, "tokens", "--json")).output) as { id: string }[]).map(({ id }) => id);
 
-test("tokens create prints a client configuration that authenticates as the owner until the token is expired by id", async () => {
+test("samsa tokens create prints a client configuration that authenticates as the owner until the token is expired by id", async () => {
   const created = await as("mia", "tokens", "create", "--renewer", "User:joe");
   assert.equal(created.stderr, "");
   login("token", created.output.slice(created.output.indexOf("sasl.mechanism")));
@@ -59,7 +59,7 @@ test("tokens create prints a client configuration that authenticates as the owne
   assert.match((await as("mia", "tokens", "renew", id)).stderr, /not visible to you/);
 });
 
-test("tokens accepts the options of kafka-delegation-tokens.sh", async () => {
+test("samsa tokens accepts the options of kafka-delegation-tokens.sh", async () => {
   const period = ["--max-life-time-period", "-1", "--renewer-principal", "User:joe", "--owner-principal", "User:mia"];
   const { output } = await as("mia", "tokens", "--create", ...period, "--json");
   const { hmac, renewers } = JSON.parse(output) as { hmac: string; renewers: string[] };

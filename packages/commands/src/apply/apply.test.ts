@@ -67,7 +67,7 @@ quotas:
     request_percentage: 12.5
 `;
 
-test("apply changes nothing without a confirmation; after --yes, --export returns the same file", async () => {
+test("samsa apply changes nothing without a confirmation, and after --yes, --export prints the applied file", async () => {
   const empty = await exported();
   assert.deepEqual(await apply(empty), matches);
   const unconfirmed = await apply(shop);
@@ -82,14 +82,14 @@ test("apply changes nothing without a confirmation; after --yes, --export return
   assert.equal(readFileSync(`${path}.new`, "utf8"), shop);
 });
 
-test("apply reads files with a BOM, CRLF or UTF-16 alike, and refuses Latin-1 with the line number", async () => {
+test("samsa apply reads files with a BOM, CRLF or UTF-16 alike, and refuses Latin-1 with the line number", async () => {
   const windows = `\ufeff${shop.replaceAll("\n", "\r\n")}`;
   for (const content of [windows, Buffer.from(windows, "utf16le"), Buffer.from(windows, "utf16le").swap16()])
     assert.deepEqual(await apply(content), matches);
   assert.match((await apply(Buffer.from(shop, "latin1"))).stderr, /^FILE:14: The text is not valid UTF-8/);
 });
 
-test("apply reports all errors of a file with line numbers, including those from the cluster, and changes nothing", async () => {
+test("samsa apply reports all errors of a file with line numbers, including the cluster's errors, and changes nothing", async () => {
   const invalid = `topics:
   valid:
   unlisted:
@@ -116,7 +116,7 @@ quotas:
   assert.equal(await exported(), shop);
 });
 
-test("apply reports syntax errors, duplicate keys, contradictions and empty files with a line number", () => {
+test("samsa apply reports syntax errors, duplicate keys, contradictions and empty files with a line number", () => {
   const lines = (text: string) => parseClusterFile(text).errors.map(({ line }) => line);
   const acl = "  - { principal: User:a, topic: a, operations: READ";
   assert.deepEqual(lines("topics:\n  a:\n  a: absent\n"), [3]);
@@ -128,7 +128,7 @@ test("apply reports syntax errors, duplicate keys, contradictions and empty file
   assert.deepEqual(lines("topics:\n  a: &same { partitions: 2 }\n  b: *same\n"), []);
 });
 
-test("apply deletes only what is marked as absent, and warns that a shorter retention deletes records", async () => {
+test("samsa apply deletes only resources that are marked as absent, and warns that a shorter retention deletes records", async () => {
   const shorter = await apply("topics:\n  007:\n    configs:\n      retention.ms: absent\n", "--yes");
   assert.match(
     shorter.output,

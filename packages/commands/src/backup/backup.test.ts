@@ -178,7 +178,7 @@ test("a restore into a new cluster brings back batches, groups, settings, users,
   assert.match(await restored.refusal("backup", location, "--keep", "1"), /has the backups of cluster/);
 });
 
-test("after a backup under load, each transaction is restored in all its partitions or in none, and open ones are aborted", async () => {
+test("after a backup under load, each transaction is restored in all its partitions or in none, and open transactions are aborted", async () => {
   const location = newLocation();
   await using old = await startCluster({}, { left: 1, "right-offsets": 1, open: 1 });
   const finish = Promise.withResolvers<void>();
@@ -262,7 +262,7 @@ test("a later backup copies only new records, unless the topic was recreated or 
   for (const topic of topics) assert.deepEqual(await restored.read(topic), await old.read(topic), topic);
 });
 
-test("a backup warns of a truncated log, and refuses to overwrite backups from a new cluster with the same id", async () => {
+test("a backup warns of a truncated log, and a new cluster with the same cluster id may not overwrite the old cluster's backups", async () => {
   const [location, data] = [newLocation(), newLocation()];
   let firstBatchBytes: number;
   {
@@ -310,7 +310,7 @@ test("a backup fails while a partition of the group or transaction coordinator's
   assert.deepEqual(coordinatorTopics.map(({ name }) => name).toSorted(), names);
 });
 
-test("restore refuses a damaged or unfinished backup before it writes anything, and names the object", async () => {
+test("samsa restore refuses a damaged or unfinished backup before it writes anything, and names the faulty object", async () => {
   const location = newLocation();
   await using cluster = await startCluster({}, { orders: 1 });
   await cluster.send("orders", "a");
@@ -368,7 +368,7 @@ test("an interrupted restore keeps its topics closed to clients and can be repea
   assert.deepEqual([start, records], [far - 5, [`${far} =a`, `${far + 9} =b`]]);
 });
 
-test("restore --topics also restores schemas, and is refused if the cluster uses their ids for other schemas", async () => {
+test("samsa restore --topics also restores schemas, and is refused if the cluster uses their ids for other schemas", async () => {
   const location = newLocation();
   await using cluster = await startCluster({}, { orders: 1 });
   const register = async (subject: string, type: string) => {
@@ -448,7 +448,7 @@ test("a restore fails when the free disk space is below samsa.disk.reserve.bytes
   assert.match(await full.refusal("restore", location), /disk is full.*not finished/s);
 });
 
-test("a backup fails instead of omitting a topic that its user may not see", async () => {
+test("a backup fails instead of omitting a topic that the backup's user is not authorized to describe", async () => {
   await using cluster = await startCluster({ ...authorizer, "allow.everyone.if.no.acl.found": "true" }, { hidden: 1 });
   await cluster.admin.acls.create([
     { principal: "User:mia", resourceType: "TOPIC", resourceName: "hidden", operation: "ALL" },

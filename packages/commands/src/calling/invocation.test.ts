@@ -19,7 +19,7 @@ test("commandPrefix matches how the CLI was invoked: through npm, by name or wit
   assert.equal(commandPrefix({ ...byHand, env: { npm_lifecycle_event: "test" } }), commandPrefix(byHand));
 });
 
-test("relative paths are resolved from the directory in which npm was called", () => {
+test("relative paths in command arguments are resolved from the directory in which npm was called", () => {
   assert.equal(resolveFromCallerDirectory("conf/x.properties", byNpm), "/home/me/conf/x.properties");
   assert.equal(resolveFromCallerDirectory("/etc/x.properties", byNpm), "/etc/x.properties");
   assert.equal(resolveFromCallerDirectory("conf/x.properties", byHand), "conf/x.properties");

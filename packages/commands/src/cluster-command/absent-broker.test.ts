@@ -73,7 +73,7 @@ async function samsa(...args: string[]) {
 
 const reason = /^broker 2 is unavailable: 127\.0\.0\.1:\d+ did not respond in \d+ ms$/m;
 
-test("with a broker down, offsets and groups describe print partial results, as a table and as JSON", async () => {
+test("with a broker down, samsa offsets and samsa groups describe print partial results, as a table and as JSON", async () => {
   const offsets = await samsa("offsets", "orders");
   assert.equal(offsets.code, 1);
   assert.match(offsets.stderr, reason);
@@ -92,7 +92,7 @@ test("with a broker down, offsets and groups describe print partial results, as 
   );
 });
 
-test("with a broker down, listings omit its part and exit with code 1", async () => {
+test("with a broker down, listing commands omit that broker's data and exit with code 1", async () => {
   for (const args of [
     ["groups"],
     ["groups", "list"],
@@ -112,13 +112,13 @@ test("with a broker down, listings omit its part and exit with code 1", async ()
   );
 });
 
-test("with a broker down, delete-records still deletes on the reachable broker and exits with code 1", async () => {
+test("with a broker down, samsa delete-records still deletes records on the reachable broker and exits with code 1", async () => {
   const { code, output, stderr } = await samsa("delete-records", "orders:0:1", "orders:1:1");
   assert.deepEqual([code, output], [1, "TOPIC   PARTITION  LOW-WATERMARK\norders          0              1\n"]);
   assert.match(stderr, reason);
 });
 
-test("reassign moves partitions off an offline broker and throttles only online brokers", async () => {
+test("samsa reassign moves partitions off an offline broker and throttles only online brokers", async () => {
   const file = join(directory, "away.json");
   writeFileSync(file, '{"version": 1, "partitions": [{"topic": "orders", "partition": 1, "replicas": [1]}]}');
   const begun = await samsa("reassign", "execute", "--reassignment-json-file", file, "--throttle", "1000000");
@@ -136,7 +136,7 @@ test("reassign moves partitions off an offline broker and throttles only online 
   assert.deepEqual(await throttles(), []);
 });
 
-test("consume reports that the records of partitions without a leader are missing", async () => {
+test("samsa consume reports that the records of partitions without a leader are missing", async () => {
   await samsa("transactions", "describe", "billing");
   await using kafka = new Kafka({ brokers: first.bootstrapServers });
   await kafka.producer().send("orders", { value: "another book", partition: 0 });

@@ -77,7 +77,7 @@ async function linesFrom(content: Buffer, chunkBytes: number): Promise<string[]>
   return lines;
 }
 
-test("produce strips the byte-order mark and carriage returns from lines, and keeps all other bytes", async () => {
+test("samsa produce strips the byte-order mark and carriage returns from lines, and keeps all other bytes", async () => {
   const expected = ["ein Brötchen", "книга"].map((line) => Buffer.from(line).toString("latin1"));
   for (const [name, save] of Object.entries(savings))
     for (const chunkBytes of [1, 2, 5, 1000])

@@ -18,7 +18,7 @@ test("the connector table lists each connector's workers, unless there is only o
   assert.doesNotMatch(formatConnectorTable([connector("files", "b:8083")], 0), /8083/);
 });
 
-test("the connector table shows an unknown lag as unknown", () => {
+test("the connector table prints a lag that is not available as unknown", () => {
   const unknown = { behind_records: null, behind_bytes: null, behind_ms: null, newest_change_ms: null };
   const shown = (known: object): string =>
     formatConnectorTable(

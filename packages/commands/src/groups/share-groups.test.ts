@@ -26,7 +26,7 @@ async function samsa(...args: string[]) {
   return { ...ended, output: ended.output.toString() };
 }
 
-test("share-groups shows lag and members, and resets and deletes a group without members", async () => {
+test("samsa share-groups shows lag and members, and resets and deletes a group without members", async () => {
   // A group can have offsets before its first member joins.
   const reset = ["share-groups", "reset-offsets", "workers", "--topic", "jobs"];
   assert.match((await samsa(...reset, "--to-latest")).output, /workers +jobs +0 +4\n$/);
@@ -60,7 +60,7 @@ test("share-groups shows lag and members, and resets and deletes a group without
   assert.equal((await samsa("share-groups", "list")).output, "");
 });
 
-test("share-groups rejects invalid arguments with a one-line error", async () => {
+test("samsa share-groups rejects invalid arguments with a one-line error", async () => {
   for (const [args, sentence] of [
     [["describe"], /^Missing argument\. Usage: samsa share-groups describe NAME$/],
     [["describe", "nobody"], /^Share group nobody does not exist\.$/],

@@ -49,23 +49,26 @@ async function produce({ kafka }: SimulatedCommands, topic: string, count: numbe
   for (let sent = 0; sent < count; sent++) await producer.send(topic, { value: Buffer.alloc(250_000) });
 }
 
-fault("a killed broker is one finding, and cluster, log-dirs and topics show it too", async (cluster) => {
-  cluster.kill(3);
-  await cluster.pause(10_000);
-  const [{ cause, nodes, severity }] = await cluster.findings("node-down");
-  assert.deepEqual([nodes, severity], [[3], "warning"]);
-  assert.match(cause, /^Node 3 \(node-3:\d+\) is down.* At min.insync.replicas.*: 1 partition of orders\.$/);
-  assert.match((await cluster.samsa("health")).output, /^WARNING node-down\n {2}Node 3 /);
-  assert.equal(await succeed(cluster, "health --ignore node-down"), "The cluster is healthy.\n");
-  assert.match(await succeed(cluster, "cluster"), /^ *3 +node-3 .* fenced$/m);
-  assert.match((await cluster.samsa("log-dirs")).stderr, /^Broker 3 is down/);
-  await succeed(cluster, "topics --under-replicated");
-  assert.equal((await cluster.samsa("topics", "--under-replicated", "--exit-code")).code, 1);
-  await cluster.start();
-});
+fault(
+  "samsa health reports a killed broker as one finding, and the commands cluster, log-dirs and topics show the outage too",
+  async (cluster) => {
+    cluster.kill(3);
+    await cluster.pause(10_000);
+    const [{ cause, nodes, severity }] = await cluster.findings("node-down");
+    assert.deepEqual([nodes, severity], [[3], "warning"]);
+    assert.match(cause, /^Node 3 \(node-3:\d+\) is down.* At min.insync.replicas.*: 1 partition of orders\.$/);
+    assert.match((await cluster.samsa("health")).output, /^WARNING node-down\n {2}Node 3 /);
+    assert.equal(await succeed(cluster, "health --ignore node-down"), "The cluster is healthy.\n");
+    assert.match(await succeed(cluster, "cluster"), /^ *3 +node-3 .* fenced$/m);
+    assert.match((await cluster.samsa("log-dirs")).stderr, /^Broker 3 is down/);
+    await succeed(cluster, "topics --under-replicated");
+    assert.equal((await cluster.samsa("topics", "--under-replicated", "--exit-code")).code, 1);
+    await cluster.start();
+  },
+);
 
 fault(
-  "for a lost broker, health names the broker and then the space that are missing, and the printed command removes it",
+  "samsa health says if replacing a lost broker needs another broker or disk space, and its printed command removes the broker",
   async (cluster) => {
     await produce(cluster, "orders", 4);
     cluster.kill(3);
@@ -86,7 +89,7 @@ fault(
 );
 
 fault(
-  "a broker that is cut off from the cluster is down, although its own metadata says that all is well",
+  "samsa health reports a broker that is cut off from the cluster as down, although that broker's metadata shows no fault",
   async (cluster) => {
     for (const other of ["node-1", "node-2"]) cluster.simulation.network.partition("node-3", other);
     await cluster.pause(12_000);
@@ -98,22 +101,25 @@ fault(
   },
 );
 
-fault("a topic whose restore has not finished is reported", async (cluster) => {
+fault("samsa health reports a topic whose restore has not finished", async (cluster) => {
   await succeed(cluster, "configs alter topic orders samsa.restore.unfinished=backup");
   assert.deepEqual((await cluster.findings("restore-unfinished"))[0].topics, ["orders"]);
   await succeed(cluster, "configs alter topic orders --delete-config samsa.restore.unfinished");
 });
 
-fault("a broker that only the client cannot reach is reported without a command that removes it", async (cluster) => {
-  cluster.simulation.network.partition("client", "node-3");
-  const [{ cause, command }] = await cluster.findings("node-down");
-  assert.match(cause, /^Node 3 .* does not respond/);
-  assert.equal(command, null);
-  cluster.simulation.network.healAll();
-});
+fault(
+  "samsa health reports a broker that only the client cannot reach, and does not suggest removing the broker",
+  async (cluster) => {
+    cluster.simulation.network.partition("client", "node-3");
+    const [{ cause, command }] = await cluster.findings("node-down");
+    assert.match(cause, /^Node 3 .* does not respond/);
+    assert.equal(command, null);
+    cluster.simulation.network.healAll();
+  },
+);
 
 fault(
-  "without a quorum, health names the nodes that are down; without any node, the cluster is unreachable",
+  "samsa health names the offline nodes if the quorum is lost, and reports the cluster as unreachable if all nodes are down",
   async (cluster) => {
     for (const id of [2, 3]) cluster.kill(id);
     const [{ nodes }] = await cluster.findings("no-quorum", "node-down", "node-down");
@@ -126,7 +132,7 @@ fault(
 );
 
 fault(
-  "a controller without the broker role that is down is a lagging voter, and the other voters must not stop",
+  "samsa health reports an offline dedicated controller as a lagging voter, and says that the other voters must not stop",
   async (cluster) => {
     cluster.kill(4);
     assert.deepEqual((await cluster.findings("voter-lagging"))[0].nodes, [4]);
@@ -140,7 +146,7 @@ fault(
 );
 
 fault(
-  "a follower that cannot reach its leader is out of sync, and --without --wait returns when it is back",
+  "samsa health reports a follower that cannot reach its leader as out of sync, and --without --wait waits for its return",
   async (cluster) => {
     await create(cluster, "paid", [2, 3, 1], safe);
     cluster.simulation.network.partition("node-2", "node-3");
@@ -161,7 +167,7 @@ fault(
 );
 
 fault(
-  "a partition whose last leader returns with an empty disk gets a leader by the printed election",
+  "a partition whose last leader returns with an empty disk gets a leader by the election that samsa health prints",
   async (cluster) => {
     await create(cluster, "paid", [2, 3]);
     await cluster.stop(3);
@@ -175,7 +181,7 @@ fault(
 );
 
 fault(
-  "single replicas are copied by the printed command, and --without names them without waiting",
+  "samsa health prints a command that replicates single-replica partitions, and --without names them without waiting",
   async (cluster) => {
     await create(cluster, "paid", [2], safe);
     assert.match(await succeed(cluster, "health --without 2 --wait"), /1 partition of paid would have no leader/);
@@ -184,7 +190,7 @@ fault(
 );
 
 fault(
-  "a min.insync.replicas that requires all replicas, or only one, is corrected by the printed commands",
+  "a min.insync.replicas that requires all replicas, or only one replica, is corrected by the commands that samsa health prints",
   async (cluster) => {
     await create(cluster, "two", [1, 2], safe);
     await cluster.follow((await cluster.findings("no-spare-replica"))[0], "--yes");
@@ -196,7 +202,7 @@ fault(
 );
 
 fault(
-  "a failed log directory is one finding until the node restarts with a working disk",
+  "samsa health reports a failed log directory as one finding until the node restarts with a working disk",
   async (cluster) => {
     await create(cluster, "paid", [1, 2, 3], safe);
     await cluster.pause(1000);
@@ -212,7 +218,7 @@ fault(
 );
 
 fault(
-  "a disk that fills is reported with the time left, and the printed retention makes room",
+  "samsa health reports the time until a disk is full, and the retention that it suggests frees space",
   async (cluster) => {
     cluster.filesOf(3).capacityBytes = 8_000_000;
     await produce(cluster, "orders", 27);
@@ -224,7 +230,7 @@ fault(
 );
 
 fault(
-  "disks that fill together refuse producers and keep the quorum, and producers resume after the printed retention",
+  "when all disks fill, producers are refused and the quorum survives, and the retention that samsa health suggests frees space",
   async (cluster) => {
     for (const id of cluster.ids) cluster.filesOf(id).capacityBytes = 8_000_000;
     await assert.rejects(produce(cluster, "orders", 40), /disk is full/);
@@ -236,20 +242,23 @@ fault(
   { nodes: 3, settings: { "samsa.disk.reserve.bytes": "1000000" } },
 );
 
-fault("for a retention that differs between brokers, the printed command sets the longest", async (cluster) => {
-  await succeed(cluster, "configs alter broker 2 log.retention.ms=3600000");
-  const [shorter] = await cluster.findings("settings-differ");
-  assert.match(shorter.cause, /^log.retention.ms is 604800000 on nodes 1, 3, and 3600000 on node 2\./);
-  await cluster.follow(shorter);
-  await cluster.findings();
-  await succeed(cluster, "configs alter broker 2 log.retention.ms=-1");
-  const [longer] = await cluster.findings("settings-differ");
-  assert.match(longer.command ?? "", /--broker-defaults log.retention.ms=-1 /);
-  await cluster.follow(longer);
-});
+fault(
+  "if brokers differ in their retention, the command that samsa health prints sets the longest retention",
+  async (cluster) => {
+    await succeed(cluster, "configs alter broker 2 log.retention.ms=3600000");
+    const [shorter] = await cluster.findings("settings-differ");
+    assert.match(shorter.cause, /^log.retention.ms is 604800000 on nodes 1, 3, and 3600000 on node 2\./);
+    await cluster.follow(shorter);
+    await cluster.findings();
+    await succeed(cluster, "configs alter broker 2 log.retention.ms=-1");
+    const [longer] = await cluster.findings("settings-differ");
+    assert.match(longer.command ?? "", /--broker-defaults log.retention.ms=-1 /);
+    await cluster.follow(longer);
+  },
+);
 
 fault(
-  "a reassignment to a node that is down is cancelled by the printed command",
+  "a reassignment to a node that is down is cancelled by the command that samsa health prints",
   async (cluster) => {
     await cluster.stop(4);
     await cluster.kafka.admin().partitions.reassign([{ topic: "orders", partition: 0, replicas: [1, 2, 4] }]);
@@ -262,7 +271,7 @@ fault(
 );
 
 fault(
-  "a throttle is reported if it outlives its reassignment or stalls it, and the printed commands remove it",
+  "samsa health reports a throttle that outlives or stalls its reassignment, and its printed commands remove the throttle",
   async (cluster) => {
     const throttle = async () => {
       await succeed(cluster, "configs alter broker 4 follower.replication.throttled.rate=1");
@@ -282,7 +291,7 @@ fault(
 );
 
 fault(
-  "a transaction that its coordinator has forgotten is aborted by the printed command, and an open one is no finding",
+  "samsa health prints a command that aborts a hanging transaction, and does not report a normal open transaction",
   async (cluster) => {
     const { kafka, simulation } = cluster;
     const timestamp = simulation.world("client").clock.nowMs() - 3_600_000;
@@ -304,7 +313,7 @@ fault(
 const bucket = new SimulatedBucket();
 
 fault(
-  "remote storage that refuses copies is reported with the reason, until it works again",
+  "samsa health reports why remote storage refuses uploads, until uploads succeed again",
   async (cluster) => {
     await succeed(cluster, "configs alter --broker-defaults min.insync.replicas=2");
     await succeed(cluster, "configs alter topic orders remote.storage.enable=true");
@@ -320,7 +329,7 @@ fault(
   },
 );
 
-test("health refuses an unknown code in --ignore, and --wait without --without", () =>
+test("samsa health refuses an unknown code in --ignore, and --wait without --without", () =>
   SimulatedCommands.run({ nodes: 1 }, async (cluster) => {
     assert.match((await cluster.samsa("health", "--ignore", "node-dwon")).stderr, /did you mean node-down\?/);
     assert.equal((await cluster.samsa("health", "--wait")).stderr, "--wait requires --without.");

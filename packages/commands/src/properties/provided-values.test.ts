@@ -47,7 +47,7 @@ test("EnvVarConfigProvider substitutes an environment variable, also inside a lo
   assert.equal(await provided("${env:SAMSA_REF}"), "${env:SAMSA_TEST_PW}", "what is put in is not looked into");
 });
 
-test("an unresolved placeholder stays literal, with a warning if its config provider exists", async () => {
+test("an unresolved config placeholder stays literal, with a warning if its config provider exists", async () => {
   for (const text of ["${other:PW}", "${env:PW", "${env:}", "${ env:SAMSA_TEST_PW}", "${env:toString}", "${env}"])
     await assertKept(text);
   await assertKept("${x:y ${env:SAMSA_TEST_PW}");
@@ -62,7 +62,7 @@ test("an unresolved placeholder stays literal, with a warning if its config prov
   await assertKept("${env:SAMSA_TEST_PW}", { "config.providers": "late" });
 });
 
-test("allowlist.pattern must match the whole variable name", async () => {
+test("EnvVarConfigProvider's allowlist.pattern must match the whole variable name", async () => {
   const allowed = (pattern: string) =>
     provided("${env:SAMSA_OTHER}", { "config.providers.env.param.allowlist.pattern": pattern });
   assert.equal(await allowed("SAMSA_.*"), "oth");
@@ -91,7 +91,7 @@ test("DirectoryConfigProvider substitutes the whole content of a file", async ()
     await assertKept(`\${dir:${rest}}`);
 });
 
-test("allowed.paths restricts config providers, after symbolic links are resolved", async () => {
+test("allowed.paths restricts the files that config providers read, after symbolic links are resolved", async () => {
   const files = (paths: string) => ({ "config.providers.file.param.allowed.paths": paths });
   const directories = (paths: string) => ({ "config.providers.dir.param.allowed.paths": paths });
   assert.equal(
@@ -113,7 +113,7 @@ test("an unsupported config provider class fails the start and is named in the e
   });
 });
 
-test("an error shows the config provider placeholder, not its resolved value", async () => {
+test("a configuration error shows the config provider placeholder, not the resolved value", async () => {
   const settings = new Map(Object.entries({ ...classes, a: "${env:SAMSA_TEST_PW}" }));
   const refuse = (values: ReadonlyMap<string, string>) => {
     throw new StartError(`a=${values.get("a")} is not a number`);

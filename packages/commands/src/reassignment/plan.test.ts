@@ -48,7 +48,7 @@ const copiedOf = (partitions: readonly PartitionReplicas[], planned: readonly Pa
     0,
   );
 
-test("a balancing plan evens out replicas and leaders to within one, with the fewest copies", () => {
+test("a balancing plan makes brokers differ by at most one replica and one leader, and moves the fewest replicas", () => {
   fc.assert(
     fc.property(clusters({ racks: 0 }), (cluster) => {
       const { brokers, partitions } = cluster;
@@ -118,7 +118,7 @@ test("a balancing plan spreads each partition over the most racks, keeps brokers
     );
 });
 
-test("removing a broker copies only its replicas, and spreads them over the other brokers", () => {
+test("a plan that removes a broker moves only that broker's replicas, and spreads them over the other brokers", () => {
   fc.assert(
     fc.property(clusters({ racks: 0 }), (cluster) => {
       const [removed, ...brokers] = cluster.brokers;
@@ -132,7 +132,7 @@ test("removing a broker copies only its replicas, and spreads them over the othe
   );
 });
 
-test("raising and lowering the replication factor keeps the existing replicas", () => {
+test("a plan that raises or lowers the replication factor keeps the existing replicas", () => {
   fc.assert(
     fc.property(clusters({ racks: 0 }), fc.nat(), ({ brokers, partitions }, pick) => {
       const replicationFactor = 1 + (pick % brokers.length);
@@ -149,7 +149,7 @@ test("raising and lowering the replication factor keeps the existing replicas", 
   );
 });
 
-test("raising the replication factor spreads the leaders of a small topic as well as those of a large one", () => {
+test("raising the replication factor spreads the leaders of a small topic as well as those of a large topic", () => {
   const brokers = [1, 2, 3].map((id) => ({ id, rack: null }));
   const topic = (name: string, count: number) =>
     Array.from({ length: count }, (_, partition) => ({ topic: name, partition, replicas: [1] }));

@@ -60,14 +60,14 @@ async function planOf(cluster: Cluster, options: TargetAssignmentOptions): Promi
   return changes.map(({ after }) => `${after.topic} ${after.replicas.toSorted()}`);
 }
 
-test("--remove-broker with a replication factor also empties internal topics, and adds no replicas", async () => {
+test("reassign --remove-broker with a replication factor also moves internal topics off the broker, and does not raise any topic's replica count", async () => {
   const topics = { __consumer_offsets: [[1, 2, 3]], orders: [[1, 2, 3]], single: [[1]] };
   const options = { removeBroker: [3], replicationFactor: 2 };
   assert.deepEqual(await planOf({ hosts: ["a", "b", "c"], topics }, options), ["__consumer_offsets 1,2", "orders 1,2"]);
   assert.equal((await planOf({ hosts: ["a", "b", "c", "d"], topics }, options))[0], "__consumer_offsets 1,2,4");
 });
 
-test("a cordoned broker keeps its replicas, and gets new ones only if --brokers names it", async () => {
+test("a cordoned broker keeps its replicas, and gets new replicas only if reassign --brokers names it", async () => {
   const cluster = { hosts: ["a", "b", "c"], topics: { orders: [[1], [2], [2], [2], [2], [3]] }, cordoned: 3 };
   assert.deepEqual(await planOf(cluster, { removeBroker: [1] }), ["orders 2"]);
   assert.deepEqual(await planOf(cluster, { balance: true, topics: "orders" }), ["orders 1"]);
@@ -75,12 +75,12 @@ test("a cordoned broker keeps its replicas, and gets new ones only if --brokers 
   await assert.rejects(planOf(cluster, { replicationFactor: 3 }), /2 brokers are available and not cordoned/);
 });
 
-test("a reassignment places new replicas on a different machine than the existing ones", async () => {
+test("a reassignment places new replicas on a different machine than the existing replicas", async () => {
   const cluster = { hosts: ["a", "a", "b"], topics: { orders: [[1], [2]], other: [[3], [3]] } };
   assert.deepEqual(await planOf(cluster, { topics: "orders", replicationFactor: 2 }), ["orders 1,3", "orders 2,3"]);
 });
 
-test("the free space of a target broker is the sum over all its log directories", async () => {
+test("the free space of a reassignment's target broker is the sum over all its log directories", async () => {
   const cluster = { hosts: ["a", "b"], topics: { orders: [[1], [1]] }, bytes: 600, directories: 2 };
   assert.deepEqual(await planOf(cluster, { replicationFactor: 2 }), ["orders 1,2", "orders 1,2"]);
 });

@@ -29,7 +29,7 @@ const inJson = (value: string | Buffer | null, valueType?: ValueTypeName, isOutp
     }
   ).value;
 
-test("consume detects int32, int64 and float64 values by their bytes and prints them as numbers", () => {
+test("samsa consume detects int32, int64 and float64 values by their bytes and prints them as numbers", () => {
   const negative = -42;
   for (const number of [0, 7, 1000, negative, 1_789_000_000_123]) {
     assert.equal(printed(int64.encode(number) as Buffer), String(number));
@@ -43,13 +43,13 @@ test("consume detects int32, int64 and float64 values by their bytes and prints 
   assert.deepEqual([printed(large), inJson(large)], ["1152921504606846975", "1152921504606846975"]);
 });
 
-test("consume --json keeps the digits of decimals and the sign of zero in a value with a schema", () => {
+test("samsa consume --json keeps the digits of decimals and the sign of zero in a value with a schema", () => {
   const value = new SchemaDecodedValue([exactNumber("12345678901234567.89"), -0, 2n ** 53n], 1);
   const line = String(createJsonRecordFormatter({ isOutputTty: false })(Object.assign(recordOf(null), { value })));
   assert.match(line, /"value":\["12345678901234567\.89",-0\.0,"9007199254740992"\]/);
 });
 
-test("consume prints text unchanged, even if it has the length of a binary number", () => {
+test("samsa consume prints text unchanged, even if it has the length of a binary number", () => {
   for (const text of ["1234", "12345678", "\x1b[0m", "\x1b[32mok!", "a\tb\n", "änne", "", "größer"]) {
     assert.equal(printed(text), Buffer.from(text).toString("latin1"));
     assert.equal(inJson(text), text);
@@ -58,7 +58,7 @@ test("consume prints text unchanged, even if it has the length of a binary numbe
   for (const text of ["caf\xe9", "\xe9t\xe9 2026"]) assert.equal(printed(Buffer.from(text, "latin1")), text);
 });
 
-test("an explicit value type overrides detection, and bytes of the wrong length are an error", () => {
+test("in samsa consume, an explicit value type overrides detection, and a value of the wrong length is an error", () => {
   assert.equal(printed("12345678", "int64"), "3544952156018063160");
   assert.equal(printed(float32.encode(1.1) as Buffer, "float32"), "1.1");
   const seven = int64.encode(7) as Buffer;
@@ -70,7 +70,7 @@ test("an explicit value type overrides detection, and bytes of the wrong length 
   });
 });
 
-test("on a terminal, consume distinguishes null, empty and malformed text, and neutralizes control characters", () => {
+test("on a terminal, samsa consume distinguishes null, empty and malformed text, and neutralizes control characters", () => {
   const onTerminal = (value: string | Buffer | null) =>
     Buffer.from(printed(value, undefined, true), "latin1").toString();
   assert.deepEqual([null, "null", "", '""'].map(onTerminal), ["null", '"null"', '""', '"\\"\\""']);

@@ -8,7 +8,7 @@ import { createAuthenticator, createRegistryServer } from "@samsa/servers/regist
 import { startNode } from "samsa";
 import { callCommand } from "../testing/call-command.ts";
 
-test("consume decodes values by their registry schemas without losing digits", async (context) => {
+test("samsa consume decodes values by their registry schemas without losing digits", async (context) => {
   await using node = await startNode({ topics: { orders: 1 } });
   await using registry = await openTestRegistry(new FakeSchemasTopic());
   const server = createRegistryServer({ registry, authenticate: createAuthenticator(undefined, "_schemas") });
@@ -59,7 +59,7 @@ test("consume decodes values by their registry schemas without losing digits", a
   assert.match(refused.stderr, /basic\.auth\.user\.info requires schema\.registry\.url/);
 });
 
-test("produce encodes JSON lines with the topic's latest schemas, and consume prints the same lines", async (context) => {
+test("samsa produce encodes JSON lines with the topic's latest schemas, and consume prints the same lines", async (context) => {
   await using node = await startNode({ topics: { orders: 1, sales: 1, prices: 1 } });
   await using registry = await openTestRegistry(new FakeSchemasTopic());
   const server = createRegistryServer({ registry, authenticate: createAuthenticator(undefined, "_schemas") });
@@ -105,7 +105,7 @@ test("produce encodes JSON lines with the topic's latest schemas, and consume pr
   }
 });
 
-test("with a sidecar registry, produce and consume in a pipe leave bytes unchanged unless --registry is given", async () => {
+test("with a sidecar registry, samsa produce and consume in a pipe leave bytes unchanged unless --registry is given", async () => {
   await using node = await startNode({ topics: { orders: 1 }, registry: true });
   const brokers = node.bootstrapServers;
   const type = { type: "record", name: "Order", fields: [{ name: "id", type: "int" }] };
@@ -127,7 +127,7 @@ test("with a sidecar registry, produce and consume in a pipe leave bytes unchang
   assert.notEqual(await consume(true, "orders", "--no-registry"), decoded);
 });
 
-test("consume and produce keep the branch of a union, and report invalid UTF-8 and unknown fields", async (context) => {
+test("samsa consume and produce keep the branch of a union, and report invalid UTF-8 and unknown fields", async (context) => {
   await using node = await startNode({ topics: { unions: 1, copies: 1, damaged: 1 } });
   await using registry = await openTestRegistry(new FakeSchemasTopic());
   const server = createRegistryServer({ registry, authenticate: createAuthenticator(undefined, "_schemas") });

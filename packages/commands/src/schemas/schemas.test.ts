@@ -16,7 +16,7 @@ const order = (...fields: readonly string[]) =>
   `{\r\n  "type": "record", "name": "Order",\r\n  "fields": [${fields.join(", ")}]\r\n}\r\n`;
 const id = '{"name": "id", "type": "long"}';
 
-test("schemas are registered from files, checked, shown and deleted", async (context) => {
+test("samsa schemas registers schemas from files, and checks, shows and deletes them", async (context) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-schemas-"));
   await using registry = await openTestRegistry(new FakeSchemasTopic());
   const server = createRegistryServer({ registry, authenticate: createAuthenticator(undefined, "_schemas") });

@@ -59,7 +59,7 @@ after(async () => {
   rmSync(directory, { recursive: true });
 });
 
-test("a pull query prints a table with exact numbers and without raw control characters", async () => {
+test("the SQL prompt prints a pull query's table with exact numbers and without raw control characters", async () => {
   const { code, output, stderr } = await callSqlCommand([server.address, "--execute", "SELECT * FROM t;"]);
   assert.deepEqual([code, stderr], [0, ""]);
   assert.equal(
@@ -73,12 +73,12 @@ test("a pull query prints a table with exact numbers and without raw control cha
   );
 });
 
-test("a query with unreadable rows prints the server's warning apart from the result", async () => {
+test("the SQL prompt prints the server's warning about unreadable rows apart from the query's result", async () => {
   const { code, output, stderr } = await callSqlCommand([server.address, "--execute", "SELECT * FROM bad;"]);
   assert.deepEqual([code, output, stderr.trim()], [0, "", "Warning: CITY is INTEGER"]);
 });
 
-test("sql --json prints one object per row and one value per statement result", async () => {
+test("samsa sql --json prints one object per row and one value per statement result", async () => {
   // The encoding in which the Windows shell writes files.
   const script = Buffer.from("\ufeffSELECT * FROM t;\r\nSHOW STREAMS;", "utf16le");
   const { output } = await callSqlCommand([server.address, "--json"], script);
@@ -87,7 +87,7 @@ test("sql --json prints one object per row and one value per statement result", 
   assert.deepEqual(JSON.parse(third ?? ""), streams);
 });
 
-test("a tombstone in a query result is shown as a deleted row", async () => {
+test("the SQL prompt shows a tombstone in a query result as a deleted row", async () => {
   const statement = "SELECT * FROM gone EMIT CHANGES;";
   const { output } = await callSqlCommand([server.address, "-e", statement]);
   assert.match(output, /\n3 +deleted +deleted\n$/);
@@ -110,7 +110,7 @@ test("a SQL script stops at the first error, and the error names the file", asyn
   assert.equal(requests[1]?.commandSequenceNumber, 7, "the server waits until the stream is there");
 });
 
-test("properties from SET and variables from DEFINE are sent with each later statement", async () => {
+test("the SQL prompt sends properties from SET and variables from DEFINE with each later statement", async () => {
   const script = `SET 'auto.offset.reset'='earliest'; SET 'x'='1'; UNSET 'x'; define City='Oslo'; SHOW STREAMS;`;
   assert.equal((await callSqlCommand([server.address, "--define", "day=1"], script)).code, 0);
   const { streamsProperties, sessionVariables } = server.requests.at(-1) ?? {};
@@ -185,7 +185,7 @@ test("a pull query on a non-materialized table prints a one-time hint that it re
   rmSync(join(directory, "samsa"), { recursive: true });
 });
 
-test("an unreachable address, or one that is not a SQL server, gets a one-line error", async () => {
+test("the SQL prompt prints a one-line error if its address is unreachable or is not a SQL server", async () => {
   const absent = await callSqlCommand(["127.0.0.1:1", "-e", "SHOW STREAMS;"]);
   assert.equal(absent.code, 1);
   assert.match(
@@ -194,7 +194,7 @@ test("an unreachable address, or one that is not a SQL server, gets a one-line e
   );
 });
 
-test("the SQL prompt reads multi-line statements and streams rows; Ctrl-C ends the query, then the prompt", {
+test("the SQL prompt reads multi-line statements and streams rows; the first Ctrl-C ends the query, and the second the prompt", {
   timeout: 20_000,
 }, async () => {
   const typing = startSqlPrompt([server.address], 40);

@@ -12,7 +12,7 @@ after(() => rmSync(directory, { recursive: true }));
 const points =
   "CREATE STREAM points (id VARCHAR KEY, x DOUBLE, y DOUBLE) WITH (KAFKA_TOPIC='points', VALUE_FORMAT='JSON');";
 
-test("sql test reports passed and failed tests, with the location of the mismatched row", async () => {
+test("samsa sql test reports passed and failed tests, with the location of the mismatched row", async () => {
   const text = `--@test: distances
 ${points}
 CREATE STREAM far AS SELECT id, DISTANCE(x, y) AS d FROM points;
@@ -47,7 +47,7 @@ export const distance = scalar("DISTANCE", ["DOUBLE", "DOUBLE"], "DOUBLE", (a: n
   assert.match(stderr, /1 of 3 tests failed/);
 });
 
-test("sql test supports RUN SCRIPT and asserts WRAP_SINGLE_VALUE", async () => {
+test("samsa sql test supports RUN SCRIPT and asserts WRAP_SINGLE_VALUE", async () => {
   const folder = join(directory, "shared");
   mkdirSync(folder);
   writeFileSync(join(folder, "points.sql"), points);
@@ -74,7 +74,7 @@ RUN SCRIPT 'endless.sql';
   assert.match(output, /✖ without end .*\n.*Scripts are nested more than 10 deep/);
 });
 
-test("sql test rejects invalid test files and names the file", async () => {
+test("samsa sql test rejects invalid test files and names the file", async () => {
   writeFileSync(join(directory, "empty.sql"), "SELECT 1;");
   const { code, stderr } = await callSqlCommand(["test", join(directory, "empty.sql")]);
   assert.equal(code, 1);
@@ -86,7 +86,7 @@ test("sql test rejects invalid test files and names the file", async () => {
   );
 });
 
-test("sql test --json prints one JSON value per test", async () => {
+test("samsa sql test --json prints one JSON value per test", async () => {
   const file = join(directory, "one.sql");
   writeFileSync(
     file,

@@ -40,7 +40,7 @@ function sync(bed: Bed, groupId: string, { memberId = "", generationId = -1 }: J
   return bed.run(syncGroup, { ...member, assignments: [{ memberId, assignment }] });
 }
 
-test("a SyncGroup assignment that the log rejects fails only that request, and the group continues", async () => {
+test("a SyncGroup assignment that the log rejects fails only that request, and the group stays usable", async () => {
   const bed = await bedWith();
   const [first, other] = [join(bed, "g"), join(bed, "h")];
   await bed.pass();
@@ -60,7 +60,7 @@ test("a SyncGroup assignment that the log rejects fails only that request, and t
   assert.deepEqual((await small).assignment, Buffer.from("all"));
 });
 
-test("a classic group above group.max.size rebalances when it is loaded", async () => {
+test("a classic group above group.max.size rebalances when a coordinator loads it", async () => {
   const current = { ...settings, initialRebalanceDelayMs: 100 };
   const bed = await bedWith(current);
   const joins = [join(bed, "g"), join(bed, "g")];
@@ -78,7 +78,7 @@ test("a classic group above group.max.size rebalances when it is loaded", async 
   assert.deepEqual(errors, [errorCode.NONE, errorCode.GROUP_MAX_SIZE_REACHED]);
 });
 
-test("pending member ids are limited, and are released when their sessions expire", async () => {
+test("a classic group limits its pending member ids, and releases them when their sessions expire", async () => {
   const bed = await bedWith();
   const send = async () => (await join(bed, "g", { apiVersion: 9 })).errorCode;
   const first = send();

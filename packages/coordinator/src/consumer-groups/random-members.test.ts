@@ -228,7 +228,7 @@ const beats = Array.from({ length: 8 }, () => "beat" as const);
 const names = Object.keys(events) as (keyof typeof events)[];
 const step = fc.tuple(fc.constantFrom(...beats, ...names), fc.nat(4));
 
-test("in a consumer group no partition has two owners, and each has one once the group is stable", async () => {
+test("in a consumer group no partition has two owners, and each partition has an owner once the group is stable", async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(step, { maxLength: stepsMax, size: "max" }), async (walk) => {
       const world = new World();

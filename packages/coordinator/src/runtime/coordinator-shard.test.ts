@@ -105,7 +105,7 @@ test("a new coordinator loads uncommitted records and serves requests without wa
   assert.deepStrictEqual(await coordinator.run(read, undefined), ["a"]);
 });
 
-test("a coordinator that must wait for its log to be committed serves only read-only requests until then", async () => {
+test("a coordinator that must wait for its log to be committed serves only read-only requests while it waits", async () => {
   const coordinator = bed({ needsCommittedLog: true });
   await coordinator.pass();
   coordinator.log.isAlone = true;
@@ -117,7 +117,7 @@ test("a coordinator that must wait for its log to be committed serves only read-
   assert.deepStrictEqual(await coordinator.run({ ...read, isReport: true }, undefined), ["a"]);
 });
 
-test("an append that the log rejects fails only its request, and the coordinator's own records are retried", async () => {
+test("a coordinator's append that the log rejects fails only its request, and the coordinator's own records are retried", async () => {
   const coordinator = bed();
   await coordinator.pass();
   void coordinator.run(write, "a");
@@ -141,7 +141,7 @@ test("an append that the log rejects fails only its request, and the coordinator
   assert.strictEqual(reads.callCount(), 0);
 });
 
-test("a failed coordinator write is rolled back, and the requests that waited for it fail", async () => {
+test("a failed coordinator write is rolled back, and the requests that waited for that write fail", async () => {
   const coordinator = bed();
   await coordinator.pass();
   coordinator.log.failing = errorCode.KAFKA_STORAGE_ERROR;
@@ -171,7 +171,7 @@ test("a coordinator request that waits for other requests fails when leadership 
   assert.strictEqual(await response, errorCode.NOT_COORDINATOR);
 });
 
-test("a coordinator timer writes records, is replaced by one with the same key, and is canceled on resignation", async () => {
+test("a coordinator timer writes records, is replaced by a timer with the same key, and is canceled on resignation", async () => {
   const coordinator = bed();
   await coordinator.pass();
   const schedule: CoordinatorOperation<Texts, string, string, Response> = {
@@ -228,7 +228,7 @@ test("a coordinator's responses for later records still wait when an earlier tra
   assert.deepStrictEqual(responses, [["behind"]]);
 });
 
-test("a response that depends on a transaction marker waits for that marker's commit only", async () => {
+test("a coordinator's response that depends on a transaction marker waits for that marker's commit only", async () => {
   const coordinator = bed();
   await coordinator.pass();
   const responses: Response[] = [];
@@ -244,7 +244,7 @@ test("a response that depends on a transaction marker waits for that marker's co
   later();
 });
 
-test("records that are still being written when a coordinator loads become part of its state", async () => {
+test("records that are still being written when a coordinator loads become part of the loaded state", async () => {
   const coordinator = bed();
   await coordinator.pass();
   void coordinator.run(write, "late");

@@ -142,7 +142,7 @@ const beats = Array.from({ length: 10 }, () => "beat" as const);
 const names = Object.keys(events) as (keyof typeof events)[];
 const step = fc.tuple(fc.constantFrom(...beats, ...names), fc.nat(memberIds.length - 1));
 
-test("a share group assigns only initialized partitions, and all of them once it is stable", async () => {
+test("a share group assigns only initialized partitions, and assigns every initialized partition once the group is stable", async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(step, { maxLength: stepsMax, size: "max" }), async (walk) => {
       const world = new World();

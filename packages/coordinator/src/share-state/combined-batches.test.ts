@@ -48,7 +48,7 @@ test("combining share state batches in any order keeps the latest state of each 
   }
 });
 
-test("a share state batch whose last offset is below its first is ignored", () => {
+test("a share state batch whose last offset is below its first offset is ignored", () => {
   const backwards = { first: 9, last: 3, state: 2, deliveries: 1 };
   const valid = { first: 4, last: 5, state: 2, deliveries: 1 };
   assert.deepEqual(mergeShareStateBatches([], [backwards, valid], -1), [valid]);

@@ -68,7 +68,7 @@ function bed(): CoordinatorTestBed<ShareCoordinatorState, ShareStateRecord> {
 
 const transcripts = join(import.meta.dirname, "testdata");
 for (const file of readdirSync(transcripts)) {
-  test(file.replace(".txt", "").replaceAll("-", " "), async () => {
+  test(`the share coordinator matches the transcript: ${file.replace(".txt", "").replaceAll("-", " ")}`, async () => {
     const path = join(transcripts, file);
     const transcript = readFileSync(path, "utf8");
     const played = await bed().play(transcript);
@@ -77,7 +77,7 @@ for (const file of readdirSync(transcripts)) {
   });
 }
 
-test("the share state of a topic that was deleted while no coordinator ran is deleted after loading", async () => {
+test("the share state of a topic that was deleted while no coordinator ran is removed when a coordinator loads it", async () => {
   const coordinator = bed();
   await coordinator.play('initialize a {"startOffset":0}');
   coordinator.runtime.end(0);

@@ -16,14 +16,14 @@ function bytesOf(transaction: typeof open, transactionVersion: number): string |
     .value?.toString("hex");
 }
 
-test("transaction log records have the expected bytes, with and without an open transaction", () => {
+test("with transaction.version 2, an empty and an open transaction are encoded byte for byte in value version 1", () => {
   const head = "0001000000000000000000040000ea60";
   assert.equal(bytesOf(empty, 2), `${head}0000000001a292c3960bffffffffffffffff0100080000000000000000`);
   const times = "000001a292c3a51c000001a292c3a51c";
   assert.equal(bytesOf(open, 2), `${head}01020274020000000000${times}020008000000000000000002020002`);
 });
 
-test("transaction.version 0 writes the old transaction log format, and both formats are read", () => {
+test("transaction.version 0 writes the old transaction log format, and the old and new formats are both read", () => {
   const decided = prepareCommitOrAbort(open, {
     isCommit: true,
     version: 0,

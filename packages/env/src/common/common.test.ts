@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { BoundedMap, backoffMs, createRealWorld, messageOf, silentLogger, sleep } from "../index.ts";
 
-test("messageOf returns the messages within an AggregateError that has none", () => {
+test("messageOf returns the inner errors' messages for an AggregateError without a message", () => {
   assert.equal(messageOf(new AggregateError([new Error("::1 refused"), "timeout"])), "::1 refused, timeout");
   assert.equal(messageOf(new AggregateError([new Error("inner")], "outer")), "outer");
 });

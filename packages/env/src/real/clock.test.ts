@@ -8,7 +8,7 @@ function fired(delayMs: number): Promise<void> {
   return new Promise((resolve) => realClock.setTimer(delayMs, resolve));
 }
 
-test("a timer never fires before its delay has passed", async () => {
+test("a timer of the real clock never fires before its delay has passed", async () => {
   for (const delayMs of [0, 0.3, 1, 1.7, 2, 3.4]) {
     const startMs = realClock.monotonicMs();
     await fired(delayMs);
@@ -16,7 +16,7 @@ test("a timer never fires before its delay has passed", async () => {
   }
 });
 
-test("timers never fire synchronously, and equal timers fire in the order they were set", async () => {
+test("real timers never fire synchronously, and timers with equal delays fire in the order they were set", async () => {
   const order: number[] = [];
   for (let index = 0; index < 5; index++) realClock.setTimer(1, () => order.push(index));
   assert.deepEqual(order, []);

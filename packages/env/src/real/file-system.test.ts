@@ -31,7 +31,7 @@ function sync(file: File): Promise<FileSystemError | undefined> {
   return new Promise((resolve) => file.sync(resolve));
 }
 
-test("open mode read requires the file, write creates it, and create fails if it exists", async () => {
+test("opening a file in mode read requires the file, mode write creates it, and mode create fails if it exists", async () => {
   for (const open of [
     files.open,
     async (path: string, mode: "read" | "write" | "create") => files.openNow(path, mode),
@@ -47,7 +47,7 @@ test("open mode read requires the file, write creates it, and create fails if it
   }
 });
 
-test("a write of 5,000 buffers keeps their order, synchronously and on the thread pool", async () => {
+test("a file write of 5,000 buffers keeps their order, synchronously and on the thread pool", async () => {
   const parts = Array.from({ length: 5000 }, (_, index) => Buffer.from(`${index},`));
   const expected = Buffer.concat(parts);
   const file = await files.open(freshPath(), "write");
@@ -152,7 +152,7 @@ function overwritten(content: Buffer, by: Buffer, position: number): Buffer<Arra
   return whole;
 }
 
-test("a synchronous call that overlaps a pending write is rejected, and close waits for pending calls", async () => {
+test("a synchronous file call that overlaps a pending write is rejected, and close waits for pending calls", async () => {
   const file = await files.open(freshPath(), "write");
   const written = write(file, [Buffer.alloc(100, 1)], 0);
   assert.throws(() => file.readNow(Buffer.alloc(1), 99), assert.AssertionError);
@@ -176,7 +176,7 @@ test("truncate shrinks and extends a file", async () => {
   await file.close();
 });
 
-test("directories are created recursively, listed in sorted order and removed recursively", async () => {
+test("the file system creates and removes directories recursively, and lists their entries in sorted order", async () => {
   const directory = join(root, "a", "b");
   await files.makeDirectory(directory);
   await files.makeDirectory(directory);
@@ -192,7 +192,7 @@ test("directories are created recursively, listed in sorted order and removed re
   await assert.rejects(files.syncDirectory(directory), { code: "ENOENT" });
 });
 
-test("rename and replace overwrite the target file", async () => {
+test("the file system's rename and replace overwrite the target file", async () => {
   const [from, to] = [freshPath(), freshPath()];
   await files.replace(from, "new");
   await files.replace(to, Buffer.from("old"));
@@ -206,7 +206,7 @@ test("rename and replace overwrite the target file", async () => {
   await assert.rejects(files.rename(from, to), { code: "ENOENT" });
 });
 
-test("renameToNew never replaces a file", async () => {
+test("renameToNew never replaces an existing file", async () => {
   const [from, to] = [freshPath(), freshPath()];
   await files.replace(from, "first");
   await files.renameToNew(from, to);
@@ -228,7 +228,7 @@ test("the file system reports file status and free space", async () => {
   assert.ok(space.totalBytes >= space.usableBytes && space.usableBytes > 0);
 });
 
-test("a file lock excludes this process and others, leaves the file empty and can be acquired again", async () => {
+test("a file lock blocks a second lock in this or another process, leaves the file empty and can be acquired again", async () => {
   const path = join(root, ".lock");
   const inOtherProcess = (): string => {
     const script = `import { realFileSystem as files } from ${JSON.stringify(import.meta.resolve("./file-system.ts"))};
@@ -289,7 +289,7 @@ test("synchronous file system calls give the same results as asynchronous ones",
   assert.throws(() => files.readWholeNow(join(path, "none")), { code: "ENOENT", operation: "read" });
 });
 
-test("replace writes the complete file and leaves no temporary file, with all options", async () => {
+test("the file system's replace writes the complete file and leaves no temporary file, with all options", async () => {
   for (const options of [{}, { quickly: true }, { quickly: true, nameLater: true }, { nameLater: true }]) {
     const path = freshPath();
     await files.replace(path, "a longer content", options);

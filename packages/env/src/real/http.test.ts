@@ -43,7 +43,7 @@ test("an HTTP response body that is too large or incomplete is an error, with an
   }
 });
 
-test("both HTTP timeouts apply before the headers and within the body", async (context) => {
+test("timeoutMs and idleTimeoutMs apply while an HTTP request waits for the headers and while it reads the body", async (context) => {
   const { request } = await serve(context, ({ url }, response) => url === "/body" && response.write("x"));
   for (const path of ["headers", "body"])
     for (const timeout of [{ timeoutMs: 50 }, { idleTimeoutMs: 50 }])
@@ -70,7 +70,7 @@ test("an HTTP stream yields chunks as they arrive, and an abort or an early end 
   await closed;
 });
 
-test("HTTP requests of a pool share its connections, and other requests have their own", async (context) => {
+test("HTTP requests of a pool share its connections, and other requests get their own connections", async (context) => {
   const { server, request } = await serve(context, (_, response) => response.end());
   let connections = 0;
   server.on("connection", () => connections++);

@@ -96,9 +96,9 @@ async function accepting(network: RealNetwork): Promise<{ listener: Listener; se
 
 for (const reading of ["fast", "copying"] as const) {
   const network = new RealNetwork({ logger: silentLogger, reading });
-  const named = (name: string): string => `${reading} reading: ${name}`;
+  const named = (name: string): string => `${name} (${reading} reads)`;
 
-  test(named("bytes arrive whole and in order, whatever the owner's buffers and the sender's parts"), async () => {
+  test(named("a TCP connection delivers all bytes in order, for any sizes of read buffers and writes"), async () => {
     const sizes = fc.array(fc.integer({ min: 0, max: 70_000 }), { maxLength: 30, size: "max" });
     const buffers = fc.array(fc.integer({ min: 1, max: 40_000 }), { minLength: 1, maxLength: 8 });
     await fc.assert(
@@ -120,7 +120,7 @@ for (const reading of ["fast", "copying"] as const) {
     );
   });
 
-  test(named("opened comes first, closed last and once; addresses and numbers are known"), async () => {
+  test(named("a TCP connection emits opened first and closed last and once, and reports its addresses"), async () => {
     const { listener, server } = await accepting(network);
     const client = new Recorder();
     const connection = network.connect({ host, port: listener.port }, client);
@@ -141,7 +141,7 @@ for (const reading of ["fast", "copying"] as const) {
     await listener.close();
   });
 
-  test(named("a write of more parts than the system takes at once arrives whole"), async () => {
+  test(named("a TCP write of more buffers than one system call accepts arrives complete"), async () => {
     const { listener, server } = await accepting(network);
     const connection = network.connect({ host, port: listener.port }, new Recorder());
     const parts = Array.from({ length: 5000 }, (_, index) => Buffer.from(`${index},`));
@@ -153,7 +153,7 @@ for (const reading of ["fast", "copying"] as const) {
     await listener.close();
   });
 
-  test(named("an empty write is done too"), async () => {
+  test(named("an empty TCP write calls its completion callback"), async () => {
     const { listener } = await accepting(network);
     const connection = network.connect({ host, port: listener.port }, new Recorder());
     assert.equal(await new Promise((resolve) => connection.write([], resolve)), undefined);
@@ -163,7 +163,7 @@ for (const reading of ["fast", "copying"] as const) {
   });
 
   test(
-    named("small writes beyond what the kernel takes arrive whole and in order, and each is told of once, in order"),
+    named("small TCP writes that overflow the socket buffer arrive in order, and complete once in order"),
     async () => {
       const { listener, server } = await accepting(network);
       server.onOpened = () => server.open.pause();
@@ -194,7 +194,7 @@ for (const reading of ["fast", "copying"] as const) {
     },
   );
 
-  test(named("destroyed right after a write, its sender is told before closed"), async () => {
+  test(named("a TCP write just before destroy gets its callback before the closed event"), async () => {
     const { listener, server } = await accepting(network);
     const client = new Recorder();
     const connection = network.connect({ host, port: listener.port }, client);
@@ -211,7 +211,7 @@ for (const reading of ["fast", "copying"] as const) {
     await listener.close();
   });
 
-  test(named("a reset by the peer closes with ECONNRESET"), async () => {
+  test(named("a reset by the peer closes a TCP connection with ECONNRESET"), async () => {
     const { listener, server } = await accepting(network);
     const peer = net.connect(listener.port, host);
     await server.untilReceived("opened");
@@ -221,7 +221,7 @@ for (const reading of ["fast", "copying"] as const) {
     await listener.close();
   });
 
-  test(named("a refused connection is closed with ECONNREFUSED and never opened"), async () => {
+  test(named("a refused TCP connection emits closed with ECONNREFUSED, and never opened"), async () => {
     const { listener } = await accepting(network);
     await listener.close();
     const client = new Recorder();
@@ -233,7 +233,7 @@ for (const reading of ["fast", "copying"] as const) {
     assert.ok((await failed) instanceof Error);
   });
 
-  test(named("destroyed with pending writes: each is told of its failure, before closed"), async () => {
+  test(named("destroying a TCP connection fails each pending write before the closed event"), async () => {
     const { listener, server } = await accepting(network);
     const peer = net.connect({ port: listener.port, host, onread: { buffer: Buffer.alloc(1), callback: () => false } });
     peer.on("error", () => {});
@@ -253,7 +253,7 @@ for (const reading of ["fast", "copying"] as const) {
     await listener.close();
   });
 
-  test(named("after a destroy inside received, nothing but closed"), async () => {
+  test(named("a TCP connection that is destroyed in its data callback emits only closed"), async () => {
     const { listener, server } = await accepting(network);
     server.bufferBytes = () => 10;
     server.onReceived = () => {
@@ -268,7 +268,7 @@ for (const reading of ["fast", "copying"] as const) {
     await listener.close();
   });
 
-  test(named("paused inside received, nothing comes until resume, then the rest"), async () => {
+  test(named("a TCP connection that is paused in its data callback delivers no data until it resumes"), async () => {
     const { listener, server } = await accepting(network);
     server.bufferBytes = () => 10;
     let pausedAt = 0;
@@ -291,7 +291,7 @@ for (const reading of ["fast", "copying"] as const) {
     await listener.close();
   });
 
-  test(named("paused at opening, nothing comes until resume"), async () => {
+  test(named("a TCP connection that is paused when it opens delivers no data until it resumes"), async () => {
     const { listener, server } = await accepting(network);
     server.onOpened = () => server.open.pause();
     const client = new Recorder();
@@ -305,7 +305,7 @@ for (const reading of ["fast", "copying"] as const) {
     await listener.close();
   });
 
-  test(named("a peer that only stopped sending still gets the answer"), async () => {
+  test(named("a peer that has half-closed its TCP connection still gets the response"), async () => {
     const { listener, server } = await accepting(network);
     const response = Buffer.alloc(3 << 20, 7);
     server.onReceived = () => server.open.write([response]);
@@ -319,7 +319,7 @@ for (const reading of ["fast", "copying"] as const) {
     await listener.close();
   });
 
-  test(named("end sends what is queued first"), async () => {
+  test(named("ending a TCP connection sends the queued data first"), async () => {
     const { listener, server } = await accepting(network);
     const client = new Recorder();
     network.connect({ host, port: listener.port }, client);
@@ -331,7 +331,7 @@ for (const reading of ["fast", "copying"] as const) {
     await listener.close();
   });
 
-  test(named("a write after the end fails"), async () => {
+  test(named("a write to an ended TCP connection fails"), async () => {
     const { listener } = await accepting(network);
     const client = new Recorder();
     const connection = network.connect({ host, port: listener.port }, client);
@@ -343,7 +343,7 @@ for (const reading of ["fast", "copying"] as const) {
     await listener.close();
   });
 
-  test(named("a closed listener frees its port and leaves open connections alone"), async () => {
+  test(named("a closed TCP listener frees its port, and its accepted connections stay open"), async () => {
     const { listener, server } = await accepting(network);
     const client = new Recorder();
     network.connect({ host, port: listener.port }, client);
@@ -358,7 +358,7 @@ for (const reading of ["fast", "copying"] as const) {
     await server.untilReceived("closed");
   });
 
-  test(named("a port that is taken rejects with EADDRINUSE"), async () => {
+  test(named("listening on a port that is in use fails with EADDRINUSE"), async () => {
     const { listener } = await accepting(network);
     const { port } = listener;
     await assert.rejects(
@@ -368,7 +368,7 @@ for (const reading of ["fast", "copying"] as const) {
     await listener.close();
   });
 
-  test(named("no handle is left behind"), async () => {
+  test(named("closed TCP connections and listeners leave no open handle"), async () => {
     const servers: Recorder[] = [];
     const listener = await network.listen({ host, port: 0 }, () => {
       servers.push(new Recorder());

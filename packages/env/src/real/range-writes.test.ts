@@ -68,7 +68,7 @@ async function until(condition: () => boolean): Promise<void> {
   while (!condition()) await new Promise((resolve) => setImmediate(resolve));
 }
 
-test("random writes of buffers and file ranges arrive complete and in order, and are counted", async (context) => {
+test("random socket writes of buffers and file ranges arrive complete and in order, and their bytes are counted", async (context) => {
   const { range } = fileOf(context);
   const length = fc.oneof(fc.integer({ min: 1, max: 9000 }), fc.integer({ min: 1, max: 3 * megabyte }));
   const part = fc.record({ isRange: fc.boolean(), position: fc.nat(20 * megabyte), length });
@@ -89,7 +89,7 @@ test("random writes of buffers and file ranges arrive complete and in order, and
   await fc.assert(property, { numRuns: 25 });
 });
 
-test("a file range waits for a slow reader without being copied, and end() waits for the range", async (context) => {
+test("a file range sent with sendfile waits for a slow reader without being copied, and end() waits for the range", async (context) => {
   const whole = fileOf(context).range();
   const { connection, events, write, readAll, closed } = await connected();
   write(Buffer.from("head"), whole, Buffer.from("tail"));
@@ -110,7 +110,7 @@ test("a peer that has half-closed its connection still gets the whole file range
   await closed;
 });
 
-test("a deleted file is closed while its reader is stalled, and the reader gets all bytes later", async (context) => {
+test("a deleted file is closed although a peer stalls during its sendfile, and the peer gets all bytes later", async (context) => {
   const { path, file, range } = fileOf(context);
   const { connection, write, readAll } = await connected();
   const [first, second] = [range(), range(5, 100_000)];
@@ -127,7 +127,7 @@ test("a deleted file is closed while its reader is stalled, and the reader gets 
   assert((await readAll()).equals(Buffer.concat([content, content.subarray(5, 100_005)])));
 });
 
-test("hundreds of files that are closed with unsent ranges keep few descriptors, and their bytes arrive", async (context) => {
+test("hundreds of files that are closed with unsent sendfile ranges keep few descriptors, and their bytes arrive", async (context) => {
   const { path } = fileOf(context);
   const { connection, write, readAll } = await connected();
   const descriptors = (): number => fs.readdirSync("/proc/self/fd").length;
@@ -229,7 +229,7 @@ for (const closer of ["owner", "peer"] as const) {
   });
 }
 
-test("loading sendfile through node:ffi prints no warning, and a Node without node:ffi works without it", () => {
+test("loading sendfile through node:ffi prints no warning, and a Node without node:ffi works without sendfile", () => {
   const module = JSON.stringify(import.meta.resolve("./system-calls.ts"));
   const program = `console.log(typeof (await import(${module})).loadZeroCopySystemCalls())`;
   const run = (...flags: string[]): string => {

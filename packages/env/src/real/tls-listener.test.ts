@@ -173,7 +173,7 @@ async function refuseCertificate(port: number): Promise<void> {
   client.destroy();
 }
 
-test("a TLS handshake failure is logged with the client's address, also if it has already disconnected", async () => {
+test("a TLS handshake failure is logged with the client's address, also if the client has already disconnected", async () => {
   await using listening = await listen(serving);
   const count = 8;
   for (let each = 0; each < count; each++) await refuseCertificate(listening.listener.port);

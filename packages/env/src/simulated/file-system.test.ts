@@ -35,7 +35,7 @@ function contentNow(world: World, path: string): string {
   return target.toString("latin1");
 }
 
-test("the simulated disk handles open modes, directories and names like a real one", async () => {
+test("the simulated disk handles open modes, directories and names like a real disk", async () => {
   const { world, settle } = oneHost();
   const { files } = world;
   await assert.rejects(settle(files.open("/a", "read")), { code: "ENOENT", operation: "open", path: "/a" });
@@ -173,7 +173,7 @@ test("a slow simulated disk delays asynchronous calls, but not synchronous ones"
   assert.equal(simulation.faultCounts["file-slow"], 1);
 });
 
-test("a full simulated disk writes what fits, reports the count, and has space again after a deletion", async () => {
+test("a full simulated disk writes the bytes that fit, reports their number, and has space again after a deletion", async () => {
   const { simulation, world, settle } = oneHost();
   const control = simulation.files("host");
   control.capacityBytes = 3 * 4096;
@@ -243,7 +243,7 @@ test("in a simulated crash, a directory sync preserves the name and a file sync 
   assert.equal(simulation.faultCounts["crash-lost-name"], 1);
 });
 
-test("in a simulated crash, a rename between directories survives in both or in neither", async () => {
+test("in a simulated crash, a rename between directories survives in both directories or in neither", async () => {
   const seen = new Set<string>();
   for (let seed = 1; seed <= 40; seed++) {
     const { simulation, world, settle } = oneHost(seed);
@@ -416,7 +416,7 @@ test("simulated crashes produce every kind of loss of unsynced content", async (
   }
 });
 
-test("synchronous calls on the simulated disk match asynchronous ones, including injected faults", async () => {
+test("synchronous calls on the simulated disk give the same results as asynchronous calls, including injected faults", async () => {
   const { simulation, world, settle } = oneHost();
   const { files } = world;
   await settle(files.makeDirectory("/d/b"));

@@ -162,7 +162,7 @@ test("simulated hosts are reachable by name and address, and loopback listeners 
   );
 });
 
-test("a closed simulated listener refuses connections, keeps open ones and frees its port", async () => {
+test("a closed simulated listener refuses connections, keeps accepted connections open and frees its port", async () => {
   const { simulation, listener, server, connection, run } = await connected();
   await run();
   await listener.close();
@@ -176,7 +176,7 @@ test("a closed simulated listener refuses connections, keeps open ones and frees
   await simulation.world("server").network.listen({ host: "", port: 9092 }, () => new Recorder());
 });
 
-test("a simulated write waits while the peer does not read, and destroy fails pending writes before closed", async () => {
+test("a simulated write waits while the peer does not read, and destroy fails pending writes before the closed event", async () => {
   const server = new Recorder();
   server.onOpened = (opened) => opened.pause();
   const { simulation, client, connection, run } = await connected({ server });
@@ -283,7 +283,7 @@ test("the simulated network refuses connections once or with a probability", asy
   assert.equal(simulation.faultCounts["network-refuse"], refused + 1);
 });
 
-test("simulated delays reorder data across connections, but not within one", async () => {
+test("simulated delays reorder data across connections, but not within a connection", async () => {
   const simulation = createSimulation({ seed: 5 });
   const arrivals: string[] = [];
   await simulation.world("server").network.listen({ host: "", port: 1 }, () => {
@@ -386,7 +386,7 @@ test("after a simulated crash, peers notice nothing until they send to the resta
   assert.equal(client.code, "ECONNRESET");
 });
 
-test("a network observer sees data in flight, delayed and delivered, and does not change the trace", async () => {
+test("an observer of the simulated network sees data in flight, delayed and delivered, and does not change the trace", async () => {
   const hashes: string[] = [];
   const seen: string[] = [];
   for (const isObserved of [false, true]) {

@@ -169,7 +169,7 @@ test("all promise callbacks of a simulated event run before the next event", asy
   assert.equal(await simulation.step(), false);
 });
 
-test("simulated timers fire by due time and then in creation order, and cancelled ones never fire", async () => {
+test("simulated timers fire by due time and then in creation order, and cancelled timers never fire", async () => {
   const simulation = createSimulation({ seed: 1 });
   const { clock } = simulation.world("host");
   const startMs = clock.nowMs();
@@ -191,7 +191,7 @@ test("simulated timers fire by due time and then in creation order, and cancelle
   assert.equal(clock.monotonicMs(), 20);
 });
 
-test("a simulation run reports why it ended", async () => {
+test("a simulation run reports whether the event limit, its condition, the time limit or idleness ended it", async () => {
   const simulation = createSimulation({ seed: 1 });
   const { clock } = simulation.world("host");
   let ticks = 0;

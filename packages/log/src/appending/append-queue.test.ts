@@ -55,7 +55,7 @@ test("a producer that abandoned its first batch continues with a new epoch", asy
   assert.strictEqual((await t.append(fromProducer(0, { producerEpoch: 1 }))).error, 0);
 });
 
-test("a new producer's later batches are rejected after a full queue rejected its first, also when sequences wrap", async () => {
+test("a new producer's later batches are rejected after a full queue rejected its first batch, also when sequences wrap", async () => {
   const t = await TestLog.open({ config: { ...smallTestLogConfig, segmentBytes: 1 << 27 } });
   const big = buildTestBatch({ values: ["x".repeat(1_000_000)] });
   const append = (records: Buffer): Promise<AppendResult> =>
@@ -95,7 +95,7 @@ test("a clean shutdown truncates the bytes that a failed write left after the lo
   assert.strictEqual((await t.settle(t.world.files.status(logPath)))?.size, sizeInBytes);
 });
 
-test("a failed write rejects all batched appends, also if they are more than a function call can take as arguments", async () => {
+test("a failed write rejects all batched appends, even more than fit into the arguments of one function call", async () => {
   const t = await TestLog.open({
     config: { ...smallTestLogConfig, segmentBytes: 1 << 30, segmentIndexBytes: 1 << 26 },
   });
@@ -119,7 +119,7 @@ test("a failed write rejects all batched appends, also if they are more than a f
   assert.strictEqual((await t.append(one)).baseOffset, 1);
 });
 
-test("a batch is indexed with the log config that applied when it was queued", async () => {
+test("a batch is indexed with the log config that applied when the batch was queued", async () => {
   const config = { ...smallTestLogConfig, segmentBytes: 1 << 20, segmentIndexBytes: 48, indexIntervalBytes: 4096 };
   const t = await TestLog.open({ config, isSlow: true });
   const batches = Array.from({ length: 20 }, (_, index) => buildTestBatch({ values: ["v"], timestamp: 1000 + index }));

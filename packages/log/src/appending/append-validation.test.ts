@@ -127,7 +127,7 @@ test("a compacted topic rejects records without a key", () => {
   assert(result.errorMessage?.includes("2 record errors"));
 });
 
-test("an invalid timestamp takes precedence over a missing key, except within the same record", () => {
+test("append validation reports an invalid timestamp before a missing key, except within the same record", () => {
   const errorOfRecords = (...records: { key: string | null; timestamp: number }[]) => {
     const bytes = buildRecordBatch({
       records: records.map(({ key, timestamp }) => ({
@@ -185,7 +185,7 @@ test("a batch is recompressed with the topic's compression.type, and its records
   }
 });
 
-test("at most 100 record errors are reported for a batch", () => {
+test("append validation reports at most 100 record errors for a batch", () => {
   const values = Array.from({ length: 5000 }, () => "v");
   const old = validateAppend(buildTestBatch({ values, timestamp: 1 }), context({ messageTimestampBeforeMaxMs: 1000 }));
   assert(old.valid === false);
@@ -247,7 +247,7 @@ test("append validation is deferred for a small batch whose records would block 
   }
 });
 
-test("a record that decompresses to more than the topic's limit is rejected, however small the others are", () => {
+test("a record that decompresses to more than the topic's limit is rejected, however small the batch's other records are", () => {
   const errorAt = (values: readonly string[], codec: Compression) =>
     errorOf(buildTestBatch({ values, timestamp: nowMs, compression: codec }), { maxDecompressedMessageBytes: 1000 });
   // Each record has seven bytes in addition to its value.

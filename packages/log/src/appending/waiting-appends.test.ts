@@ -29,7 +29,7 @@ function smallBomb(name: string): Buffer {
   return buildTestBatch({ values: [name + "x".repeat(5_000_000)], compression: compression.SNAPPY });
 }
 
-test("appends keep their order when large ones take several event loop iterations", async () => {
+test("appends keep their order when large appends take several event loop iterations", async () => {
   const t = await TestLog.open({ config });
   let turns = 0;
   const count = (): void => {
@@ -60,7 +60,7 @@ test("appends keep their order when large ones take several event loop iteration
 });
 
 for (const end of ["close", "abandon"] as const) {
-  test(`appends that are waiting or being decompressed fail at ${end} and release their memory`, async () => {
+  test(`appends that are waiting or being decompressed fail on the log's ${end}(), and release their memory`, async () => {
     for (const codec of codecs) {
       const t = await TestLog.open({ config });
       const appends = ["a", "b", "c", "d", "e"].map((name) => t.start(bomb(name, codec)));
@@ -171,7 +171,7 @@ function pipelined(codec: (typeof codecs)[number], damaged = -1): Buffer[] {
   });
 }
 
-test("a producer's pipelined small and large batches keep their sequence, and retries are duplicates", async () => {
+test("a producer's pipelined small and large batches keep their sequence, and retries are detected as duplicates", async () => {
   for (const codec of codecs) {
     const t = await TestLog.open({ config });
     const all = [...pipelined(codec), ...pipelined(codec)].map((batch) => t.start(batch));
@@ -259,7 +259,7 @@ test("requests for decompression memory wait in order, and a sole request may ex
 });
 
 for (const isGranted of [false, true]) {
-  test(`an append that fails ${isGranted ? "after memory was granted" : "while waiting for memory"} leaks none`, async () => {
+  test(`an append that fails ${isGranted ? "after memory was granted" : "while waiting for memory"} leaks no decompression memory`, async () => {
     const { clock, runTurns } = createFrozenClock();
     const turns = new DecompressionBudget(clock);
     const { memory } = turns;

@@ -110,7 +110,7 @@ class ScrubbedStore {
   }
 }
 
-test("the scrubber reports a flipped bit below the recovery point once per round, and truncates nothing", async () => {
+test("the log scrubber reports a flipped bit below the recovery point once per round, and truncates nothing", async () => {
   const t = await ScrubbedStore.open();
   const log = await t.fill();
   await t.fill("b");
@@ -155,7 +155,7 @@ test("the scrubber reports a flipped bit below the recovery point once per round
   assert.strictEqual(t.pool.outstanding, 0);
 });
 
-test("the scrubber skips a topic with samsa.scrub.enable=false from the next round on", async () => {
+test("the log scrubber skips a topic with samsa.scrub.enable=false from the next round on", async () => {
   const t = await ScrubbedStore.open();
   const log = await t.fill();
   await t.fill("b");
@@ -169,7 +169,7 @@ test("the scrubber skips a topic with samsa.scrub.enable=false from the next rou
   assert.strictEqual(t.reported.length, 1);
 });
 
-test("the scrubber reports corruption in unflushed data as above the recovery point", async () => {
+test("the log scrubber reports corruption in unflushed data as above the recovery point", async () => {
   const t = await ScrubbedStore.open();
   const log = await t.fill();
   // The first batch starts a segment, and that flushes everything before it.
@@ -184,7 +184,7 @@ test("the scrubber reports corruption in unflushed data as above the recovery po
   await t.settle(t.store.close());
 });
 
-test("the scrubber skips the rest of a segment after an invalid batch length, and reads the other segments", async () => {
+test("after an invalid batch length, the log scrubber continues with the next segment", async () => {
   const t = await ScrubbedStore.open();
   const log = await t.fill();
   const { file, position } = await t.damage("a", 2);
@@ -203,7 +203,7 @@ test("the scrubber skips the rest of a segment after an invalid batch length, an
   await t.settle(t.store.close());
 });
 
-test("the scrubber keeps to its rate limit and does not delay a shutdown", async () => {
+test("the log scrubber keeps to its rate limit and does not delay a shutdown", async () => {
   const slow = await ScrubbedStore.open({ bytesPerSecondMax: 100 });
   await slow.fill();
   await slow.pass(5000);
@@ -219,7 +219,7 @@ test("the scrubber keeps to its rate limit and does not delay a shutdown", async
   await never.settle(never.store.close());
 });
 
-test("deletion, truncation and retention during a scrub are not delayed and not reported as corruption", async () => {
+test("deletion, truncation and retention during a log scrub are not delayed and not reported as corruption", async () => {
   const t = await ScrubbedStore.open({ bytesPerSecondMax: 4000 });
   const kept = await t.fill("kept");
   await t.fill("gone");
@@ -248,7 +248,7 @@ test("deletion, truncation and retention during a scrub are not delayed and not 
   assert.strictEqual(t.pool.outstanding, 0);
 });
 
-test("a truncation just before the scrubber reads a segment is not reported as corruption", async () => {
+test("a truncation just before the log scrubber reads a segment is not reported as corruption", async () => {
   const t = await ScrubbedStore.open({ intervalMs: Number.POSITIVE_INFINITY });
   const log = await t.fill();
   let waits = 0;
@@ -272,7 +272,7 @@ test("a truncation just before the scrubber reads a segment is not reported as c
   await t.settle(t.store.close());
 });
 
-test("compaction during a scrub is not reported as corruption", async () => {
+test("compaction during a log scrub is not reported as corruption", async () => {
   const t = await ScrubbedStore.open({ bytesPerSecondMax: 3000 });
   const log = await t.settle(t.store.create({ topic: "c", topicId, partition: 0, config }));
   log.updateConfig({ ...config, cleanupCompact: true, cleanupDelete: false, minCleanableDirtyRatio: 0.01 });
@@ -297,7 +297,7 @@ test("compaction during a scrub is not reported as corruption", async () => {
   await t.settle(t.store.close());
 });
 
-test("a disk error during a scrub takes the log directory offline", async () => {
+test("a disk error during a log scrub takes the log directory offline", async () => {
   const t = await ScrubbedStore.open();
   const log = await t.fill();
   t.simulation.files("disk").failNext("read", { under: "/data/a-0" });

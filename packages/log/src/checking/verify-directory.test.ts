@@ -239,7 +239,7 @@ test("log verification finds a missing or truncated segment, a missing index and
   }
 });
 
-test("without checkpoints, verification reports an offset gap between segments only as a note", async () => {
+test("without checkpoints, log verification reports an offset gap between segments only as a note", async () => {
   const directory = await Directory.stopped();
   const segment = (await directory.files(".log"))[1] ?? "";
   for (const suffix of [".log", ".index", ".timeindex"])

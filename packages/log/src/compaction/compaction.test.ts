@@ -112,7 +112,7 @@ test("compaction keeps the latest record of each key at its offset, also across 
 });
 
 for (const codec of Object.values(compression)) {
-  test(`compaction cleans large batches with codec ${codec} like small ones`, async () => {
+  test(`compaction cleans large batches with codec ${codec} with the same result as small batches`, async () => {
     const t = await opened({ segmentBytes: 1_000_000, maxMessageBytes: 1_000_000 });
     const records: SeenRecord[] = [];
     const append = async (firstKey: number, keysCount: number, count: number): Promise<void> => {
@@ -144,7 +144,7 @@ for (const codec of Object.values(compression)) {
   });
 }
 
-test("a full disk during the swap of a cleaned segment fails the partition, and the next start recovers everything", async () => {
+test("a full disk during the swap of a cleaned segment fails the partition, and the next start recovers all records", async () => {
   const t = await opened();
   for (let index = 0; index < 60; index++) await t.append(keyed(`k${index % 3}`, `v${index}`.padEnd(60, ".")));
   const [, second] = (await t.files()).filter((name) => name.endsWith(".log"));
@@ -192,7 +192,7 @@ test("compaction removes a tombstone after its delete horizon", async () => {
   assert(!(await committed(t)).some((record) => record.key === "a"));
 });
 
-test("a tombstone is kept past its delete horizon until all followers have copied it", async () => {
+test("a tombstone is kept past its delete horizon until all followers have replicated the tombstone", async () => {
   const t = await opened({ deleteRetentionMs: 0 });
   await t.append(keyed("a", "one"));
   await t.append(buildRecordBatch({ records: [{ timestamp: 5, key: Buffer.from("a"), value: null }] }));
@@ -227,7 +227,7 @@ test("the cleanable range excludes the active segment, unstable offsets and reco
   assert.strictEqual(t.log.cleanableRange(nowMs), undefined);
 });
 
-test("an idempotent producer continues after compaction has removed its records", async () => {
+test("an idempotent producer can keep appending after compaction has removed its records", async () => {
   const t = await opened();
   const send = (baseSequence: number, key: string) =>
     t.append(buildTestBatch({ values: ["x".repeat(100)], keys: [key], producerId: 9, producerEpoch: 1, baseSequence }));

@@ -6,7 +6,7 @@ import { OffsetMap } from "./offset-map.ts";
 
 const seed = Buffer.from("0123456789abcdef", "hex");
 
-test("OffsetMap returns the latest offset of each key while it grows", () => {
+test("OffsetMap returns the latest offset of each key while the map grows", () => {
   fc.assert(
     fc.property(
       fc.array(fc.tuple(fc.uint8Array({ maxLength: 12, size: "max" }), fc.integer({ min: 0, max: 2 ** 52 }))),
@@ -83,7 +83,7 @@ test("an OffsetMap with a very high load factor reports full before a lookup cou
   assert.strictEqual(map.get(Buffer.from("none"), 0, 4), -1);
 });
 
-test("a full OffsetMap rejects new keys and still updates existing ones", () => {
+test("a full OffsetMap rejects new keys and still updates existing keys", () => {
   const map = new OffsetMap({ bytesMax: 24 * 10, loadFactor: 0.9, seed });
   for (let index = 0; index < 9; index++) map.put(Buffer.from([index]), 0, 1, index);
   assert(map.isFull);

@@ -53,13 +53,13 @@ test("consecutive slow file calls mark the log directory as slow", () => {
   assert.strictEqual(calls, 7);
 });
 
-test("a larger file call may take longer before the disk counts as slow, and one over the size limit is asynchronous", () => {
+test("a larger file call may take longer before the disk counts as slow, and a call over the size limit is asynchronous", () => {
   const { pace } = paced();
   assert(pace.isQuick(1024 * 1024));
   assert(!pace.isQuick(1024 * 1024 + 1));
 });
 
-test("during log loading, the limit for synchronous file calls is stricter and they resume sooner", () => {
+test("during log loading, a shorter delay marks the disk as slow, and synchronous file calls resume sooner", () => {
   const loading = paced(startupDiskLatencyLimits);
   for (let count = 0; count < 100; count++) loading.call(0.1);
   assert.ok(loading.pace.isQuick(0));

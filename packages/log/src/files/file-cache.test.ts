@@ -11,7 +11,7 @@ function newCache() {
   return { files, settle, cache: new OpenFileCache(files, { openFilesMax: 2 }) };
 }
 
-test("OpenFileCache reopens evicted files and does not evict pinned ones", () => {
+test("OpenFileCache reopens evicted files and does not evict pinned files", () => {
   const { cache } = newCache();
   const pinned = cache.file("", "a");
   const open = pinned.pin();

@@ -23,7 +23,7 @@ test("offsets in segment file names have exactly twenty digits", () => {
   }
 });
 
-test("a partition directory is distinguished from one that is marked for deletion", () => {
+test("a partition directory is distinguished by its name from a directory that is marked for deletion", () => {
   assert.deepStrictEqual(parsePartitionDirectory("a-b-7"), { kind: "partition", topic: "a-b", partition: 7 });
   assert.deepStrictEqual(parsePartitionDirectory(deletedDirectoryName("a", 7, "0af3")), { kind: "deleted" });
   const future = futureDirectoryName("a.b-c", 7, "0af3");
@@ -36,7 +36,7 @@ test("a partition directory is distinguished from one that is marked for deletio
   }
 });
 
-test("a long topic name is shortened so that the renamed directory fits the file name limit", () => {
+test("a long topic name is shortened so that a deleted partition's directory name fits the file name limit", () => {
   const name = deletedDirectoryName("t".repeat(249), 7, "f".repeat(32));
   assert.strictEqual(name.length, 255);
   assert.deepStrictEqual(parsePartitionDirectory(name), { kind: "deleted" });

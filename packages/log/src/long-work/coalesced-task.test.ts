@@ -3,7 +3,7 @@ import assert from "node:assert";
 import { test } from "node:test";
 import { CoalescedTask } from "./coalesced-task.ts";
 
-test("a file sync that is requested while another is in progress waits for a new sync", async () => {
+test("a file sync that is requested while another sync is in progress waits for a new sync", async () => {
   const begun: (() => void)[] = [];
   const shared = new CoalescedTask(() => new Promise((resolve) => begun.push(resolve)));
   const served: string[] = [];
@@ -21,7 +21,7 @@ test("a file sync that is requested while another is in progress waits for a new
   assert.deepStrictEqual([served, begun.length], [["first", "second", "third"], 2]);
 });
 
-test("a failed shared sync fails its waiters, but not later ones", async () => {
+test("a failed file sync fails the callers that shared it, but not later callers", async () => {
   let failing = true;
   const shared = new CoalescedTask(async () => {
     if (failing) throw new Error("failed");

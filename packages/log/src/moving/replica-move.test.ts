@@ -298,7 +298,7 @@ test("a replica move keeps producer state and open transactions, also from below
   await t.settle(t.store.close());
 });
 
-test("a move to the current log directory cancels a replica move, and a move to a third one redirects it", async () => {
+test("a move to the current log directory cancels a replica move, and a move to a third directory redirects the move", async () => {
   const t = await filled(10);
   t.agrees = false;
   await t.move("/two");
@@ -440,7 +440,7 @@ test("a failure of the destination directory ends the replica move and leaves th
   await t.settle(t.store.close());
 });
 
-test("a failure of the destination directory during the swap restores the source log", async () => {
+test("a failure of the destination directory during a replica move's swap restores the source log", async () => {
   const t = await filled(5);
   t.agrees = false;
   await t.move("/two");
@@ -454,7 +454,7 @@ test("a failure of the destination directory during the swap restores the source
   await t.settle(t.store.close());
 });
 
-test("a failure of the source directory fails the partition, but not the destination directory", async () => {
+test("a failure of a replica move's source directory fails the partition, but not the destination directory", async () => {
   const t = await filled(5);
   t.agrees = false;
   await t.move("/two");
@@ -467,7 +467,7 @@ test("a failure of the source directory fails the partition, but not the destina
   await t.settle(t.store.close());
 });
 
-test("a source failure after the controller's assignment does not promote the incomplete future log", async () => {
+test("a source directory failure after the controller has assigned the destination does not promote the incomplete future log", async () => {
   const t = await filled(10);
   t.agrees = false;
   await t.move("/two");
@@ -531,7 +531,7 @@ function beforeExchange(t: MovingStore, work: () => Promise<void>): void {
   };
 }
 
-test("a full disk at a new segment of the future log delays the move without a failure", async () => {
+test("a full disk at a new segment of the future log delays the replica move without a failure", async () => {
   const t = await filled(10);
   t.agrees = false;
   await t.move("/two");
@@ -547,7 +547,7 @@ test("a full disk at a new segment of the future log delays the move without a f
   await t.settle(t.store.close());
 });
 
-test("a full disk when the future log is completed delays the move without a failure", async () => {
+test("a full disk when the future log is completed delays the replica move without a failure", async () => {
   const t = await filled(10);
   t.agrees = false;
   await t.move("/two");
@@ -618,7 +618,7 @@ test("creating the future log's directory is retried on a full disk", async () =
   await t.settle(t.store.close());
 });
 
-test("a failure of the destination directory while appends wait does not fail the source directory", async () => {
+test("a failure of a replica move's destination directory while appends wait does not fail the source directory", async () => {
   const t = await filled(30);
   t.agrees = false;
   await t.move("/two");
@@ -634,7 +634,7 @@ test("a failure of the destination directory while appends wait does not fail th
 });
 
 for (const what of ["read", "search", "scrub"] as const) {
-  test(`a ${what} that fails on the source disk after a move fails only the source directory`, async () => {
+  test(`a ${what} that fails on the source disk after a replica move fails only the source directory`, async () => {
     const t = await filled(30);
     t.agrees = false;
     await t.move("/two");
@@ -749,7 +749,7 @@ for (const options of ["stop", "kill", "crash"] as const) {
   });
 }
 
-test("startup promotes the future log if a shutdown interrupted the directory swap", async () => {
+test("startup promotes the future log if a shutdown interrupted a replica move's directory swap", async () => {
   const t = await filled(20);
   t.agrees = false;
   await t.move("/two");
@@ -769,7 +769,7 @@ test("startup promotes the future log if a shutdown interrupted the directory sw
   await t.settle(t.store.close());
 });
 
-test("a kill during the directory swap followed by a power failure leaves one directory for the partition", async () => {
+test("a kill during a replica move's directory swap followed by a power failure leaves one directory for the partition", async () => {
   const t = await filled(5);
   await t.settle(new Promise((resolve) => t.log.flush(resolve)));
   t.agrees = false;
@@ -809,7 +809,7 @@ test("startup deletes obsolete future logs, and fails on two future logs without
   await assert.rejects(t.open(), /are copies of the same partition/);
 });
 
-test("startup sets aside a future log with a different topic id", async () => {
+test("startup sets aside a future log whose topic id differs from that of the current log", async () => {
   const t = await filled(3);
   t.agrees = false;
   await t.move("/two");

@@ -63,7 +63,7 @@ test("a tail cache read respects its offset and byte limits, except for the firs
   assert.deepStrictEqual(numbersIn(tail, { offset: 4, bytesMax: 10, minOneBatch: false }), []);
 });
 
-test("the tail cache keeps a large batch in its request's buffer, and copies a batch that shares a request with many", () => {
+test("the tail cache keeps a large batch in its request's buffer, and copies a batch that shares a request with many other batches", () => {
   const { pool, cache, tail, keep } = cached();
   keep(tail, 0, 20_000);
   assert.strictEqual(cache.bytes, 20_050);

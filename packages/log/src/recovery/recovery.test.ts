@@ -113,7 +113,7 @@ test("recovery restores from the batches the leader epochs that the checkpoint l
   assert.strictEqual(t.log.latestEpoch, 5);
 });
 
-test("a leader epoch is checkpointed by the flush only if it has a batch", async () => {
+test("a flush writes a leader epoch to the checkpoint only if the epoch has a batch", async () => {
   const t = await openWithBatches(2);
   const stored = async (): Promise<string> => {
     const names = await t.settle(t.world.files.list(directory));
@@ -164,7 +164,7 @@ test("truncated segments do not reappear after a power failure next to the recor
   }
 });
 
-test("recovery ends the metadata log at a gap between segments, but not a compacted log", async () => {
+test("recovery ends the metadata log at a gap between segments, but keeps a compacted log's segments after a gap", async () => {
   for (const cleanupCompact of [false, true]) {
     const t = await openWithBatches(12);
     const values = await t.values();
@@ -177,7 +177,7 @@ test("recovery ends the metadata log at a gap between segments, but not a compac
   }
 });
 
-test("recovery drops a segment that overlaps the previous one", async () => {
+test("recovery drops a segment that overlaps the previous segment", async () => {
   const t = await openWithBatches(3);
   const values = await t.values();
   const stale = buildTestBatch({ values: ["stale"] });
@@ -192,7 +192,7 @@ test("recovery drops a segment that overlaps the previous one", async () => {
   assert.strictEqual((await t.append(buildTestBatch({ values: ["next"] }))).baseOffset, 3);
 });
 
-test("files that are marked for deletion are deleted at the next start", async () => {
+test("segment files that are marked for deletion are deleted at the next start", async () => {
   const t = await openWithBatches(12);
   t.log.updateHighWatermark(12);
   await t.settle(t.log.incrementLogStartOffset(8));

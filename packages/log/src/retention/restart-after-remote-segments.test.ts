@@ -47,7 +47,7 @@ test("a truncation below the local segments keeps the log start offset and the e
   assert.deepStrictEqual(t.log.leaderEpochs, [{ epoch: 0, startOffset: 10 }]);
 });
 
-test("local retention keeps records that replaced truncated ones, although the old ones were uploaded", async () => {
+test("local retention keeps records that replaced truncated records, although the truncated records were uploaded", async () => {
   const t = await TestLog.open({ config: tiered });
   t.log.updateConfig({ ...tiered, localRetentionBytes: 1 });
   const append = async (): Promise<void> => {

@@ -35,7 +35,7 @@ async function logs(t: TestLog): Promise<string[]> {
   return (await t.files()).filter((name) => name.endsWith(".log")).map((name) => String(Number(name.slice(0, 20))));
 }
 
-test("the oldest segments are deleted while the rest of the log still exceeds retention.bytes", async () => {
+test("retention deletes the oldest segments as long as the remaining segments still exceed retention.bytes", async () => {
   const t = await filled(10, { retentionBytes: 6000 });
   assert.deepStrictEqual(await logs(t), ["0", "3", "6", "9"]);
   await enforce(t);

@@ -86,7 +86,7 @@ async function compact(t: TestLog): Promise<boolean> {
   return t.settle((await startCompacting(t)).done);
 }
 
-test("a deleted segment's files are closed before they are unlinked, and are not open during the delay", async () => {
+test("a deleted segment's files are closed before they are unlinked, and are not open during the file deletion delay", async () => {
   const config = { ...smallTestLogConfig, segmentBytes: 1024, cleanupCompact: true, cleanupDelete: true };
   const [t, open] = await watched(config);
   // Twice, because the second replacement uses the names of the files that the first one has replaced.
@@ -132,7 +132,7 @@ test("a read in progress succeeds while its segment is renamed for deletion", as
   }
 });
 
-test("a flush succeeds if a segment is deleted while it is being synced", async () => {
+test("a flush succeeds if a segment is deleted while that segment is being synced", async () => {
   const t = await TestLog.open({ config: { ...smallTestLogConfig, segmentBytes: 1024 } });
   await fill(t, 30);
   // Everything must be synced, which takes half a second for each log.
@@ -155,7 +155,7 @@ test("a flush succeeds if a segment is deleted while it is being synced", async 
   assert.strictEqual(t.log.recoveryPoint, 30);
 });
 
-test("a compaction whose segments are deleted is aborted, and the next one succeeds", async () => {
+test("a compaction whose segments are deleted is aborted, and the next compaction succeeds", async () => {
   const config = { ...smallTestLogConfig, segmentBytes: 1024, cleanupCompact: true, cleanupDelete: true };
   const outcomes = new Set<unknown>();
   for (let seconds = 0; seconds < 40; seconds++) {

@@ -26,7 +26,7 @@ class FakeIndex {
   }
 }
 
-test("the index cache evicts the least recently used index, and does not count empty or evicted ones", () => {
+test("the index cache evicts the least recently used index, and does not count empty or evicted indexes", () => {
   const cache = new IndexCache({ bytesMax: 100 });
   const use = (index: FakeIndex) => cache.used(index as unknown as IndexFile);
   const [first, second, third, empty] = [new FakeIndex(40), new FakeIndex(40), new FakeIndex(40), new FakeIndex(0)];

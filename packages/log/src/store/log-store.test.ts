@@ -80,7 +80,7 @@ class TestStore {
   }
 }
 
-test("a clean shutdown writes Kafka's files, and the next start skips recovery", async () => {
+test("a clean shutdown writes the same marker and checkpoint files as Kafka, and the next start skips recovery", async () => {
   const t = new TestStore(["/data"]);
   await t.open();
   const log = await t.create("a", 0);
@@ -158,7 +158,7 @@ test("checkpoints are written periodically, so little progress is lost in a kill
 });
 
 for (const unsynced of ["lost", "torn"] as const) {
-  test(`a producer's batch is not duplicated by a power failure after a clean shutdown (${unsynced})`, async () => {
+  test(`a producer's batch is not duplicated by a power failure after a clean shutdown (unsynced data is ${unsynced})`, async () => {
     const t = new TestStore(["/data"]);
     await t.settle(t.world.files.makeDirectory("/data"));
     await t.settle(t.world.files.syncDirectory("/"));
@@ -224,7 +224,7 @@ test("a log directory that is locked or belongs to another cluster or node is re
   await t.open();
 });
 
-test("a meta.properties file written by Kafka is read", async () => {
+test("the log store reads a meta.properties file that Kafka wrote", async () => {
   const t = new TestStore(["/data"]);
   const text =
     "#\n#Mon Nov 23 19:15:30 UTC 2026\nnode.id=1\ndirectory.id=Rg6hJgZM4uyiaYIwceaFBA\nversion=1\ncluster.id=vQ2leTyNSiq5v2Bf6-Ir4Q\n";
@@ -238,7 +238,7 @@ test("a meta.properties file written by Kafka is read", async () => {
   assert.strictEqual(store.directories[0]?.id, "Rg6hJgZM4uyiaYIwceaFBA");
 });
 
-test("a meta.properties file without a node id or cluster id is rejected with its content", async () => {
+test("a meta.properties file without a node id or cluster id is rejected, and the error shows its content", async () => {
   const t = new TestStore(["/data"]);
   await t.settle(t.world.files.makeDirectory("/data"));
   const cases = [
@@ -256,7 +256,7 @@ test("a meta.properties file without a node id or cluster id is rejected with it
   }
 });
 
-test("a deleted partition is renamed immediately and removed after the delay, and its name can be reused", async () => {
+test("a deleted partition is renamed immediately and removed after the file deletion delay, and its name can be reused", async () => {
   const t = new TestStore(["/data"]);
   await t.open();
   await t.append(await t.create("a", 0), "old");
@@ -358,7 +358,7 @@ test("a log directory that cannot be opened starts offline, and startup fails if
   assert.strictEqual((await t.open()).get("a", 1)?.logEndOffset, 1);
 });
 
-test("a cordoned log directory gets no new partitions if another is available, and keeps serving its own", async () => {
+test("a cordoned log directory gets no new partitions if another directory is available, and still serves its partitions", async () => {
   const t = new TestStore(["/one", "/two", "/three"]);
   const { directories } = await t.open();
   const cordon = (...paths: string[]) => {
@@ -387,7 +387,7 @@ test("the log store does not load the metadata log", async () => {
   assert.deepStrictEqual(store.partitions, []);
 });
 
-test("many partitions are served with few open files", async () => {
+test("the log store serves many partitions with few open files", async () => {
   const t = new TestStore(["/data"]);
   await t.open({ limits: { openFilesMax: 8 } });
   const logs: PartitionLog[] = [];
@@ -518,7 +518,7 @@ test("the log cleaner also enforces retention with cleanup.policy=compact,delete
   await t.settle(t.store.close());
 });
 
-test("a checkpoint write on a full disk leaves the old file and keeps the log directory online", async () => {
+test("a checkpoint write on a full disk keeps the old checkpoint file and keeps the log directory online", async () => {
   const t = new TestStore(["/one"]);
   const store = await t.open();
   const log = await t.create("t", 0);
@@ -565,7 +565,7 @@ test("a failed partition creation leaves no files, and a retry may use another l
   assert.strictEqual(log.directory, "/two/a-0");
 });
 
-test("for a partition in two log directories, an incomplete copy is deleted, and two complete ones fail startup", async () => {
+test("for a partition in two log directories, an incomplete copy is deleted, and two complete copies fail startup", async () => {
   const t = new TestStore(["/one", "/two"]);
   await t.open();
   const log = await t.create("a", 0, t.store.directories[1]?.id);
@@ -583,7 +583,7 @@ test("for a partition in two log directories, an incomplete copy is deleted, and
   await assert.rejects(t.open(), /a-0 is in \/one and in \/two/);
 });
 
-test("a log without a topic id is assigned one once and keeps it", async () => {
+test("a log without a topic id gets a topic id once, and keeps that id", async () => {
   const t = new TestStore(["/data"]);
   await t.settle(t.world.files.makeDirectory("/data/a-0"));
   const log = (await t.open()).get("a", 0);
@@ -642,7 +642,7 @@ test("an error is logged if a log ends below its recovery point after a clean sh
   );
 });
 
-test("a log recreated with the name of a deleted one starts at offset 0, also after a kill", async () => {
+test("a log recreated with the name of a deleted log starts at offset 0, also after a kill", async () => {
   const t = new TestStore(["/data"]);
   await t.open();
   const old = await t.create("a", 0);
@@ -702,7 +702,7 @@ async function recordsIn(t: TestStore, log: PartitionLog): Promise<number> {
   return count;
 }
 
-test("on a full disk, a required write of the recovery points fails, and a periodic checkpoint does not", async () => {
+test("on a full disk, a required write of the recovery points fails, and a periodic checkpoint reports no error", async () => {
   const t = new TestStore(["/one"]);
   const [directory] = (await t.open()).directories;
   assert(directory !== undefined);
@@ -716,7 +716,7 @@ test("on a full disk, a required write of the recovery points fails, and a perio
   await t.settle(directory.writeRecoveryPoints());
 });
 
-test("a roll that fails on a full disk leaves no segment that hides later appends to the previous one", async () => {
+test("a roll that fails on a full disk leaves no segment that hides later appends to the previous segment", async () => {
   const t = new TestStore(["/one"]);
   await t.open();
   const log = await t.create("a", 0);

@@ -64,7 +64,7 @@ async function remove(bed: ControllerTestBed, ...changes: readonly Partial<AclFi
 
 const created = [errorCode.NONE, ""];
 
-test("CreateAcls records a repeated ACL once, and a snapshot restores it", async () => {
+test("CreateAcls records a repeated ACL once, and a snapshot restores the ACL", async () => {
   const bed = createControllerTestBed(withAuthorizer);
   const records = trackAppendedRecords(bed);
   assert.deepEqual(await create(bed, {}, {}, { host: "::1" }), [created, created, created]);
@@ -77,7 +77,7 @@ test("CreateAcls records a repeated ACL once, and a snapshot restores it", async
   assert.deepEqual([...again.security.accessControlEntries], [...image.security.accessControlEntries]);
 });
 
-test("CreateAcls rejects an invalid ACL with Kafka's message and creates the others", async () => {
+test("CreateAcls rejects an invalid ACL with Kafka's message and creates the request's other ACLs", async () => {
   const bed = createControllerTestBed(withAuthorizer);
   const problems: readonly (readonly [Partial<Creation>, string])[] = [
     [{ resourceType: aclResourceType.CLUSTER }, "The only valid name for the CLUSTER resource is kafka-cluster"],
@@ -97,7 +97,7 @@ test("CreateAcls rejects an invalid ACL with Kafka's message and creates the oth
   assert.equal(committedImage(bed).security.accessControlEntries.size, 1);
 });
 
-test("DeleteAcls filters match by name, by pattern type and by MATCH", async () => {
+test("DeleteAcls filters select ACLs by name and pattern type, and MATCH also selects wildcard and prefixed ACLs", async () => {
   const bed = createControllerTestBed(withAuthorizer);
   const { LITERAL: literal, PREFIXED: prefixed, MATCH: match } = aclPatternType;
   const fill = () =>

@@ -18,7 +18,7 @@ test("an address is in a CIDR range if its prefix bits match", () => {
   }
 });
 
-test("an invalid CIDR range is reported, and a single address is accepted", () => {
+test("ACL host validation reports an invalid CIDR range, and accepts a single address", () => {
   for (const text of ["10.0.0.0/33", "10.0.0/8", "/8", "10.0.0.0/", "10.0.0.0/8/9", "10.0.0.0/-1", "::/129", "a/8"]) {
     assert.match(addressRangeError(text) ?? "", /^Invalid CIDR notation '/, text);
     assert(!isAddressInRange("10.0.0.0", text));

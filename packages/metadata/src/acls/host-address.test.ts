@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { normalizeHostAddress } from "./host-address.ts";
 
-test("an IP address is normalized, and other text is unchanged", () => {
+test("an ACL host that is an IP address is normalized, and any other host is unchanged", () => {
   const forms: Readonly<Record<string, string>> = {
     "192.168.0.7": "192.168.0.7",
     "::ffff:10.0.0.1": "10.0.0.1",

@@ -35,7 +35,7 @@ test("the balancer replaces a lost replica on another machine, not on a cordoned
   assert.deepEqual(shown(moves), ["0 6,1 lost-broker"]);
 });
 
-test("a broker that writes no Iceberg tables gets no table topic's leader, and its replicas only as a last resort", () => {
+test("the balancer gives a broker that writes no Iceberg tables no leader of a table topic, and replicas only as a last resort", () => {
   const brokers = [broker(1, { writesTables: true }), broker(2), broker(3)];
   const table = { isTable: true };
   const all = partitions([[1, 2], table], [[1, 2], table], [[1], table], [[1], table]);
@@ -79,7 +79,7 @@ test("the balancer moves the largest replica that fits elsewhere off a nearly fu
   assert.deepEqual(shown(planBalance({ brokers, partitions: all }).moves), ["1 2 disk-space"]);
 });
 
-test("large replicas are balanced by size, small ones by number, and leaders by traffic", () => {
+test("the balancer spreads large replicas by size, small replicas by number, and leaders by traffic", () => {
   const brokers = [broker(1), broker(2)];
   const bySize = partitions([[1], sized(9)], [[1], sized(3)], [[2], sized(3)], [[2], sized(3)], [[1]], [[1]]);
   assert.deepEqual(shown(planBalance({ brokers, partitions: bySize }).moves), [
@@ -106,7 +106,7 @@ test("offline brokers pause the balancer only if they are on several machines", 
   assert.deepEqual([pausing("host-2"), pausing("host-3")], [[], [2, 3]]);
 });
 
-test("an invalid stored balancer batch is parsed as empty, also if it names a setting that is not a throttle", () => {
+test("a stored batch of balancer moves is parsed as empty if it is invalid or names a setting that is not a throttle", () => {
   const other = '{"moves":[],"throttles":[{"type":"topic","name":"t","key":"retention.ms","value":"-1"}]}';
   for (const text of [undefined, "null", "{", '{"moves":[null]}', '{"moves":[{"topic":1}],"throttles":[]}', other])
     assert.deepEqual(parseBalancerBatch(text), { moves: [], throttles: [] });

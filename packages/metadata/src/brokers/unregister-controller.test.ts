@@ -19,7 +19,7 @@ test("UnregisterController removes the controller's registration", async () => {
   assert.deepEqual(await unregister(33, 7), [errorCode.NONE, false]);
 });
 
-test("UnregisterController rejects an unknown controller, the active one, and an old metadata.version", async () => {
+test("UnregisterController rejects an unknown controller, the active controller, and an old metadata.version", async () => {
   assert.deepEqual(await unregister(33, 8), [errorCode.CONTROLLER_ID_NOT_REGISTERED, true]);
   assert.deepEqual(await unregister(33, 1), [errorCode.INVALID_REQUEST, true]);
   assert.deepEqual(await unregister(30, 7), [errorCode.UNSUPPORTED_VERSION, true]);

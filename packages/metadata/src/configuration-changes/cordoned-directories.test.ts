@@ -91,7 +91,7 @@ test("a broker with an uncordoned log directory gets replicas and chooses their 
   assert.deepStrictEqual(placed(bed), [[[1], [unassignedDirectoryId]]]);
 });
 
-test("cordoned log directories are recorded only when the set changes, regardless of its order", async () => {
+test("the controller records cordoned log directories only when their set changes, regardless of their order", async () => {
   const bed = createControllerTestBed();
   const broker = { id: 1, epoch: await bed.addBroker(1, { directories: twoDirectories }) };
   const recorded = async (cordoned: string[] | null) => {

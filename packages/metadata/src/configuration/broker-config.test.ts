@@ -40,7 +40,7 @@ test("a listener with an invalid port is rejected", () => {
   assert.match(error ?? "", /port 65536 of listener PLAINTEXT is not between/);
 });
 
-test("listeners are parsed with upper-case names, hosts without brackets, and controller listeners separate", () => {
+test("listeners are parsed with upper-case names, hosts without brackets, and controller listeners apart from broker listeners", () => {
   const { protocolOf, ...listeners } = readListeners(
     configOf({
       listeners: "plaintext://[::1]:9092,CONTROLLER://:9093",
@@ -72,7 +72,7 @@ test("a dynamic config overrides a static synonym in another time unit", () => {
   assert.equal(config.topicDefault("remote.storage.enable"), undefined);
 });
 
-test("an unsupported feature is reported with its config key", () => {
+test("a broker config that enables an unsupported feature is reported with its key", () => {
   const enables = [
     [{ "authorizer.class.name": "org.example.Authorizer" }, "authorizer.class.name"],
     [{ "ssl.engine.factory.class": "org.example.Factory" }, "ssl.engine.factory.class"],
@@ -99,7 +99,7 @@ test("config providers are only supported in the configuration file", () => {
   assert.equal(unsupported?.key, "config.providers");
 });
 
-test("keys of unsupported features are accepted with their default values", () => {
+test("broker config keys of unsupported features are accepted with their default values", () => {
   const defaults = {
     "ssl.client.auth": "none",
     "ssl.protocol": "TLSv1.3",
@@ -114,7 +114,7 @@ test("keys of unsupported features are accepted with their default values", () =
   assert.deepEqual(findUnsupportedFeatures(configOf(defaults)), []);
 });
 
-test("an unsupported feature is also rejected with a listener prefix, unless it has its default value", () => {
+test("the config key of an unsupported feature is also rejected with a listener prefix, unless it has its default value", () => {
   const key = "listener.name.plaintext.ssl.engine.factory.class";
   assert.deepEqual(findUnsupportedFeatures(configOf({ [key]: "org.example.Factory" })), [
     { key, reason: `${key}=org.example.Factory is not supported: Java plug-in classes cannot be loaded.` },
@@ -138,7 +138,7 @@ test("max.connections with a listener prefix is read, and validated for the conf
   }
 });
 
-test("all keys that enable unsupported features are reported, not only the first", () => {
+test("all broker config keys that enable unsupported features are reported, not only the first", () => {
   const unsupported = findUnsupportedFeatures(
     configOf({
       "authorizer.class.name": "org.example.Authorizer",
@@ -152,7 +152,7 @@ test("all keys that enable unsupported features are reported, not only the first
   );
 });
 
-test("docs/gaps.md lists the keys that prevent startup, with their reasons", () => {
+test("docs/gaps.md lists the broker config keys that prevent startup, with their reasons", () => {
   const page = readFileSync(join(import.meta.dirname, "../../../../docs/gaps.md"), "utf8");
   const section = page.split("\n## ").find((each) => each.startsWith("Configuration keys that stop the start")) ?? "";
   const rows = section.split("\n").filter((line) => line.startsWith("| `"));

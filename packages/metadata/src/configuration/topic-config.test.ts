@@ -72,7 +72,7 @@ test("a topic config from an older release that is now out of range is ignored",
   assert.equal(config.segmentBytes, 2_000_000);
 });
 
-test("an empty cleanup.policy neither deletes nor compacts", () => {
+test("a topic with an empty cleanup.policy has neither deletion nor compaction enabled", () => {
   const config = buildTopicLogConfig(new Map([["cleanup.policy", ""]]), broker());
   assert.deepEqual([config.cleanupCompact, config.cleanupDelete], [false, false]);
 });

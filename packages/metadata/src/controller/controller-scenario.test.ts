@@ -31,7 +31,7 @@ test("a sequence of controller requests gets the same responses and metadata rec
     const before = bed.raft.records().length;
     const response = await send(bed, loader, step);
     const records = bed.raft.records().slice(before);
-    await t.test(step.about, () => {
+    await t.test(`the controller's response and records equal Kafka's: ${step.about}`, () => {
       const severalChanges = Object.values(step.request).some((value) => Array.isArray(value) && value.length > 1);
       const [ours, theirs] = [
         { response: response as Json, records: withBuffersAsText(records) as Json },

@@ -17,7 +17,7 @@ import {
   trackAppendedRecords,
 } from "./controller-test-bed.ts";
 
-test("after each failover the new active controller continues from the state of the previous one", async () => {
+test("after each failover the new active controller continues from the state of its predecessor", async () => {
   const bed = createControllerTestBed();
   await bed.addBroker(1);
   const first = bed.controller;
@@ -65,7 +65,7 @@ test("a controller's uncommitted records are discarded on failover, also when it
   assert.deepStrictEqual([...committedImage(bed).cluster.brokers.keys()], [1, 2]);
 });
 
-test("broker sessions restart when a controller becomes active, and end when it resigns", async () => {
+test("broker sessions restart when a controller becomes active, and end when that controller resigns", async () => {
   const bed = createControllerTestBed();
   await bed.addBroker(1);
   const records = trackAppendedRecords(bed);

@@ -63,7 +63,7 @@ test("an empty metadata log gets the bootstrap records in one transaction, in Ka
   assert.strictEqual(raft.batches.length, 2);
 });
 
-test("activation on a non-empty metadata log writes nothing but the abort of an open transaction", () => {
+test("a controller's activation on a non-empty metadata log writes nothing but the abort of an open transaction", () => {
   const bed = createControllerTestBed();
   const records = trackAppendedRecords(bed);
   bed.raft.changeLeader({ leaderId: 2, epoch: 2 });
@@ -164,7 +164,7 @@ test("invalid broker registrations are rejected with Kafka's error codes", async
   assert.deepStrictEqual(records(), []);
 });
 
-test("a request with a broker epoch other than the registered one gets STALE_BROKER_EPOCH", async () => {
+test("a request with a broker epoch other than the registered epoch gets STALE_BROKER_EPOCH", async () => {
   const bed = createControllerTestBed();
   const epoch = await bed.addBroker(1);
   for (const [id, stale] of [
@@ -279,7 +279,7 @@ test("a broker started from a copy of a live broker's directory cannot replace i
   }
 });
 
-test("controller responses wait for the commit and keep their order, also those without records", async () => {
+test("controller responses wait for the commit and keep their order, also responses that write no records", async () => {
   const bed = createControllerTestBed();
   await bed.addBroker(1);
   const settled: string[] = [];
@@ -398,7 +398,7 @@ test("a broker that restarts without some log directories leads none of the part
   }
 });
 
-test("the failure of all log directories is recorded once, whatever later heartbeats report", async () => {
+test("the failure of all log directories of a broker is recorded once, whatever later heartbeats report", async () => {
   const bed = createControllerTestBed();
   const directories = [testDirectoryIdOfBroker(1), testDirectoryIdOfBroker(3)];
   const brokerEpoch = await bed.addBroker(1, { directories });
@@ -414,7 +414,7 @@ test("the failure of all log directories is recorded once, whatever later heartb
   assert.deepStrictEqual(records(), []);
 });
 
-test("AssignReplicasToDirs removes a replica from the ISR for an offline directory, but not for an unassigned one", async () => {
+test("AssignReplicasToDirs removes a replica from the ISR for an offline directory, but not for an unassigned directory", async () => {
   const bed = createControllerTestBed();
   const directories = [testDirectoryIdOfBroker(1), testDirectoryIdOfBroker(3)];
   const brokerEpoch = await bed.addBroker(1, { directories });

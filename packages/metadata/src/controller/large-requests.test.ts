@@ -84,7 +84,7 @@ test("CreatePartitions for too many topics is rejected before any record is buil
   );
 });
 
-test("a request with more config changes than the record limit is rejected", async () => {
+test("a controller request with more config changes than the record limit is rejected", async () => {
   const bed = createControllerTestBed();
   const alter = async (count: number) => {
     const change = { configOperation: 0, value: "1" };
@@ -142,7 +142,7 @@ test("a replica repeated in AssignReplicasToDirs gets a response each time, and 
   );
 });
 
-test("directory assignments that exceed the record limit of a request are all rejected", async () => {
+test("AssignReplicasToDirs rejects all assignments of a request that exceeds the metadata record limit", async () => {
   const bed = createControllerTestBed();
   const assign = await createAssignable(bed, 5001);
   const before = bed.raft.records().length;
@@ -161,7 +161,7 @@ function replayed(image: MetadataImage, records: readonly MetadataRecord[]): Met
   return delta.apply(image.provenance);
 }
 
-test("the replicas of an offline directory are handled in one pass over all partitions", () => {
+test("the controller handles the replicas of an offline log directory in one pass over all partitions", () => {
   const [topicId, epoch] = [testDirectoryIdOfBroker(9), 5];
   const { listeners: endPoints, ...registered } = buildBrokerRegistration(1);
   const state = { id: 1, epoch, endPoints, fenced: false, inControlledShutdown: false, cordonedLogDirs: null };

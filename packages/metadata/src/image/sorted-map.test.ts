@@ -36,7 +36,7 @@ test("SortedMap matches a plain sorted map after random changes, and the old ver
   );
 });
 
-test("changing one of 10,000 SortedMap entries shares all other leaves with the old map", () => {
+test("changing one of 10,000 SortedMap entries shares all other leaf nodes with the old map", () => {
   const big = SortedMap.empty<number, object>().withChanges(
     new Map(Array.from({ length: 10_000 }, (_, key) => [key, {}] as const)),
   );

@@ -112,7 +112,7 @@ test("a metadata snapshot has its record types in Kafka's order", () => {
   assert.deepStrictEqual(kinds(imageToRecords(snapshotImage([theirs]))), kinds(theirs));
 });
 
-test("replaying Kafka's whole metadata log gives the expected partitions, brokers and configs", () => {
+test("replaying Kafka's whole metadata log restores its final topics, ELR, broker state, configs, ACLs and users", () => {
   const image = replayed(batchesOf(logName));
   assert.deepStrictEqual([...image.topics.byName.keys()], ["plain", "stays"]);
   const plain = image.topics.topic("plain") ?? assert.fail();

@@ -22,7 +22,7 @@ function batch(baseOffset: number, records: readonly MetadataRecord[], sizeInByt
 
 const names = (replay: { image: MetadataLogReplayer["image"] }) => [...replay.image.features.levels.keys()];
 
-test("a metadata transaction over several batches is published when it ends", () => {
+test("a metadata transaction over several batches is published only when the transaction ends", () => {
   const replay = new MetadataLogReplayer();
   assert.strictEqual(replay.replayBatch(batch(0, [feature("a")])).length, 1);
   assert.strictEqual(replay.replayBatch(batch(1, [begin, feature("b")])).length, 0);
@@ -41,7 +41,7 @@ test("an aborted metadata transaction leaves the image unchanged", () => {
   assert.deepStrictEqual(names(replay), ["c"]);
 });
 
-test("a metadata transaction that begins inside a batch publishes the earlier records first, but allows no snapshot there", () => {
+test("a metadata transaction that begins inside a batch publishes the earlier records first, but allows no snapshot inside that batch", () => {
   const updates = new MetadataLogReplayer().replayBatch(batch(0, [feature("a"), begin, feature("b"), end]));
   assert.deepStrictEqual(
     updates.map(({ image, batchAligned }) => [
@@ -56,7 +56,7 @@ test("a metadata transaction that begins inside a batch publishes the earlier re
   );
 });
 
-test("loading a snapshot replaces the image, and the delta lists what was removed", () => {
+test("loading a metadata snapshot replaces the image, and the delta lists what was removed", () => {
   const replay = new MetadataLogReplayer();
   replay.replayBatch(batch(0, [feature("a"), feature("b")]));
   const { delta } = replay.replaySnapshot({
@@ -70,7 +70,7 @@ test("loading a snapshot replaces the image, and the delta lists what was remove
   assert.strictEqual(replay.image.provenance.lastContainedOffset, 9);
 });
 
-test("metadata publishers are notified in order, and one added later first gets the whole image", () => {
+test("metadata publishers are notified in order, and a publisher that is added later first gets the whole image", () => {
   const seen: string[] = [];
   const publisher = (name: string) => ({
     name,
@@ -142,7 +142,7 @@ function snapshotBed(limits: { bytes: number; ms: number }) {
   return { clock, written, failures, pending, loader: new MetadataLoader(silentLogger, [generator]) };
 }
 
-test("a metadata snapshot is written after the configured number of bytes, one at a time", async () => {
+test("a metadata snapshot is written after the configured number of bytes, and never while another snapshot is being written", async () => {
   const { loader, written, pending } = snapshotBed({ bytes: 100, ms: 0 });
   loader.handleCommit(batch(0, [feature("a")], 60));
   assert.deepStrictEqual(written, []);

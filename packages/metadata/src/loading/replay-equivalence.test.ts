@@ -181,7 +181,7 @@ test("the live metadata image equals a replay of the whole log, and a replay fro
   );
 });
 
-test("loading a snapshot over any image gives exactly the snapshot's image", () => {
+test("loading a metadata snapshot over any image gives exactly the snapshot's image", () => {
   const image = (...records: MetadataRecord[]) => {
     const replay = new MetadataLogReplayer();
     replay.replayBatch({ baseOffset: 0, lastOffset: 9, epoch: 1, appendTimestampMs: 1, sizeInBytes: 1, records });

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import type { ConfigurationsImage } from "../image/configurations-image.ts";
 import { effectiveNodeConfig } from "./effective-configuration.ts";
 
-test("an out-of-range dynamic config is ignored, and the other dynamic configs apply", () => {
+test("the controller ignores an out-of-range dynamic config, and applies the other dynamic configs", () => {
   const layers: Record<string, ReadonlyMap<string, string>> = {
     "": new Map([
       ["log.segment.bytes", "65536"],

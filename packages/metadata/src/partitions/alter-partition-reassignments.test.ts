@@ -47,7 +47,7 @@ async function inProgress(
 
 const good = [errorCode.NONE, null];
 
-test("a reassignment adds the new replicas, and removes the old ones with a new leader epoch once they are in sync", async () => {
+test("a reassignment adds the new replicas, and once those are in sync removes the old replicas with a new leader epoch", async () => {
   const bed = await brokers(4);
   const topicId = await createTopic(bed, "t", [[1, 2, 3]]);
   assert.deepStrictEqual(await reassign(bed, [[1, 2, 4]]), [good]);
@@ -83,7 +83,7 @@ test("a leader whose AlterPartition completes its own removal gets NEW_LEADER_EL
   assert.deepStrictEqual([leader, leaderEpoch, isr], [3, 1, [2, 3]]);
 });
 
-test("a reassignment that reorders replicas completes at once, and one that removes replicas waits for the rest to sync", async () => {
+test("a reassignment that reorders replicas completes at once, and a removal waits until the remaining replicas are in sync", async () => {
   const bed = await brokers(3);
   const topicId = await createTopic(bed, "t", [[1, 2, 3]]);
   await reassign(bed, [[3, 1, 2]]);
@@ -134,7 +134,7 @@ test("canceling a reassignment needs an unclean election if only new replicas ar
   }
 });
 
-test("a new reassignment replaces the one in progress", async () => {
+test("a new reassignment replaces the partition's reassignment in progress", async () => {
   const bed = await brokers(5);
   const topicId = await createTopic(bed, "t", [[1, 2, 3]]);
   await reassign(bed, [[1, 2, 4]]);

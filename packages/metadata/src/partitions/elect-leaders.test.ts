@@ -108,7 +108,7 @@ test("preferred leaders are elected automatically unless auto.leader.rebalance.e
   }
 });
 
-test("leader elections above the limit of one round are held in the following rounds", async () => {
+test("leader elections beyond the controller's limit for one round take place in the following rounds", async () => {
   const bed = createControllerTestBed();
   await bed.addBroker(1);
   await bed.addBroker(2);

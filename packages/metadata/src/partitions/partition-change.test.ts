@@ -46,12 +46,12 @@ function changed(before: PartitionImage, scenario: Scenario): PartitionImage {
   return change === undefined ? before : applyPartitionChange(before, change);
 }
 
-test("removing a follower shrinks the ISR and keeps the leader", () => {
+test("removing a follower from the ISR keeps the partition's leader", () => {
   const after = changed(partition({}), { live: [1, 2], targetIsr: [1, 2] });
   assert.deepStrictEqual([after.leader, after.isr, after.leaderEpoch, after.partitionEpoch], [1, [1, 2], 5, 10]);
 });
 
-test("removing the leader elects the next in-sync replica", () => {
+test("removing the leader from the ISR elects the next in-sync replica", () => {
   const after = changed(partition({}), { live: [2, 3], targetIsr: [2, 3] });
   assert.deepStrictEqual([after.leader, after.isr, after.leaderEpoch], [2, [2, 3], 6]);
 });

@@ -28,7 +28,7 @@ function described(bed: ControllerTestBed, strict = false, ...components: { enti
   ]);
 }
 
-test("client quotas are set, changed, described and removed", async () => {
+test("the controller sets, changes, describes and removes client quotas", async () => {
   const bed = createControllerTestBed();
   assert.deepEqual(await alter(bed, { user: "mia" }, { producer_byte_rate: 1000, request_percentage: 0.5 }), done);
   assert.deepEqual(await alter(bed, { "client-id": "shop", user: "mia" }, { consumer_byte_rate: 5 }), done);
@@ -84,7 +84,7 @@ test("the controller mutation quota allows a burst of eleven seconds' worth, whi
   assert.equal(quotas.ofRequest({ image, nowMs: 0 }, { apiVersion: 6 }, 6).take(1000), undefined, "the node itself");
 });
 
-test("quota state is evicted for idle clients, and when too many clients are cached", () => {
+test("the controller's quota state is evicted for idle clients, and when too many clients are cached", () => {
   const names = new ClientStateCache<{ readonly made: number }>();
   let made = 0;
   const get = (name: string, nowMs: number) => names.get(name, nowMs, () => ({ made: ++made })).made;

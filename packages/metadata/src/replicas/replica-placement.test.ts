@@ -12,7 +12,7 @@ const broker = fc.record({
 });
 const brokers = fc.uniqueArray(broker, { selector: ({ id }) => id, minLength: 1, maxLength: 12 });
 
-test("replica placement uses distinct brokers, live leaders, and fenced brokers only after a rack's live ones", () => {
+test("replica placement uses distinct brokers, live leaders, and fenced brokers only after a rack's live brokers", () => {
   fc.assert(
     fc.property(brokers, fc.integer({ min: 1, max: 40 }), fc.nat(), fc.nat(), (cluster, partitions, pick, seed) => {
       const replicationFactor = 1 + (pick % cluster.length);
@@ -62,7 +62,7 @@ test("an impossible replica placement is rejected with Kafka's message", () => {
   );
 });
 
-test("replicas are placed on different machines if possible, and use all brokers of a machine that runs several", () => {
+test("replicas are placed on different machines if possible, and use all brokers of a machine that runs several brokers", () => {
   const machines = ["small", "other", "large", "large", "large", "large"];
   const cluster = machines.map((machine, id) => ({ id, rack: null, fenced: false, machine }));
   for (const replicationFactor of [2, 3, 4]) {

@@ -114,7 +114,7 @@ test("an unreadable keystore is reported with its location and a hint, and witho
   }
 });
 
-test("a truststore without a password and a PKCS12 keystore with an empty one are read", async () => {
+test("a truststore without a password and a PKCS12 keystore with an empty password are read", async () => {
   for (const location of ["trust.jks", "trust.jceks", "trust-no-password.p12"])
     assert.equal(new Set((await read({ "ssl.truststore.location": location })).ca).size, 2, location);
   const { own } = await read(keystore("empty-password.p12", { "ssl.keystore.password": "" }));

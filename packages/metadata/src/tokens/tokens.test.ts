@@ -38,7 +38,7 @@ const expire = (bed: ControllerTestBed, context: Context, hmac: Buffer, expiryTi
   bed.committed(bed.controller.requests.expireDelegationToken({ hmac, expiryTimePeriodMs }, context));
 const tokens = (bed: ControllerTestBed) => [...committedImage(bed).security.delegationTokens.values()];
 
-test("a delegation token has an owner, a requester and an expiry time, and its HMAC is not in the log", async () => {
+test("a delegation token has an owner, a requester and an expiry time, and its HMAC is not in the metadata log", async () => {
   const bed = bedWith();
   const nowMs = bed.clock.nowMs();
   const renewers = [{ principalType: "User", principalName: "joe" }];

@@ -22,7 +22,7 @@ async function alter(
   return (await response).results.map(({ user, errorCode: code, errorMessage }) => [user, code, errorMessage]);
 }
 
-test("SCRAM credentials are added, described, changed and deleted", async () => {
+test("the controller adds, describes, changes and deletes SCRAM credentials", async () => {
   const bed = createControllerTestBed();
   assert.deepEqual(await alter(bed, { upsertions: [pencil] }), [["user", errorCode.NONE, null]]);
   const { security } = committedImage(bed);

@@ -34,7 +34,7 @@ function refused(call: () => unknown): void {
 }
 
 for (const [name, codec] of testCompressionCodecs) {
-  test(`${name} round-trips any bytes, up to exactly the size limit`, () => {
+  test(`the ${name} codec round-trips any bytes, up to exactly the size limit`, () => {
     const property = fc.property(anyBytes, (bytes) => {
       const compressed = compress(codec, undefined, [bytes.subarray(0, 10), bytes.subarray(10)]);
       assert(decompress(codec, compressed, { bytesMax: bytes.length }).equals(bytes));
@@ -214,13 +214,13 @@ test("snappy and lz4 write only within their output buffer", () => {
   fc.assert(property, { numRuns: 200 });
 });
 
-test("XXH32 gives the known hashes of the empty input and of a test vector", () => {
+test("XXH32 gives the known hashes for the empty input and for a reference input", () => {
   assert.strictEqual(xxHash32(Buffer.alloc(0), 0, 0), 0x02cc5d05);
   const known = Buffer.from("Nobody inspects the spammish repetition");
   assert.strictEqual(xxHash32(known, 0, known.length), 0xe2293b2f);
 });
 
-test("the native and browser codecs read each other's output", () => {
+test("the native and browser compression codecs read each other's output", () => {
   const property = fc.property(anyBytes, (bytes) => {
     const limit = bytes.length;
     for (const level of [1, 6, 9]) assert(browser.gunzip(native.gzip(bytes, level), limit).equals(bytes));
@@ -280,7 +280,7 @@ test("the browser zstd decoder allocates no more than the blocks can contain, wh
   assert(process.memoryUsage().arrayBuffers - before < 10 * mebibyte);
 });
 
-test("the browser decoders reject corrupt data with ProtocolError", () => {
+test("the browser decompressors reject corrupt data with ProtocolError", () => {
   const short = text.subarray(0, 2000);
   const streams: [Buffer, (bytes: Buffer) => Buffer][] = [
     [native.gzip(short, 9), (bytes) => browser.gunzip(bytes, 5000)],

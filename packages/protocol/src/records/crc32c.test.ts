@@ -29,7 +29,7 @@ test("native and table-based CRC-32C agree on any bytes, range and seed", () => 
   fc.assert(property);
 });
 
-test("a CRC seeded with the CRC of a prefix equals the CRC of the whole", () => {
+test("a CRC seeded with the CRC of a prefix equals the CRC of the whole input", () => {
   const bytes = Buffer.from("some bytes ".repeat(100));
   for (const cut of [0, 1, 299, 300, 301, bytes.length]) {
     assert.strictEqual(crc32c(bytes.subarray(cut), crc32c(bytes.subarray(0, cut))), crc32c(bytes));

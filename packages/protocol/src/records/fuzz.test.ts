@@ -74,7 +74,7 @@ function readEverything(bytes: Buffer): void {
   for (const { key, value } of records) attempt(() => decodeControlRecord(key, value));
 }
 
-test(`fuzzing with ${mutations} mutated batches and message sets causes no unexpected error`, () => {
+test(`reading ${mutations} mutated record batches and message sets throws no error other than ProtocolError`, () => {
   for (let mutation = 0; mutation < mutations; mutation++) {
     const random = generator(mutation * 2_654_435_761);
     const from = mutation % 20 === 0 ? slowSeeds : seeds;

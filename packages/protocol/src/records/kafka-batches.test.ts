@@ -79,7 +79,7 @@ for (const { name, bytes, batches: expected } of batches) {
   const [first] = expected;
   assert(first !== undefined && expected.length === 1);
 
-  test(`the header of Kafka's batch is decoded: ${name}`, () => {
+  test(`the header of a record batch written by Kafka decodes to its recorded fields: ${name}`, () => {
     const header = {
       magic: recordBatch.magic(b, 0),
       baseOffset: recordBatch.baseOffset(b, 0),
@@ -106,7 +106,7 @@ for (const { name, bytes, batches: expected } of batches) {
     assert(recordBatch.isCrcValid(b, 0));
   });
 
-  test(`the records of Kafka's batch pass validation: ${name}`, () => {
+  test(`the records of a batch written by Kafka pass validation: ${name}`, () => {
     const walk = validateRecords(b, 0, { decompressedBytesMax, requireKeys: false });
     const isCompacted = first.recordCount !== first.lastOffset - first.baseOffset + 1;
     assert.strictEqual(walk.error, isCompacted ? "offsets" : undefined);
@@ -115,7 +115,7 @@ for (const { name, bytes, batches: expected } of batches) {
     assert.strictEqual(String(walk.maxTimestamp), highest(first.records.map(({ timestamp }) => BigInt(timestamp))));
   });
 
-  test(`a built batch matches Kafka's: ${name}`, () => {
+  test(`a record batch built from the same records matches the batch written by Kafka: ${name}`, () => {
     const records = readRecords(b, 0, { decompressedBytesMax });
     const written = buildRecordBatch({
       records: records.map((record) => ({ ...record, offsetDelta: record.offset - first.baseOffset })),
@@ -138,7 +138,7 @@ for (const { name, bytes, batches: expected } of batches) {
   });
 
   if (!first.isControl) continue;
-  test(`Kafka's control record is decoded and encoded: ${name}`, () => {
+  test(`a control record written by Kafka is decoded, and encoded to the same bytes: ${name}`, () => {
     const [record] = readRecords(b, 0, { decompressedBytesMax });
     assert(record !== undefined);
     const control = decodeControlRecord(record.key, record.value);
@@ -157,7 +157,7 @@ for (const { name, bytes, batches: expected } of batches) {
 }
 
 for (const { name, bytes, batches: expected } of messageSets) {
-  test(`Kafka's legacy message set is decoded: ${name}`, () => {
+  test(`a legacy message set written by Kafka decodes to its records: ${name}`, () => {
     const messages = readMessageSet(Buffer.from(bytes, "base64"), { decompressedBytesMax });
     assert.deepStrictEqual(
       messages.map(asFixture),

@@ -52,7 +52,7 @@ test("a compressed message at offset 0 keeps its inner offsets unchanged", () =>
   assert.deepStrictEqual(offsets(wrapped(0, inner)), [0, 1, 2]);
 });
 
-test("inner messages get the wrapper's timestamp with LogAppendTime", () => {
+test("the inner messages of a compressed legacy message get the wrapper's timestamp with LogAppendTime", () => {
   const messages = readMessageSet(wrapped(2, inner, 1 | 8), options);
   assert.deepStrictEqual(
     messages.map(({ timestamp, timestampType }) => [timestamp, timestampType]),

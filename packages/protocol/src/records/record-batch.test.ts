@@ -61,7 +61,7 @@ test("records of a LogAppendTime batch have the batch's maximum timestamp", () =
   );
 });
 
-test("a delete horizon replaces the base timestamp and keeps the records' timestamps", () => {
+test("a delete horizon replaces a batch's base timestamp and keeps the records' timestamps", () => {
   const b = buildRecordBatch({ records: oneRecord, deleteHorizonMs: 1_000_000 });
   assert(recordBatch.hasDeleteHorizon(b, 0));
   assert.strictEqual(recordBatch.baseTimestamp(b, 0), 1_000_000);

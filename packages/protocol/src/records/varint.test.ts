@@ -20,7 +20,7 @@ import {
 const int32 = fc.oneof(fc.integer(), fc.integer({ min: -70, max: 70 }), fc.constantFrom(-(2 ** 31), 2 ** 31 - 1));
 const int64 = fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n });
 
-test("varints round-trip and have the computed size", () => {
+test("varints round-trip and their computed size equals their encoded length", () => {
   const property = fc.property(int32, (value) => {
     const b = Buffer.alloc(8);
     const end = writeVarint(b, 1, value);
@@ -32,7 +32,7 @@ test("varints round-trip and have the computed size", () => {
   fc.assert(property);
 });
 
-test("varlongs round-trip, have the computed size, and are numbers where those are exact", () => {
+test("varlongs round-trip, their computed size equals their encoded length, and safe integers are decoded as numbers", () => {
   const small = fc.maxSafeInteger().filter((value) => Math.abs(value) < exactSumBaseLimit);
   const property = fc.property(fc.oneof(int64, small), (value) => {
     const b = Buffer.alloc(12);

@@ -26,7 +26,7 @@ test("another voter becomes leader immediately when the leader shuts down", asyn
   await quorum.until("another leads", () => quorum.leader !== undefined, 1000);
 });
 
-test("voters are added and removed one at a time, including the leader", async () => {
+test("Raft voters are added and removed one at a time, including the leader", async () => {
   const quorum = new SimulatedQuorum({ seed: 3, voters: 3, isDynamic: true });
   await quorum.start();
   await quorum.until("the first leads", () => quorum.leader?.id === 1);
@@ -52,7 +52,7 @@ test("controllers join the quorum automatically, one at a time", async () => {
   await quorum.until("three vote", () => quorum.leader?.client?.describeQuorum()?.voters.length === 3);
 });
 
-test("a static quorum is upgraded to a dynamic one with the same voters", async () => {
+test("a static quorum is upgraded to a dynamic quorum with the same voters", async () => {
   const quorum = new SimulatedQuorum({ seed: 4, voters: 3 });
   await quorum.start();
   await quorum.until("all follow", () => quorum.members.every(({ nextOffset }) => nextOffset > 0));

@@ -8,7 +8,7 @@ import { Kafka } from "@samsa/client";
 import { silentLogger } from "@samsa/env";
 import { startNode } from "../start/start-node.ts";
 
-test("consume --group commits and leaves its group on SIGTERM, and exits with 143", async (context) => {
+test("samsa consume --group commits and leaves its group on SIGTERM, and exits with 143", async (context) => {
   await using node = await startNode({ properties: { "group.initial.rebalance.delay.ms": "0" } });
   await using kafka = new Kafka({ ...node.clientOptions, logger: silentLogger });
   await kafka.admin().topics.create([{ name: "orders", partitions: 1 }]);

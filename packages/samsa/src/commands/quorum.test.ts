@@ -24,12 +24,12 @@ async function quorum(...args: string[]) {
   return { code, output: output.toString(), stderr };
 }
 
-test("quorum describes the controllers", async () => {
+test("samsa quorum describes the controllers", async () => {
   assert.match((await quorum("describe", "--status")).output, /^LeaderId: +1$/m);
   assert.match((await quorum("describe", "--replication")).output, /Leader\n$/);
 });
 
-test("quorum remove-controller fails for a controller that is not a voter", async () => {
+test("samsa quorum remove-controller fails for a controller that is not a voter", async () => {
   assert.deepEqual(await quorum("remove-controller", "7"), {
     code: 1,
     output: "",
@@ -37,7 +37,7 @@ test("quorum remove-controller fails for a controller that is not a voter", asyn
   });
 });
 
-test("quorum add-controller reads the voter's id, endpoints and directory id from its configuration and data", async () => {
+test("samsa quorum add-controller reads the voter's id, endpoints and directory id from its configuration and data", async () => {
   const file = join(directory, "server.properties");
   const settings = (data: string) =>
     `node.id=1\nprocess.roles=controller\nlisteners=CONTROLLER://127.0.0.1:9093\ncontroller.listener.names=CONTROLLER\nlog.dirs=${join(directory, data)}\n`;

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { decodeUtf8LikeJava } from "./decode-utf8-like-java.ts";
 
-test("malformed UTF-8 is replaced as Java replaces it", () => {
+test("dump-log replaces malformed UTF-8 with the same replacement characters as Java", () => {
   const replacement = "�";
   const expected: readonly (readonly [string, string])[] = [
     ["61c3b662", "aöb"],

@@ -23,7 +23,7 @@ import { localClusterNodeSettings } from "./node-settings.ts";
 
 const newId = () => "lbHplrggQCCqJvuSEr6Fnw";
 
-test("a local cluster has three voters, or one with fewer than three nodes, and valid settings", () => {
+test("a local cluster's settings are valid and have three voters, or one voter if there are fewer than three nodes", () => {
   const rolesOf = (brokers: number) => {
     const cluster = resolveLocalCluster(undefined, { brokers, port: undefined }, newId);
     return Array.from({ length: brokers }, (_, index) => {
@@ -35,7 +35,7 @@ test("a local cluster has three voters, or one with fewer than three nodes, and 
   assert.deepEqual([1, 2, 3, 5].map(rolesOf), [[2], [2, 1], [2, 2, 2], [2, 2, 2, 1, 1]]);
 });
 
-test("a local cluster can grow, but fewer brokers or another port are rejected", () => {
+test("a local cluster can grow, but a restart with fewer brokers or another port is rejected", () => {
   const three = resolveLocalCluster(undefined, { brokers: 3, port: 5000 }, newId);
   const five = resolveLocalCluster(three, { brokers: 5, port: undefined }, newId);
   assert.deepEqual(five, { ...three, brokers: 5 });
@@ -108,7 +108,7 @@ async function waitForLine({ lines, process: child }: Started, text: string): Pr
   });
 }
 
-test("start --brokers 3 runs three nodes, restarts a killed one, stops them all, and resumes with their data", async (context) => {
+test("start --brokers 3 runs three nodes, restarts a killed node, stops all nodes, and resumes with their data", async (context) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-brokers-"));
   const port = await firstOfFreePorts(3);
   const brokers = [0, 1, 2].map((index) => `127.0.0.1:${port + index}`);
@@ -156,7 +156,7 @@ async function copiesEachPartition(kafka: Kafka): Promise<void> {
   }
 }
 
-test("the configuration from security init starts a secured cluster with remote storage in a directory", async (context) => {
+test("the configuration from samsa security init starts a secured cluster with remote storage in a directory", async (context) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-secured-"));
   const port = await firstOfFreePorts(2);
   await writeSecurityFiles({ directory: join(directory, "secure"), hosts: [], port });
@@ -189,7 +189,7 @@ test("the configuration from security init starts a secured cluster with remote 
   assert.deepEqual(await once(cluster.process, "exit"), [0, null]);
 });
 
-test("start --join adds a voter; new topics get two replicas, and old ones after the suggested reassign", async (context) => {
+test("start --join adds a voter, new topics get two replicas, and the suggested reassign gives existing topics two replicas", async (context) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-join-"));
   const port = await firstOfFreePorts(4);
   const [first, second] = [`127.0.0.1:${port}`, `127.0.0.1:${port + 2}`];

@@ -88,7 +88,7 @@ test("remote-storage recover restores schemas with their ids, and recovers no to
   }
 });
 
-test("remote-storage recover lists and recovers topics, and gives the reason for each rejected one", async () => {
+test("remote-storage recover lists and recovers topics, and gives the reason for each rejected topic", async () => {
   const folder = await mkdtemp(join(tmpdir(), "samsa-recover-"));
   await writeTieredFixtureFiles(createRealWorld({ logger: silentLogger }).files, "bucket/", folder);
   // Whatever the date is, the cluster that has written them is gone.

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { readTieredFixtureFiles } from "@samsa/tiered/testing";
 import { createSegmentDecryption } from "./segment-decryption.ts";
 
-test("chunks that Apache Kafka has encrypted are decrypted with the private key", () => {
+test("remote segment chunks that Apache Kafka has encrypted are decrypted with the private key", () => {
   const files = readTieredFixtureFiles();
   const key = files.get("test-key.pem")?.toString() ?? "";
   const name = [...files.keys()].find((each) => each.includes("/sealed-") && each.endsWith("manifest")) ?? "";

@@ -136,7 +136,7 @@ async function followFeeds(address: string, cookie: string): Promise<string | un
   return text;
 }
 
-test(`no route shows or changes more than the permission of its user allows (SAMSA_SEED=${seed})`, async () => {
+test(`no HTTP route shows or changes more than the permission of its user allows (SAMSA_SEED=${seed})`, async () => {
   await using stack = new AsyncDisposableStack();
   const node = stack.use(
     await startNode({

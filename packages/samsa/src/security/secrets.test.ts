@@ -146,7 +146,7 @@ test("describe and list commands print no secrets, as text or as JSON", async ()
     }
 });
 
-test("errors for rejected changes do not contain the secret values", async () => {
+test("errors for rejected configuration changes do not contain the secret values", async () => {
   const { rejected, unknown } = secrets;
   for (const [setting, stderr] of [
     [`${listener}.plain.sasl.jaas.config=[${plainUsers(rejected).replace(";", "")}]`, /;/],
@@ -181,7 +181,7 @@ test("neither an authentication error nor an inspected client reveals the passwo
   }
 });
 
-test("a failed start does not print passwords", async () => {
+test("a node's failed start does not print passwords", async () => {
   const { rejected } = secrets;
   for (const properties of [
     { "listener.name.plaintext.plain.sasl.jaas.config": plainUsers(rejected).replace(";", "") },

@@ -47,7 +47,7 @@ test("generated certificates have authority key identifiers and key usages (RFC 
   }
 });
 
-test("the admin's client.properties is self-contained and works from any directory", async () => {
+test("the admin client.properties from samsa security init is self-contained and works from any directory", async () => {
   const elsewhere = join(directory, "elsewhere.properties");
   renameSync(join(first, "client.properties"), elsewhere);
   const { tls } = await clientOptionsFromFile(elsewhere);
@@ -56,7 +56,7 @@ test("the admin's client.properties is self-contained and works from any directo
   assert.equal(new X509Certificate(String(tls.ca)).raw.equals(new X509Certificate(read(first, "ca.pem")).raw), true);
 });
 
-test("security certificate renews a certificate with its old and additional hosts, and issues client certificates", async () => {
+test("samsa security certificate renews a certificate with its old and additional hosts, and issues client certificates", async () => {
   const certificateOf = (file: string) => {
     const pem = read(first, file);
     return new X509Certificate(pem.slice(pem.indexOf("-----BEGIN CERTIFICATE")));

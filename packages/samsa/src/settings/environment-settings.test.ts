@@ -31,7 +31,7 @@ test("KAFKA_ variable names map to configuration keys with dots, underscores and
   });
 });
 
-test("Bitnami's variable names are accepted, and Kafka's take precedence", () => {
+test("Bitnami's environment variable names are accepted, and the names of Apache Kafka's image take precedence", () => {
   const settings = convertVariablesToSettings({
     KAFKA_NUM_PARTITIONS: "3",
     KAFKA_CFG_NUM_PARTITIONS: "5",
@@ -48,13 +48,13 @@ const shown = (environment: Record<string, string>, file?: ReadonlyMap<string, s
   return ["process.roles", "listeners", "advertised.listeners", "log.dirs"].map((name) => config.list(name).join());
 };
 
-test("without variables, a container runs a single node that advertises localhost:9092", () => {
+test("without environment variables, a container runs a single node that advertises localhost:9092", () => {
   const expected = ["broker,controller", "PLAINTEXT://:9092,CONTROLLER://:9093", "PLAINTEXT://localhost:9092", "data"];
   assert.deepEqual(shown({}), expected);
   assert.deepEqual(shown({ KAFKA_NUM_PARTITIONS: "3" }), expected);
 });
 
-test("listeners are derived from KAFKA_ADVERTISED_LISTENERS if they are not set", () => {
+test("listeners are derived from KAFKA_ADVERTISED_LISTENERS if KAFKA_LISTENERS is not set", () => {
   assert.deepEqual(shown({ KAFKA_ADVERTISED_LISTENERS: "PLAINTEXT://broker:19092" }), [
     "broker,controller",
     "PLAINTEXT://:19092,CONTROLLER://:9093",

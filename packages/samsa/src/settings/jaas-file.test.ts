@@ -26,7 +26,7 @@ function added(text: string): ReadonlyMap<string, string> {
   return new Map([...all].filter(([key]) => key.startsWith("listener.name.")));
 }
 
-test("a listener's JAAS section overrides KafkaServer, and sasl.jaas.config overrides both", () => {
+test("a listener's JAAS section overrides KafkaServer, and sasl.jaas.config overrides both sections", () => {
   const scram = `"${modules}.scram.ScramLoginModule" required;`;
   const keys = added(`
     KafkaServer { ${modules}.scram.ScramLoginModule required; };

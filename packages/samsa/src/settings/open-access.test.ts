@@ -60,7 +60,7 @@ test("a configuration file without listeners binds to all interfaces, as in Kafk
   assert.equal(openAt(Object.entries(broker)), "PLAINTEXT (port 9092)");
 });
 
-test("the container image binds to all interfaces", () => {
+test("a node in the container image binds to all interfaces", () => {
   const image = { KAFKA_SAMSA_CONSOLE_HOST: "0.0.0.0" };
   assert.equal(
     openAt(settingsFromEnvironment(image)),

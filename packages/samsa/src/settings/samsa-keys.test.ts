@@ -53,7 +53,7 @@ test("the audit log's level can be set separately from the node's log level", ()
   );
 });
 
-test("samsa.tables.place sets samsa.tables.location, and the later source wins under either name", async (context) => {
+test("samsa.tables.place is an alias of samsa.tables.location, and the later configuration source wins under either name", async (context) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-keys-"));
   context.after(() => rmSync(directory, { recursive: true }));
   const old = settings({ "samsa.tables.place": "/file" });
@@ -78,7 +78,7 @@ test("samsa.tables.place sets samsa.tables.location, and the later source wins u
   assert.equal(await folderOf({ environment, overrides: ["samsa.tables.location=/override"] }), "/override");
 });
 
-test("a node reports its default tables directory to joining nodes", () => {
+test("a node reports its default directory for Iceberg tables to joining nodes", () => {
   const own = settings({});
   own.delete("samsa.tables.location");
   const { tablesFolder, properties } = buildNodeConfig(validateServerProperties(own).config, "host", "/implicit");

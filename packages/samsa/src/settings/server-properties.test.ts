@@ -85,7 +85,7 @@ test("all unsupported settings are reported, one per line, before conflicts betw
   );
 });
 
-test("unknown keys cause a warning, except keys of listeners and plug-ins", () => {
+test("unknown configuration keys cause a warning, except keys of listeners and plug-ins", () => {
   const { warnings } = withDefaults({
     "log.retntion.ms": "5",
     "leader.replication.throttled.rate": "5",
@@ -106,7 +106,7 @@ test("unknown keys cause a warning, except keys of listeners and plug-ins", () =
   );
 });
 
-test("a misspelled required key is reported with a suggestion", () => {
+test("a misspelled required configuration key is reported with a suggestion", () => {
   const settings = new Map([...oneNodeSettings].filter(([name]) => name !== "controller.listener.names"));
   settings.set("controller.listener.name", "CONTROLLER");
   assert.throws(() => validateServerProperties(settings), {

@@ -5,7 +5,7 @@ import { Kafka, KafkaError } from "@samsa/client";
 import { silentLogger } from "@samsa/env";
 import { startNode } from "./start-node.ts";
 
-test("startNode with tls: true accepts clients with its clientOptions and rejects others", async () => {
+test("startNode with tls: true accepts clients with its clientOptions and rejects clients without those options", async () => {
   await using node = await startNode({
     tls: true,
     topics: { orders: 1 },

@@ -33,7 +33,7 @@ test("startNode with users accepts every SASL mechanism and rejects a wrong pass
   for (const password of Object.values(users)) assert(!text.includes(password));
 });
 
-test("samsa users adds a user with a password from stdin, who can log in, is listed and is removed", async () => {
+test("samsa users adds a user with a password from stdin, and that user can log in, be listed and be removed", async () => {
   await using node = await startNode({ users: { admin: 'ad"min' } });
   const directory = mkdtempSync(join(tmpdir(), "samsa-users-"));
   try {

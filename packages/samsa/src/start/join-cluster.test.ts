@@ -58,7 +58,7 @@ function joined(name: string, properties: Readonly<Record<string, string>>, over
   });
 }
 
-test("a node with its own credentials and certificate joins a SASL_SSL cluster and inherits its settings", async () => {
+test("a node with its own credentials and certificate joins a SASL_SSL cluster and inherits the cluster's settings", async () => {
   const file = await joined("second", own);
   assert.equal(statSync(file).mode & 0o777, 0o600);
   const settings = readProperties(file);
@@ -94,7 +94,7 @@ test("start --join reports missing security settings before it writes any file",
   assert.throws(() => readFileSync(join(directory, "third/server.properties")), { code: "ENOENT" });
 });
 
-test("a joining node without a tables location logs a warning only if a topic is written to a table", async () => {
+test("a joining node without a tables location logs a warning only if a topic is written to an Iceberg table", async () => {
   await using kafka = new Kafka(first.clientOptions);
   await kafka.admin().topics.create([
     { name: "plain", replicationFactor: 1 },

@@ -75,7 +75,7 @@ test("nodes from separate startNode calls are independent clusters", async () =>
   assert.deepEqual(await topicNames(second), []);
 });
 
-test("startNode keeps a directory given by the caller and restarts on its data", async (context) => {
+test("startNode does not delete a data directory that the caller gave, and restarts with its data", async (context) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-kept-"));
   context.after(() => rmSync(directory, { recursive: true }));
   {
@@ -90,7 +90,7 @@ test("startNode keeps a directory given by the caller and restarts on its data",
   assert.deepEqual(await topicNames(node), ["kept"]);
 });
 
-test("startNode accepts Kafka's settings as properties, and rejects invalid ones without leaving files", async () => {
+test("startNode accepts Kafka's settings as properties, and rejects invalid settings without leaving files", async () => {
   await using node = await startNode({
     properties: { "num.partitions": "3", "node.id": "7" },
   });
@@ -153,7 +153,7 @@ test("startNode prints warnings to stderr unless a logger is given", async (cont
   assert.equal(written.length, 1);
 });
 
-test("startNode explains a directory or port used by another node, and reports the directory first", async (context) => {
+test("startNode's error says if another node uses the directory or the port, and names the directory first", async (context) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-held-"));
   context.after(() => rmSync(directory, { recursive: true }));
   await using node = await startNode({ directory });
@@ -170,7 +170,7 @@ test("startNode explains a directory or port used by another node, and reports t
   });
 });
 
-test("under fake timers, a fake Date sets the timestamps of records, and groups and transactions work", async (t) => {
+test("under fake timers, a fake Date sets the timestamps of an embedded node's records, and groups and transactions work", async (t) => {
   const now = Date.UTC(2100, 0, 1);
   t.mock.timers.enable({ apis: ["Date", "setTimeout", "setImmediate"], now });
   await using node = await startNode({ topics: { orders: 1 } });

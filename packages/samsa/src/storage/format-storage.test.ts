@@ -37,7 +37,7 @@ async function inSimulation(work: (world: World, print: (line: string) => void) 
 
 const twoDirectories = { "log.dirs": "/d1,/d2" };
 
-test("storage format gives each directory an id and bootstrap records, and the metadata directory the voters", async () => {
+test("storage format writes an id and bootstrap records to each directory, and the voters to the metadata directory", async () => {
   const lines = await inSimulation(async (world, print) => {
     await formatStorage(world, requestFor(twoDirectories), print);
     const [first, second] = [await readMetaProperties(world, "/d1"), await readMetaProperties(world, "/d2")];
@@ -73,7 +73,7 @@ test("storage format gives each directory an id and bootstrap records, and the m
   ]);
 });
 
-test("with --initial-controllers, each listed node gets its directory id from the list, and other nodes do not", async () => {
+test("with --initial-controllers, each listed node gets its directory id from the list, and an unlisted node is not formatted as a voter", async () => {
   const ids = ["lbHplrggQCCqJvuSEr6Fnw", "uDbUF5egIW_PTq71tZCcXA"];
   const list = `1@one:9093:${ids[0]},2@[::1]:9094:${ids[1]}`;
   const voters = parseInitialVoters(list, "CONTROLLER");
@@ -108,7 +108,7 @@ test("with controller.quorum.voters, storage format leaves the metadata log to t
   assert.equal(lines[1], "Formatting metadata directory /d with metadata.version 4.3-IV0.");
 });
 
-test("storage format fails for formatted directories unless they are ignored, and for mismatched ids", async () => {
+test("storage format fails for formatted directories without --ignore-formatted, and for mismatched ids", async () => {
   const lines = await inSimulation(async (world, print) => {
     await formatStorage(world, requestFor({ "log.dirs": "/d1" }), print);
     const before = await readMetaProperties(world, "/d1");
@@ -161,7 +161,7 @@ test("storage format writes non-default feature levels, omits level 0 and reject
 
 const withoutFile = { formatEmpty: true, configFile: undefined };
 
-test("start suggests storage format for unformatted storage, or formats it if there is no configuration file", async () => {
+test("samsa start suggests storage format for unformatted storage, or formats the storage if there is no configuration file", async () => {
   await inSimulation(async (world, print) => {
     const strict = { formatEmpty: false, configFile: "my.properties" };
     await assert.rejects(prepareLogDirectories(world, configWith({ "log.dirs": "/d1" }), strict), (error: Error) => {
@@ -191,7 +191,7 @@ test("start suggests storage format for unformatted storage, or formats it if th
   });
 });
 
-test("start without a configuration file formats a directory only if it is empty", async () => {
+test("samsa start without a configuration file formats a directory only if it is empty", async () => {
   await inSimulation(async (world) => {
     await world.files.makeDirectory("/fresh");
     for (const name of [".gitkeep", "bootstrap.checkpoint", "meta.properties.tmp"])
@@ -219,7 +219,7 @@ test("start without a configuration file formats a directory only if it is empty
   });
 });
 
-test("start fails if the metadata log is in a directory other than metadata.log.dir", async () => {
+test("samsa start fails if the metadata log is in a directory other than metadata.log.dir", async () => {
   await inSimulation(async (world, print) => {
     const strict = { formatEmpty: false, configFile: "my.properties" };
     await formatStorage(world, requestFor(twoDirectories), print);
@@ -233,7 +233,7 @@ test("start fails if the metadata log is in a directory other than metadata.log.
   });
 });
 
-test("an unreadable log directory fails the start only if it is the metadata directory or the only one", async () => {
+test("an unreadable log directory fails the start only if it is the metadata directory or the only log directory", async () => {
   const simulation = createSimulation({ seed: 1 });
   const world = simulation.world("host");
   const settle = (work: Promise<void>) => simulation.settle(work, { eventsMax: 10_000 });

@@ -27,7 +27,7 @@ for (const end of ["stays", "ends"]) {
   });
 }
 
-test("remove() deletes the temporary directory at once", async () => {
+test("remove() deletes a node's temporary data directory at once", async () => {
   const { path, remove } = await makeTemporaryDirectory();
   assert(existsSync(path));
   await remove();

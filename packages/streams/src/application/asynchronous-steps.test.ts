@@ -13,7 +13,7 @@ const recordCount = 300;
 const keyCount = 10;
 
 for (const guarantee of ["at-least-once", "exactly-once"] as const) {
-  test(`no record is lost when an instance stops during an asynchronous step (${guarantee})`, async () => {
+  test(`no record is lost when a streams instance stops during an asynchronous step (${guarantee})`, async () => {
     const [input, output] = [`in-${guarantee}`, `out-${guarantee}`];
     await createTopics({ [input]: 2, [output]: 2 });
     let calls = 0;
@@ -53,7 +53,7 @@ for (const guarantee of ["at-least-once", "exactly-once"] as const) {
 }
 
 for (const guarantee of ["at-least-once", "exactly-once"] as const) {
-  test(`a record is committed only after its asynchronous forEach has ended (${guarantee})`, async () => {
+  test(`a streams input record is committed only after its asynchronous forEach has ended (${guarantee})`, async () => {
     const name = `each-${guarantee}`;
     await createTopics({ [name]: 1 });
     await kafka.producer().send(name, [{ value: "a" }, { value: "b" }, { value: "c" }]);

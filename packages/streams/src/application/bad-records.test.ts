@@ -6,14 +6,14 @@ import { silentLogger } from "@samsa/env";
 import { StepError } from "../runtime/step-error.ts";
 import { handleBadRecord } from "./bad-records.ts";
 
-test("a disk error stops the application, regardless of onBadRecord", () => {
+test("a disk error stops a streams application, regardless of onBadRecord", () => {
   const record = { topic: "in", partition: 0, offset: 7, timestamp: 0, key: null, value: null, headers: [] };
   const error = new StepError("counting", record, new KafkaError("KAFKA_STORAGE_ERROR", "a checksum is wrong"));
   const context = { logger: silentLogger, send: () => assert.fail("nothing is to be sent") };
   assert.throws(() => handleBadRecord(error, "skip", context), error);
 });
 
-test("a failing timer stops the application only with onBadRecord: stop", () => {
+test("a failing timer stops a streams application only with onBadRecord: stop", () => {
   const warnings: string[] = [];
   const logger = { ...silentLogger, warn: (message: string) => void warnings.push(message) };
   const context = { logger, send: () => assert.fail("there is no record to send") };

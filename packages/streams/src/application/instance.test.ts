@@ -56,7 +56,7 @@ function instanceWith(
   return instance;
 }
 
-test("a commit in flight when the tasks are lost is not retried with the new membership", async () => {
+test("a streams instance does not retry a pending commit under its new membership after it has lost its tasks", async () => {
   const refused = Promise.withResolvers<void>();
   const instance = instanceWith(async (now) => {
     if (now().offsets.length === 0) return;
@@ -70,7 +70,7 @@ test("a commit in flight when the tasks are lost is not retried with the new mem
   assert.deepEqual(instance.tasks, []);
 });
 
-test("a failure to write state stops the application", async () => {
+test("a failure to write a state store stops a streams application", async () => {
   const failed = Promise.withResolvers<unknown>();
   const full = new KafkaError("KAFKA_STORAGE_ERROR", "the disk is full");
   const committed = (): Promise<void> => Promise.reject(full);
@@ -80,7 +80,7 @@ test("a failure to write state stops the application", async () => {
   await instance.stop();
 });
 
-test("a task whose partitions keep returning errors is reopened, and the application keeps running", async () => {
+test("a streams task whose partitions keep returning errors is reopened, and the application keeps running", async () => {
   const opened = Promise.withResolvers<void>();
   let tries = 0;
   const openActive = async (): Promise<ActiveTask> => {
@@ -93,7 +93,7 @@ test("a task whose partitions keep returning errors is reopened, and the applica
   await instance.stop();
 });
 
-test("slow steps delay neither commits nor heartbeats, and no task starves", async () => {
+test("slow steps of a topology delay neither commits nor heartbeats, and no task starves", async () => {
   const stepMs = 100;
   let nowMs = 0;
   let lastTurnMs = 0;

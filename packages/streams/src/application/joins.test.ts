@@ -80,7 +80,7 @@ test("a foreign-key join works across partitions when either side changes, also 
   await expectRows("bills", { order7: "name4 in city of name4" });
 });
 
-test("a stream-stream join matches records in the window, and emits unmatched ones when it closes", async () => {
+test("a stream-stream join matches records in the window, and emits unmatched records when the window closes", async () => {
   await createTopics({ questions: 2, answers: 2, talks: 1 });
   const builder = new Builder();
   const answers = builder.stream("answers", texts);

@@ -11,7 +11,7 @@ const { node, kafka, directory, createTopics } = await startApplicationFixture({
   "group.streams.min.session.timeout.ms": `${sessionMs}`,
 });
 
-test("a record that takes longer than the session timeout is processed once, and processing continues", async () => {
+test("a streams application processes a record once although it takes longer than the session timeout, and keeps running", async () => {
   await createTopics({ in: 1, out: 1 });
   const texts = { key: text, value: text };
   const calls: string[] = [];

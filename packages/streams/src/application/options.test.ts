@@ -9,7 +9,7 @@ import { run } from "./run.ts";
 
 const least = { applicationId: "a", brokers: "localhost:9092" };
 
-test("unknown or invalid options of run are rejected with a hint", () => {
+test("a streams application's run rejects unknown or invalid options with a hint", () => {
   const refused: readonly (readonly [options: object, message: RegExp])[] = [
     [{ guarantee: "exactly_once_v2" }, /"exactly_once_v2" is not one of at-least-once, exactly-once/],
     [{ onBadRecord: "continue" }, /"continue" is not one of stop, skip/],
@@ -21,14 +21,14 @@ test("unknown or invalid options of run are rejected with a hint", () => {
     assert.throws(() => resolveRunSettings({ ...least, ...options }), { code: "BAD_OPTION", message });
 });
 
-test("run refuses ssl without tls, because the connection would not be encrypted", async () => {
+test("a streams application's run refuses ssl without tls, because the connection would not be encrypted", async () => {
   const builder = new Builder({ key: text, value: text });
   builder.stream("in").to("out");
   const options = { ...least, ssl: true, world: createSimulation({ seed: 1 }).world("client") };
   await assert.rejects(run(builder, options), { code: "BAD_OPTION", message: /use tls/ });
 });
 
-test("an option set to undefined gets its default", () => {
+test("a streams option set to undefined gets its default", () => {
   const options = { ...least, stateDirectory: undefined } as unknown as RunOptions;
   assert.equal(resolveRunSettings(options).stateDirectory, "samsa-streams");
 });

@@ -56,7 +56,7 @@ async function countsUntil(topic: string, word: string): Promise<Map<string, num
   return counts;
 }
 
-test("the store changes of an aborted transaction are rolled back", async () => {
+test("the state store changes of an aborted transaction are rolled back", async () => {
   await createTopics("failed-in", "failed-out");
   await send("failed-in", "a", "a", "b");
   const failing = await start("failed", counting("failed-in", "failed-out", "b"), { guarantee: "exactly-once" });
@@ -65,7 +65,7 @@ test("the store changes of an aborted transaction are rolled back", async () => 
   assert.deepEqual(Object.fromEntries(await countsUntil("failed-out", "b")), { a: 2, b: 1 });
 });
 
-test("a store whose changelog was deleted starts empty", async () => {
+test("a state store whose changelog was deleted starts empty", async () => {
   await createTopics("cleared-in", "cleared-out");
   const first = await start("cleared", counting("cleared-in", "cleared-out"));
   await send("cleared-in", "a", "a", "a", "b");
@@ -78,7 +78,7 @@ test("a store whose changelog was deleted starts empty", async () => {
   assert.deepEqual(Object.fromEntries(await countsUntil("cleared-out", "c")), { a: 1, b: 1, c: 1 });
 });
 
-test("instances with only in-memory stores share neither a state directory nor a process id", async () => {
+test("streams instances with only in-memory stores share neither a state directory nor a process id", async () => {
   await createTopics("plain-in", "plain-out");
   const builder = new Builder();
   builder.stream("plain-in", texts).to("plain-out");
@@ -86,7 +86,7 @@ test("instances with only in-memory stores share neither a state directory nor a
   assert(!(await readdir(directory)).includes("plain"));
 });
 
-test("input records that were deleted before they were read are skipped", async () => {
+test("a streams application skips input records that were deleted before they were read", async () => {
   await createTopics("gone-in", "gone-out");
   const first = await start("gone", counting("gone-in", "gone-out"));
   await send("gone-in", "a");
@@ -119,7 +119,7 @@ test("a streams application commits past transaction markers and aborted records
   assert.deepEqual(application.tasks, [{ name: "0_0", lag: 0 }]);
 });
 
-test("an application that starts at the latest offset misses no record produced after its first start", async () => {
+test("a streams application that starts at the latest offset misses no record produced after its first start", async () => {
   await createTopics("late-in", "late-out");
   const builder = (): Builder => {
     const late = new Builder();
@@ -151,7 +151,7 @@ test("an undeserializable record of a global table fails the start, or is skippe
   await application.running();
 });
 
-test("an application whose input topic is deleted fails with the reason", async () => {
+test("a streams application whose input topic is deleted fails with the reason", async () => {
   await createTopics("deleted-in", "deleted-out");
   const application = await start("deleted", counting("deleted-in", "deleted-out"));
   await application.running();
@@ -160,7 +160,7 @@ test("an application whose input topic is deleted fails with the reason", async 
   await assert.rejects(application.ended, /Source topics deleted-in are missing/);
 });
 
-test("an error in a processor's close does not prevent the rest from closing", async () => {
+test("a streams application closes and releases its state directory although a processor's close throws", async () => {
   const [made] = await kafka.admin().topics.create([{ name: "closing-in", partitions: 2 }]);
   assert.equal(made?.error, undefined);
   const builder = new Builder();
@@ -178,7 +178,9 @@ test("an error in a processor's close does not prevent the rest from closing", a
   await second.close();
 });
 
-test("close returns in time when the brokers are unreachable", { timeout: 30_000 }, async () => {
+test("a streams application's close returns in time when the brokers are unreachable", {
+  timeout: 30_000,
+}, async () => {
   const alone = await startNode();
   await using client = new Kafka({ brokers: alone.bootstrapServers });
   for (const { error } of await client.admin().topics.create([{ name: "away-in" }, { name: "away-out" }]))
@@ -193,7 +195,7 @@ test("close returns in time when the brokers are unreachable", { timeout: 30_000
 });
 
 for (const guarantee of ["at-least-once", "exactly-once"] as const) {
-  test(`an application resumes after its broker restarts (${guarantee})`, { timeout: 60_000 }, async () => {
+  test(`a streams application resumes after its broker restarts (${guarantee})`, { timeout: 60_000 }, async () => {
     const place = join(directory, `broker of ${guarantee}`);
     const before = await startNode({ directory: place });
     const { port, bootstrapServers: brokers } = before;

@@ -60,7 +60,7 @@ async function expectCounts(name: string, expected: Record<string, number>): Pro
 }
 
 for (const guarantee of ["at-least-once", "exactly-once"] as const) {
-  test(`aggregates continue from their previous values after a restart (${guarantee})`, async () => {
+  test(`aggregates continue from their previous values after a streams application restarts (${guarantee})`, async () => {
     const name = `counts-${guarantee}`;
     await createTopics(name, 2);
     const first = await start(name, counting(name), { guarantee });
@@ -75,7 +75,7 @@ for (const guarantee of ["at-least-once", "exactly-once"] as const) {
   });
 }
 
-test("instances share the tasks, and the tasks of a closed instance move to the others", async () => {
+test("streams instances share the tasks, and the tasks of a closed instance move to the remaining instances", async () => {
   await createTopics("shared", 4);
   const first = await start("shared", counting("shared"));
   await first.running();
@@ -91,7 +91,7 @@ test("instances share the tasks, and the tasks of a closed instance move to the 
   await expectCounts("shared", { a: 3, b: 1, c: 1, d: 2 });
 });
 
-test("an instance that waits for another one to release its tasks is not in the state running", async () => {
+test("a streams instance does not report the state running while it waits for another instance to release tasks", async () => {
   await createTopics("waiting", 4);
   // The first one hears late that it has to give tasks away.
   const change = { type: "group", name: "waiting", set: { "streams.heartbeat.interval.ms": "1000" } } as const;
@@ -159,7 +159,7 @@ test("a global table is fully loaded before the first record is processed", asyn
   assert.equal(await application.read(prices.view).get("c"), "c");
 });
 
-test("locate returns the instance that hosts a key, on every instance", async () => {
+test("on every streams instance, locate returns the instance that hosts a key", async () => {
   await createTopics("located", 4);
   const build = () => {
     const builder = new Builder();
@@ -193,7 +193,7 @@ test("locate returns the instance that hosts a key, on every instance", async ()
   await until(() => first.hasRows(one.view));
 });
 
-test("one instance can request the shutdown of all instances", async () => {
+test("one streams instance can request the shutdown of all instances", async () => {
   await createTopics("ended", 1);
   const first = await start("ended", counting("ended"));
   const second = await start("ended", counting("ended"), { stateDirectory: join(directory, "second") });
@@ -204,7 +204,7 @@ test("one instance can request the shutdown of all instances", async () => {
   assert.deepEqual([first.state, second.state], ["closed", "closed"]);
 });
 
-test("records of repartition topics are deleted when they are committed", async () => {
+test("records of repartition topics are deleted when their offsets are committed", async () => {
   await createTopics("purged", 1);
   await send("purged-in", "a", "b", "c");
   const place = { topic: "purged-in", partition: 0 };
@@ -230,7 +230,7 @@ test("with exactly-once, processing resumes from the last commit after the trans
   await expectCounts("fenced", { a: 2, b: 1 });
 });
 
-test("an instance whose next records in an internal topic were deleted continues after them", async () => {
+test("a streams instance skips deleted records of an internal topic and continues with the next available record", async () => {
   await createTopics("deleted", 1);
   const first = await start("deleted", counting("deleted"));
   await send("deleted-in", "a");
@@ -247,7 +247,7 @@ test("an instance whose next records in an internal topic were deleted continues
   await expectCounts("deleted", { a: 1, b: 1 });
 });
 
-test("a step that throws stops the application with the reason, and its record is processed again after a restart", async () => {
+test("a step that throws stops a streams application with the reason, and its record is processed again after a restart", async () => {
   await createTopics("stopped", 1);
   const application = await start("stopped", failingOn("stopped", "b"));
   await send("stopped-in", "a", "b", "c");
@@ -258,7 +258,7 @@ test("a step that throws stops the application with the reason, and its record i
 });
 
 for (const guarantee of ["at-least-once", "exactly-once"] as const) {
-  test(`a result rejected by its topic stops the application, and its input is processed again (${guarantee})`, async () => {
+  test(`a result that the output topic rejects stops a streams application, and the input is processed again (${guarantee})`, async () => {
     const name = `refused-${guarantee}`;
     await createTopics(name, 1);
     const allow = async (bytes: number): Promise<void> => {
@@ -285,7 +285,7 @@ for (const guarantee of ["at-least-once", "exactly-once"] as const) {
 }
 
 for (const guarantee of ["at-least-once", "exactly-once"] as const) {
-  test(`a result rejected by its topic can be handled as a bad record, and other records continue (${guarantee})`, async () => {
+  test(`a streams result that the output topic rejects can be handled as a bad record, and other records continue (${guarantee})`, async () => {
     const name = `large-${guarantee}`;
     await createTopics(name, 1);
     await make({ [`${name}-dead`]: 1 });
@@ -311,7 +311,7 @@ for (const guarantee of ["at-least-once", "exactly-once"] as const) {
   });
 }
 
-test("a bad record is skipped, or sent unchanged to the dead letter topic", async () => {
+test("a streams application skips a bad record, or sends it unchanged to the dead letter topic", async () => {
   await createTopics("bad", 1);
   const [made] = await kafka.admin().topics.create([{ name: "dead", partitions: 1 }]);
   assert.equal(made?.error, undefined);
@@ -369,7 +369,7 @@ test("a streams application takes over a group whose stored topology has other c
   await application.running();
 });
 
-test("adding steps before an unnamed store keeps its aggregates, or fails the start", async () => {
+test("a topology with new steps before an unnamed store either keeps the store's aggregates or fails to start", async () => {
   await createTopics("moved", 1);
   const build = (store?: string): Builder => {
     const builder = new Builder();

@@ -65,7 +65,7 @@ const steps: Record<string, Steps> = {
 };
 
 for (const [name, build] of Object.entries(steps))
-  test(`an asynchronous function is refused: ${name}`, () => {
+  test(`the streams DSL refuses an asynchronous function: ${name}`, () => {
     assert.throws(() => {
       const builder = new Builder(texts);
       build(builder.stream("in"), builder.table("rows"), builder);
@@ -98,7 +98,7 @@ test("an asynchronous event sourcing decider causes an error instead of a reject
   }
 });
 
-test("forwarding a result without a key fails once its record has been processed", () => {
+test("a processor cannot forward a result without a key after the input record has been processed", () => {
   const builder = new Builder(texts);
   const late: (() => void)[] = [];
   const stream = builder.stream<string, string>("in");

@@ -35,7 +35,7 @@ test("forEach and peek await their function, and keep the order of records", asy
   assert.deepEqual(events, ["peek aaaa", "peek b", "forEach aaaa", "forEach b", "peek cc", "forEach cc"]);
 });
 
-test("a join after an asynchronous peek sees the table as of its record", async () => {
+test("a join after an asynchronous peek sees the table as it was when the joined record arrived", async () => {
   const builder = new Builder(texts);
   const rows = builder.table<string, string>("rows");
   const peeked = builder.stream<string, string>("in").peek(work);
@@ -48,7 +48,7 @@ test("a join after an asynchronous peek sees the table as of its record", async 
   assert.deepEqual(valuesOf(driver), ["old"]);
 });
 
-test("a rejection in peek is an error of its record, and the next records continue", async () => {
+test("a rejected promise in peek fails only its record, and the next records are processed", async () => {
   const builder = new Builder(texts);
   builder.stream<string, string>("in").peek(work).to("out");
   const driver = testDriver(builder);
@@ -96,7 +96,7 @@ test("init, process and timers of a processor are awaited, and may forward and u
   );
 });
 
-test("an error in a processor's asynchronous init is not a StepError, so it cannot be skipped", async () => {
+test("an error in a processor's asynchronous init is not a StepError, so the error cannot be skipped", async () => {
   const builder = new Builder(texts);
   builder.stream("in").process(() => ({ init: () => work("no!"), process() {} }));
   await assert.rejects(

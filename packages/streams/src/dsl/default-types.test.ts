@@ -42,7 +42,7 @@ test("the builder's default types are used when a step changes keys and values w
   assert.deepEqual([emitted?.key, emitted?.value], [{ key: "Rome", startMs: 0, endMs: 60_000 }, 800]);
 });
 
-test("without default types, building fails and names the step that lacks a type", () => {
+test("without default types, building a topology fails and names the step that lacks a type", () => {
   assert.throws(
     () => turnoverOf(new Builder()),
     /the store turnover needs a type for its keys: set \{ key: … \} there/,

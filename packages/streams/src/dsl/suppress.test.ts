@@ -114,7 +114,7 @@ test("suppress emits a row a set time after its first update, or earlier if the 
   ]);
 });
 
-test("the application stops when the suppress buffer is full and may not emit early", () => {
+test("a streams application stops when the suppress buffer is full and may not emit early", () => {
   const builder = new Builder();
   builder.table("in", texts).suppress({ forMs: 10, maxRecords: 1, whenFull: "stop", name: "calm" });
   const input = drive(builder).topic("in");

@@ -125,7 +125,7 @@ test("steps after a key change can share one repartition topic", () => {
   assert.throws(() => new Builder({ optimize: ["reuse-source-topics"] }), /optimize\[0\] is "reuse-source-topics"/);
 });
 
-test("a source with a pattern instead of topic names is rejected", () => {
+test("a streams source with a pattern instead of topic names is rejected", () => {
   const isRefusal = (error: unknown): boolean =>
     KafkaError.is(error) &&
     error.code === "BAD_OPTION" &&
@@ -134,7 +134,7 @@ test("a source with a pattern instead of topic names is rejected", () => {
   assert.throws(() => new Builder().stream(/orders-.*/, texts), isRefusal);
 });
 
-test("a record for which the topic function returns no topic is a bad record", () => {
+test("a record for which a sink's topic function returns no topic is a bad record", () => {
   const builder = new Builder(texts);
   builder.stream("in").to(({ value }) => JSON.parse(value).topic);
   const driver = drive(builder);

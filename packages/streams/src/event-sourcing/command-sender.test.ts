@@ -54,7 +54,7 @@ after(async () => {
   await rm(directory, { recursive: true, force: true });
 });
 
-test("sending a command returns its events, or throws the reason for the refusal", async () => {
+test("sending an event sourcing command returns its events, or throws the reason for the refusal", async () => {
   assert.deepEqual(await application.send(target, "a", 3), [3]);
   const elsewhere = new CommandSender(kafka, target);
   const ids = Array.from({ length: 50 }, (_, place) => `id${place}`);
@@ -66,7 +66,7 @@ test("sending a command returns its events, or throws the reason for the refusal
   await assert.rejects(elsewhere.send("a", 0), new CommandRefused("nothing to count"));
 });
 
-test("a command that is sent twice with the same id is executed once", async () => {
+test("an event sourcing command that is sent twice with the same id is executed once", async () => {
   const elsewhere = new CommandSender(kafka, target);
   for (const sender of [application.send.bind(application, target), elsewhere.send.bind(elsewhere)])
     assert.deepEqual(await sender("again", 5, { commandId: "the same" }), [5]);
@@ -80,7 +80,7 @@ test("a command that is sent twice with the same id is executed once", async () 
   assert.deepEqual(counts, [5, 6]);
 });
 
-test("sending a command fails if no application responds", async () => {
+test("sending an event sourcing command fails if no application responds", async () => {
   const nobody = new CommandSender(kafka, { name: "nobody", types });
   await assert.rejects(nobody.send("a", 1), {
     code: "UNKNOWN_TOPIC_OR_PARTITION",
@@ -90,7 +90,7 @@ test("sending a command fails if no application responds", async () => {
   await assert.rejects(application.send(target, "a", 1, { signal }), { code: "ABORTED" });
 });
 
-test("closing the client rejects the commands that await a response", async () => {
+test("closing the client rejects the event sourcing commands that await a response", async () => {
   const topics = ["silent-commands", "silent-answers"].map((name) => ({ name, partitions: 1 }));
   for (const { error } of await kafka.admin().topics.create(topics)) assert.equal(error, undefined);
   const other = new Kafka({ brokers: node.bootstrapServers });

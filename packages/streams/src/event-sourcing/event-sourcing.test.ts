@@ -31,7 +31,7 @@ const account: Decider<Command, Event, Account> = {
 
 const types = { id: text, command: json<Command>(), event: json<Event>(), state: json<Account>() };
 
-test("given() tests a decider with past events, a command and the expected outcome", () => {
+test("given() builds a decider's state from past events, and when() returns a command's events or throws its refusal", () => {
   const deposited: Event = { was: "deposited", cents: 5 };
   const rich = given(account, [{ was: "opened" }, deposited]);
   assert.deepEqual(rich.state, { isOpen: true, cents: 5 });
@@ -76,7 +76,7 @@ function openBank(): Bank {
   return { driver, accounts, ask };
 }
 
-test("commands become events, states and projections, and their senders get the events", async () => {
+test("event sourcing turns commands into events, states and projections, and returns the events to each command's sender", async () => {
   const { driver, accounts, ask } = openBank();
   assert.deepEqual(ask("alice", { do: "open" }, "1"), [{ was: "opened" }]);
   assert.deepEqual(ask("alice", { do: "deposit", cents: 7 }, "2"), [{ was: "deposited", cents: 7 }]);
@@ -102,13 +102,13 @@ test("commands become events, states and projections, and their senders get the 
   assert.deepEqual(await driver.view(accounts.states.view).get("alice"), { isOpen: true, cents: 7 });
 });
 
-test("a refused command changes nothing, and its sender gets the reason", () => {
+test("a refused event sourcing command changes nothing, and its sender gets the reason", () => {
   const { driver, ask } = openBank();
   assert.equal(ask("alice", { do: "deposit", cents: 7 }, "1"), "there is no such account");
   assert.deepEqual(driver.topics, ["app-accounts-answers-changelog"]);
 });
 
-test("a duplicate command has no second effect, and gets the same response", () => {
+test("a duplicate event sourcing command has no second effect, and gets the same response", () => {
   const { driver, ask } = openBank();
   ask("alice", { do: "open" }, "1");
   const deposit: Command = { do: "deposit", cents: 7 };

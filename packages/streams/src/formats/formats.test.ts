@@ -158,7 +158,7 @@ function damaged(good: Buffer, at: number, byte: number, cut: number): Buffer {
 }
 
 for (const [name, { encode, decode, values }] of Object.entries(table) as [string, Format<unknown>][]) {
-  test(`${name}: decoding and encoding match the bytes of Kafka Streams`, () => {
+  test(`the streams format ${name} decodes and encodes the same bytes as Kafka Streams`, () => {
     const recorded = recordedBytes().filter((row) => row.format === name);
     assert(recorded.length > 0);
     for (const row of recorded) {
@@ -169,14 +169,14 @@ for (const [name, { encode, decode, values }] of Object.entries(table) as [strin
     }
   });
 
-  test(`${name}: encoded values decode to the same values`, () => {
+  test(`values encoded in the streams format ${name} decode to the same values`, () => {
     fc.assert(
       fc.property(values, (value) => assert.deepEqual(readable(decode(encode(value))), readable(value))),
       { seed },
     );
   });
 
-  test(`${name}: corrupt bytes either decode or throw a ProtocolError`, () => {
+  test(`corrupt bytes in the streams format ${name} either decode or throw a ProtocolError`, () => {
     const anyBytes = fc.oneof(
       bytes,
       fc.tuple(values, fc.nat(), fc.nat(255), fc.integer({ min: -3, max: 20 })).map(([value, at, byte, cut]) => {
@@ -204,7 +204,7 @@ test("the changelog header of suppress has version 3", () => {
   assert.deepEqual(formats.suppressBufferHeader, { key: "v", value: Buffer.of(3) });
 });
 
-test("all foreign-key subscriptions to a key begin with its prefix, and those to a longer key do not", () => {
+test("a prefix scan for a foreign key matches all subscriptions to that key, and no subscription to a longer key", () => {
   const prefix = formats.subscriptionKeyPrefix(Buffer.from("f"));
   const begins = (foreignKey: string): boolean =>
     formats
@@ -214,7 +214,7 @@ test("all foreign-key subscriptions to a key begin with its prefix, and those to
   assert.deepEqual([begins("f"), begins("f1")], [true, false]);
 });
 
-test("legacy formats that Kafka Streams still reads are decoded the same way", () => {
+test("legacy formats that Kafka Streams still reads decode to the same values as in Kafka Streams", () => {
   const change = (hex: string): unknown => readable(formats.decodeChange(Buffer.from(hex, "hex")));
   assert.deepEqual(change("61620103"), { oldValue: "6162", newValue: null });
   assert.deepEqual(change("61620004"), { oldValue: null, newValue: "6162" });
@@ -234,7 +234,7 @@ test("empty offset metadata decodes to an unknown stream time, and invalid metad
   assert.throws(() => formats.decodeOffsetMetadata("written by hand"), ProtocolError);
 });
 
-test("a timestamp that is not a safe integer is rejected", () => {
+test("the streams formats reject a timestamp that is not a safe integer", () => {
   const key = Buffer.from(`61${"7f".repeat(8)}`, "hex");
   assert.throws(() => formats.decodeWindowedKey(key), /startMs: \d+ is not a safe integer/);
 });

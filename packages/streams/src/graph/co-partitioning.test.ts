@@ -23,7 +23,7 @@ test("each sub-topology has the co-partition groups of its own topics", () => {
   assert.deepEqual(groups, [[["orders", "customers"]], [["KSTREAM-KEY-SELECT-0000000005-repartition", "prices"]], []]);
 });
 
-test("topics that are not co-partitioned are rejected with the step, the partition counts and a hint", () => {
+test("joining topics that are not co-partitioned fails with the step's name, the partition counts and a hint", () => {
   const builder = new Builder();
   builder.stream("orders", texts);
   const again = builder.stream("orders", texts);

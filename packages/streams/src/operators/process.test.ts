@@ -17,7 +17,7 @@ import {
 
 const texts = { key: text, value: text };
 
-test("a processor gets its record's topic, partition and offset, and none in a timer", async () => {
+test("a processor gets its record's topic, partition and offset, but a timer callback gets no record metadata", async () => {
   const seen: (Origin | undefined)[] = [];
   const ends: string[] = [];
   const builder = new Builder();
@@ -125,7 +125,7 @@ test("invalid use of the processor context is rejected with a hint", () => {
     assert.throws(() => driver.topic(topic).send({ key: "a", value: "x" }), message);
 });
 
-test("a failing timer is reported and runs again, and a failing init stops the application", () => {
+test("a processor's failing timer is reported and runs again, and a failing init stops the application", () => {
   const builder = new Builder();
   let runs = 0;
   builder.stream("in", texts).process(() => ({

@@ -19,7 +19,7 @@ test("partition queues return the record with the lowest timestamp next, and kee
   assert.deepEqual([take(), take(), take()], ["a1", "b2", undefined]);
 });
 
-test("a partition queue that never becomes empty keeps its order", () => {
+test("a partition queue that never becomes empty returns its records in order", () => {
   const queues = new PartitionQueues();
   let added = 0;
   const add = () =>

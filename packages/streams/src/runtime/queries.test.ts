@@ -16,7 +16,7 @@ function isRefused(what: RegExp): (error: unknown) => boolean {
   return (error) => KafkaError.is(error) && error.code === "BAD_OPTION" && what.test(error.message);
 }
 
-test("rows of a table are read by key and by range", async () => {
+test("interactive queries read a table's rows by key and by range", async () => {
   const builder = new Builder();
   const { view } = builder.table("in", texts);
   const driver = drive(builder);
@@ -40,7 +40,7 @@ test("rows of a table are read by key and by range", async () => {
   await assert.rejects(rows.versions({ asOfMs: 0 }).get("a"), isRefused(/keeps no versions/));
 });
 
-test("windows and sessions of a key are read by their times", async () => {
+test("interactive queries read a key's windows and sessions by time", async () => {
   const builder = new Builder();
   const byKey = builder.stream("in", texts).groupByKey();
   const windows = byKey.window(tumbling({ sizeMs: 10, graceMs: 100 })).count().view;
@@ -83,7 +83,7 @@ test("a versioned store can be queried as of a timestamp", async () => {
   assert.deepEqual(await all(rows.range()), [["a", "30"]]);
 });
 
-test("store changes are delivered one by one, and a slow subscriber gets an error", async () => {
+test("a subscriber to a state store gets each change, and a slow subscriber gets an error", async () => {
   const builder = new Builder();
   const { view } = builder.table("in", texts);
   const driver = drive(builder);

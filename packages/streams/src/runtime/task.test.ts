@@ -40,7 +40,7 @@ function drive(build: (builder: Builder) => void, options: Partial<TaskContext> 
   return { task, sent, wakes, add };
 }
 
-test("a timestamp far in the future is logged once", () => {
+test("a streams task logs a record timestamp far in the future once", () => {
   const warnings: string[] = [];
   const logger: Logger = { ...silentLogger, warn: (line) => void warnings.push(line) };
   const { task, add } = drive((builder) => builder.stream("in", texts).to("out"), { logger, aheadMsMax: 1000 });
@@ -50,7 +50,7 @@ test("a timestamp far in the future is logged once", () => {
   assert.match(warnings[0] ?? "", /offset 2 of in-3 is 5000 ms ahead of the clock/);
 });
 
-test("a failed record blocks its task until it is skipped, and leaves no side effects", () => {
+test("a failed record blocks its streams task until the record is skipped, and leaves no side effects", () => {
   const { task, sent, add } = drive((builder) => {
     const checked = builder.stream("in", texts).peek((value) => {
       if (value === "bad") throw new Error("it is bad");
@@ -79,7 +79,7 @@ test("a failed record blocks its task until it is skipped, and leaves no side ef
   assert.deepEqual([task.done.get("in"), task.waiting], [{ offset: 3, timeMs: 2 }, 0]);
 });
 
-test("a record that cannot be deserialized or serialized fails like any other bad record", () => {
+test("a streams record that cannot be deserialized or serialized fails like any other bad record", () => {
   const { task, add } = drive((builder) => {
     builder.stream("in", { key: text, value: int32 }).to("out", { value: int32 });
     builder
@@ -100,7 +100,7 @@ test("a record that cannot be deserialized or serialized fails like any other ba
   );
 });
 
-test("the committable offset and stream time never pass an unfinished record", async () => {
+test("a streams task's committable offset and stream time never pass an unfinished record", async () => {
   const ends = new Map<string, PromiseWithResolvers<string>>();
   const { task, sent, wakes, add } = drive((builder) => {
     const wait = (value: string): Promise<string> => {
@@ -136,7 +136,7 @@ test("the committable offset and stream time never pass an unfinished record", a
   assert.deepEqual(task.done.get("in"), { offset: 6, timeMs: 50 });
 });
 
-test("a failed asynchronous call is reported as the error of its record, and other calls continue", async () => {
+test("a streams task's failed asynchronous call is reported as the error of its record, and other calls continue", async () => {
   const { task, sent, wakes, add } = drive((builder) => {
     const check = async (value: string): Promise<string> => {
       if (value === "bad") throw new Error("no service");
@@ -158,7 +158,7 @@ test("a failed asynchronous call is reported as the error of its record, and oth
   assert.equal(task.done.get("in")?.offset, 3);
 });
 
-test("a closed task aborts its asynchronous calls and processes nothing more", async () => {
+test("a closed streams task aborts its asynchronous calls and processes nothing more", async () => {
   const aborted: string[] = [];
   const { task, wakes, add } = drive((builder) => {
     const wait = (value: string, _key: string, { signal }: { signal: AbortSignal }): Promise<string> =>

@@ -28,7 +28,7 @@ test("a wall-clock timer first fires after its interval, or at the given start t
   assert.deepEqual(emitted, ["b12", "c14", "a15"]);
 });
 
-test("a cancelled timer does not fire again, but one that throws does", () => {
+test("a processor's cancelled timer does not fire again, but a timer that throws keeps firing", () => {
   const { emitted, timer } = recorded();
   const timers = new ProcessorTimers();
   timers.set(timer("a", { everyMs: 1, by: "clock" }), 0).cancel();

@@ -52,7 +52,7 @@ function compare(rows: StoreRows, model: ReadonlyMap<string, string>): void {
   for (const [key, value] of model) assert.equal(rows.get(Buffer.from(key))?.value.toString(), value);
 }
 
-test("after any file corruption, the store returns the written rows or its state is moved aside", async (t) => {
+test("after any file corruption, a state store either returns the written rows or is moved aside", async (t) => {
   const original = newDirectory(t);
   const written = new Map<string, string>();
   for (let position = 1; position <= 3; position++) {
@@ -90,7 +90,7 @@ test("after any file corruption, the store returns the written rows or its state
   assert(setAside > rounds / 4 && setAside < rounds, `${setAside} of ${rounds} were set aside`);
 });
 
-test("a row that is corrupted while the store is open causes an error, and the next start resets the state", async (t) => {
+test("a row that is corrupted while its state store is open causes an error, and the next start resets the state", async (t) => {
   const directory = newDirectory(t);
   const first = await open(directory);
   write(first, new Map(), 100, 1);

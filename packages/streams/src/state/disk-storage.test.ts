@@ -144,7 +144,7 @@ test("a state directory is refused if another process uses it or its format is u
   await assert.rejects(open(directory), isRefused(/has format 3, but this version supports 2/));
 });
 
-test("state that was unused for a day is deleted at the start and when its task is reassigned", async (t) => {
+test("a task's local state that was unused for a day is deleted at the start and when its task is reassigned", async (t) => {
   const directory = newDirectory(t);
   const longAgo = new Date(Date.now() - 25 * 60 * 60 * 1000);
   const age = (task: string): void => utimesSync(join(directory, task, "data.mdb"), longAgo, longAgo);
@@ -186,7 +186,7 @@ test("a store without a changelog survives a day without use, and the task's oth
   }
 });
 
-test("writing faster than the disk causes backpressure", async (t) => {
+test("a state store applies backpressure when writes arrive faster than the disk takes them", async (t) => {
   const directory = newDirectory(t);
   const changedBytesMax = 1024 * 1024;
   const storage = await open(directory, { changedBytesMax });
@@ -216,7 +216,7 @@ test("a store that changes from disk to memory is restored from the start of its
   await storage.close();
 });
 
-test("expired windows are deleted from disk", async (t) => {
+test("a window store deletes expired windows from disk", async (t) => {
   const directory = newDirectory(t);
   const store = windowStore({ key: text, value: text, sizeMs: 10, retentionMs: 100 });
   const storage = await open(directory, { mergeIntervalMs: 0 });
@@ -258,7 +258,7 @@ const damages: Record<string, (file: string) => void> = {
 };
 
 for (const [damage, apply] of Object.entries(damages)) {
-  test(`state with ${damage} is moved aside, and the store starts empty`, async (t) => {
+  test(`a task's local state with ${damage} is moved aside, and the store starts empty`, async (t) => {
     const directory = newDirectory(t);
     await stateWithRows(directory, 1000);
     apply(join(directory, "0_0", "data.mdb"));

@@ -42,7 +42,7 @@ if (filledDirectory !== undefined) {
   process.exit();
 }
 
-test("a commit fails when the disk is full, and the state can still be closed", (t) => {
+test("a state store's commit fails when the disk is full, and the store can still be closed", (t) => {
   if (process.platform === "win32") return t.skip("the shell cannot limit files there");
   const directory = mkdtempSync(join(tmpdir(), "samsa-full-"));
   t.after(() => rmSync(directory, { recursive: true, force: true }));

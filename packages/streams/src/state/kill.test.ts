@@ -47,7 +47,7 @@ async function killedAfter(directory: string, merges: number): Promise<void> {
 const [, , writersDirectory] = process.argv;
 if (writersDirectory !== undefined) await write(writersDirectory);
 
-test("after a kill, the rows and the changelog position on disk belong to the same commit", async (t) => {
+test("after a kill, a state store's rows and changelog position on disk belong to the same commit", async (t) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-killed-"));
   t.after(() => rmSync(directory, { recursive: true, force: true }));
   let last = 0;

@@ -5,7 +5,7 @@ import { bytes, text } from "@samsa/client";
 import { MemoryRows } from "./memory/memory-rows.ts";
 import { defineSuppressBuffer } from "./suppress-buffer.ts";
 
-test("buffered changes keep no reference to the fetch response of their record", () => {
+test("changes in the suppress buffer keep no reference to the fetch response of their record", () => {
   const definition = defineSuppressBuffer({ key: bytes, value: text });
   const held = definition.open({ name: "s", rows: new MemoryRows(definition.groupBytes), writeChange() {} });
   const response = Buffer.from("..key..");

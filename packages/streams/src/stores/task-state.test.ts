@@ -16,7 +16,7 @@ function write(rows: StoreRows, key: string, value: string | null): void {
   rows.set(Buffer.from(key), value === null ? null : { value: Buffer.from(value), timestamp: 0 });
 }
 
-test("an abort reverts the state to the last committed rows and position", async () => {
+test("an abort reverts a task's state stores to the last committed rows and changelog position", async () => {
   const state = await createMemoryStorage().openTask("0_0");
   const rows = state.openRows("s", definition);
   assert.equal(state.positionOf("s"), undefined);

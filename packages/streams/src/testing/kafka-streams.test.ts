@@ -288,17 +288,17 @@ function linesOf<Line>(file: string): Line[] {
 
 const recorded = linesOf<Recorded>("kafka-streams.jsonl");
 
-test("the topologies under test are exactly those recorded from Kafka Streams", () => {
+test("every topology recorded from Kafka Streams has a test, and every tested topology has a recording", () => {
   assert.deepEqual(recorded.map(({ name }) => name).sort(), Object.keys(graphs).sort());
 });
 
 for (const { name, input, ...answers } of recorded) {
-  test(`the topology gives the same results as in Kafka Streams: ${name}`, () => {
+  test(`a DSL topology gives the same results as in Kafka Streams: ${name}`, () => {
     assertSame(runRecordedTopology(input, graphs[name]!), answers, name);
   });
 }
 
-test("generated topologies have the same descriptions and output bytes as in Kafka Streams", () => {
+test("randomly generated topologies have the same descriptions and output bytes as in Kafka Streams", () => {
   const files = ["random", "totals", "joins", "joins-without-grace"];
   const all = files.flatMap((file) => linesOf<RecordedGraph>(`${file}-graphs.jsonl`));
   assert(all.length > 0);
@@ -308,7 +308,7 @@ test("generated topologies have the same descriptions and output bytes as in Kaf
   }
 });
 
-test("generated topologies give the same output when they restart after each record", () => {
+test("randomly generated topologies give the same output when they restart after each record", () => {
   const files = ["random", "totals", "joins", "joins-without-grace"];
   for (const { graph, input, optimize, topics } of files.flatMap((file) =>
     linesOf<RecordedGraph>(`${file}-graphs.jsonl`),

@@ -121,7 +121,7 @@ test("a mutated aggregate of a grouped table is emitted with the correct old val
   );
 });
 
-test("a dropped record is logged", () => {
+test("an aggregation logs a warning when it skips a record without a key", () => {
   const warnings: string[] = [];
   const logger: Logger = { ...silentLogger, warn: (message) => warnings.push(message) };
   const builder = new Builder();
@@ -131,7 +131,7 @@ test("a dropped record is logged", () => {
   assert.match(warnings[0]!, /^KSTREAM-AGGREGATE-0000000002 skips a record: .*without a key/);
 });
 
-test("a value of the wrong type is rejected with the topic's name", () => {
+test("the test driver rejects a value of the wrong type with the topic's name", () => {
   const builder = new Builder();
   builder.stream("in", { key: text, value: int32 }).to("out");
   const driver = drive(builder);
@@ -152,7 +152,7 @@ test("the test driver rejects topics that are not in the topology", () => {
   assert.throws(() => driver.read("elsewhere"), isError("BAD_OPTION", /does not write the topic elsewhere/));
 });
 
-test("a missing type is rejected with a hint when the topology is built", () => {
+test("a missing key or value type is rejected with a hint when the topology is built", () => {
   const mapped = new Builder().stream("in", texts).mapValues((value) => value.length);
   assert.throws(() => mapped.to("out"), isError("BAD_OPTION", /topic out needs a type for its values: set \{ value/));
   const rekeyed = new Builder().stream("in", texts).rekey((value) => value.length);
@@ -164,7 +164,7 @@ test("a missing type is rejected with a hint when the topology is built", () => 
   );
 });
 
-test("duplicate names and source topics are rejected", () => {
+test("the topology builder rejects duplicate step names, store names and source topics", () => {
   const builder = new Builder();
   const stream = builder.stream("in", { ...texts, name: "input" });
   assert.throws(

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { readTieredFixtureFiles } from "../testing/recorded-files.ts";
 import { formatSegmentManifest, parseSegmentManifest } from "./manifest.ts";
 
-test("a segment manifest gives the byte ranges of all chunks and indexes", () => {
+test("a remote segment's manifest gives the byte ranges of all chunks and indexes", () => {
   const files = readTieredFixtureFiles();
   const manifests = [...files.keys()].filter((name) => name.endsWith(".rsm-manifest"));
   assert.equal(manifests.length, 17);
@@ -16,7 +16,7 @@ test("a segment manifest gives the byte ranges of all chunks and indexes", () =>
   }
 });
 
-test("segment manifests are written in the format of Aiven's plug-in", () => {
+test("remote segment manifests are written in the format of Aiven's tiered storage plug-in", () => {
   const files = readTieredFixtureFiles();
   const name = [...files.keys()].find((each) => each.includes("/00000000000000000284-") && each.endsWith("manifest"));
   const theirs = JSON.parse(files.get(name ?? "")?.toString() ?? "") as Record<string, unknown>;
@@ -46,7 +46,7 @@ test("segment manifests are written in the format of Aiven's plug-in", () => {
   assert.equal(parseSegmentManifest(ours).chunks.rangeOf(0).to, 5980);
 });
 
-test("an invalid segment manifest is rejected", () => {
+test("an invalid remote segment manifest is rejected", () => {
   const sizes = { originalChunkSize: 10, originalFileSize: 25, transformedChunkSize: 10, finalTransformedChunkSize: 5 };
   const manifest = (changes: object) =>
     JSON.stringify({ version: "1", chunkIndex: { type: "fixed", ...sizes }, segmentIndexes: {}, ...changes });

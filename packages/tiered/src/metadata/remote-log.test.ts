@@ -7,7 +7,7 @@ import { RemoteLog } from "./remote-log.ts";
 import { decodeRemoteLogRecord, encodeRemoteLogRecord, type RemoteLogRecord } from "./remote-log-record.ts";
 import { remoteSegmentState } from "./remote-segment.ts";
 
-test("remote log metadata records of Apache Kafka are decoded, encoded to the same bytes, and placed in the same partition", () => {
+test("remote log metadata records of Apache Kafka are decoded, encoded to the same bytes, and placed in the same partition as by Kafka", () => {
   const recorded = readFixtureMetadataRecords();
   assert.equal(recorded.length, 64);
   for (const { hex, partition } of recorded) {
@@ -97,7 +97,7 @@ test("after an unclean election, a remote segment is valid up to the last record
   assert.equal(remote.copyWith(185, 2), undefined);
 });
 
-test("of two remote segments with the same records, the later one is read", () => {
+test("of two remote segments with the same records, the segment that was copied later is read", () => {
   const remote = new RemoteLog();
   copy(remote, { id: "first", from: 0, to: 9 });
   copy(remote, { id: "longer", from: 0, to: 14 });

@@ -97,7 +97,7 @@ test("100 concurrent remote readers download each byte from the object store abo
   assert(loaded.bytes < 1.3 * read, `${loaded.bytes} bytes were loaded for ${read}`);
 });
 
-test("a sequential reader's records are prefetched in few requests", async () => {
+test("a sequential reader's remote records are prefetched in few object store requests", async () => {
   const { fetch, loaded } = openReader();
   let waits = 0;
   for (let offset = batches - 300; offset < batches; ) {
@@ -109,7 +109,7 @@ test("a sequential reader's records are prefetched in few requests", async () =>
   assert(loaded.bytes / loaded.requests > 3 * mebibyte, JSON.stringify(loaded));
 });
 
-test("data prefetched for a reader that has left is evicted for other readers", async () => {
+test("remote data prefetched for a reader that has left is evicted to make room for other readers", async () => {
   const cache = new ObjectCache({ bytesMax: 3, loadsMax: 1 });
   const load = (key: string) => cache.load([key], async () => [{ value: key, sizeInBytes: 1 }]);
   for (const key of ["left", "also left", "first"]) await load(key);

@@ -88,7 +88,7 @@ async function withStore(
 
 const statesOf = ({ topics }: RecoveryResponse) => topics.map(({ name, state, problem }) => [name, state, problem]);
 
-test("each topic is recovered with its next leader epoch, and a rejected topic does not block the others", () =>
+test("each topic is recovered from remote storage with its next leader epoch, and a rejected topic does not block the others", () =>
   withStore(async ({ created, records, recover }) => {
     assert.deepEqual(statesOf(await recover({})), [
       ["orders", "recovered", undefined],
@@ -104,7 +104,7 @@ test("each topic is recovered with its next leader epoch, and a rejected topic d
     assert.equal(records.length, 2 * (17 - 8));
   }));
 
-test("topic recovery skips only the segment with a damaged manifest, and removes objects of interrupted copies", () =>
+test("topic recovery skips only the remote segment with a damaged manifest, and removes objects of interrupted copies", () =>
   withStore(async ({ store, records, recover }) => {
     const [damaged = "", missing = ""] = store.manifests("orders-");
     store.objects.set(damaged, Buffer.from("{"));
@@ -134,7 +134,7 @@ test("a recovered topic's settings and partition count come from its topic manif
     );
   }));
 
-test("recovering an unknown topic is rejected, and the id selects between two topics with the same name", () =>
+test("recovering an unknown topic from remote storage is rejected, and a topic id selects between topics with the same name", () =>
   withStore(async ({ store, recover }) => {
     const other = "orders-AAAAAAAAAAAAAAAAAAAAAQ";
     for (const [key, content] of [...store.objects])

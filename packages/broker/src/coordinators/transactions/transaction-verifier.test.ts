@@ -68,7 +68,7 @@ test("transactional writes queue behind a pending verification, and are not veri
   assert.equal(admission.isAwaited(producer.producerId), false);
 });
 
-test("a transactional write waits for the previous transaction to end for at most the configured time", async () => {
+test("a transactional write stops waiting for the producer's previous transaction after the configured time", async () => {
   const { write, reported, pass } = setUp(Array(100).fill(errorCode.CONCURRENT_TRANSACTIONS));
   write("first", newClient);
   await pass(waitMsMax / 2);

@@ -33,7 +33,7 @@ async function committed({ connect }: TestNode, count: number): Promise<string[]
   return values;
 }
 
-test("a producer's transactions run back to back, and read_committed consumers see the committed ones", () =>
+test("a producer's transactions run back to back, and read_committed consumers see the committed records", () =>
   withTestNode(async (node) => {
     await node.createTopic("t");
     const client = await clientOf(node, 2);
@@ -59,7 +59,7 @@ test("Produce to a partition that the client has not added with AddPartitionsToT
     assert.equal(await client.write("late", { baseSequence: 2 }), "INVALID_TXN_STATE");
   }));
 
-test("a fenced producer can no longer write", () =>
+test("a fenced transactional producer can no longer produce records", () =>
   withTestNode(async (node) => {
     await node.createTopic("t");
     const fenced = await clientOf(node, 2);
@@ -71,7 +71,7 @@ test("a fenced producer can no longer write", () =>
     assert.deepEqual(await committed(node, 1), ["b"]);
   }));
 
-test("committed transactions survive a restart, and the producer continues", () =>
+test("committed transactions survive a broker restart, and their producer can run new transactions", () =>
   withTestNode(async (node) => {
     await node.createTopic("t");
     const client = await clientOf(node, 2);
@@ -84,7 +84,7 @@ test("committed transactions survive a restart, and the producer continues", () 
     assert.equal(next.producer.producerEpoch, client.producer.producerEpoch + 1);
   }));
 
-test("transaction.partition.verification.enable=false skips the verification", () =>
+test("with transaction.partition.verification.enable=false, transactional writes are not verified with the coordinator", () =>
   withTestNode(
     async (node) => {
       await node.createTopic("t");

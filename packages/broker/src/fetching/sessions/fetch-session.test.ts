@@ -166,7 +166,7 @@ const due = (client: Client): number[] => {
   return targets;
 };
 
-test("a fetch session reads a caught-up partition again only when it has changed", () => {
+test("a fetch session reads a caught-up partition again only when the partition has changed", () => {
   const client = begun();
   assert.deepStrictEqual(due(client), []);
   client.partition(2).append(5, { decided: true });
@@ -218,7 +218,7 @@ test("a fetch session reports a diverging epoch until the client truncates", () 
   assert.deepStrictEqual(due(client), [1]);
 });
 
-test("a session that changes from read_committed to read_uncommitted gets the existing uncommitted records", () => {
+test("a fetch session that changes from read_committed to read_uncommitted gets the existing uncommitted records", () => {
   const client = new Client();
   client.fetch({ 0: 0 }, readCommitted);
   client.partition(0).append(4, { decided: false });
@@ -336,7 +336,7 @@ function happen(client: Client, event: typeof change extends fc.Arbitrary<infer 
   else changed.setError(event.error);
 }
 
-test("a fetch session that reads only changed partitions returns the same as one that reads all", () => {
+test("a fetch session that reads only changed partitions returns the same responses as a session that reads all partitions", () => {
   fc.assert(
     fc.property(fc.array(fc.oneof(change, fetching), { minLength: 5, maxLength: 60, size: "max" }), (events) => {
       const client = new Client();

@@ -50,7 +50,7 @@ function resolve(all: FetchSessions, requested: TestFetchRequestOptions): FetchC
   return all.resolve(buildTestFetchRequest(requested), version, () => undefined);
 }
 
-test("an incremental fetch response has only changed partitions, and those with records move to the session's end", () => {
+test("an incremental fetch response has only changed partitions, and partitions with records move to the session's end", () => {
   const all = sessions(10);
   const { sessionId, named } = finish(resolve(all, { epoch: 0, partitions: { 0: 0, 1: 0, 2: 0 } }));
   assert.notStrictEqual(sessionId, 0);
@@ -63,7 +63,7 @@ test("an incremental fetch response has only changed partitions, and those with 
   assert.deepStrictEqual(order, [1, 2, 0]);
 });
 
-test("at the partition limit of the fetch session cache, no new session is created and a growing one is closed", () => {
+test("at the partition limit of the fetch session cache, no new session is created and a growing session is closed", () => {
   const world = createSimulation({ seed: 1 }).world("node");
   const all = new FetchSessions({ clock: world.clock, random: world.random, slots: 10, partitionsMax: 5 });
   const begin = (partitions: Record<number, number>) => finish(resolve(all, { epoch: 0, partitions })).sessionId;
@@ -81,7 +81,7 @@ test("at the partition limit of the fetch session cache, no new session is creat
   assert.notStrictEqual(begin({ 0: 0, 1: 0, 2: 0 }), 0);
 });
 
-test("for a duplicate partition in a fetch, the last entry wins at the position of the first", () => {
+test("for a duplicate partition in a fetch, the last entry wins at the position of the first entry", () => {
   const twice = buildTestFetchRequest({ epoch: -1, partitions: { 3: 30, 1: 10 } });
   const again = buildTestFetchRequest({ epoch: -1, partitions: { 1: 11, 2: 20 } });
   const offsets = (topics: FetchRequest["topics"]) => {
@@ -108,7 +108,7 @@ test("for a duplicate partition in a fetch, the last entry wins at the position 
   assert.deepStrictEqual(offsets([...twice.topics, ...others]), ofTwo, "of another topic it is another one");
 });
 
-test("incremental fetches add partitions, change their offsets and forget them", () => {
+test("incremental fetches add partitions, change their offsets and remove them from the fetch session", () => {
   const all = sessions(10);
   const { sessionId } = finish(resolve(all, { epoch: 0, partitions: { 0: 0, 1: 0 } }));
   const changed = resolve(all, { sessionId, epoch: 1, partitions: { 1: 7, 5: 3 }, forget: [0] });
@@ -121,7 +121,7 @@ test("incremental fetches add partitions, change their offsets and forget them",
   );
 });
 
-test("a partition's error is repeated in every incremental response until it clears", () => {
+test("a partition's error is repeated in every incremental fetch response until the error clears", () => {
   const all = sessions(10);
   const failing = { 0: { errorCode: errorCode.NOT_LEADER_OR_FOLLOWER, highWatermark: -1 } };
   const { sessionId } = finish(resolve(all, { epoch: 0, partitions: { 0: 0 } }), failing);
@@ -139,7 +139,7 @@ test("a fetch is rejected for a wrong session epoch, an unknown session id, or t
   assert.strictEqual(withIds.error, errorCode.FETCH_SESSION_TOPIC_ID_ERROR);
 });
 
-test("of two concurrent fetches in one fetch session, the older one gets a top-level error", () => {
+test("of two concurrent fetches in one fetch session, the older fetch gets a top-level error", () => {
   const all = sessions(10);
   const { sessionId } = finish(resolve(all, { epoch: 0, partitions: { 0: 0 } }));
   const older = resolve(all, { sessionId, epoch: 1 });

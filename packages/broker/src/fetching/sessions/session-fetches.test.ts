@@ -105,7 +105,7 @@ function withSession(body: (session: Session, other: TestClient, test: TestNode)
   });
 }
 
-test("a record wakes a waiting session fetch, and unchanged partitions are omitted", () =>
+test("a new record wakes a waiting incremental fetch, and the response omits unchanged partitions", () =>
   withSession(async (session, producer, { simulation }) => {
     const waiting = session.fetch({ maxWaitMs: longMs });
     await produce(producer, 2);
@@ -118,7 +118,7 @@ test("a record wakes a waiting session fetch, and unchanged partitions are omitt
     assert.ok(simulation.nowMs < longMs);
   }));
 
-test("a session fetch returns when all its partitions together reach min.bytes", () =>
+test("an incremental fetch returns when all its partitions together reach min.bytes", () =>
   withSession(async (session, producer, { simulation }) => {
     const minBytes = 2 * buildTestBatch("value").length;
     const waiting = session.fetch({ maxWaitMs: longMs, minBytes });
@@ -135,7 +135,7 @@ test("a session fetch returns when all its partitions together reach min.bytes",
     assert.ok(simulation.nowMs >= 500);
   }));
 
-test("the next session fetch reports the log start offset after DeleteRecords", () =>
+test("the next incremental fetch reports the new log start offset after DeleteRecords", () =>
   withSession(async (session, other) => {
     await produce(other, 1);
     assert.deepStrictEqual(await session.fetch({ maxWaitMs: 0 }), [records(1)]);
@@ -172,7 +172,7 @@ test("a waiting fetch reports a deleted topic at once, also if another topic is 
     assert.ok(test.simulation.nowMs < longMs);
   }));
 
-test("a caught-up session gets an authorization error in the next fetch after READ is revoked", async () => {
+test("a caught-up fetch session gets an authorization error in the next fetch after READ is revoked", async () => {
   const rules = { acls: [] as const, mayRead: true };
   const authorizer: Authorizer = {
     get acls() {
@@ -197,7 +197,7 @@ test("a caught-up session gets an authorization error in the next fetch after RE
   );
 });
 
-test("a session that reads a topic by id does not read a recreated topic with the same name", () =>
+test("a fetch session that reads a topic by id does not read a recreated topic with the same name", () =>
   withTestNode(async (test) => {
     const [client, admin] = [await test.connect(), await test.connect()];
     await test.createTopic("t");

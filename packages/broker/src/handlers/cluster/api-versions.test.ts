@@ -33,7 +33,7 @@ test("ApiVersions lists the telemetry APIs only while there is a client metrics 
   });
 });
 
-test("ApiVersions checks the cluster id and node id that the client expects", async () => {
+test("ApiVersions returns REBOOTSTRAP_REQUIRED if the client expects another cluster id or node id", async () => {
   await withTestNode(async ({ connect }) => {
     const client = await connect();
     const { clusterId } = await client.call(describeClusterRequest, describeClusterResponse, 2, {});

@@ -39,7 +39,7 @@ function nodeWithLevels() {
   return { alter, levels: () => new Map(describeLoggerLevels(services).map(({ name, value }) => [name, value])) };
 }
 
-test("a logger's level can be set and deleted", () => {
+test("a broker logger's level can be set and deleted at run time", () => {
   const { alter, levels } = nodeWithLevels();
   assert.equal(alter("Controller", set, "DEBUG"), errorCode.NONE);
   assert.deepEqual(

@@ -84,7 +84,7 @@ test("WriteTxnMarkers writes one marker to a partition that is listed twice", ()
     assert.strictEqual(topics[0]?.partitions[0]?.offset, 1);
   }));
 
-test("WriteTxnMarkers validates the producer's state, and its fencing survives a restart", () =>
+test("WriteTxnMarkers rejects an old producer epoch, and an old coordinator epoch also after a restart", () =>
   withTestNode(async ({ connect, createTopic, restart }) => {
     await createTopic("t");
     const mark = async (client: TestClient, producerEpoch: number, coordinatorEpoch: number) => {

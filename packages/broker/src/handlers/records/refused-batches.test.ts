@@ -7,7 +7,7 @@ import { produceResponse } from "@samsa/protocol/messages/produce-response";
 import { buildRecordBatch } from "@samsa/protocol/records";
 import { ReplicationTestCluster, testTopic, testTopicId } from "../../replication/test-cluster.ts";
 
-test("after a new producer's first batch gets NOT_ENOUGH_REPLICAS, its later batches are rejected until the retry", async () => {
+test("after a new producer's first batch gets NOT_ENOUGH_REPLICAS, its later batches are rejected until that batch is retried", async () => {
   const cluster = new ReplicationTestCluster(1);
   await cluster.start(1);
   await cluster.start(2);

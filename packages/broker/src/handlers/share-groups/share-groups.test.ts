@@ -49,7 +49,7 @@ async function joinedMember({ connect, simulation }: TestNode) {
   return { client, beat, respond: response };
 }
 
-test("a share group member gets its assignment, is described and leaves, and the group is deleted", async () => {
+test("a share group member can join, be described and leave, and the empty group can be deleted", async () => {
   await withTestNode(async (node) => {
     await node.createTopic("t", { partitions: 3 });
     const { client, beat, respond: response } = await joinedMember(node);
@@ -77,7 +77,7 @@ test("a share group member gets its assignment, is described and leaves, and the
   });
 });
 
-test("share group offsets are altered, described with their lag, and deleted while the group is empty", async () => {
+test("an empty share group's offsets can be altered, described with their lag, and deleted", async () => {
   await withTestNode(async (node) => {
     await node.createTopic("t", { partitions: 2 });
     const { client, beat } = await joinedMember(node);

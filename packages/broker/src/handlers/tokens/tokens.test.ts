@@ -125,7 +125,7 @@ test("a session authenticated with a delegation token expires with the token", (
     assert.match(node.lines.join("\n"), /a request after its session had expired.*\n.*delegation token .* has expired/);
   }));
 
-test("delegation tokens require an authenticated client, and other users' tokens require ACLs", () => {
+test("delegation token requests require an authenticated client, and access to other users' tokens requires ACLs", () => {
   const requested: string[] = [];
   let isAllowed = false;
   const authorizer: Authorizer = {

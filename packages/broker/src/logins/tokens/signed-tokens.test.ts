@@ -113,7 +113,7 @@ test("a signed OAUTHBEARER token is accepted while it is valid, and each invalid
   close();
 });
 
-test("a token with an audience is rejected if no expected audience is configured", async () => {
+test("an OAUTHBEARER token with an audience is rejected if no expected audience is configured", async () => {
   const { newKey, sign, judge, close } = await provider();
   const { privateKey } = await newKey("one");
   const open = { ...check, audiences: [], issuer: undefined };
@@ -123,7 +123,7 @@ test("a token with an audience is rejected if no expected audience is configured
   close();
 });
 
-test("an unknown key id reloads the JWKS, at a rate that unauthenticated clients cannot raise", async () => {
+test("a token with an unknown key id reloads the JWKS, at a rate that unauthenticated clients cannot raise", async () => {
   const { newKey, sign, judge, state, wait, close } = await provider();
   const old = await newKey("old");
   await judge(await sign(old.privateKey, { kid: "old" }));
@@ -139,7 +139,7 @@ test("an unknown key id reloads the JWKS, at a rate that unauthenticated clients
   close();
 });
 
-test("the old keys stay in use while the JWKS endpoint is down, and its failure and recovery are logged once", async () => {
+test("cached signing keys stay in use while the JWKS endpoint is down, and the outage and the recovery are each logged once", async () => {
   const { newKey, sign, judge, state, lines, wait, close } = await provider();
   const { privateKey } = await newKey("one");
   await judge(await sign(privateKey, { kid: "one" }));
@@ -157,7 +157,7 @@ test("the old keys stay in use while the JWKS endpoint is down, and its failure 
   close();
 });
 
-test("a token without a key id is verified with any matching key", async () => {
+test("an OAUTHBEARER token without a key id is verified with any matching key of the JWKS", async () => {
   const { newKey, sign, judge, close } = await provider();
   await newKey("");
   const { privateKey } = await newKey("");

@@ -71,7 +71,7 @@ test("a heartbeat without a response is retried before the broker's session expi
   assert.strictEqual(sentMs.length, sent);
 });
 
-test("a broker whose heartbeat gets no response is unfenced by a later one", async () => {
+test("a broker whose heartbeat gets no response is unfenced by a later heartbeat", async () => {
   const simulation = createSimulation({ seed: 1 });
   let beats = 0;
   const lifecycle = lifecycleWith(simulation, {
@@ -103,7 +103,7 @@ test("a controlled shutdown without a response ends at its timeout, also with a 
   assert.strictEqual(wantShutDown.length, 3);
 });
 
-test("a log directory change after the last heartbeat of the startup is reported at once", async () => {
+test("a log directory change after a broker's last startup heartbeat is reported to the controller at once", async () => {
   const simulation = createSimulation({ seed: 1 });
   const sentMs: number[] = [];
   const lifecycle: BrokerLifecycle = lifecycleWith(simulation, {

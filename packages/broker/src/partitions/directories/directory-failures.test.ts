@@ -83,7 +83,7 @@ test("a failed log directory is reported at once, and only its partitions lose t
   );
 });
 
-test("a broker that starts with an unreadable log directory registers the others and leads their partitions", () =>
+test("a broker that starts with an unreadable log directory registers its other directories and leads their partitions", () =>
   withTestNode(
     async (running) => {
       await createTwoTopics(running);

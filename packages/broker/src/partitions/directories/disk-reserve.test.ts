@@ -34,7 +34,7 @@ const pause = (cluster: TestCluster, ms: number) => sleep(cluster.simulation.wor
 const spaceOf = (cluster: TestCluster, id: number) =>
   cluster.simulation.world(simulatedHostName(id)).files.space("/data");
 
-test("on full disks, producers wait while commits and deletions work, and their retries store each record once", () =>
+test("on full disks, offset commits and deletions work, and producers wait and then store each record once", () =>
   withSmallDisks([1, 2, 3], async (cluster, kafka) => {
     const admin = kafka.admin();
     await admin.topics.create([{ name: "big", assignments: [[1, 2, 3]], configs }]);

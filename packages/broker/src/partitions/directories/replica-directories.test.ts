@@ -52,7 +52,7 @@ test("partitions that AssignReplicasToDirs rejects are logged, with one line for
   ]);
 });
 
-test("a rejected AssignReplicasToDirs request is logged with its partitions, and an accepted one is not", async () => {
+test("a rejected AssignReplicasToDirs request is logged with its partitions, and an accepted request is not logged", async () => {
   const none = () => errorCode.NONE;
   assert.deepStrictEqual((await assign(3, none, errorCode.STALE_BROKER_EPOCH)).warnings, [
     { error: "STALE_BROKER_EPOCH", partitions: 3, first: `${topicId}-0` },

@@ -70,7 +70,7 @@ async function slowDown(client: TestClient, rate: string): Promise<void> {
   assert.strictEqual(response.responses[0]?.errorCode, 0, response.responses[0]?.errorMessage ?? "");
 }
 
-test("a replica in use moves to another log directory, and the controller knows it, also after a restart", () =>
+test("a replica in use moves to another log directory, and the controller records the new directory, also after a restart", () =>
   withTestNode(
     async (node) => {
       await node.createTopic("t");

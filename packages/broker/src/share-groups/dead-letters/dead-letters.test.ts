@@ -92,7 +92,7 @@ test("dead letters that exceed max.message.bytes together are written in several
     assert.deepEqual(await letters(kafka, values.length), values);
   }));
 
-test("a record above max.message.bytes is compressed, or else its dead letter has only headers", () =>
+test("a dead letter above max.message.bytes is compressed, and has only headers if it is still too large", () =>
   withGroup({}, async ({ kafka, cluster }) => {
     const noise = cluster.simulation.world("noise").random.bytes(30_000).toString("base64");
     const repetitive = "x".repeat(100_000);
@@ -115,7 +115,7 @@ test("a dead letter includes the original value even if the record is in remote 
     },
   ));
 
-test("dead letters are written when their topic has a leader again after a minute", () =>
+test("dead letters are written even if the dead letter topic has no leader for a minute", () =>
   withGroup({}, async ({ kafka, cluster, sleep }) => {
     await produce(kafka, ["a", "b"]);
     await cluster.stop(4);

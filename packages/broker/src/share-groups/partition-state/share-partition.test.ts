@@ -91,7 +91,7 @@ test("a share group isolates an always failing record in ever smaller batches, a
   assert.equal(queue.start, 10);
 });
 
-test("an expired acquisition lock frees its records, and the previous member can no longer acknowledge them", () => {
+test("an expired acquisition lock of a share group frees its records, and the previous member can no longer acknowledge them", () => {
   const queue = partition();
   take(queue, { recordsMax: 10 });
   assert.equal(queue.nextLockEndMs(), 30_000);
@@ -105,7 +105,7 @@ test("an expired acquisition lock frees its records, and the previous member can
   assert.equal(queue.start, 5);
 });
 
-test("records whose acknowledgement could not be stored stay acquired until their lock expires", () => {
+test("a share group's records whose acknowledgement could not be stored stay acquired until their lock expires", () => {
   const queue = partition();
   take(queue, { recordsMax: 10 });
   const accepted = queue.acknowledge("mia", [{ first: 0, last: 9, types: [accept] }], 0);
@@ -117,7 +117,7 @@ test("records whose acknowledgement could not be stored stay acquired until thei
   assert.deepEqual(take(queue, { recordsMax: 10 }), ["0-9 ×2"]);
 });
 
-test("the records of a share group member that leaves become available to the others", () => {
+test("the records of a share group member that leaves become available to the other members", () => {
   const queue = partition();
   take(queue, { recordsMax: 10 });
   take(queue, { recordsMax: 10, member: "ben" });
@@ -125,7 +125,7 @@ test("the records of a share group member that leaves become available to the ot
   assert.deepEqual(take(queue, { member: "ben", recordsMax: 12 }), ["0-9 ×2", "20-29 ×1"]);
 });
 
-test("a share partition applies all acknowledgements of a request or none", () => {
+test("a share partition applies all acknowledgements of a request or none of them", () => {
   const queue = partition({ mayRenew: false });
   assert.equal(queue.acknowledge("mia", [{ first: 0, last: 0, types: [accept] }], 0), errorCode.INVALID_RECORD_STATE);
   take(queue, { recordsMax: 20 });
@@ -148,7 +148,7 @@ test("a share partition applies all acknowledgements of a request or none", () =
   assert.deepEqual(queue.acknowledge("ben", [{ first: 0, last: 1, types: [accept] }], 0), []);
 });
 
-test("a share partition limits its in-flight records, but released ones can still be acquired", () => {
+test("a share partition limits its in-flight records, but released records can still be acquired", () => {
   const queue = partition({ locksMax: 20 });
   assert.deepEqual(take(queue), ["0-19 ×1"]);
   assert.deepEqual(take(queue), ["full"]);

@@ -18,6 +18,6 @@ test("certificate subjects are formatted like X500Principal.getName() of Java 17
   }
 });
 
-test("a truncated certificate is rejected", () => {
+test("reading the subject of a truncated certificate throws an error", () => {
   assert.throws(() => formatDistinguishedName(Buffer.from("300d310b30090603", "hex")), RangeError);
 });

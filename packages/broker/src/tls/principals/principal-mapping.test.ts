@@ -27,11 +27,11 @@ test("ssl.principal.mapping.rules give the same results as in Kafka 4.3.1", () =
   }
 });
 
-test("a mapping rule's reference to a missing capture group stays literal text", () => {
+test("an SSL principal mapping rule's reference to a missing capture group stays literal text", () => {
   assert.equal(parsePrincipalMappingRules("RULE:CN=([^,]*),.*/$1 $2/")("CN=a,O=b"), "a $2");
 });
 
-test("a mapping rule with catastrophic backtracking runs in linear time", () => {
+test("an SSL principal mapping rule with catastrophic backtracking runs in linear time", () => {
   assert.equal(parsePrincipalMappingRules("RULE:CN=(a+)+/$1/")(`CN=${"a".repeat(2000)}!`), undefined);
   assert.throws(() => parsePrincipalMappingRules("RULE:(?=CN)(.*)/$1/"), /invalid pattern/);
 });

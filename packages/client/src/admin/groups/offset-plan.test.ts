@@ -25,7 +25,7 @@ after(async () => {
   await node?.stop();
 });
 
-test("an offset reset plan has the old and new offsets, clamped to the log, and applying it commits them", async () => {
+test("an offset reset plan has the old and new offsets, clamped to the log, and applying the plan commits the new offsets", async () => {
   const { groups } = kafka.admin();
   const partition = { topic: "bills", partition: 0 };
   const goals: [OffsetResetTarget, number, number][] = [
@@ -62,7 +62,7 @@ test("an offset reset plan has the old and new offsets, clamped to the log, and 
   }
 });
 
-test("an offset reset starts an uncommitted partition at its end, but cannot shift it, and fails for an unknown one", async () => {
+test("an offset reset starts a partition without a committed offset at its end, and rejects shifting it or an unknown partition", async () => {
   const { groups } = kafka.admin();
   const partitions = [
     { topic: "bills", partition: 1 },

@@ -43,14 +43,14 @@ test("a hanging broker delays only the first admin request, and gets its full ti
   assert.deepEqual(await reach("a:1", hangs), ["no word in 2000 ms", 2000]);
 });
 
-test("a broker that refuses connections is retried until its timeout, and that error is reported", async () => {
+test("an admin request retries a broker that refuses connections until the broker timeout, then reports the refusal", async () => {
   const { reach, wait } = setUp(2000);
   assert.deepEqual(await reach("a:1", refuses), ["again: KafkaError: nothing listens", 0]);
   await wait(1500);
   assert.deepEqual(await reach("a:1", hangs), ["nothing listens", 500]);
 });
 
-test("without a broker timeout, one broker may use the whole timeout of the call", async () => {
+test("without brokerTimeoutMs, an admin call may wait for one broker for the call's whole timeout", async () => {
   const { reach } = setUp(Number.POSITIVE_INFINITY);
   assert.deepEqual(await reach("a:1", hangs), ["again: KafkaError: no word in 30000 ms", callMs]);
 });

@@ -53,7 +53,7 @@ test("commit(record) commits the offset after that record", async () => {
   assert.equal(await kept(group), count);
 });
 
-test("commitOffsets commits explicit offsets", async () => {
+test("a consumer's commitOffsets commits the offsets that the caller gives", async () => {
   const group = "by-offsets";
   const consumer = kafka.consumer({ group, ...options });
   const commit = (offset: number) => consumer.commitOffsets([{ topic, partition: 0, offset }]);
@@ -91,7 +91,7 @@ test("a consumer's offsets can be committed in a transaction", { timeout: 60_000
   assert.equal(await kept(group), count);
 });
 
-test("an aborted transaction commits no offset, and its record is delivered again", async () => {
+test("an aborted transaction commits no consumer offset, and the consumed record is delivered again", async () => {
   const group = "aborted";
   const producer = kafka.producer({ transactionalId: group });
   const consumer = kafka.consumer({ group, ...options });

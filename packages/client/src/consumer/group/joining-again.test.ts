@@ -25,7 +25,7 @@ after(async () => {
   await node?.stop();
 });
 
-test("a member stays in its group when one heartbeat is rejected", async () => {
+test("a consumer stays in its group when one heartbeat is rejected", async () => {
   await using kafka = new Kafka({ brokers: node.bootstrapServers });
   const refused = Promise.withResolvers<void>();
   const after = Promise.withResolvers<void>();
@@ -56,7 +56,7 @@ test("a member stays in its group when one heartbeat is rejected", async () => {
   assert.deepEqual([read, assignments], [["first", "second"], 1]);
 });
 
-test("a member that the group has rejected releases its partitions, and rejoins in the next loop", async () => {
+test("a consumer that its group has rejected releases its partitions, and rejoins when the application iterates again", async () => {
   await using kafka = new Kafka({ brokers: node.bootstrapServers });
   let isRefused = false;
   alterResponses(kafka, {

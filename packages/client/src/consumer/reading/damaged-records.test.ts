@@ -42,7 +42,7 @@ function isDamage(error: unknown): boolean {
   return true;
 }
 
-test("corrupt records end the loop with a KafkaError, and `seek` can skip them", async (context) => {
+test("corrupt records end the consumer's loop with a KafkaError, and `seek` can skip them", async (context) => {
   const directory = mkdtempSync(join(tmpdir(), "samsa-damaged-"));
   context.after(() => rmSync(directory, { recursive: true }));
   await using node = await startDamaged(directory);
@@ -78,7 +78,7 @@ test("corrupt records end the loop with a KafkaError, and `seek` can skip them",
   assert.deepEqual(handled, ["whole"]);
 });
 
-test("a batch with a wrong length or offset is reported as corrupt", () => {
+test("the consumer reports a batch with a wrong length or offset as corrupt", () => {
   const whole = buildRecordBatch({ records: [{ timestamp: 0, key: null, value: Buffer.from("v") }] });
   const changes: readonly ((batch: Buffer) => void)[] = [
     (batch) => recordBatch.setSizeInBytes(batch, 0, 0),

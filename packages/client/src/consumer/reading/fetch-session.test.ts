@@ -45,7 +45,7 @@ function response(code: number, sessionId = 0): FetchResponse {
   return { errorCode: code, sessionId, throttleTimeMs: 0, responses: [], nodeEndpoints: [] };
 }
 
-test("a fetch session keeps the broker's partitions in sync despite lost and rejected requests", () => {
+test("the consumer's fetch session stays in sync with the broker's despite lost and rejected requests", () => {
   const { random } = createSimulation({ seed: 1 }).world("client");
   const pairs = [0, 1].map(() => ({ session: new FetchSession(), broker: new ModelBroker() }));
   const states = ["orders", "bills"].flatMap((topic) =>
@@ -92,7 +92,7 @@ test("a fetch session keeps the broker's partitions in sync despite lost and rej
   assert(incremental > 1000, `only ${incremental} requests belong to an open session`);
 });
 
-test("a fetch session's epoch wraps around after its maximum", () => {
+test("the consumer's fetch session epoch wraps around after its maximum", () => {
   const session = new FetchSession();
   const state = new PartitionState({ topic: "orders", partition: 0 });
   state.seek(0);

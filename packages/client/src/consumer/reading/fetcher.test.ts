@@ -8,7 +8,7 @@ import { resolveConsumerSettings } from "../consumer-options.ts";
 import { Fetcher } from "./fetcher.ts";
 import { PartitionState } from "./partition-state.ts";
 
-test("after a partition error, the fetcher waits for new metadata before it fetches from that broker again", async () => {
+test("after a partition error, the fetcher waits for new metadata before it fetches from the partition's broker again", async () => {
   const response = { partitionIndex: 0, errorCode: errorCode.NOT_LEADER_OR_FOLLOWER };
   const looks = Promise.withResolvers<void>();
   let requested = 0;

@@ -83,7 +83,7 @@ const refusals: Record<string, (isSick: () => boolean) => ResponseAlterations> =
 
 describe("a partition is consumed without delay while another one", () => {
   for (const [what, alterations] of Object.entries(refusals)) {
-    test(what, async () => {
+    test(`a partition is consumed without delay while another partition ${what}`, async () => {
       const { kafka, heal } = connect(alterations);
       const read: string[] = [];
       for await (const { value } of kafka.consumer({ ...options, group: what })) {
@@ -104,7 +104,7 @@ describe("a missing topic does not block the others, and is consumed once it exi
     "in a consumer group": { group: "missing-consumer", protocol: "consumer" },
   };
   for (const [kind, how] of Object.entries(kinds)) {
-    test(kind, async () => {
+    test(`a missing topic blocks no other topic of a consumer, and is consumed once it exists (${kind})`, async () => {
       await using kafka = new Kafka({ brokers: node.bootstrapServers, metadataAgeMsMax: 100 });
       const missing = `missing ${kind}`.replaceAll(" ", "-");
       const read = new Set<string>();
@@ -120,7 +120,7 @@ describe("a missing topic does not block the others, and is consumed once it exi
   }
 });
 
-test("an authorization error of a partition ends the loop, and the next loop reads the other partitions", async () => {
+test("an authorization error of a partition ends the consumer's loop, and the next loop reads the other partitions", async () => {
   const { kafka } = connect(() => ({
     Fetch({ responses }) {
       for (const partition of ofSick(responses)) partition.errorCode = errorCode.TOPIC_AUTHORIZATION_FAILED;
@@ -143,7 +143,7 @@ test("an authorization error of a partition ends the loop, and the next loop rea
 
 describe("an authorization error of a topic ends the loop, and the next loop reads the other topics", () => {
   for (const protocol of ["classic", "consumer"] as const) {
-    test(protocol, async () => {
+    test(`a topic's authorization error ends the consumer's loop, and the next loop reads the other topics (${protocol})`, async () => {
       const { kafka } = connect(() => ({
         Metadata({ topics }) {
           for (const topic of topics)
@@ -162,7 +162,7 @@ describe("an authorization error of a topic ends the loop, and the next loop rea
   }
 });
 
-test("a deleted topic blocks neither the commits of other topics nor `close()`", async () => {
+test("a deleted topic blocks neither the commits of other topics nor the consumer's `close()`", async () => {
   await using kafka = new Kafka({ brokers: node.bootstrapServers });
   const admin = kafka.admin();
   await admin.topics.create([{ name: "deleted", partitions: 1 }]);

@@ -30,7 +30,7 @@ test("records without a key switch to another partition when their partition los
     assert((await timed(producer.send("jobs", { value: "next" }))) < 50);
   }));
 
-test("the producer uses added partitions once a record names one, and hashes keys with the new partition count", () =>
+test("the producer uses added partitions once a record is addressed to a new partition, and hashes keys with the new partition count", () =>
   withProducerFixture(async ({ cluster, kafka }) => {
     cluster.create("orders", [0]);
     const producer = kafka.producer();
@@ -42,7 +42,7 @@ test("the producer uses added partitions once a record names one, and hashes key
     assert.equal(used.size, partitions.length);
   }));
 
-test("the named partitioners map keys to the same partitions as other clients", () => {
+test("the named partitioners map keys to the same partitions as the partitioners of other Kafka clients", () => {
   const path = join(import.meta.dirname, "testdata", "places.txt");
   const [head, ...lines] = readFileSync(path, "utf8")
     .trimEnd()

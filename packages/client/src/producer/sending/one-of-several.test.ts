@@ -28,7 +28,7 @@ test("a record whose Produce response was lost is stored once, even if another p
     assert.deepEqual(orders?.log, ["first", "an order"]);
   }));
 
-test("a rejected record does not stop a broker's partitions while another broker hangs", () =>
+test("after a broker rejects a record, the producer keeps sending to that broker's partitions while another broker hangs", () =>
   withProducerFixture(async ({ cluster, kafka, timed }) => {
     cluster.create("orders", [0, 1]);
     const producer = kafka.producer();
@@ -40,7 +40,7 @@ test("a rejected record does not stop a broker's partitions while another broker
     assert((await timed(producer.send("orders", { partition: 0, value: "next" }))) < 50);
   }));
 
-test("a hanging broker does not block produce requests to others during a metadata refresh", () =>
+test("a hanging broker does not block produce requests to other brokers during a metadata refresh", () =>
   withProducerFixture(
     async ({ cluster, kafka, sleep, timed }) => {
       cluster.create("orders", [0, 1]);
@@ -55,7 +55,7 @@ test("a hanging broker does not block produce requests to others during a metada
     { metadataAgeMsMax: 100 },
   ));
 
-test("a record for a missing topic blocks only its own topic", () =>
+test("a record for a missing topic does not block the producer's records for other topics", () =>
   withProducerFixture(async ({ cluster, kafka, timed }) => {
     cluster.create("orders", [0]);
     const producer = kafka.producer();
@@ -89,7 +89,7 @@ test("a hanging broker does not use up the producer's buffer that other brokers 
     assert.deepEqual(new Set(await Promise.all(waiting)), new Set(["TIMED_OUT"]));
   }));
 
-test("flush waits only for records that were sent before it", () =>
+test("the producer's flush waits only for records that were sent before the flush", () =>
   withProducerFixture(async ({ cluster, kafka, sleep, timed }) => {
     cluster.create("orders", [0]);
     const producer = kafka.producer();
@@ -120,7 +120,7 @@ test("a send failure that the caller has handled is not thrown again by flush", 
     await producer.flush();
   }));
 
-test("a batch above the topic's max.message.bytes is split until it fits, and later batches are smaller", () =>
+test("a batch above the topic's max.message.bytes is split until its parts fit, and later batches are smaller", () =>
   withProducerFixture(async ({ cluster, kafka }) => {
     const [orders] = cluster.create("orders", [0]);
     let refused = 0;

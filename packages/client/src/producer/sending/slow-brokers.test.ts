@@ -57,7 +57,7 @@ test("an outage longer than deliveryTimeoutMs fails only the records whose own t
     await kafka.close();
   }));
 
-test("a broker that responds slowly still receives the records that were queued for it", () =>
+test("a broker that responds slowly still receives all records that the producer has queued for it", () =>
   withProducerFixture(async ({ cluster, kafka, sleep }) => {
     cluster.create("orders", [0]);
     const { clock } = kafka.cluster.world;
@@ -74,7 +74,7 @@ test("a broker that responds slowly still receives the records that were queued 
     await kafka.close();
   }));
 
-test("throttled records are stored once and in order, also without idempotence", () =>
+test("a throttled producer's records are stored once and in order, also without idempotence", () =>
   withProducerFixture(
     async ({ cluster, kafka }) => {
       const [orders] = cluster.create("orders", [0]);
@@ -89,7 +89,7 @@ test("throttled records are stored once and in order, also without idempotence",
     { requestTimeoutMs: 1000 },
   ));
 
-test("with acks 0, a record counts against the buffer until its bytes are written to the socket", () =>
+test("with acks 0, a record counts against the producer's buffer until its bytes are written to the socket", () =>
   withProducerFixture(async ({ cluster, kafka, network, sleep }) => {
     const [orders] = cluster.create("orders", [0]);
     const producer = kafka.producer({ acks: 0, bufferBytes: 2_000_000 });

@@ -44,7 +44,7 @@ const source: SourceDescription = {
 
 const linesOf = (entity: Entity) => formatKsqlEntity(entity, 80).split("\n");
 
-test("DESCRIBE shows columns with their types, and EXTENDED adds the topic, queries and statistics", () => {
+test("at the SQL prompt, DESCRIBE shows columns with their types, and EXTENDED adds the topic, queries and statistics", () => {
   const short = linesOf({ ...base, "@type": "sourceDescription", sourceDescription: source });
   assert.deepEqual(short.slice(0, 7), [
     "TABLE T",
@@ -60,7 +60,7 @@ test("DESCRIBE shows columns with their types, and EXTENDED adds the topic, quer
     assert(long.includes(line), line);
 });
 
-test("EXPLAIN draws the query's topology", () => {
+test("at the SQL prompt, EXPLAIN draws the query's topology", () => {
   const topology = "Source: A (topics: [a])\n --> B\nProcessor: B (stores: [])\n --> none\n <-- A";
   const queryDescription = {
     id: "CTAS_T_1",
@@ -84,7 +84,7 @@ test("EXPLAIN draws the query's topology", () => {
   assert.equal(other.at(-2), "  ?", "a text of another form is shown as it is");
 });
 
-test("a failed query is shown with its error and its lag", () => {
+test("the SQL prompt shows a failed query with its error and its lag", () => {
   const listed = linesOf({ ...base, "@type": "queries", queries: [{ ...query, state: "ERROR", reason: "No topic." }] });
   assert.match(listed[1] ?? "", /ERROR: No topic\./);
   const described = linesOf({

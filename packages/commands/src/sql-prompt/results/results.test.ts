@@ -5,7 +5,7 @@ import { formatResultTable } from "./table.ts";
 import { displayWidth, truncateToWidth } from "./text-width.ts";
 import { drawTopology } from "./topology.ts";
 
-test("East Asian characters and emoji are two columns wide, and combining accents have no width", () => {
+test("in result tables, East Asian characters and emoji are two columns wide, and combining accents have no width", () => {
   assert.deepEqual(["Oslo", "東京", "Sa\u0303o", "🚲", "한국"].map(displayWidth), [4, 4, 3, 2, 4]);
   assert.deepEqual(
     [truncateToWidth("東京都", 5), truncateToWidth("東京都", 6), truncateToWidth("abcdef", 4)],
@@ -27,7 +27,7 @@ test("a result table fits the terminal width by truncating the widest columns fi
   );
 });
 
-test("rows are printed as lists if the terminal is too narrow for a table", () => {
+test("the SQL prompt prints rows as lists if the terminal is too narrow for a table", () => {
   const titles = ["FIRST", "SECOND", "THIRD"];
   const rows = [["one and more", "two and more", "three and more"]];
   assert.equal(

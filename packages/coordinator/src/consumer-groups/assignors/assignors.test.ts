@@ -97,7 +97,7 @@ for (const [name, assign] of Object.entries(assignors)) {
   });
 }
 
-test("the uniform assignor balances partition counts to within one, and moves no more partitions than needed", () => {
+test("the uniform assignor gives members partition counts that differ by at most one, and moves no more partitions than needed", () => {
   fc.assert(
     fc.property(membersOf, countsOf, fc.nat(), (joined, partitionCounts, leaving) => {
       const counts = Object.fromEntries(topicIds.map((id, index) => [id, partitionCounts[index] as number]));

@@ -3,7 +3,7 @@ import assert from "node:assert";
 import { test } from "node:test";
 import { invalidRegexError } from "./regex-error.ts";
 
-test("ordinary subscription regexes are accepted, and ones that are expensive to match are rejected", () => {
+test("ordinary subscription regexes are accepted, and regexes that are expensive to match are rejected", () => {
   const valid = [
     ".*",
     "orders-(eu|us)\\..+",

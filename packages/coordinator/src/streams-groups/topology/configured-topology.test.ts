@@ -56,7 +56,7 @@ test("a repartition topic gets the partition count of its upstream topics, acros
   assert.equal(configured({ a: 2, b: 5, "s-1": 4 }, ...chain), detail);
 });
 
-test("copartitioned topics get the same partition count", () => {
+test("a streams group's copartitioned topics get the same partition count", () => {
   const write = { reads: ["wide"], writes: ["r"] };
   const join = { reads: ["a"], gathers: { r: 0 }, stores: ["s"], joins: [{ reads: [0], gathers: [0] }] };
   assert.deepEqual(configured({ a: 3, wide: 8 }, write, join), { r: 3, s: 3 });
@@ -75,7 +75,7 @@ test("copartitioned topics get the same partition count", () => {
   });
 });
 
-test("a partition count that the application sets for an internal topic is kept", () => {
+test("a partition count that a streams application sets for an internal topic is kept", () => {
   const parts = [
     { reads: ["a"], writes: ["r"] },
     { gathers: { r: 7 }, stores: ["s"] },

@@ -51,7 +51,7 @@ test("the sections of a JAAS file are parsed or rejected as in Java", () => {
   }
 });
 
-test("a JAAS syntax error has the position, but none of the text", () => {
+test("a JAAS syntax error gives the position, but quotes none of the JAAS text", () => {
   const messages = [
     ["a.Module required\n  password=7secret;", "line 2, character 12"],
     ["a.Module required password=secret@secret;", "line 1, character 34"],

@@ -73,7 +73,7 @@ test("an invalid SASL config is reported with the valid choices and without the 
   }
 });
 
-test("startup with a SASL listener requires its users and the node's own credentials", () => {
+test("a node with a SASL listener does not start without configured users and its own credentials", () => {
   const start = (settings: Record<string, string>) => {
     const config = configOf(settings);
     assert.equal(brokerConfigError(config), undefined);
@@ -87,7 +87,7 @@ test("startup with a SASL listener requires its users and the node's own credent
   );
 });
 
-test("a listener without SASL requires no SASL keys", () => {
+test("a listener without SASL requires no SASL settings", () => {
   const map = { "listener.security.protocol.map": "CLIENTS:PLAINTEXT,CONTROLLER:PLAINTEXT" };
   assert.equal(brokerConfigError(configOf({ ...map, [jaasKey]: "x", "sasl.enabled.mechanisms": "GSSAPI" })), undefined);
 });

@@ -47,7 +47,7 @@ test("records that a timer forwards are all written, even if they exceed the pro
   assert.deepEqual(await runUntilDone(builder, "timer", "at-least-once"), []);
 });
 
-test("flatMapValues takes the results of a generator only as fast as they are written", async () => {
+test("flatMapValues takes the results of a generator only as fast as the producer writes them", async () => {
   const builder = new Builder({ key: text, value: bytes });
   let [inTurn, inTurnMax] = [0, 0];
   function* results(): Generator<Buffer> {

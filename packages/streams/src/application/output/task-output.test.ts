@@ -5,7 +5,7 @@ import type { StreamsProducer } from "./output.ts";
 import { RejectedOutputRecords } from "./rejected-output-records.ts";
 import { TaskOutput } from "./task-output.ts";
 
-test("a task with much uncommitted output requests a commit before the commit interval ends", async () => {
+test("a streams task with much uncommitted output requests a commit before the commit interval ends", async () => {
   const sent = { topic: "out", partition: 0, offset: 0, timestamp: 0 };
   let commits = 0;
   const output = new TaskOutput({ send: async () => sent } as Partial<StreamsProducer> as StreamsProducer, [], {

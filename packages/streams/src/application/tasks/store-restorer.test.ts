@@ -22,7 +22,7 @@ function begin(follow: PartitionTailers["follow"], state: TaskState, signal: Abo
   );
 }
 
-test("a store commits early during its restore if the rows are large", async () => {
+test("a state store commits early during its restore if the rows are large", async () => {
   const state = new MemoryState();
   const followed: TailedPartition[] = [];
   const follow = async (each: TailedPartition): Promise<PartitionTailer> => {
@@ -46,7 +46,7 @@ test("a store commits early during its restore if the rows are large", async () 
   copy.close();
 });
 
-test("a task that is revoked while its restore starts leaves no changelog reader running", async () => {
+test("a streams task that is revoked while its restore starts leaves no changelog reader running", async () => {
   const taken = new AbortController();
   let open = 0;
   const follow = async (_followed: TailedPartition): Promise<PartitionTailer> => {

@@ -29,7 +29,7 @@ test("a windowed aggregate is emitted with its key and window, and late records 
   ]);
 });
 
-test("an extended session window is emitted again, without the headers of its records", () => {
+test("an extended session window is emitted again, without the headers of its input records", () => {
   const builder = new Builder();
   const sessions = builder
     .stream("in", texts)
@@ -72,7 +72,7 @@ test("an extended session window is emitted again, without the headers of its re
   ]);
 });
 
-test("an aggregator that mutates its aggregate emits the same results as one that returns a copy", () => {
+test("an aggregator that mutates its aggregate emits the same results as an aggregator that returns a copy", () => {
   const changing = (list: string[], value: string): string[] => {
     list.push(value);
     return list;

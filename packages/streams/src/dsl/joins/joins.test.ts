@@ -41,7 +41,7 @@ function driven(build: (builder: Builder) => Stream<string, string>): {
   return { send, warnings };
 }
 
-test("a record that was emitted as unmatched can still be joined with a late record", () => {
+test("a record that a stream join has emitted as unmatched can still be joined with a late record", () => {
   const { send } = driven((builder) => {
     const right = builder.stream("right", texts);
     return builder.stream("left", texts).leftJoin(right, pair, { withinMs: 10, graceMs: 5 });
@@ -52,7 +52,7 @@ test("a record that was emitted as unmatched can still be joined with a late rec
   assert.deepEqual(send("right", "a", "late", 105), ["a 1+late"]);
 });
 
-test("a stream join emits a record without a key as unmatched at once, and drops one without a value", () => {
+test("a stream join emits a record without a key as unmatched at once, and drops a record without a value", () => {
   const { send, warnings } = driven((builder) => {
     const right = builder.stream("right", texts);
     return builder.stream("left", texts).leftJoin(right, pair, { withinMs: 10, graceMs: 0 });
@@ -75,7 +75,7 @@ test("a self-join pairs a record with itself once, and with other records in bot
   assert.deepEqual(send("in", "a", "2", 1), ["a 2+1", "a 1+2", "a 2+2"]);
 });
 
-test("a self-join with a single store gives the same results as with two", () => {
+test("a self-join with a single store gives the same results as with two stores", () => {
   const drivenWith = (options: BuilderOptions) => {
     const builder = new Builder(options);
     const stream = builder.stream("in", texts);
@@ -109,7 +109,7 @@ test("a join window can have different beforeMs and afterMs", () => {
   assert.deepEqual(send("paid", "a", "late", 111), []);
 });
 
-test("without graceMs, an unmatched record is emitted at once and can still be joined for a day", () => {
+test("in a stream join without graceMs, an unmatched record is emitted at once and can still be joined for a day", () => {
   const { send } = driven((builder) => {
     const right = builder.stream("right", texts);
     return builder.stream("left", texts).leftJoin(right, pair, { withinMs: 10 });
@@ -123,7 +123,7 @@ test("without graceMs, an unmatched record is emitted at once and can still be j
   assert.deepEqual(send("right", "a", "too late", 105), []);
 });
 
-test("without graceMs, each record is joined with the records processed before it, in any timestamp order", () => {
+test("a stream join without graceMs joins each record with all records processed earlier, in any timestamp order", () => {
   const { random } = createSimulation({ seed: 7 }).world("joins");
   const { send } = driven((builder) => {
     const right = builder.stream("right", texts);
@@ -156,7 +156,7 @@ test("a join window that cannot match any record is rejected", () => {
   assert.throws(join({ withinMs: { beforeMs: 5, afterMs: -6 } }), /no records can match/);
 });
 
-test("after a restart, pending unmatched records are still emitted, and duplicates stay distinct", () => {
+test("after a restart, a stream join still emits its pending unmatched records, and keeps duplicate records distinct", () => {
   const builder = new Builder();
   const right = builder.stream("right", texts);
   const left = builder.stream("left", texts);
@@ -278,7 +278,7 @@ test("a foreign-key join's subscription to a windowed key goes to the partition 
   assert.deepEqual(partitionsOf("alice"), Array(3).fill(partitionOfKey(Buffer.from("alice"), 100)));
 });
 
-test("a global table is looked up by any key, and its rows can be read", async () => {
+test("a join can look up a global table by any derived key, and the table's rows can be queried", async () => {
   const builder = new Builder();
   const people = builder.globalTable("people", texts);
   const visits = builder.stream("visits", texts);

@@ -16,13 +16,13 @@ function ofVersion0(version: number): Buffer {
 }
 
 for (const version of [0, 1, 3, 7]) {
-  test(`a subscription with only the fields of version 0 is decoded when it claims version ${version}`, () => {
+  test(`a consumer protocol subscription with only the fields of version 0 is decoded when it claims version ${version}`, () => {
     const member = { id: "m", instanceId: null, topics: ["orders"], owned: [], generation: -1 };
     assert.deepEqual(decodeMemberSubscription("m", null, ofVersion0(version)), member);
   });
 }
 
-test("all fields of a consumer protocol subscription are encoded and decoded", () => {
+test("all fields of a consumer protocol subscription are unchanged after encoding and decoding", () => {
   const owned = [{ topic: "orders", partition: 2 }];
   const written = encodeSubscription({ topics: ["orders"], owned, generation: 5, rack: "a", isCooperative: false });
   assert.deepEqual(decodeMemberSubscription("m", "i", written), {

@@ -5,7 +5,7 @@ import { startNode } from "samsa";
 import { Kafka } from "../../../kafka.ts";
 import type { GroupMember } from "./group-member.ts";
 
-test("the group leader computes the assignment for all members, and a member that leaves is replaced", async () => {
+test("with a custom group protocol, the leader computes a new assignment when a member joins or leaves", async () => {
   await using node = await startNode({ properties: { "group.min.session.timeout.ms": "100" } });
   await using kafka = new Kafka({ brokers: node.bootstrapServers });
   const assigned = new Map<string, string>();

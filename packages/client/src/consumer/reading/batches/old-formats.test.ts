@@ -33,7 +33,7 @@ function takeAll(records: Buffer, offset: number): RawRecord[] {
 }
 
 for (const { name, bytes, batches } of fixtures) {
-  test(`records in an old message format are read: ${name}`, () => {
+  test(`the consumer reads records in an old message format: ${name}`, () => {
     const records = Buffer.from(bytes, "base64");
     const expected = batches.flatMap((batch) => batch.records);
     const found = takeAll(records, 0);

@@ -8,7 +8,7 @@ import { rangeAssignor } from "./range.ts";
 import { roundRobinAssignor } from "./round-robin.ts";
 
 for (const assignor of [rangeAssignor, roundRobinAssignor, cooperativeStickyAssignor]) {
-  test(`the ${assignor.name} assignor handles many members and topics`, () => {
+  test(`the ${assignor.name} assignor gives each partition of 200 topics to one subscriber, in linear time`, () => {
     const { random } = createSimulation({ seed: 1 }).world("leader");
     const counts = new Map(Array.from({ length: 200 }, (_, index) => [`topic-${index}`, 1 + random.integer(4)]));
     let reads = 0;
