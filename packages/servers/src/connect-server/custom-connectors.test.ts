@@ -16,6 +16,8 @@ for (const [path, content] of Object.entries({
     export const run = { type: "transform", config: {}, apply: (record) => record.headers[0].value(record) };`,
   "node_modules/common/package.json": "{}",
   "node_modules/common/index.js": `module.exports = { default: ${sink}, archive: ${sink} };`,
+  "node_modules/required/package.json": "{}",
+  "node_modules/required/index.js": 'module.exports = require("samsa/connect").transform((record) => record);',
   "node_modules/empty/package.json": "{}",
   "node_modules/empty/index.js": "",
   "own/bills.mjs": `export default ${sink};`,
@@ -38,6 +40,10 @@ test("the exports of ES and CommonJS packages become connectors and transforms",
     ["bills 2.1.0", "common 1", "archive 1"],
   );
   assert.deepEqual(transforms[0]?.names, ["run"]);
+});
+
+test("a CommonJS package requires the worker's samsa/connect if none is installed beside it", async () => {
+  assert.deepEqual((await load(["required"])).transforms[0]?.names, ["required"]);
 });
 
 test("a connector package is refused if it is missing, empty or writable by connectors, or has a duplicate name", async () => {

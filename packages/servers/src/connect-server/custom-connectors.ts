@@ -3,7 +3,7 @@
  * npm package exports any number.
  */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
-import { findPackageJSON, type ResolveHookSync, registerHooks } from "node:module";
+import { createRequire, findPackageJSON, type ResolveHookSync, registerHooks } from "node:module";
 import { resolve as absolute, isAbsolute, join, parse, relative, sep } from "node:path";
 import { pathToFileURL } from "node:url";
 import { StartError } from "@samsa/commands/calling";
@@ -116,7 +116,10 @@ const resolve: ResolveHookSync = (specifier, context, nextResolve) => {
   try {
     return nextResolve(specifier, context);
   } catch (error) {
-    if (!/^samsa(?:\/|$)/.test(specifier)) throw error;
+    if (!/^samsa(?:\/|$)/.test(specifier) || context.parentURL === packageUrl) throw error;
+    // For `require`, `nextResolve` ignores another parent.
+    if (context.conditions.includes("require"))
+      return { url: pathToFileURL(createRequire(packageUrl).resolve(specifier)).href, shortCircuit: true };
     return nextResolve(specifier, { ...context, parentURL: packageUrl });
   }
 };
