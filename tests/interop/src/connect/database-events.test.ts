@@ -398,6 +398,22 @@ cases.set("changes during a requested snapshot are written, also if it is interr
   await shop.untilCopied("items");
 });
 
+cases.set("the status names a keyless table whose requested snapshot is interrupted", async (create) => {
+  const shop = await create(`CREATE TABLE items (id int); ALTER TABLE items REPLICA IDENTITY FULL;
+    INSERT INTO items VALUES (1)`);
+  await shop.configure();
+  await shop.operations("items", "r1");
+  // The snapshot waits for this lock.
+  await shop.sql.begin(async (sql) => {
+    await sql.unsafe("LOCK items");
+    await shop.request("POST", "/snapshots", { table: "public.items" });
+    await eventually(async () => assert.match(JSON.stringify(await shop.request("GET", "/offsets")), /isRekeyed/));
+    await shop.stop();
+  });
+  await shop.request("PUT", "/resume");
+  await shop.untilStatus(/The snapshot of public.items begins again/);
+});
+
 cases.set("a requested snapshot of a compacted topic reports that it has no truncate record", async (create) => {
   const shop = await create(items);
   await shop.configure({ "topic.creation.default.cleanup.policy": "compact" });

@@ -58,6 +58,9 @@ export const redefinedKeyMessage = (table: TableName): string =>
 export const droppedKeyMessage = (table: TableName): string =>
   `${formatTableName(table)} no longer has a key. A copy that keeps its primary key merges the rows that share it, so drop that key in the target, and reset the offsets.`;
 
+export const interruptedSnapshotMessage = (name: string): string =>
+  `The snapshot of ${name} begins again. The table has no key, so changes during the first attempt have no records. Copies get their result with the rows.`;
+
 export const droppedPartitionMessage = (table: TableName): string =>
   `A partition of ${formatTableName(table)} was dropped or detached. Its rows get no deletions, so delete them in the sinks, or DELETE them first next time.`;
 

@@ -34,6 +34,7 @@ import {
   droppedKeyMessage,
   droppedPartitionMessage,
   droppedTableMessage,
+  interruptedSnapshotMessage,
   missingReadPrivilegeMessage,
   type PublicationContext,
   redefinedKeyMessage,
@@ -86,6 +87,7 @@ export class TableDiscovery {
   /** The names of all tables and partitions at the last survey, by their ids. */
   #names = new Map<number, string>();
   #readable: readonly DiscoveredTable[] = [];
+  #hasRun = false;
 
   constructor(context: SourceContext<typeof postgresSettingDefinitions>, options: TableDiscoveryOptions) {
     this.#context = context;
@@ -149,6 +151,9 @@ export class TableDiscovery {
       const canTruncate = hasNewKey && cause !== undefined && (await this.#canTruncate(table, mark));
       if (hasNewKey && !canTruncate) status.addDifference(redefinedKeyMessage(table));
       if (hasNewKey && mark.key.length + customKey.length === 0) status.addDifference(droppedKeyMessage(table));
+      const isInterrupted = earlier?.isRekeyed && loading.has(table) && (!this.#hasRun || cause !== undefined);
+      if (isInterrupted && mark.key.length + customKey.length === 0)
+        status.addDifference(interruptedSnapshotMessage(name));
       const isTruncateRequested = request !== undefined && (await this.#canTruncate(table, mark, request));
       const isRekeyed = canTruncate || isTruncateRequested || (earlier?.isRekeyed === true && loading.has(table));
       marks.set(name, isRekeyed ? { ...mark, isRekeyed } : mark);
@@ -166,6 +171,7 @@ export class TableDiscovery {
     // The changes of a table without a key are held until its rows are written, so it is read first.
     const hasKey = (table: TableName): number => Math.sign(marks.get(formatTableName(table))?.key.length ?? 0);
     this.#readable = readable.toSorted((a, b) => hasKey(a) - hasKey(b));
+    this.#hasRun = true;
     status.setProblems(problems);
     for (const name of requests.keys()) if (!marks.has(name)) status.addDifference(droppedSnapshotRequestMessage(name));
     yield* status.store();
