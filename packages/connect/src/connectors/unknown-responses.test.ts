@@ -69,7 +69,8 @@ seeded("a statement that may change rows is never harmless, and an unlisted even
     ["ALTER TABLE t ADD c int DEFAULT 5", "changeValues"],
     ["ALTER TABLE t MODIFY c int", "changeValues"],
     ["ALTER TABLE t ALTER c SET DEFAULT 5, ADD d int DEFAULT NULL", "harmless"],
-    ["ALTER TABLE t DROP COLUMN c, ADD COLUMN `C` int", "changeValues"],
+    ["ALTER TABLE t REORGANIZE PARTITION p INTO (PARTITION q VALUES IN (1))", "removeRows"],
+    ["ALTER TABLE t REORGANIZE PARTITION p INTO (PARTITION q VALUES LESS THAN (1))", "harmless"],
     ["ALTER TABLE t DROP c, ADD d int, DROP INDEX i, ADD INDEX i (d)", "harmless"],
     ["ALTER TABLE t CONVERT TO CHARACTER SET latin1", "changeValues"],
     ["ALTER TABLE t CONVERT TO CHARSET utf8mb4", "harmless"],
@@ -79,7 +80,8 @@ seeded("a statement that may change rows is never harmless, and an unlisted even
     ["MERGE INTO t", "unknown"],
   ] as const);
   const prefix = pick(["", "/* CREATE USER */ ", "-- x\n", "/*!40000 ", "SET STATEMENT a=1 FOR "]);
-  assert.equal(parseBinlogStatement(prefix + sql, "shop").type, type, prefix + sql);
+  const statement = parseBinlogStatement(prefix + sql, "shop");
+  assert.equal(statement.type === "alter" ? statement.effect : statement.type, type, prefix + sql);
   const code = pick([0, 1, 6, 20, 26, 33, 39, 40, 172, 255]);
   assert.equal(new BinlogEventDecoder(new Map(), "mariadb").decode(code, {} as never, Buffer.alloc(0)).type, "unknown");
 });

@@ -9,8 +9,8 @@ import { promisify } from "node:util";
 import { Kafka } from "@samsa/client";
 import type { RowDataPacket } from "mysql2/promise";
 import { samsaCommand } from "../targets.ts";
-import { BinlogServer, flavor, mysqlVersion } from "./binlog-server.ts";
-import { type Cases, type Fields, keyed, numbersTableSql, resetBinlog, Shop } from "./binlog-shop.ts";
+import { BinlogServer, flavor, hasGtids, mysqlVersion } from "./binlog-server.ts";
+import { type Cases, type Fields, keyed, numbersTableSql, resetBinlog, type Services, Shop } from "./binlog-shop.ts";
 import { eventuallyEquals, statusOf } from "./conditions.ts";
 import { mysqlCases } from "./mysql-cases.ts";
 import { openConnectFixture } from "./workers.ts";
@@ -67,7 +67,90 @@ const mysqlColumns: Columns = [
   ],
 ];
 
+/** Returns the settings for a new user who has only the privileges that the manual lists. */
+async function leastPrivileged({ server }: Services, shop: Shop): Promise<Fields> {
+  const user = `${shop.name}@localhost`;
+  const others = flavor === "mysql" ? ", RELOAD, REPLICATION CLIENT" : "";
+  await shop.sql.query(`CREATE USER ${user}; GRANT SELECT, REPLICATION SLAVE${others} ON *.* TO ${user}`);
+  return { url: server.url(shop.name).replace("root", shop.name) };
+}
+
 const cases: Cases = {
+  async "the status names cascading foreign keys, also later ones and for a user with only SELECT"(services) {
+    if (mysqlVersion === "9.6") return services.context.skip("The server logs cascades.");
+    const reference = "FOREIGN KEY (id) REFERENCES t (id) ON DELETE CASCADE";
+    const child = (name: string): string => `CREATE TABLE ${name} (id int PRIMARY KEY, ${reference})`;
+    const shop = await Shop.create(services, "cascaded", `${keyed("t", 1)} ${keyed("c", 1)} ${child("a")}`);
+    await shop.add(await leastPrivileged(services, shop));
+    await shop.untilStatus(/foreign keys change in cascaded.a\. /);
+    await shop.sql.query(child("b"));
+    await shop.untilStatus(/foreign keys change in cascaded.a, cascaded.b\. /);
+    await shop.sql.query(`ALTER TABLE c ADD ${reference}`);
+    await shop.untilStatus(/foreign keys change in cascaded.a, cascaded.b, cascaded.c\. /);
+  },
+
+  async "the status names a logged statement that calls a stored function"(services) {
+    const other = `CREATE DATABASE caller; ${keyed("caller.a", 1)}
+      CREATE FUNCTION next_id() RETURNS int DETERMINISTIC BEGIN UPDATE called.t SET id = 2; RETURN 2; END`;
+    const shop = await Shop.create(services, "called", `${keyed("t", 1)} ${other}`);
+    await shop.add();
+    await eventuallyEquals(await shop.follow("t"), ["r(id)1"]);
+    await shop.sql.query("SET binlog_format = STATEMENT; INSERT INTO caller.a VALUES (Next_id())");
+    await shop.untilStatus(/^RUNNING A statement on caller.a is logged without its rows/);
+  },
+
+  async "the status names a logged statement on a table whose triggers the user may not see"(services) {
+    const other = `CREATE DATABASE unseen; ${keyed("unseen.a", 1)}
+      CREATE TRIGGER unseen.moved AFTER INSERT ON unseen.a FOR EACH ROW UPDATE triggered.t SET id = id + 1`;
+    const shop = await Shop.create(services, "triggered", `${keyed("t", 1)} ${other}`);
+    await shop.add(await leastPrivileged(services, shop));
+    await eventuallyEquals(await shop.follow("t"), ["r(id)1"]);
+    await shop.sql.query("SET binlog_format = STATEMENT; INSERT INTO unseen.a VALUES (2)");
+    await shop.untilStatus(/^RUNNING .*GRANT TRIGGER ON unseen.a TO/);
+    await shop.sql.query("GRANT TRIGGER ON unseen.a TO triggered@localhost; INSERT INTO unseen.a VALUES (3)");
+    await shop.untilStatus(/^RUNNING A statement on unseen.a is logged without its rows/);
+  },
+
+  async "the status names a column that is dropped, and added again after a restart"(services) {
+    const shop = await Shop.create(services, "readded", `${keyed("t", 1)} ALTER TABLE t ADD c int DEFAULT 7`);
+    await shop.add();
+    const changes = await shop.follow("t");
+    await shop.sql.query("ALTER TABLE t DROP c; ALTER TABLE t ADD d int; INSERT INTO t (id) VALUES (2)");
+    await eventuallyEquals(() => changes().length, 2);
+    await shop.untilStatus(/^RUNNING$/);
+    await shop.stop();
+    await shop.sql.query("ALTER TABLE t ADD (e decimal(5, 2), C int)");
+    await shop.request("PUT", "resume");
+    await shop.untilStatus(/^RUNNING ALTER TABLE may have changed values or keys of readded.t/);
+  },
+
+  async "the status names a table whose list partitions are reorganized, and a column with surrogates"(services) {
+    const table = `CREATE TABLE t (id int PRIMARY KEY, v text CHARACTER SET utf8mb4) PARTITION BY LIST (id) (PARTITION p VALUES IN (1, 2))`;
+    const shop = await Shop.create(services, "listed", `${table}; INSERT INTO t VALUES (1, 'a'), (2, 'b')`);
+    await shop.add();
+    await eventuallyEquals(await shop.follow("t"), ["r(id)1", "r(id)2"]);
+    await shop.sql.query("ALTER TABLE t REORGANIZE PARTITION p INTO (PARTITION p VALUES IN (1))");
+    await shop.untilStatus(/^RUNNING ALTER TABLE may have removed rows of listed.t/);
+    // MySQL refuses surrogates.
+    if (flavor === "mysql") return;
+    await shop.sql.query("UPDATE t SET v = _utf8mb4 x'eda0bd'");
+    await shop.untilStatus(/^RUNNING Values of listed.t.v have U\+FFFD/);
+  },
+
+  async "the status names an offset within a transaction that has no GTID and is from another server"(services) {
+    if (!hasGtids) return services.context.skip("A failover needs GTIDs.");
+    const shop = await Shop.create(services, "foreign_offset", keyed("t", 1));
+    await shop.add({}, "STOPPED");
+    const own = await shop.position();
+    await shop.sql.query("INSERT INTO t VALUES (2), (3)");
+    await shop.resumeAt({ ...own, samsa_rows: 1 });
+    await eventuallyEquals(await shop.follow("t"), ["c(id)3"]);
+    await shop.untilStatus(/^RUNNING$/);
+    await shop.stop();
+    await shop.resumeAt({ ...own, file: "other.000007", samsa_rows: 1 });
+    await shop.untilStatus(/^RUNNING The offset is within a transaction of another server/);
+  },
+
   async "the check refuses a wrong database and missing privileges"(services) {
     const users = "CREATE USER blind@localhost, half@localhost, app@localhost; CREATE ROLE copier;";
     const grants = `GRANT REPLICATION SLAVE ON *.* TO blind@localhost, copier;
@@ -366,6 +449,16 @@ const cases: Cases = {
 };
 
 const mariadbCases: Cases = {
+  async "the status names a database that binlog-ignore-db keeps from the binlog"(services) {
+    const server = await BinlogServer.start({ "binlog-ignore-db": "unlogged" });
+    services.context.after(() => server.close());
+    const shop = await Shop.create({ ...services, server }, "unlogged", keyed("t", 1));
+    await shop.add();
+    await eventuallyEquals(await shop.follow("t"), ["r(id)1"]);
+    await shop.sql.query("INSERT INTO t VALUES (2)");
+    await shop.untilStatus(/^RUNNING The binlog lacks the database unlogged/);
+  },
+
   async "the status names the tables that CREATE OR REPLACE DATABASE has dropped"(services) {
     const shop = await Shop.create(services, "replaced", keyed("t", 1));
     await shop.add();

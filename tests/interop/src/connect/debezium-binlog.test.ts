@@ -123,6 +123,7 @@ test(`the source ${flavor} and Debezium resume from each other's offsets`, { tim
     await check().catch(async (error) => assert.fail(`${error}\n${await statusOf(worker, "moved")}`));
     await insert();
     await check();
+    assert.equal(await statusOf(worker, "moved"), "RUNNING");
     if (turn === 0) {
       await sql.query(`BEGIN; ${insertion()} ${insertion()} UPDATE counted SET v = 1 WHERE id <= 2; COMMIT`);
       await check();

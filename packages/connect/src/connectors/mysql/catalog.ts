@@ -1,6 +1,6 @@
 /** The tables as they are now, as far as the user may see them. */
 import { type CharacterSet, type CharacterSets, loadCharsetDecoder } from "./binlog/character-sets.ts";
-import type { TableName } from "./binlog/statements.ts";
+import { parseBinlogStatement, type TableName } from "./binlog/statements.ts";
 import type { MysqlDatabase } from "./database.ts";
 import type { MysqlColumn } from "./records/table-mapping.ts";
 
@@ -123,15 +123,58 @@ export async function mayWriteOtherTables(server: MysqlDatabase, { database, tab
   return found.length > 0;
 }
 
-/** The tables whose rows a foreign key changes. The binlog does not have such changes. */
-export async function readCascadingTables(server: MysqlDatabase): Promise<readonly TableName[]> {
-  // Since MySQL 9.6, the server executes and logs them by default.
-  if ((await server.variable("innodb_native_foreign_keys")) === "OFF") return [];
+/** The catalog hides the triggers of a table from users without this privilege. */
+export async function hasTriggerPrivilege(server: MysqlDatabase, { database, table }: TableName): Promise<boolean> {
+  const grants = (await server.grants()).matchAll(/^GRANT .*?(?:ALL PRIVILEGES|TRIGGER).*? ON (.*?) TO /gm);
+  const objects = ["*.*", `${database}.*`, `${database}.${table}`];
+  return [...grants].some(([, object = ""]) => objects.includes(object.replaceAll(/[`\\]/g, "")));
+}
+
+/** In upper case. */
+export async function readStoredFunctionNames(server: MysqlDatabase): Promise<ReadonlySet<string>> {
   const found = await server.query(
-    `SELECT DISTINCT CONSTRAINT_SCHEMA, TABLE_NAME FROM information_schema.REFERENTIAL_CONSTRAINTS
-      WHERE DELETE_RULE IN ('CASCADE', 'SET NULL') OR UPDATE_RULE IN ('CASCADE', 'SET NULL')`,
+    "SELECT ROUTINE_NAME FROM information_schema.ROUTINES WHERE ROUTINE_TYPE = 'FUNCTION' AND ROUTINE_SCHEMA <> 'sys'",
   );
-  return found.map((row) => ({ database: String(row.CONSTRAINT_SCHEMA), table: String(row.TABLE_NAME) }));
+  return new Set(found.map((row) => String(row.ROUTINE_NAME).toUpperCase()));
+}
+
+/** Since MySQL 9.6, the server executes and logs the actions of foreign keys by default. */
+export const areCascadesLogged = async (server: MysqlDatabase): Promise<boolean> =>
+  (await server.variable("innodb_native_foreign_keys")) === "OFF";
+
+/** The tables whose rows a foreign key changes, unless the binlog has such changes. */
+export async function readCascadingTables(
+  server: MysqlDatabase,
+  isRead: (table: TableName) => boolean,
+): Promise<readonly TableName[]> {
+  if (await areCascadesLogged(server)) return [];
+  // MariaDB hides REFERENTIAL_CONSTRAINTS, which has the actions, from users who only have SELECT.
+  const found = await server.query(
+    `SELECT DISTINCT TABLE_SCHEMA, TABLE_NAME FROM information_schema.KEY_COLUMN_USAGE
+      WHERE REFERENCED_TABLE_NAME IS NOT NULL ORDER BY 1, 2`,
+  );
+  const cascading: TableName[] = [];
+  for (const row of found) {
+    const table = { database: String(row.TABLE_SCHEMA), table: String(row.TABLE_NAME) };
+    const creation = parseBinlogStatement(isRead(table) ? await server.definition(table) : "", "");
+    if (creation.type === "create" && creation.hasCascade) cascading.push(table);
+  }
+  return cascading;
+}
+
+/** Returns undefined if the user may not see the binlog's filters. */
+export async function unloggedDatabaseMessages(
+  server: MysqlDatabase,
+  tables: readonly TableName[],
+): Promise<string[] | undefined> {
+  const filters = await server.binlogFilters();
+  if (filters === undefined) return undefined;
+  const [only = [], ignored = []] = filters.map((list) => (list ? String(list).split(",") : []));
+  return [...new Set(tables.map(({ database }) => database))]
+    .filter((name) => (only.length > 0 ? !only.includes(name) : ignored.includes(name)))
+    .map(
+      (name) => `The binlog lacks the database ${name}. Start the server without binlog-do-db and binlog-ignore-db.`,
+    );
 }
 
 export async function readCharacterSets(server: MysqlDatabase): Promise<CharacterSets> {

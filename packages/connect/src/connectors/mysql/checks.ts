@@ -4,7 +4,7 @@ import type { TopicRoutingContext } from "../debezium/earlier-rows.ts";
 import { sanitizeTopicName } from "../debezium/envelope-schema.ts";
 import { planTruncateRecord, snapshotRequestProblem } from "../debezium/requested-snapshots.ts";
 import { parseMessageKeyColumns } from "../debezium/table-names.ts";
-import { fullTableName, readCatalogColumns, readCatalogTables } from "./catalog.ts";
+import { fullTableName, readCatalogColumns, readCatalogTables, unloggedDatabaseMessages } from "./catalog.ts";
 import type { MysqlDatabase } from "./database.ts";
 import { capturedTableFilter, isSnapshotEnabled, type MysqlSettings, mysqlAddressOf } from "./settings.ts";
 
@@ -32,7 +32,7 @@ export async function checkSnapshotRequest(
   const problem = snapshotRequestProblem(config["snapshot.mode"], name, tables.map(fullTableName));
   if (problem !== undefined || table === undefined) return { problem };
   if ((await server.access(table)) === "denied") return { problem: deniedMessage(name, await server.user()) };
-  if (await lacksLock(server, config, await grantsOf(server))) return { problem: await server.missingLockMessage() };
+  if (await lacksLock(server, config, await server.grants())) return { problem: await server.missingLockMessage() };
   const hasKey =
     parseMessageKeyColumns(config["message.key.columns"])(name) !== undefined ||
     (await readCatalogColumns(server, table)).some(({ keyPosition }) => keyPosition >= 0);
@@ -42,9 +42,6 @@ export async function checkSnapshotRequest(
 
 const deniedMessage = (name: string, user: string): string =>
   `The user may not read ${name}. GRANT SELECT ON ${name} TO ${user};`;
-
-const grantsOf = async (server: MysqlDatabase): Promise<string> =>
-  (await server.query("SHOW GRANTS")).flatMap((row) => Object.values(row)).join("\n");
 
 async function lacksLock(server: MysqlDatabase, config: MysqlSettings, grants: string): Promise<boolean> {
   if (server.flavor === "mariadb" || config["snapshot.locking.mode"].toLowerCase() === "none") return false;
@@ -73,7 +70,7 @@ async function serverErrors(server: MysqlDatabase, config: MysqlSettings): Promi
           : `${name} is ${value}, but must be ${required}. Set it in the server's configuration file, and run: SET GLOBAL ${name} = '${required}';`,
       );
   }
-  const grants = await grantsOf(server);
+  const grants = await server.grants();
   if (isMysql) errors.push(...(await mysqlErrors(server, config, grants)));
   if (config["snapshot.mode"] === "initial_only") return errors;
   const [replicating] = await server.query("SHOW GLOBAL STATUS LIKE 'Slaves_running'");
@@ -104,19 +101,8 @@ async function mysqlErrors(server: MysqlDatabase, config: MysqlSettings, grants:
     errors.push(
       "The server is a replica whose binlog lacks the replicated changes. Start it with log_replica_updates.",
     );
-  const status = await server.binlogStatus();
-  const [only = [], ignored = []] = [status.Binlog_Do_DB, status.Binlog_Ignore_DB].map((list) =>
-    list ? String(list).split(",") : [],
-  );
-  if (only.length + ignored.length === 0) return errors;
-  const unlogged = (await readCatalogTables(server))
-    .filter(capturedTableFilter(config))
-    .find(({ database }) => (only.length > 0 ? !only.includes(database) : ignored.includes(database)));
-  if (unlogged !== undefined)
-    errors.push(
-      `The binlog lacks the database ${unlogged.database}. Start the server without binlog-do-db and binlog-ignore-db.`,
-    );
-  return errors;
+  const tables = (await readCatalogTables(server)).filter(capturedTableFilter(config));
+  return [...errors, ...((await unloggedDatabaseMessages(server, tables)) ?? [])];
 }
 
 async function tableErrors(server: MysqlDatabase, config: MysqlSettings): Promise<readonly SettingError[]> {

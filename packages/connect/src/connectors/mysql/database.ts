@@ -40,7 +40,7 @@ export function mysqlConnectionOptions({ host, port, user, password, sslMode, ca
 const binaryType = /^(?:bit|binary|varbinary|vector|(?:tiny|medium|long)?blob)\b/;
 /** The stream counts rows, whatever their size. */
 const waitingRowsMax = 16;
-const [tableDenied, columnDenied] = [1142, 1143];
+const [tableDenied, columnDenied, privilegeDenied] = [1142, 1143, 1227];
 /** The server's codes for invalid names of databases and tables, and for those that do not exist. */
 const missingCodes: ReadonlySet<unknown> = new Set([1049, 1102, 1103, 1109, 1146]);
 
@@ -105,21 +105,48 @@ export class MysqlDatabase implements AsyncDisposable {
     return String(row?.user).replace(/^(.*)@(.*)$/, "'$1'@'$2'");
   }
 
+  /** A statement in each line. */
+  async grants(): Promise<string> {
+    return (await this.query("SHOW GRANTS")).flatMap((row) => Object.values(row)).join("\n");
+  }
+
+  /** The table's CREATE TABLE. It is empty if the table is missing, or the user may not see it. */
+  async definition(name: TableName): Promise<string> {
+    const [row] = await this.query(`SHOW CREATE TABLE ${quoteQualifiedName(name)}`).catch(
+      (error: { readonly errno?: number }) =>
+        error.errno === tableDenied || missingCodes.has(error.errno) ? [] : Promise.reject(error),
+    );
+    return String(row?.["Create Table"] ?? "");
+  }
+
   async missingLockMessage(): Promise<string> {
     return `Without GTIDs, a snapshot needs a short lock to find its position. GRANT RELOAD, LOCK TABLES ON *.* TO ${await this.user()};`;
   }
 
-  /** Only for MySQL. */
-  async binlogStatus(): Promise<Row> {
-    const [status] = await this.query(`SHOW ${this.#version < binaryLogStatusSince ? "MASTER" : "BINARY LOG"} STATUS`);
+  async #binlogStatus(): Promise<Row> {
+    const hasOldName = this.flavor === "mariadb" || this.#version < binaryLogStatusSince;
+    const [status] = await this.query(`SHOW ${hasOldName ? "MASTER" : "BINARY LOG"} STATUS`);
     if (status === undefined) throw new Error("The server writes no binlog. Start it with log_bin.");
     return status;
+  }
+
+  /** binlog-do-db and binlog-ignore-db. Undefined if the user may not see them. */
+  async binlogFilters(): Promise<readonly unknown[] | undefined> {
+    const variables = await this.query(
+      "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('binlog_do_db', 'binlog_ignore_db')",
+    );
+    // MariaDB has these variables since 11.2.
+    if (variables.length === 2) return variables.map(({ Value }) => Value);
+    return this.#binlogStatus().then(
+      (status) => [status.Binlog_Do_DB, status.Binlog_Ignore_DB],
+      (error: { readonly errno?: number }) => (error.errno === privilegeDenied ? undefined : Promise.reject(error)),
+    );
   }
 
   /** Only for MySQL. While transactions commit, the file can have some that the GTIDs lack. */
   async binlogEnd(): Promise<BinlogPosition> {
     const hasGtids = (await this.variable("gtid_mode")) === "ON";
-    const { File: file, Position: pos, Executed_Gtid_Set: executed } = await this.binlogStatus();
+    const { File: file, Position: pos, Executed_Gtid_Set: executed } = await this.#binlogStatus();
     const gtids = hasGtids ? normalizeGtidSet(String(executed)) || emptyGtidSet : "";
     return { file: String(file), pos: Number(pos), gtids };
   }

@@ -5,19 +5,36 @@ export interface TableName {
   readonly table: string;
 }
 
+export interface TableAlteration {
+  readonly type: "alter";
+  readonly table: TableName;
+  /** What it may do to existing rows. */
+  readonly effect: "harmless" | "changeValues" | "removeRows";
+  readonly hasCascade: boolean;
+  /** In upper case. */
+  readonly columns: Readonly<Record<"ADD" | "DROP", readonly string[]>>;
+}
+
 export type BinlogStatement =
   | { readonly type: "harmless" | "unknown" | "commit" | "rollback" | "xaCommit" | "xaRollback" | "grant" }
   | { readonly type: "savepoint" | "rollbackTo"; readonly name: string }
-  /** `isEmpty`: the table has no rows after the statement. */
-  | { readonly type: "create"; readonly table: TableName; readonly isEmpty: boolean; readonly isReplacement: boolean }
+  /** `isEmpty`: the table has no rows after the statement. `hasCascade`: a foreign key changes its rows. */
+  | {
+      readonly type: "create";
+      readonly table: TableName;
+      readonly isEmpty: boolean;
+      readonly isReplacement: boolean;
+      readonly hasCascade: boolean;
+    }
+  | TableAlteration
   | { readonly type: "truncate"; readonly table: TableName }
   | { readonly type: "dropDatabase"; readonly database: string }
   /**
    * `write`: INSERT and the like, whose rows are not in the binlog. `moveRows`: ALTER TABLE that adds or removes rows.
-   * `changeValues`: ALTER TABLE that may change the values or keys of existing rows.
    * `tables` can have more names than the statement changes, such as aliases.
+   * `calls`: the names before parentheses, in upper case, which include those of stored functions.
    */
-  | { readonly type: "write" | "moveRows" | "changeValues"; readonly tables: readonly TableName[] }
+  | { readonly type: "write" | "moveRows"; readonly tables: readonly TableName[]; readonly calls?: ReadonlySet<string> }
   /** `targets`: those of `tables` that are new names. */
   | { readonly type: "dropOrRename"; readonly tables: readonly TableName[]; readonly targets: readonly TableName[] };
 
@@ -31,7 +48,7 @@ const harmlessObjects = words(
 );
 const modifiers = words("LOW_PRIORITY HIGH_PRIORITY DELAYED QUICK IGNORE INTO FROM");
 const partitionVerbs = words("DROP TRUNCATE EXCHANGE CONVERT");
-const alterVerbs = words("ADD ALTER DROP");
+const alterVerbs = words("ADD ALTER DROP REORGANIZE");
 /** What ALTER TABLE adds and drops besides columns. */
 const tableParts = words("INDEX KEY PRIMARY FOREIGN CONSTRAINT CHECK PARTITION");
 const harmless: BinlogStatement = { type: "harmless" };
@@ -39,7 +56,10 @@ const unknown: BinlogStatement = { type: "unknown" };
 
 /** `database`: the session's default. */
 export function parseBinlogStatement(sql: string, database: string): BinlogStatement {
-  return statementOf(new Tokens(sql, database));
+  const statement = statementOf(new Tokens(sql, database));
+  if (statement.type !== "write") return statement;
+  const calls = sql.matchAll(/(?<![\w$\u0080-\uffff])([\w$\u0080-\uffff]+)[`"]?\s*\(/g);
+  return { ...statement, calls: new Set(Array.from(calls, ([, name = ""]) => name.toUpperCase())) };
 }
 
 function statementOf(tokens: Tokens): BinlogStatement {
@@ -97,13 +117,18 @@ function creation(tokens: Tokens): BinlogStatement {
   if (!tokens.skip("TABLE")) return isReplacement ? removal(tokens) : otherObject(tokens);
   const isEmpty = !tokens.skip("IF", "NOT", "EXISTS");
   const table = tokens.table();
+  let hasCascade = false;
   // With binlog_format=ROW, the server logs the definition without the query, and then the rows.
   while (!tokens.hasEnded) {
     const word = tokens.word();
+    hasCascade ||= isCascade(word, tokens);
     if (word === "SELECT" || (word === "VALUES" && tokens.skip("("))) return { type: "write", tables: [table] };
   }
-  return { type: "create", table, isEmpty, isReplacement };
+  return { type: "create", table, isEmpty, isReplacement, hasCascade };
 }
+
+const isCascade = (word: string, tokens: Tokens): boolean =>
+  (word === "DELETE" || word === "UPDATE") && (tokens.isNext("CASCADE") || tokens.isNext("SET", "NULL"));
 
 function renaming(tokens: Tokens): BinlogStatement {
   const sources: TableName[] = [];
@@ -121,11 +146,11 @@ function alteration(tokens: Tokens): BinlogStatement {
   // IGNORE deletes the rows that violate a new unique key.
   let movesRows = tokens.skip("IGNORE");
   if (!tokens.skipTable()) return otherObject(tokens);
-  const tables = [tokens.table()];
-  let isRenamed = false;
-  let changesValues = false;
+  const table = tokens.table();
+  const tables = [table];
+  let [isRenamed, changesValues, removesRows, hasCascade] = [false, false, false, false];
   let verb = "";
-  const columns = { ADD: new Set<string | undefined>(), DROP: new Set<string | undefined>() };
+  const columns = { ADD: [] as string[], DROP: [] as string[] };
   while (!tokens.hasEnded) {
     const word = tokens.word();
     if (alterVerbs.has(word)) verb = word;
@@ -133,7 +158,10 @@ function alteration(tokens: Tokens): BinlogStatement {
     changesValues ||= word === "RENAME" && tokens.isNext("COLUMN");
     changesValues ||= verb === "ADD" && fillsColumn(word, tokens);
     changesValues ||= word === "CONVERT" && losesCharacters(tokens);
-    if (word === "ADD" || word === "DROP") columns[word].add(tokens.nextColumn());
+    // REORGANIZE PARTITION drops the rows that are in none of the new lists.
+    removesRows ||= verb === "REORGANIZE" && word === "VALUES" && tokens.isNext("IN");
+    hasCascade ||= isCascade(word, tokens);
+    if (word === "ADD" || word === "DROP") columns[word].push(...tokens.nextColumns());
     if (partitionVerbs.has(word) && tokens.skip("PARTITION")) movesRows = true;
     else if (word === "IMPORT" || word === "DISCARD") movesRows ||= tokens.skip("TABLESPACE");
     else if (word === "TABLE") {
@@ -147,9 +175,8 @@ function alteration(tokens: Tokens): BinlogStatement {
   }
   if (movesRows) return { type: "moveRows", tables };
   if (isRenamed) return { type: "dropOrRename", tables, targets: tables.slice(1) };
-  // A column that is dropped and added again loses its values.
-  changesValues ||= [...columns.DROP].some((name) => name !== undefined && columns.ADD.has(name));
-  return changesValues ? { type: "changeValues", tables } : harmless;
+  const effect = removesRows ? "removeRows" : changesValues ? "changeValues" : "harmless";
+  return { type: "alter", table, effect, hasCascade, columns };
 }
 
 /** Whether the word of a new column's definition gives existing rows a value. */
@@ -262,12 +289,17 @@ class Tokens {
     return { database: first, table: this.text() };
   }
 
-  /** The column that ADD or DROP names, in upper case. Undefined for other parts of a table. */
-  nextColumn(): string | undefined {
+  /** The columns that ADD or DROP names, in upper case. ADD can have a list in parentheses. */
+  nextColumns(): string[] {
     this.skip("COLUMN");
     if (!this.skip("IF", "EXISTS")) this.skip("IF", "NOT", "EXISTS");
-    const next = this.#peek(0);
-    return next?.isName && !tableParts.has(next.word) ? next.text.toUpperCase() : undefined;
+    const firsts = [this.#peek(0)];
+    for (let at = 1, depth = this.isNext("(") ? 1 : 0; depth > 0 && this.#peek(at) !== undefined; at++) {
+      if (at === 1 || (depth === 1 && this.#peek(at - 1)?.word === ",")) firsts.push(this.#peek(at));
+      const word = this.#peek(at)?.word;
+      if (word === "(" || word === ")") depth += word === "(" ? 1 : -1;
+    }
+    return firsts.flatMap((each) => (each?.isName && !tableParts.has(each.word) ? each.text.toUpperCase() : []));
   }
 
   tablesUntil(end: string): TableName[] {

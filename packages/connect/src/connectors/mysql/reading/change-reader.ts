@@ -11,9 +11,9 @@ import type {
   TransactionEvent,
 } from "../binlog/committed-transactions.ts";
 import { unknownBinlogEventError } from "../binlog/event-groups.ts";
-import type { BinlogStatement, TableName } from "../binlog/statements.ts";
+import type { BinlogStatement, TableAlteration, TableName } from "../binlog/statements.ts";
 import type { BinlogTable } from "../binlog/table-map.ts";
-import { fullTableName, readCatalogColumns } from "../catalog.ts";
+import { areCascadesLogged, fullTableName, readCatalogColumns } from "../catalog.ts";
 import { hasGtidsMissingFrom } from "../gtids.ts";
 import { type BinlogPosition, isAtOrAfterPosition, isSameBinlogPosition, resetOffsetsHint } from "../position.ts";
 import type { ChangeOrigin } from "../records/change-records.ts";
@@ -51,6 +51,8 @@ export class BinlogChangeReader {
   /** Names in statements that have dropped or renamed tables, until `untilCatalogIsCurrent`. */
   readonly #renamed = new Map<string, TableName>();
   #postponed: { readonly requests: readonly SnapshotRequest[]; readonly dueMs: number } | undefined;
+  /** An offset within a transaction that it does not name, until the first transaction is read. */
+  #unverifiedStart: BinlogPosition | undefined;
   #yieldedMs: number;
   #yielded: BinlogPosition | undefined;
 
@@ -60,6 +62,8 @@ export class BinlogChangeReader {
     this.#server = server;
     this.#writes = new StatementWriteDetector(reading);
     this.#yieldedMs = reading.context.clock.monotonicMs();
+    const { rows, events, gtidOfRows, gtids } = reading.position;
+    if ((rows > 0 || events) && gtidOfRows === undefined && gtids !== "") this.#unverifiedStart = reading.position;
   }
 
   /** Ends when the tables have changed, or returns the snapshots that users have requested. */
@@ -137,6 +141,12 @@ export class BinlogChangeReader {
   /** The rows that are already written may only be skipped in their own transaction. */
   #checkResumed(gtid: string): void {
     const reading = this.#reading;
+    const [start, end] = [this.#unverifiedStart, this.#transactions.position];
+    this.#unverifiedStart = undefined;
+    if (start !== undefined && (start.file !== end.file || start.pos < reading.position.pos || start.pos >= end.pos))
+      reading.status.addDifference(
+        `The offset is within a transaction of another server, and lacks its GTID. Unless that is ${gtid}, the first rows of ${gtid} are missing. ${resetOffsetsHint}`,
+      );
     const { gtidOfRows = gtid } = reading.position;
     if (gtidOfRows === gtid) return;
     reading.position = { ...reading.position, ...betweenTransactions };
@@ -227,13 +237,14 @@ export class BinlogChangeReader {
         for (const table of this.#readAmong([statement.table])) {
           if (statement.isReplacement && this.#hasRows(fullTableName(table))) await this.#truncate(table, at);
           this.#create(fullTableName(table), statement.isEmpty);
+          if (statement.hasCascade) await this.#addCascade(table);
         }
         return yield* reading.storeTables();
       case "truncate":
         for (const table of this.#readAmong([statement.table])) await this.#truncate(table, at);
         return;
       case "write":
-        return this.#requireUnread(this.#stored(statement.tables), at);
+        return this.#requireUnread(this.#stored(statement.tables), statement.calls, at);
       case "moveRows":
         for (const name of this.#readAmong(statement.tables).map(fullTableName)) {
           this.haveTablesChanged = true;
@@ -242,13 +253,10 @@ export class BinlogChangeReader {
           );
         }
         return;
-      case "changeValues":
-        for (const name of this.#readAmong(statement.tables).map(fullTableName))
-          if (this.#hasRows(name))
-            reading.status.addDifference(
-              `ALTER TABLE may have changed values or keys of ${name} without a change each. If its key has changed, first delete its topic and its rows in the sinks, which would have them twice. ${resetOffsetsHint}`,
-            );
-        return this.#writes.clear();
+      case "alter":
+        this.#writes.clear();
+        for (const table of this.#readAmong([statement.table])) await this.#alter(table, statement);
+        return yield* reading.storeTables();
       case "dropOrRename":
         return this.#dropOrRename(statement, at);
       case "dropDatabase": {
@@ -261,7 +269,7 @@ export class BinlogChangeReader {
       }
       case "grant":
         this.haveTablesChanged = true;
-        return;
+        return this.#writes.clear();
       default:
         // Such as the call of a function, which names no table.
         return this.#reportPossibleLoss("A statement", at);
@@ -275,6 +283,32 @@ export class BinlogChangeReader {
 
   #readAmong(tables: readonly TableName[]): TableName[] {
     return this.#stored(tables).filter((table) => this.#reading.isRead(table));
+  }
+
+  async #alter(table: TableName, { effect, hasCascade, columns }: TableAlteration): Promise<void> {
+    const { status, droppedColumns } = this.#reading;
+    const name = fullTableName(table);
+    if (hasCascade) await this.#addCascade(table);
+    if (!this.#hasRows(name)) return;
+    // A column that is added again is null, while copies keep its earlier values.
+    const dropped = new Set([...(droppedColumns.get(name) ?? []), ...columns.DROP]);
+    const readded = columns.ADD.filter((column) => dropped.delete(column));
+    if (dropped.size > 0) droppedColumns.set(name, [...dropped]);
+    else droppedColumns.delete(name);
+    if (effect === "removeRows")
+      status.addDifference(
+        `ALTER TABLE may have removed rows of ${name} without row change events. ${resetOffsetsHint}`,
+      );
+    if (effect === "changeValues" || readded.length > 0)
+      status.addDifference(
+        `ALTER TABLE may have changed values or keys of ${name} without a change each. If its key has changed, first delete its topic and its rows in the sinks, which would have them twice. ${resetOffsetsHint}`,
+      );
+  }
+
+  async #addCascade(table: TableName): Promise<void> {
+    if (await areCascadesLogged(this.#reading.database)) return;
+    this.#reading.cascadingTables.add(fullTableName(table));
+    this.haveTablesChanged = true;
   }
 
   async #dropOrRename(
@@ -347,13 +381,21 @@ export class BinlogChangeReader {
     reading.records.addTruncate(mappingOfTable(table, columns, {}, settings), this.#originOf(at, 0));
   }
 
-  async #requireUnread(tables: readonly TableName[], at: TransactionEvent): Promise<void> {
-    const effect = await this.#writes.effectOf(tables);
+  async #requireUnread(
+    tables: readonly TableName[],
+    calls: ReadonlySet<string> | undefined,
+    at: TransactionEvent,
+  ): Promise<void> {
+    const effect = await this.#writes.effectOf(tables, calls);
     if (effect.type === "none")
       return this.#reading.warn(
         "Changes that are logged as statements are skipped, because they affect no captured table.",
       );
     const name = fullTableName(effect.table);
+    if (effect.type === "unknown")
+      return this.#reading.status.addDifference(
+        `Statements on ${name} are logged without their rows. If its triggers change a table that is read, those changes are missing. Set binlog_format=ROW in that session, or let the connector see the triggers: GRANT TRIGGER ON ${name} TO ${await this.#reading.database.user()};`,
+      );
     if (effect.type === "possible") return this.#reportPossibleLoss(`A statement on ${name}`, at);
     throw wrongFormat(`A change of ${name} is logged as a statement`, "binlog_format=ROW", at);
   }

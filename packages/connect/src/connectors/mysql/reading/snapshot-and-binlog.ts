@@ -3,7 +3,7 @@
  *
  * Invariant: the position never jumps. Before the rows of a later snapshot are written, the binlog is read up to it.
  */
-import { ConfigurationRefused, type SourceBatch } from "../../../connector/index.ts";
+import { ConfigurationRefused } from "../../../connector/index.ts";
 import { verifyBinlogIdentity } from "../binlog/binlog-identity.ts";
 import { BinlogStream } from "../binlog/binlog-stream.ts";
 import { CommittedTransactionReader } from "../binlog/committed-transactions.ts";
@@ -15,10 +15,11 @@ import {
   readCascadingTables,
   readCatalogTables,
   readCharacterSets,
+  unloggedDatabaseMessages,
   versionedTableRoles,
 } from "../catalog.ts";
 import type { MysqlDatabase } from "../database.ts";
-import { initialPosition, positionOfOffset, type StoredPosition } from "../position.ts";
+import { initialPosition, positionOfOffset, resetOffsetsHint, type StoredPosition } from "../position.ts";
 import { capturedTableFilter, isSnapshotEnabled, productNamesByFlavor } from "../settings.ts";
 import { BinlogChangeReader } from "./change-reader.ts";
 import { writeRequestedSnapshot } from "./requested-snapshot.ts";
@@ -53,13 +54,13 @@ export async function* readSnapshotAndBinlog(
     reading.position = { ...reading.position, gtids: "" };
   if (context.config["include.schema.changes"])
     reading.warn("include.schema.changes has no effect: DDL statements are not written to a topic.");
-  const cascades = await cascadeProblems(reading);
-  let hadTables: boolean | undefined;
+  let reported: string | undefined;
   for await (const batch of readRowsAndChanges(reading, start)) {
     // The first batch precedes the first list of tables.
-    const hasTables = reading.tables.size > 0 || (hadTables === undefined && !reading.hasStoredTables);
-    if (hasTables !== hadTables) reading.status.setProblems(hasTables ? cascades : [noTables]);
-    hadTables = hasTables;
+    const hasTables = reading.tables.size > 0 || (reported === undefined && !reading.hasStoredTables);
+    const problems = hasTables ? cascadeProblems(reading) : [noTables];
+    if (problems.join() !== reported) reading.status.setProblems(problems);
+    reported = problems.join();
     yield* reading.status.store();
     yield batch;
   }
@@ -130,7 +131,8 @@ async function takeOver(reading: MysqlSourceRun, { isForeign, isInSnapshot }: St
 }
 
 /** Lists new tables as unfinished, and forgets those that the settings no longer include. */
-function* addTables(reading: MysqlSourceRun, tables: readonly CatalogTable[]): Generator<SourceBatch> {
+async function* addTables(reading: MysqlSourceRun, tables: readonly CatalogTable[]): SourceBatches {
+  if (reading.context.config["snapshot.mode"] !== "initial_only") await findUnloggedChanges(reading, tables);
   const names = tables.map(fullTableName);
   const listed = new Set(reading.position.unfinished);
   const needed = names.filter((name) => listed.has(name) || !reading.tables.has(name));
@@ -202,11 +204,21 @@ async function* commit(reading: MysqlSourceRun): SourceBatches {
   while (!isCommitted) await reading.context.sleep(pollMs);
 }
 
-async function cascadeProblems(reading: MysqlSourceRun): Promise<readonly string[]> {
-  const cascading = (await readCascadingTables(reading.database)).filter((table) => reading.isRead(table));
-  if (cascading.length === 0) return [];
+async function findUnloggedChanges(reading: MysqlSourceRun, tables: readonly CatalogTable[]): Promise<void> {
+  const { database, isRead, cascadingTables, status } = reading;
+  for (const table of await readCascadingTables(database, isRead)) cascadingTables.add(fullTableName(table));
+  const unlogged = await unloggedDatabaseMessages(database, tables);
+  for (const message of unlogged ?? []) status.addDifference(`${message} ${resetOffsetsHint}`);
+  if (unlogged === undefined)
+    reading.warn(
+      `The user may not see whether binlog-do-db or binlog-ignore-db omits changes. GRANT REPLICATION CLIENT ON *.* TO ${await database.user()};`,
+    );
+}
+
+function cascadeProblems({ database, cascadingTables }: MysqlSourceRun): readonly string[] {
+  if (cascadingTables.size === 0) return [];
   return [
-    `${productNamesByFlavor[reading.database.flavor]} does not log what ON DELETE and ON UPDATE of foreign keys change in ${cascading.slice(0, 10).map(fullTableName).join(", ")}. Change such rows with statements or triggers.`,
+    `${productNamesByFlavor[database.flavor]} does not log what ON DELETE and ON UPDATE of foreign keys change in ${[...cascadingTables].slice(0, 10).join(", ")}. Change such rows with statements or triggers.`,
   ];
 }
 

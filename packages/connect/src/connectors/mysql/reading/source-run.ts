@@ -31,6 +31,10 @@ export class MysqlSourceRun {
   readonly tables: Map<string, ColumnRoles>;
   /** Whether a run has stored them. */
   readonly hasStoredTables: boolean;
+  /** The tables whose rows a foreign key changes without change events. */
+  readonly cascadingTables: Set<string> = new Set();
+  /** The columns that were dropped from each table, in upper case. */
+  readonly droppedColumns: Map<string, readonly string[]>;
   readonly status: SourceStatus;
   /** Logs each text once. */
   readonly warn: (text: string) => void;
@@ -38,6 +42,7 @@ export class MysqlSourceRun {
   /** The key columns of each table's last records. */
   readonly #keys: Map<string, readonly string[]>;
   readonly #knownKeys: SnapshottedTables<readonly string[]>;
+  readonly #knownDropped: SnapshottedTables<readonly string[]>;
 
   /** `version`: the connector's, for the records. */
   constructor(context: MysqlSourceContext, database: MysqlDatabase, version: string, position: MysqlSourcePosition) {
@@ -78,6 +83,8 @@ export class MysqlSourceRun {
     this.hasStoredTables = this.#known.tables !== undefined;
     this.#knownKeys = new SnapshottedTables(context, prefix, "keys");
     this.#keys = new Map(this.#knownKeys.tables);
+    this.#knownDropped = new SnapshottedTables(context, prefix, "dropped columns");
+    this.droppedColumns = new Map(this.#knownDropped.tables);
   }
 
   /** Statements do not show each change of a key: a unique index can become one, and `message.key.columns` can change. */
@@ -93,10 +100,16 @@ export class MysqlSourceRun {
     return { records: this.records.take(), partition: { server: this.shapeSettings.prefix }, offset };
   }
 
-  /** Returns batches if `tables` or their keys have changed. */
+  /** Returns batches if `tables` or their keys or dropped columns have changed. */
   storeTables(): SourceBatch[] {
-    const keys = new Map([...this.#keys].filter(([name]) => this.tables.has(name)));
-    return [...this.#known.store(new Map(this.tables)), ...this.#knownKeys.store(keys)];
+    const ofKnown = (columns: ReadonlyMap<string, readonly string[]>) =>
+      new Map([...columns].filter(([name]) => this.tables.has(name)));
+    const hasDropped = this.droppedColumns.size > 0 || this.#knownDropped.tables !== undefined;
+    return [
+      ...this.#known.store(new Map(this.tables)),
+      ...this.#knownKeys.store(ofKnown(this.#keys)),
+      ...(hasDropped ? this.#knownDropped.store(ofKnown(this.droppedColumns)) : []),
+    ];
   }
 
   finish(table: string): void {

@@ -4,20 +4,24 @@
  */
 import { BoundedMap } from "@samsa/env";
 import type { TableName } from "../binlog/statements.ts";
-import { fullTableName, mayWriteOtherTables } from "../catalog.ts";
+import { fullTableName, hasTriggerPrivilege, mayWriteOtherTables, readStoredFunctionNames } from "../catalog.ts";
 import type { MysqlSourceRun } from "./source-run.ts";
 
-/** `possible`: the statement joins the table with others, or has a view or trigger, so it may not change it. */
+/**
+ * `possible`: the statement joins the table with others, or has a view, trigger or function, so it may not change it.
+ * `unknown`: the user may not see the table's triggers.
+ */
 export type StatementEffect =
   | { readonly type: "none" }
-  | { readonly type: "certain" | "possible"; readonly table: TableName };
+  | { readonly type: "certain" | "possible" | "unknown"; readonly table: TableName };
 
 const cachedMax = 10_000;
 
 export class StatementWriteDetector {
   readonly #reading: MysqlSourceRun;
-  /** Whether a table that is not read is a view or has triggers, by its name. */
-  readonly #isIndirect = new BoundedMap<string, boolean>(cachedMax);
+  /** The effects of views and triggers, by the names of tables that are not read. */
+  readonly #indirectEffects = new BoundedMap<string, StatementEffect["type"]>(cachedMax);
+  #functions: ReadonlySet<string> | undefined;
 
   constructor(reading: MysqlSourceRun) {
     this.#reading = reading;
@@ -25,19 +29,27 @@ export class StatementWriteDetector {
 
   /** To be called after DDL. */
   clear(): void {
-    this.#isIndirect.clear();
+    this.#indirectEffects.clear();
+    this.#functions = undefined;
   }
 
   /** `names` can include aliases, columns and temporary tables. */
-  async effectOf(names: readonly TableName[]): Promise<StatementEffect> {
-    const { isRead, tables } = this.#reading;
+  async effectOf(names: readonly TableName[], calls: ReadonlySet<string> = new Set()): Promise<StatementEffect> {
+    const { isRead, tables, database } = this.#reading;
     const others = names.filter((name) => !isRead(name));
     for (const table of names.filter((name) => isRead(name))) {
       if (!tables.has(fullTableName(table)) && !(await this.#mayExist(table))) continue;
       for (const other of others) if (await this.#mayExist(other)) return { type: "possible", table };
       return { type: "certain", table };
     }
-    for (const table of others) if (await this.#writesElsewhere(table)) return { type: "possible", table };
+    this.#functions ??= await readStoredFunctionNames(database);
+    const callsFunction = [...calls].some((name) => this.#functions?.has(name));
+    if (names[0] !== undefined && callsFunction) return { type: "possible", table: names[0] };
+    for (const table of others) {
+      const type = this.#indirectEffects.get(fullTableName(table)) ?? (await this.#indirectEffectOf(table));
+      this.#indirectEffects.set(fullTableName(table), type);
+      if (type !== "none") return { type, table };
+    }
     return { type: "none" };
   }
 
@@ -45,10 +57,9 @@ export class StatementWriteDetector {
     return (await this.#reading.database.access(name)) !== "missing";
   }
 
-  async #writesElsewhere(table: TableName): Promise<boolean> {
-    const name = fullTableName(table);
-    const isIndirect = this.#isIndirect.get(name) ?? (await mayWriteOtherTables(this.#reading.database, table));
-    this.#isIndirect.set(name, isIndirect);
-    return isIndirect;
+  async #indirectEffectOf(table: TableName): Promise<StatementEffect["type"]> {
+    const { database } = this.#reading;
+    if (await mayWriteOtherTables(database, table)) return "possible";
+    return (await hasTriggerPrivilege(database, table)) || !(await this.#mayExist(table)) ? "none" : "unknown";
   }
 }

@@ -108,7 +108,7 @@ export function createColumnCodec(
     case "text":
     case "mediumtext":
     case "longtext":
-      return ofText(stringCodec, "text");
+      return textCodec;
     case "json":
       return jsonCodec;
     case "vector":
@@ -123,6 +123,15 @@ export function createColumnCodec(
       return undefined;
   }
 }
+
+const textCodec: ColumnCodec = {
+  ...ofText(stringCodec, "text"),
+  // The server's Unicode sets can store surrogates. In UTF-8, each of their three bytes is decoded as U+FFFD.
+  differenceOf: (read) =>
+    typeof read === "string" && (read.includes("\ufffd\ufffd\ufffd") || !read.isWellFormed())
+      ? "have U+FFFD, which may have replaced surrogates that are not valid Unicode"
+      : undefined,
+};
 
 const longCodec: ColumnCodec = {
   schema: { type: "int64" },
