@@ -59,7 +59,8 @@ export function define(command: Command, terminal: Terminal): void {
       // The state has no rows of another topic's table.
       const content = uuid === null && isRefused ? problem : `The table ${name} has ${rows} rows.`;
       const question = `${content} Only rows that are still in the topic ${topic} are restored. Rebuild it?`;
-      if (options.yes !== true && !(await promptForConfirmation(terminal, question))) return;
+      if (options.yes !== true && !(await promptForConfirmation(terminal, question)))
+        throw new StartError("Nothing was changed. --yes rebuilds the table without confirmation.");
       const rebuilt = await service.rebuild(topic);
       printResult(
         terminal,

@@ -10,6 +10,7 @@ export interface CallCommandOptions {
   /** For a simulated cluster. */
   readonly world?: World;
   readonly input?: string | Buffer;
+  readonly isTyped?: boolean;
   readonly isOutputTty?: boolean;
   readonly isForKafkaScripts?: boolean;
   /** Called with each line of standard error, for commands that run until they are interrupted. */
@@ -29,6 +30,7 @@ export async function callCommand(
     brokers,
     world,
     input = "",
+    isTyped = false,
     isOutputTty = false,
     isForKafkaScripts = false,
     onLine,
@@ -43,7 +45,7 @@ export async function callCommand(
   const terminal: Terminal = {
     isOutputTty,
     isForKafkaScripts,
-    isTyped: false,
+    isTyped,
     input: (async function* () {
       yield Buffer.from(input);
     })(),
