@@ -123,6 +123,21 @@ test("the S3 sink writes each record exactly once despite failed writes, lost re
   );
 });
 
+test("the S3 sink stores no record twice if a bad record follows a complete object", async () => {
+  const store = new MemoryStore();
+  await using worker = await opened(store);
+  await write(worker, "mixed", [{ id: 0 }, { id: 1 }, { id: 2 }, { id: 3 }, "bad", { id: 4 }, { id: 5 }]);
+  await worker.worker.configure("mixed", {
+    ...{ ...config, topics: "mixed", "flush.size": "4", "format.class": "CsvFormat", "errors.tolerance": "all" },
+    ...{ "consumer.override.max.poll.records": "3", "rotate.schedule.interval.ms": "500" },
+  });
+  await waitUntil(worker.kafka, () => store.lines.includes("5"));
+  assert.deepEqual(
+    store.lines.filter((line) => line !== "id"),
+    ["0", "1", "2", "3", "4", "5"],
+  );
+});
+
 test("an object that is due for rotation is written after an outage, without further records", async () => {
   const store = new MemoryStore();
   let isAway = true;

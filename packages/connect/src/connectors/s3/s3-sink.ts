@@ -52,6 +52,8 @@ class S3Objects {
   readonly #names: S3ObjectKeys;
   readonly #format: S3ObjectFormat;
   readonly #objects = new Map<string, OpenObject>();
+  /** The last record of each partition that is in an object, whether that is stored or not. */
+  readonly #added = new Map<string, Pick<SinkRecord, "topicId" | "offset">>();
   #waitingBytes = 0;
   #last: Promise<void> = Promise.resolve();
   /** The last attempt without further records has failed, which is logged once. */
@@ -79,7 +81,10 @@ class S3Objects {
   }
 
   onRevoked(partitions: readonly Pick<SinkPartition, "topic" | "partition">[]): void {
-    for (const { topic, partition } of partitions) this.#forget(`${topic}-${partition}`);
+    for (const { topic, partition } of partitions) {
+      this.#forget(`${topic}-${partition}`);
+      this.#added.delete(`${topic}-${partition}`);
+    }
   }
 
   /** What is not stored is read again. */
@@ -129,7 +134,8 @@ class S3Objects {
       object = undefined;
     }
     // After a refused record the worker hands over the others once more.
-    if (object !== undefined && offset < object.nextOffset) return;
+    const added = this.#added.get(name);
+    if (added?.topicId === topicId && offset <= added.offset) return;
     const isNull = record.value.value === null || record.value.value === undefined;
     const onNull = config["behavior.on.null.values"].toLowerCase();
     if (isNull && onNull === "ignore") return;
@@ -149,6 +155,7 @@ class S3Objects {
       ...{ sinceMs: clock.monotonicMs(), rows: [], sizeInBytes: 0, nextOffset: offset },
     };
     this.#objects.set(name, object);
+    this.#added.set(name, { topicId, offset });
     object.rows.push(row);
     object.sizeInBytes += row.length;
     object.nextOffset = offset + 1;
