@@ -11,6 +11,8 @@ export interface CsvLayout {
   readonly columns: readonly string[];
   /** The characters up to the first row of data. */
   readonly start: number;
+  /** Rows above the header are skipped, although the first of them may be the real header. */
+  readonly hasUnclearTitle: boolean;
 }
 
 const delimiters = [",", ";", "\t", "|"] as const;
@@ -62,8 +64,19 @@ export function detectCsvLayout(
     ({ cells, filled }) => filled > (widest > 1 ? 1 : 0) || (widest === 2 && cells.length === 2 && cells[0] === ""),
   );
   if (header === undefined) return undefined;
-  if (hasHeader) return { delimiter, columns: columnNames(header.cells), start: offset + header.end };
-  return { delimiter, columns: columnNames(header.cells.map(() => "")), start: offset };
+  if (!hasHeader)
+    return { delimiter, columns: columnNames(header.cells.map(() => "")), start: offset, hasUnclearTitle: false };
+  const title = rows.find(({ end, filled }) => filled > 0 && end < header.end);
+  const below = rows.filter(({ end, filled }) => filled > 0 && end > header.end);
+  const isSingleColumn =
+    title?.cells.length === 1 && below.filter(({ cells }) => cells.length === 1).length > below.length / 2;
+  if (isSingleColumn) {
+    const own = given ?? declared?.[1] ?? ",";
+    return { delimiter: own, columns: title.cells, start: offset + title.end, hasUnclearTitle: false };
+  }
+  // A spreadsheet gives a title as many cells as the header has.
+  const hasUnclearTitle = title !== undefined && title.cells.length <= 2;
+  return { delimiter, columns: columnNames(header.cells), start: offset + header.end, hasUnclearTitle };
 }
 
 /** The one that most rows have equally often. */

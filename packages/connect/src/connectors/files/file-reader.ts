@@ -293,7 +293,12 @@ export class FileReader {
     if (!head.text.slice(0, layout.start).isWellFormed())
       throw new ConfigurationRefused(invalidEncodingMessage(path, 0, head));
     const start = head.after(layout.start);
-    if (start.position > this.position) this.#at = start;
+    if (start.position <= this.position) return layout;
+    if (layout.hasUnclearTitle)
+      this.#context.addDifference(
+        `The header of ${path} is taken to be ${layout.columns.join(layout.delimiter).slice(0, 200)}, and the rows above it are skipped as a title. If that is wrong, name every column in the first row, or set delimiter=tab for a single column.`,
+      );
+    this.#at = start;
     return layout;
   }
 

@@ -115,6 +115,8 @@ function layoutIn(file: File, delimiter: string | undefined): Header | undefined
   const bytes = headOf(file, fileChunkBytes);
   const head = decodeText(bytes, detectTextEncoding(bytes));
   if (!head.text.isWellFormed()) throw new ConfigurationRefused(invalidEncodingMessage(file.path, 0, head));
+  if (head.label !== "utf-8")
+    throw new ConfigurationRefused(`${file.path} is in ${head.label}, but the sink writes UTF-8. Choose another file.`);
   const layout = detectCsvLayout(head.text, { isWhole: true, delimiter, hasHeader: true });
   return layout && { delimiter: layout.delimiter, columns: layout.columns.map(unescapeCsvFormula) };
 }
@@ -134,17 +136,20 @@ function openCsv(files: FileSystem, path: string, chosen: readonly string[], del
       if (!isPlainObject(fields))
         throw new RecordRefused(record, "The record has no fields for the columns of a CSV file.");
       if (columns.length === 0) columns = Object.keys(fields);
-      const other = Object.keys(fields).find((name) => !columns.includes(name));
-      if (other !== undefined && chosen.length === 0)
+      const isChosen = (name: string): boolean => chosen.length === 0 || chosen.includes(name);
+      const other = Object.keys(fields).find((name) => isChosen(name) && !columns.includes(name));
+      if (other !== undefined)
         throw new RecordRefused(
           record,
-          `The record has the field ${other}, but ${path} has only the columns ${columns.join(", ")}. Set columns to choose the fields that are written.`,
+          `The record has the field ${other}, but ${path} has only the columns ${columns.join(", ")}. Set columns to some of these, or choose another file.`,
         );
       return columns.map((name) => cellOf(record, name));
     });
     const used = former?.delimiter ?? delimiter ?? ",";
     const text = stringify([...(header === undefined ? [columns.map(escapeCsvFormula)] : []), ...rows], {
       delimiter: used,
+      // Readers trim cells without quotes, and a single column does not show them the delimiter.
+      quoted_match: columns.length === 1 ? /^\s|\s$|[,;|\t]/ : /^\s|\s$/,
     });
     append(file, Buffer.from(text));
     written = { head: headOf(file, comparedBytes), header: { delimiter: used, columns } };

@@ -248,3 +248,40 @@ test("the CSV file sink reads back its own formula-escaped header and appends ro
   }
   assert.equal(readFileSync(join(folder, "escaped.csv"), "utf8"), "'@timestamp\n1\n2\n");
 });
+
+test("a delimiter in a cell of a single-column CSV file does not turn that row into the header", async () => {
+  save("single.csv", "name\nAda\na;b\nBob\n");
+  assert.deepEqual((await read({ file: "single.csv" })).values, [{ name: "Ada" }, { name: "a;b" }, { name: "Bob" }]);
+  save("single.csv", "name\nAda\nSmith, John\nBob\n");
+  const { values, refused } = await read({ file: "single.csv" });
+  assert.deepEqual([values, refused.length], [[{ name: "Ada" }, { name: "Bob" }], 1]);
+});
+
+test("the file source reports rows above the header, unless they are clearly a title", async () => {
+  for (const content of ["price\n1,5\n2,5\n", "id,\n1,a\n2,b\n"]) {
+    save("unclear.csv", content);
+    assert.match((await read({ file: "unclear.csv" })).problems.join(), /unclear.csv .* as a title/);
+  }
+  save("titled.csv", "Orders,,\nid,name,price\n1,a,2\n");
+  assert.deepEqual((await read({ file: "titled.csv" })).problems, []);
+});
+
+test("a restarted CSV file sink finds the header of a single column whose cells contain delimiters", async () => {
+  for (const name of ["a;b", "c;d"]) await (await openSink({ file: "names.csv" })).write([recordOf({ name })]);
+  assert.deepEqual((await read({ file: "names.csv" })).values, [{ name: "a;b" }, { name: "c;d" }]);
+});
+
+test("cells keep their surrounding spaces from the CSV file sink to the file source", async () => {
+  const row = { a: " x", b: "y " };
+  await (await openSink({ file: "spaces.csv" })).write([recordOf(row)]);
+  assert.deepEqual((await read({ file: "spaces.csv" })).values, [row]);
+});
+
+test("the CSV file sink refuses a chosen column that the file lacks, and a file in UTF-16", async () => {
+  save("narrow.csv", "id,name\n");
+  const narrow = await openSink({ file: "narrow.csv", columns: "id,price" });
+  assert.throws(() => narrow.write([recordOf({ id: 1, price: 2 })]), /has the field price/);
+  save("wide.csv", utf16("id,name\n"));
+  const wide = await openSink({ file: "wide.csv" });
+  assert.throws(() => wide.write([recordOf({ id: 1 })]), /utf-16le/);
+});
