@@ -171,3 +171,16 @@ describe("the mirror connector", { concurrency: true }, () => {
     await Promise.all(nodes.map((node) => node.stop()));
   });
 });
+
+test("a copy keeps its records as long as the source does by a default of its brokers", async () => {
+  const properties = [{ "log.retention.ms": "-1", "log.cleanup.policy": "compact" }, {}];
+  await using own = await openTwoClusters(() => startNode({ properties: properties.shift() ?? {} }));
+  await own.source.admin().topics.create([{ name: "ledger", partitions: 1 }]);
+  await using producer = own.source.producer();
+  await producer.send("ledger", { key: "k", value: "old" });
+  await own.mirror("kept", { topics: "ledger" });
+  await own.target.read("ledger", 1);
+  const keys = ["cleanup.policy", "retention.ms"];
+  const [copy] = await own.target.kafka.admin().configs.describe([{ type: "topic", name: "ledger" }], { keys });
+  assert.deepEqual(copy?.configs?.map(({ value }) => value).toSorted(), ["-1", "compact"]);
+});

@@ -11,6 +11,12 @@ const sizeSetting = "max.message.bytes";
 const unfinishedRestoreSetting = "samsa.restore.unfinished";
 /** More than the header of a batch and the fields of its only record. */
 const batchOverheadBytes = 100;
+/** Whether the source's value of a setting keeps records that the target's value deletes. */
+const retentionSettings: Readonly<Record<string, (source: string, target: string) => boolean>> = {
+  "retention.ms": isHigherLimit,
+  "retention.bytes": isHigherLimit,
+  "cleanup.policy": (source, target) => (target.match(/\w+/g) ?? []).some((policy) => !source.includes(policy)),
+};
 const sizeStepBytes = 1024 * 1024;
 /** Brokers apply a setting shortly after the controller has confirmed it. */
 const settingDelayMs = 1000;
@@ -34,6 +40,8 @@ export interface MirrorTargetTopicsOptions {
   readonly target: Kafka;
   readonly config: TopicMirrorSettings;
   readonly policy: ReplicationPolicy;
+  /** Whether a copy keeps its records as long as the source does by a default. MirrorMaker 2 does not. */
+  readonly inheritsRetention: boolean;
   readonly logger: Logger;
   readonly sleep: (delayMs: number) => Promise<void>;
 }
@@ -42,6 +50,12 @@ interface SettingsToCopy {
   readonly set: Readonly<Record<string, string>>;
   /** These have the default value in the source. */
   readonly remove: readonly string[];
+  /** The source's defaults for retention. They are copied if the target would keep less. */
+  readonly inherited: ReadonlyMap<string, string>;
+}
+
+function isHigherLimit(source: string, target: string): boolean {
+  return Number(target) >= 0 && (Number(source) < 0 || Number(source) > Number(target));
 }
 
 export class MirrorTargetTopics {
@@ -78,7 +92,9 @@ export class MirrorTargetTopics {
       }
     }
     for (const problem of problems) logger.error(problem);
-    if (ready.some(({ name }) => !found.has(policy.remoteTopic(name)))) await this.#list();
+    const created = ready.filter(({ name }) => !found.has(policy.remoteTopic(name)));
+    if (created.length > 0) await this.#list();
+    if (created.length > 0 && this.#options.inheritsRetention) await this.copySettings(created);
     return { ready, problems };
   }
 
@@ -107,7 +123,14 @@ export class MirrorTargetTopics {
       const set = Object.entries(requested.set).filter(([name, value]) =>
         name === sizeSetting ? Number(value) > Number(own.get(name) ?? 0) : own.get(name) !== value,
       );
-      const remove = requested.remove.filter((name) => own.has(name) && name !== sizeSetting);
+      for (const { name, value } of there.configs) {
+        const inherited = requested.inherited.get(name);
+        if (inherited !== undefined && value !== null && retentionSettings[name]?.(inherited, value))
+          set.push([name, inherited]);
+      }
+      const remove = requested.remove.filter(
+        (name) => own.has(name) && name !== sizeSetting && !requested.inherited.has(name),
+      );
       if (set.length === 0 && remove.length === 0) return [];
       return [{ type: "topic", name: policy.remoteTopic(topic), set: Object.fromEntries(set), remove } as const];
     });
@@ -173,7 +196,7 @@ export class MirrorTargetTopics {
   }
 
   async #settingsOf(topics: readonly SourceTopic[]): Promise<ReadonlyMap<string, SettingsToCopy>> {
-    const { source, config, logger } = this.#options;
+    const { source, config, logger, inheritsRetention } = this.#options;
     const usesDefaults = config["use.defaults.from"].toLowerCase() === "source";
     const described = await source.admin().configs.describe(topics.map(({ name }) => ({ type: "topic", name })));
     const settings = new Map<string, SettingsToCopy>();
@@ -188,9 +211,12 @@ export class MirrorTargetTopics {
       const own = copied.filter(
         ({ source: from }) => from === "DYNAMIC_TOPIC_CONFIG" || (usesDefaults && from !== "STATIC_BROKER_CONFIG"),
       );
+      const defaults = copied.filter((each) => !own.includes(each));
+      const inherited = defaults.filter(({ name }) => inheritsRetention && Object.hasOwn(retentionSettings, name));
       settings.set(topic, {
         set: Object.fromEntries(own.flatMap(({ name, value }) => (value === null ? [] : [[name, value]]))),
-        remove: copied.filter((each) => !own.includes(each)).map(({ name }) => name),
+        remove: defaults.map(({ name }) => name),
+        inherited: new Map(inherited.flatMap(({ name, value }) => (value === null ? [] : [[name, value]]))),
       });
     }
     return settings;

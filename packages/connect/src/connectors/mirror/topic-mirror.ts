@@ -64,7 +64,16 @@ export class TopicMirror {
     this.#source = source;
     this.#move = move;
     this.#policy = replicationPolicyOf(config, move);
-    this.#targets = new MirrorTargetTopics({ source, target, config, policy: this.#policy, logger, sleep });
+    const inheritsRetention = move !== undefined;
+    this.#targets = new MirrorTargetTopics({
+      source,
+      target,
+      config,
+      policy: this.#policy,
+      inheritsRetention,
+      logger,
+      sleep,
+    });
     this.#isSelected = createNameFilter(config.topics, config["topics.exclude"]);
     this.#lag = new MirrorLag(source);
     const failed = this.#fail;
