@@ -152,6 +152,43 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     await eventuallyEquals(() => copies.hashInRedis("merged:1"), { ...expected, a: "old" });
   },
 
+  async "records without a key stay separate documents if a transform routes their topics to one name"() {
+    await send("eu.sales", [{ after: { id: 1, changes: 0 } }]);
+    await send("us.sales", [{ after: { id: 2, changes: 0 } }]);
+    const route = {
+      "transforms.t.type": "RegexRouter",
+      "transforms.t.regex": ".*",
+      "transforms.t.replacement": "sales",
+    };
+    await add("sales", "opensearch", "eu.sales,us.sales", { transforms: "t", ...route });
+    await eventuallyEquals(() => copies.rowsInSearch("sales"), ["1 0", "2 0"]);
+    await send("eu.sales", [{ op: "t" }]);
+    await eventuallyEquals(() => copies.rowsInSearch("sales"), ["2 0"]);
+  },
+
+  async "records replace documents that another program has written before the sink"() {
+    for (const id of [1, 1, 1, 2, 2, 2]) await search("PUT", `loaded/_doc/${id}`, { id, changes: 0 });
+    await send("db.loaded", [row(1, 5), { op: "d", key: { id: 2 } }]);
+    await add("loaded", "opensearch", "db.loaded");
+    await eventuallyEquals(() => copies.rowsInSearch("loaded"), ["1 5"]);
+  },
+
+  async "records replace a document whose version another program has raised"() {
+    await send("db.touched", [row(1)]);
+    await add("touched", "opensearch", "db.touched");
+    await eventuallyEquals(() => copies.rowsInSearch("touched"), ["1 0"]);
+    for (const changes of [1, 2]) {
+      for (let time = 0; time < changes; time++) await search("POST", "touched/_update/1", { doc: { time } });
+      await send("db.touched", [row(1, changes)]);
+      await eventuallyEquals(() => copies.rowsInSearch("touched"), [`1 ${changes}`]);
+    }
+    await statusMatches(worker, "touched", /^RUNNING Another program has updated documents/);
+  },
+
+  async "a key.format that names a column instead of the key is refused"() {
+    await assert.rejects(add("named", "redis", "db.users", { "key.format": `users:\${id}` }), /the same key/);
+  },
+
   async "a truncate record deletes only its own documents and keys"() {
     await send("db.keyless", [{ after: { id: 1 } }, { op: "t" }, { after: { id: 2 } }]);
     await send("db.keyed", [row(7)]);

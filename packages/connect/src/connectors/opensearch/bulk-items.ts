@@ -12,7 +12,7 @@ export interface BulkAction {
 
 export type BulkResult =
   | { readonly type: "written"; readonly hasReplaced: boolean }
-  /** The index has this version of the document, or a later one. */
+  /** The index has a later version of the document. */
   | { readonly type: "outdated"; readonly version: number }
   | { readonly type: "refused"; readonly reason: string };
 

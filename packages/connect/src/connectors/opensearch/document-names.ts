@@ -17,7 +17,7 @@ export function documentIdOfKey(key: string): string {
 }
 
 /** Without a key each record is a document of its own. The offsets of a recreated topic begin again. */
-export function documentIdWithoutKey({ topic, partition, offset }: SinkRecord, generation: number): string {
+export function documentIdWithoutKey(topic: string, { partition, offset }: SinkRecord, generation: number): string {
   return `${topic}-${partition}-${offset}${generation === 0 ? "" : `.${generation}`}`;
 }
 

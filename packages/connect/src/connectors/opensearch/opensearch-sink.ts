@@ -120,8 +120,10 @@ class SearchWriter {
         `The table of ${change.topic} has no key, so the index ${index.name} keeps the earlier documents of rows that are updated or deleted. Add a primary key, or set message.key.columns in the source.`,
       );
     }
-    if (key === undefined)
-      return [{ change, name: nameOf(documentIdWithoutKey(record, generation)), escapedName: undefined }];
+    if (key === undefined) {
+      const id = documentIdWithoutKey(index.topicInIdOf(record), record, generation);
+      return [{ change, name: nameOf(id), escapedName: undefined }];
+    }
     const addsKey = this.#context.config["decode.keys"] && !change.isEnvelope && !key.has(defaultKeyColumnName);
     return changesWithRowNames(addsKey ? withKeyColumns(change) : change, key, nameOf);
   }
@@ -163,7 +165,7 @@ class SearchWriter {
     let due: VersionedWrite[] = [];
     const groups = Map.groupBy(
       outdated,
-      ([{ change }]) => `${change.record.originalTopic} ${this.#indexOf(change).name}`,
+      ([{ change }]) => `${change.record.originalTopic} ${change.record.partition} ${this.#indexOf(change).name}`,
     );
     for (const group of groups.values()) {
       let isOwn: ((version: number) => boolean) | undefined;
@@ -219,7 +221,7 @@ class SearchWriter {
     let hasUnknown = false;
     for await (const page of this.#api.versions(index.name)) {
       const actions = page.flatMap(({ id, version: stored }): BulkAction[] => {
-        const partition = partitionOfDocumentId(id, record.topic);
+        const partition = partitionOfDocumentId(id, index.topicInIdOf(record));
         if (others.some((topic) => partitionOfDocumentId(id, topic) !== undefined)) return [];
         const isUnknown = partition === undefined && (others.length > 0 || partitions !== 1);
         hasKeyless ||= partition !== undefined;

@@ -63,7 +63,7 @@ export class SearchApi {
   async bulk(actions: readonly BulkAction[]): Promise<BulkResult[]> {
     if (actions.length === 0) return [];
     const lines = actions.flatMap(({ action, index, id, version, document }) => [
-      JSON.stringify({ [action]: { _index: index, _id: id, version, version_type: "external" } }),
+      JSON.stringify({ [action]: { _index: index, _id: id, version, version_type: "external_gte" } }),
       ...(document === undefined ? [] : [document]),
     ]);
     const { status, text } = await this.#request("POST", "_bulk", `${lines.join("\n")}\n`, tooLarge);

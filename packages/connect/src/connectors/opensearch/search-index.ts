@@ -13,13 +13,15 @@ import type { DocumentFields, RowWrite } from "../row-names/row-writes.ts";
 import { fieldMappingOf, toSearchableValue } from "./field-types.ts";
 import type { IndexMapping, SearchApi } from "./search-api.ts";
 
-type Context = Pick<SinkContext<SettingDefinitions>, "logger" | "kafka" | "clock">;
+type Context = Pick<SinkContext<SettingDefinitions>, "logger" | "kafka" | "clock" | "reportProblem">;
 
 interface Generation {
   readonly topicId: string;
   readonly number: number;
   /** The number of partitions when the topic was first written. The first release did not store it. */
   readonly partitions?: number;
+  /** Ids have the topic's name before the transforms. The first release used the name after them. */
+  readonly hasOriginalIds?: boolean;
 }
 
 type Generations = Readonly<Record<string, Generation>>;
@@ -54,13 +56,16 @@ export class SearchIndex {
     const cached = this.#generations[topic];
     const nowMs = this.#context.clock.monotonicMs();
     if (cached?.topicId === topicId && nowMs - this.#readMs < metaAgeMsMax) return cached.number;
-    const { _meta: meta = {} } = await this.#mapping();
+    const { _meta: meta = {}, properties = {} } = await this.#mapping();
     const generations = generationsIn(meta);
     const known = generations[topic] ?? cached;
     const isSame = known?.topicId === topicId;
-    const number = known === undefined ? 0 : known.number + (isSame ? 0 : 1);
+    // The documents of another program have versions, too, which are not offsets.
+    const first = Object.keys(generations).length === 0 && Object.keys(properties).length > 0 ? 1 : 0;
+    const number = known === undefined ? first : known.number + (isSame ? 0 : 1);
+    const hasOriginalIds = known === undefined || known.hasOriginalIds === true;
     const partitions = (isSame ? known.partitions : undefined) ?? (await this.#partitionsOf(topic));
-    const all = { ...generations, [topic]: { topicId, number, partitions } };
+    const all = { ...generations, [topic]: { topicId, number, partitions, hasOriginalIds } };
     if (!isSame || generations[topic]?.partitions === undefined)
       await this.#api.setMeta(this.name, { ...meta, [metaName]: all });
     this.#generations = all;
@@ -73,12 +78,27 @@ export class SearchIndex {
     return Object.keys(this.#generations);
   }
 
-  /** Returns a test whether a document's version is an offset of the partition that has its row in this topic. */
-  async ownVersions({ originalTopic: topic }: SinkRecord): Promise<(version: number) => boolean> {
-    const { number, partitions } = this.#generations[topic] ?? {};
+  /** Returns the topic in the id of a record without a key. Call `generationOf` first. */
+  topicInIdOf({ topic, originalTopic }: SinkRecord): string {
+    return this.#generations[originalTopic]?.hasOriginalIds || this.knownTopics.length > 1 ? originalTopic : topic;
+  }
+
+  /** Returns a test whether a document's version is an offset of the record's partition. */
+  async ownVersions({ originalTopic: topic, partition }: SinkRecord): Promise<(version: number) => boolean> {
+    const { number = 0, partitions } = this.#generations[topic] ?? {};
     const isAlone = (await this.topics()).every((each) => each === topic);
     const isStable = isAlone && partitions === (await this.#partitionsOf(topic));
-    return (version) => isStable && Math.floor(version / offsetsPerGeneration) === number;
+    if (!isStable) return () => false;
+    const [end] = await this.#context.kafka.admin().records.offsets([{ topic, partition }], "latest");
+    if (end === undefined || end.error !== undefined) throw end?.error ?? new Error(`${topic} is unknown.`);
+    return (version) => {
+      if (Math.floor(version / offsetsPerGeneration) !== number) return false;
+      if (version < documentVersionOf(number, end.offset)) return true;
+      this.#context.reportProblem(
+        `Another program has updated documents of the index ${this.name}. That raises their versions, so the sink can take new records for repeated ones. Stop these updates, delete the index, and reset the offsets.`,
+      );
+      return false;
+    };
   }
 
   async #partitionsOf(topic: string): Promise<number> {

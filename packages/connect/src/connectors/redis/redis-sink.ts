@@ -32,6 +32,10 @@ const definitions = {
     type: "string",
     default: "${table}:${key}",
     doc: "The key of a row, with ${topic}, ${schema}, ${table} and ${key}.",
+    check: (format: string) =>
+      !format.includes("${key}") && /\$\{(?!(?:topic|schema|table)\})/.test(format)
+        ? "Columns cannot be named, so all rows would get the same key. Use ${key}."
+        : undefined,
   },
   "tables.merge": mergeTablesSetting,
   "value.type": {
