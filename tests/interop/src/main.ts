@@ -131,6 +131,7 @@ const suites: readonly Suite[] = [
   { name: "mongodb-kills", needs: ["mongodb"], brokers: ["samsa"] },
   { name: "faulty-connectors", needs: [], brokers: ["samsa"] },
   { name: "built-in-connectors", needs: everyDatabase, brokers: ["samsa"] },
+  { name: "postgresql-targets", needs: ["postgres-server"], brokers: ["samsa"] },
   { name: "row-sinks", needs: ["redis", "search"], brokers: ["samsa"] },
   {
     name: "long-unknown-responses",

@@ -1,6 +1,6 @@
 /** Compares the key of a record with the primary key of its table, which does not follow a redefined key of the source. */
-import { isPlainObject } from "@samsa/values";
-import type { RowChange } from "../row-changes/row-change.ts";
+import { isPlainObject, printUnquotedJson } from "@samsa/values";
+import { defaultKeyColumnName, type RowChange, unquoteJsonString } from "../row-changes/row-change.ts";
 
 export const missingPrimaryKeyMessage = (table: string): string =>
   `${table} has no primary key, so deletions are not applied and each change is a new row. Add a primary key with the columns of the records' key.`;
@@ -10,6 +10,8 @@ const advice = "If the source has changed its key, do the same in the target.";
 /** Returns undefined if the primary key cannot merge or double rows, or if the record's key may mean anything. */
 export function primaryKeyError(change: RowChange, primaryKey: readonly string[], table: string): string | undefined {
   const own = [...(change.key?.keys() ?? [])];
+  if (primaryKey.includes(defaultKeyColumnName) && hasOtherKeyField(change))
+    return `The primary key of ${table} has the records' field ${defaultKeyColumnName}, which differs from their key, so rows can be merged. Rename that field with the transform ReplaceField.`;
   if (own.length === 0 || !(change.isEnvelope || isKeyOfRow(change, own))) return undefined;
   const missing = primaryKey.find((name) => !own.includes(name));
   if (missing !== undefined)
@@ -19,6 +21,13 @@ export function primaryKeyError(change: RowChange, primaryKey: readonly string[]
   if (extra === undefined) return undefined;
   if (primaryKey.length === 0) return missingPrimaryKeyMessage(table);
   return `The primary key of ${table} lacks the column ${extra} of the records' key, so rows can be merged. ${advice}`;
+}
+
+/** Whether the value has a field with the name that a bare key gets, but with another value. */
+export function hasOtherKeyField({ key, row, record }: RowChange): boolean {
+  const [own, field] = [key?.get(defaultKeyColumnName), row?.get(defaultKeyColumnName)];
+  if (own === undefined || field === undefined || isPlainObject(record.key.value)) return false;
+  return ![printUnquotedJson(own.value), unquoteJsonString(own)].includes(printUnquotedJson(field.value));
 }
 
 /** Whether the key is a struct of the value's own fields, as after `unwrap`. */

@@ -8,7 +8,9 @@ import { formatTableName, type TableName } from "../postgresql/catalog/table-cat
 import { parsePostgresUrl, postgresConnectionOptions, withCertificates } from "../postgresql/connections/address.ts";
 import { type RowChange, rowChangeOf } from "../row-changes/row-change.ts";
 import { rowSinkSettings } from "../row-changes/row-settings.ts";
+import { mergeTablesSetting } from "../row-names/collisions.ts";
 import { createWarnOnce } from "../warn-once.ts";
+import { storedNameOf, withStoredColumnNames } from "./stored-names.ts";
 import { SinkOffsetsTable } from "./stored-offsets.ts";
 import { TableWriters } from "./table-writers.ts";
 import type { TargetTableOptions } from "./target-columns.ts";
@@ -30,6 +32,7 @@ const definitions = {
     default: "",
     doc: "The table of a record, with ${topic}, ${schema} and ${table}. If empty: that of the source database, or the topic.",
   },
+  "tables.merge": mergeTablesSetting,
   "schema.evolution": {
     type: "string",
     default: "basic",
@@ -45,8 +48,8 @@ const definitions = {
   ...rowSinkSettings,
 } as const;
 
-/** Classes of PostgreSQL's errors that speak of the data: data exception, integrity constraint violation. */
-const dataErrors = /^(?:22|23)/;
+/** Classes of PostgreSQL's errors that speak of the data: two rows with equal keys, data exception, constraint violation. */
+const dataErrors = /^2[123]/;
 const foreignKeyViolation = "23503";
 const foreignKeyHint =
   "Records of different topics are not ordered: set session.replication.role=replica, or drop the foreign key";
@@ -80,7 +83,13 @@ export const postgresqlSink = sink({
     const { config, name, logger } = context;
     const sql = await connect(context);
     const offsets = new SinkOffsetsTable(name);
-    const writers = new TableWriters(context.kafka, config["table.name.format"] || "${schema}.${table}");
+    const warn = createWarnOnce(logger);
+    const report = (problem: string): void => {
+      warn(problem);
+      context.reportProblem(problem);
+    };
+    const format = config["table.name.format"] || "${schema}.${table}";
+    const writers = new TableWriters(context.kafka, { format, isMerged: config["tables.merge"], report });
     try {
       await offsets.create(sql);
       await writers.create(sql);
@@ -88,17 +97,13 @@ export const postgresqlSink = sink({
       await sql.end({ timeout: 0 });
       throw error;
     }
-    const warn = createWarnOnce(logger);
     const decodesKeys = config["decode.keys"];
     const options: TargetTableOptions = {
       isPlaceholder: placeholderPredicate(config["unavailable.value.placeholder"]),
       decodesKeys,
       isCompacted: (topic) => isTopicCompacted(context.kafka, topic),
       isEvolving: config["schema.evolution"] === "basic",
-      report(problem) {
-        warn(problem);
-        context.reportProblem(problem);
-      },
+      report,
     };
     const tables = new Tables(config["table.name.format"], options);
     const isReplica = config["session.replication.role"].toLowerCase() === "replica";
@@ -120,7 +125,7 @@ async function write(
       if (isReplica) await transaction.unsafe("SET LOCAL session_replication_role = replica");
       const unwritten = await offsets.unwritten(transaction, records);
       const changes = unwritten.flatMap((record) => rowChangeOf(record, decodesKeys) ?? []);
-      for (const [table, ofTable] of tables.group(changes)) {
+      for (const [table, ofTable] of tables.group(changes.map(withStoredColumnNames))) {
         await writers.admit(transaction, table.name, ofTable);
         await table.apply(transaction, ofTable);
       }
@@ -167,7 +172,8 @@ class Tables {
 
   #tableOf({ topic, source }: RowChange): TargetTable {
     if (source !== undefined) this.#sourceOf.set(topic, source);
-    const name = this.#nameOf(topic);
+    const { schema, table } = this.#nameOf(topic);
+    const name = { schema: storedNameOf(schema), table: storedNameOf(table) };
     const known = this.#known.get(formatTableName(name)) ?? new TargetTable(name, this.#options);
     this.#known.set(formatTableName(name), known);
     return known;

@@ -4,12 +4,12 @@ import { formatTypedValue, logicalTypeOfSchemaName } from "../row-changes/typed-
 import type { TargetColumn } from "./target-columns.ts";
 import { fitsColumnType } from "./widening.ts";
 
-const roundingTypes = /^_?(?:numeric|float[48]|date|time|timetz|timestamp|timestamptz)$/;
+const roundingTypes = /^_?(?:int[248]|numeric|money|float[48]|date|time|timetz|timestamp|timestamptz)$/;
 /** The limit of `toExponential`. */
 const floatDigitsMax = 100;
 
 export const roundedValuesMessage = (table: string, name: string, { typeText }: TargetColumn): string =>
-  `The column ${name} of ${table} has the type ${typeText}, so it stores some values with fewer digits. Give it a type that holds them, such as numeric or text, and reset the offsets.`;
+  `The column ${name} of ${table} has the type ${typeText}, so it stores some values with fewer digits. Give it a type that holds them, such as text, and reset the offsets.`;
 
 export const ignoredTimeZonesMessage = (table: string, name: string, { typeText }: TargetColumn): string =>
   `The column ${name} of ${table} has the type ${typeText}, so it ignores the time zones of some values. Give it a type with time zone, and reset the offsets.`;
@@ -28,13 +28,18 @@ export const canColumnRoundValues = ({ name }: TargetColumn): boolean => roundin
 /** `written`: the result of `toPostgresValue`, which has cut nanoseconds. */
 export function isRoundedByColumn(given: TypedColumnValue, written: unknown, column: TargetColumn): boolean {
   if (written === null || given.sourceType === column.typeText) return false;
-  if (/float|numeric/.test(column.name)) return isNumberRounded(written, column);
+  if (/int|float|numeric|money/.test(column.name)) return isNumberRounded(written, column);
   return (column.name.includes("time") && hasNanoseconds(given)) || !fitsColumnType(written, column.typeText);
 }
 
 function isNumberRounded(written: unknown, column: TargetColumn): boolean {
   if (Array.isArray(written)) return written.some((item) => isNumberRounded(item, column));
   const { name, typeText } = column;
+  // Such a text is a code, whose zeros or sign a number loses.
+  if (typeof written === "string" && /^(?:0|\+)\d+$/.test(written)) return true;
+  if (name.includes("int")) return false;
+  // The locale decides, and most have two decimal places.
+  if (name.endsWith("money")) return significantOf(String(written)).scale > 2;
   const isNumeric = name.endsWith("numeric");
   if (isNumeric ? !typeText.includes("(") : name.endsWith("8") && typeof written === "number") return false;
   const { digits, scale } = significantOf(String(written));

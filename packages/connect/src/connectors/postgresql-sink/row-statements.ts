@@ -42,7 +42,9 @@ export class RowWriteStatements {
   }
 
   async insert(names: readonly string[], rows: readonly Row[]): Promise<void> {
-    await this.#run(names, rows, (given) => this.#insertion(names, given));
+    if (names.length > 0) await this.#run(names, rows, (given) => this.#insertion(names, given));
+    else if (rows.length > 0)
+      await this.#sql.unsafe(`INSERT INTO ${this.#table} SELECT FROM generate_series(1, ${rows.length})`);
   }
 
   /** `key` must be the primary key, and the rows must have all required columns. */
@@ -123,7 +125,8 @@ export class RowWriteStatements {
       ),
     );
     const { count } = await this.#sql.unsafe(statement(given), [printJson(objects)]);
-    for (const { name, column } of columns.filter(({ column }) => canColumnRoundValues(column))) {
+    for (const { name, column: own } of columns.filter(({ column }) => canColumnRoundValues(column))) {
+      const column = { ...own, typeText: own.baseTypeText ?? own.typeText };
       const isLossy = rows.some((row, at) => {
         const value = row.get(name);
         return value !== undefined && isRoundedByColumn(value, objects[at]?.[name], column);

@@ -4,20 +4,28 @@ import type { ISql } from "postgres";
 import { RecordRefused } from "../../connector/index.ts";
 import { formatTableName, quoteTableName, type TableName } from "../postgresql/catalog/table-catalog.ts";
 import { hasMergedTables, mergedTablesReason, type RowChange } from "../row-changes/row-change.ts";
+import { sharedTableMessage } from "../row-names/collisions.ts";
 
 const table = "samsa_connect_tables";
+
+interface TableWritersOptions {
+  /** That of the tables' names. */
+  readonly format: string;
+  /** The setting `tables.merge`. */
+  readonly isMerged: boolean;
+  report(problem: string): void;
+}
 
 export class TableWriters {
   /** False if the user may not create the table, which earlier versions did not need. */
   #isAvailable = false;
   #stored = new Set<string>();
   readonly #kafka: Kafka;
-  readonly #format: string;
+  readonly #options: TableWritersOptions;
 
-  /** `format`: that of the tables' names. */
-  constructor(kafka: Kafka, format: string) {
+  constructor(kafka: Kafka, options: TableWritersOptions) {
     this.#kafka = kafka;
-    this.#format = format;
+    this.#options = options;
   }
 
   async create(sql: ISql): Promise<void> {
@@ -43,6 +51,11 @@ export class TableWriters {
       if (!this.#isAvailable || this.#stored.has(writer.join())) continue;
       await sql.unsafe(`INSERT INTO ${table} VALUES ($1, $2) ON CONFLICT DO NOTHING`, writer);
       this.#stored.add(writer.join());
+      const { format, isMerged, report } = this.#options;
+      // A format that names one table merges on purpose. Even names with the topic collide if they are cut.
+      if (isMerged || !/\$\{(?:table|topic)\}/.test(format) || changes.every(({ key }) => key === undefined)) continue;
+      const other = await this.#otherTopicOf(sql, target, topic);
+      if (other !== undefined) report(sharedTableMessage(formatTableName(target), [other, topic], "table.name.format"));
     }
     for (const change of changes) {
       const { isTruncate, record } = change;
@@ -57,16 +70,21 @@ export class TableWriters {
 
   async #problemOf(sql: ISql, target: TableName, change: RowChange): Promise<string | undefined> {
     const { originalTopic: topic, partition } = change.record;
-    if (hasMergedTables(change, this.#format)) return mergedTablesReason;
+    if (hasMergedTables(change, this.#options.format)) return mergedTablesReason;
     if (!this.#isAvailable) return `the user may not create or use the table ${table}`;
+    const other = await this.#otherTopicOf(sql, target, topic);
+    if (other !== undefined) return `the topic ${other} has written to that table, too`;
+    // Records without a key are all in one partition, and partitions have no order among each other.
+    const isUnordered = await this.#hasOtherPartitions(topic, partition);
+    return isUnordered ? "its rows come from several partitions, in any order" : undefined;
+  }
+
+  async #otherTopicOf(sql: ISql, target: TableName, topic: string): Promise<string | undefined> {
     const [other] = await sql.unsafe<{ topic: string }[]>(
       `SELECT topic FROM ${table} WHERE target = $1 AND topic <> $2`,
       [quoteTableName(target), topic],
     );
-    if (other !== undefined) return `the topic ${other.topic} has written to that table, too`;
-    // Records without a key are all in one partition, and partitions have no order among each other.
-    const isUnordered = await this.#hasOtherPartitions(topic, partition);
-    return isUnordered ? "its rows come from several partitions, in any order" : undefined;
+    return other?.topic;
   }
 
   /** Whether another partition has ever had records. The sink may not have read them yet. */

@@ -27,6 +27,8 @@ export interface TargetTableOptions {
 export interface TargetColumn extends ColumnType {
   /** Such as `numeric(10,2)`. */
   readonly typeText: string;
+  /** The type that a domain is based on; null for other types. */
+  readonly baseTypeText?: string | null;
   readonly isGenerated: boolean;
   /** GENERATED ALWAYS AS IDENTITY, which UPDATE cannot set. */
   readonly isAlwaysIdentity: boolean;
@@ -44,6 +46,7 @@ export async function readTargetColumns(sql: TransactionSql, table: TableName): 
   const rows = await sql.unsafe<(Omit<TargetColumn, "length"> & { column: string; length: number | null })[]>(
     `SELECT a.attname AS column, COALESCE(b.typname, t.typname) AS name, NULLIF(a.atttypmod, -1) AS length,
             format_type(a.atttypid, a.atttypmod) AS "typeText", a.attgenerated <> '' AS "isGenerated",
+            format_type(b.oid, t.typtypmod) AS "baseTypeText",
             a.attidentity = 'a' AS "isAlwaysIdentity", NOT COALESCE(i.indimmediate, true) AS "isKeyDeferrable",
             a.attnotnull AND NOT a.atthasdef AND a.attidentity = '' AS "isRequired",
             COALESCE(a.attnum = ANY((i.indkey::int2[])[0:i.indnkeyatts - 1]), false) AS "isKey"

@@ -5,7 +5,7 @@ import { RecordRefused } from "../../connector/index.ts";
 import { formatTableName, quoteTableName, type TableName } from "../postgresql/catalog/table-catalog.ts";
 import { defaultKeyColumnName, type Row, type RowChange, withKeyColumns } from "../row-changes/row-change.ts";
 import { missingValuesMessage } from "../row-changes/row-settings.ts";
-import { missingPrimaryKeyMessage, primaryKeyError } from "./key-problem.ts";
+import { hasOtherKeyField, missingPrimaryKeyMessage, primaryKeyError } from "./key-problem.ts";
 import { RowWriteStatements } from "./row-statements.ts";
 import { toPostgresValue } from "./sql-value.ts";
 import { evolveTable, readTargetColumns, type TargetColumns, type TargetTableOptions } from "./target-columns.ts";
@@ -17,6 +17,8 @@ export class TargetTable {
   #primaryKey: readonly string[] = [];
   #hasWiderKeys = false;
   #hasPlainRows = false;
+  /** Row-level security lets DELETE succeed without deleting anything. */
+  #ignoresDeletions = false;
 
   constructor(name: TableName, options: TargetTableOptions) {
     this.name = name;
@@ -29,8 +31,17 @@ export class TargetTable {
     const { changes, mayHaveKey } = await this.#withKeys(given);
     const table = { table: this.name, columns: this.#columns, options: this.#options };
     if (await evolveTable(sql, table, changes, mayHaveKey)) await this.#read(sql);
-    // There were only deletions for a table that does not exist.
-    if (this.#columns.size === 0) return;
+    if (this.#columns.size === 0) {
+      if (changes.some(({ row }) => row !== undefined))
+        this.#options.report(
+          `Records with only null values are left out, because ${formatTableName(this.name)} does not exist and they have no types for its columns.`,
+        );
+      return;
+    }
+    if (this.#ignoresDeletions && changes.some(({ row, before }) => row === undefined || before !== undefined))
+      this.#options.report(
+        `Deletions in ${formatTableName(this.name)} have no effect, because row-level security has no DELETE policy for the user. Add one, or give the user BYPASSRLS, and reset the offsets.`,
+      );
     const statements = new RowWriteStatements(sql, this.name, this.#columns, this.#options.report);
     const truncatedAt = changes.findLastIndex(({ isTruncate }) => isTruncate);
     if (truncatedAt >= 0) await statements.deleteAll();
@@ -52,7 +63,7 @@ export class TargetTable {
         !each.isEnvelope && [...(each.key?.keys() ?? [])].every(isAdded) ? withKeyColumns(each) : each,
       );
     if (this.#columns.size > 0) return { changes: adding((name) => this.#columns.has(name)), mayHaveKey: true };
-    const first = changes.find((each) => !each.isEnvelope && withKeyColumns(each) !== each);
+    const first = changes.find((each) => !each.isEnvelope && (withKeyColumns(each) !== each || hasOtherKeyField(each)));
     if (first === undefined) return { changes, mayHaveKey: true };
     const mayHaveKey = await isCompacted(first.record.originalTopic);
     return { changes: adding((name) => mayHaveKey || name !== defaultKeyColumnName), mayHaveKey };
@@ -222,6 +233,13 @@ export class TargetTable {
   async #read(sql: TransactionSql): Promise<void> {
     this.#columns = await readTargetColumns(sql, this.name);
     this.#primaryKey = [...this.#columns].filter(([, { isKey }]) => isKey).map(([name]) => name);
+    const denials = await sql.unsafe(
+      `SELECT WHERE row_security_active(to_regclass($1)) AND NOT EXISTS (
+         SELECT FROM pg_policy, unnest(polroles) role WHERE polrelid = to_regclass($1) AND polpermissive
+            AND polcmd IN ('*', 'd') AND (role = 0 OR pg_has_role(role, 'USAGE')))`,
+      [quoteTableName(this.name)],
+    );
+    this.#ignoresDeletions = denials.length > 0;
     const cascades = await sql.unsafe(
       `SELECT FROM pg_constraint WHERE confrelid = to_regclass($1) AND confdeltype IN ('c', 'n', 'd')
           AND current_setting('session_replication_role') <> 'replica'`,

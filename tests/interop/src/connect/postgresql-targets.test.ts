@@ -1,0 +1,100 @@
+/** `postgresql-sink` stores each value, or its status says why not. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { Kafka } from "@samsa/client";
+import type { Sql } from "postgres";
+import { eventuallyEquals, statusMatches, statusOf } from "./conditions.ts";
+import { PostgresServer } from "./postgres-server.ts";
+import { type ConnectWorker, openConnectFixture } from "./workers.ts";
+
+type KeyAndValue = readonly [key: object | string | null, value: object | null];
+
+let url: string;
+let sql: Sql;
+let worker: ConnectWorker;
+let kafka: Kafka;
+
+/** Writes the records to a new topic, and adds a sink of the same name. */
+async function copy(topic: string, records: readonly KeyAndValue[], settings: object = {}): Promise<void> {
+  await kafka.admin().topics.create([{ name: topic, partitions: 1 }]);
+  await using producer = kafka.producer();
+  for (const [key, value] of records)
+    await producer.send(topic, { key: key && JSON.stringify(key), value: value && JSON.stringify(value) });
+  const config = { "connector.class": "postgresql-sink", url, topics: topic, ...settings };
+  await worker.ask("PUT", `/connectors/${topic}/config`, config);
+}
+
+const tableEquals = (table: string, rows: readonly string[]): Promise<void> =>
+  eventuallyEquals(
+    async () => (await sql.unsafe(`SELECT t::text FROM ${table} t ORDER BY 1`).catch(() => [])).map(({ t }) => t),
+    rows,
+  );
+
+const cases: Readonly<Record<string, () => Promise<void>>> = {
+  async "a field with a long name is stored, and fields whose cut names are equal are refused"() {
+    const name = "é".repeat(40);
+    await copy("survey", [
+      [{ [name]: "yes" }, { [name]: "yes" }],
+      [null, { [name]: "a", [`${name}2`]: "b" }],
+    ]);
+    await statusMatches(worker, "survey", /^FAILED .* several fields begin with é{31},/);
+    await worker.ask("PATCH", "/connectors/survey/config", { "errors.tolerance": "all" });
+    await tableEquals("survey", ["(yes)"]);
+  },
+
+  async "the status names topics that share a table, unless tables.merge is set"() {
+    await copy("eu.public.orders", [[{ id: 1 }, { id: 1 }]]);
+    await tableEquals("orders", ["(1)"]);
+    await copy("us.public.orders", [[{ id: 1 }, { id: 1 }]]);
+    await statusMatches(worker, "us.public.orders", /^RUNNING The topics eu.public.orders and us.public.orders/);
+    await copy("uk.public.orders", [[{ id: 2 }, { id: 2 }]], { "tables.merge": "true" });
+    await tableEquals("orders", ["(1)", "(2)"]);
+    assert.equal(await statusOf(worker, "uk.public.orders"), "RUNNING");
+  },
+
+  async "the status names an integer column that drops zeros, and a domain or money column that rounds"() {
+    await sql.unsafe("CREATE DOMAIN price AS numeric(10,2); CREATE TABLE digits (a integer, b price, c money)");
+    await copy("digits", [[null, { a: "007", b: 1.239, c: 1.239 }]]);
+    await statusMatches(worker, "digits", /column c .*column b .*column a /s);
+  },
+
+  async "events whose field key differs from their key stay separate rows"() {
+    await copy("presses", [
+      ["ada", { key: "a" }],
+      ["ada", { key: "b" }],
+    ]);
+    await tableEquals("presses", ["(a)", "(b)"]);
+  },
+
+  async "an empty record becomes a row, and keys that only PostgreSQL finds equal are applied in order"() {
+    await copy("blanks", [
+      [null, { a: 1 }],
+      [null, {}],
+    ]);
+    await tableEquals("blanks", ["()", "(1)"]);
+    await copy("mixed", [
+      [{ id: 1 }, { id: 1, v: 1 }],
+      [{ id: "1" }, { id: "1", v: 2 }],
+    ]);
+    await tableEquals("mixed", ["(1,2)"]);
+  },
+
+  async "the status says if row-level security ignores deletions"() {
+    await sql.unsafe(`CREATE USER app; CREATE TABLE secured (id integer PRIMARY KEY);
+      GRANT ALL ON SCHEMA public TO app; GRANT ALL ON ALL TABLES IN SCHEMA public TO app;
+      ALTER TABLE secured ENABLE ROW LEVEL SECURITY; CREATE POLICY reads ON secured FOR SELECT USING (true)`);
+    await copy("secured", [[{ id: 1 }, null]], { url: url.replace("//postgres", "//app") });
+    await statusMatches(worker, "secured", /^RUNNING Deletions in public.secured have no effect/);
+  },
+};
+
+test("the PostgreSQL sink stores records or reports them", { timeout: 600_000 }, async (context) => {
+  const [server, place] = await Promise.all([PostgresServer.start(), openConnectFixture(context)]);
+  url = server.url("postgres");
+  sql = server.connect("postgres");
+  context.after(() => sql.end({ timeout: 0 }).then(() => server.close()));
+  worker = await place.startSamsa();
+  kafka = new Kafka({ brokers: place.bootstrap });
+  for (const [title, check] of Object.entries(cases)) await context.test(title, check);
+  await kafka.close();
+});
